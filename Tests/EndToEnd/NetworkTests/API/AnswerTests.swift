@@ -36,7 +36,7 @@ extension NetworkTests {
         try #require(result.code == 0, result.summary)
       }
       let executed = devnet.api(0).height
-      try #require(Moment.wait(120) { devnet.api(0).firstHeight > executed })
+      try #require(Moment.wait { devnet.api(0).firstHeight > executed })
       for result in [submit(brief), submit(lasting), submit(lasting), devnet.ask(transfer)] {
         #expect(result.code == 4 && result.json["status"].text == "unknown", result.summary)
       }
@@ -49,20 +49,23 @@ extension NetworkTests {
         devnet.api(node).post("/v1/transactions?\(query)", type: "application/octet-stream", bytes)
       }
       let alice = try SigningKey.read(devnet.keyPath("alice"))
-      let executed = try cancellation(devnet, by: alice, lifetime: 2)
+      let executed = try cancellation(devnet, by: alice, lifetime: 15)
+      let expiry = Moment.now + 15
       let first = send(executed, to: 0)
       #expect(first.status == 200, first.summary)
 
-      // The observer answers long before the client's timeout, and by then the first transaction has expired.
+      // The observer answers long before the client's timeout.
       let nobody = try #require(SigningKey(seed: [UInt8](repeating: 77, count: 32)))
       let dropped = send(try cancellation(devnet, by: nobody, lifetime: 60), to: 4)
       #expect(dropped.status == 503 && dropped.json["error"]["code"].text == "unknown", dropped.summary)
+      try #require(Moment.wait { Moment.now > expiry })
       let again = send(executed, to: 0)
       #expect(again.status == 200 && again.json["height"] == first.json["height"], again.summary)
       #expect(send(try cancellation(devnet, by: alice, lifetime: -1), to: 0).status == 409)
 
       // Without a quorum, what is in the lane is not refused.
       devnet.signal(SIGKILL, 2, 3)
+      try #require(Moment.wait { devnet.api(0).status["peers"].integer == 1 }, devnet.logs())
       let pending = try cancellation(devnet, by: alice, lifetime: 60)
       #expect(send(pending, to: 0, "timeout=1").json["error"]["code"].text == "unknown")
       #expect(send(pending, to: 0, "wait=accepted").json["error"]["code"].text == "unknown")

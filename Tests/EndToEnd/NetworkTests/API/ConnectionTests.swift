@@ -13,7 +13,7 @@ extension NetworkTests {
       let socket = try #require(Socket(unix: devnet.socket(0)))
       for request in requests { socket.send(Array(request.utf8), stopsAtAnswer: false) }
       if finish { socket.finishSending() }
-      let heard = socket.receive(seconds: 10)
+      let heard = socket.receive(seconds: Socket.beforeIdleTimeout)
       return (String(decoding: heard.bytes, as: UTF8.self), heard.isClosed)
     }
 

@@ -23,7 +23,7 @@ extension NetworkTests.HTTPTests {
       socket.send(piece, stopsAtAnswer: false)
     }
     socket.finishSending()
-    let (bytes, isClosed) = socket.receive(seconds: 30)
+    let (bytes, isClosed) = socket.receive(seconds: Socket.beforeIdleTimeout)
     #expect(isClosed)
     return String(decoding: bytes, as: UTF8.self).components(separatedBy: "HTTP/1.1 ").dropFirst().map {
       Answer(Array("HTTP/1.1 \($0)".utf8))
@@ -71,7 +71,7 @@ extension NetworkTests.HTTPTests {
       (json, Array("{\"transaction\":\"abc\"}".utf8), 400),
     ]
     for (index, (type, body, status)) in cases.enumerated() {
-      let request: [UInt8] = submission(body, query: "?wait=final&timeout=20", type: type)
+      let request: [UInt8] = submission(body, query: "?wait=final&timeout=300", type: type)
       let first: Answer = try #require(try answers(to: request.dropLast(2), request.suffix(2)).first)
       #expect(first.status == status, first.summary)
       // A repetition gets the receipt of the first execution.
@@ -97,7 +97,7 @@ extension NetworkTests.HTTPTests {
     }
     // The node is shared, and counts a submission that an earlier test abandoned when it becomes final.
     let earlier: Answer = node.socket.post(
-      "/v1/transactions?wait=final&timeout=20", type: "application/octet-stream", try node.transaction())
+      "/v1/transactions?wait=final&timeout=300", type: "application/octet-stream", try node.transaction())
     try #require(earlier.status == 200, earlier.summary)
     let before: Double = try count()
     let heard: [Answer] = try answers(to: steps.flatMap(\.request), Array("nonsense\r\n\r\n".utf8))
@@ -116,7 +116,7 @@ extension NetworkTests.HTTPTests {
     let request: [UInt8] = submission(try node.transaction())
     for _ in 0..<2 * LimitedNode.requests {
       try node.open(node.socket, "").send(request.dropLast(10))
-      #expect(Moment.wait(8) { node.socket.get("/healthz").status == 200 })
+      #expect(Moment.wait(Socket.beforeIdleTimeout) { node.socket.get("/healthz").status == 200 })
     }
   }
 }

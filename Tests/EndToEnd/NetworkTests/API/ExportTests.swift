@@ -29,7 +29,7 @@ extension NetworkTests {
     private func settle() {
       let height = devnet.api(0).height
       for node in 0..<4 {
-        #expect(Moment.wait(30) { devnet.api(node).status["storedHeight"].integer >= height })
+        #expect(Moment.wait { devnet.api(node).status["storedHeight"].integer >= height })
       }
     }
 

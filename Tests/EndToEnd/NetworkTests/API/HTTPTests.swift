@@ -3,6 +3,7 @@
 import Foundation
 import Glibc
 import Primitives
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -10,7 +11,15 @@ extension NetworkTests {
     let node: LimitedNode
     private var devnet: Devnet { node.devnet }
 
-    init() throws { node = try LimitedNode() }
+    /// Less than the interval of a stream's keep-alive comments, so what happens within it has not waited for one.
+    private let beforeKeepAlive: Double = 10
+
+    init() throws {
+      node = try LimitedNode()
+      // The node is shared, and may not have noticed yet that the clients of an earlier test have left.
+      let isFree = hasNoStreams(within: Timeout.hang)
+      try #require(isFree)
+    }
 
     private func get(_ target: String, _ headers: String = "") -> String {
       "GET \(target) HTTP/1.1\r\nHost: node\r\n\(headers)\r\n"
@@ -53,7 +62,7 @@ extension NetworkTests {
     @Test func expectationsAreAnswered() throws {
       let bytes: [UInt8] = try node.transaction()
       let socket: Socket = try node.open(node.socket, upload(length: bytes.count) + "Expect: 100-Continue\r\n\r\n")
-      #expect(socket.text(until: "\r\n\r\n", seconds: 5) == "HTTP/1.1 100 Continue\r\n\r\n")
+      #expect(socket.text(until: "\r\n\r\n") == "HTTP/1.1 100 Continue\r\n\r\n")
       socket.send(bytes)
       #expect(socket.text(until: "}\n").hasPrefix("HTTP/1.1 200 "))
       socket.send(get("/healthz"))
@@ -65,7 +74,8 @@ extension NetworkTests {
         (node.socket, upload(length: 10, type: "text/plain"), 400), (node.listener, upload(length: 10), 404),
       ]
       for (api, head, status) in refusals {
-        let (bytes, isClosed) = try node.open(api, head + "Expect: 100-continue\r\n\r\n").receive(seconds: 3)
+        let (bytes, isClosed) = try node.open(api, head + "Expect: 100-continue\r\n\r\n").receive(
+          seconds: Socket.beforeIdleTimeout)
         #expect(Answer(bytes).status == status && Answer(bytes).isError && isClosed, "\(head)")
       }
       for api in [node.socket, node.listener] {
@@ -77,14 +87,15 @@ extension NetworkTests {
     @Test func aBrokenUploadIsTheClientsFault() throws {
       let socket: Socket = try node.open(node.socket, upload(length: 100) + "\r\nabc")
       socket.finishSending()
-      #expect(Answer(socket.receive(seconds: 5).bytes).status == 400)
+      #expect(Answer(socket.receive(seconds: Socket.beforeIdleTimeout).bytes).status == 400)
     }
 
     @Test func aTransactionExecutesAfterItsSenderHasLeft() throws {
       let bytes: [UInt8] = try node.transaction()
       let before: Int = devnet.api(0).height
       try node.open(node.socket, upload(length: bytes.count) + "\r\n").send(bytes)
-      #expect(devnet.advances([0], seconds: 30))
+      let receipt = "/v1/transactions/" + Sealer.Signed(bytes: bytes).hash
+      #expect(Moment.wait { devnet.api(0).get(receipt).json["status"].text == "final" })
       let reached: Int = devnet.api(0).height
       // A repetition gets the receipt of the first execution.
       let answer: Answer = devnet.api(0).post("/v1/transactions", type: "application/octet-stream", bytes)
@@ -95,7 +106,8 @@ extension NetworkTests {
       for api in [node.socket, node.listener] {
         let stream: String = try node.open(api, "GET /v1/stream HTTP/1.0\r\n\r\n").text(until: "event: block")
         #expect(!stream.lowercased().contains("transfer-encoding") && stream.contains("\r\n\r\n: novation stream\n"))
-        let (bytes, isClosed) = try node.open(api, "GET /metrics HTTP/1.0\r\n\r\n").receive(seconds: 3)
+        let (bytes, isClosed) = try node.open(api, "GET /metrics HTTP/1.0\r\n\r\n").receive(
+          seconds: Socket.beforeIdleTimeout)
         #expect(isClosed && Answer(bytes).headers["content-length"] == String(Answer(bytes).body.utf8.count))
 
         let kept: Socket = try node.open(api, "")
@@ -109,7 +121,7 @@ extension NetworkTests {
 
     @Test(arguments: ["close", "Close", "TE, close"]) func connectionCloseIsHonoured(value: String) throws {
       let (bytes, isClosed) = try node.open(node.listener, get("/healthz", "Connection: \(value)\r\n"))
-        .receive(seconds: 3)
+        .receive(seconds: Socket.beforeIdleTimeout)
       #expect(isClosed && Answer(bytes).headers["connection"] == "close")
     }
 
@@ -132,7 +144,7 @@ extension NetworkTests {
       let socket: Socket = try node.open(node.socket, String(repeating: request, count: count))
       socket.finishSending()
       usleep(500_000)
-      let (bytes, isClosed) = socket.receive(seconds: 10)
+      let (bytes, isClosed) = socket.receive(seconds: Socket.beforeIdleTimeout)
       let responses: [String] = String(decoding: bytes, as: UTF8.self).components(separatedBy: "HTTP/1.1 200")
       #expect(isClosed && responses.count == count + 1 && bytes.suffix(2) == [0x7d, 0x0a])
     }
@@ -142,7 +154,7 @@ extension NetworkTests {
     @Test func aQuietStreamResumesWithoutGapOrRepeat() throws {
       let target: String = "/v1/stream?topics=trades"
       let first: String = try #require(
-        ids(in: try node.open(node.socket, get(target)).text(until: /\nid: \d+\n/, seconds: 3)).first)
+        ids(in: try node.open(node.socket, get(target)).text(until: /\nid: \d+\n/, seconds: beforeKeepAlive)).first)
       let height: Int = try trade()
       let resumed: Socket = try node.open(node.socket, get(target, "Last-Event-ID: \(first)\r\n"))
       // The position moves on after the trade, although no event follows.
@@ -161,7 +173,7 @@ extension NetworkTests {
       let future: (name: String, mark: Int, low: String) = try devnet.future()
       #expect(devnet.place("buy", future.name, "0.01", at: future.low, node: LimitedNode.index).code == 0)
       let text: String = try node.open(node.socket, get("/v1/stream?topics=books&instruments=\(future.name)"))
-        .text(until: /\nid: \d+\n/, seconds: 3)
+        .text(until: /\nid: \d+\n/, seconds: beforeKeepAlive)
       #expect(text.matches(of: /\b(id|event):\s/).prefix(2).map(\.1) == ["event", "id"], "\(text)")
     }
 
@@ -189,12 +201,11 @@ extension NetworkTests {
       let browser: String = "Accept: Text/Event-Stream;q=1\r\nCache-Control: no-cache\r\nConnection: close\r\n"
       let program: String = "Accept: text/event-stream\r\nConnection: close\r\n"
       func expectRetry(_ headers: String, insteadOf status: Int) {
-        let answer: Answer = node.listener.exchange(get("/v1/stream", browser + headers), seconds: 3)
+        let answer: Answer = node.listener.exchange(get("/v1/stream", browser + headers))
         #expect(answer.status == 200 && answer.headers["content-type"] == "text/event-stream", answer.summary)
         #expect(answer.body.contains("\nretry: ") && !answer.body.contains("id:"), answer.summary)
-        #expect(node.listener.exchange(get("/v1/stream", program + headers), seconds: 3).status == status)
+        #expect(node.listener.exchange(get("/v1/stream", program + headers)).status == status)
       }
-      #expect(hasNoStreams(within: 15))
       expectRetry("Last-Event-ID: 999999999\r\n", insteadOf: 503)
       let open: [Socket] = try (0..<LimitedNode.streams / 2).map { _ in try node.open(node.listener, get("/v1/stream"))
       }
@@ -205,25 +216,24 @@ extension NetworkTests {
     }
 
     @Test func aStalledChainKeepsStreamsAliveAndFreesSlots() throws {
-      #expect(hasNoStreams(within: 15))
       let paused: [pid_t] = [0, 1].compactMap(devnet.pid)
       for pid in paused { kill(pid, SIGSTOP) }
       defer {
         for pid in paused { kill(pid, SIGCONT) }
-        #expect(devnet.advances([0, 1, 2, 3], seconds: 60), devnet.logs())
+        #expect(devnet.advances([0, 1, 2, 3]), devnet.logs())
       }
       let quiet: String = get("/v1/stream?topics=liquidations")
-      let text: String = try node.open(node.socket, quiet).text(until: "\n:\n\n", seconds: 8)
+      let text: String = try node.open(node.socket, quiet).text(until: "\n:\n\n")
       #expect(text.contains(":\n\n") && ids(in: text).last == String(node.socket.height), "\(text)")
 
       // More clients than there are slots come and go, one after the other.
       for api in [node.socket, node.listener] {
         for _ in 0..<LimitedNode.streams + 1 {
           #expect(try node.open(api, quiet).text(until: /stream\n|\}\n/).hasPrefix("HTTP/1.1 200 "))
-          try #require(hasNoStreams(within: 1.5))
+          try #require(hasNoStreams(within: beforeKeepAlive))
           // This one leaves while its stream is being handed to the broadcaster.
           #expect(try node.open(api, quiet).text(until: "novation stream\n").hasPrefix("HTTP/1.1 200 "))
-          try #require(hasNoStreams(within: 1.5))
+          try #require(hasNoStreams(within: beforeKeepAlive))
         }
       }
       let bytes: [UInt8] = try node.transaction()
@@ -232,37 +242,35 @@ extension NetworkTests {
       for (api, request) in [(node.socket, write), (node.socket, read), (node.listener, read)] {
         var waiting: [Socket] = []
         // Until they hold every slot.
-        let isFull: Bool = Moment.wait(4, every: 0.02) {
+        let isFull: Bool = Moment.wait(every: 0.02) {
           if let socket = try? node.open(api, ""), socket.send(request) { waiting.append(socket) }
           return api.get("/healthz").status == 429
         }
         #expect(isFull)
         waiting = []
+        // Sooner than the 5 s after which a read gives up by itself.
         #expect(Moment.wait(3) { api.get("/healthz").status == 200 }, "\(api.socket)")
       }
     }
 
     @Test(.enabled(if: Program.runTool(["sh", "-c", "command -v chromium"]).code == 0, "chromium is not installed"))
     func aBrowserSurvivesAFullNodeAndARestart() throws {
-      #expect(hasNoStreams(within: 15))
       let pid: pid_t = try #require(devnet.pid(LimitedNode.index))
       let restart: [String] = [
         try #require(Program.path), "devnet", "restart", "--dir", devnet.directory, "--node", "\(LimitedNode.index)",
       ]
       let script: String = Package.path("Tests/EndToEnd/Browser/dashboard.py")
       let result: Program.Result = Program.runTool(
-        ["HOME=\(devnet.folder.directory)", "python3", script, "http://127.0.0.1:\(node.port)/", "\(pid)"] + restart,
-        seconds: 180)
+        ["HOME=\(devnet.folder.directory)", "python3", script, "http://127.0.0.1:\(node.port)/", "\(pid)"] + restart)
       #expect(result.code == 0, result.summary)
     }
 
     @Test func watchingTradesSurvivesARestart() async throws {
-      #expect(hasNoStreams(within: 15))
       let arguments: [String] = ["trades", "--watch", "--count", "1"]
       let devnet: Devnet = devnet
       let (results, result) = AsyncStream.makeStream(of: Program.Result.self)
       Thread.detachNewThread { result.yield(devnet.ask(arguments, node: LimitedNode.index)) }
-      #expect(Moment.wait(30) { node.socket.get("/metrics").body.contains("\nnovation_streams 1\n") })
+      #expect(Moment.wait { node.socket.get("/metrics").body.contains("\nnovation_streams 1\n") })
       #expect(devnet.signal(SIGTERM, LimitedNode.index))
       let height: Int = try trade()
       #expect(devnet.restart(LimitedNode.index).code == 0, devnet.logs())

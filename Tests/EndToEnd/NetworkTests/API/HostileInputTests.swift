@@ -76,7 +76,7 @@ extension NetworkTests {
         let socket = try #require(Socket(unix: devnet.socket(0)))
         socket.send(text)
         socket.finishSending()
-        let answer = Answer(socket.receive(seconds: 2).bytes)
+        let answer = Answer(socket.receive(seconds: Socket.beforeIdleTimeout).bytes)
         #expect(answer.status == 0 || answer.status >= 400, answer.summary)
       }
       for seed in UInt64(1)...20 {
@@ -98,7 +98,7 @@ extension NetworkTests {
         slow.send([byte])
         usleep(50_000)
       }
-      let answer = devnet.api(0).get("/v1/status", seconds: 5)
+      let answer = devnet.api(0).get("/v1/status", seconds: Socket.beforeIdleTimeout)
       #expect(answer.status == 200, answer.summary)
       expectUnharmed()
       withExtendedLifetime(held) {}
@@ -198,7 +198,7 @@ extension NetworkTests {
       }
       devnet.run([
         "order", "place", "--side", "buy", "--instrument", "BTC-27MAR27", "--quantity", "1", "--price", "1", "--key",
-        devnet.keyPath("alice"), "--socket", path, "--timeout", "5s",
+        devnet.keyPath("alice"), "--socket", path,
       ])
       return caught()
     }
@@ -224,12 +224,12 @@ extension NetworkTests {
         let socket = try #require(Socket(loopbackPort: port))
         socket.send(shape)
         socket.finishSending()
-        let answer = socket.receive(seconds: 3)
+        let answer = socket.receive()
         #expect(answer.bytes.isEmpty, "nobody is told anything before the handshake")
         #expect(answer.isClosed, "a stranger's connection is closed: \(shape.count) bytes")
       }
       expectUnharmed()
-      #expect(devnet.api(0).status["peers"].integer == 3)
+      #expect(Moment.wait { devnet.api(0).status["peers"].integer == 3 }, devnet.logs())
     }
 
     @Test func halfHandshakesHoldNothingUp() throws {
@@ -245,7 +245,7 @@ extension NetworkTests {
       #expect(devnet.signal(SIGKILL, 0))
       let back = devnet.restart(0)
       #expect(back.code == 0, back.summary)
-      #expect(Moment.wait(30) { devnet.api(0).status["peers"].integer == 3 }, devnet.logs())
+      #expect(Moment.wait { devnet.api(0).status["peers"].integer == 3 }, devnet.logs())
       withExtendedLifetime(held) {}
       expectUnharmed()
     }

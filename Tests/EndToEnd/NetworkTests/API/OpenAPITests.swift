@@ -1,6 +1,7 @@
 // docs/openapi.yaml against the routes in the source and against what a node answers.
 
 import Foundation
+import TestSupport
 import Testing
 
 @Suite struct OpenAPIDocumentTests {
@@ -252,17 +253,18 @@ extension NetworkTests {
       socket.send(
         "GET /v1/stream?topics=blocks,trades,books,marks,certificates,greeks&instruments=\(future.name) HTTP/1.1\r\nHost: node\r\n\r\n"
       )
+      let opening = socket.text(until: "event: bookSnapshot")
       #expect(devnet.place("sell", future.name, "0.01", at: String(future.mark), by: "maker1").code == 0)
       #expect(devnet.place("buy", future.name, "0.01", at: String(future.mark), by: "maker2").code == 0)
       let expected: Set = ["block", "trade", "book", "bookSnapshot", "price", "certificate", "greeks"]
       var names: Set<String> = []
-      let (bytes, _) = socket.receive(seconds: 10) { bytes in
-        let text = String(decoding: bytes, as: UTF8.self)
+      let (bytes, _) = socket.receive { bytes in
+        let text = opening + String(decoding: bytes, as: UTF8.self)
         names = Set(text.matches(of: /event: (\w+)\n/).map { String($0.1) })
         return names.isSuperset(of: expected)
       }
       #expect(names == expected)
-      let text = String(decoding: bytes, as: UTF8.self)
+      let text = opening + String(decoding: bytes, as: UTF8.self)
       let schemas = [
         "block": "BlockEvent", "trade": "Trade", "book": "BookEvent", "bookSnapshot": "BookEvent",
         "price": "PriceEvent", "certificate": "CertificateEvent", "greeks": "InstrumentGreeks",
@@ -290,7 +292,8 @@ extension NetworkTests {
       var undone: Set<String> = []
       var confirmed = 0
       // A block whose votes come all at once is final as soon as it is executed: not every trade is told early.
-      for _ in 0..<20 where confirmed == 0 {
+      let deadline = Moment.now + Timeout.hang
+      while confirmed == 0, Moment.now < deadline {
         for (side, key) in [("sell", "maker1"), ("buy", "maker2")] {
           #expect(seven.place(side, future.name, "0.01", at: String(future.mark), by: key).code == 0)
         }

@@ -9,7 +9,7 @@ extension NetworkTests {
     private static let python = """
       import http.client, sys, urllib.parse
       for url in map(urllib.parse.urlsplit, sys.argv[1:]):
-          connection = http.client.HTTPConnection(url.netloc, timeout=30)
+          connection = http.client.HTTPConnection(url.netloc, timeout=300)
           for _ in range(2):
               connection.request("GET", url.path)
               reply = connection.getresponse()
@@ -20,10 +20,10 @@ extension NetworkTests {
     private func expectAnswers(_ urls: [String]) {
       let twice = urls.flatMap { ["-o", "/dev/null", $0, "-o", "/dev/null", $0] }
       for command in [
-        ["curl", "-s", "-m", "30", "--http2", "-w", "%{http_code}\n"] + twice, ["python3", "-c", Self.python] + urls,
+        ["curl", "-s", "-m", "300", "--http2", "-w", "%{http_code}\n"] + twice, ["python3", "-c", Self.python] + urls,
         ["java", Package.path("Tests/EndToEnd/Proxies/Twice.java")] + urls,
       ] {
-        let result = Program.runTool(command, seconds: 180)
+        let result = Program.runTool(command)
         #expect(result.output == String(repeating: "200\n", count: 2 * urls.count), "\(command[0]): \(result.summary)")
       }
     }
@@ -33,10 +33,11 @@ extension NetworkTests {
       for head in ["GET \(path) HTTP/1.1\r\n" + upgrade, "CONNECT node:1 HTTP/1.1\r\nHost: node\r\n\r\n"] {
         let socket = try #require(Socket(loopbackPort: port))
         socket.send(head + "GET \(path) HTTP/1.1\r\nHost: node\r\n\r\n")
-        let received = socket.receive(seconds: 30)
+        let received = socket.receive(seconds: Socket.beforeIdleTimeout)
         #expect(received.isClosed && Answer(received.bytes).headers["connection"] == "close", "\(port): \(head)")
         // The kernel's buffers take a few megabytes.
-        #expect(!socket.send([UInt8](repeating: 65, count: 64 << 20), stopsAtAnswer: false), "\(port): \(head)")
+        #expect(
+          !socket.send([UInt8](repeating: 65, count: 64 << 20), stopsAtAnswer: false, seconds: 5), "\(port): \(head)")
       }
       for hosts in ["", "Host: a\r\nHost: b\r\n"] {
         #expect(API(socket: String(port)).exchange("GET \(path) HTTP/1.1\r\n\(hosts)\r\n").status == 400)
@@ -65,7 +66,7 @@ extension NetworkTests {
       let relayer = try RunningService(
         ["link", "relay", "--from", devnet.socket(0), "--to", devnet.document["shards"][0]["socket"].text],
         in: devnet.folder)
-      try #require(Moment.wait(60) { relayer.isReady && devnet.shard["signed"].integer > 0 }, relayer.summary)
+      try #require(Moment.wait { relayer.isReady && devnet.shard["signed"].integer > 0 }, relayer.summary)
       let listeners = [
         (devnet.url(0), "/v1/status"), (devnet.document["nodes"][0]["listener"].text, "/v1/status"),
         (devnet.document["shards"][0]["archive"].text, "/v1/genesis"), (":\(relayer.port)", "/metrics"),
@@ -73,7 +74,7 @@ extension NetworkTests {
 
       expectAnswers(listeners.map { "http://127.0.0.1:\($0.port)\($0.path)" })
       for listener in listeners { try expectLimits(port: listener.port, path: listener.path) }
-      let socket = ["curl", "-sf", "-m", "30", "--http2", "--unix-socket", devnet.socket(0)]
+      let socket = ["curl", "-sf", "-m", "300", "--http2", "--unix-socket", devnet.socket(0)]
       let statuses = Program.runTool(socket + ["http://node/v1/status", "http://node/v1/status"])
       #expect(statuses.output.ranges(of: "chainId").count >= 2, statuses.summary)
       #expect(devnet.api(0).exchange("GET /healthz HTTP/1.1\r\nConnection: close\r\n\r\n").status == 200)

@@ -37,7 +37,7 @@ extension NetworkTests.OpenAPITests {
     let devnet = try Devnet.current()
     let node = NodeAPI(socket: devnet.socket(0))
     let chain = try #require(Digest(hex: devnet.chain))
-    try #require(Moment.wait(30) { devnet.api(0).status["storedHeight"].integer >= 3 })
+    try #require(Moment.wait { devnet.api(0).status["storedHeight"].integer >= 3 })
     let answer = try await node.rawBlocks(from: 1, limit: 3, timeout: timeout)
     let headers = answer.blocks.map(\.proposal.header)
     #expect(headers.map(\.parentHash) == [chain] + headers.prefix(2).map { $0.hash(chain: chain) })

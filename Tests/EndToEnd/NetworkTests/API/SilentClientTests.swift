@@ -46,33 +46,33 @@ extension NetworkTests {
       half.send("GET /v1/sta")
       let began = Moment.now
 
-      // Strangers have places of their own, so those at the socket are served.
+      // Strangers have places of their own, so those at the socket are served before any stranger's 10 s are over.
       let strangers = (0..<500).compactMap { _ in Socket(loopbackPort: UInt16(port)) }
       #expect(strangers.count == 500)
-      #expect(devnet.api(3).get("/v1/status", seconds: 5).status == 200)
+      #expect(devnet.api(3).get("/v1/status", seconds: 9).status == 200)
 
       // 1,500 are taken, some hundreds wait in the system's queue, and the last ones here until the first have ended.
       let silent = (0..<2_000).compactMap { _ in Socket(unix: devnet.socket(3)) }
       #expect(silent.count == 2_000)
       #expect(Moment.now - began > 5, "nobody had to wait: the limit is not in force")
-      let served = devnet.api(3).get("/v1/status", seconds: 30)
+      let served = devnet.api(3).get("/v1/status")
       #expect(served.status == 200, served.summary)
-      #expect(API(socket: String(port)).get("/v1/status", seconds: 30).status == 200)
-      #expect(devnet.isAlive(3) && devnet.advances([0, 1, 2, 3], seconds: 30), devnet.logs())
+      #expect(API(socket: String(port)).get("/v1/status").status == 200)
+      #expect(devnet.isAlive(3) && devnet.advances([0, 1, 2, 3]), devnet.logs())
       #expect(!devnet.log(3).contains("stopped to protect"), devnet.logs())
 
       for socket in [silent[0], silent[1_999], strangers[0], half] {
-        #expect(socket.receive(seconds: 20).isClosed)
+        #expect(socket.receive().isClosed)
       }
       // A stream's client need say nothing.
       _ = stream.receive(seconds: 0.5)
-      let told = stream.receive(seconds: 10) { !$0.isEmpty }
+      let told = stream.receive { !$0.isEmpty }
       #expect(!told.isClosed && !told.bytes.isEmpty, devnet.logs())
-      let comments = quiet.receive(seconds: 10) { String(decoding: $0, as: UTF8.self).contains("\n:\n\n") }
+      let comments = quiet.receive { String(decoding: $0, as: UTF8.self).contains("\n:\n\n") }
       #expect(!comments.isClosed && String(decoding: comments.bytes, as: UTF8.self).contains("\n:\n\n"))
       // One that reads nothing is left after twice the time, with what the buffers held.
-      while Moment.now - began < 25 { usleep(100_000) }
-      let heard = deaf.receive(seconds: 10)
+      #expect(Moment.wait { deaf.isHungUp })
+      let heard = deaf.receive()
       let answers = String(decoding: heard.bytes, as: UTF8.self).components(separatedBy: "HTTP/1.1 200").count - 1
       #expect(heard.isClosed && (1..<asked).contains(answers), "\(answers) answers")
     }

@@ -64,6 +64,11 @@ extension NetworkTests {
     }
 
     @Test func validatorsAreListedWithTheirHealth() throws {
+      let haveAnswered = Moment.wait {
+        let all = devnet.api(1).get("/v1/validators").json["validators"].list
+        return all.count { $0["health"].text == "good" && $0["roundTripMilliseconds"] != .null } == 3
+      }
+      #expect(haveAnswered, devnet.logs())
       let result = devnet.ask(["query", "validator"], node: 1)
       expectKeys(
         result.json, ["validators", "epoch", "view", "quorum", "fastQuorum", "faulty", "slow", "keys", "window"],
@@ -112,7 +117,7 @@ extension NetworkTests {
         (["withdraw", "77"], "no such pending validator change"),
       ] {
         let result = devnet.run(
-          ["validator"] + words + ["--key", node + "/identity.key", "--socket", devnet.socket(0), "--timeout", "1s"])
+          ["validator"] + words + ["--key", node + "/identity.key", "--socket", devnet.socket(0), "--timeout", "10s"])
         #expect(result.code == 1 && result.error.contains(reason), "\(words): \(result.summary)")
         #expect(result.output.isEmpty && !result.error.contains("rejected"), "\(words): \(result.summary)")
       }
@@ -122,7 +127,12 @@ extension NetworkTests {
       for _ in 0..<5 {
         #expect(devnet.place("buy", future.name, "0.001", at: future.low, by: "maker2").code == 0)
       }
-      usleep(1_100_000)
+      let isSampled = Moment.wait {
+        let report = devnet.api(0).get("/v1/reliability").json
+        let isCounted = report["window"]["clients"].integer >= 5 && report["window"]["own"].integer >= 1
+        return isCounted && report["proven"]["p99Milliseconds"] != .null
+      }
+      #expect(isSampled)
       let result = devnet.ask(["reliability", "--target", "750"])
       #expect(result.code == 0, result.summary)
       let report = result.json
@@ -147,7 +157,7 @@ extension NetworkTests {
       // Paths are measured once a second, and told to the others a second later.
       var predicted: [JSON] = []
       #expect(
-        Moment.wait(30) {
+        Moment.wait {
           predicted = devnet.api(0).get("/v1/reliability").json["predicted"].list
           return predicted.count == 3 && predicted[2]["pathsMilliseconds"] != .null
         })
@@ -457,7 +467,7 @@ extension NetworkTests {
       let result = devnet.place("buy", future.name, "0.01", at: future.low, by: "maker1", ["--no-wait"])
       #expect(result.code == 0 && result.json["status"].text == "accepted", result.summary)
       let hash = result.json["transaction"].text
-      #expect(Moment.wait(30) { devnet.api(1).get("/v1/transactions/\(hash)").json["status"].text == "final" })
+      #expect(Moment.wait { devnet.api(1).get("/v1/transactions/\(hash)").json["status"].text == "final" })
     }
 
     // MARK: Consistency
@@ -653,7 +663,7 @@ extension NetworkTests {
     @Test func watchingEndsWithItsReader() throws {
       let program = try #require(Program.path)
       let watch = ["book", future.name, "--watch", "--json", "--socket", devnet.socket(0)]
-      let result = Program.runTool(["sh", "-c", "\"$0\" \"$@\" | head -n 1", program] + watch, seconds: 30)
+      let result = Program.runTool(["sh", "-c", "\"$0\" \"$@\" | head -n 1", program] + watch)
       #expect(result.code == 0 && result.output.split(separator: "\n").count == 1, result.summary)
     }
 

@@ -101,7 +101,7 @@ extension NetworkTests {
 
       // The index moves, so the three answers must come from one price.
       var answers: [JSON] = []
-      let isAlike = Moment.wait(30) {
+      let isAlike = Moment.wait {
         answers = ["whatif.json", "whatif-numbers.json", "whatif-lower-case.json"].map {
           devnet.ask(["query", "margin", "alice", "--what-if", path($0)]).json["after"]
         }
@@ -110,7 +110,7 @@ extension NetworkTests {
       #expect(isAlike, "\(answers)")
 
       let line = TemporaryFolder.contents(of: path("feed-float.jsonl"))
-      let isTaken = Moment.wait(30) {
+      let isTaken = Moment.wait {
         let now = "\"time\": \(Int64(Date().timeIntervalSince1970 * 1000))"
         devnet.ask(["oracle", "publish"], input: line.replacing(/"time": \d+/, with: now))
         // The engine keeps the index to 0.001 USD.

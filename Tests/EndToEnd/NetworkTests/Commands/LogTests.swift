@@ -16,7 +16,7 @@ extension NetworkTests {
     private func start(_ devnet: Devnet, environment: [String] = []) throws -> StalledProcess {
       let node: StalledProcess = try StalledProcess(
         ["start", "--config", devnet.home(0) + "/novation.toml"], in: devnet.folder, environment: environment)
-      try #require(Moment.wait(30) { devnet.api(0).get("/healthz", seconds: 1).status == 200 }, "the API is silent")
+      try #require(Moment.wait { devnet.api(0).get("/healthz").status == 200 }, "the API is silent")
       return node
     }
 
@@ -31,11 +31,11 @@ extension NetworkTests {
       #expect(droppedLines(devnet) == 0)
       // Each reload now logs a long error.
       try devnet.configure(0, "[log]", "[log]\n" + (0..<40).map { "unknown\($0) = 1\n" }.joined())
-      try #require(Moment.wait(60, every: 0.02) { kill(node.pid, SIGHUP) == 0 && droppedLines(devnet) > 0 })
+      try #require(Moment.wait(every: 0.02) { kill(node.pid, SIGHUP) == 0 && droppedLines(devnet) > 0 })
       #expect(devnet.advances([0], by: 2))
 
       #expect(
-        Moment.wait(30) {
+        Moment.wait {
           let counts: [Int] = node.readLog().matches(of: /warning log lines were dropped .* dropped=(\d+)\n/)
             .compactMap { Int($0.1) }
           return counts.reduce(0, +) == droppedLines(devnet)
@@ -53,7 +53,7 @@ extension NetworkTests {
       // A sign of life every millisecond fills the manager's queue.
       let node: StalledProcess = try start(devnet, environment: ["NOTIFY_SOCKET=\(path)", "WATCHDOG_USEC=3000"])
       node.closePipe()
-      #expect(Moment.wait(30) { droppedLines(devnet) > 0 })
+      #expect(Moment.wait { droppedLines(devnet) > 0 })
       #expect(devnet.advances([0], by: 3))
       kill(node.pid, SIGTERM)
       #expect(node.waitForExit() == 0)
@@ -67,7 +67,7 @@ extension NetworkTests {
       #expect(try StalledProcess(arguments, in: folder).waitForExit() == 1)
 
       let node: StalledProcess = try StalledProcess(arguments, in: folder)
-      #expect(Moment.wait(30) { node.readLog().contains("forged") })
+      #expect(Moment.wait { node.readLog().contains("forged") })
       #expect(node.waitForExit() == 1)
       let log: String = node.readLog()
       #expect(log.hasPrefix("error: ") && !log.contains("\nerror: forged") && !log.contains("\u{1b}"), "\(log)")
@@ -79,7 +79,7 @@ extension NetworkTests {
       for isRead in [true, false] {
         let node: StalledProcess = try start(devnet)
         kill(node.pid, SIGABRT)
-        if isRead { #expect(Moment.wait(30) { node.readLog().contains("node started") }) }
+        if isRead { #expect(Moment.wait { node.readLog().contains("node started") }) }
         #expect(node.waitForExit() == 128 + SIGABRT)
       }
     }
@@ -88,7 +88,7 @@ extension NetworkTests {
       let devnet: Devnet = try stoppedNetwork()
       defer { devnet.tearDown() }
       let command: StalledProcess = try StalledProcess(["devnet", "up", "--dir", devnet.directory], in: devnet.folder)
-      try #require(Moment.wait(30) { command.readLog().contains("^C stops it") && command.readLog().contains("node0") })
+      try #require(Moment.wait { command.readLog().contains("^C stops it") && command.readLog().contains("node0") })
       command.fillPipe()
       kill(command.pid, SIGTERM)
       #expect(command.waitForExit() == 0 && !devnet.isAlive(0))
@@ -105,7 +105,7 @@ extension NetworkTests {
       try devnet.configure(0, "level = \"info\"", "level = \"debug\"")
       let node: StalledProcess = try StalledProcess(
         ["start", "--config", devnet.home(0) + "/novation.toml"], in: devnet.folder)
-      #expect(Moment.wait(30) { node.readLog().contains("forged") })
+      #expect(Moment.wait { node.readLog().contains("forged") })
       let log: String = node.readLog()
       #expect(log.contains(#"peer=x\n<2>forged a\=b\u202e "#) && !log.contains("\n<2>"), "\(log)")
     }

@@ -78,7 +78,7 @@ extension NetworkTests {
 
     private func shell(_ redirection: String, _ arguments: String...) throws -> Program.Result {
       let program = try #require(Program.path)
-      return Program.runTool(["sh", "-c", "\"$0\" \"$@\" \(redirection)", program] + arguments, seconds: 20)
+      return Program.runTool(["sh", "-c", "\"$0\" \"$@\" \(redirection)", program] + arguments)
     }
 
     /// The copy of a key on a disk that is full must not pass for one.

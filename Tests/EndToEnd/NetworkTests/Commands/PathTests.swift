@@ -1,6 +1,7 @@
 // Paths, key files and modes as people type, copy and leave them: each works, or `start --check` refuses it in the words of
 // `start`.
 
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -92,11 +93,11 @@ extension NetworkTests {
     /// Prints what `start --check` says, and fails unless it changes nothing and `start` says the same.
     private static let bothRefuse: String = """
       before=$(listing "$HOME")
-      checked=$(timeout 8 $user /proc/self/fd/9 start --check --config "$HOME/novation.toml" 2>&1) || code=$?
+      checked=$(timeout \(Int(Timeout.hang) / 3) $user /proc/self/fd/9 start --check --config "$HOME/novation.toml" 2>&1) || code=$?
       echo "$checked"
       test "${code:-0}" = 1
       test "$before" = "$(listing "$HOME")"
-      started=$(timeout 8 $user /proc/self/fd/9 start --config "$HOME/novation.toml" 2>&1) || echo "$started" >&2
+      started=$(timeout \(Int(Timeout.hang) / 3) $user /proc/self/fd/9 start --config "$HOME/novation.toml" 2>&1) || echo "$started" >&2
       test "$checked" = "$started"
       """
 
@@ -120,8 +121,9 @@ extension NetworkTests {
     @Test func aPipeIsReadIfItHasAWriterAndRefusedOtherwise() {
       defer { home.remove() }
       let pipe: String = "mv genesis.json g; mkfifo -m 666 genesis.json\n"
-      let check: String = "timeout 20 $user /proc/self/fd/9 start --check --config novation.toml"
-      let written: Program.Result = home.reset(then: pipe + "timeout 20 cp g genesis.json &\n" + check)
+      let check: String = "timeout \(Int(Timeout.hang) / 3) $user /proc/self/fd/9 start --check --config novation.toml"
+      let written: Program.Result = home.reset(
+        then: pipe + "timeout \(Int(Timeout.hang) / 3) cp g genesis.json &\n" + check)
       #expect(written.code == 0, written.summary)
       let silent: Program.Result = home.reset(then: pipe + check)
       #expect(silent.code == 1 && silent.error.contains("genesis.json is a named pipe"), silent.summary)

@@ -14,7 +14,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       _ = try devnet.future()
       try #require(
-        Moment.wait(30) { devnet.ask(["query", "instrument", call]).json["instrument"]["markPrice"].decimal != nil })
+        Moment.wait { devnet.ask(["query", "instrument", call]).json["instrument"]["markPrice"].decimal != nil })
       trade(devnet)
       let (alice, bob) = (devnet.account("alice"), devnet.account("bob"))
       for command in [
@@ -81,7 +81,7 @@ extension NetworkTests {
       ])
       try #require(proposed.code == 0, proposed.summary)
       let url = "http://\(devnet.document["nodes"][0]["listener"].text)/"
-      let isShown = Moment.wait(90) {
+      let isShown = Moment.wait {
         Program.runTool(["curl", "-s", "--noproxy", "*", url]).output.contains(">a\u{fffd}b\u{fffd}c\u{fffd}d (1)<")
       }
       #expect(isShown, devnet.logs())
@@ -99,7 +99,7 @@ extension NetworkTests {
       let pictures = ProcessInfo.processInfo.environment["NOVATION_SCREENSHOTS"].map { ["--screenshots", $0] } ?? []
       let script = Package.path("Tests/EndToEnd/Browser/prices.py")
       let result = Program.runTool(
-        ["HOME=\(devnet.folder.directory)", "python3", "-B", script, url] + pictures, seconds: 180)
+        ["HOME=\(devnet.folder.directory)", "python3", "-B", script, url] + pictures)
       #expect(result.code == 0, result.summary)
     }
 

@@ -11,7 +11,7 @@ extension NetworkTests {
       let devnet = try Devnet(["--validators", "1", "--clock-start", "25 March 2026 9am"], nodes: 1)
       defer { devnet.tearDown() }
       try #require(
-        Moment.wait(30) {
+        Moment.wait {
           devnet.api(0).get("/v1/instruments").json["instruments"].list.allSatisfy { $0["markPrice"].decimal != nil }
         })
       try body(devnet)

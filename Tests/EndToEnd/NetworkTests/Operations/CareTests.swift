@@ -13,7 +13,7 @@ extension NetworkTests {
     private let journal: String
 
     init() throws {
-      devnet = try Devnet(Devnet.lively)
+      devnet = try Devnet()
       config = devnet.home(3) + "/novation.toml"
       database = devnet.home(3) + "/ledger/state/ledger.mdb"
       journal = devnet.home(3) + "/ledger/journal"
@@ -84,7 +84,7 @@ extension NetworkTests {
       #expect(doctor().findings["journal"] == "fine", "what it has promised stays with it")
 
       #expect(devnet.restart(3).code == 0)
-      #expect(devnet.advances([0, 1, 2, 3], seconds: 30), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3]), devnet.logs())
       #expect(devnet.agrees(), devnet.logs())
     }
 
@@ -99,7 +99,7 @@ extension NetworkTests {
       devnet.folder.write("other.json", other)
       try devnet.configure(3, devnet.directory + "/genesis.json", devnet.folder.path("other.json"))
       try FileManager.default.removeItem(atPath: devnet.home(3) + "/ledger/state")
-      let refused = devnet.run(["start", "--config", config], seconds: 20)
+      let refused = devnet.run(["start", "--config", config])
       #expect(refused.code == 1 && refused.error.contains("another chain"), refused.summary)
     }
 
@@ -126,11 +126,11 @@ extension NetworkTests {
       let log = FileManager.default.contents(atPath: devnet.home(3) + "/log") ?? Data()
       #expect(String(decoding: log, as: UTF8.self).contains("quarantining it"), devnet.logs())
       #expect(devnet.place("buy", future.name, "0.02", at: future.low, node: 3).code == 0)
-      #expect(devnet.advances([0, 1, 2, 3], seconds: 30) && devnet.agrees(), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
       #expect(devnet.api(3).status["warnings"].list.contains { $0.text.contains("damaged-") })
       // It votes as before: the network goes on without another.
       #expect(devnet.signal(SIGKILL, 0))
-      #expect(devnet.advances([1, 2, 3], seconds: 30), devnet.logs())
+      #expect(devnet.advances([1, 2, 3]), devnet.logs())
 
       try damage()
       #expect(doctor().findings["quarantine"] == "warning")
@@ -145,7 +145,7 @@ extension NetworkTests {
       let future = try devnet.future()
       // A compressed block cannot be found in the file, but its certificate can.
       var height: Int = 0
-      let isCertified: Bool = Moment.wait(60) {
+      let isCertified: Bool = Moment.wait {
         height = devnet.place("buy", future.name, "0.01", at: future.low, node: 3, ["--proven"]).json["height"].integer
         return height > 0 && devnet.api(3).get("/v1/certificates/\(height)").json["height"].integer == height
       }
@@ -174,7 +174,7 @@ extension NetworkTests {
       let emptied = devnet.run(["restore", "--config", config, "--from-peers", "--json"])
       #expect(emptied.code == 0 && emptied.json["kept"].text.contains("damaged-"), emptied.summary)
       #expect(devnet.restart(3).code == 0, devnet.logs())
-      #expect(devnet.advances([0, 1, 2, 3], seconds: 30) && devnet.agrees(), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
       #expect(devnet.api(3).get(path).body == devnet.api(0).get(path).body)
       #expect(doctor().code == 0, doctor().text)
     }
@@ -237,7 +237,7 @@ extension NetworkTests {
       #expect(restored.json["restored"]["height"].integer == third.json["backup"]["height"].integer)
       #expect(doctor().findings["events"] == "fine")
       #expect(devnet.restart(3).code == 0)
-      #expect(devnet.advances([0, 1, 2, 3], seconds: 30) && devnet.agrees(), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
       for height in [1, 50, history[1]["firstHeight"].integer] {
         let path = "/v1/blocks/\(height)"
         #expect(devnet.api(3).get(path).body == devnet.api(0).get(path).body)
@@ -276,7 +276,7 @@ extension NetworkTests {
         try FileManager.default.attributesOfItem(atPath: database)[.size] as? Int == done.json["bytesAfter"].integer)
       #expect(doctor().code == 0, doctor().text)
       #expect(
-        devnet.restart(3).code == 0 && devnet.advances([0, 1, 2, 3], seconds: 30) && devnet.agrees(), devnet.logs())
+        devnet.restart(3).code == 0 && devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
       #expect(devnet.api(3).get("/v1/blocks/20").status == 404 && devnet.api(0).get("/v1/blocks/20").status == 200)
     }
 
@@ -299,7 +299,7 @@ extension NetworkTests {
       let restored = devnet.run(["restore", "--config", config, "--from", snapshot, "--json"])
       #expect(restored.code == 0, restored.summary)
       #expect(devnet.restart(3).code == 0)
-      #expect(devnet.advances([0, 1, 2, 3], seconds: 30) && devnet.agrees(), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
       #expect(devnet.api(3).get("/v1/blocks/\(height)").status == 404)
       #expect(devnet.api(3).get("/v1/events?from=\(height)").status == 410)
       #expect(devnet.api(0).get("/v1/events?from=\(height)").status == 200)

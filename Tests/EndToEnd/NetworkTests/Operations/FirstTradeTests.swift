@@ -54,7 +54,7 @@ extension NetworkTests {
 
       let api = API(socket: shell.folder.path("alpha/novation.sock"))
       var call = JSON.null
-      let isOpen = Moment.wait(90) {
+      let isOpen = Moment.wait {
         let all = api.get("/v1/instruments?consistency=local&kind=call&strike=100000").json["instruments"].list
         call = all.max { $0["expiry"].text < $1["expiry"].text } ?? .null
         return call["markPrice"].decimal != nil && call["state"].text == "open"
@@ -95,7 +95,7 @@ private final class Shell {
 
   deinit {
     for process in background where process.isRunning { kill(process.processIdentifier, SIGKILL) }
-    _ = Moment.wait(10) { !background.contains { $0.isRunning } }
+    _ = Moment.wait { !background.contains { $0.isRunning } }
     folder.remove()
   }
 

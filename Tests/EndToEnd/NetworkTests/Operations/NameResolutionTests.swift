@@ -22,7 +22,7 @@ extension NetworkTests {
       let began: Double = Moment.now
       for node in 0..<3 {
         try network.start(node)
-        try #require(Moment.wait(20) { network.queries(for: "hung.test") > node }, devnet.logs())
+        try #require(Moment.wait { network.queries(for: "hung.test") > node }, devnet.logs())
       }
       try #require(network.makesBlocks(), devnet.logs())
       // One lookup a node, which the C library repeats every 30 s, however many dials wait for it.
@@ -42,7 +42,7 @@ extension NetworkTests {
       try #require(network.makesBlocks(), devnet.logs())
 
       let report: String = "the name servers in /etc/resolv.conf did not answer"
-      #expect(Moment.wait(20) { devnet.log(0).contains(report) }, devnet.logs())
+      #expect(Moment.wait { devnet.log(0).contains(report) }, devnet.logs())
       let lines: [Substring] = devnet.log(0).split(separator: "\n").filter { $0.contains(report) }
       #expect(lines.count == 1 && lines.allSatisfy { $0.contains("hung.test") }, devnet.logs())
       for node in 0..<3 { #expect(network.stop(node), devnet.logs()) }
@@ -63,7 +63,7 @@ extension NetworkTests {
         try network.start(node)
       }
       #expect(network.makesBlocks(), devnet.logs())
-      #expect(Moment.wait(20) { devnet.log(1).contains("node1.test:8080") }, devnet.logs())
+      #expect(Moment.wait { devnet.log(1).contains("node1.test:8080") }, devnet.logs())
     }
 
     @Test func noModuleOfTheHostIsLoaded() throws {
@@ -90,7 +90,7 @@ extension NetworkTests {
       try file.write(contentsOf: Data((nsswitch + "# changed\n").utf8))
       try file.close()
       let asked: Int = network.queries(for: "missing.test")
-      #expect(Moment.wait(20) { network.queries(for: "missing.test") > asked + 6 })
+      #expect(Moment.wait { network.queries(for: "missing.test") > asked + 6 })
       for node in 0..<3 { #expect(network.libraries(of: node) == [], devnet.logs()) }
 
       // The command line resolves the same way: it gets as far as a port on which nobody listens.

@@ -19,7 +19,7 @@ extension NetworkTests {
       let script = script.replacingOccurrences(of: "127.0.0.1:748", with: "127.0.0.1:\(base / 10)")
       let bin = URL(fileURLWithPath: try #require(Program.path)).deletingLastPathComponent().path
       let setting = "set -eu; export PATH=\(bin):$PATH HOME=\(folder.directory) NO_COLOR=1 D=\(directory)\n"
-      return Program.runTool(["bash", "-c", setting + script], seconds: 120)
+      return Program.runTool(["bash", "-c", setting + script])
     }
 
     private func api(_ home: String) -> API { API(socket: "\(directory)/\(home)/novation.sock") }
@@ -36,12 +36,12 @@ extension NetworkTests {
     private func tearDown() {
       func running() -> [pid_t] { Nodes.processes(below: directory + "/") }
       for pid in running() { kill(pid, SIGKILL) }
-      _ = Moment.wait(30) { running().isEmpty }
+      _ = Moment.wait { running().isEmpty }
       folder.remove()
     }
 
     private func novation(_ arguments: [String]) -> Program.Result {
-      Program.run(arguments, home: folder.directory)
+      Program.withFreshPrices { Program.run(arguments, home: folder.directory) }
     }
 
     private func place(_ side: String, _ instrument: String, at price: String, by key: String, on home: String)
@@ -76,7 +76,7 @@ extension NetworkTests {
           try #require(resting.code == 0, resting.summary)
           former.order = resting.json["orders"][0]["id"].text
           let height = resting.json["height"].integer
-          #expect(Moment.wait(30) { api("node0").status["storedHeight"].integer > height + 2 })
+          #expect(Moment.wait { api("node0").status["storedHeight"].integer > height + 2 })
           former.status = api("node0").status
           former.accounts = try accounts(on: "node0")
         case 3:
@@ -87,7 +87,7 @@ extension NetworkTests {
         default: break
         }
       }
-      #expect(Moment.wait(60) { api("node0").status["groupKey"].text.count == 64 }, logs())
+      #expect(Moment.wait { api("node0").status["groupKey"].text.count == 64 }, logs())
       let status = api("node0").status
       #expect(status["height"].integer > former.status["height"].integer, logs())
       #expect(status["chainId"].text != former.status["chainId"].text)
@@ -105,7 +105,7 @@ extension NetworkTests {
       ])
       #expect(cancelled.code == 0, cancelled.summary)
       let goal = api("next3").height + 3
-      #expect(Moment.wait(30) { names.allSatisfy { api($0).height >= goal } }, logs())
+      #expect(Moment.wait { names.allSatisfy { api($0).height >= goal } }, logs())
       let height = names.map { api($0).status["storedHeight"].integer }.min() ?? 0
       #expect(Set(names.map { api($0).get("/v1/blocks/\(height)").json["stateRoot"].text }).count == 1)
       // A second time it is refused: this node may have voted.
@@ -118,7 +118,7 @@ extension NetworkTests {
     private func loseTheDisk(of name: String) throws {
       let home = "\(directory)/\(name)"
       for pid in Nodes.processes(below: home + "/") { kill(pid, SIGTERM) }
-      #expect(Moment.wait(30) { Nodes.processes(below: home + "/").isEmpty }, logs())
+      #expect(Moment.wait { Nodes.processes(below: home + "/").isEmpty }, logs())
       try FileManager.default.removeItem(atPath: home + "/ledger")
       let restore = ["restore", "--config", "\(home)/novation.toml", "--state", "\(directory)/state", "--json"]
       let restored = novation(restore)
@@ -127,7 +127,7 @@ extension NetworkTests {
       let goal = api("node0").height + 3
       let start = "novation start --config \"$D/\(name)/novation.toml\" >> \"$D/\(name)/log\" 2>&1 &"
       #expect(try run(start).code == 0)
-      #expect(Moment.wait(30) { api(name).height >= goal }, logs())
+      #expect(Moment.wait { api(name).height >= goal }, logs())
     }
 
     /// What the accounts of the traders are worth without what prices change.

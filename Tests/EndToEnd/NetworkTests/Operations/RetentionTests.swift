@@ -28,7 +28,7 @@ extension NetworkTests {
     }
 
     @Test func aSmallMapIsHonouredAndWarnedOf() throws {
-      #expect(Moment.wait(30) { devnet.api(2).status["ledger"]["growthBytesPerDay"].integer > 0 })
+      #expect(Moment.wait { devnet.api(2).status["ledger"]["growthBytesPerDay"].integer > 0 })
       #expect(devnet.api(2).status["ledger"]["limitedBy"].text == "disk")
       #expect(devnet.signal(SIGTERM, 2))
       try setMapSize("48MiB", of: 2)
@@ -57,10 +57,10 @@ extension NetworkTests {
       let trial: Program.Result = devnet.run(["prune", "--config", configuration(3), "--dry-run", "--json"])
       #expect(trial.json["forgotten"].integer > 0 && trial.json["kept"].integer >= 100, trial.summary)
       try #require(devnet.restart(3).code == 0, devnet.logs())
-      #expect(Moment.wait(30) { devnet.api(3).get("/v1/blocks/30").status == 404 }, devnet.logs())
+      #expect(Moment.wait { devnet.api(3).get("/v1/blocks/30").status == 404 }, devnet.logs())
       #expect(devnet.api(0).get("/v1/blocks/30").status == 200)
       // Growth is known only after five seconds of blocks.
-      #expect(Moment.wait(30) { devnet.run(["status", "--socket", devnet.socket(3)]).output.contains("not growing") })
+      #expect(Moment.wait { devnet.run(["status", "--socket", devnet.socket(3)]).output.contains("not growing") })
       #expect(try gauge("novation_ledger_days_left", of: 3) == .infinity)
       #expect(growthFinding(of: 3)?["detail"].text.contains("not growing") == true)
       #expect(devnet.advances([3]) && devnet.agrees(), devnet.logs())
@@ -83,7 +83,7 @@ extension NetworkTests {
       try #require(Program.runTool(["cp", "-a", ledger + ".moved/.", ledger]).code == 0)
       try #require(devnet.restart(0).code == 0, devnet.logs())
       try #require(Program.runTool(["fallocate", "-l", "75M", ledger + "/other"]).code == 0)
-      #expect(Moment.wait(40) { !devnet.isAlive(0) }, devnet.logs())
+      #expect(Moment.wait { !devnet.isAlive(0) }, devnet.logs())
       #expect(devnet.log(0).contains("32 MiB are reserved for the journal and logs"), devnet.logs())
       unlink(ledger + "/other")
       #expect(devnet.restart(0).code == 0 && devnet.advances([0]) && devnet.agrees(), devnet.logs())

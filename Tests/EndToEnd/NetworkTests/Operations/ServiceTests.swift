@@ -61,7 +61,7 @@ extension NetworkTests {
         grew("novation_requests_total", ["route": "NotFound", "status": "404"]) == 1, "no path that a client made up")
       #expect(grew("novation_block_finality_seconds_count") > 0)
       let commits = try #require(before.value("novation_commit_seconds_count", [:]))
-      #expect(Moment.wait(30) { (devnet.api(0).metric("novation_commit_seconds_count") ?? 0) > commits })
+      #expect(Moment.wait { (devnet.api(0).metric("novation_commit_seconds_count") ?? 0) > commits })
       #expect(grew("novation_journal_write_seconds_count") > 0)
       #expect((after.value("novation_open_interest_contracts") ?? 0) > 0)
       #expect((after.value("process_resident_memory_bytes") ?? 0) > 1e6)
@@ -72,7 +72,7 @@ extension NetworkTests {
     @Test(arguments: ["deploy/monitoring/prometheus.rules.yml", "deploy/monitoring/grafana.json"])
     func everyMetricThatIsWatchedExists(_ file: String) throws {
       // A new chain has no estimate for its first few seconds.
-      #expect(Moment.wait(30) { devnet.api(0).metric("novation_ledger_days_left") != nil })
+      #expect(Moment.wait { devnet.api(0).metric("novation_ledger_days_left") != nil })
       let text = Package.text(file)
       let page = try metrics()
       let served = Set(page.families.keys).union(page.families.values.flatMap { $0.samples.map(\.name) })
@@ -93,7 +93,12 @@ extension NetworkTests {
         #expect(top.output.contains(part), top.summary)
       }
       #expect(!top.output.contains("\u{1b}"))
-      let document = devnet.run(["top", "--json", "--socket", devnet.socket(0)])
+      // The interval that it measures may be one without a block.
+      var document = top
+      _ = Moment.wait {
+        document = devnet.run(["top", "--json", "--socket", devnet.socket(0)])
+        return document.json["perSecond"]["blocks"] != JSON.number(0)
+      }
       #expect(document.code == 0 && document.error.isEmpty, document.summary)
       #expect(document.json.keys == ["status", "validators", "oracle", "liquidations", "perSecond"], document.summary)
       guard case .number(let blocks) = document.json["perSecond"]["blocks"] else {
@@ -120,7 +125,7 @@ extension NetworkTests {
   /// One node of a network, stopped and started again in other circumstances.
   @Suite(.serialized) struct ServiceTests {
     private let devnet: Devnet
-    init() throws { devnet = try Devnet(Devnet.lively) }
+    init() throws { devnet = try Devnet() }
 
     @Test func theListenerServesReadsAlone() throws {
       defer { devnet.tearDown() }
@@ -160,7 +165,7 @@ extension NetworkTests {
       try devnet.configure(3, "keep_blocks = 1000000", "keep_blocks = 100")
       #expect(devnet.restart(3).code == 0, devnet.logs())
       try devnet.grow(beyond: 110, on: 3)
-      #expect(Moment.wait(30) { devnet.api(3).get("/v1/blocks/3").status == 404 }, devnet.logs())
+      #expect(Moment.wait { devnet.api(3).get("/v1/blocks/3").status == 404 }, devnet.logs())
       #expect(devnet.api(3).get("/v1/blocks/100").status == 200)
       #expect(devnet.api(0).get("/v1/blocks/3").status == 200)
       #expect(devnet.restart(3).code == 0 && devnet.advances([3]) && devnet.agrees(), devnet.logs())
@@ -176,14 +181,14 @@ extension NetworkTests {
       try devnet.configure(1, "level = \"info\"", "level = \"debug\"")
       try devnet.configure(1, "streams = 1024", "streams = 5")
       kill(pid, SIGHUP)
-      #expect(Moment.wait(30) { devnet.log(1).contains("needs a restart=limits.streams") }, devnet.logs())
+      #expect(Moment.wait { devnet.log(1).contains("needs a restart=limits.streams") }, devnet.logs())
       // A peer that comes back is told at the level debug.
       #expect(devnet.signal(SIGTERM, 0))
       #expect(devnet.restart(0).code == 0)
-      #expect(Moment.wait(30) { devnet.log(1).contains(" debug ") }, devnet.logs())
+      #expect(Moment.wait { devnet.log(1).contains(" debug ") }, devnet.logs())
       try devnet.configure(1, "level = \"debug\"", "level = \"loud\"")
       kill(pid, SIGHUP)
-      #expect(Moment.wait(30) { devnet.log(1).contains("keeping the current configuration") }, devnet.logs())
+      #expect(Moment.wait { devnet.log(1).contains("keeping the current configuration") }, devnet.logs())
       #expect(devnet.isAlive(1) && devnet.advances([1]), devnet.logs())
     }
 
@@ -237,7 +242,7 @@ extension NetworkTests {
       try node.run()
       var isAnswering = false
       var messages: [String] = []
-      let became = Moment.wait(30, every: 0.02) {
+      let became = Moment.wait(every: 0.02) {
         guard let message = manager.receive() else { return false }
         messages.append(message)
         guard message.contains("READY=1") else { return false }
@@ -248,14 +253,14 @@ extension NetworkTests {
       #expect(messages[0].contains("EXTEND_TIMEOUT_USEC="), "\(messages)")
       var fed = 0
       #expect(
-        Moment.wait(30, every: 0.02) {
+        Moment.wait(every: 0.02) {
           guard let message = manager.receive() else { return false }
           if message.hasPrefix("WATCHDOG=1\nSTATUS=height ") { fed += 1 }
           return fed >= 5
         })
       node.terminate()
       var isStopping = false
-      _ = Moment.wait(30, every: 0.02) {
+      _ = Moment.wait(every: 0.02) {
         if manager.receive()?.contains("STOPPING=1") == true { isStopping = true }
         return isStopping
       }

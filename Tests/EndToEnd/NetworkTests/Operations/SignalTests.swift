@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -18,11 +19,11 @@ extension NetworkTests {
       try ForegroundNode(devnet.home(1) + "/novation.toml", log: devnet.folder.path("observer"))
     }
 
-    private var observerAnswers: Bool { devnet.api(1).get("/healthz", seconds: 2).status == 200 }
+    private var observerAnswers: Bool { devnet.api(1).get("/healthz").status == 200 }
 
     /// Sends SIGHUP every millisecond until `isDone` holds. False if the node ends first or time runs out.
     private func reloadRepeatedly(_ node: ForegroundNode, until isDone: () -> Bool) -> Bool {
-      let deadline: Double = Moment.now + 60
+      let deadline: Double = Moment.now + Timeout.hang
       while node.exitCode == nil, Moment.now < deadline {
         for _ in 0..<20 {
           node.send(SIGHUP)
@@ -48,7 +49,7 @@ extension NetworkTests {
 
       let node: ForegroundNode = try startObserver()
       var writer: Int32 = -1
-      let isReading: Bool = Moment.wait(30) {
+      let isReading: Bool = Moment.wait {
         writer = open(pipe, O_WRONLY | O_NONBLOCK | O_CLOEXEC)
         return writer >= 0
       }
@@ -61,7 +62,7 @@ extension NetworkTests {
       let password: String = devnet.folder.read("password")
       #expect(write(writer, password, password.utf8.count) == password.utf8.count)
       close(writer)
-      _ = Moment.wait(30) { node.exitCode != nil || node.log.contains("log.level=debug") }
+      _ = Moment.wait { node.exitCode != nil || node.log.contains("log.level=debug") }
       #expect(node.log.contains("log.level=debug") && observerAnswers, node.summary)
     }
 
@@ -73,7 +74,7 @@ extension NetworkTests {
       try devnet.configure(0, "heartbeat = \"1s\"", "heartbeat = \"100ms\"")
       #expect(devnet.restart(0).code == 0, devnet.logs())
       try devnet.grow(beyond: 110, on: 0)
-      try #require(Moment.wait(120) { devnet.api(0).get("/v1/blocks/3").status == 404 && devnet.api(0).height > 100 })
+      try #require(Moment.wait { devnet.api(0).get("/v1/blocks/3").status == 404 && devnet.api(0).height > 100 })
       try expectReloadsAreSurvived()
       try expectAStopCancelsTheRestart()
     }
@@ -85,7 +86,7 @@ extension NetworkTests {
       kill(validator, SIGSTOP)
       defer { kill(validator, SIGCONT) }
       let node: ForegroundNode = try startObserver()
-      try #require(Moment.wait(30) { observerAnswers }, node.summary)
+      try #require(Moment.wait { observerAnswers }, node.summary)
       prepare()
       return node
     }
@@ -95,7 +96,7 @@ extension NetworkTests {
       let restarted: Bool = reloadRepeatedly(node) { node.log.components(separatedBy: "node started").count > 2 }
       #expect(restarted, node.summary)
       guard restarted else { return }
-      #expect(Moment.wait(30) { devnet.api(1).height > 100 }, node.summary)
+      #expect(Moment.wait { devnet.api(1).height > 100 }, node.summary)
       node.send(SIGTERM)
       #expect(node.waitForExit() == 0, node.summary)
     }
@@ -110,7 +111,10 @@ extension NetworkTests {
         )
       }
       defer { withExtendedLifetime(client) {} }
-      try #require(Moment.wait(60, every: 0.02) { Socket(unix: devnet.socket(1)) == nil }, node.summary)
+      let isRestarting = Moment.wait(every: 0.02) {
+        Socket(unix: devnet.socket(1)) == nil || node.log.components(separatedBy: "node started").count > 2
+      }
+      try #require(isRestarting, node.summary)
       node.send(SIGTERM)
       // On a slow machine the signal may reach the new program instead, which it ends outright.
       let code: Int32? = node.waitForExit()

@@ -20,7 +20,7 @@ extension NetworkTests {
     private func expectRivalRefused(
       _ reason: String, _ options: [String] = [], at place: SourceLocation = #_sourceLocation
     ) {
-      let result: Program.Result = devnet.run(["start", "--config", rivalConfiguration] + options, seconds: 10)
+      let result: Program.Result = devnet.run(["start", "--config", rivalConfiguration] + options)
       #expect(result.code == 1, result.summary, sourceLocation: place)
       #expect(result.error.contains(path) && result.error.contains(reason), result.summary, sourceLocation: place)
     }
@@ -58,7 +58,7 @@ extension NetworkTests {
       #expect(devnet.signal(SIGKILL, 0))
       #expect(inode() != nil)
       let rival: ForegroundNode = try ForegroundNode(rivalConfiguration, log: devnet.folder.path("rival"))
-      #expect(Moment.wait(30) { devnet.api(0).get("/healthz").status == 200 }, rival.summary)
+      #expect(Moment.wait { devnet.api(0).get("/healthz").status == 200 }, rival.summary)
       // `devnet down` cleans up after its own nodes only.
       devnet.run(["devnet", "down", "--dir", devnet.directory])
       #expect(devnet.api(0).get("/healthz").status == 200, rival.summary)
@@ -74,8 +74,8 @@ extension NetworkTests {
       let nodes: [ForegroundNode] = try [0, 1].map {
         try ForegroundNode(devnet.home($0) + "/novation.toml", log: devnet.folder.path("log\($0)"))
       }
-      try #require(Moment.wait(30) { nodes.contains { $0.exitCode != nil } })
-      #expect(Moment.wait(30) { devnet.api(0).get("/healthz").status == 200 })
+      try #require(Moment.wait { nodes.contains { $0.exitCode != nil } })
+      #expect(Moment.wait { devnet.api(0).get("/healthz").status == 200 })
       #expect(nodes.compactMap(\.exitCode) == [1])
       #expect(nodes.contains { $0.log.contains("in use") })
     }
@@ -92,7 +92,7 @@ extension NetworkTests {
       for bytes in [95, 97, 99, 101, 103] {
         try configure(bytes: bytes)
         let node: ForegroundNode = try ForegroundNode(rivalConfiguration, log: devnet.folder.path("long"))
-        _ = Moment.wait(30) { node.exitCode != nil || API(socket: configured).get("/healthz").status == 200 }
+        _ = Moment.wait { node.exitCode != nil || API(socket: configured).get("/healthz").status == 200 }
         node.send(SIGINT)
         #expect(node.waitForExit() == 0, node.summary)
       }

@@ -41,12 +41,13 @@ final class Devnet: Sendable {
 
   // MARK: Commands
 
+  /// Waits for fresh prices if the command needs them. A test of stale prices uses `Program.run`.
   @discardableResult func run(
     _ arguments: [String], input: String? = nil, seconds: Double = Timeout.hang, columns: Int? = nil
-  )
-    -> Program.Result
-  {
-    Program.run(arguments, home: folder.directory, input: input, seconds: seconds, columns: columns)
+  ) -> Program.Result {
+    Program.withFreshPrices {
+      Program.run(arguments, home: folder.directory, input: input, seconds: seconds, columns: columns)
+    }
   }
 
   /// A command that talks to a node, with `--json`.
@@ -79,7 +80,7 @@ final class Devnet: Sendable {
   func future() throws -> (name: String, mark: Int, low: String) {
     var found: (name: String, mark: Int)?
     _ = Moment.wait {
-      let all = api(0).get("/v1/instruments?consistency=local").json["instruments"].list
+      let all = api(0).get("/v1/instruments?consistency=local&underlying=BTC&kind=future").json["instruments"].list
       let futures = all.filter { $0["kind"].text == "future" && $0["underlying"].text == "BTC" }
       guard let last = futures.max(by: { $0["expiry"].text < $1["expiry"].text }) else { return false }
       found = last["markPrice"].decimal.map { (last["name"].text, NSDecimalNumber(decimal: $0).intValue) }

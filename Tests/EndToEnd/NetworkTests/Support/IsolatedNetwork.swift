@@ -9,6 +9,9 @@ final class IsolatedNetwork {
   static let isAvailable: Bool =
     Program.runTool(["unshare", "--net", "--mount", "ip", "link", "set", "lo", "up"]).code == 0
 
+  /// Two such waits together are shorter than a hung lookup of 150 s, so what ends within them has not waited for one.
+  private static let patienceSeconds: Double = 70
+
   let devnet: Devnet
   /// The peer port of each validator.
   let ports: [String]
@@ -73,8 +76,8 @@ final class IsolatedNetwork {
 
   /// Whether validators 0 to 2 answer and then add blocks, which takes all three.
   func makesBlocks() -> Bool {
-    Moment.wait { (0..<3).allSatisfy { devnet.api($0).height > 0 } }
-      && devnet.advances([0, 1, 2], by: 5)
+    Moment.wait(Self.patienceSeconds) { (0..<3).allSatisfy { devnet.api($0).height > 0 } }
+      && devnet.advances([0, 1, 2], by: 5, seconds: Self.patienceSeconds)
   }
 
   /// Runs a command of the executable in the namespaces.
@@ -84,7 +87,7 @@ final class IsolatedNetwork {
   func stop(_ node: Int) -> Bool {
     guard let process = nodes[node], process.isRunning else { return false }
     kill(process.processIdentifier, SIGTERM)
-    return Moment.wait { !process.isRunning } && process.terminationStatus == 0
+    return Moment.wait(Self.patienceSeconds) { !process.isRunning } && process.terminationStatus == 0
   }
 
   /// The shared libraries that a node has loaded; nil if it does not run.

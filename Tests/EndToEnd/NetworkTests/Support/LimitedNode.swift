@@ -35,7 +35,7 @@ struct LimitedNode {
     try #require(devnet.signal(SIGTERM, Self.index))
     var text: String = configuration
     for (key, value) in [
-      ("idle_timeout", "\"10s\""), ("streams", "\(Self.streams)"), ("concurrent_requests", "\(Self.requests)"),
+      ("streams", "\(Self.streams)"), ("concurrent_requests", "\(Self.requests)"),
     ] {
       text = text.replacing(try Regex("\n\(key) = [^\n]*"), with: "\n\(key) = \(value)")
     }

@@ -35,6 +35,10 @@ enum Program {
     /// The one JSON document that `--json` prints.
     var json: JSON { JSON.parse(output) ?? .null }
     var errorLines: [Substring] { error.split(separator: "\n").filter { !$0.hasPrefix("warning:") } }
+    /// Whether the chain rejected the transaction because its prices were too old.
+    var hasStalePrice: Bool {
+      code == 1 && (error.contains("oracle price is too old") || json["error"]["code"].text == "stalePrice")
+    }
     var summary: Comment {
       Comment(rawValue: "exit code \(code)\n\(output.prefix(2000))\n\(error.prefix(2000))")
     }
@@ -49,6 +53,16 @@ enum Program {
     let environment = ["HOME=\(home)", "XDG_DATA_HOME=\(home)", "PATH=/usr/bin:/bin", "NO_COLOR=1"]
     let width = columns.map { ["COLUMNS=\($0)"] } ?? []
     return execute(path, arguments, environment + width, input: input, seconds: seconds)
+  }
+
+  /// Repeats a command while it is rejected for stale prices, which a pause of three seconds causes on any network.
+  static func withFreshPrices(_ command: () -> Result) -> Result {
+    var result = Result(code: 127, output: "", error: "not run")
+    _ = Moment.wait(every: 0.5) {
+      result = command()
+      return !result.hasStalePrice
+    }
+    return result
   }
 
   /// Runs another program of this machine, found like a shell finds it.

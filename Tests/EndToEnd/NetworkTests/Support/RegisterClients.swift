@@ -7,6 +7,7 @@ import Glibc
 import Primitives
 import Simulator
 import Sodium
+import TestSupport
 import Testing
 import Wire
 
@@ -48,6 +49,7 @@ final class RegisterClients: @unchecked Sendable {
           case 0...2: write(register, at: node, by: client)
           case let number: read(levels[Int(number) - 3], register, at: node, by: client)
           }
+          if !TestVolume.isFull { usleep(100_000) }
         }
         finished.leave()
       }
@@ -65,7 +67,7 @@ final class RegisterClients: @unchecked Sendable {
   // MARK: Operations
 
   /// Whether it was acknowledged in time. If not, it may have happened, and may happen still.
-  @discardableResult func write(_ register: Int, at node: Int, by client: Int) -> Bool {
+  @discardableResult func write(_ register: Int, at node: Int, by client: Int, seconds: Double = 2) -> Bool {
     let (number, value) = lock.withLock {
       record.lastValue += 1
       let number = record.history.begin(
@@ -73,8 +75,9 @@ final class RegisterClients: @unchecked Sendable {
       return (number, record.lastValue)
     }
     let answer = devnet.api(node).post(
-      "/v1/transactions?timeout=2", type: "application/octet-stream", transaction(value, by: owners[register]),
-      seconds: 3)
+      "/v1/transactions?timeout=\(Int(seconds))", type: "application/octet-stream",
+      transaction(value, by: owners[register]),
+      seconds: seconds + 1)
     guard answer.status == 200, answer.json["status"].text == "final" else { return false }
     let height = Height(clamping: answer.json["height"].integer)
     lock.withLock {

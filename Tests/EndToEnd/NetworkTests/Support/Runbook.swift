@@ -23,7 +23,7 @@ struct Runbook {
   }
 
   /// Runs the next commands of the page, which have to succeed.
-  func run(_ place: Int, seconds: Double = Timeout.hang) throws -> Program.Result {
+  func run(_ place: Int, seconds: Double = 4 * Timeout.hang) throws -> Program.Result {
     try succeed(blocks[place], seconds: seconds)
   }
 

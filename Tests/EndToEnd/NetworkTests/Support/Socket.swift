@@ -6,6 +6,9 @@ import Glibc
 import Testing
 
 final class Socket {
+  /// Half of a node's idle timeout, in seconds: a connection that ends within it did not end for being idle.
+  static let beforeIdleTimeout: Double = 30
+
   private let descriptor: Int32
 
   init?(unix path: String) {
@@ -53,12 +56,12 @@ final class Socket {
   /// A loopback port that is reserved for this test process.
   static func freePort() -> Int { Int(Ports.reserve()) }
 
-  /// False if the other side has gone, has answered already, or takes nothing more for five seconds.
-  @discardableResult func send(_ bytes: [UInt8], stopsAtAnswer: Bool = true) -> Bool {
+  /// False if the other side has gone, has answered already, or takes nothing more for `seconds`.
+  @discardableResult func send(_ bytes: [UInt8], stopsAtAnswer: Bool = true, seconds: Double = Timeout.hang) -> Bool {
     var sent = 0
     while sent < bytes.count {
       var poller = pollfd(fd: descriptor, events: Int16(stopsAtAnswer ? POLLIN | POLLOUT : POLLOUT), revents: 0)
-      guard poll(&poller, 1, 5_000) > 0, poller.revents & Int16(POLLOUT) != 0 else { return false }
+      guard poll(&poller, 1, Int32(seconds * 1000)) > 0, poller.revents & Int16(POLLOUT) != 0 else { return false }
       if poller.revents & Int16(POLLIN) != 0, sent > 0 { return false }
       let count = bytes.withUnsafeBytes { buffer in
         Glibc.send(
@@ -71,6 +74,12 @@ final class Socket {
   }
 
   @discardableResult func send(_ text: String) -> Bool { send(Array(text.utf8)) }
+
+  /// Whether the other side of a Unix socket has closed it. Reads nothing.
+  var isHungUp: Bool {
+    var poller = pollfd(fd: descriptor, events: 0, revents: 0)
+    return poll(&poller, 1, 0) > 0 && poller.revents & Int16(POLLHUP) != 0
+  }
 
   /// Says that nothing more will be sent.
   func finishSending() { shutdown(descriptor, Int32(SHUT_WR)) }

@@ -113,7 +113,7 @@ extension NetworkTests {
       #expect(parts["transfers"].text == "-12.500000" && profit["coverage"]["complete"].flag)
       #expect(
         try number(parts["opening"]) + number(parts["transfers"]) + number(totals["net"]) == number(parts["equity"]))
-      let agrees = Moment.wait(30) {
+      let agrees = Moment.wait {
         let (account, profit) = (devnet.api(0).get("/v1/accounts/\(devnet.account("alice"))"), pnl("alice"))
         return account.json["margin"]["equity"] == profit.json["reconciliation"]["equity"]
       }
@@ -167,7 +167,7 @@ extension NetworkTests {
       }
       let stream = try #require(Socket(unix: devnet.socket(1)))
       stream.send("GET /v1/stream?topics=trades&instruments=\(legs[1])&from=\(height) HTTP/1.1\r\nHost: node\r\n\r\n")
-      let heard = stream.receive(seconds: 30) { String(decoding: $0, as: UTF8.self).contains("takerSide") }
+      let heard = stream.receive { String(decoding: $0, as: UTF8.self).contains("takerSide") }
       let text = String(decoding: heard.bytes, as: UTF8.self)
       #expect(
         text.contains("event: trade\ndata: {\"combo\":\"\(combo)\"") && text.contains("\"takerSide\":\"sell\""),
@@ -175,7 +175,7 @@ extension NetworkTests {
       // A client of all trades has the legs in the combo's event, and must not get them again.
       let whole = try #require(Socket(unix: devnet.socket(1)))
       whole.send("GET /v1/stream?topics=trades,blocks&from=\(height) HTTP/1.1\r\nHost: node\r\n\r\n")
-      let block = whole.receive(seconds: 30) { String(decoding: $0, as: UTF8.self).contains("event: block") }
+      let block = whole.receive { String(decoding: $0, as: UTF8.self).contains("event: block") }
       let kinds = String(decoding: block.bytes, as: UTF8.self).matches(of: /event: (\w+)/).map(\.1)
       #expect(Array(kinds.prefix(2)) == ["comboTrade", "block"])
       let events = try watch("maker2", count: 3, node: 3, ["--from", String(height)])
@@ -250,7 +250,7 @@ extension NetworkTests {
       try devnet.configure(0, "history = \"full\"", "history = \"pruned\"")
       try devnet.configure(0, "keep_blocks = 1000000", "keep_blocks = 100")
       try #require(devnet.restart(0).code == 0, devnet.logs())
-      try #require(Moment.wait(120) { devnet.api(0).get("/v1/heights?time=2020-01-01").json["first"].integer > traded })
+      try #require(Moment.wait { devnet.api(0).get("/v1/heights?time=2020-01-01").json["first"].integer > traded })
 
       let open = devnet.ask(["order", "history", "alice"]).json
       #expect(open["coverage"]["complete"] == .bool(false) && open["coverage"]["fromHeight"].integer > traded)
@@ -271,7 +271,7 @@ extension NetworkTests {
       #expect(export.code == 1 && export.summary.description.contains("pruned"), export.summary)
       // HISTORY-4, although these reads keep saving the index.
       var page = JSON.null
-      let isPruned = Moment.wait(120) {
+      let isPruned = Moment.wait {
         page = devnet.api(0).get("/v1/trades/\(future.name)?limit=1000").json
         return page["trades"] == .array([]) && page["coverage"] != .null
       }

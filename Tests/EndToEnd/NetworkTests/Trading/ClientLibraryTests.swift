@@ -204,7 +204,7 @@ extension NetworkTests {
       else { throw Unexpected() }
     }
 
-    @Test(.timeLimit(.minutes(2))) func ownOrdersAndFillsAreStreamedAndResumed() async throws {
+    @Test(.timeLimit(.minutes(5))) func ownOrdersAndFillsAreStreamedAndResumed() async throws {
       let (node, maker, taker) = try await (connect(2), trader("maker2"), trader("bob"))
       var events = try await node.events(of: maker.account).makeAsyncIterator()
       let placed = try await maker.submit([.place(.sell, "0.3", of: future, at: mark + 50, clientID: 5)])

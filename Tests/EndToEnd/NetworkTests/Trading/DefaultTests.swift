@@ -23,7 +23,7 @@ extension NetworkTests {
           "volatilities": \(Array(repeating: "0.4", count: 9))}
 
           """
-        devnet.run(["oracle", "publish", "--quiet", "--socket", devnet.socket(0)], input: lines)
+        _ = devnet.api(0).post("/v1/oracle/lines", type: "application/x-ndjson", Array(lines.utf8))
         Thread.sleep(forTimeInterval: 0.3)
       }
     }
@@ -35,7 +35,7 @@ extension NetworkTests {
     /// Retries, because a busy machine can let prices go stale.
     private func must(_ line: String, by key: String, input: String? = nil) throws {
       var result: Program.Result?
-      let isDone = Moment.wait(30, every: 0.5) {
+      let isDone = Moment.wait(every: 0.5) {
         result = ask(line, by: key, input: input)
         return result?.code == 0
       }
@@ -56,7 +56,7 @@ extension NetworkTests {
 
     private func move(to price: Int) throws {
       devnet.folder.write("index", String(price))
-      let isMarked = Moment.wait(60) {
+      let isMarked = Moment.wait {
         devnet.api(0).get("/v1/instruments").json["instruments"].list.contains {
           $0["name"].text == future && number($0["markPrice"]) == Double(price)
         }
@@ -81,7 +81,7 @@ extension NetworkTests {
       // These positions lose 148,700 between two scenarios, so that much cannot leave the account.
       try trade(future, 100, at: 100_000, buyer: "maker2", seller: "maker1")
       try trade(wing, 400, at: 5, buyer: "maker2", seller: "maker1")
-      try #require(Moment.wait(30) { account("maker2")["positions"].list.count == 2 })
+      try #require(Moment.wait { account("maker2")["positions"].list.count == 2 })
       #expect(number(account("maker2")["margin"]["initial"]) > 148_700)
 
       // Bob holds a conversion. The gap leaves each of Alice's two sub-accounts a debt of 1,000.
@@ -98,13 +98,13 @@ extension NetworkTests {
 
       // One is sold to the bid, for 100 of slippage and 241 of fees. Alice bids for the other, and gets at most 1,213.
       var debtors: [JSON] = []
-      let isOneLeft = Moment.wait(120) {
+      let isOneLeft = Moment.wait {
         debtors = liquidations["liquidations"].list
         return debtors.count == 1 && number(debtors[0]["reward"]) > 200
       }
       try #require(isOneLeft, "\(liquidations.rendered)")
       try must("liquidation bid --account \(debtors[0]["account"].text) --percent 100", by: "alice")
-      try #require(Moment.wait(30) { liquidations["liquidations"] == .array([]) })
+      try #require(Moment.wait { liquidations["liquidations"] == .array([]) })
       let funds = liquidations["funds"]
       let cost = 105_000 - number(funds["insurance"]) - number(funds["houseCapital"])
       #expect(cost > 2_500 && cost < 3_555, "\(funds.rendered)")

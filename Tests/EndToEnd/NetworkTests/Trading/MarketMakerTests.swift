@@ -25,7 +25,7 @@ extension NetworkTests {
       }
       func orders() -> [JSON] { ask(["query", "account", devnet.account("maker1")])["orders"].list }
       var bought = ""
-      let hasTraded = Moment.wait(60) {
+      let hasTraded = Moment.wait {
         guard let offer = orders().first(where: { $0["side"].text == "sell" }) else { return false }
         bought = offer["instrument"].text
         let order = ["order", "place", "--side", "buy", "--quantity", "1", "--time-in-force", "ioc"]
@@ -33,7 +33,7 @@ extension NetworkTests {
         return !ask(order + terms)["fills"].list.isEmpty
       }
       try #require(hasTraded, maker.summary)
-      try #require(Moment.wait(30) { maker.report["positions"][bought].text == "-1.000" }, maker.summary)
+      try #require(Moment.wait { maker.report["positions"][bought].text == "-1.000" }, maker.summary)
       #expect(!orders().contains { $0["instrument"].text == bought && $0["side"].text == "sell" })
       #expect(!orders().isEmpty)
 

@@ -15,7 +15,7 @@ extension NetworkTests {
       future = try devnet.future()
       openAPI = try OpenAPI()
       // An earlier test may have restarted the node.
-      try #require(Moment.wait(60) { get("/v1/instruments/{name}", future.name)["instrument"]["state"].text == "open" })
+      try #require(Moment.wait { get("/v1/instruments/{name}", future.name)["instrument"]["state"].text == "open" })
     }
 
     private func ask(_ arguments: String...) throws -> JSON {
@@ -33,7 +33,7 @@ extension NetworkTests {
       -> JSON
     {
       var answer = Answer()
-      _ = Moment.wait(60) {
+      _ = Moment.wait {
         answer = devnet.api(0).get(path.replacing(/\{\w+\}/, with: name) + "?" + query)
         return answer.status != 503
       }

@@ -22,7 +22,7 @@ extension NetworkTests {
       let result = devnet.run(
         [
           "rfq", "quote", "--taker", "alice", "--side", side, "--quantity", quantity, "--price=\(price)", "--key",
-          devnet.keyPath(maker), "--socket", devnet.socket(0),
+          devnet.keyPath(maker), "--socket", devnet.socket(0), "--valid", "150s",
         ] + legs + more)
       #expect(result.code == 0 && result.json["signer"].text == devnet.account(maker), result.summary)
       let path = devnet.folder.path(name)

@@ -22,7 +22,7 @@ extension NetworkTests {
       process.standardOutput = FileHandle(forWritingAtPath: devnet.folder.path("targets"))
       try process.run()
       proxies.append(process)
-      try #require(Moment.wait(30) { Socket(loopbackPort: UInt16(port)) != nil })
+      try #require(Moment.wait { Socket(loopbackPort: UInt16(port)) != nil })
       return port
     }
 

@@ -16,7 +16,7 @@ extension NetworkTests {
       let devnet = try Devnet.current()
       self.devnet = devnet
       future = try devnet.future()
-      try #require(Moment.wait(90) { devnet.api(0).get("/v1/sealing?proof=true", seconds: 3).json["key"].text != "" })
+      try #require(Moment.wait { devnet.api(0).get("/v1/sealing?proof=true").json["key"].text != "" })
       pin = ["--group-key", devnet.groupKey]
       proxy = try Nginx(upstream: devnet.url(0))
     }
@@ -61,7 +61,7 @@ extension NetworkTests {
       try watcher.run()
       defer { if watcher.isRunning { kill(watcher.processIdentifier, SIGKILL) } }
       // A trade that precedes the subscription is not streamed, so there may be several.
-      let wasStreamed = Moment.wait(60, every: 0.3) {
+      let wasStreamed = Moment.wait(every: 0.3) {
         guard watcher.isRunning else { return true }
         expect(run(order("sell", at: String(future.mark), by: "maker1")), 0, "final")
         let taken = run(order(at: String(future.mark)) + pin + ["--proven"])

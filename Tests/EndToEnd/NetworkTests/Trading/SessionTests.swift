@@ -2,6 +2,7 @@
 // default and an expiry on a devnet.
 
 import Foundation
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -17,7 +18,7 @@ extension NetworkTests {
       let setting = "set -eu; exec 2>&1; export PATH=\(bin):$PATH HOME=\(folder.directory) NO_COLOR=1 D=\(directory)\n"
       let mark = "<next block>"
       let script = blocks.map { "echo '\(mark)'\n\($0)\n" }.joined()
-      let result = Program.runTool(["bash", "-c", setting + script], seconds: 300)
+      let result = Program.runTool(["bash", "-c", setting + script], seconds: 4 * Timeout.hang)
       return (result.output.components(separatedBy: mark + "\n").dropFirst().map { $0 }, result.code)
     }
 

@@ -10,7 +10,7 @@ extension NetworkTests {
     /// Asks until the answer has figures from that source of latencies; a busy machine can let prices go stale.
     private func estimate(_ devnet: Devnet, node: Int, source: String, _ more: [String] = []) throws -> JSON {
       var answer = devnet.ask(["query", "survival", devnet.account("bob")] + more, node: node)
-      let isAnswered = Moment.wait(40) {
+      let isAnswered = Moment.wait {
         answer = devnet.ask(["query", "survival", devnet.account("bob")] + more, node: node)
         return answer.json["latency"]["source"].text == source && !answer.json["hedge"].keys.isEmpty
       }
@@ -31,15 +31,8 @@ extension NetworkTests {
       // Four times the equity in notional, so a fall of a quarter uses it up.
       let contracts = String(format: "%.2f", 4 * number(empty["liquidation"]["buffer"]) / Double(future.mark))
       for (side, key) in [("sell", "maker1"), ("buy", "bob")] {
-        var order = devnet.place(side, future.name, contracts, at: String(future.mark), by: key, node: 4)
-        // Stale prices reject it for a moment.
-        let isPlaced = Moment.wait(30, every: 0.5) {
-          if order.code != 0 {
-            order = devnet.place(side, future.name, contracts, at: String(future.mark), by: key, node: 4)
-          }
-          return order.code == 0
-        }
-        try #require(isPlaced, order.summary)
+        let order = devnet.place(side, future.name, contracts, at: String(future.mark), by: key, node: 4)
+        try #require(order.code == 0, order.summary)
       }
       _ = try estimate(devnet, node: 4, source: "orders")
 
@@ -53,7 +46,7 @@ extension NetworkTests {
       }
 
       var screen = ""
-      _ = Moment.wait(30) {
+      _ = Moment.wait {
         screen = devnet.run(["query", "survival", "bob", "--socket", devnet.socket(0)], columns: 80).output
         return screen.contains("advice")
       }
@@ -73,7 +66,7 @@ extension NetworkTests {
       // Block time stops with the network, but the prices age all the same.
       try #require(devnet.signal(SIGKILL, 2, 3))
       var stale = JSON.null
-      let isStale = Moment.wait(30) {
+      let isStale = Moment.wait {
         stale = devnet.api(0).get(path + "?consistency=local").json
         return stale["reason"].text.contains("prices of BTC")
       }

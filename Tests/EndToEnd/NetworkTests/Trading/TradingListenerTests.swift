@@ -89,7 +89,7 @@ extension NetworkTests {
       let refusal = try RemoteClient(devnet, node: 2, from: 7).exhaust("/v1/transactions", body: large)
       #expect(refusal.body.contains("(forwarded)"), refusal.summary)
       // OBS-11: the first observer is a gateway, where the client's own limit is the only one.
-      #expect(Moment.wait(10) { devnet.api(1).metric("novation_gateway_allowance") == 5000 })
+      #expect(Moment.wait { devnet.api(1).metric("novation_gateway_allowance") == 5000 })
       #expect(devnet.api(2).metric("novation_gateway_allowance") == 0)
       let own = try RemoteClient(devnet, node: 1, from: 7).exhaust("/v1/transactions", body: large)
       #expect(own.body.contains("(transactions)"), own.summary)
@@ -100,11 +100,11 @@ extension NetworkTests {
       let target = "/v1/accounts/\(devnet.account("alice"))/survival?consistency=causal&atLeast=1000000000"
       var waiting = [try client.open(target), try client.open(target)]
       func scans() -> Double? { devnet.api(0).metric(#"novation_trading_in_use{limit="scans"}"#) }
-      try #require(Moment.wait(4) { scans() == 2 })
+      try #require(Moment.wait { scans() == 2 })
       #expect(try client.ask("/v1/events").body.contains("(scans)"))
       #expect(try client.ask("/v1/status").status == 200)
       waiting.removeAll()
-      #expect(Moment.wait(30) { scans() == 0 })
+      #expect(Moment.wait { scans() == 0 })
     }
 
     @Test func aLargeBodyIsRefusedBeforeItIsSent() throws {
@@ -112,7 +112,7 @@ extension NetworkTests {
         let socket = try RemoteClient(devnet, from: 6).connect()
         socket.send(
           "POST \(target) HTTP/1.1\r\nHost: n\r\nContent-Type: application/json\r\nContent-Length: 300000\r\n\r\n")
-        #expect(Answer(socket.receive(seconds: 30) { $0.last == 0x0a }.bytes).status == 413)
+        #expect(Answer(socket.receive(seconds: Socket.beforeIdleTimeout) { $0.last == 0x0a }.bytes).status == 413)
       }
     }
   }
@@ -155,7 +155,7 @@ extension NetworkTests {
       expectRefusal(try greedy.exhaust("/v1/transactions", body: order.bytes), by: "transactions")
       #expect(try RemoteClient(devnet, from: 11).ask("/v1/transactions", body: order.bytes).status == 200)
       #expect(devnet.api(0).send(order).status == 200)
-      #expect(Moment.wait(30, every: 0.5) { (try? greedy.ask("/healthz").status) == 200 })
+      #expect(Moment.wait(every: 0.5) { (try? greedy.ask("/healthz").status) == 200 })
     }
 
     @Test func onlyATrustedProxyCanNameTheClient() throws {
@@ -173,35 +173,35 @@ extension NetworkTests {
 
     @Test func connectionsAreLimitedAndFreed() throws {
       let client = RemoteClient(devnet, from: 13)
-      try #require(Moment.wait(30) { inUse("connections") == 0 })
+      try #require(Moment.wait { inUse("connections") == 0 })
       var held = try (0..<3).map { _ in try client.connect() }
-      try #require(Moment.wait(30) { inUse("connections") == 3 })
+      try #require(Moment.wait { inUse("connections") == 3 })
       expectRefusal(try client.ask("/healthz"), by: "connections")
       #expect(try RemoteClient(devnet, from: 14).ask("/healthz").status == 200)
       held.removeAll()
-      #expect(Moment.wait(30) { inUse("connections") == 0 && inUse("excessConnections") == 0 })
+      #expect(Moment.wait { inUse("connections") == 0 && inUse("excessConnections") == 0 })
       #expect(try client.ask("/healthz").status == 200)
     }
 
     @Test func streamsAreLimitedAndFreed() throws {
       let client = RemoteClient(devnet, from: 15)
       var streams = [try client.open("/v1/stream?topics=blocks&from=1")]
-      let text = streams[0].receive(seconds: 30) { String(decoding: $0, as: UTF8.self).contains("event: block") }
+      let text = streams[0].receive { String(decoding: $0, as: UTF8.self).contains("event: block") }
       #expect(Answer(text.bytes).status == 200 && !text.isClosed)
       expectRefusal(try client.ask("/v1/stream"), by: "streams")
       #expect(!streams[0].receive(seconds: 1.5).isClosed, "request_timeout does not apply to a response")
       streams.removeAll()
-      #expect(Moment.wait(30) { inUse("streams") == 0 })
+      #expect(Moment.wait { inUse("streams") == 0 })
     }
 
     @Test func waitingRequestsAreLimitedAndFreed() throws {
       let client = RemoteClient(devnet, from: 1, forwardedFor: "203.0.113.1")
       let target = "/v1/combos?consistency=causal&atLeast=1000000000"
       var waiting = [try client.open(target), try client.open(target)]
-      try #require(Moment.wait(4) { inUse("pendingReads") == 2 })
+      try #require(Moment.wait { inUse("pendingReads") == 2 })
       expectRefusal(try client.ask("/healthz"), by: "pendingReads")
       waiting.removeAll()
-      #expect(Moment.wait(30) { inUse("pendingReads") == 0 })
+      #expect(Moment.wait { inUse("pendingReads") == 0 })
     }
 
     @Test(arguments: [
@@ -211,7 +211,7 @@ extension NetworkTests {
     func aSlowSenderIsCutOff(beginning: String) throws {
       let socket = try RemoteClient(devnet, from: 16).connect()
       socket.send(beginning)
-      #expect(Moment.wait(30) { !socket.send("x") || socket.receive(seconds: 0.1).isClosed })
+      #expect(Moment.wait(Socket.beforeIdleTimeout) { !socket.send("x") || socket.receive(seconds: 0.1).isClosed })
     }
 
     @Test(.needsNginx) func clientsBehindNginxHaveLimitsOfTheirOwn() throws {

@@ -52,7 +52,7 @@ extension NetworkTests {
     @Test func fourBecomeSevenAndThreeOfTheFirstLeaveUnderLoad() throws {
       defer { tearDown() }
       let future = try devnet.future()
-      #expect(Moment.wait(30) { devnet.groupKey.count == 64 }, devnet.logs())
+      #expect(Moment.wait { devnet.groupKey.count == 64 }, devnet.logs())
       let groupKey = devnet.groupKey
       let added = try new.map { ($0, try start($0)) }
       let load = Load(
@@ -64,24 +64,24 @@ extension NetworkTests {
         try operate(0, ["propose", "add", "node\(node)", made.key, "127.0.0.1:\(made.port)"])
       }
       for voter in [1, 2] { for change in 1...3 { try operate(voter, ["approve", "\(change)"]) } }
-      #expect(Moment.wait(120) { devnet.api(0).status["validators"].integer == 7 }, devnet.logs())
-      #expect(Moment.wait(30) { new.allSatisfy { api($0).status["role"].text == "validator" } }, devnet.logs())
+      #expect(Moment.wait { devnet.api(0).status["validators"].integer == 7 }, devnet.logs())
+      #expect(Moment.wait { new.allSatisfy { api($0).status["role"].text == "validator" } }, devnet.logs())
       let grown = Moment.now
 
       for node in 1...3 { try operate(0, ["propose", "remove", "node\(node)"]) }
       for voter in new + [1] { for change in 4...6 { try operate(voter, ["approve", "\(change)"]) } }
-      #expect(Moment.wait(120) { devnet.api(0).status["validators"].integer == 4 }, devnet.logs())
+      #expect(Moment.wait { devnet.api(0).status["validators"].integer == 4 }, devnet.logs())
       let shrunk = Moment.now
       let goal = devnet.api(0).height + 20
-      #expect(Moment.wait(30) { ([0] + new).allSatisfy { api($0).height >= goal } }, devnet.logs())
+      #expect(Moment.wait { ([0] + new).allSatisfy { api($0).height >= goal } }, devnet.logs())
 
-      #expect(Moment.wait(60) { load.count > 50 }, devnet.logs())
+      #expect(Moment.wait { load.count > 50 }, devnet.logs())
       let (acknowledged, refusals) = load.stop()
       #expect(acknowledged.count > 50 && refusals.isEmpty, "\(refusals.prefix(5))")
       for node in [0, 5] { #expect(api(node).lost(of: acknowledged).isEmpty) }
       // One group key throughout, and those who left follow.
       for node in 0...6 { #expect(api(node).status["groupKey"].text == groupKey) }
-      #expect((1...3).allSatisfy { api($0).status["role"].text == "observer" })
+      #expect(Moment.wait { (1...3).allSatisfy { api($0).status["role"].text == "observer" } })
       let gap = devnet.api(0).longestGap(from: first)
       print(
         "4 to 7 in \(grown - began) s, to 4 in \(shrunk - grown) s more; longest time without a block \(gap) s; "

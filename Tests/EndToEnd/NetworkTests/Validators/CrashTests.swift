@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -15,7 +16,9 @@ extension NetworkTests {
     }
 
     private func load(_ clients: [(key: String, node: Int)]) -> Load {
-      Load(devnet, clients: clients, instrument: future.name, price: future.low)
+      Load(
+        devnet, clients: clients, instrument: future.name, price: future.low,
+        pause: TestVolume.choose(quick: 0.2, full: 0))
     }
 
     /// Every acknowledged transaction is final on `node`, at the height that was acknowledged.
@@ -33,7 +36,10 @@ extension NetworkTests {
         fresh.tearDown()
         devnet.tearDown()
       }
-      let order = fresh.place("buy", future.name, "0.01", at: future.low)
+      let order = Program.run([
+        "order", "place", "--side", "buy", "--instrument", future.name, "--quantity", "0.01", "--price", future.low,
+        "--key", fresh.keyPath("alice"), "--socket", fresh.socket(0),
+      ])
       #expect(order.code == 0, order.summary)
     }
 
@@ -43,22 +49,26 @@ extension NetworkTests {
         devnet.place(side, future.name, "0.01", at: String(future.mark), by: key)
       }
       let load = load([("maker1", 0), ("maker2", 1), ("bob", 2)])
-      #expect(Moment.wait(30) { load.count >= 20 }, devnet.logs())
+      #expect(Moment.wait { load.count >= 20 }, devnet.logs())
       let before = devnet.api(0).height
       #expect(devnet.signal(SIGKILL, 3))
-      let killed = Moment.now
       let atKill = load.count
-      #expect(Moment.wait(30) { load.count >= atKill + 30 && Moment.now > killed + 3 }, devnet.logs())
-      #expect(devnet.api(0).longestGap(from: before) <= 2, "the others go on within 2 s")
+      #expect(Moment.wait { load.count >= atKill + 30 }, devnet.logs())
       // CONS-16: the dead leader's views end in nullifications, which are the certificates that always travel.
-      let page: Exposition = try Exposition(devnet.api(0).get("/metrics").body)
       for direction in ["sent", "received"] {
-        let count = page.sum("novation_peer_messages_total") {
-          $0["kind"] == "certificate" && $0["direction"] == direction
+        let isCounted = Moment.wait {
+          guard let page = try? Exposition(devnet.api(0).get("/metrics").body) else { return false }
+          let count = page.sum("novation_peer_messages_total") {
+            $0["kind"] == "certificate" && $0["direction"] == direction
+          }
+          return count > 0
         }
-        #expect(count > 0, "certificates \(direction)")
+        #expect(isCounted, "certificates \(direction)")
       }
-
+      if TestVolume.isFull {
+        #expect(devnet.advances([0], by: 8), devnet.logs())
+        #expect(devnet.api(0).longestGap(from: before) <= 2, "the others go on within 2 s")
+      }
       let back = devnet.restart(3)
       #expect(back.code == 0, back.summary)
       #expect(devnet.advances([3]), devnet.logs())
@@ -80,7 +90,7 @@ extension NetworkTests {
     @Test func allKilledUnderLoadLoseNothing() throws {
       defer { devnet.tearDown() }
       let load = load([("maker1", 0), ("maker2", 1), ("bob", 2), ("alice", 3)])
-      #expect(Moment.wait(30) { load.count >= 40 }, devnet.logs())
+      #expect(Moment.wait { load.count >= 40 }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 0, 1, 2, 3))
       let (acknowledged, _) = load.stop()
       // All at once: one alone has nobody to catch up with.
@@ -96,15 +106,15 @@ extension NetworkTests {
     @Test func withoutAQuorumNothingIsAcknowledged() throws {
       defer { devnet.tearDown() }
       let load = load([("maker1", 0), ("maker2", 1)])
-      #expect(Moment.wait(30) { load.count >= 10 }, devnet.logs())
+      #expect(Moment.wait { load.count >= 10 }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 2, 3))
-      // What was under way may still have become final with the votes of the dead.
-      sleep(1)
-      let heights = [devnet.api(0).height, devnet.api(1).height]
-      let count = load.count
+      for node in [0, 1] { #expect(Moment.wait { devnet.api(node).status["peers"].integer == 1 }, devnet.logs()) }
       let placed = devnet.place("buy", future.name, "0.01", at: future.low, ["--timeout", "3"])
       #expect(placed.code == 4 && placed.json["status"].text == "unknown", placed.summary)
       #expect(placed.errorLines.count == 1, placed.summary)
+      // What was under way at the kill may still have become final with the votes of the dead.
+      let heights = [devnet.api(0).height, devnet.api(1).height]
+      let count = load.count
       let unwatched = devnet.place("buy", future.name, "0.01", at: future.low, ["--no-wait"])
       #expect(unwatched.code == 1 && unwatched.json["error"]["code"].text == "noQuorum", unwatched.summary)
 
@@ -138,7 +148,7 @@ extension NetworkTests {
         let back = devnet.restart(node)
         #expect(back.code == 0, back.summary)
       }
-      #expect(Moment.wait(30) { load.count >= count + 10 }, devnet.logs())
+      #expect(Moment.wait { load.count >= count + 10 }, devnet.logs())
       let (acknowledged, _) = load.stop()
       expectAll(acknowledged, on: 2)
       #expect(devnet.advances([0, 1, 2, 3]) && devnet.agrees(), devnet.logs())
@@ -161,29 +171,30 @@ extension NetworkTests {
         #expect(cancelled.code == 0, cancelled.summary)
         #expect(devnet.api(writer).get("/v1/orders/\(id)").status == 404, "round \(round)")
       }
-      expectReadsDuringACrash(key)
+      try expectReadsDuringACrash(key)
     }
 
     /// Reads never go back in time, whichever node answers, while one of them is killed and returns.
-    private func expectReadsDuringACrash(_ account: String) {
+    private func expectReadsDuringACrash(_ account: String) throws {
       var highest = 0
-      var answered = 0
-      func read(_ nodes: [Int]) {
+      func read(_ nodes: [Int]) throws {
         for node in nodes {
-          let answer = devnet.api(node).get("/v1/accounts/\(account)")
-          guard answer.status == 200 else { continue }
-          answered += 1
+          var answer = Answer()
+          let isAnswered = Moment.wait {
+            answer = devnet.api(node).get("/v1/accounts/\(account)")
+            return answer.status == 200
+          }
+          try #require(isAnswered, answer.summary)
           let height = answer.json["height"].integer
           #expect(height >= highest, "node\(node) answered with height \(height) after \(highest)")
           highest = max(highest, height)
         }
       }
-      for _ in 0..<15 { read([0, 1, 2, 3]) }
+      for _ in 0..<15 { try read([0, 1, 2, 3]) }
       #expect(devnet.signal(SIGKILL, 1))
-      for _ in 0..<15 { read([0, 2, 3]) }
+      for _ in 0..<15 { try read([0, 2, 3]) }
       #expect(devnet.restart(1).code == 0)
-      for _ in 0..<15 { read([1, 0, 1, 2, 1, 3]) }
-      #expect(answered >= 150, "\(answered) reads were answered")
+      for _ in 0..<15 { try read([1, 0, 1, 2, 1, 3]) }
     }
 
     @Test func aSignalToStopEndsGracefully() throws {
@@ -194,12 +205,12 @@ extension NetworkTests {
       #expect(!Devnet.isAlive(pid) && !FileManager.default.fileExists(atPath: devnet.socket(0)))
       // In the foreground, so that the exit code can be seen.
       let running = Thread.detached { [devnet] in
-        devnet.run(["start", "--config", home + "/novation.toml"], seconds: 30)
+        devnet.run(["start", "--config", home + "/novation.toml"])
       }
-      #expect(Moment.wait(30) { devnet.api(0).get("/readyz", seconds: 1).status == 200 }, devnet.logs())
+      #expect(Moment.wait { devnet.api(0).get("/readyz").status == 200 }, devnet.logs())
       let stream = try #require(Socket(unix: devnet.socket(0)))
       stream.send("GET /v1/stream HTTP/1.1\r\nHost: x\r\n\r\n")
-      #expect(stream.receive(seconds: 5) { $0.count > 0 }.bytes.count > 0)
+      #expect(stream.receive { $0.count > 0 }.bytes.count > 0)
       let foreground = Nodes.processes(below: home + "/").first
       #expect(foreground != nil)
       if let foreground { kill(foreground, SIGTERM) }

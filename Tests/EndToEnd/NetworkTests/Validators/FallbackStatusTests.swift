@@ -18,7 +18,7 @@ extension NetworkTests {
     }
 
     private func wait(on devnet: Devnet, until isMet: (JSON) -> Bool) throws {
-      let isOver = Moment.wait(90) { [0, Self.observer].allSatisfy { isMet(devnet.api($0).status["fallback"]) } }
+      let isOver = Moment.wait { [0, Self.observer].allSatisfy { isMet(devnet.api($0).status["fallback"]) } }
       try #require(isOver, "\(devnet.api(0).status["fallback"].rendered) \(devnet.logs())")
     }
 
@@ -31,7 +31,7 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let api = devnet.api(0)
       try wait(on: devnet) { $0["available"].flag && $0["active"] == .bool(false) && $0["reason"] == .null }
-      try #require(Moment.wait(90) { api.status["fallback"]["ownShare"].text == "held" }, devnet.logs())
+      try #require(Moment.wait { api.status["fallback"]["ownShare"].text == "held" }, devnet.logs())
       #expect(devnet.api(Self.observer).status["fallback"]["ownShare"] == .null)
       #expect(text(["status"], on: devnet).contains(/\nfallback +available, not active/))
       #expect(api.get("/v1/blocks/0").json["leaderBy"].text == "rotation")
@@ -43,7 +43,7 @@ extension NetworkTests {
       #expect(first["key"].text.count == 64 && first["key"] != keys.json["sealingKey"]["key"], keys.summary)
       #expect(first["threshold"].integer == 2 && first["holders"].integer >= 3, keys.summary)
       #expect(text(["query", "keys"], on: devnet).contains(/coin shares +[34] holders, 2 needed/))
-      let isAudited = Moment.wait(30) {
+      let isAudited = Moment.wait {
         devnet.run(["doctor", "--config", devnet.home(0) + "/novation.toml", "--json"]).json["findings"].list.contains {
           $0["check"].text == "coin" && $0["detail"].text.hasPrefix("the share matches coin key")
         }

@@ -18,7 +18,7 @@ extension NetworkTests {
       novation order place --key bob --side buy --instrument BTC-22APR26 --quantity 0.01 --price 99000 --json > "$D/old.json"
       echo '{"actions":[{"type":"list","instruments":[{"instrument":"SOL-22APR26","tick":"0.01","lot":"1"}]}]}' |
         novation submit - --key authority
-      sleep 2
+      until novation query instrument SOL-22APR26 --json | grep '"markPrice" *: *"' >/dev/null; do sleep 0.5; done
       novation order place --key maker1 --side sell --instrument SOL-22APR26 --quantity 3 --price 100.2 --sealed --group-key "$GROUP"
       novation order place --key bob --side buy --instrument SOL-22APR26 --quantity 3 --price 100.2 --proven
       novation devnet restart --dir "$D" --node 1

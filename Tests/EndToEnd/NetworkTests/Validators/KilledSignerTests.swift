@@ -1,5 +1,6 @@
 // A private book's client is killed while it signs. It shares the network of `OpenAPITests`.
 
+import TestSupport
 import Testing
 
 extension NetworkTests.OpenAPITests {
@@ -21,14 +22,16 @@ extension NetworkTests.OpenAPITests {
 
     // Each kill comes a little earlier than the one before, from the end of an undisturbed run to its start.
     var length = 0.0
-    for step in 0...12 {
+    let kills = TestVolume.choose(quick: 4, full: 12)
+    for step in 0...kills {
       let (offer, signed) = (folder.path("offer\(step)"), folder.path("signed\(step)"))
       let leg = ["--leg", "\(future.name):0.001", "--price", "\(future.mark)"]
       try must(["offer", "10", "--client", "bob", "--out", offer] + leg + key("maker2") + member)
       let sign = ["sign", offer, "--yes", "--out", signed] + client
       let began = Moment.now
       Program.run(
-        ["private"] + sign + ["--socket", devnet.socket(0)], seconds: step == 0 ? 60 : length * Double(12 - step) / 11)
+        ["private"] + sign + ["--socket", devnet.socket(0)],
+        seconds: step == 0 ? Timeout.hang : length * Double(kills - step) / Double(kills - 1))
       if step == 0 { length = Moment.now - began }
 
       let stored = try must(["check", "10"] + client)["uncommitted"].list.count
@@ -40,6 +43,6 @@ extension NetworkTests.OpenAPITests {
       }
       try must(["record", signed] + member)
     }
-    #expect(try must(["check", "10"] + client)["uncommitted"].list.count == 13)
+    #expect(try must(["check", "10"] + client)["uncommitted"].list.count == kills + 1)
   }
 }

@@ -6,6 +6,7 @@ import Foundation
 import Glibc
 import Primitives
 import Simulator
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -39,10 +40,11 @@ extension NetworkTests {
         usleep(1_500_000)
         links.heal()
         if !devnet.isAlive(node) { #expect(devnet.restart(node).code == 0, devnet.logs()) }
-        usleep(500_000)
+        let goal = clients.history.answered + 26
+        #expect(Moment.wait { clients.history.answered >= goal }, devnet.logs())
       }
       clients.stop()
-      #expect(devnet.advances([0, 1, 2, 3], seconds: 30), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3]), devnet.logs())
       expectAnOldAnswer(clients)
       let history = clients.history
       print("\(history.answered) writes and linearizable reads answered, of \(history.operations.count) operations")
@@ -56,17 +58,21 @@ extension NetworkTests {
 
     /// The links are the only way: a node without them does not learn of a write, says so, and shows what was before.
     private func expectAnOldAnswer(_ clients: RegisterClients) {
-      #expect(clients.write(0, at: 0, by: 8))
-      let before = clients.read(.linearizable, 0, at: 3, by: 8)
-      #expect(before != nil)
+      #expect(clients.write(0, at: 0, by: 8, seconds: Timeout.hang))
+      var before: Int64?
+      let isRead = Moment.wait {
+        before = clients.read(.linearizable, 0, at: 3, by: 8)
+        return before != nil
+      }
+      #expect(isRead, devnet.logs())
       links.isolate(3)
       usleep(50_000)
-      #expect(Moment.wait(30) { clients.write(0, at: 0, by: 8) }, devnet.logs())
+      #expect(Moment.wait { clients.write(0, at: 0, by: 8, seconds: Timeout.hang) }, devnet.logs())
       #expect(clients.read(.linearizable, 0, at: 3, by: 8) == nil)
       #expect(clients.read(.local, 0, at: 3, by: 8) == before)
       links.heal()
       #expect(
-        Moment.wait(30) { clients.read(.linearizable, 0, at: 3, by: 8).map { $0 != before } ?? false }, devnet.logs())
+        Moment.wait { clients.read(.linearizable, 0, at: 3, by: 8).map { $0 != before } ?? false }, devnet.logs())
     }
   }
 }

@@ -8,7 +8,7 @@ extension NetworkTests {
   @Suite(.serialized) struct ObserverTests {
     private let devnet: Devnet
 
-    init() throws { devnet = try Devnet(["--observers", "2"] + Devnet.brisk, nodes: 6) }
+    init() throws { devnet = try Devnet(["--observers", "2"] + Devnet.lively, nodes: 6) }
 
     /// The events of a stream up to the block of a height.
     private func events(of node: Int, _ target: String, through height: Int, after id: String? = nil) -> [String] {
@@ -16,7 +16,7 @@ extension NetworkTests {
       let last = id.map { "Last-Event-ID: \($0)\r\n" } ?? ""
       socket.send("GET \(target) HTTP/1.1\r\nHost: node\r\n\(last)\r\n")
       let end = "id: \(height)\nevent: block\n"
-      let (bytes, _) = socket.receive(seconds: 20) { bytes in
+      let (bytes, _) = socket.receive { bytes in
         // Whole once something of a later block came.
         String(decoding: bytes, as: UTF8.self).split(separator: end).dropFirst().last?.contains("event: block") == true
       }
@@ -28,13 +28,13 @@ extension NetworkTests {
     private func expectBook(_ instrument: String) throws {
       let socket: Socket = try #require(Socket(unix: devnet.socket(4)))
       socket.send("GET /v1/stream?topics=books,orders,blocks&instruments=\(instrument) HTTP/1.1\r\nHost: node\r\n\r\n")
-      usleep(300_000)
+      let opening = socket.receive { String(decoding: $0, as: UTF8.self).contains("event: orderSnapshot") }.bytes
       let low = (try? devnet.future().low) ?? ""
       for price in [low, String((Int(low) ?? 0) - 100)] {
         #expect(devnet.place("buy", instrument, "0.02", at: price, by: "maker1").code == 0)
       }
       let goal = devnet.api(0).height
-      let (bytes, _) = socket.receive(seconds: 10) {
+      let (bytes, _) = socket.receive {
         (String(decoding: $0, as: UTF8.self).matches(of: /id: (\d+)\nevent: block/).last.flatMap { Int($0.1) } ?? 0)
           >= goal + 2
       }
@@ -42,7 +42,7 @@ extension NetworkTests {
       var orders: [String: JSON] = [:]
       var heights: [Int] = []
       var names: [String] = []
-      for event in Answer(bytes).body.components(separatedBy: "\n\n") {
+      for event in Answer(opening + bytes).body.components(separatedBy: "\n\n") {
         guard let match = event.firstMatch(of: /event: (\w+)\ndata: (.*)/), match.1 != "block",
           let data = JSON.parse(String(match.2))
         else { continue }
@@ -73,26 +73,27 @@ extension NetworkTests {
       #expect(status["nodes"].list.map { $0["name"].text }.suffix(2) == ["observer0", "observer1"])
       #expect(status["agreement"]["rootsEqual"].flag)
       #expect(FileManager.default.fileExists(atPath: devnet.directory + "/observer0/novation.toml"))
-      #expect(devnet.api(0).status["observers"].integer == 2)
+      #expect(Moment.wait { devnet.api(0).status["observers"].integer == 2 })
+      #expect(Moment.wait { devnet.api(4).status["peers"].integer == 4 })
       let own = devnet.api(4).status
       #expect(own["index"] == .null && own["peers"].integer == 4 && !own["syncing"].flag)
 
       // The second one was told to follow the first, and leaves the validators alone.
-      #expect(Moment.wait(30) { devnet.api(5).get("/metrics").body.contains("novation_follows_observer 1") })
+      #expect(Moment.wait { devnet.api(5).get("/metrics").body.contains("novation_follows_observer 1") })
 
       // A client of an observer trades, reads its own write there, and so does everybody else.
       let future = try devnet.future()
       let order = devnet.place("buy", future.name, "0.01", at: future.low, node: 4)
       #expect(order.code == 0 && order.json["status"].text == "final", order.summary)
       // OVERLAY-9: while the overlay forms, an observer may wait for blocks longer than a read does.
-      #expect(Moment.wait(30) { devnet.api(5).height >= order.json["height"].integer })
+      #expect(Moment.wait { devnet.api(5).height >= order.json["height"].integer })
       for node in [4, 5, 0] {
         let read = devnet.api(node).get("/v1/accounts/\(devnet.account("alice"))")
         #expect(read.status == 200 && read.json["orders"].list.count == 1, read.summary)
         #expect(read.json["consistency"].text == "linearizable")
       }
       // What an observer proves, anybody verifies.
-      #expect(Moment.wait(30) { devnet.api(4).get("/v1/certificates/latest").status == 200 })
+      #expect(Moment.wait { devnet.api(4).get("/v1/certificates/latest").status == 200 })
       let proven = devnet.ask(["query", "account", devnet.account("alice"), "--proof"], node: 5)
       #expect(proven.code == 0, proven.summary)
       devnet.folder.write("proof.json", proven.output)
@@ -107,7 +108,7 @@ extension NetworkTests {
       for (side, key) in [("buy", "alice"), ("sell", "bob")] {
         #expect(devnet.place(side, future.name, "0.01", at: String(future.mark), by: key, node: 1).code == 0)
       }
-      // Prices come once a second, and some ten blocks with them: enough for one at least.
+      // Prices come once a second, and some five blocks with them: enough for one at least.
       let end = devnet.api(0).height + 20
       let streams = [0, 3, 4, 5].map { events(of: $0, target, through: end) }
       #expect(streams[0].count > 10 && streams[0].last?.hasPrefix("id: \(end)\nevent: block") == true)
@@ -127,7 +128,7 @@ extension NetworkTests {
 
       // Killed and started again it goes on where it was; away for a while it catches up.
       #expect(devnet.signal(SIGKILL, 5))
-      #expect(devnet.advances([0, 1, 2, 3, 4], by: 20, seconds: 60), devnet.logs())
+      #expect(devnet.advances([0, 1, 2, 3, 4], by: 20), devnet.logs())
       let back = devnet.run(["devnet", "restart", "--dir", devnet.directory, "--node", "observer1"])
       #expect(back.code == 0, back.summary)
       #expect(devnet.advances([5]), devnet.logs())
@@ -143,14 +144,17 @@ extension NetworkTests {
         let socket = try #require(Socket(unix: devnet.socket(5)))
         socket.send("GET \(whole) HTTP/1.1\r\nHost: node\r\n\r\n")
       }
-      #expect(Moment.wait(30) { devnet.api(5).get("/metrics").body.contains("novation_streams 0\n") })
+      #expect(Moment.wait { devnet.api(5).get("/metrics").body.contains("novation_streams 0\n") })
 
       // Whoever feeds an observer may die; without a quorum it says so, and answers what it has to those who accept it.
       #expect(devnet.signal(SIGKILL, 0))
-      #expect(devnet.advances([1, 2, 3, 4, 5], by: 3, seconds: 30), devnet.logs())
+      #expect(devnet.advances([1, 2, 3, 4, 5], by: 3), devnet.logs())
       #expect(devnet.signal(SIGKILL, 1))
-      sleep(1)
-      let read = devnet.api(4).get("/v1/accounts/\(devnet.account("alice"))?timeout=1")
+      var read = Answer()
+      _ = Moment.wait {
+        read = devnet.api(4).get("/v1/accounts/\(devnet.account("alice"))?timeout=1")
+        return read.status != 200
+      }
       #expect(read.status == 503 && read.code == "noQuorum", read.summary)
       let local = devnet.api(4).get("/v1/accounts/\(devnet.account("alice"))?consistency=local")
       #expect(local.status == 200, local.summary)
@@ -191,14 +195,14 @@ extension NetworkTests {
         process.waitUntilExit()
       }
       let fresh = API(socket: home + "/novation.sock")
-      #expect(Moment.wait(30) { fresh.get("/readyz").status == 200 }, devnet.logs())
+      #expect(Moment.wait { fresh.get("/readyz").status == 200 }, devnet.logs())
       let goal = devnet.api(0).height + 3
-      #expect(Moment.wait(30) { fresh.height >= goal })
+      #expect(Moment.wait { fresh.height >= goal })
       let height = fresh.status["storedHeight"].integer
       let root = fresh.get("/v1/blocks/\(height)").json["stateRoot"].text
       #expect(root == devnet.api(1).get("/v1/blocks/\(height)").json["stateRoot"].text && root.count == 64)
       #expect(fresh.status["peers"].integer == 1, "it knows of one validator")
-      #expect(Moment.wait(30) { devnet.api(2).status["observers"].integer == 3 })
+      #expect(Moment.wait { devnet.api(2).status["observers"].integer == 3 })
     }
   }
 }

@@ -25,6 +25,13 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     case stops
   }
 
+  /// Stations send nothing by themselves, so the default would disconnect them ten seconds into a test.
+  static var patient: SessionTimeouts {
+    var timeouts = SessionTimeouts()
+    timeouts.silence = Duration64.hour
+    return timeouts
+  }
+
   let key: SigningKey
   private let loop: any EventLoop
   private let network: PeerNetwork
@@ -34,7 +41,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   init(
     _ key: SigningKey, _ members: [Validator], port: Int = 0, observersMax: Int = 4,
     addresses: [PublicKey: (host: String, port: Int)] = [:], fed: Set<PublicKey> = [], life: Life? = nil,
-    version: ProtocolVersion = 1, timeouts: SessionTimeouts = SessionTimeouts()
+    version: ProtocolVersion = 1, timeouts: SessionTimeouts = Station.patient
   ) {
     self.key = key
     loop = MultiThreadedEventLoopGroup.singleton.next()
@@ -66,9 +73,9 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     }.get()
   }
 
-  func say(_ text: String, to peer: Int) async throws {
+  func say(_ text: String, to peer: Int, times: Int = 1) async throws {
     try await loop.submit { [self] in
-      network.send(Array(text.utf8), to: peer)
+      for _ in 0..<times { network.send(Array(text.utf8), to: peer) }
       network.flush()
     }.get()
   }
@@ -89,9 +96,9 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 
   func events() async throws -> [Event] { try await loop.submit { [self] in told }.get() }
 
-  /// Within ten seconds.
   func sees(_ event: Event) async throws -> Bool {
-    for _ in 0..<1000 {
+    let deadline = Moment.now + Timeout.hang
+    while Moment.now < deadline {
       if try await events().contains(event) { return true }
       try await Task.sleep(for: .milliseconds(10))
     }
@@ -127,7 +134,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
 
   /// Validators with their nodes, which are not started.
   private func network(
-    _ count: Int, observersMax: Int = 4, haveLives: Bool = false
+    _ count: Int, observersMax: Int = 4, haveLives: Bool = false, timeouts: SessionTimeouts = Station.patient
   ) throws -> (members: [Validator], stations: [Station]) {
     let keys = (0..<count).map { _ in SigningKey.generate() }
     let ports = try freePorts(count)
@@ -135,7 +142,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     let stations = keys.indices.map {
       Station(
         keys[$0], members, port: ports[$0], observersMax: observersMax,
-        life: haveLives ? Life(began: 1, bootId: UInt64($0)) : nil)
+        life: haveLives ? Life(began: 1, bootId: UInt64($0)) : nil, timeouts: timeouts)
     }
     return (members, stations)
   }
@@ -165,9 +172,11 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     return (stations, links)
   }
 
-  /// Whether a message gets through each way. It is repeated, because a session may still be replaced.
+  /// Whether a message gets through each way. It is repeated, because a session may still be replaced. It gives up
+  /// before the timeouts of a minute or more, which would end a deadlock.
   private func talk(_ stations: [Station], _ text: String) async throws -> Bool {
-    for _ in 0..<200 {
+    let deadline = Moment.now + 50
+    while Moment.now < deadline {
       var heard = 0
       for (own, station) in stations.enumerated() {
         try await station.say(text, to: 1 - own)
@@ -227,7 +236,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   @Test func `ASYNC-11: a session that stays silent is replaced`() async throws {
-    let (members, stations) = try network(2)
+    let (members, stations) = try network(2, timeouts: SessionTimeouts())
     var timeouts = SessionTimeouts()
     timeouts.silence = Duration64.second
     let links = try #require(LinkProxy(ports: members.map(\.port)))
@@ -427,7 +436,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     try await stranger.start()
     #expect(try await stations[0].sees(.up(1)))
     #expect(try await stranger.sees(.up(0)))
-    for _ in 0..<times { try await stranger.say(message, to: 0) }
+    try await stranger.say(message, to: 0, times: times)
     #expect(try await stations[0].sees(.down(1)))
   }
 

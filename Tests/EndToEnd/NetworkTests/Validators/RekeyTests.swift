@@ -51,7 +51,7 @@ extension NetworkTests {
         pause: TestVolume.choose(quick: 0.3, full: 0))
       defer { _ = load.stop() }
       try #require(
-        Moment.wait(240) {
+        Moment.wait(4 * Timeout.hang) {
           let activation: Int = devnet.api(2).get("/v1/keys").json["successions"][0]["activatedAt"].integer
           return activation > 0 && devnet.api(2).status["certifiedHeight"].integer > activation
         }, devnet.logs())

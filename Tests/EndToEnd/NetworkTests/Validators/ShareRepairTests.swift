@@ -17,7 +17,7 @@ extension NetworkTests {
 
     private func certifies(_ homes: [String], _ book: Runbook) -> Bool {
       let goal = book.api(homes[0]).height + 2
-      return Moment.wait(30) { homes.allSatisfy { book.api($0).status["certifiedHeight"].integer >= goal } }
+      return Moment.wait { homes.allSatisfy { book.api($0).status["certifiedHeight"].integer >= goal } }
     }
 
     @Test func `SHARE-1 and SHARE-7 two of four are restored onto empty disks and the key lives`() throws {
@@ -28,8 +28,11 @@ extension NetworkTests {
       _ = try book.run(1)
       _ = try book.run(2)
       for home in ["node1", "node2"] {
-        #expect(Moment.wait(30) { book.log(home).contains("have repaired this validator's share") }, book.logs())
-        #expect(book.api(home).status["shares"]["own"].text == "held" && book.api(home).get("/readyz").status == 200)
+        #expect(Moment.wait { book.log(home).contains("have repaired this validator's share") }, book.logs())
+        #expect(
+          Moment.wait {
+            book.api(home).status["shares"]["own"].text == "held" && book.api(home).get("/readyz").status == 200
+          })
       }
       #expect(try doctor("node1", book)["share"] == "fine")
 
@@ -56,7 +59,7 @@ extension NetworkTests {
       #expect(try book.shell(#"novation devnet restart --dir "$D" --node 3"#).code == 0, book.logs())
 
       let node = book.api("node3")
-      #expect(Moment.wait(40) { node.status["shares"]["certificatesStale"].flag }, book.logs())
+      #expect(Moment.wait { node.status["shares"]["certificatesStale"].flag }, book.logs())
       let warnings = node.status["warnings"].list.map(\.text).joined(separator: "\n")
       #expect(warnings.contains("no usable share") && warnings.contains("no certificate for"), "\(warnings)")
       #expect(node.get("/readyz").status == 503 && book.log("node3").contains("no usable share"), book.logs())
@@ -67,9 +70,9 @@ extension NetworkTests {
       #expect(table.contains(/node3 .* no\n/) && table.contains(/node0 .* unknown\n/), "\(table)")
 
       #expect(try book.shell(#"novation devnet restart --dir "$D" --node 0"#).code == 0, book.logs())
-      #expect(Moment.wait(30) { book.api("node0").get("/readyz").status == 200 }, book.logs())
-      #expect(Moment.wait(30) { node.get("/readyz").status == 200 }, book.logs())
-      #expect(try safeToStop("node1", book, "--wait 30").code == 0, book.logs())
+      #expect(Moment.wait { book.api("node0").get("/readyz").status == 200 }, book.logs())
+      #expect(Moment.wait { node.get("/readyz").status == 200 }, book.logs())
+      #expect(try safeToStop("node1", book, "--wait 240").code == 0, book.logs())
     }
   }
 }

@@ -17,15 +17,15 @@ extension NetworkTests {
       let hash = receipt["transaction"].text
       let unknown = String(repeating: "ab", count: 32)
       let node = devnet.api(0)
-      #expect(Moment.wait(30) { node.get("/readyz").status == 200 })
+      #expect(Moment.wait { node.get("/readyz").status == 200 })
       #expect(node.get("/v1/transactions/\(unknown)").status == 404)
 
       let stopped = [2, 3].compactMap { devnet.pid($0) }
       try #require(stopped.count == 2)
       for pid in stopped { kill(pid, SIGSTOP) }
-      #expect(Moment.wait(30) { node.get("/readyz").status == 503 }, devnet.logs())
-      #expect(node.status["peers"].integer == 1)
-      #expect(Moment.wait(30) { node.status["warnings"].list.contains { $0.text.contains("no block for") } })
+      #expect(Moment.wait { node.get("/readyz").status == 503 }, devnet.logs())
+      #expect(Moment.wait { node.status["peers"].integer == 1 })
+      #expect(Moment.wait { node.status["warnings"].list.contains { $0.text.contains("no block for") } })
       // What it has is true; what it has not may be with the others.
       #expect(node.get("/v1/transactions/\(hash)").status == 200)
       #expect(node.get("/v1/transactions/\(unknown)?timeout=1").status == 503)
@@ -34,7 +34,7 @@ extension NetworkTests {
       #expect(node.get("/v1/blocks/latest?consistency=local").status == 200)
 
       for pid in stopped { kill(pid, SIGCONT) }
-      #expect(Moment.wait(30) { node.get("/readyz").status == 200 }, devnet.logs())
+      #expect(Moment.wait { node.get("/readyz").status == 200 }, devnet.logs())
       #expect(node.get("/v1/transactions/\(unknown)").status == 404)
     }
   }

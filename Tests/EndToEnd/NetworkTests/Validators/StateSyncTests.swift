@@ -12,7 +12,7 @@ extension NetworkTests {
 
     /// Whether a node is in sync and got there by a state.
     private func beginsWithAState(_ node: Int) -> Bool {
-      Moment.wait(60) {
+      Moment.wait {
         devnet.log(node).contains("state sync downloaded the state") && devnet.api(node).status["syncing"].flag == false
       }
     }
@@ -47,7 +47,7 @@ extension NetworkTests {
       #expect(back.code == 0, back.summary)
       #expect(beginsWithAState(3), devnet.logs())
       #expect(devnet.signal(SIGKILL, 0))
-      #expect(devnet.advances([1, 2, 3, 4], seconds: 30), devnet.logs())
+      #expect(devnet.advances([1, 2, 3, 4]), devnet.logs())
       #expect(devnet.agrees([1, 2, 3, 4]), devnet.logs())
       for node in [3, 4] {
         #expect(devnet.signal(SIGTERM, node))

@@ -56,7 +56,7 @@ extension NetworkTests {
         if TestVolume.isFull || devnet.isAlive(3) != wasAlive {
           _ = devnet.advances([0, 1], by: 8)
         } else if epochs.count < 5 {
-          let hasNewEpoch: Bool = Moment.wait(120) {
+          let hasNewEpoch: Bool = Moment.wait {
             [0, 1].allSatisfy { !epochs.contains(devnet.api($0).status["epoch"].integer) }
           }
           try #require(hasNewEpoch, devnet.logs())
@@ -83,7 +83,7 @@ extension NetworkTests {
       #expect(devnet.groupKey == key)
       let height = devnet.api(0).height
       #expect(
-        Moment.wait(30) { devnet.api(0).status["certifiedHeight"].integer > height + 3 },
+        Moment.wait { devnet.api(0).status["certifiedHeight"].integer > height + 3 },
         "certified \(devnet.api(0).status["certifiedHeight"].integer), was \(height)")
       #expect(FileManager.default.contents(atPath: devnet.home(0) + "/shares") != nil)
     }

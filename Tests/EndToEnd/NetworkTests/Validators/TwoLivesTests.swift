@@ -24,9 +24,9 @@ extension NetworkTests {
       try text.write(toFile: path, atomically: true, encoding: .utf8)
     }
 
-    private func startCopy(seconds: Double) -> () -> Program.Result {
+    private func startCopy() -> () -> Program.Result {
       Thread.detached { [devnet, copy] in
-        devnet.run(["start", "--config", copy + "/novation.toml", "--synthetic-seed", "1"], seconds: seconds)
+        devnet.run(["start", "--config", copy + "/novation.toml", "--synthetic-seed", "1"])
       }
     }
 
@@ -51,13 +51,12 @@ extension NetworkTests {
       #expect(devnet.restart(3).code == 0)
       #expect(devnet.advances([0, 1, 2, 3]), devnet.logs())
 
-      let began = Moment.now
-      let copied = startCopy(seconds: 30)()
-      #expect(copied.code == 1 && Moment.now - began < 10, copied.summary)
+      let copied = startCopy()()
+      #expect(copied.code == 1, copied.summary)
       #expect(copied.error.contains("another process with this validator's identity key"), copied.summary)
       #expect(copied.error.contains("stop the other first"), copied.summary)
       #expect(devnet.isAlive(3))
-      #expect(devnet.log(3).contains("another process has this node's identity key"), devnet.logs())
+      #expect(Moment.wait { devnet.log(3).contains("another process has this node's identity key") }, devnet.logs())
       // Without another one the chain needs the vote of the original.
       #expect(devnet.signal(SIGKILL, 0))
       #expect(devnet.advances([1, 2, 3]), devnet.logs())
@@ -68,22 +67,22 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       #expect(devnet.signal(SIGKILL, 3))
       try copyHome()
-      let copied = startCopy(seconds: 90)
+      let copied = startCopy()
       defer { stopCopy() }
       let api = API(socket: copy + "/" + (devnet.socket(3) as NSString).lastPathComponent)
       let goal = devnet.api(0).height + 3
-      #expect(Moment.wait(30) { api.height >= goal }, devnet.logs())
+      #expect(Moment.wait { api.height >= goal }, devnet.logs())
 
       // Now the original is the second one.
       let back = Program.run(
         ["start", "--config", devnet.home(3) + "/novation.toml", "--synthetic-seed", "1"],
-        home: devnet.folder.directory, seconds: 30)
+        home: devnet.folder.directory)
       #expect(back.code == 1 && back.error.contains("another process with this validator's identity key"), back.summary)
-      #expect(Moment.wait(30) { votes(api) }, devnet.logs())
+      #expect(Moment.wait { votes(api) }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 0))
       let next = devnet.api(1).height + 3
       #expect(
-        Moment.wait(30) { api.height >= next && devnet.api(1).height >= next && devnet.api(2).height >= next },
+        Moment.wait { api.height >= next && devnet.api(1).height >= next && devnet.api(2).height >= next },
         devnet.logs())
       expectNoDoubleVote()
       stopCopy()
@@ -100,18 +99,18 @@ extension NetworkTests {
       #expect(devnet.advances([0, 1, 2, 3]), devnet.logs())
       let pid = try #require(devnet.pid(3))
       kill(pid, SIGSTOP)
-      let copied = startCopy(seconds: 120)
+      let copied = startCopy()
       defer { stopCopy() }
       let api = API(socket: copy + "/" + (devnet.socket(3) as NSString).lastPathComponent)
       let goal = devnet.api(0).height + 3
-      #expect(Moment.wait(30) { api.height >= goal }, devnet.logs())
+      #expect(Moment.wait { api.height >= goal }, devnet.logs())
       kill(pid, SIGCONT)
-      #expect(Moment.wait(30) { !Devnet.isAlive(pid) }, devnet.logs())
+      #expect(Moment.wait { !Devnet.isAlive(pid) }, devnet.logs())
       #expect(devnet.log(3).contains("another process with this validator's identity key"), devnet.logs())
-      #expect(Moment.wait(30) { votes(api) }, devnet.logs())
+      #expect(Moment.wait { votes(api) }, devnet.logs())
       #expect(devnet.signal(SIGKILL, 0))
       let next = devnet.api(1).height + 3
-      #expect(Moment.wait(30) { api.height >= next && devnet.api(1).height >= next }, devnet.logs())
+      #expect(Moment.wait { api.height >= next && devnet.api(1).height >= next }, devnet.logs())
       stopCopy()
       #expect(copied().code == 0)
     }

@@ -3,6 +3,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -15,7 +16,7 @@ extension NetworkTests {
     private func run(_ script: String) throws -> Program.Result {
       let bin = URL(fileURLWithPath: try #require(Program.path)).deletingLastPathComponent().path
       let setting = "set -eu; export PATH=\(bin):$PATH HOME=\(folder.directory) NO_COLOR=1 D=\(directory)\n"
-      return Program.runTool(["bash", "-c", setting + script], seconds: 240)
+      return Program.runTool(["bash", "-c", setting + script], seconds: 4 * Timeout.hang)
     }
 
     private func api(_ node: Int) -> API { API(socket: "\(directory)/node\(node)/novation.sock") }
@@ -25,7 +26,7 @@ extension NetworkTests {
     }
 
     private func warns(_ node: Int, _ text: String) -> Bool {
-      Moment.wait(30) { api(node).status["warnings"].list.contains { $0.text.contains(text) } }
+      Moment.wait { api(node).status["warnings"].list.contains { $0.text.contains(text) } }
     }
 
     private func logs() -> Comment {
@@ -38,7 +39,7 @@ extension NetworkTests {
       let number = try #require(
         pid_t(String(decoding: pid, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)))
       kill(number, SIGTERM)
-      #expect(Moment.wait(30) { !Devnet.isAlive(number) })
+      #expect(Moment.wait { !Devnet.isAlive(number) })
       let arguments = ["--config", "\(directory)/node3/novation.toml"]
       let old = Program.run(["start", "--check", "--claimed-version", "2"] + arguments, home: folder.directory)
       #expect(
@@ -61,7 +62,7 @@ extension NetworkTests {
         try #require(result.code == 0, "\(block)\n\(result.summary)\n\(logs())")
         switch place {
         case 1:
-          let isKnown = Moment.wait(30) {
+          let isKnown = Moment.wait {
             api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [3, 3, 3, 2]
           }
           #expect(isKnown, result.summary)
@@ -93,19 +94,19 @@ extension NetworkTests {
             #expect(!end.isEmpty && shown.output.contains(end), shown.summary)
           }
         case 5:
-          let isSet = Moment.wait(30) {
+          let isSet = Moment.wait {
             api(3).get("/v1/parameters").json["parameters"].list.contains {
               $0["name"].text == "epochSeconds" && $0["value"].integer == 60
             }
           }
           #expect(isSet && result.output.contains("rekeySeconds"), result.summary)
-          #expect(Moment.wait(90) { api(0).status["fallback"]["available"].flag }, logs())
+          #expect(Moment.wait { api(0).status["fallback"]["available"].flag }, logs())
         default: break
         }
       }
       let height = (0..<4).map { api($0).height }.max() ?? 0
       var stored = 0
-      let goOn = Moment.wait(30) {
+      let goOn = Moment.wait {
         stored = (0..<4).map { api($0).status["storedHeight"].integer }.min() ?? 0
         return stored > height
       }

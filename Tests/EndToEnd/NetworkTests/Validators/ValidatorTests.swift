@@ -2,6 +2,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -21,7 +22,7 @@ extension NetworkTests {
       let setting = "set -eu; export PATH=\(bin):$PATH HOME=\(folder.directory) NO_COLOR=1 D=\(directory)\n"
       let kept = "[ ! -f \(folder.path("vars")) ] || . \(folder.path("vars"))\n"
       let keep = "\ndeclare -p KEY NEXT 2>/dev/null > \(folder.path("vars")) || true\n"
-      return Program.runTool(["bash", "-c", setting + kept + script + keep], seconds: 240)
+      return Program.runTool(["bash", "-c", setting + kept + script + keep], seconds: 4 * Timeout.hang)
     }
 
     private let ports: [String: Int] = ["7474": Socket.freePort(), "7475": Socket.freePort()]
@@ -39,7 +40,7 @@ extension NetworkTests {
 
     private func tearDown() {
       for pid in Nodes.processes(below: directory + "/") { kill(pid, SIGKILL) }
-      _ = Moment.wait(30) { Nodes.processes(below: directory + "/").isEmpty }
+      _ = Moment.wait { Nodes.processes(below: directory + "/").isEmpty }
       folder.remove()
     }
 
@@ -53,7 +54,7 @@ extension NetworkTests {
         try #require(result.code == 0, "\(block)\n\(result.summary)\n\(logs())")
         switch place {
         case 0:
-          #expect(Moment.wait(30) { api("node0").status["groupKey"].text.count == 64 })
+          #expect(Moment.wait { api("node0").status["groupKey"].text.count == 64 })
           groupKey = api("node0").status["groupKey"].text
         case 2:
           #expect(
@@ -63,17 +64,17 @@ extension NetworkTests {
           let isWaiting = ["block ", "shares for the new set"].contains { result.output.contains($0) }
           #expect(result.output.contains("add node4") && isWaiting, result.summary)
         case 3:
-          #expect(Moment.wait(30) { api("node4").status["index"].integer == 4 }, logs())
-          #expect(api("node0").status["validators"].integer == 5)
+          #expect(Moment.wait { api("node4").status["index"].integer == 4 }, logs())
+          #expect(Moment.wait { api("node0").status["validators"].integer == 5 })
           // A quorum of five without one of the first four: the new one votes.
           let goal = api("node0").height + 5
-          #expect(Moment.wait(30) { api("node4").height >= goal }, logs())
+          #expect(Moment.wait { api("node4").height >= goal }, logs())
         case 4:
-          #expect(Moment.wait(30) { api("node3").status["role"].text == "observer" }, logs())
+          #expect(Moment.wait { api("node3").status["role"].text == "observer" }, logs())
           #expect(api("node0").status["validators"].integer == 4)
         case 5:
-          #expect(Moment.wait(30) { api("next").status["role"].text == "validator" }, logs())
-          #expect(Moment.wait(30) { api("node2").status["role"].text == "observer" }, logs())
+          #expect(Moment.wait { api("next").status["role"].text == "validator" }, logs())
+          #expect(Moment.wait { api("node2").status["role"].text == "observer" }, logs())
         case 7:
           #expect(api("node0").get("/v1/validators").json["changes"].list.isEmpty)
         default: break
@@ -83,14 +84,14 @@ extension NetworkTests {
       let present = ["node0", "node1", "node4", "next"]
       for name in present + ["node2", "node3"] { #expect(api(name).status["groupKey"].text == groupKey) }
       let certified = api("node0").status["certifiedHeight"].integer
-      #expect(Moment.wait(30) { api("node0").status["certifiedHeight"].integer > certified }, logs())
+      #expect(Moment.wait { api("node0").status["certifiedHeight"].integer > certified }, logs())
       let height = present.map { api($0).status["storedHeight"].integer }.min() ?? 0
       let roots = present.map { api($0).get("/v1/blocks/\(height)").json["stateRoot"].text }
       #expect(Set(roots).count == 1 && roots[0].count == 64, logs())
       // Every one of the four is needed to lose another: the network goes on without one.
       for pid in Nodes.processes(below: directory + "/node1/") { kill(pid, SIGKILL) }
       let goal = api("node0").height + 5
-      #expect(Moment.wait(30) { ["node0", "node4", "next"].allSatisfy { api($0).height >= goal } }, logs())
+      #expect(Moment.wait { ["node0", "node4", "next"].allSatisfy { api($0).height >= goal } }, logs())
     }
   }
 }
