@@ -41,7 +41,7 @@ extension NetworkTests {
     }
 
     private func novation(_ arguments: [String]) -> Program.Result {
-      Program.withFreshPrices { Program.run(arguments, home: folder.directory) }
+      Program.atFreshPrices { Program.run(arguments, home: folder.directory) }
     }
 
     private func place(_ side: String, _ instrument: String, at price: String, by key: String, on home: String)

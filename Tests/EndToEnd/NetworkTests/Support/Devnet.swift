@@ -45,7 +45,7 @@ final class Devnet: Sendable {
   @discardableResult func run(
     _ arguments: [String], input: String? = nil, seconds: Double = Timeout.hang, columns: Int? = nil
   ) -> Program.Result {
-    Program.withFreshPrices {
+    Program.atFreshPrices {
       Program.run(arguments, home: folder.directory, input: input, seconds: seconds, columns: columns)
     }
   }

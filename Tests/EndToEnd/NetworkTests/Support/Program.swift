@@ -55,16 +55,6 @@ enum Program {
     return execute(path, arguments, environment + width, input: input, seconds: seconds)
   }
 
-  /// Repeats a command while it is rejected for stale prices, which a pause of three seconds causes on any network.
-  static func withFreshPrices(_ command: () -> Result) -> Result {
-    var result = Result(code: 127, output: "", error: "not run")
-    _ = Moment.wait(every: 0.5) {
-      result = command()
-      return !result.hasStalePrice
-    }
-    return result
-  }
-
   /// Runs another program of this machine, found like a shell finds it.
   @discardableResult static func runTool(_ arguments: [String], input: String? = nil, seconds: Double = Timeout.hang)
     -> Result
