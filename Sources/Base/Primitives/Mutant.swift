@@ -98,6 +98,10 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case portWorkUncharged, blockedBookClockRuns
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
+  // Beyond the bounds of the checkers' excuses.
+  case poolSaleEndsWithFee, liquidationSpreadsToPools, haircutTearsUpPool, haircutEmptiesPool, flatDebtUncovered
+  case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
+  case doubtEntersSettlement, futureCandidateAccepted
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

@@ -174,7 +174,8 @@ extension ShardRegistry {
     if shard.status == .open { supervise(&shard, in: block) }
     if shard.status == .closed, shard.accepted == shard.posted {
       payments.storeMarksIfDue(for: &shard, in: block)
-      if shard.status == .valuing, shard.owesHaltPenalty { punishHalt(of: &shard, in: block) }
+      let owesPenalty = shard.owesHaltPenalty || Mutant.has(.haltPenaltyIgnoresRekey) && shard.closure == .halted
+      if shard.status == .valuing, owesPenalty { punishHalt(of: &shard, in: block) }
     }
   }
 
@@ -218,7 +219,8 @@ extension ShardRegistry {
   private mutating func punishHalt(of shard: inout ShardRecord, in block: AnchorBlock) {
     let last: UInt64 = shard.accepted.number
     let committee: [PublicKey] = checkpoints.record(shard.id, number: last)?.checkpoint?.committee ?? []
-    bonds.slash(committee, .tenth, number: last + 1, of: &shard, in: block)
+    bonds.slash(
+      committee, Mutant.has(.haltTakesWholeBond) ? .everything : .tenth, number: last + 1, of: &shard, in: block)
   }
 
   /// A reversal also replaces the reason of an earlier closure.

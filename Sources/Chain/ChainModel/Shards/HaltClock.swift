@@ -56,7 +56,8 @@ public struct HaltClock: Hashable, Sendable, WireCodable {
   /// Deadlines and cutoffs are rounded up, and notices that agree in both merge, so that no flood of notices can keep a
   /// further one out. During a pause all deadlines are equal.
   package mutating func giveNotice(of messages: UInt64, at runningTime: Timestamp, periods: ShardPeriods) {
-    let deadline: Timestamp = Self.end(of: periods.halt, from: reading(at: runningTime))
+    let period = Mutant.has(.haltPeriodHalved) ? periods.halt / 2 : periods.halt
+    let deadline: Timestamp = Self.end(of: period, from: reading(at: runningTime))
     // With the deadline's rounding, so that without a pause the deadline comes first.
     let longest: Timestamp = periods.halt + periods.halt / ShardLimits.noticeSteps + periods.verdict
     let cutoff: Timestamp = Self.end(of: longest, from: runningTime)

@@ -42,7 +42,8 @@ struct VaultPayments: StateTables {
     guard claim.isProven(under: checkpoint.stateRoot) else { throw Rejection(.badProof) }
     guard due > 0 else { throw Rejection(.nothingToClaim) }
     let amount: Amount = min(due, shard.allowance.available(at: block.now))
-    guard amount > 0, shard.allowance.take(amount, at: block.now) else { throw Rejection(.overAllowance) }
+    let charge = Mutant.has(.claimDrainsAllowance) ? shard.allowance.available(at: block.now) : amount
+    guard amount > 0, shard.allowance.take(charge, at: block.now) else { throw Rejection(.overAllowance) }
     try pay(amount, to: claim.owner, from: &shard, in: block)
   }
 

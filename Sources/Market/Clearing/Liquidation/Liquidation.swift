@@ -25,6 +25,11 @@ extension ClearingHouse {
     let now = round(at: totals.timestamp)
     let record = tables.liquidations[key]
     reviewRelief(number, state)
+    if Mutant.has(.liquidationSpreadsToPools), key.id.isPool, record == nil, tables.liquidations.count > 0 {
+      var begun = LiquidationRecord(found: now)
+      (begun.stage, begun.turns) = (.book, 1)
+      tables.liquidations.put(begun, for: key)
+    }
     guard state.equity < state.maintenance else {
       if record?.stage == .warned { tables.liquidations.remove(key) }
       // LIQ-9: what others paid for it goes back before anything else can take it from the account.

@@ -45,6 +45,9 @@ extension ClearingHouse {
   /// One turn for a pool that has a record of a sale.
   mutating func sell(pool: Int32, _ now: Round, _ work: inout LiquidationWork) {
     let key: AccountKey = AccountKey(live.accounts[Int(pool)].id)
+    if Mutant.has(.poolSaleEndsWithFee), holdsNothing(pool) {
+      moveInLiquidation(cash(pool) / 100, from: pool, to: number(of: .insurance))
+    }
     guard !holdsNothing(pool) else { return endSale(key) }
     guard var sale = sale(of: pool) else {
       tables.poolSales.update(key) { $0.progress.acted = now }
@@ -72,6 +75,10 @@ extension ClearingHouse {
   /// POOL-6: the stages of LIQ-3, but a tear-up only if the share is gone, or if the house's own margin needs it.
   private mutating func stage(ofSale record: LiquidationRecord, _ state: Requirement, pool: Int32) -> LiquidationStage {
     guard state.equity > 0 else { return .tearUp }
+    if Mutant.has(.haircutTearsUpPool) {
+      let id = live.accounts[Int(pool)].id
+      for event in block.events { if case .waterfall(_, _, id, _) = event.kind { return .tearUp } }
+    }
     let stage: LiquidationStage = stage(record, state, flat: false)
     guard stage == .tearUp, !Mutant.has(.poolTornUpEarly) else { return stage }
     let isAtRisk: Bool = isInLiquidation(AccountKey(live.accounts[Int(pool)].id)) && !isCured(requirement(pool))

@@ -97,6 +97,9 @@ extension ClearingHouse {
     guard due > 0, hasRoom(payer) else { return }
     let amount = Int64(clamping: due)
     move(amount, from: payer, to: debtor)
+    if Mutant.has(.haircutEmptiesPool), live.accounts[Int(payer)].id.isPool {
+      moveInLiquidation(cash(payer), from: payer, to: number(of: .insurance))
+    }
     left -= Int128(amount)
     emit(
       .waterfall(

@@ -12,6 +12,7 @@ extension ClearingHouse {
   mutating func settleDebt(_ debtor: Int32, _ work: inout LiquidationWork) {
     // Every member may have to pay a part of it: as much work as an account with many positions.
     work.turns -= Limits.maxSliceCandidates
+    if Mutant.has(.flatDebtUncovered) { return }
     cover(debtor, through: 6)
     // DOUBT-4: the haircut follows every holder's margin and equity.
     guard cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested else { return }

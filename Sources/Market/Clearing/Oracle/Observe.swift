@@ -97,7 +97,9 @@ extension ClearingHouse {
     let anchors = history?.index(of: feed.underlying)
     if feed.expiry == 0 {
       // DOUBT-5
-      if !record.isInDoubt || !rules.refusesDoubt { remember(record, of: feed.underlying) }
+      if !record.isInDoubt || !rules.refusesDoubt || Mutant.has(.doubtEntersSettlement) {
+        remember(record, of: feed.underlying)
+      }
       noteOutage(record, of: feed)
       if isShard { take(anchors, of: feed) }
       if !record.isInDoubt, anchors?.range == nil {

@@ -75,6 +75,7 @@ extension HousePort {
     // DOUBT-2: only a parcel is emptied in the grace. `exchange` reports every other reason, in its own order.
     let isInGrace = pricesPermit(.trade, for: from) && !pricesPermit(.irreversible, for: from)
     guard isEmptied || !isInGrace else { throw Rejection(.stalePrice) }
+    if Mutant.has(.parcelNeedsMainAccount), isEmptied { try house.pointee.checkHealth(house.pointee.owner(taker)) }
     try exchange(lines, cash: equity, from: giver, to: taker, mayBeCalled: isEmptied)
   }
 

@@ -114,7 +114,7 @@ extension Consensus {
     let readiness: Readiness = readiness(of: block, now)
     guard readiness == .ready || readiness == .objectionable else { return readiness }
     let timestamp: Timestamp = candidate.proposal.header.timestamp
-    guard timestamp > now.wall else { return .ready }
+    guard timestamp > now.wall, !Mutant.has(.futureCandidateAccepted) else { return .ready }
     waitForClock(timestamp, now)
     // A clock that was wrong for a moment must not hold up the view for as long as it was ahead.
     return timestamp > now.wall.saturatingAdding(settings.latenessMax) ? .invalid : .waiting
