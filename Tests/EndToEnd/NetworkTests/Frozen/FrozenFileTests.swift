@@ -51,6 +51,19 @@ import ZeroKnowledge
     for log in [stopped.log, killed.log] {
       #expect(log.seconds.count { log[$0]?.outcome == .measured && log[$0]?.latency ?? 0 > 0 } >= 20)
     }
+    let hasClosedMarket = stopped.log.seconds.contains { stopped.log[$0]?.isMarketClosed == true }
+    #expect(hasClosedMarket == (version >= 3))
+  }
+
+  /// SERVICE-1. A hold ends a day after its last report, so the test renews it.
+  @Test(arguments: FrozenRelease.versionsFrom3) func aSignersHoldIsRead(version: ProtocolVersion) throws {
+    let (network, file) = (try FrozenRelease(version).shard, "node0/ledger/holds.json")
+    let holds = network.json(file)
+    let name = try #require(holds.keys.first)
+    let renewed = network.text(file).replacing(/"renewedAt" *: *\d+/, with: "\"renewedAt\": \(Clock.wall)")
+    try FileAccess.write(Array(renewed.utf8), to: network.path(file), mode: 0o600)
+    let kept = try #require(DutyBoard(ledger: network.path("node0/ledger")).servicesKeepFrom)
+    #expect(Int(kept) == holds[name]["from"].integer)
   }
 
   /// Alice has committed two calls, and signed for one more at the next strike. Bob has sold one there.

@@ -4,12 +4,13 @@ import Clearing
 import Foundation
 import Governance
 import Primitives
+import TestSupport
 import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct FrozenNodeTests {
     /// One of the validators was killed during a key generation, and one observer began with a fetched state.
-    @Test(arguments: FrozenRelease.versions) func aNetworkGoesOnReplaysAndUpgrades(version: ProtocolVersion) throws {
+    @Test(arguments: FrozenRelease.sample) func aNetworkGoesOnReplaysAndUpgrades(version: ProtocolVersion) throws {
       let frozen: FrozenNetwork = try FrozenRelease(version).market
       let network: RevivedNetwork = try RevivedNetwork(frozen)
       defer { network.stop() }
@@ -23,6 +24,16 @@ extension NetworkTests {
       try network.startFresh("fresh", identity: ("keys/sealed.key", "keys/sealed.password"))
       try expectReplay(by: "fresh", of: network)
       for next in (version...newestProtocolVersion).dropFirst() { try upgrade(network, to: next) }
+    }
+
+    /// Replay pins the rules of the releases that are not in the quick sample.
+    @Test(arguments: Array(FrozenRelease.versions.dropLast()))
+    func anOlderMarketReplays(version: ProtocolVersion) throws {
+      let network = try RevivedNetwork(FrozenRelease(version).market)
+      defer { network.stop() }
+      try network.start(["node0", "node1", "node2"])
+      try network.startFresh("fresh", identity: ("keys/frank.key", ""))
+      try expectReplay(by: "fresh", of: network)
     }
 
     @Test(arguments: FrozenRelease.versions) func aCustodiansNetworkGoesOnAndReplays(version: ProtocolVersion) throws {
@@ -41,10 +52,15 @@ extension NetworkTests {
       try network.expectNewCertificates()
     }
 
-    /// The anchor has a batch that waits for its verdict, and the other network a ceremony that waits for a validator.
-    @Test(arguments: FrozenRelease.versionsFrom2) func theNewerNetworksGoOnAndReplay(version: ProtocolVersion) throws {
+    /// The anchor has a batch that waits for its verdict, and `upgraded` a ceremony that waits for a validator.
+    @Test(arguments: FrozenRelease.sampleFrom2) func theNewerNetworksGoOnAndReplay(version: ProtocolVersion) throws {
       let release: FrozenRelease = try FrozenRelease(version)
-      for frozen in [release.anchor, release.upgraded, release.peer, release.shard] {
+      var (small, large) = ([release.anchor, release.peer, release.shard], [release.upgraded])
+      if version >= 3 {
+        small.append(release.governed)
+        large += [release.migrated, release.lagging, release.jailed]
+      }
+      for frozen in TestVolume.isFull ? small + large : small {
         let network: RevivedNetwork = try RevivedNetwork(frozen)
         defer { network.stop() }
         try network.start(frozen.nodes)
@@ -58,7 +74,7 @@ extension NetworkTests {
       }
     }
 
-    @Test(arguments: FrozenRelease.versionsFrom2) func aLockedBatchOpens(version: ProtocolVersion) throws {
+    @Test(arguments: FrozenRelease.sampleFrom2) func aLockedBatchOpens(version: ProtocolVersion) throws {
       let frozen: FrozenNetwork = try FrozenRelease(version).committee
       let network: RevivedNetwork = try RevivedNetwork(frozen)
       defer { network.stop() }
@@ -75,6 +91,16 @@ extension NetworkTests {
       try expectReplay(by: "fresh", of: network)
     }
 
+    /// LINK-12: node1 has pruned every block that the replaced group key certified.
+    @Test(arguments: FrozenRelease.versionsFrom3) func aCommitteeProofOutlastsPruning(version: ProtocolVersion) throws {
+      let network = try RevivedNetwork(FrozenRelease(version).committee)
+      defer { network.stop() }
+      try network.start(["node1"])
+      let recorded = network.frozen.json("keys.json")["successions"][0]["committeeProof"].text
+      let today = network.api("node1").get("/v1/keys?consistency=local").json["successions"][0]["committeeProof"].text
+      #expect(!recorded.isEmpty && today == recorded)
+    }
+
     /// A validator without a quorum stays at its recorded state, so it has to answer what the release answered.
     @Test(arguments: FrozenRelease.versions) func everyAnswerKeepsItsKeys(version: ProtocolVersion) throws {
       let release: FrozenRelease = try FrozenRelease(version)
@@ -82,7 +108,7 @@ extension NetworkTests {
       let streams: [(FrozenNetwork, String)] =
         version == 1
         ? [(release.market, topics)]
-        : [(release.market, topics + ",sealing"), (release.anchor, "blocks,interchain,private")]
+        : [(release.market, topics + ",sealing,governance"), (release.anchor, "blocks,interchain,private")]
       for (frozen, topics) in streams {
         let network: RevivedNetwork = try RevivedNetwork(frozen)
         defer { network.stop() }
@@ -96,7 +122,7 @@ extension NetworkTests {
       let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).market)
       defer { network.stop() }
       try expectHistory(of: "node0", in: network)
-      // HISTORY-6: the recorded file has neither candles nor settlement prices.
+      // HISTORY-6: the file of release 2 has neither candles nor settlement prices.
       let instruments = network.api("node0").get("/v1/instruments?consistency=local").json["instruments"].list
       let traded = instruments.filter { $0["lastPrice"] != .null }
       try #require(traded.contains { $0["settlementPrice"] != .null })
@@ -133,6 +159,7 @@ extension NetworkTests {
         try frozen.ask([
           "restore", "--config", frozen.configuration(of: node), "--from", frozen.path("backups/" + backup),
         ])
+        if version >= 3 { #expect(!frozen.bytes(node + "/ledger/state/accounts.mdb").isEmpty) }
         try network.start([node])
         let manifest: JSON = frozen.json("backups/\(backup)/backup.json")
         #expect(try network.root(of: node, at: manifest["height"].integer) == manifest["stateRoot"].text)
@@ -168,7 +195,10 @@ extension NetworkTests {
 
     @Test(arguments: FrozenRelease.versions) func proofsVerify(version: ProtocolVersion) throws {
       let release: FrozenRelease = try FrozenRelease(version)
-      for frozen in [release.market] + (version >= 2 ? [release.anchor, release.committee] : []) {
+      var networks = [release.market]
+      if version >= 2 { networks += [release.anchor, release.committee] }
+      if version >= 3 { networks += [release.governed, release.lagging] }
+      for frozen in networks {
         let proofs: [String] = try frozen.names(in: "proofs").map { frozen.path("proofs/" + $0) }
         try #require(!proofs.isEmpty)
         let otherKey: [String] = frozen.trust.dropLast() + [release.custodian.recorded["groupKey"].text]
@@ -221,7 +251,7 @@ extension NetworkTests {
       for answer in answers {
         // A node that has just started has no prediction yet.
         if !answer["document"]["predicted"].list.isEmpty {
-          _ = Moment.wait(30) { !api.get("/v1/reliability").json["predicted"].list.isEmpty }
+          _ = Moment.wait { !api.get("/v1/reliability").json["predicted"].list.isEmpty }
         }
         let command: [String] = answer["command"].list.map(\.text)
         let today: JSON =
@@ -240,7 +270,7 @@ extension NetworkTests {
       let socket: Socket = try #require(Socket(unix: network.api("node0").socket))
       socket.send("GET /v1/stream?topics=\(topics)&from=1 HTTP/1.0\r\n\r\n")
       let end: Data = Data("id: \(network.frozen.head(of: "node0").height)".utf8)
-      let stream: [UInt8] = socket.receive(seconds: 60) { Data($0.suffix(70_000)).range(of: end) != nil }.bytes
+      let stream: [UInt8] = socket.receive { Data($0.suffix(70_000)).range(of: end) != nil }.bytes
       let lines: [String] = stream.split(separator: 0x0a).map { String(decoding: $0, as: UTF8.self) }
       #expect(!events.keys.isEmpty)
       for name in events.keys {
@@ -260,7 +290,7 @@ extension NetworkTests {
       try #require(answers.first?["document"]["orders"].list.isEmpty == false)
       for answer in answers {
         let path: String = answer["path"].text
-        try #require(Moment.wait(30) { network.api(node).get(path).status == 200 }, network.logs)
+        try #require(Moment.wait { network.api(node).get(path).status == 200 }, network.logs)
         let today: JSON = network.api(node).get(path).json
         #expect(isKept(answer["document"], in: today), "\(node) \(path): \(today)")
         for order in today["orders"].list {
@@ -272,7 +302,7 @@ extension NetworkTests {
     /// Waits for the index. `target` ends where another parameter can follow.
     private func indexed(_ target: String, on node: String, in network: RevivedNetwork) throws -> JSON {
       var answer = Answer()
-      _ = Moment.wait(60) {
+      _ = Moment.wait {
         answer = network.api(node).get(target + "consistency=local")
         return answer.status != 503
       }

@@ -2,6 +2,7 @@
 
 import Foundation
 import Primitives
+import TestSupport
 import Testing
 
 final class FrozenRelease: Sendable {
@@ -12,6 +13,12 @@ final class FrozenRelease: Sendable {
 
   /// Those that have `upgraded`, `committee` and `anchor`.
   static let versionsFrom2: [ProtocolVersion] = versions.filter { $0 >= 2 }
+  /// Those that have `migrated`, `governed`, `lagging` and `jailed`.
+  static let versionsFrom3: [ProtocolVersion] = versions.filter { $0 >= 3 }
+
+  /// For tests that run many nodes: the newest release, and at full volume all.
+  static let sample: [ProtocolVersion] = TestVolume.first(1, of: versions.sorted(by: >))
+  static let sampleFrom2: [ProtocolVersion] = sample.filter { $0 >= 2 }
 
   private let folder: TemporaryFolder
 
@@ -39,6 +46,14 @@ final class FrozenRelease: Sendable {
   /// One validator each: the other end of the anchor's link, and its open shard.
   var peer: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("peer")) }
   var shard: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("shard")) }
+  /// Four validators that began at version 2, during the margin notice of version 3.
+  var migrated: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("migrated")) }
+  /// One validator, with every kind of market change, a relief, a close-out and an expiry that waits after a gap.
+  var governed: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("governed")) }
+  /// Four validators whose last header passes over a state root.
+  var lagging: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("lagging")) }
+  /// Four validators, of which one is jailed for outlier prices.
+  var jailed: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("jailed")) }
 }
 
 struct FrozenNetwork: Sendable {

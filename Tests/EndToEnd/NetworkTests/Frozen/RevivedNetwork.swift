@@ -48,12 +48,12 @@ final class RevivedNetwork {
       try process.run()
       processes[node] = process
     }
-    try #require(Moment.wait(60) { nodes.allSatisfy { api($0).height >= 0 } }, logs)
+    try #require(Moment.wait { nodes.allSatisfy { api($0).height >= 0 } }, logs)
   }
 
   func stop() {
     for process in processes.values where process.isRunning { kill(process.processIdentifier, SIGKILL) }
-    _ = Moment.wait(30) { !processes.values.contains(where: \.isRunning) }
+    _ = Moment.wait { !processes.values.contains(where: \.isRunning) }
     processes = [:]
   }
 
@@ -73,7 +73,7 @@ final class RevivedNetwork {
 
   /// The state root after a block, once the node has stored it.
   func root(of node: String, at height: Int) throws -> String {
-    try #require(Moment.wait(120) { api(node).status["storedHeight"].integer >= height }, logs)
+    try #require(Moment.wait { api(node).status["storedHeight"].integer >= height }, logs)
     return api(node).get("/v1/blocks/\(height)?consistency=local").json["stateRoot"].text
   }
 
@@ -87,7 +87,7 @@ final class RevivedNetwork {
       actions: [action])
     transaction.signature = key.sign(transaction.signingBytes)
     var answer: Answer = Answer()
-    _ = Moment.wait(60) {
+    _ = Moment.wait {
       answer = api("node0").post("/v1/transactions?wait=final", type: "application/octet-stream", transaction.wireBytes)
       return ![0, 429, 503].contains(answer.status)
     }
@@ -108,7 +108,7 @@ final class RevivedNetwork {
     let height: Int = try transfer()
     for node in processes.keys.sorted() {
       var certificate: Answer = Answer()
-      let isCertified: Bool = Moment.wait(60) {
+      let isCertified: Bool = Moment.wait {
         certificate = api(node).get("/v1/certificates/latest?consistency=local")
         return certificate.json["height"].integer >= height
       }

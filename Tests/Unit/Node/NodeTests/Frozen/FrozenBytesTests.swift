@@ -91,6 +91,17 @@ import Wire
     #expect(state.clearing.validators.map(\.name) == ["node0", "node1", "node2", "node4"])
   }
 
+  @Test(arguments: FrozenFiles.versions.filter { $0 >= 3 })
+  func everyKindOfMarketChangeWasMade(version: ProtocolVersion) throws {
+    var tags: Set<UInt8> = []
+    try forEachBlock(of: FrozenFiles("governed", of: version)) { _, events in
+      for event in events {
+        if case .marketChange(let made) = event.kind, made.state == .inForce { tags.insert(made.change.wireBytes[0]) }
+      }
+    }
+    #expect(tags.sorted() == [0, 1, 2, 3])
+  }
+
   @Test(arguments: FrozenFiles.versions) func everyMessageKindIsWhatItWas(version: ProtocolVersion) throws {
     let (frozen, rules) = (try FrozenFiles("market", of: version).messages(), ProtocolRules(version: version))
     let messages: [[UInt8]] = try frozen.messages.map { try #require(Hex.decode($0)) }
