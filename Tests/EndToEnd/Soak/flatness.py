@@ -1,23 +1,16 @@
 """Judges whether memory, descriptors and disk are flat over the second half of a soak.
 
 A restart hides a leak, so one validator, the survivor, is only ever paused, and its trend is judged. The others begin
-anew after each fault; they must stay at or below the levels of the first half.
+anew after each fault; they must stay at or below the levels of the first half. growth.py judges leaks of memory.
 """
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from growth import LOADED_NODE, MemoryHistory, Profile
 from judges import Point, Verdict, excess, largest_rise, level, peak, trend
 
 MIB = 1 << 20
-# The node's large caches fill within this time under load: 8,192 blocks for streams, and 211 s of nonces.
-CACHE_FILL_SECONDS = 450
-# Of the survivor's first-half peak. Three bounded tables still grow after 15 minutes, by about 1.5 MiB together: half
-# an hour of index prices, 8,192 reliability samples, and the hashes of the last 131,072 transactions of its own lane.
-MEMORY_TOLERANCE = 0.10
-# In MiB. Under the light load of the services' soak a process holds 2 to 15 MiB, and its bounded tables fill slowly:
-# the index prices in half an hour, and a node's 8,192 blocks for streams in an hour or more.
-SMALL_PROCESS_GROWTH = 4
 # A restarted node has replayed up to 8 MiB of journal, and the allocator cannot return the free end of each heap.
 RESTARTED_MEMORY_TOLERANCE = 0.50
 # Requests in flight and two checkpoint files come and go. One descriptor lost per fault would be 15.
@@ -35,7 +28,7 @@ JOURNAL_LIMIT = 20 * MIB
 class Usage:
     """What one validator used over time; sizes are in MiB."""
 
-    memory: list[Point] = field(default_factory=list)
+    memory: MemoryHistory = field(default_factory=MemoryHistory)
     descriptors: list[Point] = field(default_factory=list)
     # Everything in its home but the journal.
     disk: list[Point] = field(default_factory=list)
@@ -54,34 +47,32 @@ def judge_flatness(
 
 
 def judge_memory(usage: Mapping[str, Usage], survivor: str, seconds: float) -> list[Verdict]:
-    half = seconds / 2
-    baseline = peak(usage[survivor].memory, 0, half)
+    baseline = peak(usage[survivor].memory.samples, 0, seconds / 2)
     verdicts = [Verdict(f"memory: {survivor}'s peak in the first half", baseline, None, "MiB")]
     for name, used in usage.items():
-        if name == survivor:
-            what, measured, tolerance = "growth", trend(used.memory, half, seconds), MEMORY_TOLERANCE
-        else:
-            what, tolerance = "median above that", RESTARTED_MEMORY_TOLERANCE
-            measured = excess(level(used.memory, half, seconds), baseline)
-        limit = tolerance * (baseline or 0) if half >= CACHE_FILL_SECONDS else None
-        verdicts.append(Verdict(f"  second half, {name}: {what}", measured, limit, "MiB"))
+        is_required = name == survivor and seconds >= LOADED_NODE.shortest_run
+        verdicts.append(used.memory.judge_growth(f"  {name}", LOADED_NODE, is_required))
+        if name != survivor:
+            verdicts.append(judge_restarts(f"  second half, {name}: median above that", used.memory, baseline, seconds))
     return verdicts
 
 
-def judge_process_memory(memory: Mapping[str, list[Point]], survivors: Container[str], seconds: float) -> list[Verdict]:
-    """For processes of different kinds: each is held against its own peak in the first half."""
+def judge_process_memory(
+    name: str, memory: MemoryHistory, profile: Profile, is_survivor: bool, seconds: float
+) -> list[Verdict]:
+    """For processes of different kinds: one that may be restarted is also compared with its own first half."""
+    growth = memory.judge_growth(name, profile, is_survivor and seconds >= profile.shortest_run)
+    if is_survivor:
+        return [growth]
+    baseline = peak(memory.samples, 0, seconds / 2)
+    return [growth, judge_restarts("  second half's median above the first's peak", memory, baseline, seconds)]
+
+
+def judge_restarts(title: str, memory: MemoryHistory, baseline: float | None, seconds: float) -> Verdict:
+    """Finds what grows from one incarnation to the next, such as a file that each start loads."""
     half = seconds / 2
-    verdicts = []
-    for name, series in memory.items():
-        baseline = peak(series, 0, half)
-        if name in survivors:
-            what, measured, tolerance = "growth", trend(series, half, seconds), MEMORY_TOLERANCE
-        else:
-            what, tolerance = "median above it", RESTARTED_MEMORY_TOLERANCE
-            measured = excess(level(series, half, seconds), baseline)
-        limit = max(tolerance * (baseline or 0), SMALL_PROCESS_GROWTH) if half >= CACHE_FILL_SECONDS else None
-        verdicts.append(Verdict(f"{name}, peak {baseline or 0:.0f} MiB: second half's {what}", measured, limit, "MiB"))
-    return verdicts
+    limit = RESTARTED_MEMORY_TOLERANCE * (baseline or 0) if half >= LOADED_NODE.warm_up_seconds else None
+    return Verdict(title, excess(level(memory.samples, half, seconds), baseline), limit, "MiB")
 
 
 def judge_descriptors(usage: Mapping[str, Usage], survivor: str, seconds: float) -> list[Verdict]:

@@ -68,7 +68,8 @@ class UsageSampler:
         journal = sum(allocated_bytes(path) for path in journals if path.suffix in ("", ".spare"))
         home = sum(map(allocated_bytes, validator.home.rglob("*")))
         values = [anonymous_bytes(pid) / MIB, open_descriptors(pid), (home - journal) / MIB, journal / MIB]
-        for series, value in zip([used.memory, used.descriptors, used.disk, used.journal], values, strict=True):
+        used.memory.add(pid, Point(seconds, values[0]))
+        for series, value in zip([used.descriptors, used.disk, used.journal], values[1:], strict=True):
             series.append(Point(seconds, value))
         with self._path.open("a") as file:
             print(f"{seconds:.0f}", validator.name, *(f"{value:.6g}" for value in values), sep=",", file=file)

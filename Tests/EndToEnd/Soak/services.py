@@ -9,14 +9,16 @@ import math
 import random
 import sys
 import time
-from collections import defaultdict
 from decimal import Decimal
 from pathlib import Path
 
 from background import Background
+from child import Child
+from cluster import Validator
 from deployment import SHARD, Deployment, Venues
 from disturbances import Disturber, is_survivor, schedule
 from flatness import judge_process_memory
+from growth import PLAIN_SERVICE, QUIET_NODE, SHARD_SERVICE, MemoryHistory, Profile
 from harness import Harness
 from judges import Point, Verdict
 from monitors import anonymous_bytes
@@ -25,6 +27,12 @@ from traffic import BookClient, Sender, anchor_traders, differences, shard_trade
 
 LOG_DELAY_LIMIT = 10.0
 KEEP_SECONDS = 180
+
+
+def profile_of(child: Child) -> Profile:
+    if isinstance(child, Validator):
+        return QUIET_NODE
+    return SHARD_SERVICE if child.name.startswith(("signer", "attester", "watcher")) else PLAIN_SERVICE
 
 
 class ServiceSoak:
@@ -37,7 +45,7 @@ class ServiceSoak:
         self._sender, self._client = Sender(deployment), BookClient(deployment, random.Random(options.seed))
         self._bonds = deployment.shard_status()["bonds"]
         self._disturber = Disturber(deployment, scratch / "backups", self._check)
-        self._memory: defaultdict[str, list[Point]] = defaultdict(list)
+        self._memory: dict[Child, MemoryHistory] = {child: MemoryHistory() for child in deployment.children}
         self._faults = 0
         self._began = time.monotonic()
         self._threads = Background()
@@ -55,7 +63,7 @@ class ServiceSoak:
         for child in self._deployment.children:
             if (process := child.process) is not None:
                 with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                    self._memory[child.name].append(Point(self._elapsed(), anonymous_bytes(process.pid) / 2**20))
+                    self._memory[child].add(process.pid, Point(self._elapsed(), anonymous_bytes(process.pid) / 2**20))
         return 5
 
     def _sleep_until(self, seconds: float) -> None:
@@ -81,13 +89,14 @@ class ServiceSoak:
     def judge_run(self) -> list[Verdict]:
         """What was measured so far, also of a run that broke off."""
         delays = [math.inf if line.delay is None else line.delay for line in self._disturber.lines]
-        survivors = {child.name for child in self._deployment.children if is_survivor(child)}
-        return [
+        verdicts = [
             Verdict("faults", self._faults, None),
             Verdict("log lines that they called for", len(delays), None),
             Verdict("slowest of those", max(delays, default=0), LOG_DELAY_LIMIT, "s"),
-            *judge_process_memory(dict(self._memory), survivors, self._elapsed()),
         ]
+        for child, memory in self._memory.items():
+            verdicts += judge_process_memory(child.name, memory, profile_of(child), is_survivor(child), self._elapsed())
+        return verdicts
 
     def judge_users(self) -> list[Verdict]:
         say("comparing the users' books with the networks")

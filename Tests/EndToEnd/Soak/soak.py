@@ -78,9 +78,10 @@ class Soak:
             raise Failure(f"{what}: {failure}") from None
         pause = self.certificates.longest_pause(since=began)
         used = self.sampler.usage[self.cluster.survivor.name]
+        memory = used.memory.samples[-1].value
         say(
             f"{what}; back in {self.recoveries[-1]:.1f} s, certificate pause {pause:.1f} s, "
-            f"height {self.certificates.height}; {self.cluster.survivor.name} has {used.memory[-1].value:.1f} MiB, "
+            f"height {self.certificates.height}; {self.cluster.survivor.name} has {memory:.1f} MiB, "
             f"{used.descriptors[-1].value:.0f} descriptors, {used.disk[-1].value:.0f} MiB on disk"
         )
 

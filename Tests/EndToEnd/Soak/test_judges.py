@@ -4,6 +4,7 @@ import unittest
 from collections.abc import Callable
 
 from flatness import Usage, judge_flatness
+from growth import MemoryHistory
 from judges import Gap, Point, Verdict, longest_gap, table, trend
 
 SECONDS = 1800
@@ -13,12 +14,19 @@ def series(value: Callable[[int], float], seconds: int = SECONDS) -> list[Point]
     return [Point(second, value(second)) for second in range(0, seconds + 1, 2)]
 
 
+def memory(value: Callable[[int], float], age: Callable[[int], int] = lambda second: second) -> MemoryHistory:
+    history = MemoryHistory()
+    for second in range(0, SECONDS + 1, 2):
+        history.add(second - age(second), Point(second, value(second)))
+    return history
+
+
 def healthy() -> dict[str, Usage]:
     """Both warm up for five minutes; `restarted` does so again every four."""
 
     def usage(age: Callable[[int], int]) -> Usage:
         return Usage(
-            memory=series(lambda second: 30 + min(age(second), 300) / 10),
+            memory=memory(lambda second: 30 + min(age(second), 300) / 10, age),
             descriptors=series(lambda second: 30 + second % 6),
             disk=series(lambda second: min(age(second), 180)),
             journal=series(lambda second: 1 + second % 170 / 10),
@@ -60,14 +68,14 @@ class FlatnessTests(unittest.TestCase):
     def test_warming_up_and_restarts_pass(self) -> None:
         self.assertEqual(failures(healthy()), [])
 
-    def test_a_memory_leak_of_10_kib_a_second_fails(self) -> None:
+    def test_a_memory_leak_of_3_kib_a_second_fails(self) -> None:
         usage = healthy()
-        usage["survivor"].memory = series(lambda second: 60 + second * 10 / 1024)
-        self.assertEqual(failures(usage), ["second half, survivor: growth"])
+        usage["survivor"].memory = memory(lambda second: 60 + second * 3 / 1024)
+        self.assertEqual(failures(usage), ["survivor: memory growth"])
 
     def test_memory_that_grows_with_each_restart_fails(self) -> None:
         usage = healthy()
-        usage["restarted"].memory = series(lambda second: 50 + second // 240 * 12)
+        usage["restarted"].memory = memory(lambda second: 50 + second // 240 * 12, lambda second: second % 240)
         self.assertEqual(failures(usage), ["second half, restarted: median above that"])
 
     def test_a_descriptor_lost_in_every_other_fault_fails(self) -> None:
