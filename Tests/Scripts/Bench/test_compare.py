@@ -73,15 +73,24 @@ class TableTests(unittest.TestCase):
 
     def test_a_figure_may_be_a_tenth_worse_than_in_the_previous_release(self) -> None:
         for row, within, beyond in (("single", 900, 899), ("validators13", 1100, 1101)):
-            (check,) = table.select([row], ["0.2.0"])
+            (check,) = table.select([row], ["0.3.0"])
             for value, is_met in ((within, True), (beyond, False)):
                 samples = {check.value: [value], (check.value[0], "previous"): [1000]}
                 self.assertEqual(table.judge(check, samples).is_met, is_met)
 
     def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
-        targets = table.select(table.ROWS, ["0.2.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "expiries", "gateway"})
+        targets = table.select(table.ROWS, ["0.3.0"])
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd"})
         self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
+
+    def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
+        limits = {target.value[0]: str(target.limit) for target in table.select(table.ROWS, ["0.2.0"])}
+        self.assertEqual(
+            limits, {"cancelP50": "1/10", "cancelP99": "1/5", "instruments": "30", "quotes": "2", "stored": "1/3"}
+        )
+
+    def test_the_previous_release_is_the_latest(self) -> None:
+        self.assertRegex((FOLDER.parent / "common.sh").read_text(), rf"\nreleases=\(.*{table.RELEASES['previous']}\)")
 
     def test_every_wanted_figure_is_measured_and_by_the_right_executable(self) -> None:
         wanted = table.needed(table.TARGETS)
@@ -102,10 +111,7 @@ class TableTests(unittest.TestCase):
             report["loads"] = [defaultdict(mock.MagicMock, name=name) for name in names]
             bench.return_value = report
             session.measure_round(0)
-            for system in measure.CURRENT:
-                session.measure_network(measure.FILLED, system)
-                session.measure_disk(system)
-                session.measure_private_books(system)
+            session.measure_once()
         self.assertLessEqual(wanted, set(session.samples))
         self.assertEqual(
             [call.args[0] for call in bench.call_args_list if call.args[1] != "new"],

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures this checkout, releases 0.1.0 and 0.2.0 and etcd in turns, and holds
+"""Measures this checkout, the releases and etcd in turns, and holds
 the medians against the speed targets (docs/benchmarks.md). Fails if a run
 fails, but not because a target is missed."""
 
@@ -15,7 +15,7 @@ from pathlib import Path
 
 import systems
 import table
-from measure import CURRENT, FILLED, Session
+from measure import Session
 from systems import BenchError, say
 
 ROOT: Path = Path(__file__).resolve().parents[3]
@@ -33,8 +33,9 @@ def parse_options() -> argparse.Namespace:
         help="what to compare with; limits are the targets that need no other system (default: %(default)s)",
     )
     parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
-    parser.add_argument("--old", type=Path, metavar="PATH", help="use this executable instead of building 0.1.0")
-    parser.add_argument("--previous", type=Path, metavar="PATH", help="use this executable instead of building 0.2.0")
+    for system, release in table.RELEASES.items():
+        meaning = f"use this executable instead of building {release}"
+        parser.add_argument(f"--{system}", type=Path, metavar="PATH", help=meaning)
     parser.add_argument("--dir", type=Path, default=Path("/var/tmp"), help="where the data goes (default: /var/tmp)")
     parser.add_argument(
         "--json",
@@ -58,7 +59,7 @@ def parse_options() -> argparse.Namespace:
         parser.error("--rounds must be at least 1")
     if not 1 <= options.seconds <= 120:
         parser.error("--seconds must be from 1 to 120")
-    for given in (options.new, options.old, options.previous):
+    for given in (getattr(options, system) for system in ("new", *table.RELEASES)):
         if given and not (given.is_file() and os.access(given, os.X_OK)):
             parser.error(f"{given} is not an executable")
     return options
@@ -74,9 +75,9 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
     executables: dict[str, Path] = {}
     if "etcd" in used:
         executables["etcd"] = provide("deploy/dev/etcd.sh")
-    for system, given in (("old", options.old), ("previous", options.previous)):
+    for system, release in table.RELEASES.items():
         if system in used:
-            release = table.BASELINE_OF_SYSTEM[system]
+            given = getattr(options, system)
             executables[system] = given.resolve() if given else provide("deploy/dev/release.sh", release)
     if not options.new:
         subprocess.run([ROOT / "deploy/build.sh"], stdout=sys.stderr, check=True)
@@ -97,10 +98,7 @@ def compare(options: argparse.Namespace) -> None:
     for index in range(options.rounds):
         say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
         session.measure_round(index)
-    for system in CURRENT:
-        session.measure_network(FILLED, system)
-        session.measure_disk(system)
-        session.measure_private_books(system)
+    session.measure_once()
     say(f"measured in {time.monotonic() - began:.0f} s")
 
     results = [table.judge(target, session.samples) for target in targets]

@@ -260,12 +260,20 @@ class Session:
             *on(FALLBACK_OFF, "previous", "new"),
             *on(ALL_ON, "new"),
             *on(SEALING_OFF, *CURRENT),
-            *on(VENUE, *CURRENT),
-            *on(EXPIRIES, "new"),
-            *on(GATEWAY, "new"),
+            *on(VENUE, "second", *CURRENT),
+            *on(EXPIRIES, *CURRENT),
+            *on(GATEWAY, *CURRENT),
         ]
         for step in reversed(steps) if index % 2 else steps:
             step()
+
+    def measure_once(self) -> None:
+        """The figures that are not repeated in each round."""
+        self.measure_disk("second")
+        for system in CURRENT:
+            self.measure_network(FILLED, system)
+            self.measure_disk(system)
+            self.measure_private_books(system)
 
     def measure_network(self, network: Network, system: str) -> None:
         phases = [phase for phase in network.phases if any((name, system) in self.wanted for name in phase.figures)]

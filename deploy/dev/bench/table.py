@@ -6,12 +6,14 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Literal
 
-# A figure and the system that it was measured on: "new", "old" (release 0.1.0), "previous" (release 0.2.0) or "etcd".
+# A figure and the system that it was measured on: "new", "etcd" or one of `RELEASES`.
 Key = tuple[str, str]
 Samples = Mapping[Key, Sequence[float]]
 
+# "previous" is always the latest release. An improvement stays measured against the release that it improved on.
+RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "previous": "0.3.0"}
 # "limits" are the targets that need no other system.
-BASELINE_OF_SYSTEM: dict[str, str] = {"old": "0.1.0", "etcd": "etcd", "new": "limits", "previous": "0.2.0"}
+BASELINE_OF_SYSTEM: dict[str, str] = {**RELEASES, "etcd": "etcd", "new": "limits"}
 BASELINES: tuple[str, ...] = tuple(BASELINE_OF_SYSTEM.values())
 NOISE: Fraction = Fraction(1, 10)
 
@@ -44,8 +46,8 @@ def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="
     return Target(row, title, (figure, "new"), (figure, "old"), bound, limit)
 
 
-def against_previous(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
-    return Target(row, title, (figure, "new"), (figure, "previous"), bound, limit)
+def against_second(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
+    return Target(row, title, (figure, "new"), (figure, "second"), bound, limit)
 
 
 def against_own(row: str, title: str, figure: str, other: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
@@ -106,11 +108,11 @@ TARGETS: tuple[Target, ...] = (
     against_own("expiries", "  observer's cores against 50", "cores500", "cores50", "<=", Fraction(10)),
     against_own("expiries", "  observer's MB against 50", "memory500", "memory50", "<=", Fraction(10)),
     against_own("gateway", "tx/s, gateway against direct", "gateway", "direct", ">=", Fraction(7, 10)),
-    against_previous("venue", "cancel p50, 50 subscribers, ms", "cancelP50", "<=", Fraction(1, 10)),
-    against_previous("venue", "cancel p99, 50 subscribers, ms", "cancelP99", "<=", Fraction(1, 5)),
-    against_previous("venue", "instrument lists/processor-second", "instruments", ">=", Fraction(30)),
-    against_previous("venue", "quote updates/processor-second", "quotes", ">=", Fraction(2)),
-    against_previous("disk", "stored bytes/order at 1,000 tx/s", "stored", "<=", THIRD),
+    against_second("venue", "cancel p50, 50 subscribers, ms", "cancelP50", "<=", Fraction(1, 10)),
+    against_second("venue", "cancel p99, 50 subscribers, ms", "cancelP99", "<=", Fraction(1, 5)),
+    against_second("venue", "instrument lists/processor-second", "instruments", ">=", Fraction(30)),
+    against_second("venue", "quote updates/processor-second", "quotes", ">=", Fraction(2)),
+    against_second("disk", "stored bytes/order at 1,000 tx/s", "stored", "<=", THIRD),
     no_slower("single", "single-action transactions/s", "single", "higher"),
     no_slower("batch", "actions/s, 64 a transaction", "batch", "higher"),
     no_slower("held1000", "p50 at 1,000 tx/s, ms", "p50At1000"),
@@ -137,6 +139,14 @@ TARGETS: tuple[Target, ...] = (
     no_slower("proofs", "prove a book of 32 clients, s", "bookProve"),
     no_slower("proofs", "  peak memory, MB", "bookMemory"),
     no_slower("books", "p99 with private batches, ms", "p99Books"),
+    no_slower("venue", "cancel p50, 50 subscribers, ms", "cancelP50"),
+    no_slower("venue", "cancel p99, 50 subscribers, ms", "cancelP99"),
+    no_slower("venue", "instrument lists/processor-second", "instruments", "higher"),
+    no_slower("venue", "quote updates/processor-second", "quotes", "higher"),
+    no_slower("expiries", "observer's cores, 500 subscribers", "cores500"),
+    no_slower("expiries", "  its memory, MB", "memory500"),
+    no_slower("gateway", "tx/s through a gateway", "gateway", "higher"),
+    no_slower("disk", "stored bytes/order at 1,000 tx/s", "stored"),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
 
@@ -197,12 +207,10 @@ def number(value: float) -> str:
 
 
 def render(results: Sequence[Result]) -> str:
-    """The comparison with the previous release is a table of its own."""
-    previous = BASELINE_OF_SYSTEM["previous"]
-    parts = {
-        "baseline": [result for result in results if result.target.against != previous],
-        previous: [result for result in results if result.target.against == previous],
-    }
+    """The comparison with each release after the first is a table of its own."""
+    parts: dict[str, list[Result]] = {"baseline": [], RELEASES["second"]: [], RELEASES["previous"]: []}
+    for result in results:
+        parts.get(result.target.against, parts["baseline"]).append(result)
     return "\n\n".join(render_part(part, heading) for heading, part in parts.items() if part)
 
 
