@@ -1,0 +1,39 @@
+// A few short seeds of each simulator, cheap enough for a build without optimisation.
+
+import BlockSimulator
+import Primitives
+import Simulator
+import Testing
+
+@Suite struct QuickSimulationTests {
+  @Test(arguments: [1, 2, 3] as [UInt64]) func aNetworkRecoversFromAStorm(seed: UInt64) {
+    let report = Simulation(.storm(seed: seed, validators: 4, duration: 15 * Duration64.second)).run()
+    #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
+    #expect(!report.faults.isEmpty && report.healings > 0)
+    #expect(report.height > 0 && report.accepted > 0)
+  }
+
+  @Test(arguments: [1, 2] as [UInt64]) func linksAndShardsMoveMoney(seed: UInt64) {
+    let report = WorldSimulation.run(.interchain(seed: seed))
+    #expect(report.violations == [])
+    for mark in [InterchainMark.swapsClaimed, .cashPacketsAccepted, .checkpointsAccepted, .attacksRefused] {
+      #expect(report[mark] > 0, "no \(mark)")
+    }
+  }
+
+  @Test(arguments: [MemberConduct.honest, .silent]) func aPrivateBookPaysItsClients(conduct: MemberConduct) {
+    var options = WorldOptions(seed: 1, books: BookOptions(members: [conduct]))
+    options.faultySteps = 30
+    let report = WorldSimulation.run(options)
+    #expect(report.violations == [])
+    for mark in ["trades", "batchesCommitted", "clientsPaidInFull"] {
+      #expect(report.counts[mark] != nil, "no \(mark)")
+    }
+  }
+
+  @Test func aCombinedWorldEndsEmpty() {
+    let report = WorldSimulation.run(.combined(seed: 1))
+    #expect(report.violations == [])
+    #expect(report.counts[WorldMark.worldsEmptied.rawValue] == 1)
+  }
+}
