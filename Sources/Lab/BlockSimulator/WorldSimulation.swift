@@ -44,6 +44,8 @@ public final class WorldSimulation {
   private var adversaries: [LinkAdversary] = []
   private var shards: [ShardTraffic] = []
   private var books: BookTraffic?
+  /// In the order of `allSites`, in a run that winds down.
+  private var debts: [DebtChecker] = []
   /// The side of a future that loses if the index gaps.
   private let losingSide: Side
   private var isForging: Bool = false
@@ -78,9 +80,11 @@ public final class WorldSimulation {
     for site in allSites {
       let isShard = !sites.contains { $0 === site }
       DoubtChecker(of: site, pricedBy: (isShard ? sites[0] : site).network, run: run).start()
+      debts.append(DebtChecker(of: site, run: run))
     }
     for (number, site) in sites.enumerated() {
       let ends = links.map(\.checker).filter { $0.route.source === site || $0.route.target === site }
+      if !ends.isEmpty { ParcelChecker(of: site, run: run).start() }
       meetings.watch(site, links: ends, swaps: swaps.isEmpty ? nil : swaps[number])
     }
   }
@@ -186,6 +190,9 @@ public final class WorldSimulation {
   /// PROMISE-4: cash leaves the shards, their committees stop and get their bonds back, and everybody withdraws.
   private func takeEverythingOut() {
     settle { shards.compactMap { $0.evacuate() } }
+    for (shard, debt) in zip(shards, debts[sites.count...]) where run.violations.isEmpty {
+      if shard.checker.record?.status == .open { debt.checkRemainder() }
+    }
     for shard in shards { shard.checker.isRetired = true }
     settle()
     let owners = sites[0].network.traders + shards.flatMap(\.committee.members)
@@ -193,6 +200,7 @@ public final class WorldSimulation {
       if custodians.contains(where: \.awaitsNextDay) { clock.now += Duration64.day }
       return custodians.compactMap { $0.withdrawEverything(of: owners) }
     }
+    for debt in debts[..<sites.count] where run.violations.isEmpty { debt.checkRemainder() }
     if run.violations.isEmpty { run.count(.worldsEmptied) }
   }
 
@@ -245,7 +253,9 @@ public final class WorldSimulation {
 
   private func begin(_ incident: Incident) {
     switch incident {
-    case .priceGap: begin(.priceMove(percent: losingSide == .sell ? 35 : -35))
+    case .priceGap:
+      for debt in debts { debt.expectGap(of: weather.index / 100 * 35) }
+      begin(.priceMove(percent: losingSide == .sell ? 35 : -35))
     case .priceMove(let percent):
       weather.move(percent: percent)
       if abs(percent) > 5 { books?.venue.hasGapped = true }

@@ -75,6 +75,7 @@ extension Simulation {
       host.failsReads = false
       host.failsNextSync = false
       host.failsNextCommit = false
+      electionChecker.seesClockJump(of: host, at: now)
       host.clock.skew = min(max(host.clock.skew, -options.clock.skew), options.clock.skew)
       if !host.isUp { restart(host) }
     }
@@ -226,7 +227,9 @@ extension Simulation {
     case .stall:
       guard host.isUp else { return false }
       host.stalledUntil = now + pause(50, 5_000)
-    case .clockJump: host.clock.skew += pause(-10_000, 10_000)
+    case .clockJump:
+      electionChecker.seesClockJump(of: host, at: now)
+      host.clock.skew += pause(-10_000, 10_000)
     case .failedSync: host.failsNextSync = true
     case .diskFull: host.failsNextCommit = true
     case .bitRot, .lostJournal, .olderDisk: return damage(host, kind)

@@ -22,7 +22,7 @@ enum Help: Sendable {
   case lostJournals, smallJournals, reads
   /// Honest validators without a group key prune their ledgers.
   case prunedWithoutKey
-  /// A lane full of probes on version 2, with the reference model as judge.
+  /// A lane full of probes, with the reference model as judge.
   case probeFlood
 
   func apply(to options: inout SimulationOptions) {
@@ -87,6 +87,7 @@ enum Arena: Sendable {
   /// A false statement about a private book; the seed is not used.
   case statement(StatementScenario)
   case book(BookScenario)
+  case excuse(ExcuseScenario)
   /// Any other fixed script; the seed is not used.
   case script(@Sendable () -> String?)
 
@@ -98,6 +99,7 @@ enum Arena: Sendable {
     case .defaults, .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
       self
     case .stateSync: .stateSync(.none)
+    case .excuse: self
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
   }
@@ -133,6 +135,7 @@ enum Arena: Sendable {
     case .interchain(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .statement(let scenario): return scenario.violation()
     case .book(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
+    case .excuse(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
@@ -253,7 +256,7 @@ extension Mutant {
     case .clockJumpFollowed: .script(sharedClockJump)
     default:
       InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)
-        ?? .network(.none)
+        ?? ExcuseScenario.killers[self].map(Arena.excuse) ?? .network(.none)
     }
   }
 
@@ -306,6 +309,13 @@ extension Mutant {
     if seed != mutant.seed { print("\(mutant): the seed is now \(seed), no longer \(mutant.seed): \(rule)") }
     let sound = mutant.arena.violation(seed: seed, with: nil)
     #expect(sound == nil, "without a mutant, seed \(seed): \(sound ?? "")")
+  }
+
+  @Test func `PROMISE-5: a batch or new terms in the same block hide no payout without cover`() throws {
+    let arena = Arena.excuse(.payout)
+    let kill = hunt(.payoutIgnoresCover, in: arena, from: 1, patience: Self.patience)
+    let seed = try #require(kill?.seed)
+    #expect(arena.violation(seed: seed, with: nil) == nil)
   }
 
   /// A mutant without an arena gets plain storms, which have no private books.

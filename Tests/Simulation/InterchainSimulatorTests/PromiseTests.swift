@@ -1,6 +1,7 @@
 // All systems together. `novation simulate --combined` runs the same seeds in bulk.
 
 import BlockSimulator
+import Primitives
 import TestSupport
 import Testing
 
@@ -22,6 +23,6 @@ import Testing
     let seed = (first..<first + 2_000).first { seed in
       WorldSimulation.run(.combined(seed: seed, version: 2)).violations.contains { $0.detail.contains(symptom) }
     }
-    #expect(WorldSimulation.run(.combined(seed: try #require(seed), version: 3)).violations == [])
+    #expect(WorldSimulation.run(.combined(seed: try #require(seed), version: newestProtocolVersion)).violations == [])
   }
 }

@@ -193,7 +193,11 @@ final class LinkTraffic {
       }
       var house = route.source.network.house
       let excess = [owner, account].map { house.account($0)?.margin.excess ?? 0 }
-      return house.tables.accounts[AccountKey(owner)]?.marginCall == true || excess[0] + excess[1] < 0
+      // `ParcelChecker` holds each refusal to the margin that is missing.
+      if house.tables.accounts[AccountKey(owner)]?.marginCall == true { return true }
+      guard excess[0] + excess[1] < 0 else { return false }
+      run.count(Excuse.parcelLeftToExpiry)
+      return true
     }
     return isCollected ? nil : ("LINK-7", "a parcel cannot be collected")
   }

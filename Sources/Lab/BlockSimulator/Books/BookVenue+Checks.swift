@@ -55,33 +55,38 @@ extension BookVenue {
   /// ZK-13: a sale costs only the member's share, and there is no tear-up while that has equity and the pool is sound.
   /// `market` is the engine's work in the block, which it does at the marks from before.
   func checkSales(in block: SimulatedBlock, before: BookModel, market: PlainMarket) {
-    let isDefault: Bool = block.events.contains { if case .waterfall = $0.kind { true } else { false } }
     for book in before.books {
       guard let reserved = before.reserved(Int(book.number)) else { continue }
       if market.prices(of: book.series) == nil, market[book.pool].lots != before.market[book.pool].lots {
         count(.poolsRunToExpiry)
       }
       guard let equity = before.market.margin(of: book.pool)?.equity else { continue }
-      var isTornUp: Bool = false
-      for case .liquidation(let turn) in block.events.map(\.kind) where turn.account == book.pool {
-        isTornUp = isTornUp || turn.stage == .tearUp
+      let earlier = block.events.prefix {
+        if case .liquidation(let turn) = $0.kind { turn.account != book.pool || turn.stage != .tearUp } else { true }
       }
+      let isTornUp = earlier.count < block.events.count
       let pool: PlainAccount = before.market[book.pool]
-      // Another's default can take the member's share earlier in the block.
-      let isCut = block.events.contains { if case .waterfall(_, _, book.pool, _) = $0.kind { true } else { false } }
-      require(
-        !isTornUp || equity <= reserved || pool.isInLiquidation || isCut, "ZK-13",
-        "pool \(book.number) was torn up although the member's share was \(equity - reserved)")
+      if isTornUp, equity > reserved, !pool.isInLiquidation {
+        // Another's default can take the member's share earlier in the block.
+        let cut = earlier.haircuts(of: book.pool)
+        run.count(Excuse.shareTakenByHaircut)
+        require(
+          cut >= equity - reserved, "ZK-13",
+          "pool \(book.number) was torn up although the member's share was \(equity - reserved)"
+            + (cut > 0 ? ", of which haircuts took only \(cut)" : ""))
+      }
       guard market[book.pool].lots != pool.lots else { continue }
       guard market.prices(of: book.series) != nil else { continue }
       count(isTornUp ? .poolsTornUp : .poolsSold)
       var unmoved: PlainMarket = before.market
       unmoved[book.pool] = market[book.pool]
       let left: Int128 = unmoved.margin(of: book.pool)?.equity ?? 0
+      let cut = block.events.haircuts(of: book.pool)
       // POOL-7: an insolvent pool has nothing left for its clients, and the house pays its slippage.
       require(
-        isDefault || equity < 0 || left >= min(equity, reserved), "ZK-13",
-        "the sale of pool \(book.number) took its equity from \(equity) to \(left), but \(reserved) is its clients'")
+        equity < 0 || left >= min(equity, reserved) - cut, "ZK-13",
+        "the sale of pool \(book.number) took its equity from \(equity) to \(left), but \(reserved) is its clients'"
+          + (cut > 0 ? " and haircuts took only \(cut)" : ""))
     }
   }
 }

@@ -21,6 +21,8 @@ final class BookVenue {
   var hasGapped: Bool = false
   var observer: ((PrivateBookEvent) -> Void)?
   private(set) var model: BookModel
+  /// By book.
+  private(set) var losses: [PoolLosses]
   private var chain: Digest
   /// The request that has no outcome yet, and the model's answer to the last one that has.
   private var awaited: (hash: Digest, sent: SentRequest)?
@@ -32,6 +34,7 @@ final class BookVenue {
     terms = ([market.nearFuture, market.nearCall, market.nearPut], [market.future, market.call, market.put])
     dice = Dice(SeededRandom(seed: run.options.seed).stream(3))
     (proofsLeft, chain) = (options.provenBatches, network.chain)
+    losses = options.members.map { _ in PoolLosses() }
     model = BookModel(
       market: PlainMarket(network.house, listed: terms.near + terms.far), authority: network.authority.account)
     site.watch(witness)
@@ -100,6 +103,9 @@ final class BookVenue {
       if let refusal { count("refusedAs", refusal) }
     }
     if run.violations.isEmpty { compare() }
+    for number in model.books.indices {
+      losses[number].follow(book: number, in: block, before: before, market: market, after: model)
+    }
     checkSales(in: block, before: before, market: market)
     if run.violations.isEmpty { for event in events { observer?(event) } }
   }

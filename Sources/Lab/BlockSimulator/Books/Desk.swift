@@ -87,6 +87,8 @@ final class Desk {
   }
   var isFinished: Bool { book.closure != nil && book.seats.isEmpty && !holdsPositions }
 
+  private var losses: PoolLosses { venue.losses[Int(number)] }
+
   private var isGone: Bool {
     switch conduct {
     case .silent: venue.step > venue.run.options.faultySteps / 2
@@ -134,6 +136,17 @@ final class Desk {
       conduct != .diligent || isExcused || isUnprotected, .honestParty, on: venue.site,
       "a diligent member lost book \(number) for \(reason); its last batch: \(book.lastRefusal.map { "\($0)" } ?? "committed")"
     )
+    if conduct == .diligent, !isUnprotected, reason == .liquidation || reason == .thinShare { checkMargin(for: reason) }
+  }
+
+  /// ZK-13: a gap excuses a closure only if it has used up the margin. The model itself decides whether a share is thin.
+  private func checkMargin(for reason: PlainClosure) {
+    let spare = venue.model.market.margin(of: book.pool).map { $0.equity - $0.maintenance } ?? 0
+    venue.run.count(Excuse.bookClosedByGap)
+    venue.run.require(
+      losses.unexplained == 0 && (reason == .thinShare || spare < 0), .honestParty, on: venue.site,
+      "book \(number) closed for \(reason) with \(spare) above its pool's margin, and \(losses.unexplained) taken without a rule"
+    )
   }
 
   /// Before the request that opens or claims the seat. `send` makes it, and returns whether it was executed.
@@ -157,7 +170,7 @@ final class Desk {
     }
   }
 
-  /// ZK-14: in the end the pool is empty, and every client has its equity unless the member's share is gone.
+  /// ZK-14: in the end the pool is empty, and its clients lack at most what a gap has cost beyond the margin.
   func checkOutcome() {
     let pool: PlainAccount = venue.model.market[book.pool]
     venue.require(
@@ -169,5 +182,11 @@ final class Desk {
         missing == 0 || missing > 0 && (venue.hasGapped || hasDecayed) && !hasPaidRemainder, "ZK-14",
         "seat \(seat) of book \(number) is still owed \(missing)")
     }
+    let shortfall = due.values.reduce(0, +)
+    if shortfall > 0 { venue.run.count(Excuse.clientShortfall) }
+    venue.require(
+      shortfall <= losses.shortfallMax, "ZK-14",
+      "the clients of book \(number) lack \(shortfall), but losses beyond the margin explain only \(losses.shortfallMax)"
+    )
   }
 }

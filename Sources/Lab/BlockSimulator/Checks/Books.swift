@@ -36,7 +36,7 @@ struct Holdings: Equatable {
   }
 
   /// The cash of flat accounts that the house can pay, largest first. A debt that the whole waterfall could not cover after a
-  /// gap stays with whoever leaves last (rule 3).
+  /// gap stays with whoever leaves last (rule 3). `DebtChecker` bounds it.
   static func payable(in network: SimulatedNetwork, run: Run) -> [(account: AccountID, amount: Amount)] {
     let all = read(network.house.tables).filter {
       !$0.key.isReserved || $0.key.isPool || [.escrow, .sealFees].contains($0.key)
@@ -161,11 +161,15 @@ struct AllowanceBound {
 
   init(perDay: Amount) { (self.perDay, left) = (perDay, perDay) }
 
-  /// False if the allowance cannot have covered it. A negative amount is given back.
-  mutating func take(_ amount: Amount, at now: Timestamp) -> Bool {
+  func available(at now: Timestamp) -> Amount {
     let elapsed: Timestamp = min(now - (countedAt ?? now), Duration64.day)
     let refill: Amount = Amount(Int128(perDay) * Int128(elapsed) / Int128(Duration64.day)) + 1
-    left = min(perDay, left + refill) - amount
+    return min(perDay, left + refill)
+  }
+
+  /// False if the allowance cannot have covered it. A negative amount is given back.
+  mutating func take(_ amount: Amount, at now: Timestamp) -> Bool {
+    left = available(at: now) - amount
     countedAt = now
     return left >= 0
   }

@@ -15,8 +15,8 @@ final class DoubtChecker {
   /// The underlyings whose latest index is a lie.
   private var doubted: Set<UnderlyingID> = []
   private var lowestTruePrices: [UnderlyingID: Price] = [:]
-  /// A lie was recorded under rules that make no promise.
-  private var isTainted: Bool = false
+  /// Of those that were recorded under rules that make no promise, and so may count in a settlement.
+  private var lowestLies: [UnderlyingID: Price] = [:]
 
   init(of site: Site, pricedBy source: SimulatedNetwork, run: Run) {
     (self.site, self.source, self.run) = (site, source, run)
@@ -29,8 +29,11 @@ final class DoubtChecker {
     for event in block.events {
       switch event.kind {
       case .price(let underlying, 0, _, let price): follow(price, of: underlying)
-      case .expirySettled(let underlying, _, let price, _, _) where source === site.network && !isTainted:
-        require(price >= lowestTruePrices[underlying] ?? 0, "an expiry settled at \(price), below every true price")
+      case .expirySettled(let underlying, _, let price, _, _) where source === site.network:
+        require(
+          price >= min(lowestTruePrices[underlying] ?? 0, lowestLies[underlying] ?? .max),
+          "an expiry settled at \(price), below every true price"
+            + (lowestLies.isEmpty ? "" : " and every lie of version 2"))
       default: if !doubted.isEmpty { check(event.kind, before: before.clearing.tables) }
       }
     }
@@ -39,7 +42,8 @@ final class DoubtChecker {
   private func follow(_ price: Price, of underlying: UnderlyingID) {
     if source.feeders.falsePrices.contains(price) {
       doubted.insert(underlying)
-      isTainted = isTainted || !site.keepsPromises
+      guard run.options.version == nil, site.network.house.protocolVersion < 3 else { return }
+      lowestLies[underlying] = min(price, lowestLies[underlying] ?? price)
     } else {
       doubted.remove(underlying)
       lowestTruePrices[underlying] = min(price, lowestTruePrices[underlying] ?? price)

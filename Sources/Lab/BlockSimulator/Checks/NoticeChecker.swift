@@ -39,18 +39,23 @@ final class NoticeChecker {
         for setting in settings { told[setting.code] = (setting.value, from) }
       case (.inForce, .payment(_, let payee)) where !payee.isReserved:
         run.count(.feesPaidOut)
-        // A batch that opens in the same block changes the positions first.
-        let funds = old.funds()
+        // New terms, or a batch that opens in the same block, come first. They excuse only the cover that they restore.
+        let isChanged = before.sealing?.batch != nil || old.terms != house.terms
+        let missing = min(Self.missingCover(in: old), isChanged ? Self.missingCover(in: house) : .max)
         run.require(
-          before.sealing?.batch != nil || old.terms != house.terms
-            || funds.claims == 0 && funds.required <= funds.defaultFund, .notice, on: site,
-          "fees were paid out although \(funds.required) were required of the default fund")
+          missing == 0, .notice, on: site,
+          "fees were paid out although the funds lacked \(missing)" + (isChanged ? " before and after the block" : ""))
       case (.refused, .payment): run.count(.payoutsRefused)
       case (.inForce, .underlying): run.count(.underlyingsAdded)
       case (.inForce, .role): run.count(.rolesReplaced)
       default: break
       }
     }
+  }
+
+  private static func missingCover(in house: ClearingHouse) -> Amount {
+    let funds = house.funds()
+    return funds.claims + max(0, funds.required - funds.defaultFund)
   }
 
   /// GOV-8: what an open shard has yet to take from its anchor.

@@ -45,7 +45,8 @@ final class ShardChecker {
   private var paid: [AccountID: Amount] = [:]
   private var bonds: [AccountID: Amount] = [:]
   private var slashed: Amount = 0
-  /// For some time the shard could not follow its anchor's key, through no fault of its own.
+  private var halt: HaltBounds
+  /// It was closed because it could not follow its anchor's key.
   private var wasCutOff: Bool = false
   private var postedAt: [UInt64: Timestamp] = [:]
   private var challengers: [UInt64: AccountID] = [:]
@@ -62,6 +63,7 @@ final class ShardChecker {
     (self.anchor, self.site, self.terms, self.options, self.run) = (anchor, site, terms, options, run)
     accepted = terms.genesisCheckpoint
     allowance = AllowanceBound(perDay: terms.dailyAllowance)
+    halt = HaltBounds(periods: terms.periods, anchorKey: anchor.network.groupKey)
     for block in anchor.network.blocks { observe(block, on: anchor) }
   }
 
@@ -91,8 +93,9 @@ final class ShardChecker {
       findDoubleSigners(in: block)
       findRefusedStakes(in: block)
       if let pin = site.network.interchain.home.pin, !anchor.network.isFollowable(by: pin, on: site.network) {
-        wasCutOff = true
+        halt.noteCutOff(at: anchor.runningTime)
       }
+      if record?.status == .open { halt.follow(anchorKey: anchor.network.groupKey) }
     }
     for event in block.events {
       switch (event.kind, origin === anchor) {
@@ -169,6 +172,7 @@ final class ShardChecker {
   private func send(_ event: InterchainEvent) {
     var deposit: Amount = 0
     if case .deposit(_, let amount) = registry.message(id, number: event.number)?.body { deposit = amount }
+    halt.noteMessage(at: anchor.runningTime)
     messages.append((event.account, deposit))
     anchor.books.move(deposit, from: event.account, to: .escrow)
   }
@@ -191,9 +195,21 @@ final class ShardChecker {
   private func slash(_ event: InterchainEvent) {
     let isOffender: Bool = offenders.contains { AccountID($0) == event.account }
     run.require(isOffender || hasTurned || wasCutOff, Promise.honestParty.rawValue, "an honest validator was slashed")
+    let most = isOffender ? terms.bond : penalty(of: event.account, for: event.number)
+    let lost = terms.bond - bonds[event.account, default: 0] + event.amount
+    run.require(lost <= most, "SHARD-10", "a validator lost \(lost) of its bond, but owes at most \(most)")
     bonds[event.account, default: 0] -= event.amount
     slashed += event.amount
     if isOffender, bonds[event.account] == 0 { run.count(.doubleSignersSlashed) }
+  }
+
+  /// SHARD-9, SHARD-10: the whole bond for signing a checkpoint that a quorum found invalid, and otherwise at most a tenth.
+  private func penalty(of account: AccountID, for number: UInt64) -> Amount {
+    for (hash, publication) in publications
+    where publication.checkpoint.number == number && hasQuorum(.invalid, on: hash) {
+      if votes[hash]?[.signature]?.contains(where: { AccountID($0) == account }) == true { return terms.bond }
+    }
+    return record?.closure != .halted || halt.owesPenalty(after: accepted.messagesExecuted) ? terms.bond / 10 : 0
   }
 
   // MARK: Decisions
@@ -244,6 +260,12 @@ final class ShardChecker {
 
   private func close() {
     guard anchor.network.genesis.resume == nil else { return run.count(.closedByResumption) }
+    if let record, record.closure == .halted {
+      let wait = halt.wait(after: record.posted.messagesExecuted, at: anchor.runningTime)
+      run.require(wait >= terms.periods.halt, "SHARD-10", "a shard was closed for a halt of only \(wait) ns")
+      wasCutOff = halt.excusesClosure(at: anchor.runningTime)
+      if wasCutOff { run.count(Excuse.shardCutOff) }
+    }
     run.require(hasTurned || wasCutOff, Promise.honestParty.rawValue, "an honest shard was closed")
     switch options.conduct {
     case .withholdsData: run.count(.closedWithholding)
@@ -339,8 +361,9 @@ final class ShardChecker {
       guard messages[Int(accepted.messagesExecuted)...].allSatisfy({ $0.account == .zero }) else {
         return ("SHARD-3", "a user's message is in no accepted checkpoint")
       }
-      let isExhausted: Bool = record.allowance.available(at: anchor.network.runningTime) < dollars(100)
-      return isExhausted || paid == sentHome(upTo: .max) ? nil : ("SHARD-7", "cash that was sent home has not arrived")
+      let left = allowance.available(at: anchor.runningTime)
+      guard left >= dollars(100), paid != sentHome(upTo: .max) else { return nil }
+      return ("SHARD-7", "cash that was sent home has not arrived, although \(left) of the allowance is left")
     }
   }
 }

@@ -54,7 +54,9 @@ final class ShardValues {
       }
     }
     // GOV-8: a shard's notice of new risk parameters ends later than its anchor's.
-    guard ours.risk == theirs.risk else { return }
+    guard ours.risk.priceRange == theirs.risk.priceRange, ours.risk.priceRangeMost == theirs.risk.priceRangeMost else {
+      return
+    }
     run.require(
       ours.priceRange == theirs.priceRange, .anchorValues, on: shard,
       "the price range is \(ours.priceRange ?? 0), but \(theirs.priceRange ?? 0) on the anchor")

@@ -26,6 +26,8 @@ final class ElectionChecker {
     /// Places in the committee that sent a first nullify to anybody.
     var nullifiers: Set<ValidatorIndex> = []
     var earliestHonestCall: Timestamp?
+    /// In true time. No candidate is judged earlier.
+    var firstCalledAt: Instant?
     /// The leader that honest nodes elected, by coin key.
     var leaders: [PublicKey: ValidatorIndex] = [:]
     var hasHonestCandidate: Bool = false
@@ -39,8 +41,12 @@ final class ElectionChecker {
   private static let recordsMax: Int = 4096
   private let chain: Digest
   private var records: [Checker.ViewKey: Record] = [:]
+  private var clocks: ClockHistory = ClockHistory()
 
   init(chain: Digest) { self.chain = chain }
+
+  /// Before the host's clock is set.
+  func seesClockJump(of host: SimulatedHost, at now: Instant) { clocks.noteJump(of: host, at: now) }
 
   // MARK: What is on the links
 
@@ -125,7 +131,6 @@ final class ElectionChecker {
     var sizes: Checker.Sizes { Checker.Sizes(n: committee.keys.count) }
     /// A message may wait for the disk while its sender moves on.
     var isStillInView: Bool { host.epoch == committee.epoch && host.process?.replica.consensus.view == view }
-    var hasSteadyClock: Bool { simulation.report.faults[.clockJump] == nil }
 
     func violates(_ rule: String, _ detail: String = "") {
       simulation.violate(rule, "node \(host.number) in view \(view) of committee \(committee.epoch)\(detail)")
@@ -140,6 +145,7 @@ final class ElectionChecker {
     case .call(let call):
       checkReading(of: call, speaker)
       noteHonest(call, key)
+      if records[key]?.firstCalledAt == nil { records[key]?.firstCalledAt = speaker.simulation.now }
       // A Call may overtake a nullify that was cast outside the fallback and waits for the disk.
       let hasVoted: Bool = host.process?.replica.consensus.highestVotedView ?? 0 >= speaker.view
       update(host.number, key) { ($0.hasCalled, $0.calledIn) = (true, hasVoted ? $0.calledIn : host.life) }
@@ -159,11 +165,14 @@ final class ElectionChecker {
 
   private func checkReading(of call: Call, _ speaker: Speaker) {
     let host: SimulatedHost = speaker.host
-    guard speaker.isStillInView, speaker.hasSteadyClock, let entry = host.process?.replica.consensus.viewEntryTime,
-      records[speaker.key]?.participants[host.number]?.hasCalled != true,
-      call.clock + Duration64.microsecond < host.clock.wall(at: host.clock.time(of: entry))
+    guard speaker.isStillInView, let entry = host.process?.replica.consensus.viewEntryTime,
+      records[speaker.key]?.participants[host.number]?.hasCalled != true
     else { return }
-    speaker.violates("ASYNC-3: a Call is not dated before its view")
+    let start = host.clock.time(of: entry) - Duration64.microsecond
+    let (early, jumped) = (host.clock.wall(at: start) - call.clock, clocks.offsets(of: host, since: start).behind)
+    guard early > jumped else { return }
+    speaker.violates(
+      "ASYNC-3: a Call is not dated before its view", ", by \(early) ns, of which jumps explain \(jumped)")
   }
 
   private func noteHonest(_ call: Call, _ key: Checker.ViewKey) {
@@ -189,10 +198,14 @@ final class ElectionChecker {
       speaker.violates("ASYNC-4: no candidate is dated before its view", ", proposer \(candidate.leader)")
     }
     // Later votes may follow a notarization, whatever the voter's clock says.
-    if !record.hasHonestVote, speaker.isStillInView, speaker.hasSteadyClock,
-      candidate.timestamp > speaker.host.clock.wall(at: speaker.simulation.now)
-    {
-      speaker.violates("ASYNC-4: no vote for a candidate that is ahead of the clock")
+    if !record.hasHonestVote, speaker.isStillInView {
+      let lead = candidate.timestamp - speaker.host.clock.wall(at: speaker.simulation.now)
+      let jumped = clocks.offsets(of: speaker.host, since: record.firstCalledAt ?? 0).ahead
+      if lead > jumped {
+        speaker.violates(
+          "ASYNC-4: no vote for a candidate that is ahead of the clock",
+          ", by \(lead) ns, of which jumps explain \(jumped)")
+      }
     }
     records[speaker.key]?.hasHonestVote = true
     checkLeader(speaker)

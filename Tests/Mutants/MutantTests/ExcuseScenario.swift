@@ -1,0 +1,81 @@
+// Runs in which a checker excuses a loss, and the bound by which it must catch a mutant that takes more.
+
+import BlockSimulator
+import Primitives
+import Simulator
+
+struct ExcuseScenario: Sendable {
+  /// What only the bound's message mentions.
+  let symptom: String
+  let violations: @Sendable (_ seed: UInt64) -> [String]
+
+  /// With a mutant, a run counts only if nothing but the bound has noticed.
+  func violation(seed: UInt64, isMutated: Bool) -> String? {
+    let found = violations(seed)
+    return !isMutated || found.allSatisfy { $0.contains(symptom) } ? found.first : nil
+  }
+
+  static let killers: [Mutant: ExcuseScenario] = [
+    .poolSaleEndsWithFee: world("losses beyond the margin explain only") {
+      $0 = WorldOptions(seed: $0.seed, books: book(.gambles), gap: (16, -30))
+    },
+    .liquidationSpreadsToPools: bookInDefault("above its pool's margin", .diligent, gapStep: 20),
+    .haircutTearsUpPool: bookInDefault("of which haircuts took only", .silent, gapStep: 74),
+    .haircutEmptiesPool: bookInDefault("and haircuts took only", .silent, gapStep: 74),
+    .flatDebtUncovered: windDown("stays behind while the funds hold", [.defaults], [(16, .priceGap)], steps: 20),
+    .parcelNeedsMainAccount: windDown("of margin to spare", [.defaults, .links], [(15, .priceGap)], steps: 16),
+    .doubtEntersSettlement: windDown(
+      "every lie of version 2", [.expiries, .disputedPrices], [(24, .upgrade(network: 0))], steps: 50),
+    .haltPenaltyIgnoresRekey: shard("owes at most 0", .honest, [(22, .rekey(network: 0)), (22, .outage(hours: 25))]),
+    .haltTakesWholeBond: shard("owes at most", .halts),
+    .haltPeriodHalved: shard("for a halt of only", .halts),
+    .claimDrainsAllowance: shard("of the allowance is left", .honest),
+    .futureCandidateAccepted: Self(symptom: "of which jumps explain") { seed in
+      // The clocks differ only by their jumps.
+      var options = SimulationOptions.asynchronous(seed: seed)
+      (options.clock.skew, options.faults) = (0, [.clockJump])
+      (options.faultPhase, options.faultEvery) = (options.duration, 2 * Duration64.second)
+      return Simulation(options).run().violations.map(\.description)
+    },
+  ]
+
+  /// Fees are paid out in a block that also opens a batch or changes the terms.
+  static let payout: Self = windDown(
+    "before and after the block", [.marketChanges, .sealing, .defaults], [], steps: 70)
+
+  private static func world(_ symptom: String, _ shape: @escaping @Sendable (inout WorldOptions) -> Void) -> Self {
+    Self(symptom: symptom) { seed in
+      var options = WorldOptions(seed: seed, networks: 1)
+      shape(&options)
+      return WorldSimulation.run(options).violations.map(\.description)
+    }
+  }
+
+  private static func book(_ conduct: MemberConduct) -> BookOptions {
+    var books = BookOptions(members: [conduct], hasBuyer: false)
+    books.expiring = 0
+    return books
+  }
+
+  private static func bookInDefault(_ symptom: String, _ conduct: MemberConduct, gapStep: Int) -> Self {
+    world(symptom) {
+      ($0.books, $0.systems) = (book(conduct), [.defaults])
+      ($0.incidents, $0.faultySteps) = ([(gapStep, .priceGap)], gapStep + 4)
+    }
+  }
+
+  private static func windDown(
+    _ symptom: String, _ systems: Set<WorldSystem>, _ incidents: [(step: Int, incident: Incident)], steps: Int
+  ) -> Self {
+    world(symptom) {
+      ($0.systems, $0.incidents, $0.faultySteps, $0.windsDown) = (systems, incidents, steps, true)
+      $0.networks = systems.contains(.links) ? 2 : 1
+    }
+  }
+
+  private static func shard(
+    _ symptom: String, _ conduct: ShardConduct, _ incidents: [(step: Int, incident: Incident)] = []
+  ) -> Self {
+    world(symptom) { ($0.shards, $0.incidents) = ([ShardOptions(conduct)], incidents) }
+  }
+}
