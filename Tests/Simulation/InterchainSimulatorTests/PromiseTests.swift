@@ -6,11 +6,38 @@ import TestSupport
 import Testing
 
 @Suite struct PromiseTests {
-  @Test(arguments: 1...TestVolume.choose(quick: 6, full: 100) as ClosedRange<UInt64>)
-  func `PROMISE-1 to PROMISE-4 hold in a drawn world, which ends empty`(seed: UInt64) {
-    let report = WorldSimulation.run(.combined(seed: seed))
-    #expect(report.violations == [])
-    #expect(report.counts[WorldMark.worldsEmptied.rawValue] == 1)
+  @discardableResult private func check(_ options: WorldOptions) -> WorldReport {
+    let report = WorldSimulation.run(options)
+    #expect(report.violations == [], "seed \(options.seed)")
+    #expect(report.counts[WorldMark.worldsEmptied.rawValue] == 1, "seed \(options.seed)")
+    return report
+  }
+
+  @Test(arguments: 1...TestVolume.choose(quick: 1, full: 100) as ClosedRange<UInt64>)
+  func `PROMISE-1 to PROMISE-4 hold in a drawn world, which ends empty`(seed: UInt64) { check(.combined(seed: seed)) }
+
+  /// These seeds draw many systems, and incidents at nearly the same step. If a change parts a pair, add a seed whose
+  /// `meetings` in `novation simulate --combined --json` have it.
+  @Test func `the promises hold where every pair of systems meets`() {
+    let seeds: [UInt64] = [19_344_751, 32_320_480, 156_585_450, 164_865_336]
+    let reports = seeds.map { check(.combined(seed: $0)) }
+    for system in WorldSystem.allCases {
+      let met = Set(reports.flatMap { $0.meetings[system] ?? [] })
+      let missing = WorldSystem.allCases.filter { $0 != system && !met.contains($0) }
+      #expect(missing.isEmpty, "\(system) never met \(missing)")
+    }
+  }
+
+  /// Without an excuse: parcels of a called owner and after a haircut, and a pool's delta with a forward beside the index.
+  @Test(
+    arguments: [
+      (69, nil), (768, nil), (1_914, nil), (1_416, .clientShortfall), (1_686, .shareTakenByHaircut),
+    ] as [(UInt64, Excuse?)])
+  func `rare losses stay within their bounds`(seed: UInt64, excuse: Excuse?) {
+    var options = WorldOptions.combined(seed: seed)
+    options.systems.remove(.marketChanges)
+    let report = check(options)
+    if let excuse { #expect(report.counts[excuse.rawValue] != nil, "no \(excuse)") }
   }
 
   /// A change of the simulator shifts what a seed brings about, so the search goes on from the one that is written here.
