@@ -249,9 +249,12 @@ extension NetworkTests {
       let (api, answers) = (network.api("node0"), network.frozen.json("answers/\(name).json").list)
       #expect(!answers.isEmpty)
       for answer in answers {
-        // A node that has just started has no prediction yet.
+        // A node that has just started has neither a prediction nor the features for tuning.
         if !answer["document"]["predicted"].list.isEmpty {
           _ = Moment.wait { !api.get("/v1/reliability").json["predicted"].list.isEmpty }
+        }
+        if !answer["document"]["features"].keys.isEmpty {
+          _ = Moment.wait { !api.get("/v1/tuning").json["features"].keys.isEmpty }
         }
         let command: [String] = answer["command"].list.map(\.text)
         let today: JSON =
