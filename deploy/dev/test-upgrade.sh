@@ -3,9 +3,10 @@
 #
 #   deploy/dev/test-upgrade.sh [--from VERSION] [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #
-# --from chooses one release. --old is that release's executable, by default 0.2.0's; without it, the release is built from the
-# repository's history, once, and kept in .build/releases. Without --new it builds this checkout. Paths are relative to the
-# repository. The nodes of a release that cannot talk to this checkout's first get the oldest release that can.
+# It upgrades from each of `releases` in common.sh, or only from the one that --from names. --old is that release's executable, by
+# default the latest release's; without it, the release is built from the repository's history, once, and kept in .build/releases.
+# Without --new it builds this checkout. Paths are relative to the repository.
+# The nodes of a release that cannot talk to this checkout's first get the oldest release that can.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 from='' old='' new='' data=../shared/data/deribit-chain seconds=''
@@ -44,7 +45,7 @@ if [ -n "$from" ] && [[ " ${releases[*]} " != *" $from "* ]]; then
   through=(--through "$(deploy/dev/release.sh "${releases[0]}")")
   seconds=${seconds:-150}
 fi
-if [ -n "$from$old" ]; then releases=("${from:-${releases[0]}}"); fi
+if [ -n "$from$old" ]; then releases=("${from:-${releases[-1]}}"); fi
 if [ -z "$new" ]; then
   deploy/build.sh
   new=.build/novation

@@ -1,4 +1,4 @@
-"""Accounts at the margin limit of protocol version 2, which the activation of version 3 must not liquidate."""
+"""Accounts at the margin limit of a release, which an upgrade must not liquidate."""
 
 import json
 import threading
@@ -9,6 +9,8 @@ from typing import Any
 
 from network import Node, Program, require, say, wait
 
+# The protocol version whose activation begins a margin notice (MARGIN-5).
+MARGIN_FLOOR_VERSION = 3
 # The market clock runs in real time, and starts two hours before the first expiry.
 CLOCK_START = "2026-03-27T06:00:00Z"
 EXPIRIES = ["2026-03-27T08:00:00Z", "2026-04-24T08:00:00Z"]
@@ -99,22 +101,26 @@ class LeveragedAccounts:
     def withdrawal(self) -> list[object]:
         return ["withdraw", "--amount", 1, "--destination", "a test", "--subaccount", 1]
 
-    def check_notice(self, check: Callable[[object, str], None]) -> None:
-        """Call it after the activation. It first waits for more rounds than a liquidation needs to begin."""
+    def check_kept(self, check: Callable[[object, str], None]) -> None:
+        """Call it after the upgrade. It first waits for more rounds than a liquidation needs to begin."""
 
         def price_round() -> int:
             return max(int(entry["round"]) for entry in self.query("oracle")["underlyings"])
 
         first = price_round()
-        say("waiting for ten rounds of prices under the new rules")
+        say("waiting for ten rounds of prices after the upgrade")
         wait("ten more rounds", lambda: price_round() >= first + 10, 60, 1)
         status = self.node.status()
-        check(status.get("marginNoticeEnd"), f"the margin notice ends at {status.get('marginNoticeEnd')}")
         check(status["totals"]["marginCalls"] == 0, f"there were {status['totals']['marginCalls']} margin calls")
         for number, held in PORTFOLIOS.items():
             account = self.query("account", f"alice/{number}")
             kept = {position["instrument"]: float(position["quantity"]) for position in account["positions"]}
             check(kept == held and account["margin"]["mode"] == "standard", f"alice/{number} is not liquidated")
+
+    def check_notice(self, check: Callable[[object, str], None]) -> None:
+        """For accounts that were opened before `MARGIN_FLOOR_VERSION`."""
+        end = self.node.status().get("marginNoticeEnd")
+        check(end, f"the margin notice ends at {end}")
         margin = self.query("margin", "alice/1")["before"]
         equity, announced = Decimal(margin["equity"]), Decimal(margin.get("announcedMaintenance", 0))
         check(announced > 100 * equity > 0, f"alice/1 has {equity} USD, and is told that it will need {announced}")

@@ -21,7 +21,7 @@ from typing import Any
 from clients import Clients
 from governance import Quorum
 from journal import append_to_lane
-from leverage import CLOCK_START, LeveragedAccounts
+from leverage import CLOCK_START, MARGIN_FLOOR_VERSION, LeveragedAccounts
 from network import Failure, Key, Node, Program, Receipt, digest, free_port, require, say, wait
 from tap import Tap
 
@@ -398,8 +398,11 @@ class Upgrade:
             accounts.open()
             for node in self.nodes:
                 self.replace(node, self.new)
-            self.activate(self.newest)
-            accounts.check_notice(self.check)
+            for version in range(self.released + 1, self.newest + 1):
+                self.activate(version)
+            accounts.check_kept(self.check)
+            if self.released < MARGIN_FLOOR_VERSION:
+                accounts.check_notice(self.check)
             Quorum(self.new, accounts, self.check).govern()
         finally:
             clients.stop()
@@ -420,7 +423,7 @@ def main() -> None:
         parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
     failed = []
-    # The leveraged accounts are built on the margin of the last release.
+    # The leveraged accounts need a release that the new executable can replace directly.
     for run in [Upgrade.run_replay] if options.through else [Upgrade.run_leveraged, Upgrade.run_replay]:
         scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
         upgrade = Upgrade(options, scratch)
