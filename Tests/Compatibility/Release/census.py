@@ -1,6 +1,6 @@
 """What a recording holds, so that an incomplete one is never frozen.
 
-The lists are those of protocol version 2. `FrozenBytesTests` checks the same against the code's own registries.
+The lists are those of protocol version 3. `FrozenBytesTests` checks the same against the code's own registries.
 """
 
 import re
@@ -9,18 +9,15 @@ import struct
 from network import Node, digest, require
 from relay import Relays
 
-ACTIONS = {*range(26), 27, 28, 30, 31, 34, 35, 36, 40, 41, *range(210, 220)}
-TABLES = {
-    *[*range(1, 33), 34, 35, *range(40, 46), 48, *range(50, 73), 75, 76, 77, 80, 81, *range(84, 91)],
-    *[*range(96, 105), 112, 113, 114, *range(120, 127)],
-}
+ACTIONS = {*range(26), 27, 28, 30, 31, 34, 35, 36, 40, 41, *range(210, 221)}
+TABLES = {*range(1, 78), 80, 81, *range(84, 92), *range(96, 106), 112, 113, 114, *range(120, 127)}
 MESSAGES: set[tuple[int, ...]] = {
     *[(1, kind) for kind in range(1, 11)],
     *[(1, 11, kind) for kind in range(1, 6)],
     *[(2, kind) for kind in range(9)],
     *[(16, kind) for kind in range(5)],
     *[(20, kind) for kind in range(1, 4)],
-    *[(kind,) for kind in [*range(3, 16), 17, 18, 19, 24, 26, 27, 28]],
+    *[(kind,) for kind in [*range(3, 16), 17, 18, 19, 24, 26, 27, 28, 29]],
 }
 
 
@@ -53,11 +50,20 @@ class Census:
                     self.actions.add(tag[0])
 
     def take_messages(self, relays: Relays) -> None:
+        self._keep_samples(dict(relays.samples))
+        self.greetings |= relays.greetings
+
+    def merge(self, other: "Census") -> None:
+        self.actions |= other.actions
+        self.tables |= other.tables
+        self.greetings |= other.greetings
+        self._keep_samples(other.messages)
+
+    def _keep_samples(self, messages: dict[tuple[int, ...], list[bytes]]) -> None:
         """Of each kind, the samples of the network that has the most."""
-        for kind, samples in list(relays.samples.items()):
+        for kind, samples in messages.items():
             if len(samples) > len(self.messages.get(kind, [])):
                 self.messages[kind] = list(samples)
-        self.greetings |= relays.greetings
 
     def message_document(self) -> dict[str, list[str]]:
         return {

@@ -1,4 +1,4 @@
-"""What happens on the networks `upgraded` and `committee`: an upgrade, elections, lost shares and sealed orders."""
+"""What happens on `upgraded`, `migrated`, `jailed` and `committee`: upgrades, elections, lost shares, sealed orders."""
 
 import re
 import struct
@@ -7,30 +7,24 @@ import time
 from network import Node, digest, require, say, sized, wait
 from recording import Recording
 from relay import kind_of
-from scenarios import FOUNDERS, FUTURE, NEAR, last_change, listing, sync_state
+from scenarios import FOUNDERS, FUTURE, NEAR, decide, listing, sync_state
 
-CEREMONY_MESSAGES, BUNDLES, HELD = 72, 75, 76
+JAIL_PERIODS, CEREMONY_MESSAGES, BUNDLES, HELD = 49, 72, 75, 76
 COIN = b"\x02"
 # The end of a lane entry's length, the tag of a share bundle, and a height.
 BUNDLE = re.compile(rb"\x00\x00\xf2..\x00{6}", re.DOTALL)
 
 
-def create(net: Recording, **terms: object) -> None:
+def create(net: Recording, heartbeat: str = "100ms", **terms: object) -> None:
     for name in FOUNDERS:
         net.add_node(name)
-        net.nodes[name].configure(heartbeat="100ms")
+        net.nodes[name].configure(heartbeat=heartbeat)
     net.prices, net.expiries = {"BTC": 100_000}, ["2026-06-26T08:00:00Z"]
     funds = {net.account(name): 1_000_000 for name in ["alice", "maker", "node0"]}
     net.create(FOUNDERS, funds, "2026-03-27T00:00:00Z", 1, instruments=listing(FUTURE, NEAR), **terms)
     net.start(*FOUNDERS)
     net.move(BTC=100_000)
     wait("a certificate", lambda: net.nodes["node0"].get("/v1/certificates/latest"))
-
-
-def decide(net: Recording, *change: object) -> None:
-    net.command("node0", "validator", "propose", *change)
-    for name in ["node1", "node2"]:
-        net.command(name, "validator", "approve", last_change(net))
 
 
 def upgrade(net: Recording) -> None:
@@ -42,6 +36,28 @@ def upgrade(net: Recording) -> None:
     decide(net, "upgrade", 2, "--from", net.nodes["node0"].height() + 100)
     net.stop("node3")
     net.hurry_until("the ceremony of the coin", lambda: net.has_record(CEREMONY_MESSAGES, COIN + bytes(4)))
+    net.nodes["node0"].root(net.nodes["node0"].height())
+    net.stop(*net.processes)
+
+
+def migrate(net: Recording) -> None:
+    """The ledgers have single blocks and then runs, and the margin notice has not ended."""
+    say("an upgrade from version 2")
+    create(net, protocolVersion=2)
+    node = net.nodes["node0"]
+    net.trade("alice", "maker", NEAR, "1", 12_000)
+    decide(net, "upgrade", 3, "--from", node.height() + 100)
+    wait("the margin notice", lambda: node.status().get("marginNoticeEnd"), 240)
+    node.root(net.trade("alice", "maker", NEAR, "1", 12_000)["height"] + 70)
+    net.stop(*net.processes)
+
+
+def jail_for_outliers(net: Recording) -> None:
+    """J7 needs 300 rounds of one second."""
+    say("five minutes of outlier prices")
+    net.outliers["node3"] = {"BTC": 150_000}
+    create(net, heartbeat="2s", keys={"epochBlocks": 10_000})
+    wait("the jail term", lambda: net.has_record(JAIL_PERIODS, net.keys["node3"].public), 3_000, 1)
     net.nodes["node0"].root(net.nodes["node0"].height())
     net.stop(*net.processes)
 
@@ -137,6 +153,20 @@ def replace_the_group_key(net: Recording) -> None:
     net.program.run("verify", net.folder / "proofs/certificate.json", "--trust", pin, "--successions", save_keys(net))
     sync_state(net, "observer0", FOUNDERS)
     net.stop("observer0")
+
+
+def prune_the_old_key(net: Recording) -> None:
+    """node1 drops the blocks that the replaced key certified, and so keeps a note of their last one (LINK-12)."""
+    say("a pruned ledger")
+    node = net.nodes["node1"]
+    activation = node.get("/v1/keys")["successions"][0]["activatedAt"]
+    node.root(activation + 110)
+    net.stop("node1")
+    node.configure(history="pruned")
+    first = net.program.ask("prune", "--config", node.config, "--keep-blocks", 100)["firstHeight"]
+    require(first > activation, f"node1 still has block {first}")
+    net.start("node1")
+    wait("node1 to be ready", lambda: node.request("/readyz")[0] == 200)
 
 
 def save_keys(net: Recording) -> object:

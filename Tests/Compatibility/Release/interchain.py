@@ -153,6 +153,7 @@ def stop(anchor: Recording, shard: Recording) -> None:
     """The last deposit stays in the anchor's queue."""
     shard.stop(*shard.processes.keys() - shard.nodes.keys())
     shard.stop("node0")
+    require((shard.folder / "node0/ledger/holds.json").exists(), "the signer has left no hold")
     height = anchor.command("alice", "shard", "deposit", "--shard", shard.folder.name, "--amount", 1)["height"]
     anchor.nodes["node0"].root(height)
     anchor.stop(*anchor.processes)

@@ -209,10 +209,11 @@ class Node:
         return str(self.get(f"/v1/blocks/{height}?consistency=local")["stateRoot"])
 
     def configure(self, **settings: object) -> None:
-        """Replaces the first line of each key in the configuration file."""
+        """Replaces the first line of each key in the configuration file, which may be commented out."""
         text = self.config.read_text()
         for name, value in settings.items():
-            text, count = re.subn(rf"^{name} = .*$", f"{name} = {json.dumps(value)}", text, count=1, flags=re.MULTILINE)
+            prefix = "" if f"\n{name} = " in text else "# "
+            text, count = re.subn(rf"(?m)^{prefix}{name} = .*$", f"{name} = {json.dumps(value)}", text, count=1)
             require(count == 1, f"{self.config} has no key {name}")
         self.config.write_text(text)
 

@@ -9,6 +9,7 @@ import contextlib
 import hashlib
 import json
 import lzma
+import pickle
 import shutil
 import sys
 import tarfile
@@ -20,7 +21,9 @@ from typing import Any
 
 import books
 import committee
+import house
 import interchain
+import laggard
 import scenarios
 from census import Census
 from network import Failure, Node, require, say, wait
@@ -28,7 +31,7 @@ from recording import Recording
 from scenarios import CALL, EXPIRING, FUTURE, NEAR
 
 LEFT_OUT = {"log", "novation.sock", "lock"}
-TOPICS = "blocks,trades,books,orders,marks,settlements,margin,liquidations,sealing"
+TOPICS = "blocks,trades,books,orders,marks,settlements,margin,liquidations,sealing,governance"
 
 
 def record_proofs(net: Recording, receipt: Any, sealed: Any) -> None:
@@ -106,12 +109,16 @@ def record_market_answers(net: Recording, receipt: Any, sealed: Any) -> None:
             *[["query", "instrument", EXPIRING], ["query", "trade", FUTURE], ["query", "oracle"]],
             *[["query", "liquidations"], ["query", "withdrawal"], ["order", "list", alice], ["combo", "list"]],
             *[["validator", "list"], ["validator", "status"], ["query", "parameters"], ["query", "keys"]],
-            *[["query", "sealing"], ["query", "reliability", "ETH"]],
+            *[["query", "sealing"], ["query", "reliability", "ETH"], ["query", "margin", alice], ["risk", "stress"]],
         ]
+        # This answer depends on the clock, and the tests ask years later.
+        wait("old prices", lambda: node.get(f"/v1/accounts/{alice}/survival?consistency=local").get("reason"))
         record_state_answers(net, node, paths, queries)
         net.save("answers/stream.json", dict(node.events(f"topics={TOPICS}&from=1", seconds=3)))
         paths = [f"/v1/accounts/{alice}/{part}?consistency=local" for part in ["orders", "pnl"]]
-        wait("the account history", lambda: node.get(paths[0]))
+        market = [f"orders/{order}/history?", f"candles/{FUTURE}?interval=1m&", f"ticker/{FUTURE}?", "settlements/BTC?"]
+        paths += [f"/v1/{path}consistency=local" for path in market]
+        wait("the history", lambda: all(map(node.get, paths)))
         net.save("answers/history-node0.json", answers_of(net, node, paths, []))
 
 
@@ -161,6 +168,7 @@ def record_market(executable: Path, scratch: Path, census: Census) -> None:
         say("proofs, answers and a second backup")
         record_proofs(net, receipt, sealed)
         record_live_answers(net)
+        scenarios.announce_a_margin(net)
         record_synced_history(net, sealed["height"])
         net.program.run(*backup)
         wait("an exchange of contacts", lambda: net.relays.samples[16, 4])
@@ -184,12 +192,41 @@ def record_upgrade(executable: Path, scratch: Path, census: Census) -> None:
         record_heads(net, census)
 
 
+def record_migration(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "migrated") as net:
+        committee.migrate(net)
+        record_heads(net, census)
+
+
+def record_jail(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "jailed") as net:
+        committee.jail_for_outliers(net)
+        record_heads(net, census)
+
+
+def record_governance(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "governed") as net:
+        house.open_network(net)
+        house.change_the_market(net)
+        house.default(net)
+        house.skip_an_expiry(net)
+        record_heads(net, census)
+
+
+def record_recent_roots(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "lagging") as net:
+        laggard.prove_a_receipt_later(net)
+        laggard.end_with_recent_roots(net)
+        record_heads(net, census)
+
+
 def record_committee(executable: Path, scratch: Path, census: Census) -> None:
     with Recording(executable, scratch / "committee") as net:
         committee.open_network(net)
         committee.elect_leaders(net)
         committee.repair_a_share(net)
         committee.replace_the_group_key(net)
+        committee.prune_the_old_key(net)
         committee.lock_a_batch(net)
         net.stop(*net.processes)
         record_heads(net, census)
@@ -242,24 +279,41 @@ def record_interchain(executable: Path, scratch: Path, census: Census) -> None:
             record_heads(net, census)
 
 
-PARTS = [
-    record_custody,
-    record_upgrade,
-    record_committee,
-    record_ancestor_blocks,
-    record_split_checkpoint,
-    record_interchain,
-    record_market,
-]
+PARTS = {
+    "custody": record_custody,
+    "upgrade": record_upgrade,
+    "migration": record_migration,
+    "governance": record_governance,
+    "recent-roots": record_recent_roots,
+    "committee": record_committee,
+    "ancestor-blocks": record_ancestor_blocks,
+    "split-checkpoint": record_split_checkpoint,
+    "interchain": record_interchain,
+    "market": record_market,
+    "jail": record_jail,
+}
+
+
+def record_part(name: str, executable: Path, scratch: Path) -> Census:
+    """A part that an earlier run has finished in this scratch folder is kept."""
+    folder, finished, census = scratch / name, scratch / f"{name}.census", Census()
+    if finished.exists():
+        census.merge(pickle.loads(finished.read_bytes()))
+        return census
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    PARTS[name](executable, folder, census)
+    finished.write_bytes(pickle.dumps(census))
+    return census
 
 
 def pack(scratch: Path, archive: Path) -> None:
     """Files of one name follow each other, so that the compressor finds the blocks that ledgers share."""
-    paths = [path for path in scratch.rglob("*") if path.name not in LEFT_OUT]
+    paths = [path for path in scratch.glob("*/**/*") if path.name not in LEFT_OUT]
     with lzma.open(archive, "wb", preset=9) as compressed, tarfile.open(fileobj=compressed, mode="w") as tar:
         for path in sorted(paths, key=lambda path: (path.is_file(), path.name if path.is_file() else "", path)):
-            require(path.is_dir() or scratch.name.encode() not in path.read_bytes(), f"{path} names its own folder")
-            tar.add(path, str(path.relative_to(scratch)), recursive=False, filter=anonymous)
+            require(path.is_dir() or bytes(scratch) not in path.read_bytes(), f"{path} names its own folder")
+            tar.add(path, "/".join(path.relative_to(scratch).parts[1:]), recursive=False, filter=anonymous)
 
 
 def anonymous(entry: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -270,13 +324,13 @@ def anonymous(entry: tarfile.TarInfo) -> tarfile.TarInfo:
 
 def record(executable: Path, scratch: Path, target: Path) -> None:
     census = Census()
-    for part in PARTS:
-        part(executable, scratch, census)
+    for name in PARTS:
+        census.merge(record_part(name, executable, scratch))
     census.require_all()
-    (scratch / "market" / "messages.json").write_text(json.dumps(census.message_document(), indent=1) + "\n")
-    pack(scratch, scratch.with_suffix(".tar.xz"))
+    (scratch / "market/market/messages.json").write_text(json.dumps(census.message_document(), indent=1) + "\n")
+    pack(scratch, scratch / "networks.tar.xz")
     target.mkdir()
-    archive = Path(shutil.move(scratch.with_suffix(".tar.xz"), target / "networks.tar.xz"))
+    archive = Path(shutil.move(scratch / "networks.tar.xz", target / "networks.tar.xz"))
     with (target.parent / "SHA256SUMS").open("a") as sums:
         sums.write(f"{hashlib.sha256(archive.read_bytes()).hexdigest()}  {target.name}/{archive.name}\n")
     say(f"{archive}: {archive.stat().st_size / 1e6:.1f} MB")
@@ -286,15 +340,22 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("executable", type=Path)
     parser.add_argument("folder", type=Path)
+    parser.add_argument("--scratch", type=Path, help="keep the parts in this folder, and reuse the finished ones")
+    parser.add_argument("--only", choices=PARTS, help="record one part into the scratch folder, and no archive")
     arguments = parser.parse_args()
     if arguments.folder.exists():
         sys.exit(f"{arguments.folder} exists: a release is never recorded again")
-    scratch = Path(tempfile.mkdtemp(prefix="nvr-"))
+    scratch = (arguments.scratch or Path(tempfile.mkdtemp(prefix="nvr-"))).resolve()
     try:
+        if arguments.only:
+            record_part(arguments.only, arguments.executable, scratch)
+            say(f"the part is in {scratch}")
+            return
         record(arguments.executable, scratch, arguments.folder)
     except Failure as failure:
-        sys.exit(f"{failure}\nThe networks and their logs are in {scratch}.")
-    shutil.rmtree(scratch)
+        sys.exit(f"{failure}\nThe networks and their logs are in {scratch}. Continue with --scratch {scratch}.")
+    if not arguments.scratch:
+        shutil.rmtree(scratch)
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ from typing import Any
 from network import Key, Node, Program, free_port, require, sized, wait
 from relay import Filter, Relays
 
+PROTOCOL_VERSION = 3
 TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian", "authority"]
 
 
@@ -34,6 +35,8 @@ class Recording:
         self.addresses: dict[str, str] = {}
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.prices: dict[str, int] = {}
+        # Of validators that disagree with `prices`.
+        self.outliers: dict[str, dict[str, int]] = {}
         self.expiries: list[str] = []
         self.chain = b""
         self.began = 0
@@ -71,7 +74,7 @@ class Recording:
         genesis = {
             "name": self.folder.name,
             "network": "test",
-            "protocolVersion": 2,
+            "protocolVersion": PROTOCOL_VERSION,
             "time": datetime.fromtimestamp(self.began, UTC).strftime("%Y-%m-%dT%H:%M:%SZ"),
             "clockStart": start,
             "clockRate": rate,
@@ -119,18 +122,20 @@ class Recording:
     def feed(self) -> None:
         """Gives every running validator `prices`, as index and as the forward of each expiry."""
         while not self.over.wait(0.3):
-            prices, now = dict(self.prices), self.market_time()
-            observation = {
-                "prices": [{"underlying": name, "price": str(price)} for name, price in prices.items()],
-                "surfaces": [
-                    {"underlying": name, "expiry": expiry, "forward": str(price), "volatilities": ["0.6"] * 9}
-                    for name, price in prices.items()
-                    for expiry in self.expiries
-                    if expiry > now
-                ],
-            }
-            for name in self.processes.keys() & self.nodes.keys() if prices else []:
+            for name in self.processes.keys() & self.nodes.keys() if self.prices else []:
+                observation = self.observation(self.prices | self.outliers.get(name, {}))
                 self.nodes[name].request("/v1/test/observations", json.dumps(observation).encode())
+
+    def observation(self, prices: dict[str, int]) -> dict[str, object]:
+        return {
+            "prices": [{"underlying": name, "price": str(price)} for name, price in prices.items()],
+            "surfaces": [
+                {"underlying": name, "expiry": expiry, "forward": str(price), "volatilities": ["0.6"] * 9}
+                for name, price in prices.items()
+                for expiry in self.expiries
+                if expiry > self.market_time()
+            ],
+        }
 
     def move(self, **prices: int) -> None:
         """Changes prices and waits until they are in force."""
@@ -143,9 +148,16 @@ class Recording:
         wait(f"the prices {prices}", in_force)
 
     def command(self, signer: str, *arguments: object, text: str = "", node: str = "node0") -> Any:
-        """The receipt of a command that has to be accepted."""
+        """The receipt of a command that has to be accepted. It tries again while the prices are old."""
         signing = ["--key", self.keys[signer].path, "--socket", self.nodes[node].socket]
-        return self.program.ask(*arguments, *signing, text=text)
+
+        def attempt() -> subprocess.CompletedProcess[str] | None:
+            done = self.program.attempt(*arguments, *signing, "--json", text=text)
+            return None if done.returncode and re.search("stalePrice|noMark", done.stdout) else done
+
+        done = wait(f"fresh prices for {arguments} {text}", attempt, 120, 0.5)
+        require(done.returncode == 0, f"{signer} was refused {arguments} {text}:\n{done.stdout}{done.stderr}")
+        return json.loads(done.stdout)
 
     def ask(self, *arguments: object) -> Any:
         """The document of a command that needs no key."""
@@ -172,15 +184,7 @@ class Recording:
             self.program.run("verify", self.save(f"proofs/{name}.json", self.ask(*query)), *self.trust())
 
     def act(self, signer: str, *actions: dict[str, object], node: str = "node0") -> Any:
-        """Submits actions; tries again while a busy machine has let the prices grow old."""
-        signing = ["--key", self.keys[signer].path, "--socket", self.nodes[node].socket, "--json"]
-        for _ in range(20):
-            done = self.program.attempt("submit", "-", *signing, text=json.dumps({"actions": actions}))
-            if not re.search("stalePrice|noMark", done.stdout):
-                break
-            time.sleep(0.5)
-        require(done.returncode == 0, f"{signer} was refused {actions}:\n{done.stdout}{done.stderr}")
-        return json.loads(done.stdout)
+        return self.command(signer, "submit", "-", text=json.dumps({"actions": actions}), node=node)
 
     def trade(self, buyer: str, seller: str, instrument: str, quantity: str, price: int) -> Any:
         self.act(seller, order("sell", instrument, quantity, price))

@@ -8,13 +8,14 @@ from typing import Any
 
 from nacl.public import PrivateKey
 from network import digest, require, say, sized, tagged, wait
-from recording import Recording, order
+from recording import PROTOCOL_VERSION, Recording, order
 from relay import kind_of
 
 FOUNDERS = ["node0", "node1", "node2", "node3"]
 EXPIRING, CALL, PUT = "BTC-27MAR26", "BTC-27MAR26-100000-C", "BTC-27MAR26-100000-P"
 FUTURE, NEAR, FAR = "BTC-26JUN26", "BTC-26JUN26-100000-C", "BTC-26JUN26-110000-C"
 ETHER = "ETH-26JUN26"
+AUCTION_SECONDS = 5
 FEES = {
     "takerPpm": 300,
     "makerPpm": 100,
@@ -28,11 +29,13 @@ def listing(*names: str) -> list[dict[str, str]]:
 
 
 def open_market(net: Recording) -> None:
-    """Four validators and an observer, 45 minutes of market time before an expiry."""
+    """Four validators and a gateway, 45 minutes of market time before an expiry."""
     for name in [*FOUNDERS, "node4"]:
         net.add_node(name)
     for name in ["observer0", "observer1"]:
         net.add_node(name, "observer")
+    for name in FOUNDERS:
+        net.nodes[name].configure(gateways=[net.account("observer0")])
     password = net.folder / "keys" / "sealed.password"
     password.write_text("the password of a test key\n")
     password.chmod(0o600)
@@ -44,11 +47,11 @@ def open_market(net: Recording) -> None:
         FOUNDERS,
         {net.account(name): amount for name, amount in funds.items()} | {sealed["publicKey"]: 1_000},
         "2026-03-27T07:15:00Z",
-        50,
+        25,
         instruments=listing(EXPIRING, CALL, PUT, FUTURE, NEAR, ETHER),
         risk={"surfaceMovePpm": 150000},
         fees=FEES,
-        trading={"bandOfMarkPpm": 50000, "bandOfIndexPpm": 25000, "volatilityAuctionSeconds": 2},
+        trading={"bandOfMarkPpm": 50000, "bandOfIndexPpm": 25000, "volatilityAuctionSeconds": AUCTION_SECONDS},
         liquidation={"houseCapital": "500", "graceSeconds": 1, "bookTurns": 1, "auctionTurns": 5, "lastTurns": 2},
         custody={"sources": ["bank", "chain"], "delaySeconds": 20},
         parameters={"auctionCooldownFactor": 1},
@@ -113,7 +116,7 @@ def hold_volatility_auctions(net: Recording) -> None:
                 net.act(name, {"type": "cancel", "instrument": FUTURE})
         wait("the end of the auction", lambda: state() == "open")
         # The cooldown is as long as the auction.
-        time.sleep(2.2)
+        time.sleep(AUCTION_SECONDS + 0.2)
     net.act("bob", {"type": "cancel", "instrument": FUTURE})
 
 
@@ -169,12 +172,12 @@ def lose_messages(net: Recording) -> None:
 def meet_other_peers(net: Recording) -> None:
     """A second instance of a validator's key, and more observers than a validator serves."""
     say("a duplicate instance, and observers without a place")
-    waiting_life = struct.pack("<I?qQB", 2, True, time.time_ns(), 1, 0)
+    waiting_life = struct.pack("<I?qQB", PROTOCOL_VERSION, True, time.time_ns(), 1, 0)
     session, _ = net.relays.dial("node0", net.relays.keys["node1"], waiting_life)
     net.relays.keep(next(session.messages()))
     sessions = [session]
     while not net.relays.samples[16, 2]:
-        session, _ = net.relays.dial("node0", PrivateKey.generate(), struct.pack("<I?", 2, False))
+        session, _ = net.relays.dial("node0", PrivateKey.generate(), struct.pack("<I?", PROTOCOL_VERSION, False))
         sessions.append(session)
         session.send(b"\x0e\x02")
         session.send(struct.pack("<BBH?", 16, 0, 0, False))
@@ -220,15 +223,26 @@ def last_change(net: Recording) -> int:
     return int(max(change["id"] for change in net.nodes["node0"].get("/v1/validators")["changes"]))
 
 
+def decide(net: Recording, *change: object) -> None:
+    net.command("node0", "validator", "propose", *change)
+    number = last_change(net)
+    for name in ["node1", "node2"]:
+        net.command(name, "validator", "approve", number)
+
+
+def announce_a_margin(net: Recording) -> None:
+    """Its notice outlasts the recording."""
+    decide(net, "parameter", "governance.noticeSeconds", 86_400)
+    decide(net, "parameter", "risk.priceRangePpm", "20%")
+    wait("the notice", lambda: net.nodes["node0"].status().get("notices"))
+
+
 def change_validators(net: Recording) -> None:
     """node4 joins, and the jailed node3 leaves by rule."""
     say("a change of validators")
     net.start("node4")
     wait("node4 to catch up", lambda: net.nodes["node4"].height() + 5 > net.nodes["node0"].height())
-    net.command("node0", "validator", "propose", "add", "node4", net.account("node4"), net.addresses["node4"])
-    change = last_change(net)
-    for name in ["node1", "node2"]:
-        net.command(name, "validator", "approve", change)
+    decide(net, "add", "node4", net.account("node4"), net.addresses["node4"])
 
     def changed() -> bool:
         listed = net.nodes["node0"].get("/v1/validators?consistency=local")["validators"]
@@ -255,6 +269,7 @@ def fill_tables(net: Recording) -> Any:
     net.act("maker", {"type": "protect", "underlying": "BTC", "window": "5s", "quantity": "10"})
     quote = {"instrument": FAR, "bidPrice": "7000", "bidQuantity": "1", "askPrice": "9500", "askQuantity": "1"}
     net.act("maker", {"type": "quote", "quotes": [quote]})
+    net.act("maker", {"type": "quote", "quotes": [quote | {"bidPrice": "7100", "askPrice": "9400"}]})
     net.act("maker", {"type": "lease", "span": "1h"})
     legs = [{"instrument": NEAR, "ratio": "1"}, {"instrument": FAR, "ratio": "-1"}]
     net.act("maker", {"type": "createCombo", "legs": legs})
@@ -267,6 +282,7 @@ def fill_tables(net: Recording) -> Any:
     for name in ["carol", "dave"]:
         net.act("alice", {"type": "delegate", "key": net.account(name), "scope": ["trade"], "until": 1_000_000})
     net.act("alice", {"type": "revoke", "key": net.account("dave")})
+    net.command("alice", "key", "delegate", net.account("erin"), "--scope", "trade", "--for", "30d")
     net.act("alice", {"type": "openSubAccount", "number": 1})
     net.command("alice", "account", "mode", "fullyCollateralised", "--subaccount", 1)
     moved: dict[str, object] = {"positions": [{"instrument": NEAR, "quantity": "0.2"}]}

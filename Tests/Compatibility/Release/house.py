@@ -1,0 +1,81 @@
+"""What happens on the network `governed`: every kind of market change, two defaults, and an expiry inside a gap."""
+
+from network import require, say, wait
+from recording import Recording
+from scenarios import ETHER, EXPIRING, FEES, FUTURE, listing, stage_of
+
+CLOSE_OUTS, RELIEFS = 36, 37
+LATER_ETHER = "ETH-25SEP26"
+LISTING_RULE = {
+    **{"underlying": "BTC", "days": 1, "weeks": 0, "months": 0, "quarters": 0, "hour": 8, "limit": 20},
+    **{"strikes": 1, "stepPpm": 50_000, "tick": "1", "lot": "0.01", "futureTick": "1", "futureLot": "0.01"},
+}
+
+
+def open_network(net: Recording) -> None:
+    """One validator, two hours before an expiry."""
+    net.add_node("node0")
+    net.prices = {"BTC": 100_000, "ETH": 3_500}
+    net.expiries = [f"2026-{day}T08:00:00Z" for day in ["03-27", "06-26", "09-25"]]
+    funds = {"alice": 2_000_000, "maker": 9_000_000, "node0": 100_000, "bob": 10_000, "dave": 25_000, "erin": 10_000}
+    net.create(
+        ["node0"],
+        {net.account(name): amount for name, amount in funds.items()},
+        "2026-03-27T06:00:00Z",
+        1,
+        instruments=listing(EXPIRING, FUTURE, ETHER, LATER_ETHER),
+        listingRules=[LISTING_RULE],
+        fees=FEES,
+        liquidation={"graceSeconds": 1, "bookTurns": 1, "auctionTurns": 2, "lastTurns": 2},
+        custody={"sources": ["bank"]},
+        parameters={"marginNoticeSeconds": 3_600},
+    )
+    net.start("node0")
+    net.move(BTC=100_000, ETH=3_500)
+    wait("a certificate", lambda: net.nodes["node0"].get("/v1/certificates/latest"))
+    net.trade("alice", "maker", EXPIRING, "1", 100_000)
+
+
+def enact(net: Recording, *change: object) -> None:
+    """The only validator is a quorum."""
+    events = net.nodes["node0"].events("topics=governance", seconds=60)
+    net.command("node0", "validator", "propose", *change)
+    require(any(event.get("state") == "inForce" for _, event in events), f"{change} did not come into force")
+
+
+def change_the_market(net: Recording) -> None:
+    say("market changes")
+    enact(net, "parameter", "governance.noticeSeconds", 1)
+    enact(net, "parameter", "fees.tiers", "80000:250:0", "fees.takerPpm", 400)
+    enact(net, "parameter", "custody.sources", "bank,chain")
+    enact(net, "underlying", "SOL")
+    enact(net, "custodian", net.account("carol"))
+    enact(net, "listing-authority", net.account("frank"))
+    enact(net, "payment", "--amount", 5, "--to", "insurance")
+    for fund in ["insurance", "house-capital"]:
+        net.command("alice", "fund", fund, "--amount", 100)
+    net.save_proofs({"account": ["query", "account", net.account("alice"), "--proof"]})
+
+
+def default(net: Recording) -> None:
+    """Erin's tear-up takes Bob's hedge, which gives him relief. Dave's close-out stays open."""
+    say("a relief and a close-out")
+    net.trade("bob", "erin", ETHER, "10", 3_500)
+    net.trade("maker", "bob", LATER_ETHER, "10", 3_500)
+    net.trade("maker", "dave", FUTURE, "1", 100_000)
+    net.move(ETH=10_000)
+    wait("Bob's relief", lambda: net.has_record(RELIEFS, net.keys["bob"].public))
+    wait("the end of Erin's default", lambda: not stage_of(net, "erin"))
+    enact(net, "parameter", "liquidation.lastTurns", 600)
+    net.move(BTC=140_000)
+    wait("Dave's close-out", lambda: net.has_record(CLOSE_OUTS, net.keys["dave"].public))
+
+
+def skip_an_expiry(net: Recording) -> None:
+    say("an expiry inside a gap")
+    node = net.nodes["node0"]
+    net.prices.clear()
+    net.stop("node0")
+    net.serve("node0", "start", "--config", node.config, f"--clock-ahead={3 * 3_600}")
+    node.root(node.height_above(wait("node0 to answer", node.height) + 3))
+    net.stop("node0")
