@@ -10,7 +10,7 @@ import sys
 from decimal import Decimal
 from typing import Any
 
-from demos import NOVATION, Network, ask, await_condition, check, demonstrate, say, stop
+from demos import HANG_SECONDS, NOVATION, Network, ask, await_condition, check, demonstrate, say, stop
 
 FUTURE: str = "BTC-22APR26"
 LOW_CALL: str = "BTC-22APR26-100000-C"
@@ -18,6 +18,9 @@ HIGH_CALL: str = "BTC-22APR26-110000-C"
 DEPOSITS: dict[str, int] = {"alice": 50_000, "bob": 80_000, "maker1": 400_000}
 MINTED: int = 1_000_000
 SHARD: tuple[str, str] = ("--shard", "shard0")
+WAIT: tuple[str, ...] = ("shard", "wait", *SHARD, "--timeout", f"{HANG_SECONDS}s")
+# Neither period is meant to run out here.
+PERIODS: tuple[str, ...] = ("--halt-period", "1h", "--verdict-period", "1h")
 
 
 # Links
@@ -54,7 +57,7 @@ def move_spread(first: Network, second: Network) -> None:
         relayer: subprocess.Popen[bytes] = subprocess.Popen([NOVATION, *relay], stdout=log, stderr=log)
         try:
             second.ask("link", "accept", link, "--from", "alice", *spread, "--key", "alice")
-            first.ask("link", "send", link, "--peer", identity(second), *spread, "--key", "alice")
+            first.ask("link", "send", link, "--peer", identity(second), *spread, "--timeout", "3m", "--key", "alice")
         finally:
             relayer.terminate()
             relayer.wait()
@@ -81,7 +84,7 @@ def trade_on_shard(anchor: Network, shard: Network) -> dict[str, Decimal]:
     shard.trade("bob", "maker1", "0.753", FUTURE, "100200.5")
     shard.ask("shard", "withdraw", "--amount", "1234.567891", "--key", "bob")
     print("bob withdraws 1,234.567891 USD")
-    anchor.show("shard", "wait", *SHARD, "--until", "signed")
+    anchor.show(*WAIT, "--until", "signed", progress=True)
     return left
 
 
@@ -108,7 +111,7 @@ def survive_forgery(anchor: Network, shard: Network, archive: str) -> None:
     print(f"{forgery['signers']} validators sign checkpoint {forgery['checkpoint']}, and the anchor posts it")
 
     say("the watcher challenges it, and the anchor replays it")
-    anchor.show("shard", "wait", *SHARD, "--until", "finished", "--timeout", "3m")
+    anchor.show(*WAIT, "--until", "finished", progress=True)
     print()
     anchor.show("shard", "status", *SHARD)
     print()
@@ -142,7 +145,8 @@ def survive_forgery(anchor: Network, shard: Network, archive: str) -> None:
 def run(first: Network, second: Network) -> None:
     say(f"network A with one shard, and network B, under {first.directory.parent}")
     start: tuple[str, ...] = ("devnet", "up", "--detach", "--dir")
-    anchor: Any = ask(*start, first.directory, "--shards", 1, "--clock-start", "2026-03-25T09:00Z", progress=True)
+    options = ("--shards", 1, *PERIODS, "--clock-start", "2026-03-25T09:00Z")
+    anchor: Any = ask(*start, first.directory, *options, progress=True)
     peer: Any = ask(*start, second.directory, "--like", first.directory, progress=True)
     for name, document in (("A", anchor), ("shard0", anchor["shards"][0]), ("B", peer)):
         print(f"{name:<7} chain {document['chainId']}")

@@ -3,19 +3,34 @@
 
 It keeps its own ledger of every client in the clear, checks the network and the wallets against it, and stops
 everything it started. `make demo-private` builds first. KEEP=1 leaves the directory, with its logs and wallets.
-The first term expires after EXPIRY_SECONDS (default 60), which a slow machine may need to raise.
+The first term lasts EXPIRY_SECONDS (default 60). If it ends before its trades are committed, the demonstration starts
+again with a longer one.
 """
 
 import os
+import shutil
 import subprocess
 import sys
+import time
 from collections import defaultdict
 from dataclasses import dataclass, field
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from demos import NOVATION, DemoFailure, Network, ask, await_condition, check, demonstrate, say, show
+from demos import (
+    HANG_SECONDS,
+    NOVATION,
+    DemoFailure,
+    Network,
+    ask,
+    await_condition,
+    check,
+    demonstrate,
+    say,
+    show,
+    stop,
+)
 
 MEMBER: str = "maker1"
 CLIENTS: int = 8
@@ -29,8 +44,10 @@ PUT: str = "BTC-26MAR26-100000-P"
 STRIKE: int = 100_000
 NEXT_CALL: str = "BTC-22APR26-100000-C"
 CLOCK_START: str = "2026-03-25T23:59Z"
+EXPIRY: str = "2026-03-26T08:00"
 MARKET_SECONDS_TO_EXPIRY: int = 8 * 3600 + 60
 EXPIRY_SECONDS: str = os.environ.get("EXPIRY_SECONDS", "60")
+EXPIRY_SECONDS_MAX: int = 1_200
 
 
 @dataclass
@@ -155,7 +172,7 @@ def net_trades(book: Book) -> None:
 def settle_expiry(book: Book) -> None:
     say("the term expires")
     await_condition(
-        "the expiry", lambda: book.status()["series"][0]["payoffPerLot"] is not None, int(EXPIRY_SECONDS) + 90
+        "the expiry", lambda: book.status()["series"][0]["payoffPerLot"] is not None, EXPIRY_SECONDS_MAX + HANG_SECONDS
     )
     price: Decimal = Decimal(book.network.ask("query", "instrument", FUTURE)["instrument"]["settlementPrice"])
     print(f"BTC settles at {price:,.3f}")
@@ -230,22 +247,37 @@ def survive_member(book: Book) -> None:
     check(has_rest and network.cash(pool) == 0, "the member has the rest, and the pool is empty")
 
 
-def run(network: Network) -> None:
-    if not EXPIRY_SECONDS.isdecimal() or not 10 <= int(EXPIRY_SECONDS) <= 1_200:
-        raise DemoFailure(f"EXPIRY_SECONDS is {EXPIRY_SECONDS!r}, but must be from 10 to 1200")
-    say(f"four validators under {network.directory}")
-    rate: int = MARKET_SECONDS_TO_EXPIRY // int(EXPIRY_SECONDS)
-    clock: tuple[object, ...] = ("--clock-start", CLOCK_START, "--clock-rate", rate)
+def trade_first_term(network: Network, seconds: int) -> Book:
+    """Starts a network whose first term lasts so long, and a slower one if that is too short for this machine.
+
+    The expiry cannot be brought forward on demand: a market clock is fixed at genesis, and validators whose clocks are
+    set minutes ahead refuse every transaction that the commands sign.
+    """
+    say(f"four validators under {network.directory}, with an expiry in {seconds} s")
+    began = time.monotonic()
+    clock = ("--clock-start", CLOCK_START, "--clock-rate", MARKET_SECONDS_TO_EXPIRY // seconds)
     print("chain", ask("devnet", "up", "--detach", "--dir", network.directory, *clock, progress=True)["chainId"])
-    book: Book = Book(network)
+    book = Book(network)
     try:
         open_book(book)
         net_trades(book)
+        return book
     except DemoFailure as failure:
-        if network.ask("query", "instrument", FUTURE)["instrument"]["state"] == "open":
+        if network.ask("status")["marketTime"] < EXPIRY or seconds == EXPIRY_SECONDS_MAX:
             raise
-        advice: str = f"the first term expired too soon for this machine: set EXPIRY_SECONDS above {EXPIRY_SECONDS}"
-        raise DemoFailure(f"{failure}\n{advice}") from failure
+        say("the term has expired too soon for this machine, so the demonstration starts again")
+        print(failure)
+    stop(network)
+    for directory in (network.directory, book.files / "wallets"):
+        shutil.rmtree(directory, ignore_errors=True)
+    (book.files / "batch.json").unlink(missing_ok=True)
+    return trade_first_term(network, min(2 * round(time.monotonic() - began), EXPIRY_SECONDS_MAX))
+
+
+def run(network: Network) -> None:
+    if not EXPIRY_SECONDS.isdecimal() or not 10 <= int(EXPIRY_SECONDS) <= EXPIRY_SECONDS_MAX:
+        raise DemoFailure(f"EXPIRY_SECONDS is {EXPIRY_SECONDS!r}, but must be from 10 to {EXPIRY_SECONDS_MAX}")
+    book = trade_first_term(network, int(EXPIRY_SECONDS))
     settle_expiry(book)
     refuse_overdraft(book)
     survive_member(book)

@@ -14,7 +14,9 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-NOVATION: str = os.environ.get("NOVATION_EXECUTABLE", str(Path(__file__).resolve().parents[2] / ".build/novation"))
+NOVATION: str = os.environ.get("NOVATION_EXECUTABLE", str(Path(__file__).resolve().parents[2] / ".build/bin/novation"))
+# Only ends a demonstration that hangs: ten times the longest usual wait.
+HANG_SECONDS: int = 600
 
 
 class DemoFailure(Exception):
@@ -32,31 +34,42 @@ def check(holds: bool, claim: str) -> None:
     print(f"checked: {claim}", flush=True)
 
 
-def show(*arguments: object) -> None:
-    """Runs a command with its output and progress on the screen."""
-    words: list[str] = [str(argument) for argument in arguments]
+def execute(arguments: tuple[object, ...], progress: bool) -> str:
+    """Runs a command and returns its output. With `progress`, its standard error goes to the screen.
+
+    A stall of three seconds makes the network refuse whatever needs fresh prices, so such a command is repeated.
+    """
+    words = [str(argument) for argument in arguments]
+    errors = None if progress else subprocess.PIPE
+    deadline = time.monotonic() + HANG_SECONDS
     sys.stdout.flush()
-    if subprocess.run([NOVATION, *words], check=False).returncode != 0:
-        raise DemoFailure(f"`novation {' '.join(words)}` failed")
+    while True:
+        done = subprocess.run([NOVATION, *words], stdout=subprocess.PIPE, stderr=errors, text=True, check=False)
+        if done.returncode == 0:
+            return done.stdout
+        said = done.stdout + (done.stderr or "")
+        if done.returncode != 1 or "stalePrice" not in said or time.monotonic() > deadline:
+            raise DemoFailure(f"`novation {' '.join(words)}` failed\n{done.stderr or ''}")
+        print("waiting for fresh prices", flush=True)
+        time.sleep(2)
+
+
+def show(*arguments: object, progress: bool = False) -> None:
+    """Runs a command and prints its output."""
+    print(execute(arguments, progress), end="", flush=True)
 
 
 def ask(*arguments: object, progress: bool = False) -> Any:
     """Runs a command and returns its JSON document."""
-    words: list[str] = [str(argument) for argument in arguments]
-    sys.stdout.flush()
-    errors: int | None = None if progress else subprocess.PIPE
-    done = subprocess.run([NOVATION, *words, "--json"], stdout=subprocess.PIPE, stderr=errors, text=True, check=False)
-    if done.returncode != 0:
-        raise DemoFailure(f"`novation {' '.join(words)}` failed\n{done.stderr or ''}")
-    return json.loads(done.stdout)
+    return json.loads(execute((*arguments, "--json"), progress))
 
 
-def await_condition(what: str, holds: Callable[[], bool], seconds: int = 60) -> None:
+def await_condition(what: str, holds: Callable[[], bool], seconds: int = HANG_SECONDS) -> None:
     deadline: float = time.monotonic() + seconds
     while not holds():
         if time.monotonic() > deadline:
             raise DemoFailure(f"waited {seconds} s for {what}")
-        time.sleep(0.2)
+        time.sleep(0.5)
 
 
 @dataclass(frozen=True)
@@ -70,8 +83,8 @@ class Network:
     def ask(self, *arguments: object) -> Any:
         return ask(*arguments, "--socket", self.socket)
 
-    def show(self, *arguments: object) -> None:
-        show(*arguments, "--socket", self.socket)
+    def show(self, *arguments: object, progress: bool = False) -> None:
+        show(*arguments, "--socket", self.socket, progress=progress)
 
     def account(self, name: str) -> Any:
         return self.ask("query", "account", name)
@@ -97,9 +110,12 @@ def stop(network: Network) -> None:
 
 
 def demonstrate(run: Callable[..., None], *names: str) -> int:
-    """Calls `run` with one network for each name, in a temporary directory, and returns the exit code."""
+    """Calls `run` with one network for each name, in a temporary directory, and returns the exit code.
+
+    `run` leaves the first network running.
+    """
     if not os.access(NOVATION, os.X_OK):
-        print(f"novation: no {NOVATION}: run make build first", file=sys.stderr)
+        print(f"novation: no {NOVATION}: run make executable first", file=sys.stderr)
         return 1
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
@@ -109,6 +125,8 @@ def demonstrate(run: Callable[..., None], *names: str) -> int:
     try:
         run(*networks)
         say(f"all checks passed in {time.monotonic() - began:.0f} s")
+        if networks[0].ask("status").get("build") == "quick":
+            print("This was a quick build, which is several times slower than that of `make build`.")
         return 0
     except DemoFailure as failure:
         print(f"novation: {failure}", file=sys.stderr)
