@@ -2404,6 +2404,10 @@ components:
           type: integer
         version:
           type: string
+        build:
+          type: string
+          enum: [quick, release]
+          description: "A quick build is not optimised, and is meant for demonstrations and tests."
         protocolVersion:
           type: integer
           description: "The protocol version in force."

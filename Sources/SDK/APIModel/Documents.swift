@@ -183,6 +183,8 @@ public struct StatusDocument: Codable, Sendable {
   public var clockRate: UInt64
   public var uptimeSeconds: Int64
   public var version: String
+  /// "quick" or "release". Absent in the answers of releases before 0.4.0.
+  public var build: String?
   /// Of the protocol: the one in force, the newest that this node runs, and what is decided (rules V10 to V14).
   public var protocolVersion: UInt32
   public var newestProtocolVersion: UInt32
@@ -215,7 +217,8 @@ public struct StatusDocument: Codable, Sendable {
     groupKey: String? = nil, groupKeyGeneration: UInt32? = nil, role: String, index: Int? = nil,
     standby: Standby? = nil, syncing: Bool, sync: Sync? = nil, peers: Int, observers: Int, validators: Int, quorum: Int,
     finality: Finality, certifiedHeight: UInt64, storedHeight: UInt64, totals: Totals, marketTime: String,
-    clockRate: UInt64, uptimeSeconds: Int64, version: String, protocolVersion: UInt32, newestProtocolVersion: UInt32,
+    clockRate: UInt64, uptimeSeconds: Int64, version: String, build: String? = nil,
+    protocolVersion: UInt32, newestProtocolVersion: UInt32,
     upgrade: Upgrade? = nil, marginNoticeEnd: String? = nil, notices: [MarketChangeDocument]? = nil,
     shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
@@ -248,6 +251,7 @@ public struct StatusDocument: Codable, Sendable {
     self.clockRate = clockRate
     self.uptimeSeconds = uptimeSeconds
     self.version = version
+    self.build = build
     self.protocolVersion = protocolVersion
     self.newestProtocolVersion = newestProtocolVersion
     self.upgrade = upgrade

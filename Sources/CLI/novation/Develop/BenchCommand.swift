@@ -163,6 +163,7 @@ struct BenchCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    if let warning = BuildKind.current.warning { Terminal.warn(warning) }
     if let stress { return try measureStress(stress) }
     if shard { return try await measureShard() }
     var options = BenchOptions()

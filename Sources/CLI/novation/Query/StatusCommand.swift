@@ -51,6 +51,7 @@ enum StatusView {
     facts.add("protocol", version(status))
     facts.add("margin notice", status["marginNoticeEnd"]?.string.map { "new maintenance margin from \($0)" })
     for notice in ChangeView.notices(status["notices"]) { facts.add("notice", TextTable.Cell(notice, .yellow)) }
+    facts.add("build", status.text("build") == BuildKind.quick.rawValue ? "quick, not optimised" : nil)
     facts.add("uptime", status["uptimeSeconds"]?.integer.map(uptime))
     return warnings + (warnings.isEmpty ? "" : "\n") + facts.render(style: style)
   }

@@ -29,6 +29,7 @@ public enum NodeWarnings {
       judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
       disk(free: DiskSpace.left(home: home)), info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
+      slowBuild(network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
         unready(
@@ -56,6 +57,9 @@ public enum NodeWarnings {
     return "this network should upgrade to protocol version 3: under version \(rules.version), margin misses losses "
       + "between scenarios, and a defaulter can collect the insurance fund (see docs/upgrades.md)"
   }
+
+  /// Only test networks may run on an unoptimised executable.
+  public static func slowBuild(network: String) -> String? { network == "test" ? nil : BuildKind.current.warning }
 
   public static func outdated(_ upgrade: Upgrade, newest: ProtocolVersion) -> String {
     upgrade.demand(on: newest) + ": install a newer novation before then, or the node will halt at that block"

@@ -70,6 +70,7 @@ extension APIServer {
           replica.clearing.marketTime(at: host.clock.wall) / Duration64.second * Duration64.second),
         clockRate: UInt64(info.genesis.market.clockRate),
         uptimeSeconds: (Clock.monotonic - info.startedAt) / Duration64.second, version: NodeProcess.version,
+        build: BuildKind.current.rawValue,
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
         marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) }, notices: Self.notices(replica),

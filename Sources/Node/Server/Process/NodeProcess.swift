@@ -68,6 +68,7 @@ public struct NodeProcess: Sendable {
     let identity = try setup.loadIdentity()
     try setup.checkPaths()
     for warning in setup.pathWarnings { log.warning("\(warning)") }
+    if let warning = NodeWarnings.slowBuild(network: genesis.market.network) { log.warning("\(warning)") }
     let ledger = configuration.node.home + "/ledger"
     try FileAccess.makeDirectory(ledger, mode: 0o700)
     let socket: APISocket = try APISocket(claiming: configuration.api.socket)

@@ -1,0 +1,17 @@
+/// How this executable was compiled. Both kinds follow the same rules and store the same bytes.
+public enum BuildKind: String, Sendable {
+  /// Mostly unoptimised, as by `make demo` and `swift build`.
+  case quick
+  case release
+
+  #if QUICK || DEBUG
+    public static let current: BuildKind = .quick
+  #else
+    public static let current: BuildKind = .release
+  #endif
+
+  /// For anyone who relies on the executable's speed.
+  public var warning: String? {
+    self == .quick ? "this is a quick build, several times slower than the optimised one from `make build`" : nil
+  }
+}
