@@ -1,33 +1,44 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build demo demo-interchain demo-private check test test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+
+selected = $${FILTER:+--filter "$$FILTER"}
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 18
 
-build: ## the stripped, fully static executable, at .build/novation
+build: ## the optimised, fully static executable, at .build/novation
 	@deploy/build.sh
 
-demo: build ## four validators on this machine, one real session, end to end
+executable: ## .build/bin/novation: the optimised executable if it is up to date, or else a quick build
+	@deploy/build.sh any
+
+demo: executable ## four validators on this machine, one real session, end to end
 	@deploy/dev/demo.sh
 
-demo-interchain: build ## a spread moves between two networks, and a shard's forged checkpoint is reverted
+demo-interchain: executable ## a spread moves between two networks, and a shard's forged checkpoint is reverted
 	@deploy/dev/demo-interchain.py
 
-demo-private: build ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
+demo-private: executable ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
 	@deploy/dev/demo-private.py
 
 check: ## one area's quick tests in an incremental debug build: AREA=Market, optionally FILTER=REGEX
-	@deploy/dev/check.sh "$$AREA" $${FILTER:+--filter "$$FILTER"}
+	@deploy/dev/test.sh area "$$AREA" $(selected)
 
-test: ## the quick test suite; FILTER=REGEX runs the tests whose names match, FULL=1 is test-full
-	@$(if $(FULL),deploy/dev/test-full.sh,deploy/dev/test.sh $${FILTER:+--filter "$$FILTER"})
+test: ## every area and system, on the quick build; here and below, FILTER=REGEX selects tests by name
+	@deploy/dev/test.sh $(if $(FULL),full,quick) $(selected)
 
-test-full: ## every suite, with larger seed counts, and the mutants
-	@deploy/dev/test-full.sh
+test-checked: ## simulations, model checks, long unit tests and mutants, on optimised cores
+	@deploy/dev/test.sh checked $(selected)
 
-test-mutants: ## check that the tests catch every bug that is compiled in on purpose
-	@deploy/dev/mutants.sh
+test-release: ## all end-to-end tests and the package tests, on the optimised executable
+	@deploy/dev/test.sh release $(selected)
+
+test-full: ## all three tiers on optimised code, with larger seed counts and the longest scenarios
+	@deploy/dev/test.sh full $(selected)
+
+test-mutants: ## only the mutants: the tests must catch every bug that is compiled in on purpose
+	@deploy/dev/test.sh checked --filter '^MutantTests\.'
 
 test-upgrade: ## upgrade a network of the last release to this checkout, under load
 	@deploy/dev/test-upgrade.sh $(ARGS)
@@ -62,8 +73,10 @@ format: ## rewrite the sources in the project's format
 lint: ## refuse what the format, the linters or the shell checker object to
 	@deploy/dev/lint.sh
 
-install: build ## executable, units, user and configuration into this system (root)
+install: ## executable, units, user and configuration into this system (root)
+	@deploy/build.sh install
 	@deploy/install.sh
 
 clean: ## forget what was built here, not the fetched packages
-	@rm -rf .build/novation .build/*/release .build/*/debug .build/release .build/debug
+	@rm -rf .build/novation .build/quick .build/bin .build/builds/*/*/release .build/builds/*/*/debug
+	@rm -rf .build/*/release .build/*/debug .build/release .build/debug

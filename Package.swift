@@ -135,6 +135,7 @@ testFolder("Fuzz") {
 testFolder("Models") { tests("BarrierModel", "ElectionModel", uses: ["Consensus", "Threshold"], code: .optimised) }
 testFolder("Simulation") {
   tests("Simulator", uses: ["Reliability", "Scenarios"])
+  tests("QuickSimulator", uses: ["BlockSimulator", "Simulator"])
   tests("InterchainSimulator", "BookSimulator", uses: ["BlockSimulator"])
 }
 testFolder("Mutants") { tests("Mutant", uses: ["BlockSimulator", "RandomMarkets", "Scenarios"]) }
@@ -155,18 +156,19 @@ let fetched: [(repository: String, version: Version, products: [String])] = [
   ("LebJe/TOMLKit", "0.6.0", ["TOMLKit"]),
 ]
 
-/// Builds of a part of the package, which the scripts in deploy/dev select.
-enum Variant {
-  /// The bugs of `Mutant` are compiled in, for MutantTests alone, so that no executable can have them.
-  static let hasMutants: Bool = Context.environment["NOVATION_MUTANTS"] != nil
-  /// The fuzzer: a debug build with coverage and AddressSanitizer.
-  static let isFuzzing: Bool = Context.environment["NOVATION_FUZZ"] != nil
-  /// Only the unit tests of this area, for `make check`.
-  static let area: String? = Context.environment["NOVATION_AREA"]
+/// Which build this is. deploy/dev/compile.sh chooses, and docs/architecture.md says what each is for.
+enum Build: String {
+  case plain, quick, checked, debug, fuzz
+
+  static let current: Build = Context.environment["NOVATION_BUILD"].flatMap(Build.init) ?? .plain
+  /// SwiftPM links all test targets into one program, so a tier names those that it needs.
+  private static let tests: [Substring]? = Context.environment["NOVATION_TESTS"]?.split(separator: " ")
 
   static func wants(_ module: Module) -> Bool {
-    if hasMutants || isFuzzing { return module.name == (hasMutants ? "MutantTests" : "Fuzz") }
-    return area.map { module.path.hasPrefix("Tests/Unit/\($0)/") } ?? !["MutantTests", "Fuzz"].contains(module.name)
+    if module.name == "Fuzz" { return current == .fuzz }
+    // Planning the whole package takes longer than the incremental build of `make check`.
+    guard case .tests = module.kind else { return current != .debug }
+    return tests?.contains(module.name[...]) ?? (module.name != "MutantTests" || current == .checked)
   }
 }
 
@@ -181,19 +183,26 @@ struct Module {
   let path: String
 
   var swift: [SwiftSetting] {
-    // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
-    var release = ["-Xfrontend", "-gline-tables-only"]
-    if code == .unoptimised { release.append("-Onone") }
-    // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
-    if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { release.append("-cross-module-optimization") }
-    if code == .uncheckedExclusivity { release.append("-enforce-exclusivity=unchecked") }
-    // The arithmetic below the engines seldom changes, and is too slow to test them without optimisation.
-    let debug = Variant.area != nil && path.contains(/^Sources.(Base|Crypto|Market.Pricing)/) ? ["-O"] : []
+    // The quick build passes -Onone to every module, and only an option for the frontend overrides that.
+    let quick = isArithmetic ? ["-Xfrontend", "-O"] : []
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
-      + [.treatAllWarnings(as: .error), .unsafeFlags(release, .when(configuration: .release))]
-      + [.unsafeFlags(debug, .when(configuration: .debug))]
-      + (Variant.isFuzzing ? [.unsafeFlags(fuzzing)] : [])
-      + (Variant.hasMutants ? [.define("MUTANTS")] : [])
+      + [.treatAllWarnings(as: .error)]
+      + [.unsafeFlags(Build.current == .quick ? quick : optimising, .when(configuration: .release))]
+      + [.unsafeFlags(Build.current == .fuzz ? fuzzing : isArithmetic ? ["-O"] : [], .when(configuration: .debug))]
+      + (Build.current == .checked ? [.define("MUTANTS")] : Build.current == .quick ? [.define("QUICK")] : [])
+  }
+
+  /// The arithmetic below the engines seldom changes, and is too slow to run them without optimisation.
+  private var isArithmetic: Bool { path.contains(/^Sources.(Base|Crypto|Market.Pricing)/) }
+
+  private var optimising: [String] {
+    // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
+    var flags = Build.current == .checked ? [] : ["-Xfrontend", "-gline-tables-only"]
+    if code == .unoptimised { flags.append("-Onone") }
+    // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
+    if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { flags.append("-cross-module-optimization") }
+    if code == .uncheckedExclusivity { flags.append("-enforce-exclusivity=unchecked") }
+    return flags
   }
 
   /// Instrumented code is slow to compile, so only the engine is optimised, and what merely makes seeds is left plain.
@@ -211,7 +220,8 @@ struct Module {
       guard let owner = fetched.first(where: { $0.products.contains(name) }) else { return .target(name: name) }
       return .product(name: name, package: String(owner.repository.split(separator: "/")[1]))
     }
-    let c: [CSetting] = Variant.isFuzzing ? [.unsafeFlags(["-O2", "-g1", "-fsanitize=address,fuzzer-no-link"])] : []
+    let sanitizers = Build.current == .fuzz ? ["-g1", "-fsanitize=address,fuzzer-no-link"] : []
+    let c: [CSetting] = [.unsafeFlags(["-O2"] + sanitizers, .when(configuration: .debug))]
     // A static FoundationEssentials needs two more archives. Only the toolchain's own linker knows its sanitizers.
     let linking = [
       "novation": ["-static-executable", "-l_FoundationCShims", "-l_FoundationCollections"],
@@ -260,7 +270,7 @@ struct Module {
   return found
 }
 
-let wanted = Set(modules.filter(Variant.wants).flatMap { reach(of: $0.name).union([$0.name]) })
+let wanted = Set(modules.filter(Build.wants).flatMap { reach(of: $0.name).union([$0.name]) })
 let package = Package(
   name: "novation",
   products: ["NovationClient", "NovationVerifier"].filter(wanted.contains).map { .library(name: $0, targets: [$0]) },

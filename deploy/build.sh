@@ -1,22 +1,46 @@
 #!/usr/bin/env bash
-# Builds the executable and leaves it, stripped and fully static, at .build/novation. The first build compiles every
-# dependency and takes minutes; later ones take what changed. `--with-tests` builds the tests too.
+# Builds the executable, stripped and fully static, and points .build/bin/novation at the best one that is up to date.
+#
+#   build.sh          optimised, at .build/novation
+#   build.sh quick    mostly unoptimised, at .build/quick/novation, in a third of the time
+#   build.sh any      quick, unless the optimised executable is up to date
+#   build.sh install  optimised, unless it is up to date; under sudo, as the user who has the toolchain and owns .build
 source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
-deploy/dev/dependencies.sh
 
-products=(--product novation)
-[ "${1:-}" != --with-tests ] || products=(--build-tests)
-say "building novation ($(swift --version 2>/dev/null | sed -n 's/^Swift version \([^ ]*\).*/Swift \1/p'))"
-deploy/dev/compile.sh "${swift_flags[@]}" "${products[@]}"
+sources=$(find Package.swift Sources -path Sources/SDK/Python -prune -o -type f -print0 | LC_ALL=C sort -z |
+  xargs -0 sha256sum | sha256sum)
+is_up_to_date() { [ -x .build/novation ] && [ "$(cat .build/novation.sources 2>/dev/null)" = "$sources" ]; }
 
-built=.build/release/novation
-# The bugs that tests compile in on purpose (Mutant.swift) have one variable.
-if nm "$built" | grep '6MutantO6active' >/dev/null; then refuse "$built was built with NOVATION_MUTANTS"; fi
-stripped=.build/novation.stripped
-strip --remove-section=.comment -o "$stripped" "$built"
-if LC_ALL=C readelf -d "$stripped" | grep -q 'Dynamic section'; then
-  rm -f "$stripped"
-  refuse "$built has a dynamic section, so it is not static: check -static-executable in Package.swift"
-fi
-mv "$stripped" .build/novation
-say ".build/novation: $(du -h .build/novation | cut -f1), static"
+# build BUILD BUILT DESTINATION
+build() {
+  say "building novation ($1 build)"
+  deploy/dev/compile.sh "$1" --product novation
+  if LC_ALL=C readelf -d "$2" | grep 'Dynamic section' >/dev/null; then
+    refuse "$2 has a dynamic section, so it is not static: check -static-executable in Package.swift"
+  fi
+  mkdir -p "${3%/*}"
+  strip --remove-section=.comment -o "$3.stripped" "$2"
+  mv "$3.stripped" "$3"
+  say "$3: $(du -h "$3" | cut -f1), static"
+}
+release() {
+  build release .build/release/novation .build/novation
+  echo "$sources" >.build/novation.sources
+}
+# With the test targets of `make test`, so that SwiftPM plans both builds once.
+quick() { NOVATION_TESTS=$(quick_targets) build quick .build/builds/quick/release/novation .build/quick/novation; }
+
+case ${1:-release} in
+release) release ;;
+quick) quick ;;
+any) is_up_to_date || quick ;;
+install)
+  if is_up_to_date; then exit 0; fi
+  if [ "$(id -u)" -eq 0 ] && [ "${SUDO_USER:-root}" != root ]; then exec sudo -u "$SUDO_USER" -i "$PWD/deploy/build.sh"; fi
+  release
+  ;;
+*) refuse "usage: deploy/build.sh [quick|any|install]" ;;
+esac
+
+mkdir -p .build/bin
+if is_up_to_date; then ln -sf ../novation .build/bin/novation; else ln -sf ../quick/novation .build/bin/novation; fi

@@ -57,21 +57,21 @@ books() {
 
 mutants() {
   say "mutants, up to ${1:-300} seeds each from ${2:-1} on"
-  NOVATION_MUTANTS=1 NOVATION_CAMPAIGN="${1:-300}" NOVATION_SEED="${2:-1}" swift test --scratch-path .build/mutants/campaign \
-    "${swift_flags[@]}" --disable-testable-imports --filter MutantTests
+  NOVATION_TESTS=$(checked_targets) deploy/dev/compile.sh checked --product novationPackageTests
+  NOVATION_CAMPAIGN="${1:-300}" NOVATION_SEED="${2:-1}" .build/builds/checked/release/novationPackageTests.xctest \
+    --testing-library swift-testing --filter '^MutantTests\.'
 }
 
 crash() {
   say "crash images, ${1:-13} times the suite's"
-  NOVATION_CAMPAIGN="${1:-13}" deploy/dev/test.sh --filter CrashImageTests
+  NOVATION_CAMPAIGN="${1:-13}" deploy/dev/test.sh checked --filter CrashImageTests
 }
 
-fuzzer=.build/fuzz-build/novation/.build/debug/Fuzz
+fuzzer=.build/builds/fuzz/debug/Fuzz
 
 build_fuzzer() {
   say "building the fuzz targets"
-  deploy/dev/dependencies.sh
-  NOVATION_FUZZ=1 deploy/dev/compile.sh --package-path "$(side_package fuzz-build)" --product Fuzz
+  deploy/dev/compile.sh fuzz --product Fuzz
 }
 
 run_fuzzer() { nice -n 10 deploy/dev/fuzz.py "$1" "$2" "$fuzzer" .build/fuzz "${@:3}"; }

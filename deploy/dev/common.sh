@@ -37,34 +37,12 @@ require_release() {
     refuse "commit $release is not in this clone's history: run git fetch --unshallow"
 }
 
-# Tests and executable share one configuration, so that each file is compiled once for both.
-swift_flags=(-c release)
+# This one list divides the tests between the tiers, so none can fall between them.
+optimised_only=Tests/optimised-only.txt
 
-# side_package NAME prints a package folder for a build with fewer dependencies, which must not rewrite our Package.resolved.
-side_package() {
-  local package=.build/$1/novation name
-  mkdir -p "$package"
-  for name in Package.swift Sources Tests; do [ -L "$package/$name" ] || ln -s "../../../$name" "$package/$name"; done
-  echo "$package"
-}
-
-# The tests that are not written in Swift, as options of run_tests.
-script_tests=(--script Tests/EndToEnd/System/test-package.sh --network-script Tests/EndToEnd/Python/run.sh)
-for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench; do
-  script_tests+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
-done
-
-# Builds the executable and the tests, and meanwhile gets the tests' tools. Only one apt-get can run at a time.
-prepare_tests() {
-  deploy/dev/dependencies.sh
-  deploy/dev/test-tools.sh &
-  local tools=$! status=0
-  deploy/build.sh --with-tests || status=$?
-  wait "$tools" && return "$status"
-}
-
-# run_tests BUILD_FOLDER [OPTION...]. With NOVATION_STRICT_SKIPS set, an unexpected skip is a failure.
-run_tests() {
-  NOVATION_EXECUTABLE="$PWD/.build/novation" deploy/dev/run-tests.py "$1/release/novationPackageTests.xctest" \
-    --expected-skips Tests/expected-skips.txt ${NOVATION_STRICT_SKIPS:+--strict} "${@:2}"
-}
+# test_targets FOLDER prints the names of the test targets there.
+test_targets() { find "$1" -mindepth 1 -type d -name '*Tests' -prune -printf '%f\n' | LC_ALL=C sort; }
+# All targets but those that the list names whole.
+quick_targets() { test_targets Tests | grep -vxFf <(sed -nE 's/^\^(\w+)\\\.$/\1/p' "$optimised_only") | xargs; }
+# The targets that the list names, except the one that needs an executable.
+checked_targets() { grep -oP '^\^\K\w+' "$optimised_only" | grep -vx NetworkTests | LC_ALL=C sort -u | xargs; }

@@ -1,22 +1,41 @@
 #!/usr/bin/env bash
-# Runs `swift build` with the options of `make build` and `make test`, so that builds share their object files:
-#   deploy/dev/compile.sh -c release --product novation
-# Plain `swift build` works too, but takes longer and optimises every dependency.
+# Usage: compile.sh release|quick|checked|debug|fuzz [OPTION...]
+# Runs `swift build` for one of the builds in docs/architecture.md: the release in .build, and the others in .build/builds.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# The driver looks for macros and libraries beside the compiler, so the two wrappers stand in a copy of the toolchain's layout.
-export NOVATION_TOOLCHAIN=$PWD/.build/toolchain
-mkdir -p "$NOVATION_TOOLCHAIN/bin"
-real=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1|p')
-[ -x "$real/bin/swift-frontend" ] || refuse "cannot find the Swift toolchain: swiftc -print-target-info names no usable folder"
-link() { [ "$(readlink "$2")" = "$1" ] || ln -sfn "$1" "$2"; }
-link "$real" "$NOVATION_TOOLCHAIN/real"
-link real/lib "$NOVATION_TOOLCHAIN/lib"
-link ../../../deploy/dev/compilers/swift-frontend "$NOVATION_TOOLCHAIN/bin/swift-frontend"
+# Up to a third of the compiler's time without optimisation goes into two passes that only remove loads and stack slots, and
+# into checking and hashing its own output.
+brief=(-Xswiftc -Xllvm -Xswiftc '-sil-disable-pass=mandatory-redundant-load-elimination,predictable-deadalloc-elim')
+for option in -disable-llvm-verify -disable-incremental-llvm-codegen; do brief+=(-Xswiftc -Xfrontend -Xswiftc "$option"); done
+# Otherwise a second process reads each unoptimised module again.
+brief+=(-Xswiftc -no-emit-module-separately-wmo)
 
-export CC=${CC:-$PWD/deploy/dev/compilers/clang}
+export NOVATION_BUILD=${1:-}
+folder=$PWD/.build/builds/$NOVATION_BUILD
+case $NOVATION_BUILD in
+release) options=(-c release) folder=.build ;;
+# The release configuration compiles a module in one process, which takes less time than file by file.
+quick) options=(-c release -Xswiftc -Onone -Xcxx -O0 "${brief[@]}") ;;
+checked) options=(-c release "${brief[@]}") ;;
+fuzz) options=(-c debug) ;;
+debug)
+  # One area has fewer dependencies, so it must not rewrite our Package.resolved.
+  options=(-c debug --package-path "$folder/novation")
+  mkdir -p "$folder/novation"
+  for name in Package.swift Sources Tests; do [ -L "$folder/novation/$name" ] || ln -sr "$name" "$folder/novation"; done
+  ;;
+*) refuse "usage: deploy/dev/compile.sh release|quick|checked|debug|fuzz [OPTION...]" ;;
+esac
+
+deploy/dev/dependencies.sh
+toolchain=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1|p')
+export NOVATION_CLANG=$toolchain/bin/clang NOVATION_HEADERS=$PWD/.build/headers CC=${CC:-$PWD/deploy/dev/clang}
+[ -x "$NOVATION_CLANG" ] || refuse "cannot find the Swift toolchain: swiftc -print-target-info names no usable folder"
+mkdir -p "$NOVATION_HEADERS"
 # The compilers allocate gigabytes, and spend less time on it with huge pages and larger thread caches.
 export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000}
-# Our own modules keep their line tables; see Package.swift.
-exec swift build -debug-info-format none \
-  -Xswiftc -driver-use-frontend-path -Xswiftc "$NOVATION_TOOLCHAIN/bin/swift-frontend" "$@"
+# SwiftPM compiles every fetched manifest again when a variable changes.
+unset AREA ARGS FILTER FULL MAKEFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMERR MAKE_TERMOUT MFLAGS OLDPWD
+# The scripts rely on the output paths of this build system.
+exec env -u SHLVL swift build --build-system native --scratch-path "$folder" -debug-info-format none \
+  "${options[@]}" "${@:2}"

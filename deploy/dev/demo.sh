@@ -7,12 +7,12 @@
 #   KEEP=1 deploy/dev/demo.sh      leaves the nodes' directories, with their logs
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-novation=.build/novation
-[ -x "$novation" ] || refuse "no $novation: run make build first"
+novation=${NOVATION_EXECUTABLE:-.build/bin/novation}
+[ -x "$novation" ] || refuse "no $novation: run make demo"
 seed=${SEED:-1}
-# Two hours of market a second: a session of two days with an expiry and a crash takes half a minute.
+# An hour of market a second leaves a quick build on a busy machine time for each snapshot. Two days then take a minute.
 clock_start=2026-01-05T00:00:00Z
-clock_rate=7200
+clock_rate=3600
 
 # A line of the replay's report, without its name.
 figure() { sed -n "s/^$1   *//p" <<<"$report"; }
@@ -26,6 +26,7 @@ Four validators cleared two days of trading, with a crash of the market.
   settled       $(figure settled)
   liquidations  $(figure liquidations), with $(figure 'bad debt') of bad debt
   finality      $(figure finality)
+  build         ${build:-optimised}${build:+; make build gives a much faster one}
 
 Next, start a network that keeps running, and trade on it (docs/quick-start.md):
 
@@ -49,6 +50,8 @@ trap 'exit 143' TERM
 say "four validators under $directory"
 "$novation" devnet up --dir "$directory" --detach --no-instruments --seed "$seed" \
   --clock-start "$clock_start" --clock-rate "$clock_rate"
+
+build=$("$novation" status --socket "$directory/node0/novation.sock" | sed -n 's/^build  *//p')
 
 say "a session from seed $seed"
 "$novation" replay --tape "$seed" --dir "$directory" | tee "$directory/replay.txt"

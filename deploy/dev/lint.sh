@@ -13,7 +13,7 @@ swift format lint --strict --parallel --recursive "${swift_paths[@]}"
 for source in Sources/*/C*/*.c; do
   clang -fsyntax-only -Wall -Wextra -Werror -I "${source%/*}/include" "$source"
 done
-scripts=(deploy/*.sh deploy/*/*.sh deploy/dev/compilers/* deploy/debian/{postinst,prerm,postrm} Tests/*/*/*.sh .ci/run)
+scripts=(deploy/*.sh deploy/*/*.sh deploy/dev/clang deploy/debian/{postinst,prerm,postrm} Tests/*/*/*.sh .ci/run)
 for script in "${scripts[@]}"; do bash -n "$script"; done
 # It does not see what common.sh sets: names that come from there or are for there, calls by "$@",
 # and that a failing `cd` ends a script.

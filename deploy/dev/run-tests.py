@@ -31,9 +31,11 @@ WAITING: tuple[str, ...] = (
     "NetworkTests.",
     "NodeTests.",
     "PlatformTests.",
+    "ShardServicesTests.",
 )
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (
+    "MutantTests",
     "SimulatorTests",
     "ReplicaTests",
     "/ValidatorTests",
@@ -184,16 +186,26 @@ def any_of(beginnings: set[str]) -> str:
     return f"^({'|'.join(sorted(map(re.escape, beginnings)))})"
 
 
-def swift_jobs(executable: str, pattern: str, excluded: Path | None, full: str, is_serial: bool) -> list[Job]:
-    """A job with a test that matches `full` runs at full volume."""
-    base: tuple[str, ...] = (executable, "--testing-library", "swift-testing")
+def select(tests: list[str], arguments: argparse.Namespace) -> list[str]:
+    matching = [test for test in tests if re.search(arguments.filter, test)]
+    selected = not_listed(matching, arguments.exclude) if arguments.exclude else matching
+    if arguments.only:
+        others = set(not_listed(selected, arguments.only))
+        selected = [test for test in selected if test not in others]
+    if arguments.filter and len(selected) < len(matching):
+        print(f"{len(matching) - len(selected)} matching tests belong to another tier: see make help")
+    return selected
+
+
+def swift_jobs(arguments: argparse.Namespace) -> list[Job]:
+    """A job with a test that matches `--full` runs at full volume."""
+    base: tuple[str, ...] = (arguments.executable, "--testing-library", "swift-testing")
     listing: str = subprocess.run([*base, "--list-tests"], check=True, capture_output=True, text=True).stdout
     groups: defaultdict[str, set[str]] = defaultdict(set)
-    for test in not_listed(listing.splitlines(), excluded) if excluded else listing.splitlines():
-        if re.search(pattern, test):
-            target: str = test.partition(".")[0]
-            suite: str = test.partition("`")[0].rpartition("/")[0]
-            groups[suite if test.startswith(WAITING) and suite else target].add(test)
+    for test in select(listing.splitlines(), arguments):
+        target: str = test.partition(".")[0]
+        suite: str = test.partition("`")[0].rpartition("/")[0]
+        groups[suite if test.startswith(WAITING) and suite else target].add(test)
     jobs: list[Job] = []
     for name, tests in groups.items():
         is_waiting: bool = min(tests).startswith(WAITING)
@@ -202,9 +214,9 @@ def swift_jobs(executable: str, pattern: str, excluded: Path | None, full: str, 
         options = ["--filter", any_of(tests)]
         if not is_waiting and len(others) < len(tests):
             options = ["--filter", any_of({f"{name}."}), *(["--skip", any_of(others)] if others else [])]
-        if is_waiting or is_serial:
+        if is_waiting or arguments.serial:
             options.append("--no-parallel")
-        is_full: bool = bool(full) and any(re.search(full, test) for test in tests)
+        is_full: bool = bool(arguments.full) and any(re.search(arguments.full, test) for test in tests)
         command: tuple[str, ...] = (*(["env", "NOVATION_TEST_FULL=1"] if is_full else []), *base, *options)
         jobs.append(Job(name, "waiting" if is_waiting else "computing", command, frozenset(tests)))
     return jobs
@@ -262,6 +274,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("executable", help="the built tests")
     parser.add_argument("--filter", default="", help="run the tests whose names match this regular expression")
     parser.add_argument("--exclude", type=Path, metavar="FILE", help="patterns of the tests to leave out")
+    parser.add_argument("--only", type=Path, metavar="FILE", help="patterns of the tests to keep")
     parser.add_argument("--full", default="", help="run the suites that match this expression at full volume")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
     parser.add_argument("--network-script", action="append", default=[], help="likewise, for one that starts nodes")
@@ -285,14 +298,13 @@ def parse_arguments() -> argparse.Namespace:
 def main() -> int:
     arguments: argparse.Namespace = parse_arguments()
     began: float = time.monotonic()
-    jobs: list[Job] = swift_jobs(
-        arguments.executable, arguments.filter, arguments.exclude, arguments.full, arguments.serial
-    )
+    scripts = [Job(script, "computing", tuple(shlex.split(script))) for script in arguments.script]
+    scripts += [Job(script, "waiting", tuple(shlex.split(script))) for script in arguments.network_script]
+    jobs = swift_jobs(arguments) + [job for job in scripts if re.search(arguments.filter, job.name)]
     if not jobs:
-        print(f"No test matches {arguments.filter!r}. Names look like ConsensusTests.Suite/test().", file=sys.stderr)
+        example = "ConsensusTests.Suite/test()"
+        print(f"No test of this tier matches {arguments.filter!r}. Names look like {example}.", file=sys.stderr)
         return 2
-    jobs += [Job(script, "computing", tuple(shlex.split(script))) for script in arguments.script]
-    jobs += [Job(script, "waiting", tuple(shlex.split(script))) for script in arguments.network_script]
     processors: int = len(os.sched_getaffinity(0))
     slots: dict[Lane, int] = {"waiting": arguments.suites or 2 * processors + 1, "computing": processors}
     signal.signal(signal.SIGTERM, signal.default_int_handler)

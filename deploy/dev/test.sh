@@ -1,9 +1,88 @@
 #!/usr/bin/env bash
-# Builds the executable and the tests, gets their tools, and runs the quick suite. Arguments go to run-tests.py:
-#   deploy/dev/test.sh --filter ConsensusTests
+# Usage: test.sh quick|checked|release|full [OPTION...]
+#        test.sh area AREA [OPTION...]
+# Builds and runs one tier of docs/spec/development/testing.md. The options go to run-tests.py:
+#   deploy/dev/test.sh quick --filter ConsensusTests
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-prepare_tests
-[ $# -eq 0 ] || script_tests=()
-say "testing"
-run_tests .build "${script_tests[@]}" "$@"
+python_package=(--network-script Tests/EndToEnd/Python/run.sh)
+debian_package=(--script Tests/EndToEnd/System/test-package.sh)
+scripts=()
+for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench Scripts/Builds; do
+  scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
+done
+
+# compile BUILD TARGETS
+compile() {
+  say "building the tests ($1 build)"
+  NOVATION_TESTS=$2 deploy/dev/compile.sh "$1" --product novationPackageTests
+  # StorageTests starts this program.
+  [[ $1 != checked ]] || NOVATION_TESTS=$2 deploy/dev/compile.sh checked --product CrashProbe
+  program=.build/builds/$1/release/novationPackageTests.xctest
+  [[ $1 != debug ]] || program=.build/builds/debug/debug/novationPackageTests.xctest
+}
+
+# With NOVATION_STRICT_SKIPS set, an unexpected skip is a failure.
+run() {
+  say "testing"
+  NOVATION_TEST_PROGRAM=$program deploy/dev/run-tests.py "$program" --expected-skips Tests/expected-skips.txt \
+    ${NOVATION_STRICT_SKIPS:+--strict} "$@"
+}
+
+area() {
+  local areas=(Tests/Unit/*) wanted=${1:-} chosen='' name
+  areas=("${areas[@]##*/}")
+  for name in "${areas[@]}"; do [ "${name,,}" != "${wanted,,}" ] || chosen=$name; done
+  [ -n "$chosen" ] || refuse "usage: make check AREA=NAME, where NAME is one of ${areas[*]}"
+  compile debug "$(test_targets "Tests/Unit/$chosen" | xargs)"
+  run --exclude "$optimised_only" "${@:2}"
+}
+
+quick() {
+  deploy/dev/test-tools.sh
+  deploy/build.sh quick
+  compile quick "$(quick_targets)"
+  NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --exclude "$optimised_only" "${python_package[@]}" "${scripts[@]}" "$@"
+}
+
+checked() {
+  compile checked "$(checked_targets)"
+  run --only "$optimised_only" --full '^MutantTests\.' "$@"
+}
+
+# The tests themselves need no optimisation, so they are those of the quick build.
+release() {
+  deploy/dev/test-tools.sh
+  deploy/build.sh
+  compile quick "$(quick_targets)"
+  NOVATION_EXECUTABLE=$PWD/.build/novation run --only <(echo '^NetworkTests\.') "${python_package[@]}" \
+    "${debian_package[@]}" "$@"
+}
+
+# Prints a pattern for each suite that has a full volume.
+suites_with_volume() {
+  local file target
+  echo '^MutantTests\.'
+  grep -rlE 'TestVolume\.|\bcover\(' Tests --include '*Tests.swift' | while read -r file; do
+    # The target is the first folder whose name ends in Tests.
+    target=$(grep -oE '\w+Tests/' <<<"$file" | sed -n '1s|/||p')
+    sed -nE "s|.*struct (\w+Tests)\b.*|^$target\\\\.(\\\\w+/)?\1/|p" "$file"
+  done
+}
+
+full() {
+  deploy/dev/test-tools.sh
+  deploy/build.sh
+  compile checked "$(test_targets Tests | xargs)"
+  if [ $# -eq 0 ]; then
+    NOVATION_TAKER=$(deploy/dev/example-package.sh)
+    export NOVATION_TAKER
+  fi
+  NOVATION_EXECUTABLE=$PWD/.build/novation run --full "$(suites_with_volume | paste -sd '|')" "${python_package[@]}" \
+    "${debian_package[@]}" "${scripts[@]}" "$@"
+}
+
+case ${1:-} in
+area | quick | checked | release | full) "$@" ;;
+*) refuse "usage: deploy/dev/test.sh quick|checked|release|full|area AREA [OPTION...]" ;;
+esac

@@ -6,5 +6,5 @@ if [ ! -f .build/python/wheels/pins ] || ! python3 -c 'import httpx, nacl' 2>/de
   echo "skipped: run deploy/dev/test-tools.sh first"
   exit 77
 fi
-export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/novation}
+export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/bin/novation}
 PYTHONPATH=$PWD/Sources/SDK/Python exec python3 -B -m unittest discover --start-directory Tests/EndToEnd/Python "$@"

@@ -1,10 +1,11 @@
 """The test runner, on the built tests: it must not report success for what failed, skipped or never ran."""
 
+import os
 import subprocess
 import tempfile
 import unittest
 
-QUICK = "^WireTests"
+QUICK = "^(WireTests|sh |false|sleep )"
 SKIPPING = "^LedgerTests.LedgerMeasurements/"
 
 
@@ -12,7 +13,7 @@ def run(*options: str, expected: str = "") -> subprocess.CompletedProcess[str]:
     with tempfile.NamedTemporaryFile("w") as file:
         file.write(expected)
         file.flush()
-        tests = ".build/release/novationPackageTests.xctest"
+        tests = os.environ["NOVATION_TEST_PROGRAM"]
         command = ["env", "-u", "NOVATION_MEASURE", "deploy/dev/run-tests.py", tests, "--expected-skips", file.name]
         return subprocess.run([*command, *options], capture_output=True, text=True, timeout=600)
 
@@ -41,6 +42,17 @@ class RunnerTests(unittest.TestCase):
         self.assertGreaterEqual(jobs["sleep 1"][0], 1)
         self.assertLess(jobs["sleep 1"][1], 0.5)
         self.assertTrue(any(kind == "test" and name.startswith("WireTests.") for kind, _, _, name in rows))
+
+    def test_a_list_divides_the_tests_between_two_tiers(self) -> None:
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.write("^WireTests\\.\n")
+            file.flush()
+            for option, ran, left in ("--only", "Wire", "Primitives"), ("--exclude", "Primitives", "Wire"):
+                result = run("--filter", "^(Wire|Primitives)Tests", option, file.name)
+                self.assertEqual(result.returncode, 0)
+                self.assertIn(f"{ran}Tests", result.stdout)
+                self.assertNotIn(f"{left}Tests", result.stdout)
+                self.assertIn("belong to another tier", result.stdout)
 
     def test_a_filter_that_selects_nothing_is_an_error(self) -> None:
         self.assertEqual(run("--filter", "NoSuchTest").returncode, 2)

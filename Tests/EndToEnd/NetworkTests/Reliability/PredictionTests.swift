@@ -1,6 +1,6 @@
 // Real validators behind delayed links publish how far their predictions were from the following minute's probes (DSR-3).
 //
-//   NOVATION_MEASURE=1 make test FILTER=PredictionMeasurements
+//   NOVATION_MEASURE=1 make test-full FILTER=PredictionMeasurements
 
 import Benchmarks
 import Foundation

@@ -1,6 +1,6 @@
 // DSR(1 s) as each of four validators reports it when two of them are paused or killed for 10 s in every 100.
 //
-//   NOVATION_MEASURE=1 NOVATION_CYCLES=3 make test FILTER=ProbeMeasurements
+//   NOVATION_MEASURE=1 NOVATION_CYCLES=3 make test-full FILTER=ProbeMeasurements
 //
 // Each case takes 100 s per cycle. Other work on the machine lowers the figures.
 

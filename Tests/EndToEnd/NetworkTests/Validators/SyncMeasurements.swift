@@ -1,6 +1,6 @@
 // How long an observer takes that begins with a large state, and what it costs to interrupt it: printed, never asserted.
 //
-//   NOVATION_MEASURE=1 NOVATION_ACCOUNTS=1700000 make test FILTER=SyncMeasurements
+//   NOVATION_MEASURE=1 NOVATION_ACCOUNTS=1700000 make test-full FILTER=SyncMeasurements
 //
 // 1,700,000 accounts are a gigabyte of records. Five nodes hold that at the same time; see docs/benchmarks.md for their memory.
 

@@ -1,4 +1,5 @@
-// The time of one estimate, printed and never asserted: NOVATION_MEASURE=1 make test FILTER=SurvivalMeasurements.
+// The time of one estimate, printed and never asserted:
+// NOVATION_MEASURE=1 make test-full FILTER=SurvivalMeasurements.
 
 import Clearing
 import Foundation
