@@ -67,8 +67,11 @@ extension NetworkTests {
       // One second of warm-up and one measured.
       #expect(report["loads"][0]["sent"].integer == 100 && report["check"]["readAgain"].integer == 100, result.summary)
       #expect(report["loads"][0].keys.contains("allNodeCores") && report["warnings"].list.isEmpty, result.summary)
-      #expect(report["speculation"][0]["trades"].integer > 0, result.summary)
       #expect(report["fallback"]["available"].flag && report["fallback"]["elections"].integer == 0, result.summary)
+
+      // A connection's first transactions do not trade.
+      let trading = bench(devnet, ["--only", "held", "--rate", "50"])
+      #expect(trading.json["speculation"][0]["trades"].integer > 0, trading.summary)
 
       #expect(bench(devnet, ["--only", "held"]).code == 2)
       #expect(bench(devnet, ["--only", "single,nothing"]).code == 2)

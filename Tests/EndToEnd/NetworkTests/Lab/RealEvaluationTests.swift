@@ -47,7 +47,7 @@ extension NetworkTests {
       API(socket: folder.path("\(leftovers.first ?? "")/\(policy)/node0/novation.sock"))
     }
 
-    @Test func `TUNE-6: the model's devnet takes the regime's orders, and then the heuristic's starts`() throws {
+    @Test func `TUNE-6: the model's devnet takes the regime's load, and then the heuristic's starts`() throws {
       defer { folder.remove() }
       let process = try start("europe-idle", ["--jobs", "1"])
       try process.run()
@@ -59,7 +59,8 @@ extension NetworkTests {
         Moment.wait { !process.isRunning || condition() } && process.isRunning
       }
       try #require(reaches { node(ofPolicy: 0).get("/v1/tuning").json["model"]["name"].text == "mine" })
-      try #require(reaches { node(ofPolicy: 0).status["totals"]["openOrders"].integer > 0 })
+      // The node gets a quarter of about 48 transactions, and the one that funds the traders.
+      try #require(reaches { node(ofPolicy: 0).get("/v1/reliability").json["window"]["clients"].integer > 3 })
       try #require(reaches { node(ofPolicy: 1).get("/v1/tuning").json["mode"].text == "heuristic" })
       #expect(Nodes.processes(below: folder.path("\(leftovers.first ?? "")/0/")).isEmpty)
     }
