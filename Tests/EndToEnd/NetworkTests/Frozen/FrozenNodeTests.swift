@@ -189,8 +189,10 @@ extension NetworkTests {
       #expect(try network.root(of: "node0", at: head.height + 3).count == 64)
       let account: JSON = frozen.json("proofs/account.json")
       let now: JSON = network.api("node0").get("/v1/accounts/\(account["account"].text)?consistency=local").json
-      #expect(
-        !account["delegations"].list.isEmpty && now["delegations"].list.count == account["delegations"].list.count)
+      // KEY-1: a delegation for 30 days has ended by the nodes' clock.
+      let lasting = account["delegations"].list.filter { $0["expiresAt"].text.isEmpty }.map { $0["key"].text }
+      let kept = now["delegations"].list.map { $0["key"].text }
+      #expect(!lasting.isEmpty && kept == lasting)
     }
 
     @Test(arguments: FrozenRelease.versions) func proofsVerify(version: ProtocolVersion) throws {
