@@ -40,7 +40,7 @@ test-full: ## all three tiers on optimised code, with larger seed counts and the
 test-mutants: ## only the mutants: the tests must catch every bug that is compiled in on purpose
 	@deploy/dev/test.sh checked --filter '^MutantTests\.'
 
-test-upgrade: ## upgrade a network of the last release to this checkout, under load
+test-upgrade: ## upgrade a network of each supported release to this checkout, under load
 	@deploy/dev/test-upgrade.sh $(ARGS)
 
 test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, every service, four hosts (root)
