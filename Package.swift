@@ -192,8 +192,8 @@ struct Module {
       + (Build.current == .checked ? [.define("MUTANTS")] : Build.current == .quick ? [.define("QUICK")] : [])
   }
 
-  /// The arithmetic below the engines seldom changes, and is too slow to run them without optimisation.
-  private var isArithmetic: Bool { path.contains(/^Sources.(Base|Crypto|Market.Pricing)/) }
+  /// Arithmetic seldom changes, and is too slow to run without optimisation.
+  private var isArithmetic: Bool { path.contains(/^Sources.(Base|Crypto|Market.Pricing|Analytics.Reliability)/) }
 
   private var optimising: [String] {
     // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.
