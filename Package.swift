@@ -6,7 +6,7 @@ var folder = ""
 let httpServer = ["HTTPTypes", "Hummingbird", "HummingbirdCore"]
 
 // Each module names its nearest dependencies, and may import what those depend on. An area uses only itself and the
-// areas above it; see docs/architecture.md. Its tests may import all of it.
+// areas above it; see docs/architecture.md. Its tests may import the modules that it declares before them.
 area("Base") {
   module("CSodium", as: .system(apt: "libsodium-dev"))
   module("CBlake2", as: .c)
@@ -67,12 +67,13 @@ area("System") {
   module("CLMDB", as: .system(apt: "liblmdb-dev"))
   module("CZlib", as: .system(apt: "zlib1g-dev"))
   module("CZstd", as: .system(apt: "libzstd-dev"))
-  module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
   module("Storage", uses: ["CLMDB", "CZlib", "CZstd", "Ledger"])
+  tests("Storage")
+  module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
   module("Networking", uses: ["NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "Platform"])
   module("HTTPServing", uses: ["Networking", "NIOHTTP1"] + httpServer)
   module("ServiceKit", uses: ["Platform", "TOMLKit"])
-  tests("Platform", "Storage", "Throttle")
+  tests("Platform", "Throttle")
 }
 area("SDK") {
   // The folder "Python" is no module: it holds the Python package.
@@ -104,11 +105,12 @@ area("Lab") {
   module("Simulator", uses: ["HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
   module("BlockSimulator", uses: ["Reference", "Segments"])
   module("Training", uses: ["Simulator"])
+  tests("Reference", "Training", uses: ["FuzzTargets", "History", "RandomMarkets"])
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
   let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator", "UnixSignals"]
   module("DevTools", uses: devnet + ["OptionChains", "SmileFit", "Stress"], .unoptimised)
   module("Benchmarks", uses: ["BlockSimulator", "CPoll", "DevTools", "Training"])
-  tests("Reference", "Training", "OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
+  tests("OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
 }
 area("CLI") {
   module(
@@ -130,7 +132,8 @@ testFolder("Fuzz") {
   let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server"]
   module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)
   module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)
-  tests("Fuzz", uses: ["TextFuzzTargets"])
+  tests("Fuzz", uses: ["FuzzTargets"])
+  tests("TextFuzz", uses: ["TextFuzzTargets"])
 }
 testFolder("Models") { tests("BarrierModel", "ElectionModel", uses: ["Consensus", "Threshold"], code: .optimised) }
 testFolder("Simulation") {
@@ -185,8 +188,10 @@ struct Module {
   var swift: [SwiftSetting] {
     // The quick build passes -Onone to every module, and only an option for the frontend overrides that.
     let quick = isArithmetic ? ["-Xfrontend", "-O"] : []
+    // The simulator assigns several parts of one stored property at once, which the check takes for a conflict.
+    let exclusivity = code == .uncheckedExclusivity ? ["-enforce-exclusivity=unchecked"] : []
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
-      + [.treatAllWarnings(as: .error)]
+      + [.treatAllWarnings(as: .error), .unsafeFlags(exclusivity)]
       + [.unsafeFlags(Build.current == .quick ? quick : optimising, .when(configuration: .release))]
       + [.unsafeFlags(Build.current == .fuzz ? fuzzing : isArithmetic ? ["-O"] : [], .when(configuration: .debug))]
       + (Build.current == .checked ? [.define("MUTANTS")] : Build.current == .quick ? [.define("QUICK")] : [])
@@ -201,7 +206,6 @@ struct Module {
     if code == .unoptimised { flags.append("-Onone") }
     // The generic code of the cores, such as codecs and lists of tables, is specialised in the modules that use it.
     if path.contains(/^Sources.(Base|Crypto|Market|Ordering|Chain)/) { flags.append("-cross-module-optimization") }
-    if code == .uncheckedExclusivity { flags.append("-enforce-exclusivity=unchecked") }
     return flags
   }
 

@@ -27,11 +27,11 @@ Lane = Literal["waiting", "computing"]
 WAITING: tuple[str, ...] = (
     "ClientTests.",
     "DevToolsTests.",
-    "FuzzTests.TextFuzzTests/",
     "NetworkTests.",
     "NodeTests.",
     "PlatformTests.",
     "ShardServicesTests.",
+    "TextFuzzTests.",
 )
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (

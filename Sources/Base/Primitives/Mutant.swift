@@ -1,6 +1,6 @@
 // One-line bugs by name, to show that the checkers bite: a mutant that no simulated run notices is a hole in the checks.
 //
-// They exist only in a build with `NOVATION_MUTANTS=1`, which has no executable (Package.swift). In every other build
+// They exist only in the checked build, which has no executable. In every other build
 // `has` is the constant `false`, and the compiler drops the mutated branch.
 
 public enum Mutant: UInt8, CaseIterable, Sendable {

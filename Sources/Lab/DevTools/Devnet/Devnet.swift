@@ -334,7 +334,7 @@ public struct Devnet: Sendable {
     let bytes = document.nodes.indices.reduce(Int64(0)) { sum, node in
       sum + FileAccess.size(of: NodeHome.databasePath(ledger: layout.ledger(node)) + "/" + LMDBStore.fileName)
     }
-    return 30 + Int(bytes >> 23)
+    return (30 + Int(bytes >> 23)) * BuildKind.current.slowdown
   }
 
   /// Waits until a node answers and is not behind.
@@ -371,7 +371,8 @@ public struct Devnet: Sendable {
   public func status(of node: Int) async -> StatusDocument? {
     let client = HTTPClient(socket: layout.socket(node))
     defer { client.close() }
-    guard let reply = try? await client.send(.get("/v1/status"), timeout: .seconds(2)), reply.status == 200 else {
+    let timeout: Duration = .seconds(2 * BuildKind.current.slowdown)
+    guard let reply = try? await client.send(.get("/v1/status"), timeout: timeout), reply.status == 200 else {
       return nil
     }
     return JSONText.parse(StatusDocument.self, reply.body)

@@ -10,6 +10,9 @@ public enum BuildKind: String, Sendable {
     public static let current: BuildKind = .release
   #endif
 
+  /// About how many times longer computation takes than in a release.
+  public var slowdown: Int { self == .quick ? 10 : 1 }
+
   /// For anyone who relies on the executable's speed.
   public var warning: String? {
     self == .quick ? "this is a quick build, several times slower than the optimised one from `make build`" : nil

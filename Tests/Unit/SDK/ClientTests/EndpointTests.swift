@@ -44,8 +44,12 @@ import Testing
     defer { silent.close(promise: nil) }
     let client = HTTPClient(try Endpoint(url: "https://127.0.0.1:\(silent.localAddress?.port ?? 0)"))
     let waiting = Task { try await client.send(.get("/"), timeout: .hang) }
-    let late = await #expect(throws: ClientError.self) { try await client.send(.get("/"), timeout: .milliseconds(500)) }
-    #expect(late?.description.contains("timed out") == true && late?.mayHaveBeenSent == false)
+    // On a slow machine, a short deadline can pass before the handshake begins.
+    var late: ClientError?
+    for seconds in [0.5, 2, 8, 32] where late?.description.contains("handshake") != true {
+      late = await #expect(throws: ClientError.self) { try await client.send(.get("/"), timeout: .seconds(seconds)) }
+    }
+    #expect(late?.description.contains("handshake timed out") == true && late?.mayHaveBeenSent == false)
     waiting.cancel()
     let cancelled = await #expect(throws: ClientError.self) { try await waiting.value }
     #expect(cancelled?.description.contains("cancelled") == true)

@@ -8,7 +8,7 @@ import Shards
 import Sodium
 
 public struct DevnetShards: Sendable {
-  private static let startSeconds: Int64 = 60
+  private static let startSeconds: Int64 = 60 * Int64(BuildKind.current.slowdown)
 
   private(set) var anchor: Devnet
 

@@ -8,12 +8,12 @@ import Primitives
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: SharedData.optionChains != nil, "no recorded option chains: set NOVATION_SHARED"))
+@Suite(.enabled(if: TestVolume.isFull && SharedData.optionChains != nil, "runs in the full suite, with NOVATION_SHARED"))
 struct RecordedFallTests {
   /// Market seconds in a block of one second: half an hour.
   private static let rate: Int64 = 1_800
 
-  private static let accounts: Int = TestVolume.choose(quick: 400, full: 1_000)
+  private static let accounts: Int = 1_000
 
   private static func micro(_ value: Double) -> Int64 { Int64((value * 1e6).rounded()) }
 
