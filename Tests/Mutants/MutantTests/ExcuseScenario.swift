@@ -8,11 +8,18 @@ struct ExcuseScenario: Sendable {
   /// What only the bound's message mentions.
   let symptom: String
   let violations: @Sendable (_ seed: UInt64) -> [String]
+  /// What other violations in the same step may mention.
+  private(set) var sideEffects: [String] = []
 
   /// With a mutant, a run counts only if nothing but the bound has noticed.
   func violation(seed: UInt64, isMutated: Bool) -> String? {
-    let found = violations(seed)
-    return !isMutated || found.allSatisfy { $0.contains(symptom) } ? found.first : nil
+    guard isMutated else { return violations(seed).first }
+    let found = violations(seed).filter { text in !sideEffects.contains { text.contains($0) } }
+    return found.allSatisfy { $0.contains(symptom) } ? found.first : nil
+  }
+
+  private func with(sideEffects: String...) -> Self {
+    Self(symptom: symptom, violations: violations, sideEffects: sideEffects)
   }
 
   static let killers: [Mutant: ExcuseScenario] = [
@@ -21,7 +28,9 @@ struct ExcuseScenario: Sendable {
     },
     .liquidationSpreadsToPools: bookInDefault("above its pool's margin", .diligent, gapStep: 20),
     .haircutTearsUpPool: bookInDefault("of which haircuts took only", .silent, gapStep: 74),
-    .haircutEmptiesPool: bookInDefault("and haircuts took only", .silent, gapStep: 74),
+    // The emptied pool is then torn up, and its money lets the insurance fund pay out of turn.
+    .haircutEmptiesPool: bookInDefault("and haircuts took only", .silent, gapStep: 74)
+      .with(sideEffects: "of which haircuts took only", "INV-15"),
     .flatDebtUncovered: windDown("stays behind while the funds hold", [.defaults], [(16, .priceGap)], steps: 20),
     .parcelNeedsMainAccount: windDown("of margin to spare", [.defaults, .links], [(15, .priceGap)], steps: 16),
     .doubtEntersSettlement: windDown(

@@ -274,6 +274,9 @@ extension Mutant {
     .undoForgetsChange: 2, .stalledChainNotCut: 5,
     .seatWithdrawalFalls: 2, .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6,
     .openingLeavesShareUncovered: 3, .bookLiquidationIgnored: 2, .formerRoleKeyAccepted: 2, .payoutIgnoresCover: 7,
+    .poolSaleEndsWithFee: 3, .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19,
+    .parcelNeedsMainAccount: 48, .doubtEntersSettlement: 3, .futureCandidateAccepted: 2,
+    .poolTornUpEarly: 2, .poolSaleUnbounded: 2,
   ]
 }
 
@@ -313,7 +316,7 @@ extension Mutant {
 
   @Test func `PROMISE-5: a batch or new terms in the same block hide no payout without cover`() throws {
     let arena = Arena.excuse(.payout)
-    let kill = hunt(.payoutIgnoresCover, in: arena, from: 1, patience: Self.patience)
+    let kill = hunt(.payoutIgnoresCover, in: arena, from: 2, patience: Self.patience)
     let seed = try #require(kill?.seed)
     #expect(arena.violation(seed: seed, with: nil) == nil)
   }

@@ -28,10 +28,11 @@ import Testing
     }
   }
 
-  /// Without an excuse: parcels of a called owner and after a haircut, and a pool's delta with a forward beside the index.
+  /// Without an excuse: a called owner's parcel, one after a haircut, a forward beside the index, and an insolvent parcel.
   @Test(
     arguments: [
       (69, nil), (768, nil), (1_914, nil), (1_416, .clientShortfall), (1_686, .shareTakenByHaircut),
+      (2_084, .parcelLeftToExpiry), (3_117, .parcelLeftToExpiry), (3_508, .parcelLeftToExpiry), (3_258, nil),
     ] as [(UInt64, Excuse?)])
   func `rare losses stay within their bounds`(seed: UInt64, excuse: Excuse?) {
     var options = WorldOptions.combined(seed: seed)

@@ -193,6 +193,8 @@ final class LinkTraffic {
       }
       var house = route.source.network.house
       let excess = [owner, account].map { house.account($0)?.margin.excess ?? 0 }
+      // An insolvent parcel lacks more than margin, and has to be liquidated.
+      guard house.account(account)?.margin.equity ?? 0 >= 0 else { return false }
       // `ParcelChecker` holds each refusal to the margin that is missing.
       if house.tables.accounts[AccountKey(owner)]?.marginCall == true { return true }
       guard excess[0] + excess[1] < 0 else { return false }
