@@ -34,15 +34,17 @@ area() {
   areas=("${areas[@]##*/}")
   for name in "${areas[@]}"; do [ "${name,,}" != "${wanted,,}" ] || chosen=$name; done
   [ -n "$chosen" ] || refuse "usage: make check AREA=NAME, where NAME is one of ${areas[*]}"
-  compile debug "$(test_targets "Tests/Unit/$chosen" | xargs)"
+  compile debug "$(test_targets "Tests/Unit/$chosen" | grep -xFf <(quick_targets | xargs -n 1) | xargs)"
   run --exclude "$optimised_only" "${@:2}"
 }
 
+# An unoptimised network needs half a processor even when it is idle, so fewer suites run at once.
 quick() {
   deploy/dev/test-tools.sh
   deploy/build.sh quick
   compile quick "$(quick_targets)"
-  NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --exclude "$optimised_only" "${python_package[@]}" "${scripts[@]}" "$@"
+  NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --exclude "$optimised_only" --suites "$(nproc)" \
+    "${python_package[@]}" "${scripts[@]}" "$@"
 }
 
 checked() {
