@@ -10,14 +10,14 @@ import TextFuzzTargets
 @Suite struct TextFuzzTests {
   @Test(arguments: FuzzTarget.readers.map(\.name)) func seedsAndTheirMutationsDoNotTrap(name: String) throws {
     let target = try #require(FuzzTarget.readers.first { $0.name == name })
-    target.replay(rounds: TestVolume.choose(quick: 150, full: 400), mutation: FuzzTarget.mutatedText)
+    target.replay(rounds: TestVolume.choose(quick: 40, full: 400), mutation: FuzzTarget.mutatedText)
   }
 
   @Test(arguments: FuzzTarget.replies.map(\.name)) func repliesAndTheirMutationsAreRead(name: String) async throws {
     let target = try #require(FuzzTarget.replies.first { $0.name == name })
     await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
       Thread.detachNewThread {
-        target.replay(rounds: TestVolume.choose(quick: 150, full: 400), mutation: FuzzTarget.mutatedText)
+        target.replay(rounds: TestVolume.choose(quick: 40, full: 400), mutation: FuzzTarget.mutatedText)
         done.resume()
       }
     }

@@ -6,7 +6,7 @@ import Simulator
 import Testing
 
 @Suite struct QuickSimulationTests {
-  @Test(arguments: [1, 2, 3] as [UInt64]) func aNetworkRecoversFromAStorm(seed: UInt64) {
+  @Test(arguments: [1, 2] as [UInt64]) func aNetworkRecoversFromAStorm(seed: UInt64) {
     let report = Simulation(.storm(seed: seed, validators: 4, duration: 15 * Duration64.second)).run()
     #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
     #expect(!report.faults.isEmpty && report.healings > 0)

@@ -5,7 +5,13 @@ import Clearing
 import Primitives
 import Testing
 
-@Suite struct MemoryTests {
+#if DEBUG
+  private let isOptimised = false
+#else
+  private let isOptimised = true
+#endif
+
+@Suite(.enabled(if: isOptimised, "unoptimised code allocates")) struct MemoryTests {
   /// Blocks with as many transactions and twice the matches: what a transaction and a block need is the same in both.
   @Test func `A match allocates nothing in a steady state`() {
     let market = MeasuredMarket(accounts: 16, strikes: 1, expiries: 1)

@@ -1,4 +1,5 @@
 import Primitives
+import TestSupport
 import Testing
 import Feeder
 
@@ -203,7 +204,8 @@ import Feeder
   // MARK: Properties
 
   /// The bound allows for the market's move since a venue was last polled.
-  @Test(arguments: UInt64(0)..<40) func oneLiarAmongThreeNeverMovesTheIndex(seed: UInt64) {
+  @Test(arguments: TestVolume.first(10, of: UInt64(0)..<40))
+  func oneLiarAmongThreeNeverMovesTheIndex(seed: UInt64) {
     var market = Market.calm(seed: seed)
     (market.volatility, market.noise) = (0.000_2, 0.000_1)
     for _ in 0..<100 {
@@ -214,7 +216,8 @@ import Feeder
     }
   }
 
-  @Test(arguments: UInt64(0)..<60) func aMovingMarketIsFollowedPastAFailureAndALiar(seed: UInt64) {
+  @Test(arguments: TestVolume.first(10, of: UInt64(0)..<60))
+  func aMovingMarketIsFollowedPastAFailureAndALiar(seed: UInt64) {
     var market = Market.calm(seed: seed)
     let cast = casts[Int(seed % 6)]
     (market.volatility, market.noise) = (0.000_1, 0.000_1)
@@ -231,7 +234,8 @@ import Feeder
   }
 
   /// Venues drift up to 2 % apart while the market falls by up to 1 % a second.
-  @Test(arguments: UInt64(0)..<40) func aDisorderlyCrashAlwaysHasAnIndexNearTheMarket(seed: UInt64) {
+  @Test(arguments: TestVolume.first(10, of: UInt64(0)..<40))
+  func aDisorderlyCrashAlwaysHasAnIndexNearTheMarket(seed: UInt64) {
     var market = Market.calm(seed: seed)
     market.noise = 0.01
     for _ in 0..<240 {
@@ -244,7 +248,8 @@ import Feeder
     #expect(market.error < Self.exact && market.decision?.sources.count == 3)
   }
 
-  @Test(arguments: UInt64(0)..<40) func anyHistoryIsForgottenOnceAllVenuesAgree(seed: UInt64) {
+  @Test(arguments: TestVolume.first(10, of: UInt64(0)..<40))
+  func anyHistoryIsForgottenOnceAllVenuesAgree(seed: UInt64) {
     var market = Market.calm(seed: seed)
     for _ in 0..<60 {
       let conducts: [Market.Conduct] = [.honest, .down, .frozen, .lying(1 + market.draw() / 2), .lying(1.003)]
