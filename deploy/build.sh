@@ -7,9 +7,11 @@
 #   build.sh install  optimised, unless it is up to date; under sudo, as the user who has the toolchain and owns .build
 source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
 
-sources=$(find Package.swift Sources -path Sources/SDK/Python -prune -o -type f -print0 | LC_ALL=C sort -z |
-  xargs -0 sha256sum | sha256sum)
-is_up_to_date() { [ -x .build/novation ] && [ "$(cat .build/novation.sources 2>/dev/null)" = "$sources" ]; }
+sources=$(find Package.swift Sources deploy/dev/{compile.sh,clang} -path Sources/SDK/Python -prune -o -type f -print0 |
+  LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+# The sources are read before a build, and the fetched packages' revisions after it, because it may choose them.
+inputs() { echo "$sources" && { grep -s '"revision"' Package.resolved || true; }; }
+is_up_to_date() { [ -x .build/novation ] && [ "$(cat .build/novation.inputs 2>/dev/null)" = "$(inputs)" ]; }
 
 # build BUILD BUILT DESTINATION
 build() {
@@ -25,7 +27,7 @@ build() {
 }
 release() {
   build release .build/release/novation .build/novation
-  echo "$sources" >.build/novation.sources
+  inputs >.build/novation.inputs
 }
 # With the test targets of `make test`, so that SwiftPM plans both builds once.
 quick() { NOVATION_TESTS=$(quick_targets) build quick .build/builds/quick/release/novation .build/quick/novation; }

@@ -61,17 +61,6 @@ release() {
     "${debian_package[@]}" "$@"
 }
 
-# Prints a pattern for each suite that has a full volume.
-suites_with_volume() {
-  local file target
-  echo '^MutantTests\.'
-  grep -rlE 'TestVolume\.|\bcover\(' Tests --include '*Tests.swift' | while read -r file; do
-    # The target is the first folder whose name ends in Tests.
-    target=$(grep -oE '\w+Tests/' <<<"$file" | sed -n '1s|/||p')
-    sed -nE "s|.*struct (\w+Tests)\b.*|^$target\\\\.(\\\\w+/)?\1/|p" "$file"
-  done
-}
-
 full() {
   deploy/dev/test-tools.sh
   deploy/build.sh
@@ -80,8 +69,7 @@ full() {
     NOVATION_TAKER=$(deploy/dev/example-package.sh)
     export NOVATION_TAKER
   fi
-  NOVATION_EXECUTABLE=$PWD/.build/novation run --full "$(suites_with_volume | paste -sd '|')" "${python_package[@]}" \
-    "${debian_package[@]}" "${scripts[@]}" "$@"
+  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${debian_package[@]}" "${scripts[@]}" "$@"
 }
 
 case ${1:-} in

@@ -1,4 +1,4 @@
-// Runs one target under libFuzzer; built only with NOVATION_FUZZ=1.
+// Runs one target under libFuzzer; built only by `deploy/dev/compile.sh fuzz`.
 //
 //   Fuzz list [texts]              the names of the targets, or of those in TextFuzzTargets
 //   Fuzz seeds NAME DIRECTORY      writes the seeds there

@@ -46,6 +46,8 @@ class ExecutableTests(unittest.TestCase):
         self.assertFalse((self.root / ".build/novation").exists())
         self.assertEqual(self.build("install"), ("release", "release"))
         self.assertEqual(self.build("install"), ("", "release"))
+        (self.root / "Package.resolved").write_text('"revision" : "1"')
+        self.assertEqual(self.build("install"), ("release", "release"))
         (self.root / "Sources/B.swift").unlink()
         self.assertEqual(self.build("install"), ("release", "release"))
 

@@ -76,14 +76,16 @@ extension NetworkTests {
       for _ in 0..<50 { silent.append(try #require(Socket(loopbackPort: port))) }
       let drip = try #require(Socket(loopbackPort: port))
       // The message stays incomplete, and takes at least 20 s.
+      let began = Moment.now
       var isOpen = true
       for byte in [0, 200] + Noise.bytes(199, seed: 9) where isOpen {
         isOpen = drip.send([byte])
         if drip.receive(seconds: 0.1).isClosed { isOpen = false }
       }
       #expect(!isOpen)
+      if TestVolume.isFull { #expect(Moment.now - began < 9) }
       // Half of the two minutes that a handshake may take if it could be a validator's.
-      for socket in silent { #expect(socket.receive(seconds: 60).isClosed) }
+      for socket in silent { #expect(socket.receive(seconds: TestVolume.choose(quick: 60, full: 5)).isClosed) }
       #expect(devnet.advances([0, 1, 2, 3]), devnet.logs())
     }
 

@@ -5,7 +5,8 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct BuildKindTests {
-    private let isQuick = Program.path?.contains(/\/(quick|debug)\/novation$/) == true
+    private let isQuick = URL(fileURLWithPath: Program.path ?? "").resolvingSymlinksInPath().path
+      .contains(/\/(quick|debug)\/novation$/)
 
     @Test func aMainChainWarnsOfAQuickBuild() throws {
       let network = try MainNetwork(validators: 1, underlyings: ["BTC"], traders: [])

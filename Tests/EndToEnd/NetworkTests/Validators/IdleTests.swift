@@ -9,8 +9,8 @@ extension NetworkTests {
     @Test func mostRoundsTakeOneBlock() throws {
       let devnet = try Devnet.current()
       _ = try devnet.future()
-      // A busy machine splits rounds, so the test waits for a stretch in which it does not.
-      let deadline = Moment.now + Timeout.hang
+      // A busy machine splits rounds, so below full volume the test waits for a stretch in which it does not.
+      let deadline = Moment.now + TestVolume.choose(quick: Timeout.hang, full: 0)
       var stretch = try nextStretch(of: devnet)
       // With a block for each observation there would be two or three rounds. DSR-1: the other blocks are those of probes.
       // With one for each validator and second there would be 48.
