@@ -41,6 +41,7 @@ public enum WorldMark: String, Sendable, CaseIterable {
 /// Losses and delays that a checker has held to their bounds. Some are too rare for a campaign to require them.
 public enum Excuse: String, Sendable {
   case clientShortfall, bookClosedByGap, shareTakenByHaircut, debtBeyondWaterfall, parcelLeftToExpiry, shardCutOff
+  case parcelLeftInDebt, rangeParametersDiffering
 }
 
 public struct WorldReport: Hashable, Sendable {

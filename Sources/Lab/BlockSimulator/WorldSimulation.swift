@@ -162,6 +162,7 @@ public final class WorldSimulation {
   private func settle(_ pending: () -> [InterchainFault] = { [] }) {
     let last = run.step + Self.calmStepsMax
     while run.violations.isEmpty {
+      if run.step >= last, options.windsDown { for link in links { link.writeOffParcels() } }
       let faults = unsettled + pending()
       if faults.isEmpty { return }
       guard run.step >= last else {
@@ -253,9 +254,7 @@ public final class WorldSimulation {
 
   private func begin(_ incident: Incident) {
     switch incident {
-    case .priceGap:
-      for debt in debts { debt.expectGap(of: weather.index / 100 * 35) }
-      begin(.priceMove(percent: losingSide == .sell ? 35 : -35))
+    case .priceGap: begin(.priceMove(percent: losingSide == .sell ? 35 : -35))
     case .priceMove(let percent):
       weather.move(percent: percent)
       if abs(percent) > 5 { books?.venue.hasGapped = true }

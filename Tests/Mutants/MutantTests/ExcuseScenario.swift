@@ -48,9 +48,33 @@ struct ExcuseScenario: Sendable {
     },
   ]
 
+  /// Bounds that catch a mutant whose own arena is elsewhere, each with the first seed to try.
+  static let further: [Mutant: (seed: UInt64, scenario: ExcuseScenario)] = [
+    .payoutIgnoresCover: (2, payout), .haircutEmptiesPool: (8, deficit), .missedCommitteeRefused: (2, briefCutOff),
+    .shardKeepsOwnHistory: (12, amendedRange),
+  ]
+
   /// Fees are paid out in a block that also opens a batch or changes the terms.
-  static let payout: Self = windDown(
+  private static let payout: Self = windDown(
     "before and after the block", [.marketChanges, .sealing, .defaults], [], steps: 70)
+
+  /// A pool with short positions pays a haircut.
+  private static let deficit: Self = world("what the gap explains") {
+    ($0.books, $0.systems, $0.windsDown) = (book(.gambles), [.defaults], true)
+    ($0.incidents, $0.faultySteps) = ([(16, .priceGap)], 20)
+  }.with(sideEffects: "INV-15")
+
+  /// The shard cannot follow a missed committee until its own upgrade.
+  private static let briefCutOff: Self = world("after it was cut off") {
+    ($0.shards, $0.systems) = ([ShardOptions(.honest)], [])
+    $0.incidents = [(22, .upgrade(network: 0)), (22, .missedCommittees(network: 0, count: 1))]
+  }
+
+  /// The range moves once an hour, so outages let it follow the anchor's new parameters.
+  private static let amendedRange: Self = world("the shard's parameters allow only") {
+    ($0.shards, $0.systems) = ([ShardOptions(.honest)], [.marketChanges])
+    $0.incidents = [40, 43, 46].map { ($0, .outage(hours: 3)) }
+  }
 
   private static func world(_ symptom: String, _ shape: @escaping @Sendable (inout WorldOptions) -> Void) -> Self {
     Self(symptom: symptom) { seed in

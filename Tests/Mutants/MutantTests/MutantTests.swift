@@ -314,9 +314,11 @@ extension Mutant {
     #expect(sound == nil, "without a mutant, seed \(seed): \(sound ?? "")")
   }
 
-  @Test func `PROMISE-5: a batch or new terms in the same block hide no payout without cover`() throws {
-    let arena = Arena.excuse(.payout)
-    let kill = hunt(.payoutIgnoresCover, in: arena, from: 2, patience: Self.patience)
+  @Test(arguments: chosen.filter { ExcuseScenario.further[$0] != nil })
+  func `PROMISE-2, PROMISE-4, PROMISE-5, SHARD-12: an excuse hides no mutant`(mutant: Mutant) throws {
+    let (first, scenario) = try #require(ExcuseScenario.further[mutant])
+    let arena = Arena.excuse(scenario)
+    let kill = hunt(mutant, in: arena, from: first, patience: Self.patience)
     let seed = try #require(kill?.seed)
     #expect(arena.violation(seed: seed, with: nil) == nil)
   }

@@ -28,11 +28,12 @@ import Testing
     }
   }
 
-  /// Without an excuse: a called owner's parcel, one after a haircut, a forward beside the index, and an insolvent parcel.
+  /// Without an excuse: a called owner's parcel, one after a haircut, and a forward beside the index.
   @Test(
     arguments: [
       (69, nil), (768, nil), (1_914, nil), (1_416, .clientShortfall), (1_686, .shareTakenByHaircut),
-      (2_084, .parcelLeftToExpiry), (3_117, .parcelLeftToExpiry), (3_508, .parcelLeftToExpiry), (3_258, nil),
+      (2_084, .parcelLeftToExpiry), (3_117, .parcelLeftToExpiry), (3_508, .parcelLeftToExpiry),
+      (3_258, .parcelLeftInDebt),
     ] as [(UInt64, Excuse?)])
   func `rare losses stay within their bounds`(seed: UInt64, excuse: Excuse?) {
     var options = WorldOptions.combined(seed: seed)

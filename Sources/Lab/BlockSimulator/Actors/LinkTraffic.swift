@@ -15,6 +15,7 @@ final class LinkTraffic {
   private var relayerDownUntil: Int = 0
   /// The target's record as the relayer last read it.
   private var lastRead: Link?
+  private var writtenOff: Set<AccountID> = []
 
   private init(_ route: Route, run: Run) {
     self.route = route
@@ -180,21 +181,30 @@ final class LinkTraffic {
       || !route.target.network.isFollowable(by: here.pin, on: route.source.network)
   }
 
+  /// Stops waiting for parcels that hold only a debt which the funds cannot pay. P3 bars collection, and `DebtChecker` bounds it.
+  func writeOffParcels() {
+    let house = route.source.network.house
+    guard DebtChecker.funds(in: house) == 0 else { return }
+    let holdings = Holdings.read(house.tables)
+    for (account, _) in parcels {
+      guard let held = holdings[account], held.lots.isEmpty, held.cash < 0 else { continue }
+      if writtenOff.insert(account).inserted { run.count(Excuse.parcelLeftInDebt) }
+    }
+  }
+
   var unsettled: InterchainFault? {
     if checker.sent.contains(where: { $0.winner == nil }) || checker.settled < checker.sent.count && !isStranded {
       return ("LINK-4", "packet \(checker.settled) from \(route.source.network.name) is not settled")
     }
     let holdings: [AccountID: Holdings] = Holdings.read(route.source.network.executor.clearing.tables)
     let isCollected = parcels.allSatisfy { account, parcel in
-      guard holdings[account] != Holdings() else { return true }
+      guard holdings[account] != Holdings(), !writtenOff.contains(account) else { return true }
       // An owner may lack the margin to take positions. It gets their cash after the last expiry.
       guard run.options.windsDown, holdings[account]?.lots.isEmpty == false, let owner = parcel.owner else {
         return false
       }
       var house = route.source.network.house
       let excess = [owner, account].map { house.account($0)?.margin.excess ?? 0 }
-      // An insolvent parcel lacks more than margin, and has to be liquidated.
-      guard house.account(account)?.margin.equity ?? 0 >= 0 else { return false }
       // `ParcelChecker` holds each refusal to the margin that is missing.
       if house.tables.accounts[AccountKey(owner)]?.marginCall == true { return true }
       guard excess[0] + excess[1] < 0 else { return false }

@@ -1,5 +1,5 @@
-// The bounds of the one exception to PROMISE-4: a debt stays behind only if the funds are spent, and is at most what the gap
-// could cost beyond the margin.
+// The bounds of the one exception to PROMISE-4: a debt stays behind only if the funds are spent, and is at most the deficit
+// that a gap has left in its account.
 
 import Clearing
 import Execution
@@ -9,34 +9,37 @@ import Primitives
 final class DebtChecker {
   private let site: Site
   private let run: Run
-  private var debtMax: Amount = 0
+  private var deficits: Deficits = Deficits()
 
   init(of site: Site, run: Run) {
     (self.site, self.run) = (site, run)
     site.watch(witness)
+    if run.options.incidents.contains(where: { $0.incident == .priceGap }) { site.watch(followDeficits) }
   }
 
-  /// Before the index moves by this much. No lot loses more than the index does.
-  func expectGap(of move: Price) {
-    var house = site.network.house
-    for (account, held) in Holdings.read(house.tables) {
-      var loss: Amount = 0
-      for (series, lots) in held.lots where series.underlying == site.network.market.future.underlying {
-        loss += abs(lots) * (move / Limits.pricePerLot)
-      }
-      if loss > 0 { debtMax += max(0, loss - (house.account(account)?.margin.maintenance ?? 0)) }
+  /// What layers 2 to 5 of the waterfall hold.
+  static func funds(in house: ClearingHouse) -> Amount {
+    [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(0) {
+      $0 + (house.tables.accounts[AccountKey($1.id)]?.cash ?? 0)
     }
   }
 
   /// Once all positions have settled.
   func checkRemainder() {
-    var debt: Amount = 0
-    for (account, held) in Holdings.read(site.network.house.tables) where !account.isReserved || account.isPool {
-      debt -= min(0, held.cash)
+    for (account, held) in Holdings.read(site.network.house.tables).sorted(by: { $0.key < $1.key })
+    where held.cash < 0 && (!account.isReserved || account.isPool) {
+      let (debt, most) = (-held.cash, deficits.explained(of: account))
+      run.count(Excuse.debtBeyondWaterfall)
+      run.require(debt <= most, .exit, on: site, "a debt of \(debt) stays behind, but the gap explains only \(most)")
     }
-    if debt > 0 { run.count(Excuse.debtBeyondWaterfall) }
+  }
+
+  private func followDeficits(_ block: SimulatedBlock, before: BlockExecutor) {
+    deficits.follow(block.events, from: before.clearing, to: site.network.house)
+    // A shard's state may have left the rules, so it is judged only if it is still open in the end.
+    guard site.network.genesis.market.anchor == nil else { return }
     run.require(
-      debt <= debtMax, .exit, on: site, "a debt of \(debt) stays behind, but the gap explains only \(debtMax)")
+      deficits.unexplained == 0, .exit, on: site, "deficits exceed what the gap explains by \(deficits.unexplained)")
   }
 
   /// LIQ-9: the turn of a flat debtor ends its debt, or empties the funds.
@@ -54,9 +57,7 @@ final class DebtChecker {
       }
     }
     guard let debt = debts.values.max(), debt > 0 else { return }
-    for fund in [SystemAccount.houseCapital, .insurance, .defaultFund] {
-      funds += before.clearing.tables.accounts[AccountKey(fund.id)]?.cash ?? 0
-    }
+    funds += Self.funds(in: before.clearing)
     run.require(funds <= 0, .exit, on: site, "a debt of \(debt) stays behind while the funds hold \(funds)")
   }
 }

@@ -10,7 +10,9 @@ struct HaltBounds {
   private var sentAt: [Timestamp] = []
   private var messagesBeforeRekey: Int?
   /// When the shard was last unable to follow its anchor's key, through no fault of its own.
-  private var cutOffAt: Timestamp?
+  private(set) var cutOffAt: Timestamp?
+  /// When undecided checkpoints last paused the halt clock.
+  private var pausedAt: Timestamp?
 
   init(periods: ShardPeriods, anchorKey: PublicKey) { (self.periods, self.anchorKey) = (periods, anchorKey) }
 
@@ -18,14 +20,19 @@ struct HaltBounds {
 
   mutating func noteCutOff(at now: Timestamp) { cutOffAt = now }
 
+  mutating func notePause(at now: Timestamp) { pausedAt = now }
+
   mutating func follow(anchorKey key: PublicKey) {
     if key != anchorKey { (anchorKey, messagesBeforeRekey) = (key, sentAt.count) }
   }
 
-  /// Whether a notice that was given while the shard was cut off can run out now. Its deadline is rounded up.
+  /// Whether a notice that was given while the shard was cut off can run out now. Its deadline is rounded up, and a pause adds
+  /// at most a verdict period, which is rounded up again.
   func excusesClosure(at now: Timestamp) -> Bool {
     guard let cutOffAt else { return false }
-    return now - cutOffAt <= periods.halt + periods.halt / 32 + VirtualClock.stride
+    var longest = periods.halt + periods.halt / 32
+    if let pausedAt, pausedAt >= cutOffAt { longest += periods.verdict + (longest + periods.verdict) / 32 }
+    return now - cutOffAt <= longest + VirtualClock.stride
   }
 
   /// How long the oldest message that is not among the `executed` has waited.

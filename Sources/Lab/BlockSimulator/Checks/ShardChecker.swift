@@ -46,7 +46,7 @@ final class ShardChecker {
   private var bonds: [AccountID: Amount] = [:]
   private var slashed: Amount = 0
   private var halt: HaltBounds
-  /// It was closed because it could not follow its anchor's key.
+  /// It was closed for a halt because it could not follow its anchor's key.
   private var wasCutOff: Bool = false
   private var postedAt: [UInt64: Timestamp] = [:]
   private var challengers: [UInt64: AccountID] = [:]
@@ -95,6 +95,7 @@ final class ShardChecker {
       if let pin = site.network.interchain.home.pin, !anchor.network.isFollowable(by: pin, on: site.network) {
         halt.noteCutOff(at: anchor.runningTime)
       }
+      if record?.isCongested == true { halt.notePause(at: anchor.runningTime) }
       if record?.status == .open { halt.follow(anchorKey: anchor.network.groupKey) }
     }
     for event in block.events {
@@ -263,10 +264,15 @@ final class ShardChecker {
     if let record, record.closure == .halted {
       let wait = halt.wait(after: record.posted.messagesExecuted, at: anchor.runningTime)
       run.require(wait >= terms.periods.halt, "SHARD-10", "a shard was closed for a halt of only \(wait) ns")
-      wasCutOff = halt.excusesClosure(at: anchor.runningTime)
-      if wasCutOff { run.count(Excuse.shardCutOff) }
     }
-    run.require(hasTurned || wasCutOff, Promise.honestParty.rawValue, "an honest shard was closed")
+    let isExcused = [.halted, .congested].contains(record?.closure) && halt.excusesClosure(at: anchor.runningTime)
+    if isExcused { run.count(Excuse.shardCutOff) }
+    // Congestion has no penalty.
+    wasCutOff = isExcused && record?.closure == .halted
+    run.require(
+      hasTurned || isExcused, Promise.honestParty.rawValue,
+      "an honest shard was closed" + (halt.cutOffAt.map { " \(anchor.runningTime - $0) ns after it was cut off" } ?? "")
+    )
     switch options.conduct {
     case .withholdsData: run.count(.closedWithholding)
     case .censors: run.count(.closedCensoring)

@@ -3,6 +3,7 @@
 import Clearing
 import Consensus
 import Execution
+import Ledger
 import Primitives
 import Shards
 
@@ -10,6 +11,8 @@ final class ShardValues {
   private struct Values {
     var marks: [InstrumentID: Price] = [:]
     let priceRange: Int64?
+    /// Before the parameters limit it.
+    let recordedRange: Int64?
     let risk: RiskParameters
 
     init(of network: SimulatedNetwork) {
@@ -18,9 +21,12 @@ final class ShardValues {
         marks[id] = house.instrument(id)?.markPrice
       }
       priceRange = house.oracle().feeds.first?.priceRange
+      recordedRange = house.tables.ranges[ShardValues.index]?.range
       risk = house.terms.risk
     }
   }
+
+  private static let index: FeedKey = FeedKey(0)
 
   private let shard: Site
   private let anchor: Site
@@ -40,11 +46,12 @@ final class ShardValues {
     shard.watch { [self] _, before in
       let height = shard.network.interchain.home.record.bulletinHeight
       guard height != before.system.tables.interchain.home.record.bulletinHeight else { return }
-      if let theirs = published.removeValue(forKey: height) { compare(Values(of: shard.network), with: theirs) }
+      guard let theirs = published.removeValue(forKey: height) else { return }
+      compare(Values(of: shard.network), with: theirs, before: before.clearing)
     }
   }
 
-  private func compare(_ ours: Values, with theirs: Values) {
+  private func compare(_ ours: Values, with theirs: Values, before: ClearingHouse) {
     let (house, market) = (shard.network.house, shard.network.market)
     for id in market.instruments {
       guard let mark = ours.marks[id], let due = theirs.marks[id] else { continue }
@@ -55,10 +62,32 @@ final class ShardValues {
     }
     // GOV-8: a shard's notice of new risk parameters ends later than its anchor's.
     guard ours.risk.priceRange == theirs.risk.priceRange, ours.risk.priceRangeMost == theirs.risk.priceRangeMost else {
-      return
+      guard let range = ours.priceRange else { return }
+      let allowed = allowedRanges(given: theirs.recordedRange, before: before)
+      run.count(Excuse.rangeParametersDiffering)
+      return run.require(
+        allowed.contains(range), .anchorValues, on: shard,
+        "the price range is \(range), but the shard's parameters allow only \(allowed)")
     }
     run.require(
       ours.priceRange == theirs.priceRange, .anchorValues, on: shard,
       "the price range is \(ours.priceRange ?? 0), but \(theirs.priceRange ?? 0) on the anchor")
+  }
+
+  /// Z4, GOV-8: a new index brings the anchor's range, unless the shard announces a least range as high. Without one from the
+  /// anchor, the shard's own moves on. Either is held within the shard's parameters.
+  private func allowedRanges(given anchors: Int64?, before: ClearingHouse) -> [Int64] {
+    let house = shard.network.house
+    let (risk, own) = (house.terms.risk, before.tables.ranges[Self.index])
+    let kept = own?.range ?? before.terms.risk.priceRange
+    let hasNewIndex = house.tables.feeds[Self.index]?.round != before.tables.feeds[Self.index]?.round
+    // A notice may begin or end in the block.
+    let ranges = [before, house].flatMap { state -> [Int64] in
+      let least = state.terms.risk.priceRange
+      guard let anchors, state.rules.shardsTakeAnchorHistory else { return [kept, own?.next ?? least] }
+      let coming = state.amendments.announcedTerms(after: state.terms).risk.priceRange
+      return [hasNewIndex && (coming <= least || anchors > coming) ? anchors : own?.range ?? least]
+    }
+    return Set(ranges.map { max(risk.priceRange, min($0, risk.priceRangeMost)) }).sorted()
   }
 }

@@ -5,7 +5,7 @@ import Primitives
 
 struct Weather {
   private let run: Run
-  private(set) var index: Price = dollars(100_000)
+  private var index: Price = dollars(100_000)
   /// A move that margin covers, but that is too large for a book's batch that waits. It lasts until the next one takes it back.
   private var isShifted: Bool = false
   /// By network and underlying: the step at which the feed's last trouble ends.
