@@ -7,6 +7,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 # into checking and hashing its own output.
 brief=(-Xswiftc -Xllvm -Xswiftc '-sil-disable-pass=mandatory-redundant-load-elimination,predictable-deadalloc-elim')
 for option in -disable-llvm-verify -disable-incremental-llvm-codegen; do brief+=(-Xswiftc -Xfrontend -Xswiftc "$option"); done
+# Otherwise shared functions are generated once for each file.
+brief+=(-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
 # Otherwise a second process reads each unoptimised module again.
 brief+=(-Xswiftc -no-emit-module-separately-wmo)
 
