@@ -101,7 +101,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Beyond the bounds of the checkers' excuses.
   case poolSaleEndsWithFee, liquidationSpreadsToPools, haircutTearsUpPool, haircutEmptiesPool, flatDebtUncovered
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance
-  case doubtEntersSettlement, futureCandidateAccepted
+  case doubtEntersSettlement, futureCandidateAccepted, callBackdated, unpaidDebtGrows
 
   #if MUTANTS
     /// The one bug that is there; set while nothing runs, by the one test that runs.

@@ -28,9 +28,9 @@ struct ExcuseScenario: Sendable {
     },
     .liquidationSpreadsToPools: bookInDefault("above its pool's margin", .diligent, gapStep: 20),
     .haircutTearsUpPool: bookInDefault("of which haircuts took only", .silent, gapStep: 74),
-    // The emptied pool is then torn up, and its money lets the insurance fund pay out of turn.
+    // The emptied pool is then torn up.
     .haircutEmptiesPool: bookInDefault("and haircuts took only", .silent, gapStep: 74)
-      .with(sideEffects: "of which haircuts took only", "INV-15"),
+      .with(sideEffects: "of which haircuts took only"),
     .flatDebtUncovered: windDown("stays behind while the funds hold", [.defaults], [(16, .priceGap)], steps: 20),
     .parcelNeedsMainAccount: windDown("of margin to spare", [.defaults, .links], [(15, .priceGap)], steps: 16),
     .doubtEntersSettlement: windDown(
@@ -39,12 +39,12 @@ struct ExcuseScenario: Sendable {
     .haltTakesWholeBond: shard("owes at most", .halts),
     .haltPeriodHalved: shard("for a halt of only", .halts),
     .claimDrainsAllowance: shard("of the allowance is left", .honest),
-    .futureCandidateAccepted: Self(symptom: "of which jumps explain") { seed in
-      // The clocks differ only by their jumps.
-      var options = SimulationOptions.asynchronous(seed: seed)
-      (options.clock.skew, options.faults) = (0, [.clockJump])
-      (options.faultPhase, options.faultEvery) = (options.duration, 2 * Duration64.second)
-      return Simulation(options).run().violations.map(\.description)
+    .futureCandidateAccepted: clockJumps("ahead of the clock"),
+    .callBackdated: clockJumps("a Call is not dated before its view"),
+    // Its seed leaves a parcel in debt.
+    .unpaidDebtGrows: world("the gap explains") {
+      $0 = .combined(seed: $0.seed)
+      $0.systems.remove(.marketChanges)
     },
   ]
 
@@ -62,7 +62,7 @@ struct ExcuseScenario: Sendable {
   private static let deficit: Self = world("what the gap explains") {
     ($0.books, $0.systems, $0.windsDown) = (book(.gambles), [.defaults], true)
     ($0.incidents, $0.faultySteps) = ([(16, .priceGap)], 20)
-  }.with(sideEffects: "INV-15")
+  }
 
   /// The shard cannot follow a missed committee until its own upgrade.
   private static let briefCutOff: Self = world("after it was cut off") {
@@ -81,6 +81,16 @@ struct ExcuseScenario: Sendable {
       var options = WorldOptions(seed: seed, networks: 1)
       shape(&options)
       return WorldSimulation.run(options).violations.map(\.description)
+    }
+  }
+
+  /// The clocks differ only by their jumps.
+  private static func clockJumps(_ symptom: String) -> Self {
+    Self(symptom: symptom) { seed in
+      var options = SimulationOptions.asynchronous(seed: seed)
+      (options.clock.skew, options.faults) = (0, [.clockJump])
+      (options.faultPhase, options.faultEvery) = (options.duration, 2 * Duration64.second)
+      return Simulation(options).run().violations.map(\.description)
     }
   }
 

@@ -276,7 +276,7 @@ extension Mutant {
     .openingLeavesShareUncovered: 3, .bookLiquidationIgnored: 2, .formerRoleKeyAccepted: 2, .payoutIgnoresCover: 7,
     .poolSaleEndsWithFee: 3, .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19,
     .parcelNeedsMainAccount: 48, .doubtEntersSettlement: 3, .futureCandidateAccepted: 2,
-    .poolTornUpEarly: 2, .poolSaleUnbounded: 2,
+    .poolTornUpEarly: 2, .poolSaleUnbounded: 2, .callBackdated: 2, .unpaidDebtGrows: 3_258,
   ]
 }
 

@@ -98,7 +98,7 @@ extension ClearingHouse {
     let amount = Int64(clamping: due)
     move(amount, from: payer, to: debtor)
     if Mutant.has(.haircutEmptiesPool), live.accounts[Int(payer)].id.isPool {
-      moveInLiquidation(cash(payer), from: payer, to: number(of: .insurance))
+      moveInLiquidation(cash(payer), from: payer, to: number(of: .fees))
     }
     left -= Int128(amount)
     emit(

@@ -101,7 +101,8 @@ extension Consensus {
     guard now.monotonic >= callTime, elections[view]?.election.call(of: index) == nil,
       isWaitingForElection
     else { return }
-    let call: Call = Call(by: index, clock: now.wall, in: view, committee: committee.setHash, signer: signer)
+    let clock = Mutant.has(.callBackdated) ? now.wall - Duration64.second : now.wall
+    let call: Call = Call(by: index, clock: clock, in: view, committee: committee.setHash, signer: signer)
     elections.update(view, as: index) { $0.election.keep(call) }
     perform([.broadcast(.call(call))], &effects)
   }

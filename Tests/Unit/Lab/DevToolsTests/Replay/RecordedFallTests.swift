@@ -8,7 +8,8 @@ import Primitives
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: TestVolume.isFull && SharedData.optionChains != nil, "runs in the full suite, with NOVATION_SHARED"))
+@Suite(
+  .enabled(if: TestVolume.isFull && SharedData.optionChains != nil, "runs in the full suite, with NOVATION_SHARED"))
 struct RecordedFallTests {
   /// Market seconds in a block of one second: half an hour.
   private static let rate: Int64 = 1_800
