@@ -7,6 +7,7 @@ import Execution
 import Platform
 import Primitives
 import SealQueue
+import TestSupport
 import Testing
 
 @Suite struct DocumentWriterTests {
@@ -54,8 +55,9 @@ import Testing
   }
 
   @Test func accountsAndOrdersEqualTheirCodableForm() throws {
+    let parts: Set = ["positions", "triggers", "delegations", "owner", "orders"]
     var seen: Set<String> = []
-    for seed: UInt64 in 1...4 {
+    for seed: UInt64 in 1...4 where TestVolume.isFull || seen != parts {
       let market: (genesis: MarketGenesis, chain: Digest, cast: Cast) = Generator.market(seed: seed)
       let terms: [UnderlyingTerms] = market.genesis.underlyings
       var run: Differential = Differential(seed: seed)
@@ -91,10 +93,11 @@ import Testing
         }
       }
     }
-    #expect(seen == ["positions", "triggers", "delegations", "owner", "orders"])
+    #expect(seen == parts)
   }
 
-  @Test(arguments: [1, 2, 3] as [UInt64]) func instrumentsEqualTheirCodableForm(seed: UInt64) throws {
+  @Test(arguments: TestVolume.first(1, of: [1, 2, 3] as [UInt64]))
+  func instrumentsEqualTheirCodableForm(seed: UInt64) throws {
     var run = Differential(seed: seed)
     var values = Values(random: SeededRandom(seed: seed))
     var writer = MarketDataWriter(underlyings: Generator.market(seed: seed).genesis.underlyings)
