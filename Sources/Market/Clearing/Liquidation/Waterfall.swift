@@ -14,11 +14,11 @@ extension ClearingHouse {
     work.turns -= Limits.maxSliceCandidates
     if Mutant.has(.flatDebtUncovered) { return }
     cover(debtor, through: 6)
-    if Mutant.has(.unpaidDebtGrows) { moveInLiquidation(-cash(debtor) / 100, from: debtor, to: number(of: .fees)) }
     // DOUBT-4: the haircut follows every holder's margin and equity.
     guard cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested else { return }
     work.tearUps -= 1
     cutGains(for: debtor)
+    if Mutant.has(.unpaidDebtGrows) { moveInLiquidation(-cash(debtor) / 100, from: debtor, to: number(of: .fees)) }
   }
 
   /// LIQ-9: layers 2 to 6, in order, pay what the account's equity is below zero.
