@@ -2,7 +2,7 @@
 """Runs built Swift tests as several processes, and checks that every selected test ran or was expected to skip.
 
 Suites that start nodes mostly wait, and they block their threads while they do, so each gets a process of its own.
-The other test targets only compute. They run at the lowest priority, on the processor time that the nodes leave.
+The other test targets only compute. Until those suites are done, they run at the lowest priority.
 """
 
 import argparse
@@ -99,8 +99,9 @@ class Times:
 class Run:
     """A started job. It leads a session and a process group, so that whatever it leaves behind can be ended with it."""
 
-    def __init__(self, job: Job, folder: Path) -> None:
+    def __init__(self, job: Job, folder: Path, yields: bool) -> None:
         self.job: Job = job
+        self._yields: bool = yields
         self._began: float = time.monotonic()
         self._processor_seconds: float = 0
         stem: str = re.sub(r"\W+", "-", job.name)
@@ -109,20 +110,26 @@ class Run:
         command: list[str] = list(job.command)
         if job.tests:
             command += ["--event-stream-output-path", str(self._events), "--event-stream-version", "0"]
-        if job.lane == "computing":
+        if yields:
             command = ["nice", "-n", "19", *command]
         with self._log.open("wb") as log:
             self._process: subprocess.Popen[bytes] = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
             )
-        if job.lane == "computing":
-            self._lower_session_priority()
+        if yields:
+            self._set_session_niceness(19)
 
-    def _lower_session_priority(self) -> None:
+    def stop_yielding(self) -> None:
+        """So that other programs cannot starve it. Unlike a process's niceness, a session's is reset without root."""
+        if self._yields:
+            self._yields = False
+            self._set_session_niceness(0)
+
+    def _set_session_niceness(self, niceness: int) -> None:
         """Where the kernel shares the processors between sessions, `nice` counts only within one. See sched(7)."""
         for _ in range(5):
             try:
-                Path(f"/proc/{self._process.pid}/autogroup").write_text("19")
+                Path(f"/proc/{self._process.pid}/autogroup").write_text(str(niceness))
             except BlockingIOError:
                 # Ordinary users may do this only ten times a second.
                 time.sleep(0.11)
@@ -233,10 +240,14 @@ def run_all(jobs: list[Job], slots: dict[Lane, int], folder: Path) -> tuple[dict
     times: dict[str, Times] = {}
     try:
         while pending or running:
+            has_waiting = any(job.lane == "waiting" and job.name not in outcomes for job in jobs)
+            if not has_waiting:
+                for run in running:
+                    run.stop_yielding()
             for job in list(pending):
                 if sum(run.job.lane == job.lane for run in running) < slots[job.lane]:
                     pending.remove(job)
-                    running.append(Run(job, folder))
+                    running.append(Run(job, folder, yields=has_waiting and job.lane == "computing"))
             time.sleep(0.1)
             for run in [run for run in running if run.is_over()]:
                 running.remove(run)

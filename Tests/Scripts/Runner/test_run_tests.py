@@ -54,6 +54,11 @@ class RunnerTests(unittest.TestCase):
                 self.assertNotIn(f"{left}Tests", result.stdout)
                 self.assertIn("belong to another tier", result.stdout)
 
+    def test_a_job_yields_only_to_suites_with_nodes(self) -> None:
+        probe = ("--filter", "^(sh |sleep )", "--script", "sh -c 'echo niceness $(nice).; exit 1'")
+        self.assertIn(f"niceness {os.nice(0)}.", run(*probe).stdout)
+        self.assertIn("niceness 19.", run(*probe, "--network-script", "sleep 0").stdout)
+
     def test_a_filter_that_selects_nothing_is_an_error(self) -> None:
         self.assertEqual(run("--filter", "NoSuchTest").returncode, 2)
         self.assertEqual(run("--filter", "(").returncode, 2)
