@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Usage: test.sh quick|checked|release|full [OPTION...]
 #        test.sh area AREA [OPTION...]
+#        test.sh compile_checked
 # Builds and runs one tier of docs/spec/development/testing.md. The options go to run-tests.py:
 #   deploy/dev/test.sh quick --filter ConsensusTests
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -47,8 +48,10 @@ quick() {
     "${python_package[@]}" "${scripts[@]}" "$@"
 }
 
+compile_checked() { compile checked "$(checked_targets)"; }
+
 checked() {
-  compile checked "$(checked_targets)"
+  compile_checked
   run --only "$optimised_only" --full '^MutantTests\.' "$@"
 }
 
@@ -73,6 +76,6 @@ full() {
 }
 
 case ${1:-} in
-area | quick | checked | release | full) "$@" ;;
+area | quick | checked | compile_checked | release | full) "$@" ;;
 *) refuse "usage: deploy/dev/test.sh quick|checked|release|full|area AREA [OPTION...]" ;;
 esac
