@@ -31,7 +31,9 @@ area("Market") {
   module("Outage", uses: ["Ledger", "Pricing"])
   module("SealQueue", uses: ["Ledger"])
   module("ClearingModel", uses: ["Governance", "Pricing", "SealQueue"])
-  module("Clearing", uses: ["ClearingModel", "CScenarios", "Outage"])
+  module("Portfolios", uses: ["ClearingModel", "CScenarios"])
+  module("Defaults", uses: ["Portfolios"])
+  module("Clearing", uses: ["Defaults", "Outage"])
   module("History", uses: ["ClearingModel"])
   tests("Pricing", "Outage", "Clearing", "History", uses: ["AllocationCounter"])
 }

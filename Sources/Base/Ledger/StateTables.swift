@@ -128,6 +128,8 @@ extension StateTables {
 /// A savepoint in a set of at most 64 tables: the length of each undo log, in list order.
 @frozen public struct TableMarks: Sendable {
   @usableFromInline var lengths: InlineArray<64, UInt32> = InlineArray(repeating: 0)
+  /// By table number: its position in the list.
+  @usableFromInline var positions: InlineArray<256, UInt8> = InlineArray(repeating: 0)
 
   @inlinable init() {}
 }
@@ -140,6 +142,7 @@ extension StateTables {
 
   @inlinable @inline(__always) mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
     marks.lengths[position] = UInt32(truncatingIfNeeded: table.mark())
+    marks.positions[Int(table.id.rawValue)] = UInt8(truncatingIfNeeded: position)
     position &+= 1
   }
 }

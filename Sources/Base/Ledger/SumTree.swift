@@ -46,8 +46,7 @@ public struct SumTree: Sendable {
   /// Hash and sum of everything; zero for no leaves.
   public var root: Node { levels.last?.first ?? .empty }
 
-  /// Takes in the leaves that changed or are new, in any order, also repeated. Leaves never go; `leaf` gives each of them by its
-  /// number.
+  /// Takes in the leaves that changed or are new, in any order, also repeated. `leaf` gives each of them by its number.
   public mutating func update(_ leaves: [Int], leaf: (Int) -> Node) {
     var places = leaves.sorted()
     guard !places.isEmpty else { return }
@@ -64,6 +63,20 @@ public struct SumTree: Sendable {
       for (place, name) in zip(places, batch.finish()) { levels[level + 1][place].name = name }
       level += 1
     } while levels[level].count > 1
+  }
+
+  /// Keeps only the first `count` leaves.
+  public mutating func truncate(to count: Int) {
+    guard count < levels.first?.count ?? 0 else { return }
+    guard count > 0 else { return levels.removeAll() }
+    var (level, width) = (0, count)
+    while level < 2 || levels[level - 1].count > 1 {
+      levels[level].removeSubrange(width...)
+      (level, width) = (level + 1, (width + 2) / 3)
+    }
+    levels.removeSubrange(level...)
+    let last = levels[0][count - 1]
+    update([count - 1]) { _ in last }
   }
 
   private mutating func set(_ node: Node, at place: Int, in level: Int) {

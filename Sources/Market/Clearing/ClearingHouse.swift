@@ -1,10 +1,11 @@
 // The options clearing engine: a pure, deterministic transition from (state, block) to (state, events), in integers.
 //
-// It holds replicated state in `tables` and everything else derived from them in `live`. It sees no clock, no key and
-// no signature: time and the verdict on signatures come with the block. No transaction and no price makes it trap: what
-// does not fit is refused, see `Limits`. State with a shorter life is in `block` and `transaction`.
+// It wires the parts that docs/architecture.md shows, and Phases.swift orders a block. It sees no clock, no key and no signature:
+// time and the verdict on signatures come with the block. No transaction and no price makes it trap: what does not fit is refused,
+// see `Limits`.
 
 @_exported public import ClearingModel
+@_exported public import Defaults
 public import Governance
 public import Ledger
 public import Primitives
@@ -18,15 +19,26 @@ public struct ClearingHouse: Sendable {
   public internal(set) var tables = ClearingTables()
   /// V8: whoever owns the engine knows whether new shares can be made.
   public var canChangeValidators = true
+  /// An audit of all caches: derives everything from the tables again before each transaction. No result may differ.
+  public var rebuildsBeforeTransactions: Bool = false
 
-  /// Never read. An existential makes the compiler handle the whole struct by address; without one it copies all 4,700
+  /// Never read. An existential makes the compiler handle the whole struct by address; without one it copies all its
   /// bytes for most calls of a function that only reads: most of the sixth of an order's time that went into copying.
   /// It still copies it where an argument of such a call has a condition, or reads or changes the house: take the argument into
   /// a constant first.
   private let byAddress: any Sendable = 0
 
-  // State that outlasts a block: a cache of the tables, which `rebuildIndices` restores from them.
-  var live: LiveState
+  var portfolios: Portfolios {
+    @_transparent _read { yield tables.portfolios }
+    @_transparent _modify { yield &tables.portfolios }
+  }
+  var marks: Marks {
+    @_transparent _read { yield tables.portfolios.marks }
+    @_transparent _modify { yield &tables.portfolios.marks }
+  }
+  // Derived from the tables: see Reload.swift.
+  var orderBooks: OrderBooks = OrderBooks()
+  var live: LiveState = LiveState()
   var totals = TotalsRecord()
 
   var block: BlockContext = BlockContext()
@@ -66,7 +78,6 @@ public struct ClearingHouse: Sendable {
     self.genesis = genesis
     self.chain = chain
     terms = MarketTerms(genesis)
-    live = LiveState(terms)
   }
 
   /// Every table, in ascending order of number.
@@ -80,19 +91,8 @@ public struct ClearingHouse: Sendable {
 
   mutating func seal(into changes: inout [RecordChange]) {
     tables.totals.put(totals, for: SingletonKey())
-    sumBalances()
+    recordSolvency()
     tables.sealBlock(into: &changes)
-  }
-
-  /// Takes the newest applied block back and reports the changes that undo it.
-  public mutating func rollbackBlock(into changes: inout [RecordChange]) {
-    invariant(!block.isOpen, "a block rolled back while another is open")
-    let first = changes.count
-    tables.rollbackBlock(into: &changes)
-    var balances = SumTree()
-    swap(&balances, &live.balances)
-    rebuildIndices()
-    restore(&balances, after: changes[first...])
   }
 
   /// The oldest applied block is final: what it would take to roll it back is forgotten.
@@ -108,21 +108,31 @@ public struct ClearingHouse: Sendable {
     totals.nextEvent &+= 1
   }
 
+  /// The account must not exist.
+  @discardableResult mutating func openAccount(_ id: AccountID) -> AccountIndex {
+    totals.nextAccount &+= 1
+    emit(.accountOpened(id))
+    return portfolios.open(id)
+  }
+
+  @inline(__always)
+  func record(of number: InstrumentIndex) -> InstrumentRecord { tables.instruments[slot: marks[number].slot] }
+
   private mutating func found(_ validators: [Validator], version: ProtocolVersion) {
     for account in SystemAccount.allCases { openAccount(account.id) }
     // Those who act for the market have accounts, so that their commands have nonces.
     for key in [genesis.custodian, genesis.listingAuthority]
-    where accountNumber(AccountID(key)) == nil && !SystemAccount.isReserved(AccountID(key)) {
+    where portfolios.find(AccountID(key)) == nil && !SystemAccount.isReserved(AccountID(key)) {
       openAccount(AccountID(key))
     }
     apply(tables.governance.found(validators, version: version))
-    refreshMarginStage()
+    refreshRates()
     for funded in genesis.accounts {
-      let number = accountNumber(funded.account) ?? openAccount(funded.account)
+      let number = portfolios.find(funded.account) ?? openAccount(funded.account)
       credit(number, funded.amount)
     }
-    credit(number(of: .insurance), genesis.liquidation.insurance)
-    credit(number(of: .houseCapital), genesis.liquidation.houseCapital)
+    credit(.insurance, genesis.liquidation.insurance)
+    credit(.houseCapital, genesis.liquidation.houseCapital)
     for listing in genesis.listings { try? list(listing) }
     for rule in genesis.listingRules { try? setListingRule(rule) }
     block.events.removeAll()
@@ -130,8 +140,8 @@ public struct ClearingHouse: Sendable {
     totals.timestamp = genesis.time
   }
 
-  private mutating func credit(_ number: Int32, _ amount: Amount) {
-    move(amount, from: SystemAccount.external, to: number)
+  private mutating func credit(_ number: AccountIndex, _ amount: Amount) {
+    portfolios.move(amount, from: .external, to: number)
     totals.deposits &+= amount
   }
 }

@@ -48,7 +48,7 @@ extension ClearingHouse {
     guard rules.boundsDefaultCosts else { return [] }
     var faulty: [AccountID] = []
     tables.closeOuts.forEach { key, _, record in
-      if !isInLiquidation(key) || record.spent > CloseOutRecord.largestBudget(for: record.peakMargin) {
+      if !tables.defaults.isInLiquidation(key) || record.spent > CloseOutRecord.largestBudget(for: record.peakMargin) {
         faulty.append(key.id)
       }
     }

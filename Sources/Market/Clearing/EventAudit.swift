@@ -31,7 +31,7 @@ extension ClearingHouse {
       case .liquidation(let decision): note(11, event, fault(decision))
       case .waterfall(_, let layer, let payer, _):
         // Who holds nothing, and has not closed anything since, had no gain that could be cut.
-        let holds = accountNumber(payer).map { !holdsNothing($0) } ?? false
+        let holds = portfolios.find(payer).map { !portfolios.isFlat($0) } ?? false
         if layer == 8, !holds, !movers.contains(payer) { note(14, event, "\(payer) holds nothing and pays") }
       default: break
       }
@@ -42,7 +42,7 @@ extension ClearingHouse {
   /// INV-18: the house never pays for a trade, and the premium's cap holds.
   private func feeFault(_ trade: TradeEvent) -> String? {
     let premium = Int128(trade.price) * Int128(trade.quantity) / Int128(Limits.pricePerLot)
-    let cap = premium * Int128(terms.fees.premiumCap) / Self.million
+    let cap = premium * Int128(terms.fees.premiumCap) / 1_000_000
     if Int128(trade.takerFee) + Int128(trade.makerFee) < 0 { return "trade \(trade.trade) costs the house" }
     guard trade.instrument.kind?.isOption == true, Int128(max(trade.takerFee, trade.makerFee)) > cap else { return nil }
     return "the fee of trade \(trade.trade) is above the cap"
@@ -82,8 +82,8 @@ extension ClearingHouse {
   private func fault(_ decision: LiquidationEvent) -> String? {
     if decision.height != block.parent { return "a liquidation on the state of height \(decision.height)" }
     let isOnSale: Bool = tables.poolSales.contains(AccountKey(decision.account))
-    if isCured(Requirement(equity: decision.equity, initial: 0, maintenance: decision.maintenance, isOnSale: isOnSale))
-    {
+    let buffer = Int128(decision.maintenance) * Int128(terms.liquidation.buffer)
+    if !isOnSale, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
       return "\(decision.account) was liquidated with enough equity"
     }
     let isFresh = decision.prices.contains { $0.expiry == 0 && totals.timestamp - $0.time <= Limits.freshFor }

@@ -31,17 +31,16 @@ extension ClearingHouse {
 
   private func fault(_ trade: TradeEvent, restingAt price: Price?, isMarked: Bool) -> String? {
     if let price, price != trade.price { return "trade \(trade.trade) is not at the price of its maker" }
-    guard let number = live.instrumentNumbers[trade.instrument] else { return nil }
+    guard let number = marks.numbers[trade.instrument] else { return nil }
     if isMarked, terms.trading.hasBand, !tradeBand(number).contains(trade.price) {
       return "trade \(trade.trade) is outside the band"
     }
-    let instrument = live.instruments[Int(number)]
     let isBuy = trade.takerSide == .buy
-    for level in (isBuy ? instrument.asks : instrument.bids).levels.reversed() {
+    for level in orderBooks[number, trade.takerSide.opposite].levels.reversed() {
       let isBetter = isBuy ? level.price < trade.price : level.price > trade.price
       guard isBetter || level.price == trade.price && !terms.trading.hasShares else { return nil }
       // An order's place in time is never before its number, so what is before that of the other one was there first.
-      if let first = level.orders[level.start...].first, first.priority < trade.makerOrder {
+      if let first = level.queue.first, first.priority < trade.makerOrder {
         return "trade \(trade.trade) passed over order \(first.id)"
       }
     }
@@ -54,7 +53,7 @@ extension ClearingHouse {
     var active: Set<AccountID> = []
     for event in events.reversed() {
       if case .withdrawalRequested(let request, let id, _) = event.kind, !active.contains(id),
-        let account = accountNumber(id), requirement(account).excess < 0
+        let account = portfolios.find(id), portfolios.requirement(account).excess < 0
       {
         found.append(Violation(invariant: 17, detail: "withdrawal \(request) took margin of \(id)"))
       }

@@ -15,7 +15,8 @@ extension ClearingHouse {
   /// Every broken invariant of the state; none in a state that this engine made. Mutating because it may bring the risk
   /// arrays up to date.
   public mutating func checkInvariants() -> [Violation] {
-    checkSums() + checkOrders() + checkBooks() + checkRiskArrays() + checkDebtors() + checkTriggers() + checkBonds()
+    checkSums() + checkOrders() + checkBooks() + portfolios.faults().map(Violation.init) + checkDebtors()
+      + checkTriggers() + checkBonds()
       + checkOwners() + checkSolvency() + checkCustody()
   }
 
@@ -31,15 +32,16 @@ extension ClearingHouse {
     var found: [Violation] = []
     tables.accounts.forEach { _, _, record in sum += Int128(record.cash) }
     if sum != 0 { found.append(Violation(invariant: 1, detail: "all cash sums to \(sum)")) }
-    let inside = -Int128(cash(.external))
+    let inside = -Int128(portfolios.cash(.external))
     let expected = Int128(totals.deposits) - Int128(totals.withdrawals)
     if inside != expected { found.append(Violation(invariant: 1, detail: "\(inside) inside, \(expected) came in")) }
     var entries: Int128 = 0
     tables.positions.forEach { key, _, record in
       if key.instrument.kind == .future { entries += Int128(record.entry) }
     }
-    if Int128(cash(.variation)) != -entries {
-      found.append(Violation(invariant: 3, detail: "variation \(cash(.variation)) against entries \(entries)"))
+    if Int128(portfolios.cash(.variation)) != -entries {
+      found.append(
+        Violation(invariant: 3, detail: "variation \(portfolios.cash(.variation)) against entries \(entries)"))
     }
     return found
   }
@@ -113,31 +115,41 @@ extension ClearingHouse {
   private func checkBooks() -> [Violation] {
     var found: [Violation] = []
     var resting = 0
-    for number in live.instrumentNumbers.values {
-      let instrument = live.instruments[Int(number)]
+    for number in marks.numbers.values {
+      let instrument = marks[number]
       let state = tables.instruments[instrument.id]?.state ?? .settled
-      if let bid = instrument.bids.best, let ask = instrument.asks.best, bid >= ask, !state.mayCross {
+      if let bid = orderBooks[number, .buy].best, let ask = orderBooks[number, .sell].best, bid >= ask, !state.mayCross
+      {
         found.append(Violation(invariant: 19, detail: "\(instrument.id.raw) is crossed"))
       }
-      for side in [instrument.bids, instrument.asks] {
+      for side in [orderBooks[number, .buy], orderBooks[number, .sell]] {
         for level in side.levels {
-          resting += level.count
+          resting += level.queue.count
           if let wrong = fault(level, side.side, instrument.id) {
             found.append(Violation(invariant: 6, detail: wrong))
           }
         }
       }
     }
-    var (quotes, indexed) = (0, 0)
-    tables.orders.forEach { _, _, record in quotes += record.quote ? 1 : 0 }
-    for holding in live.holdings where !holding.isEmpty {
-      for (id, side) in [(holding.bidQuote, Side.buy), (holding.askQuote, .sell)] where id != 0 {
+    var (quotes, indexed, reserved) = (0, 0, 0)
+    tables.orders.forEach { key, _, record in
+      quotes += record.quote ? 1 : 0
+      if numbers(of: record).map({ portfolios.orders($0, $1).agrees(with: record, key.id) }) != true {
+        found.append(Violation(invariant: 12, detail: "order \(key.id) differs between portfolio and table"))
+      }
+    }
+    for orders in portfolios.all.flatMap({ portfolios.orders(of: $0) }) {
+      reserved += orders.count
+      for (id, side) in [(orders.quote(.buy), Side.buy), (orders.quote(.sell), .sell)] where id != 0 {
         guard let record = tables.orders[OrderKey(id)], record.quote, record.side == side else {
           found.append(Violation(invariant: 6, detail: "quote \(id) is not an open order"))
           continue
         }
         indexed += 1
       }
+    }
+    if reserved != resting {
+      found.append(Violation(invariant: 6, detail: "\(reserved) of \(resting) orders reserved"))
     }
     if quotes != indexed { found.append(Violation(invariant: 6, detail: "\(quotes) quotes, \(indexed) known")) }
     if resting != tables.orders.count {
@@ -149,7 +161,7 @@ extension ClearingHouse {
   private func fault(_ level: BookLevel, _ side: Side, _ id: InstrumentID) -> String? {
     var (total, shown): (Quantity, Quantity) = (0, 0)
     var last: UInt64 = 0
-    for order in level.orders[level.start...] {
+    for order in level.queue {
       guard let record = tables.orders[OrderKey(order.id)], record.instrument == id, record.side == side,
         record.price == level.price, record.remaining == order.remaining, record.priority == order.priority,
         order.priority > last, order.shown == shownLots(order.id, of: record.remaining)
@@ -161,34 +173,11 @@ extension ClearingHouse {
     return total == level.total && shown == level.shown && total > 0 ? nil : "level \(level.price) does not add up"
   }
 
-  /// INV-12: risk arrays kept up by increments are those built from nothing, and no cushion is larger than what is left.
-  /// INV-9: an account found covered in this round is covered.
-  private mutating func checkRiskArrays() -> [Violation] {
-    var found: [Violation] = []
-    for number in live.accounts.indices {
-      let account = Int32(truncatingIfNeeded: number)
-      for underlying in live.index.indices {
-        guard let entry = live.margin.entry(account, underlying),
-          live.margin.isBuilt(entry) || live.margin.cushion(of: entry) != nil
-        else { continue }
-        let lines = marginLines(account, in: underlying)
-        if let fault = live.margin.fault(of: entry, live.accounts[number].holdings, of: live.holdings, lines: lines) {
-          found.append(Violation(invariant: 12, detail: "risk of account \(account) \(fault)"))
-        }
-      }
-    }
-    for number in live.accounts.indices where live.accounts[number].coveredEpoch == live.epoch {
-      let excess = sufficientRequirement(Int32(truncatingIfNeeded: number)).excess
-      if excess < 0 { found.append(Violation(invariant: 9, detail: "account \(number) lacks \(-excess)")) }
-    }
-    return found
-  }
-
   /// INV-17: what is requested is set aside.
   private func checkWithdrawals() -> [Violation] {
     var sum: Int128 = 0
     tables.withdrawals.forEach { _, _, record in sum += Int128(record.amount) }
-    let held = Int128(cash(.withdrawals))
+    let held = Int128(portfolios.cash(.withdrawals))
     return held == sum ? [] : [Violation(invariant: 17, detail: "\(held) set aside for requests of \(sum)")]
   }
 
@@ -198,11 +187,12 @@ extension ClearingHouse {
     var (shares, claims) = (Int128(0), Int128(0))
     tables.fundShares.forEach { _, _, record in shares += Int128(record.amount) }
     tables.claims.forEach { _, _, record in claims += Int128(record.amount) }
-    if shares != Int128(cash(.defaultFund)) {
-      found.append(Violation(invariant: 15, detail: "shares of \(shares) in a fund of \(cash(.defaultFund))"))
+    if shares != Int128(portfolios.cash(.defaultFund)) {
+      found.append(
+        Violation(invariant: 15, detail: "shares of \(shares) in a fund of \(portfolios.cash(.defaultFund))"))
     }
-    for fund in [SystemAccount.insurance, .houseCapital, .defaultFund] where cash(fund) < 0 {
-      found.append(Violation(invariant: 15, detail: "\(fund) is \(cash(fund))"))
+    for fund in [SystemAccount.insurance, .houseCapital, .defaultFund] where portfolios.cash(AccountIndex(fund)) < 0 {
+      found.append(Violation(invariant: 15, detail: "\(fund) is \(portfolios.cash(AccountIndex(fund)))"))
     }
     if claims != Int128(totals.claims) {
       found.append(Violation(invariant: 5, detail: "claims of \(claims) booked as \(totals.claims)"))
@@ -224,12 +214,9 @@ extension ClearingHouse {
         found.append(Violation(invariant: 22, detail: "\(key.id) is in liquidation for \(turns) turns"))
       }
     }
-    for number in live.accounts.indices.dropFirst(SystemAccount.allCases.count) {
-      let account = Int32(truncatingIfNeeded: number)
-      let id = live.accounts[number].id
-      guard accountNumber(id) == account, requirement(account).equity < 0 else { continue }
-      if tables.liquidations[AccountKey(id)].map({ $0.stage == .warned }) ?? true {
-        found.append(Violation(invariant: 4, detail: "account \(number) owes and is not in liquidation"))
+    for account in portfolios.traders where portfolios.requirement(account).equity < 0 {
+      if !tables.defaults.isInLiquidation(portfolios[account].key) {
+        found.append(Violation(invariant: 4, detail: "account \(account.offset) owes and is not in liquidation"))
       }
     }
     return found

@@ -5,9 +5,9 @@ import Primitives
 
 extension ClearingHouse {
   /// P1 to P5: everything or nothing. Nothing has changed when this throws.
-  mutating func transferPositions(_ transfer: PositionTransfer, account: Int32) throws(Rejection) {
+  mutating func transferPositions(_ transfer: PositionTransfer, account: AccountIndex) throws(Rejection) {
     guard transfer.isAcceptable else { throw Rejection(.badTerms) }
-    guard !SystemAccount.isReserved(transfer.account), let receiver = accountNumber(transfer.account) else {
+    guard !SystemAccount.isReserved(transfer.account), let receiver = portfolios.find(transfer.account) else {
       throw Rejection(.unknownAccount)
     }
     guard receiver != account else { throw Rejection(.sameAccount) }
@@ -26,21 +26,20 @@ extension ClearingHouse {
         fees.from += fee.taker
         fees.to += fee.maker
       }
-      move(fees.from, from: account, to: SystemAccount.fees)
-      move(fees.to, from: receiver, to: SystemAccount.fees)
+      portfolios.move(fees.from, from: account, to: .fees)
+      portfolios.move(fees.to, from: receiver, to: .fees)
       try moveCash(transfer.cash, from: account, to: receiver)
-      try checkItems(receiver)
+      try portfolios.checkItems(receiver)
       // INV-9: both, after all of it.
       for party in [account, receiver] {
-        live.accounts[Int(party)].coveredEpoch = 0
-        guard isCovered(party) else { throw Rejection(.insufficientMargin) }
-        guard hasReserve(requirement(party), party) else { throw Rejection(.degradedSurface) }
+        guard portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
+        guard hasReserve(portfolios.requirement(party), party) else { throw Rejection(.degradedSurface) }
       }
       try requireOutageAddOn(of: margins, payer: transfer.cash == 0 ? nil : transfer.cash > 0 ? account : receiver)
       emit(
         .positionsTransferred(
           PositionTransferEvent(
-            from: live.accounts[Int(account)].id, to: transfer.account,
+            from: portfolios[account].id, to: transfer.account,
             positions: UInt32(truncatingIfNeeded: transfer.positions.count), cash: transfer.cash, fromFee: fees.from,
             toFee: fees.to)))
     } catch {
@@ -50,37 +49,38 @@ extension ClearingHouse {
   }
 
   /// P3: nobody in trouble takes part, on either side, and all that either holds is priced afresh.
-  mutating func checkHealth(_ account: Int32, mayBeCalled: Bool = false) throws(Rejection) {
-    let (party, hasRelief) = (live.accounts[Int(account)], mayBeCalled && relief(of: account) != nil)
-    guard mayBeCalled || !tables.accounts.read(slot: party.slot, { $0.marginCall }),
-      hasRelief ? !isInLiquidation(AccountKey(party.id)) : !tables.liquidations.contains(AccountKey(party.id))
+  mutating func checkHealth(_ account: AccountIndex, mayBeCalled: Bool = false) throws(Rejection) {
+    let (party, hasRelief) = (portfolios[account], mayBeCalled && tables.reliefs.contains(portfolios[account].key))
+    guard mayBeCalled || !portfolios.record(account).marginCall,
+      hasRelief
+        ? !tables.defaults.isInLiquidation(AccountKey(party.id)) : !tables.liquidations.contains(AccountKey(party.id))
     else { throw Rejection(.marginCall) }
     guard pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
     // Between two rounds nothing has called it yet. LINK-7: relief can keep a parcel below its margin for long.
-    let now = requirement(account)
+    let now = portfolios.requirement(account)
     guard now.equity >= (hasRelief ? 0 : now.maintenance) else { throw Rejection(.marginCall) }
   }
 
   /// One position, at the mark. Returns the fees of such a trade.
   private mutating func move(
-    _ moved: MovedPosition, from giver: Int32, to receiver: Int32, isOwn: Bool
+    _ moved: MovedPosition, from giver: AccountIndex, to receiver: AccountIndex, isOwn: Bool
   ) throws(Rejection) -> (taker: Amount, maker: Amount) {
-    guard let number = live.instrumentNumbers[moved.instrument] else { throw Rejection(.unknownInstrument) }
-    let instrument = live.instruments[Int(number)]
-    let (state, lot) = tables.instruments.read(slot: instrument.slot) { ($0.state, $0.lot) }
+    guard let number = marks.numbers[moved.instrument] else { throw Rejection(.unknownInstrument) }
+    let instrument = marks[number]
+    let (state, lot) = (record(of: number).state, record(of: number).lot)
     guard state == .open else { throw Rejection(.instrumentNotOpen) }
     guard let mark = instrument.mark, let standing = priceStanding(of: moved.instrument) else {
       throw Rejection(.noMark)
     }
     guard permits(.trade, standing) else { throw Rejection(.stalePrice) }
-    let (held, lots) = (heldLots(giver, number), abs(moved.quantity))
+    let (held, lots) = (portfolios.held(giver, number), abs(moved.quantity))
     guard held.signum() == moved.quantity.signum(), lots <= abs(held), lots.isMultiple(of: lot) || lots == abs(held)
     else { throw Rejection(.badQuantity) }
-    let party = live.accounts[Int(receiver)]
+    let party = portfolios[receiver]
     guard party.grossLots + lots <= Limits.maxAccountLots, houseHasRoom() else { throw Rejection(.tooLarge) }
     guard
-      party.holdings.count < Limits.maxPositionsPerAccount
-        || findHolding(receiver, number) != nil
+      party.holdingCount < Limits.maxPositionsPerAccount
+        || portfolios.holding(receiver, number) != nil
     else { throw Rejection(.limitReached) }
     guard exchange(number, lots: lots, from: giver, to: receiver, keepsEntry: isOwn) else { throw Rejection(.tooLarge) }
     return fees(
@@ -89,19 +89,21 @@ extension ClearingHouse {
   }
 
   /// P2: whoever pays has the money, after everything else.
-  private mutating func moveCash(_ amount: Amount, from giver: Int32, to receiver: Int32) throws(Rejection) {
+  private mutating func moveCash(_ amount: Amount, from giver: AccountIndex, to receiver: AccountIndex)
+    throws(Rejection)
+  {
     guard amount != 0 else { return }
-    guard hasRoom(giver), hasRoom(receiver) else { throw Rejection(.tooLarge) }
-    move(amount, from: giver, to: receiver)
+    guard portfolios.hasRoom(giver), portfolios.hasRoom(receiver) else { throw Rejection(.tooLarge) }
+    portfolios.move(amount, from: giver, to: receiver)
     let payer = amount > 0 ? giver : receiver
-    guard cash(payer) >= 0 else { throw Rejection(.badAmount) }
+    guard portfolios.cash(payer) >= 0 else { throw Rejection(.badAmount) }
   }
 
   // MARK: Acceptances
 
   /// P4: what the account will take from another owner's, exactly, once; no positions take that back.
-  mutating func accept(_ terms: Acceptance, account: Int32) throws(Rejection) {
-    let id = live.accounts[Int(account)].id
+  mutating func accept(_ terms: Acceptance, account: AccountIndex) throws(Rejection) {
+    let id = portfolios[account].id
     let giver = terms.transfer.account
     var kept = (tables.acceptances[AccountKey(id)]?.acceptances ?? []).filter { $0.until >= totals.timestamp }
     let before = kept.count
@@ -113,12 +115,12 @@ extension ClearingHouse {
       guard terms.until >= totals.timestamp, terms.until - totals.timestamp <= Limits.maxAcceptanceTime else {
         throw Rejection(.badTime)
       }
-      guard let number = accountNumber(giver), !SystemAccount.isReserved(giver), !isSameOwner(number, account) else {
+      guard let number = portfolios.find(giver), !SystemAccount.isReserved(giver), !isSameOwner(number, account) else {
         throw Rejection(.unknownAccount)
       }
       guard kept.count < Limits.maxAcceptances else { throw Rejection(.limitReached) }
       kept.append(terms)
-      live.acceptances.insert(OrderID(account), at: terms.until)
+      live.ends.acceptances.insert(id, at: terms.until)
       kept.sort { $0.transfer.account < $1.transfer.account }
     }
     store(kept, of: id)
@@ -126,24 +128,10 @@ extension ClearingHouse {
 
   /// P4: at the beginning of a block, those that have ended.
   mutating func forgetAcceptances() {
-    // Whoever says and takes back many leaves as many entries.
-    let most = 2 * Limits.maxAcceptances * tables.acceptances.count + 1_024
-    if live.acceptances.heap.count > most { indexAcceptances() }
-    while let due = live.acceptances.next(until: totals.timestamp - 1) {
-      let account = Int32(truncatingIfNeeded: due.order)
-      guard Int(account) < live.accounts.count else { continue }
-      let id = live.accounts[Int(account)].id
+    for (_, id) in live.ends.acceptances.take(until: totals.timestamp - 1) {
       let known = tables.acceptances[AccountKey(id)]?.acceptances ?? []
       let kept = known.filter { $0.until >= totals.timestamp }
       if kept.count < known.count { store(kept, of: id) }
-    }
-  }
-
-  mutating func indexAcceptances() {
-    live.acceptances = TimedOrders()
-    tables.acceptances.forEach { key, _, record in
-      guard let account = accountNumber(key.id) else { return }
-      for terms in record.acceptances { live.acceptances.insert(OrderID(account), at: terms.until) }
     }
   }
 
@@ -157,9 +145,9 @@ extension ClearingHouse {
 
   /// It has to be the same transfer to the unit, and is used up by it.
   private mutating func useAcceptance(
-    of transfer: PositionTransfer, from giver: Int32, by receiver: Int32
+    of transfer: PositionTransfer, from giver: AccountIndex, by receiver: AccountIndex
   ) throws(Rejection) {
-    let (from, to) = (live.accounts[Int(giver)].id, live.accounts[Int(receiver)].id)
+    let (from, to) = (portfolios[giver].id, portfolios[receiver].id)
     let agreed = PositionTransfer(account: from, positions: transfer.positions, cash: transfer.cash)
     var acceptances = tables.acceptances[AccountKey(to)]?.acceptances ?? []
     let place = acceptances.firstIndex { $0.transfer == agreed && $0.until >= totals.timestamp }

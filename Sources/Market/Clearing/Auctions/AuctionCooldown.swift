@@ -15,14 +15,15 @@ extension ClearingHouse {
     tables.cooldowns.put(CooldownRecord(until: totals.timestamp.saturatingAdding(span)), for: id)
   }
 
-  func isCoolingDown(_ instrument: Int32) -> Bool {
-    guard let record = tables.cooldowns[live.instruments[Int(instrument)].id] else { return false }
+  func isCoolingDown(_ instrument: InstrumentIndex) -> Bool {
+    guard let record = tables.cooldowns[marks[instrument].id] else { return false }
     return totals.timestamp < record.until
   }
 
   /// Cancels a resting bid above the band, or offer below it, that a taker meets during a cooldown. No auction can trade such an
   /// order away then, and it would block its side of the book. Returns whether it is gone.
-  mutating func cancelInCooldown(_ id: OrderID, beyond band: ClosedRange<Price>, in instrument: Int32) -> Bool {
+  mutating func cancelInCooldown(_ id: OrderID, beyond band: ClosedRange<Price>, in instrument: InstrumentIndex) -> Bool
+  {
     guard isCoolingDown(instrument), let record = tables.orders[OrderKey(id)],
       record.side == .buy ? record.price > band.upperBound : record.price < band.lowerBound
     else { return false }

@@ -7,12 +7,12 @@ extension ClearingHouse {
   // MARK: Begin
 
   /// Orders gather from now on and trade together when the auction ends.
-  mutating func callAuction(_ number: Int32, _ reason: AuctionReason) {
+  mutating func callAuction(_ number: InstrumentIndex, _ reason: AuctionReason) {
     callAuction(number, reason, until: totals.timestamp.saturatingAdding(auctionSpan(reason)))
   }
 
-  mutating func callAuction(_ number: Int32, _ reason: AuctionReason, until: Timestamp) {
-    let (id, slot) = (live.instruments[Int(number)].id, live.instruments[Int(number)].slot)
+  mutating func callAuction(_ number: InstrumentIndex, _ reason: AuctionReason, until: Timestamp) {
+    let (id, slot) = (marks[number].id, marks[number].slot)
     tables.instruments.update(slot: slot) { $0.state = .auction }
     tables.auctions.put(AuctionRecord(reason, until: until), for: id)
     emit(.auctionCalled(id, reason, until: until))
@@ -30,7 +30,7 @@ extension ClearingHouse {
   mutating func openPending() {
     guard tables.auctions.count > 0 else { return }
     for id in tables.auctions.sortedKeys() where tables.instruments[id]?.state == .pending {
-      guard let number = live.instrumentNumbers[id], live.instruments[Int(number)].mark != nil, isFresh(id) else {
+      guard let number = marks.numbers[id], marks[number].mark != nil, isFresh(id) else {
         continue
       }
       callAuction(number, .opening)
@@ -40,10 +40,9 @@ extension ClearingHouse {
   /// PHASE-4: after more than 60 s without prices of a feed, what stands on it trades again through an auction.
   mutating func callAfterOutage(of feed: FeedKey, since last: Timestamp, until now: Timestamp) {
     guard terms.trading.outageAuction > 0, now - last > Limits.haltAfter else { return }
-    for group in live.groups
+    for group in marks.groups
     where group.key.underlying == feed.underlying && (feed.expiry == 0 || group.key.expiry == feed.expiry) {
-      for number in group.instruments.sorted(by: { live.instruments[Int($0)].id < live.instruments[Int($1)].id })
-      where tables.instruments.read(slot: live.instruments[Int(number)].slot, { $0.state == .open }) {
+      for number in marks.sorted(group.instruments) where record(of: number).state == .open {
         callAuction(number, .outage)
       }
     }
@@ -60,17 +59,17 @@ extension ClearingHouse {
     var work = Limits.maxAuctionOrders
     for id in tables.auctions.sortedKeys() {
       guard let record = tables.auctions[id], record.until <= totals.timestamp,
-        let number = live.instrumentNumbers[id], isFresh(id)
+        let number = marks.numbers[id], isFresh(id)
       else { continue }
       guard work > 0 || Mutant.has(.auctionOrdersUncounted) else { return }
-      work -= 1 + live.instruments[Int(number)].bids.orders + live.instruments[Int(number)].asks.orders
+      work -= 1 + orderBooks.count(in: number)
       endAuction(number)
       beginCooldown(id, after: record.reason)
     }
   }
 
-  private mutating func endAuction(_ number: Int32) {
-    let (id, slot) = (live.instruments[Int(number)].id, live.instruments[Int(number)].slot)
+  private mutating func endAuction(_ number: InstrumentIndex) {
+    let (id, slot) = (marks[number].id, marks[number].slot)
     uncross(number)
     // Beyond the bound of passes nothing may stay crossed.
     while let (bid, ask) = heads(number), bid.price >= ask.price {
@@ -83,8 +82,8 @@ extension ClearingHouse {
   }
 
   /// Orders that may trade in an auction alone are none where trading is continuous.
-  mutating func cancelAuctionOnly(_ number: Int32) {
-    for order in bookOrders(number).sorted() {
+  mutating func cancelAuctionOnly(_ number: InstrumentIndex) {
+    for order in orderBooks.ids(in: number).sorted() {
       if let record = tables.orders[OrderKey(order)], record.timeInForce == .auctionOnly {
         cancelOrder(order, record, .timeInForce)
       }
@@ -98,36 +97,33 @@ extension ClearingHouse {
 
   /// Trades at the auction's price. Where orders fell out on the way the rest may still cross: then there is another
   /// price for them.
-  private mutating func uncross(_ number: Int32) {
+  private mutating func uncross(_ number: InstrumentIndex) {
     for _ in 0..<Limits.maxAuctionPasses + (Mutant.has(.auctionPricedOnceMore) ? 1 : 0) {
       dropUnable(number)
-      let instrument = live.instruments[Int(number)]
-      let tick = tables.instruments.read(slot: instrument.slot) { max(1, $0.tick) }
-      guard
-        let found = CallPrice.find(
-          bids: instrument.bids, asks: instrument.asks, tick: tick,
-          reference: (instrument.mark ?? 0) * Limits.pricePerLot)
-      else { return }
+      guard let found = callPrice(number) else { return }
       let traded = trade(number, at: found.price)
-      emit(.auctionEnded(instrument.id, price: found.price, quantity: traded))
+      emit(.auctionEnded(marks[number].id, price: found.price, quantity: traded))
     }
+  }
+
+  func callPrice(_ number: InstrumentIndex) -> CallPrice? {
+    let (tick, mark) = (max(1, record(of: number).tick), marks[number].price ?? 0)
+    return CallPrice.find(bids: orderBooks[number, .buy], asks: orderBooks[number, .sell], tick: tick, reference: mark)
   }
 
   /// Orders that could not trade at any price must not help to find it: their owners have no margin and nothing to
   /// reduce, or they would reduce what is not there.
-  private mutating func dropUnable(_ number: Int32) {
-    let instrument = live.instruments[Int(number)]
-    guard let highest = instrument.bids.best, let lowest = instrument.asks.best, highest >= lowest else { return }
-    let crossing =
-      instrument.bids.levels[instrument.bids.place(of: lowest)...]
-      + instrument.asks.levels[instrument.asks.place(of: highest)...]
-    for order in crossing.flatMap({ $0.orders[$0.start...] }).sorted(by: { $0.priority < $1.priority }) {
+  private mutating func dropUnable(_ number: InstrumentIndex) {
+    let (bids, asks) = (orderBooks[number, .buy], orderBooks[number, .sell])
+    guard let highest = bids.best, let lowest = asks.best, highest >= lowest else { return }
+    let crossing = bids.levels[bids.place(of: lowest)...] + asks.levels[asks.place(of: highest)...]
+    for order in crossing.flatMap({ $0.queue }).sorted(by: { $0.priority < $1.priority }) {
       guard let record = tables.orders[OrderKey(order.id)], reducible(record, order.account, number) == 0 else {
         continue
       }
       if record.reduceOnly {
         cancelOrder(order.id, record, .reduceOnly)
-      } else if !isCovered(order.account) {
+      } else if !portfolios.isCovered(order.account) {
         cancelOrder(order.id, record, .margin)
       }
     }
@@ -136,16 +132,13 @@ extension ClearingHouse {
   private typealias Head = (price: Price, order: BookOrder)
 
   /// The best order of each side, first in time.
-  private func heads(_ number: Int32) -> (bid: Head, ask: Head)? {
-    let bids = live.instruments[Int(number)].bids.levels.count - 1
-    let asks = live.instruments[Int(number)].asks.levels.count - 1
-    guard bids >= 0, asks >= 0 else { return nil }
-    let (bid, ask) = (live.instruments[Int(number)].bids.levels[bids], live.instruments[Int(number)].asks.levels[asks])
-    return ((bid.price, bid.orders[bid.start]), (ask.price, ask.orders[ask.start]))
+  private func heads(_ number: InstrumentIndex) -> (bid: Head, ask: Head)? {
+    guard let bid = orderBooks[number, .buy].head, let ask = orderBooks[number, .sell].head else { return nil }
+    return (bid, ask)
   }
 
   /// Best buyers meet best sellers at the one price, first come first served. Returns the lots traded.
-  private mutating func trade(_ number: Int32, at price: Price) -> Quantity {
+  private mutating func trade(_ number: InstrumentIndex, at price: Price) -> Quantity {
     var traded: Quantity = 0
     while let (bid, ask) = heads(number), bid.price >= price, ask.price <= price, houseHasRoom() {
       guard let buy = tables.orders[OrderKey(bid.order.id)], let sell = tables.orders[OrderKey(ask.order.id)] else {
@@ -174,7 +167,8 @@ extension ClearingHouse {
   }
 
   private mutating func cross(
-    _ buy: (order: BookOrder, record: OrderRecord), _ sell: (order: BookOrder, record: OrderRecord), _ number: Int32,
+    _ buy: (order: BookOrder, record: OrderRecord), _ sell: (order: BookOrder, record: OrderRecord),
+    _ number: InstrumentIndex,
     _ price: Price
   ) -> Quantity {
     let most = min(buy.order.remaining, sell.order.remaining)

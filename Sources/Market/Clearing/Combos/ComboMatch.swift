@@ -7,7 +7,7 @@ import Primitives
 private struct Pick {
   var leg: Int
   /// Of its instrument.
-  var number: Int32
+  var number: InstrumentIndex
   var order: BookOrder
   var record: OrderRecord
   var lots: Quantity
@@ -26,7 +26,7 @@ extension ClearingHouse {
   mutating func matchCombo(_ taker: inout Taker) {
     comboLimits.removeAll(keepingCapacity: true)
     while taker.remaining > 0, !taker.stopped {
-      guard taker.fills < Limits.maxFillsPerOrder, hasRoom(taker.account), houseHasRoom() else {
+      guard taker.fills < Limits.maxFillsPerOrder, portfolios.hasRoom(taker.account), houseHasRoom() else {
         return taker.stopReason = .limit
       }
       let direct = bestOpposite(taker).flatMap { reaches(taker, $0.0) ? $0 : nil }
@@ -57,7 +57,7 @@ extension ClearingHouse {
     if isSameOwner(maker.account, taker.account) { return preventSelfTrade(&taker, maker.id, record) }
     let most = min(taker.remaining, maker.remaining)
     let lots = tradable(maker, record, taker.instrument, lots: most, price: record.price)
-    guard lots > 0, let combo = live.instruments[Int(taker.instrument)].combo else { return }
+    guard lots > 0, let combo = marks[taker.instrument].combo else { return }
     guard let prices = legPrices(taker.instrument, record.price), areInBand(combo.legs, prices) else {
       // Else it would end everybody who comes to trade with it.
       guard givesTooMuch(record.side, record.price, taker.instrument) else { return taker.stopReason = .band }
@@ -80,13 +80,13 @@ extension ClearingHouse {
 
   /// Prices of the legs that add up to the combo's: the marks, and what is missing on the single legs first. Nil if no
   /// prices between zero and the highest do.
-  func legPrices(_ number: Int32, _ price: Price) -> [Price]? {
-    live.instruments[Int(number)].combo.flatMap { legPrices($0.legs, price) }
+  func legPrices(_ number: InstrumentIndex, _ price: Price) -> [Price]? {
+    marks[number].combo.flatMap { legPrices($0.legs, price) }
   }
 
   func legPrices(_ legs: [LiveCombo.Leg], _ price: Price) -> [Price]? {
     let highest = Limits.maxPrice / Limits.pricePerLot
-    var prices = legs.map { live.instruments[Int($0.number)].mark ?? 0 }
+    var prices = legs.map { marks[$0.number].mark ?? 0 }
     var missing = price / Limits.pricePerLot
     for (leg, mark) in zip(legs, prices) { missing -= leg.ratio * mark }
     // The single legs, then all, then the single ones for what the others cannot divide: as far as each may trade, then beyond.
@@ -110,9 +110,9 @@ extension ClearingHouse {
   }
 
   /// SPREAD-4: whether the order gives more than the mark, and so much that a leg may not trade at its price.
-  func givesTooMuch(_ side: Side, _ price: Price, _ number: Int32) -> Bool {
-    let instrument = live.instruments[Int(number)]
-    let mark = (instrument.mark ?? 0) * Limits.pricePerLot
+  func givesTooMuch(_ side: Side, _ price: Price, _ number: InstrumentIndex) -> Bool {
+    let instrument = marks[number]
+    let mark = instrument.price ?? 0
     guard side == .buy ? price > mark : price < mark, let legs = instrument.combo?.legs else { return false }
     return legPrices(legs, price).map { !areInBand(legs, $0) } ?? true
   }
@@ -126,8 +126,8 @@ extension ClearingHouse {
 
   /// What a combo costs (`buy`) or brings (`sell`) on the best prices of its legs' books; nil if one has none. `limits`: of
   /// orders that give less than they show.
-  func impliedPrice(_ number: Int32, _ side: Side, within limits: [OrderLimit] = []) -> Price? {
-    guard let combo = live.instruments[Int(number)].combo, areLegsOpen(number) else { return nil }
+  func impliedPrice(_ number: InstrumentIndex, _ side: Side, within limits: [OrderLimit] = []) -> Price? {
+    guard let combo = marks[number].combo, areLegsOpen(number) else { return nil }
     var sum: Price = 0
     for leg in combo.legs {
       guard let best = bestPrice(leg, side, limits) else { return nil }
@@ -136,30 +136,27 @@ extension ClearingHouse {
     return sum
   }
 
-  func areLegsOpen(_ number: Int32) -> Bool {
-    (live.instruments[Int(number)].combo?.legs ?? []).allSatisfy {
-      tables.instruments.read(slot: live.instruments[Int($0.number)].slot) { $0.state == .open }
+  func areLegsOpen(_ number: InstrumentIndex) -> Bool {
+    (marks[number].combo?.legs ?? []).allSatisfy {
+      record(of: $0.number).state == .open
     }
   }
 
   private func bestPrice(_ leg: LiveCombo.Leg, _ side: Side, _ limits: [OrderLimit]) -> Price? {
     guard limits.isEmpty else { return offer(leg, side, after: 0, limits)?.price }
-    return side.ofLeg(leg.ratio) == .buy
-      ? live.instruments[Int(leg.number)].asks.best : live.instruments[Int(leg.number)].bids.best
+    return orderBooks[leg.number, side.ofLeg(leg.ratio).opposite].best
   }
 
   /// Of the orders at that price the one that comes after so many others.
   private func offer(
     _ leg: LiveCombo.Leg, _ side: Side, after others: Int, _ limits: [OrderLimit]
   ) -> (price: Price, order: BookOrder)? {
-    side.ofLeg(leg.ratio) == .buy
-      ? live.instruments[Int(leg.number)].asks.offer(after: others, within: limits)
-      : live.instruments[Int(leg.number)].bids.offer(after: others, within: limits)
+    orderBooks[leg.number, side.ofLeg(leg.ratio).opposite].offer(after: others, within: limits)
   }
 
   /// SPREAD-5: as many as the best prices of all legs give, in whole ratios.
   private mutating func takeLegs(_ taker: inout Taker, reporting: Bool) -> LegsAnswer {
-    guard let combo = live.instruments[Int(taker.instrument)].combo else { return .nothing }
+    guard let combo = marks[taker.instrument].combo else { return .nothing }
     let lots = lotsOfLegs(combo.legs, taker)
     guard lots > 0 else { return .nothing }
     var picks: [Pick] = []
@@ -191,7 +188,7 @@ extension ClearingHouse {
       }
       lots = min(lots, room / Int64(leg.ratio.magnitude))
     }
-    lots -= lots % tables.instruments.read(slot: live.instruments[Int(taker.instrument)].slot) { max(1, $0.lot) }
+    lots -= lots % max(1, record(of: taker.instrument).lot)
     guard lots > 0, terms.trading.hasBand else { return lots }
     return areInBand(legs, legs.map { bestPrice($0, taker.side, comboLimits) ?? 0 }) ? lots : 0
   }
@@ -234,9 +231,9 @@ extension ClearingHouse {
       }
       most = mayTrade(record, after: others) ? min(most, limit - given(where: \.record.quote)) : 0
     }
-    if !hasRoom(order.account) {
+    if !portfolios.hasRoom(order.account) {
       most = 0
-    } else if !isCovered(order.account) {
+    } else if !portfolios.isCovered(order.account) {
       // INV-9. An owner without margin may only reduce, which is looked at one fill at a time: not here.
       if held == 0 {
         cancelOrder(order.id, record, .margin)
@@ -246,7 +243,8 @@ extension ClearingHouse {
     }
     guard most < pick.lots else { return nil }
     guard comboLimits.count < Limits.maxComboLimits else { return .nothing }
-    comboLimits.append(OrderLimit(order: order.id, lots: max(0, most) / lot(pick.number) * lot(pick.number)))
+    let lot = max(1, self.record(of: pick.number).lot)
+    comboLimits.append(OrderLimit(order: order.id, lots: max(0, most) / lot * lot))
     return .changed
   }
 
@@ -268,7 +266,7 @@ extension ClearingHouse {
             instrument: pick.number, price: pick.record.price, lots: pick.lots,
             takerSide: taker.side.ofLeg(leg.ratio), taker: taker.account, takerOrder: taker.id,
             maker: pick.order.account, makerOrder: pick.order.id, isAuction: false,
-            combo: live.instruments[Int(taker.instrument)].id)))
+            combo: marks[taker.instrument].id)))
     }
     finish(&taker, lots, price: price, trades, reporting: reporting)
     for pick in picks where pick.record.quote {
@@ -280,8 +278,8 @@ extension ClearingHouse {
   private mutating func finish(
     _ taker: inout Taker, _ lots: Quantity, price: Price, _ trades: [TradeEvent], reporting: Bool
   ) {
-    let id = live.instruments[Int(taker.instrument)].id
-    tables.instruments.update(slot: live.instruments[Int(taker.instrument)].slot) {
+    let id = marks[taker.instrument].id
+    tables.instruments.update(slot: marks[taker.instrument].slot) {
       $0.volume &+= lots
       $0.lastPrice = price
     }
@@ -304,13 +302,13 @@ extension ClearingHouse {
 
   /// SPREAD-5: at the end of a block resting combos take what orders for their legs offer by then.
   mutating func sweepCombos() {
-    guard live.combos.contains(where: { hasOrders($0) }) else { return }
+    guard marks.combos.contains(where: { hasOrders($0) }) else { return }
     var work = Limits.maxComboSweeps
-    let combos = combosInOrder()
+    let combos = marks.sorted(marks.combos)
     // Attempts can be used up by orders that never trade: so each block begins with other combos.
     let first = Int(totals.height % UInt64(combos.count)) * Limits.combosSwept % combos.count
     for number in combos[first...] + combos[..<first] {
-      guard let standing = tradingStanding(of: Int(number)), permits(.trade, standing) else { continue }
+      guard hasOrders(number), permits(.trade, priceStanding(of: number)) else { continue }
       for side in [Side.buy, .sell] {
         while work > 0, sweep(number, side, &work) {}
       }
@@ -318,15 +316,14 @@ extension ClearingHouse {
   }
 
   /// One step with the best resting order of a side; false if there is nothing for it.
-  private mutating func sweep(_ number: Int32, _ side: Side, _ work: inout Int) -> Bool {
-    let best =
-      side == .buy
-      ? live.instruments[Int(number)].bids.bestOrder(after: 0) : live.instruments[Int(number)].asks.bestOrder(after: 0)
+  private mutating func sweep(_ number: InstrumentIndex, _ side: Side, _ work: inout Int) -> Bool {
+    let best = orderBooks[number, side].bestOrder(after: 0)
     guard let order = best, let record = tables.orders[OrderKey(order.id)], let implied = impliedPrice(number, side),
-      side == .buy ? implied <= record.price : implied >= record.price, hasRoom(order.account), houseHasRoom()
+      side == .buy ? implied <= record.price : implied >= record.price, portfolios.hasRoom(order.account),
+      houseHasRoom()
     else { return false }
     work -= 1
-    guard isCovered(order.account) else {
+    guard portfolios.isCovered(order.account) else {
       cancelOrder(order.id, record, .margin)
       return true
     }

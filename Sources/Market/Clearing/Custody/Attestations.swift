@@ -19,7 +19,7 @@ import Primitives
 
 extension ClearingHouse {
   /// The word that completes a quorum is the one that is refused if the house cannot follow it, and may be said again.
-  mutating func attest(_ word: Attestation, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func attest(_ word: Attestation, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     _ = try placeOfMember(signer, account)
     try judge(word)
     let oldest = totals.timestamp - Limits.attestationLifetime

@@ -21,15 +21,15 @@ import Primitives
 extension ClearingHouse {
   /// Rule 3, INV-17: takes free cash above the initial margin, on fresh prices, and holds it until the withdrawal is closed.
   mutating func withdraw(
-    _ amount: Amount, to destination: [UInt8], source: SourceID, account: Int32
+    _ amount: Amount, to destination: [UInt8], source: SourceID, account: AccountIndex
   ) throws(Rejection) {
     guard destination.count <= Limits.maxDestination else { throw Rejection(.malformed) }
     guard Int(source) < terms.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
     try requireFree(amount, account)
     // Gains can be more than all that came in, as long as nobody has paid for what the losing side lacks.
-    let held = -Int128(cash(.external)) - Int128(cash(.withdrawals))
+    let held = -Int128(portfolios.cash(.external)) - Int128(portfolios.cash(.withdrawals))
     guard Int128(amount) <= held else { throw Rejection(.notHeld) }
-    let owner = live.accounts[Int(owner(account))].id
+    let owner = portfolios[portfolios[account].owner].id
     guard tables.withdrawals.count < Limits.maxPendingWithdrawals,
       outflow(owner).open < Limits.maxWithdrawalsOfOwner
     else { throw Rejection(.limitReached) }
@@ -38,13 +38,13 @@ extension ClearingHouse {
     countOut(from > totals.timestamp ? 0 : amount, of: SystemAccount.withdrawals.id)
     let number = totals.nextWithdrawal
     totals.nextWithdrawal &+= 1
-    let id = live.accounts[Int(account)].id
+    let id = portfolios[account].id
     let record = WithdrawalRecord(
       account: id, amount: amount, destination: destination, height: totals.height, source: source,
       requested: totals.timestamp, payableFrom: from, payableUntil: until)
     tables.withdrawals.put(record, for: WithdrawalKey(number))
-    if from > totals.timestamp { live.withdrawals.insert(number, at: from) }
-    move(amount, from: account, to: Mutant.has(.withdrawalNotSetAside) ? SystemAccount.fees : .withdrawals)
+    if from > totals.timestamp { live.ends.withdrawals.insert(number, at: from) }
+    portfolios.move(amount, from: account, to: Mutant.has(.withdrawalNotSetAside) ? .fees : .withdrawals)
     transaction.outcome.withdrawals.append(number)
     emit(.withdrawalRequested(number: number, account: id, amount: amount))
   }
@@ -53,14 +53,7 @@ extension ClearingHouse {
   /// is the first of the next day.
   mutating func authoriseWithdrawals() {
     guard let custody = terms.custody else { return }
-    var last: UInt64 = 0
-    while let entry = live.withdrawals.next(until: totals.timestamp) {
-      let (due, number) = (entry.time, entry.order)
-      // The queue also knows requests that were undone, whose numbers others have now: those are due at another time, or were
-      // the entry before.
-      guard number != last, var record = tables.withdrawals[WithdrawalKey(number)], record.payableFrom == due
-      else { continue }
-      last = number
+    for (number, var record) in takeWithdrawals(until: totals.timestamp) {
       var all = outflow(SystemAccount.withdrawals.id)
       let sum = all.amount(on: today) + record.amount
       // OUTFLOW-1: a small amount that had to wait keeps its access to the half of the day that large ones cannot take.
@@ -71,15 +64,11 @@ extension ClearingHouse {
         tables.outflows.put(all, for: AccountKey(SystemAccount.withdrawals.id))
       } else {
         record.payableFrom = (totals.timestamp / Duration64.day + 1) * Duration64.day
-        live.withdrawals.insert(number, at: record.payableFrom)
+        live.ends.withdrawals.insert(number, at: record.payableFrom)
       }
       record.payableUntil = record.payableFrom + custody.lifetime
       tables.withdrawals.put(record, for: WithdrawalKey(number))
     }
-    // Those that were taken back stay in the queue until their time.
-    guard live.withdrawals.heap.count > 2 * tables.withdrawals.count + 1_024 else { return }
-    live.withdrawals = TimedOrders()
-    indexWithdrawals()
   }
 
   /// CUSTODY-9: last of every block. The header's time is ahead of the engine's in a waiting block (SEAL-8). What has fallen due
@@ -89,27 +78,26 @@ extension ClearingHouse {
       let custody = terms.custody
     else { return }
     let from = min(headerTime, .max - CustodyTerms.maxSpan - 1) + 1
-    while let entry = live.withdrawals.next(until: from - 1) {
-      guard var record = tables.withdrawals[WithdrawalKey(entry.order)], record.payableFrom == entry.time else {
-        continue
-      }
+    for (number, var record) in takeWithdrawals(until: from - 1) {
       invariant(!record.isAuthorised(at: totals.timestamp), "an authorised withdrawal was still queued")
       (record.payableFrom, record.payableUntil) = (from, from + custody.lifetime)
-      tables.withdrawals.put(record, for: WithdrawalKey(entry.order))
-      live.withdrawals.insert(entry.order, at: from)
+      tables.withdrawals.put(record, for: WithdrawalKey(number))
+      live.ends.withdrawals.insert(number, at: from)
     }
   }
 
-  /// Those that wait, from the table.
-  mutating func indexWithdrawals() {
-    tables.withdrawals.forEach { key, _, record in
-      if !record.isAuthorised(at: totals.timestamp) { live.withdrawals.insert(key.number, at: record.payableFrom) }
+  /// All are compared with their records before any changes, or a rolled-back entry could match a withdrawal a second time.
+  private mutating func takeWithdrawals(until time: Timestamp) -> [(UInt64, WithdrawalRecord)] {
+    var due: [(UInt64, WithdrawalRecord)] = []
+    for (from, number) in live.ends.withdrawals.take(until: time) {
+      if let record = withdrawal(number), record.payableFrom == from { due.append((number, record)) }
     }
+    return due
   }
 
   /// CUSTODY-6: by the account that asked for it.
-  mutating func cancelWithdrawal(_ number: UInt64, account: Int32) throws(Rejection) {
-    guard let record = tables.withdrawals[WithdrawalKey(number)], record.account == live.accounts[Int(account)].id
+  mutating func cancelWithdrawal(_ number: UInt64, account: AccountIndex) throws(Rejection) {
+    guard let record = tables.withdrawals[WithdrawalKey(number)], record.account == portfolios[account].id
     else { throw Rejection(.unknownWithdrawal) }
     guard !record.isAuthorised(at: totals.timestamp) else { throw Rejection(.notDue) }
     close(number, record, paid: false)
@@ -123,17 +111,17 @@ extension ClearingHouse {
 
   /// The one way in which a withdrawal ends: its record goes, and the money out of the house or back.
   mutating func close(_ number: UInt64, _ record: WithdrawalRecord, paid: Bool) {
-    guard let account = accountNumber(record.account) else { return }
+    guard let account = portfolios.find(record.account) else { return }
     tables.withdrawals.remove(WithdrawalKey(number))
     let authorised = record.isAuthorised(at: totals.timestamp) ? record.payableFrom : nil
     let back = paid ? 0 : record.amount
     countClosed(back, since: record.requested, of: ownerID(of: record.account))
     countClosed(back, since: authorised, of: SystemAccount.withdrawals.id)
     if paid {
-      move(record.amount, from: self.number(of: .withdrawals), to: SystemAccount.external)
+      portfolios.move(record.amount, from: .withdrawals, to: .external)
       totals.withdrawals &+= record.amount
     } else {
-      move(record.amount, from: SystemAccount.withdrawals, to: account)
+      portfolios.move(record.amount, from: .withdrawals, to: account)
     }
     emit(.withdrawalClosed(number: number, account: record.account, amount: record.amount, paid: paid))
   }

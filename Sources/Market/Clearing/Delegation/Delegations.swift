@@ -6,8 +6,8 @@ public import Primitives
 
 extension ClearingHouse {
   /// K1: gives a key, or changes what it may do. What has ended makes room.
-  mutating func delegate(_ terms: Delegation, expiresAt: Timestamp?, account: Int32) throws(Rejection) {
-    let id = live.accounts[Int(account)].id
+  mutating func delegate(_ terms: Delegation, expiresAt: Timestamp?, account: AccountIndex) throws(Rejection) {
+    let id = portfolios[account].id
     guard terms.isAcceptable(underlyings: self.terms.underlyings.count), AccountID(terms.key) != id,
       AccountID(terms.key) != ownerID(of: id),
       !SystemAccount.isReserved(AccountID(terms.key))
@@ -36,8 +36,8 @@ extension ClearingHouse {
   }
 
   /// K5: from the next transaction on the key counts for nothing. Its orders stay.
-  mutating func revoke(_ key: PublicKey, account: Int32) throws(Rejection) {
-    let id = live.accounts[Int(account)].id
+  mutating func revoke(_ key: PublicKey, account: AccountIndex) throws(Rejection) {
+    let id = portfolios[account].id
     var delegations = self.delegations(of: id)
     guard let place = delegations.firstIndex(where: { $0.key == key }) else { throw Rejection(.unknownKey) }
     noteDelegations(of: id)
@@ -85,19 +85,19 @@ extension ClearingHouse {
   }
 
   /// K2, K3: whether the terms allow this action. What is not named here is for the account's own key alone.
-  func permit(_ action: Action, _ terms: Delegation, account: Int32) throws(Rejection) {
+  func permit(_ action: Action, _ terms: Delegation, account: AccountIndex) throws(Rejection) {
     switch action {
     case .cancel:
       guard !terms.scope.isDisjoint(with: [.cancel, .trade]) else { throw Rejection(.notAuthorized) }
     // A key that may only cancel gives an account these where there are none, and changes nothing: a longer lease protects
     // less, and a very short one is soon over.
     case .lease(let span):
-      let present = tables.leases[AccountKey(live.accounts[Int(account)].id)]?.span ?? span
+      let present = tables.leases[portfolios[account].key]?.span ?? span
       guard terms.scope.contains(.trade) || terms.scope.contains(.cancel) && span == present else {
         throw Rejection(.notAuthorized)
       }
     case .protect(let limits):
-      let key = ProtectionKey(live.accounts[Int(account)].id, limits.underlying)
+      let key = ProtectionKey(portfolios[account].id, limits.underlying)
       if terms.scope.contains(.cancel), tables.protections[key] == nil { return }
       try permitTrade(in: limits.underlying, terms)
     case .place(let order):
@@ -146,7 +146,7 @@ extension ClearingHouse {
     guard let index = tables.feeds[FeedKey(instrument.underlying)]?.price else { throw Rejection(.noMark) }
     var weight = Int128(ratio)
     if instrument.isCombo {
-      guard let number = live.instrumentNumbers[instrument], let combo = live.instruments[Int(number)].combo else {
+      guard let number = marks.numbers[instrument], let combo = marks[number].combo else {
         throw Rejection(.unknownInstrument)
       }
       weight = Int128(combo.weight)

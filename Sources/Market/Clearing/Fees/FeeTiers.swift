@@ -10,24 +10,23 @@ extension ClearingHouse {
   }
 
   /// F1, F2: what the parties of a trade pay. Nobody takes in an auction: both pay as makers, and nobody is paid.
-  func feeRates(taker: Int32, maker: Int32, isAuction: Bool = false) -> FeeRates {
+  func feeRates(taker: AccountIndex, maker: AccountIndex, isAuction: Bool = false) -> FeeRates {
     guard isAuction else { return FeeRates(taker: rates(of: taker).taker, maker: rates(of: maker).maker) }
     return FeeRates(taker: max(0, rates(of: taker).maker), maker: max(0, rates(of: maker).maker))
   }
 
-  private func rates(of account: Int32) -> FeeRates {
+  private func rates(of account: AccountIndex) -> FeeRates {
     guard !terms.fees.tiers.isEmpty else { return terms.fees.rates(ofTier: 0) }
-    let (day, tier) = tables.accounts.read(slot: ownerSlot(account)) { ($0.tradingDay, $0.feeTier) }
-    return terms.fees.rates(ofTier: day == today ? Int(tier) : terms.fees.tier(at: turnover(account).before))
+    let own = portfolios.record(portfolios[account].owner)
+    return terms.fees.rates(
+      ofTier: own.tradingDay == today ? Int(own.feeTier) : terms.fees.tier(at: turnover(account).before))
   }
 
-  private func ownerSlot(_ account: Int32) -> Int32 { live.accounts[Int(owner(account))].slot }
-
   /// The days that still count today, and their sum.
-  private func turnover(_ account: Int32) -> (days: [TurnoverRecord.Day], before: Amount) {
-    let slot = ownerSlot(account)
-    var days = tables.turnovers[tables.accounts.key(at: slot)]?.days ?? []
-    let last = tables.accounts.read(slot: slot) { TurnoverRecord.Day(day: $0.tradingDay, amount: $0.turnover) }
+  private func turnover(_ account: AccountIndex) -> (days: [TurnoverRecord.Day], before: Amount) {
+    let owner = portfolios[account].owner
+    var days = tables.turnovers[portfolios[owner].key]?.days ?? []
+    let last = TurnoverRecord.Day(day: portfolios.record(owner).tradingDay, amount: portfolios.record(owner).turnover)
     if last.day != today, last.amount > 0 { days.append(last) }
     days.removeAll { Int64($0.day) + terms.fees.days < Int64(today) }
     return (days, days.reduce(0) { $0.saturatingAdding($1.amount) })
@@ -38,62 +37,48 @@ extension ClearingHouse {
   /// two makers of a tier trade without a fee.
   mutating func countTurnover(_ deal: Deal) {
     guard !terms.fees.tiers.isEmpty, !deal.isAuction else { return }
-    let place = Int(deal.instrument)
-    let index = Int128(live.index[live.instruments[place].underlying])
+    let place = deal.instrument
+    let index = Int128(marks.index(under: place))
     var turnover = index * Int128(deal.lots) / Int128(Limits.lotsPerContract)
-    if live.instruments[place].kind.isOption, terms.fees.taker > 0 {
+    if marks[place].kind.isOption, terms.fees.taker > 0 {
       turnover = min(turnover, Int128(deal.premium) * Int128(terms.fees.premiumCap) / Int128(terms.fees.taker))
     }
     let amount = Int64(clamping: turnover)
-    for account in [deal.taker, deal.maker] {
-      let slot = ownerSlot(account)
-      if tables.accounts.read(slot: slot, { $0.tradingDay }) != today { beginDay(account, slot) }
-      tables.accounts.update(slot: slot) { $0.turnover = $0.turnover.saturatingAdding(amount) }
+    for owner in [portfolios[deal.taker].owner, portfolios[deal.maker].owner] {
+      if portfolios.record(owner).tradingDay != today { beginDay(owner) }
+      let own = portfolios.record(owner)
+      portfolios.setTurnover(own.turnover.saturatingAdding(amount), on: own.tradingDay, tier: own.feeTier, of: owner)
     }
   }
 
-  private mutating func beginDay(_ account: Int32, _ slot: Int32) {
-    let past = turnover(account)
-    let key = tables.accounts.key(at: slot)
+  private mutating func beginDay(_ owner: AccountIndex) {
+    let (past, key) = (turnover(owner), portfolios[owner].key)
     if past.days.isEmpty {
       tables.turnovers.remove(key)
     } else {
       tables.turnovers.put(TurnoverRecord(days: past.days), for: key)
     }
-    let (day, tier) = (today, UInt8(truncatingIfNeeded: terms.fees.tier(at: past.before)))
-    tables.accounts.update(slot: slot) { ($0.tradingDay, $0.feeTier, $0.turnover) = (day, tier, 0) }
+    portfolios.setTurnover(0, on: today, tier: UInt8(truncatingIfNeeded: terms.fees.tier(at: past.before)), of: owner)
   }
 
   /// GOV-3: those who have traded today get their tiers under the new schedule.
   mutating func refreshFeeTiers() {
     guard !terms.fees.tiers.isEmpty else { return }
     let day = today
-    for number in 0..<Int32(clamping: totals.nextAccount) {
-      let slot = live.accounts[Int(number)].slot
-      guard tables.accounts.read(slot: slot, { $0.tradingDay == day }) else { continue }
+    for number in portfolios.all where portfolios.record(number).tradingDay == day {
       let tier = UInt8(truncatingIfNeeded: terms.fees.tier(at: turnover(number).before))
-      tables.accounts.update(slot: slot) { $0.feeTier = tier }
+      portfolios.setTurnover(portfolios.record(number).turnover, on: day, tier: tier, of: number)
     }
   }
 
-  func feeView(_ account: Int32) -> FeeView {
-    let (day, traded) = tables.accounts.read(slot: ownerSlot(account)) { ($0.tradingDay, $0.turnover) }
-    let before = turnover(account).before
+  func feeView(_ account: AccountIndex) -> FeeView {
+    let (own, before) = (portfolios.record(portfolios[account].owner), turnover(account).before)
     let tier = terms.fees.tier(at: before)
     return FeeView(
-      tier: tier, rates: terms.fees.rates(ofTier: tier), turnover: before, today: day == today ? traded : 0)
+      tier: tier, rates: terms.fees.rates(ofTier: tier), turnover: before,
+      today: own.tradingDay == today ? own.turnover : 0)
   }
 
-  /// Another house's account becomes one here, as its own owner.
-  mutating func takeTurnover(of account: Int32, for record: inout AccountRecord, _ id: AccountID, from other: Self) {
-    let slot = other.ownerSlot(account)
-    other.tables.accounts.read(slot: slot) {
-      (record.tradingDay, record.turnover, record.feeTier) = ($0.tradingDay, $0.turnover, $0.feeTier)
-    }
-    if let past = other.tables.turnovers[other.tables.accounts.key(at: slot)] {
-      tables.turnovers.put(past, for: AccountKey(id))
-    }
-  }
 }
 
 extension FeeSchedule {

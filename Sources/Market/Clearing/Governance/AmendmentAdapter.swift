@@ -164,7 +164,7 @@ extension ClearingHouse {
 
   /// GOV-3: stores the record, and brings the records and caches that depend on the terms into line with it.
   private mutating func store(_ record: MarketAmendments) {
-    invariant(!live.hasSavepoint, "the terms changed inside a transaction")
+    invariant(!transaction.isOpen, "the terms changed inside a transaction")
     tables.amendments.put(record, for: SingletonKey())
     let (former, new) = (terms, termsInForce)
     if new.risk.surfaceMove == 0, former.risk.surfaceMove > 0 {
@@ -183,13 +183,7 @@ extension ClearingHouse {
   mutating func adopt(_ new: MarketTerms) {
     guard new != terms else { return }
     terms = new
-    while live.index.count < new.underlyings.count { live.addUnderlying(risk: new.risk) }
-    for underlying in live.index.indices {
-      let fee = feePerLot(live.index[underlying], new.fees.taker)
-      live.margin.changeRates(of: underlying) { ($0.risk, $0.takerFee) = (new.risk, fee) }
-    }
-    for place in live.groups.indices { live.groups[place].source = nil }
-    for place in live.accounts.indices { live.accounts[place].soundAt = .max }
+    block.findings.followNewTerms()
     refreshMarks()
   }
 }

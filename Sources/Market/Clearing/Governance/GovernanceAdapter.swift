@@ -55,7 +55,7 @@ extension ClearingHouse {
 
   // MARK: Actions
 
-  mutating func propose(_ change: ValidatorChange, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func propose(_ change: ValidatorChange, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     try check(change, signer, account)
     let sender: ActionSender = sender(signer, account)
     var context: GovernanceContext = governanceContext
@@ -63,44 +63,44 @@ extension ClearingHouse {
     totals.nextChange = context.nextChange
   }
 
-  mutating func approve(_ id: ChangeID, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func approve(_ id: ChangeID, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     try check(tables.governance.changes[id]?.change, signer, account)
     let (sender, context): (ActionSender, GovernanceContext) = (sender(signer, account), governanceContext)
     do { try tables.governance.approve(id, by: sender, in: context) } catch { throw Rejection(governance: error) }
   }
 
   /// Governance cannot read a market change.
-  private func check(_ change: ValidatorChange?, _ signer: PublicKey, _ account: Int32) throws(Rejection) {
+  private func check(_ change: ValidatorChange?, _ signer: PublicKey, _ account: AccountIndex) throws(Rejection) {
     guard let change = change?.market else { return }
     _ = try placeOfMember(signer, account)
     if let fault = fault(of: change) { throw Rejection(fault.code) }
   }
 
-  mutating func withdraw(_ id: ChangeID, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func withdraw(_ id: ChangeID, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     let sender: ActionSender = sender(signer, account)
     do { try tables.governance.withdraw(id, by: sender) } catch { throw Rejection(governance: error) }
   }
 
-  mutating func standby(_ step: StandbyStep, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func standby(_ step: StandbyStep, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     let (sender, context): (ActionSender, GovernanceContext) = (sender(signer, account), governanceContext)
     do { apply(try tables.governance.standby(step, by: sender, in: context)) } catch {
       throw Rejection(governance: error)
     }
   }
 
-  mutating func report(_ report: LatenessReport, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func report(_ report: LatenessReport, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     let sender: ActionSender = sender(signer, account)
     do { try tables.governance.report(report, by: sender) } catch { throw Rejection(governance: error) }
   }
 
   /// G1
-  mutating func postBond(_ amount: Amount, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func postBond(_ amount: Amount, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     let sender: ActionSender = sender(signer, account)
     guard sender.isOwner else { throw Rejection(.notAuthorized) }
     try requireFree(amount, account)
     let bonds: BondAccount =
-      if let number = accountNumber(.bonds) {
-        .open(hasRoom: hasRoom(number))
+      if let number = portfolios.find(.bonds) {
+        .open(hasRoom: portfolios.hasRoom(number))
       } else {
         .missing(canOpen: Int(totals.nextAccount) < Limits.maxAccounts)
       }
@@ -109,9 +109,9 @@ extension ClearingHouse {
     }
   }
 
-  mutating func releaseBond(_ amount: Amount, signer: PublicKey, account: Int32) throws(Rejection) {
+  mutating func releaseBond(_ amount: Amount, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     let sender: ActionSender = sender(signer, account)
-    let canTransfer: Bool = accountNumber(.bonds) != nil && hasRoom(account)
+    let canTransfer: Bool = portfolios.find(.bonds) != nil && portfolios.hasRoom(account)
     do {
       apply(try tables.governance.releaseBond(amount, by: sender, canTransfer: canTransfer, at: totals.height))
     } catch { throw Rejection(governance: error) }
@@ -124,13 +124,13 @@ extension ClearingHouse {
   }
 
   private mutating func punish(_ offence: OffenceKey) throws(GovernanceError) {
-    let canSlash: Bool = accountNumber(.bonds) != nil && hasRoom(number(of: .insurance))
+    let canSlash: Bool = portfolios.find(.bonds) != nil && portfolios.hasRoom(.insurance)
     let context = governanceContext
     apply(try tables.governance.punish(offence, canSlash: canSlash, in: context))
   }
 
   /// A validator that speaks for itself.
-  func placeOfMember(_ signer: PublicKey, _ account: Int32) throws(Rejection) -> ValidatorIndex {
+  func placeOfMember(_ signer: PublicKey, _ account: AccountIndex) throws(Rejection) -> ValidatorIndex {
     do { return try committee.authorize(sender(signer, account)) } catch { throw Rejection(governance: error) }
   }
 
@@ -142,14 +142,14 @@ extension ClearingHouse {
       listingAuthority: terms.listingAuthority, nextChange: totals.nextChange)
   }
 
-  private func sender(_ signer: PublicKey, _ account: Int32) -> ActionSender {
-    ActionSender(key: signer, account: live.accounts[Int(account)].id)
+  private func sender(_ signer: PublicKey, _ account: AccountIndex) -> ActionSender {
+    ActionSender(key: signer, account: portfolios[account].id)
   }
 
   mutating func apply(_ effects: [GovernanceEffect]) {
     for effect in effects {
       switch effect {
-      case .ensureAccount(let id): if accountNumber(id) == nil { openAccount(id) }
+      case .ensureAccount(let id): if portfolios.find(id) == nil { openAccount(id) }
       case .transfer(let amount, let from, let to): transfer(amount, from: from, to: to)
       case .forfeit(let amount): transfer(amount, from: .bonds, to: SystemAccount.insurance.id)
       case .bondChanged(let id, let change, let amount): emit(.bond(account: id, change: change, amount: amount))
@@ -163,10 +163,10 @@ extension ClearingHouse {
   }
 
   private mutating func transfer(_ amount: Amount, from: AccountID, to: AccountID) {
-    guard let payer = accountNumber(from), let payee = accountNumber(to) else {
+    guard let payer = portfolios.find(from), let payee = portfolios.find(to) else {
       return invariant(false, "governance moved money of a missing account")
     }
-    move(amount, from: payer, to: payee)
+    portfolios.move(amount, from: payer, to: payee)
   }
 }
 

@@ -31,7 +31,7 @@ extension ClearingHouse {
   /// Why V1 to V8 would refuse a proposal, an approval or a withdrawal in the next block; nil where they would not, and
   /// for every other action. Judged on a copy, which shares all tables but the one of changes.
   public func refusal(of action: Action, by signer: PublicKey) -> RejectionCode? {
-    guard let account = accountNumber(AccountID(signer)) else { return .unknownAccount }
+    guard let account = portfolios.find(AccountID(signer)) else { return .unknownAccount }
     var copy: ClearingHouse = self
     do throws(Rejection) {
       switch action {

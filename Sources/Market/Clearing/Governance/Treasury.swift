@@ -2,7 +2,7 @@
 
 import Governance
 import Ledger
-import Primitives
+public import Primitives
 
 extension AccountID {
   /// The house's capital or the insurance fund.
@@ -17,20 +17,21 @@ extension MarketChange {
 extension ClearingHouse {
   /// GOV-7, without Cover 2.
   func faultInPayment(_ amount: Amount, to payee: AccountID) -> MarketChangeFault? {
-    guard payee.isHouseFund || !payee.isReserved, let number = accountNumber(payee) else {
+    guard payee.isHouseFund || !payee.isReserved, let number = portfolios.find(payee) else {
       return MarketChangeFault(.unknownAccount, "the payee has no account; its first deposit opens one")
     }
-    guard amount > 0, amount <= min(cash(.fees), Limits.maxTransfer), hasRoom(number) else {
+    guard amount > 0, amount <= min(portfolios.cash(.fees), Limits.maxTransfer), portfolios.hasRoom(number) else {
       return MarketChangeFault(
         .badAmount,
-        "the amount is \(Self.usd(amount)), but must be above 0 and at most the \(Self.usd(cash(.fees))) earned")
+        "the amount is \(Self.usd(amount)), but must be above 0 and at most the \(Self.usd(portfolios.cash(.fees))) earned"
+      )
     }
     guard totals.claims > 0, !payee.isHouseFund else { return nil }
     return MarketChangeFault(.fundLocked, "nothing is paid out while claims of \(Self.usd(totals.claims)) are open")
   }
 
   /// GOV-7: what the default fund lacks for LIQ-12. It goes through all holdings, and trusts no cache.
-  var missingCover: Amount { max(0, stressLoss(usingCushions: false) - max(0, cash(.defaultFund))) }
+  var missingCover: Amount { max(0, stressLoss(usingCushions: false) - max(0, portfolios.cash(.defaultFund))) }
 
   func faultInCover(of change: MarketChange) -> MarketChangeFault? {
     guard change.leavesHouse, case let missing = missingCover, missing > 0 else { return nil }
@@ -40,11 +41,13 @@ extension ClearingHouse {
 
   /// Whether every position has a price that permits an irreversible step, so that Cover 2 can be trusted.
   var arePositionsPriced: Bool {
-    live.instruments.allSatisfy { instrument in
-      instrument.slot < 0 || instrument.combo != nil
-        || tables.instruments.read(slot: instrument.slot) { $0.openInterest == 0 }
-        || permits(.irreversible, priceStanding(of: instrument.id))
-    }
+    marks.numbers.allSatisfy { record(of: $1).openInterest == 0 || pricesPermit(.irreversible, for: $0) }
+  }
+
+  /// LIQ-12: see `Portfolios.stressLoss`.
+  public func stressLoss(usingCushions: Bool = true) -> Amount {
+    portfolios.stressLoss(
+      ranges: marks.rates.indices.map { priceRange(UnderlyingID($0)) }, usingCushions: usingCushions)
   }
 
   mutating func payFees(_ amount: Amount, to payee: AccountID) {

@@ -6,54 +6,50 @@ import Primitives
 
 extension ClearingHouse {
   mutating func checkMargins() {
-    for number in live.accounts.indices
-    where !live.accounts[number].holdings.isEmpty || isCalled(number) || isDebtor(number) {
-      checkMargin(Int32(truncatingIfNeeded: number))
-    }
+    for account in portfolios.mayBeInBreach(withDebtors: terms.liquidation.isOn) { checkMargin(account) }
   }
 
   /// The caller has made sure that the account covers its initial margin.
-  mutating func endMarginCall(of number: Int32) {
-    guard isCalled(Int(number)) else { return }
-    tables.accounts.update(slot: live.accounts[Int(number)].slot) { $0.marginCall = false }
-    emit(.marginRestored(account: live.accounts[Int(number)].id))
+  mutating func endMarginCall(of account: AccountIndex) {
+    guard portfolios.record(account).marginCall else { return }
+    portfolios.setMarginCall(false, of: account)
+    emit(.marginRestored(account: portfolios[account].id))
   }
 
-  private func isCalled(_ number: Int) -> Bool {
-    // A number whose account was undone has no record.
-    guard tables.accounts.isLive(slot: live.accounts[number].slot) else { return false }
-    return tables.accounts.read(slot: live.accounts[number].slot) { $0.marginCall }
-  }
-
-  /// An expiry can leave a debt with an account that holds nothing any more.
-  private func isDebtor(_ number: Int) -> Bool {
-    guard terms.liquidation.isOn, number >= SystemAccount.allCases.count,
-      tables.accounts.isLive(slot: live.accounts[number].slot)
-    else { return false }
-    return tables.accounts.read(slot: live.accounts[number].slot) { $0.cash < 0 }
-  }
-
-  private mutating func checkMargin(_ number: Int32) {
-    let called = isCalled(Int(number))
-    var requirement = requirement(number, called ? .exact : .bounded)
-    let account = live.accounts[Int(number)]
-    // MARGIN-2: nothing happens to an account that covers even the upper bound, unless it is in liquidation or has relief.
-    if !requirement.isExact,
-      requirement.equity < requirement.maintenance || tables.liquidations.contains(AccountKey(account.id))
-        || relief(of: number) != nil
-    {
-      requirement = self.requirement(number)
-    }
-    let limit = Mutant.has(.marginCallTooEarly) ? requirement.initial : requirement.maintenance
-    if !called, requirement.equity < limit {
-      tables.accounts.update(slot: account.slot) { $0.marginCall = true }
+  private mutating func checkMargin(_ account: AccountIndex) {
+    let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
+    let isWatched = tables.defaults.watches(key) || Mutant.has(.liquidationSpreadsToPools)
+    let state = portfolios.survey(account, isCalled || isWatched ? .exact : .bounded)
+    if !isCalled, state.equity < (Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance) {
+      portfolios.setMarginCall(true, of: account)
       totals.marginCalls &+= 1
-      emit(.marginCall(account: account.id, equity: requirement.equity, maintenance: requirement.maintenance))
-    } else if called, requirement.excess >= 0 {
-      endMarginCall(of: number)
+      emit(.marginCall(account: key.id, equity: state.equity, maintenance: state.maintenance))
+    } else if isCalled, state.excess >= 0 {
+      endMarginCall(of: account)
     }
-    review(number, requirement)
-    // Most accounts do nothing before the next prices.
-    live.margin.leaveCells(of: number, keepingCushions: true)
+    if isWatched || state.equity < state.maintenance { try? perform(.review(account, state)) }
+  }
+
+  /// Rule 24: whether an account that its equity does not cover may make a fill that only reduces: its excess at the marks gets
+  /// no worse, and a price worse than the mark leaves the maintenance margin covered, or as well covered in proportion as it
+  /// was. Otherwise the margin that closing frees could be given away to an accomplice, down to a debt.
+  mutating func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
+    let before = portfolios.requirement(account)
+    let after = portfolios.requirement(account, with: fill)
+    // DEFAULT-3: only a close-out's budget may create a debt or add to one.
+    let addsDebt = after.debt > before.debt && rules.boundsDefaultCosts && terms.liquidation.isOn
+    guard after.excessAtMarks >= before.excessAtMarks, !addsDebt else { return false }
+    if fill.lots.signum() * marks.lots[fill.instrument].edge(over: fill.price) >= 0 || after.equity >= after.maintenance
+    {
+      return true
+    }
+    let (old, new) = (Int128(before.equity), Int128(after.equity))
+    return old >= 0 && new * Int128(before.maintenance) >= old * Int128(after.maintenance)
+  }
+
+  /// DEFAULT-7: whether a fill counts as reducing in rules 24 and 25 although it opens a position.
+  mutating func restoresHedge(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
+    guard tables.reliefs.contains(portfolios[account].key), !marks[fill.instrument].id.isCombo else { return false }
+    return portfolios.requirement(account, with: fill).maintenance < portfolios.requirement(account).maintenance
   }
 }

@@ -8,13 +8,6 @@ public import Ledger
 public import Primitives
 public import Wire
 
-enum MarginStage: Sendable {
-  /// Rules 22 and 23 alone.
-  case scenarios
-  case notice
-  case inForce
-}
-
 public struct MarginNoticeRecord: TableRecord, Hashable {
   /// In real time.
   public let began: Timestamp
@@ -48,40 +41,40 @@ extension ClearingHouse {
 
   /// The highest maintenance margin that an account will need at present prices as the notices end. Nil unless one is running.
   public mutating func announcedMaintenance(of id: AccountID) -> Amount? {
-    guard live.margin.stage == .notice || riskNoticeEnd != nil, let number = accountNumber(id) else { return nil }
-    guard riskNoticeEnd != nil, !live.accounts[Int(number)].holdings.isEmpty else {
-      return requirement(number, .announced).maintenance
+    guard marks.stage == .notice || riskNoticeEnd != nil, let number = portfolios.find(id) else { return nil }
+    guard riskNoticeEnd != nil, portfolios[number].holdingCount > 0 else {
+      return portfolios.requirement(number, .announced).maintenance
     }
     var scratch = part(of: number, for: WhatIf())
     var highest: Amount?
     var steps = amendments
     while let next = steps.announced.first(where: { $0.setting.parameter?.section == .risk })?.from {
       _ = steps.enact(at: next)
-      guard let then = steps.terms(over: genesis), let number = scratch.accountNumber(id) else { break }
+      guard let then = steps.terms(over: genesis), let number = scratch.portfolios.find(id) else { break }
       scratch.adopt(then)
-      highest = max(highest ?? 0, scratch.requirement(number, .announced).maintenance)
+      highest = max(highest ?? 0, scratch.portfolios.requirement(number, .announced).maintenance)
     }
     // The floor's notice may end first, under the present parameters.
     guard floorNoticeEnd ?? .max < riskNoticeEnd ?? .max else { return highest }
-    return max(highest ?? 0, requirement(number, .announced).maintenance)
+    return max(highest ?? 0, portfolios.requirement(number, .announced).maintenance)
   }
 
   /// At the start of a block that is not waiting, after governance.
   mutating func advanceMarginNotice() {
     let known = tables.marginNotice[SingletonKey()]
     guard known?.isOver != true, rules.marginsBetweenScenarios else { return }
-    var isOver = live.margin.stage == .inForce || Mutant.has(.marginNoticeSkipped)
+    var isOver = marks.stage == .inForce || Mutant.has(.marginNoticeSkipped)
     if let end = floorNoticeEnd { isOver = end <= totals.timestamp }
     guard isOver || known == nil else { return }
     let record = MarginNoticeRecord(began: known?.began ?? totals.timestamp, isOver: isOver)
     tables.marginNotice.put(record, for: SingletonKey())
-    refreshMarginStage()
+    refreshRates()
   }
 
   /// A chain that is founded with the floor needs no notice. It gets its record in block 1 (VER-7).
-  mutating func refreshMarginStage() {
-    if let record = tables.marginNotice[SingletonKey()] { return live.margin.enter(record.isOver ? .inForce : .notice) }
-    let isFounded = rules.marginsBetweenScenarios && tables.governance.protocolState.versionRecord?.since == 0
-    live.margin.enter(isFounded ? .inForce : .scenarios)
+  var marginStage: MarginStage {
+    if let record = tables.marginNotice[SingletonKey()] { return record.isOver ? .inForce : .notice }
+    return rules.marginsBetweenScenarios && tables.governance.protocolState.versionRecord?.since == 0
+      ? .inForce : .scenarios
   }
 }

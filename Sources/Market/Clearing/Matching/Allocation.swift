@@ -50,14 +50,14 @@ extension ClearingHouse {
   mutating func matchInShares(_ taker: inout Taker) {
     var inVain = 0
     let band = terms.trading.hasBand ? tradeBand(taker.instrument) : nil
-    let step = tables.instruments.read(slot: live.instruments[Int(taker.instrument)].slot) { $0.lot }
+    let step = record(of: taker.instrument).lot
     while taker.remaining > 0, !taker.stopped, inVain < Limits.maxVainShares, let (price, makers) = bestLevel(taker) {
       guard taker.side == .buy ? price <= taker.price : price >= taker.price else { return }
       if let band, !band.contains(price) { return }
       let before = taker.fills
       let shares = Allocation(taker.remaining, over: makers.map(\.shown), rules: terms.trading, step: step)
       for (var maker, lots) in zip(makers, shares.lots) where lots > 0 && taker.remaining > 0 && !taker.stopped {
-        guard taker.fills < Limits.maxFillsPerOrder, hasRoom(taker.account), houseHasRoom() else {
+        guard taker.fills < Limits.maxFillsPerOrder, portfolios.hasRoom(taker.account), houseHasRoom() else {
           taker.stopReason = .limit
           return
         }
@@ -72,9 +72,9 @@ extension ClearingHouse {
 
   /// The best price of the other side, with the orders there that can take part, the first in time first.
   private func bestLevel(_ taker: Taker) -> (Price, [BookOrder])? {
-    let instrument = Int(taker.instrument)
-    let side = taker.side == .buy ? live.instruments[instrument].asks : live.instruments[instrument].bids
-    return side.levels.last.map { ($0.price, Array($0.orders[$0.start...].prefix(Limits.maxFillsPerOrder))) }
+    orderBooks[taker.instrument, taker.side.opposite].levels.last.map {
+      ($0.price, Array($0.queue.prefix(Limits.maxFillsPerOrder)))
+    }
   }
 }
 

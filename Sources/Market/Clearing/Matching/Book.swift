@@ -16,8 +16,8 @@ struct BookLevel: Sendable {
   /// Without what icebergs hide.
   fileprivate(set) var shown: Quantity = 0
   /// Orders before this place are gone; they are dropped from the array now and then.
-  private(set) var start = 0
-  fileprivate(set) var orders: [BookOrder]
+  fileprivate private(set) var start = 0
+  fileprivate var orders: [BookOrder]
   /// No order here has a higher priority. It saves a new order the cache miss of reading the last one.
   private var highestPriority: UInt64 = 0
 
@@ -29,7 +29,7 @@ struct BookLevel: Sendable {
   }
 
   var isEmpty: Bool { start == orders.count }
-  var count: Int { orders.count - start }
+  var queue: ArraySlice<BookOrder> { orders[start...] }
 
   /// Place of the first order with at least this priority.
   func place(of priority: UInt64) -> Int {
@@ -102,13 +102,21 @@ struct BookSide: Sendable {
   let side: Side
   private(set) var levels: [BookLevel] = []
   private(set) var orders = 0
-  private var hasGaps = false
+  /// Removals since `OrderBooks.beginRemovals`.
+  var removals: Int = 0
   /// Memory of levels that are gone, for new ones: prices come and go all the time.
   private var spare: [[BookOrder]] = []
 
   init(_ side: Side) { self.side = side }
 
   var best: Price? { levels.last?.price }
+
+  /// The first order at the best price.
+  var head: (price: Price, order: BookOrder)? { bestOrder(after: 0).map { (levels[levels.count - 1].price, $0) } }
+
+  func wouldBeLast(_ order: OrderRecord) -> Bool {
+    level(at: order.price).flatMap { levels[$0].orders.last?.priority } ?? 0 < order.priority
+  }
 
   /// Of the orders at the best price the one that comes after so many others.
   @inline(__always)
@@ -139,14 +147,7 @@ struct BookSide: Sendable {
 
   /// Place of the first level that is at least as good as `price`.
   func place(of price: Price) -> Int {
-    var (first, count) = (0, levels.count)
-    while count > 0 {
-      let half = count / 2
-      let other = levels[first + half].price
-      let isWorse = (side == .buy) == (other < price) && other != price
-      (first, count) = isWorse ? (first + half + 1, count - half - 1) : (first, half)
-    }
-    return first
+    levels.partitionPoint { (side == .buy) == ($0.price < price) && $0.price != price }
   }
 
   func level(at price: Price) -> Int? {
@@ -186,13 +187,10 @@ struct BookSide: Sendable {
     guard let place = level(at: price) else { return 0 }
     levels[place].leaveGap(priority: priority)
     orders -= 1
-    hasGaps = true
     return levels[place].shown
   }
 
   mutating func closeGaps() {
-    guard hasGaps else { return }
-    hasGaps = false
     for place in levels.indices { levels[place].closeGaps() }
     levels.removeAll { $0.isEmpty }
   }
@@ -215,7 +213,7 @@ struct BookSide: Sendable {
     var least: (id: OrderID, price: Price, lots: Quantity)?
     var left = count
     for level in levels {
-      for order in level.orders[level.start...].reversed() {
+      for order in level.queue.reversed() {
         guard left > 0 else { break }
         left -= 1
         if least.map({ order.remaining < $0.lots }) ?? true { least = (order.id, level.price, order.remaining) }

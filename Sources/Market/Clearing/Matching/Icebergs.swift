@@ -38,11 +38,12 @@ extension ClearingHouse {
     next.remaining = remaining
     next.priority = totals.nextOrder
     totals.nextOrder &+= 1
-    unindexOrder(id, record, at: numbers)
+    portfolios.reserve(remaining, for: id, next, at: numbers, isRequeued: true)
+    orderBooks.remove(record, from: numbers.instrument)
     let shown = min(iceberg.display, remaining)
     tables.icebergs.update(OrderKey(id)) { $0.shown = shown }
     tables.orders.put(next, for: OrderKey(id))
-    return BookEvent(id, next, shown: shown, level: indexOrder(id, next, at: numbers))
+    return BookEvent(id, next, shown: shown, level: orderBooks.insert(id, next, shown: shown, at: numbers))
   }
 
   /// Made smaller without a trade: what is hidden goes first.

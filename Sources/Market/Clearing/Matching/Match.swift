@@ -7,8 +7,8 @@ import Primitives
 /// An order on its way through the book.
 struct Taker {
   let id: OrderID
-  let account: Int32
-  let instrument: Int32
+  let account: AccountIndex
+  let instrument: InstrumentIndex
   let side: Side
   let price: Price
   let selfTrade: SelfTradePrevention
@@ -36,7 +36,7 @@ struct Taker {
     }
   }
 
-  init(_ order: PlaceOrder, id: OrderID, account: Int32, instrument: Int32, priority: UInt64) {
+  init(_ order: PlaceOrder, id: OrderID, account: AccountIndex, instrument: InstrumentIndex, priority: UInt64) {
     self.id = id
     self.priority = priority
     self.account = account
@@ -59,7 +59,7 @@ extension ClearingHouse {
         taker.isBarred = true
         return
       }
-      guard taker.fills < Limits.maxFillsPerOrder, hasRoom(taker.account), houseHasRoom() else {
+      guard taker.fills < Limits.maxFillsPerOrder, portfolios.hasRoom(taker.account), houseHasRoom() else {
         taker.stopReason = .limit
         return
       }
@@ -70,31 +70,18 @@ extension ClearingHouse {
 
   /// Whether the other side has a price that the order takes. Most orders are away from it: their cost is this price.
   private func reachesBest(_ taker: Taker) -> Bool {
-    let place = Int(taker.instrument)
-    return taker.side == .buy
-      ? live.instruments[place].asks.crosses(taker.price) : live.instruments[place].bids.crosses(taker.price)
+    orderBooks[taker.instrument, taker.side.opposite].crosses(taker.price)
   }
 
   func bestOpposite(_ taker: Taker) -> (Price, BookOrder)? {
-    let place = Int(taker.instrument)
-    if taker.side == .buy {
-      let level = live.instruments[place].asks.levels.count - 1
-      guard level >= 0 else { return nil }
-      let last = live.instruments[place].asks.levels[level].orders.count - 1
-      let start = Mutant.has(.lastComeFirstServed) ? last : live.instruments[place].asks.levels[level].start
-      return (
-        live.instruments[place].asks.levels[level].price, live.instruments[place].asks.levels[level].orders[start]
-      )
+    if Mutant.has(.lastComeFirstServed), taker.side == .buy, let level = orderBooks[taker.instrument, .sell].levels.last
+    {
+      return level.queue.last.map { (level.price, $0) }
     }
-    let level = live.instruments[place].bids.levels.count - 1
-    guard level >= 0 else { return nil }
-    let start = live.instruments[place].bids.levels[level].start
-    return (live.instruments[place].bids.levels[level].price, live.instruments[place].bids.levels[level].orders[start])
+    return orderBooks[taker.instrument, taker.side.opposite].head
   }
 
-  func houseHasRoom() -> Bool {
-    hasRoom(number(of: .variation)) && hasRoom(number(of: .fees))
-  }
+  func houseHasRoom() -> Bool { portfolios.hasRoom(.variation) && portfolios.hasRoom(.fees) }
 
   /// Rule 13: by the arriving order's choice. `most`: lots that would have traded at most.
   mutating func preventSelfTrade(
@@ -111,7 +98,7 @@ extension ClearingHouse {
   /// Tells of an order that is gone. Those of the owner's other accounts are not for this receipt: the key that signs it may
   /// know of one account alone.
   mutating func tell(_ taker: Taker, _ id: OrderID, _ record: OrderRecord) {
-    guard prevented.count < Limits.maxFillsPerOrder, record.account == live.accounts[Int(taker.account)].id
+    guard prevented.count < Limits.maxFillsPerOrder, record.account == portfolios[taker.account].id
     else { return }
     prevented.append(
       OrderOutcome(
@@ -143,7 +130,7 @@ extension ClearingHouse {
 
   /// How many of the lots a resting order may trade at the price. One that may trade none has left the book.
   mutating func tradable(
-    _ maker: BookOrder, _ record: OrderRecord, _ instrument: Int32, lots most: Quantity, price: Price
+    _ maker: BookOrder, _ record: OrderRecord, _ instrument: InstrumentIndex, lots most: Quantity, price: Price
   ) -> Quantity {
     var lots = most
     if record.reduceOnly {
@@ -161,8 +148,8 @@ extension ClearingHouse {
       }
     }
     // INV-9: also the maker's margin must hold, at the prices of now.
-    guard hasRoom(maker.account),
-      isCovered(maker.account) || improves(maker.account, record, instrument, lots, price)
+    guard portfolios.hasRoom(maker.account),
+      portfolios.isCovered(maker.account) || improves(maker.account, record, instrument, lots, price)
     else {
       cancelOrder(maker.id, record, .margin)
       return 0
@@ -170,16 +157,16 @@ extension ClearingHouse {
     return lots
   }
 
-  func reducible(_ record: OrderRecord, _ account: Int32, _ instrument: Int32) -> Quantity {
-    max(0, 0 - record.side.sign * heldLots(account, instrument))
+  func reducible(_ record: OrderRecord, _ account: AccountIndex, _ instrument: InstrumentIndex) -> Quantity {
+    max(0, 0 - record.side.sign * portfolios.held(account, instrument))
   }
 
   /// Whether a fill makes the position smaller, or restores a hedge (DEFAULT-7), and leaves the account no worse.
   private mutating func improves(
-    _ account: Int32, _ record: OrderRecord, _ instrument: Int32, _ lots: Quantity, _ price: Price
+    _ account: AccountIndex, _ record: OrderRecord, _ instrument: InstrumentIndex, _ lots: Quantity, _ price: Price
   ) -> Bool {
     let hypothesis = Hypothesis(
-      instrument: Int(instrument), lots: record.side.sign * lots, price: price, fills: true, wasResting: true)
+      instrument: instrument, lots: record.side.sign * lots, price: price, fills: true, wasResting: true)
     guard reducible(record, account, instrument) >= lots || restoresHedge(account, hypothesis) else { return false }
     return mayReduce(account, hypothesis)
   }
@@ -201,7 +188,7 @@ extension ClearingHouse {
   }
 
   mutating func takeFromBook(
-    _ maker: BookOrder, _ record: OrderRecord, _ lots: Quantity, instrument: Int32, isAuction: Bool = false
+    _ maker: BookOrder, _ record: OrderRecord, _ lots: Quantity, instrument: InstrumentIndex, isAuction: Bool = false
   ) {
     let id = maker.id
     let numbers = (maker.account, instrument)

@@ -5,14 +5,14 @@ import Primitives
 
 /// One trade between two accounts; the house stands between them.
 struct Deal {
-  var instrument: Int32
+  var instrument: InstrumentIndex
   var price: Price
   var lots: Quantity
   /// Of two resting orders the younger one counts as the taker.
   var takerSide: Side
-  var taker: Int32
+  var taker: AccountIndex
   var takerOrder: OrderID
-  var maker: Int32
+  var maker: AccountIndex
   var makerOrder: OrderID
   /// Nobody takes in an auction: both pay the maker's fee.
   var isAuction: Bool
@@ -26,22 +26,17 @@ extension ClearingHouse {
   /// Moves premium, positions and fees, and records the trade. The caller has checked both margins (INV-9), and emits
   /// what is returned.
   mutating func novate(_ deal: Deal) -> TradeEvent {
-    let instrument = Int(deal.instrument)
-    let (kind, underlying) = (live.instruments[instrument].kind, live.instruments[instrument].underlying)
+    let instrument = deal.instrument
+    let (kind, underlying) = (marks[instrument].kind, marks[instrument].underlying)
     let premium = deal.premium
     let rates = feeRates(taker: deal.taker, maker: deal.maker, isAuction: deal.isAuction)
     let fees = self.fees(kind, underlying, lots: deal.lots, premium: premium, rates: rates)
     countTurnover(deal)
-    if kind.isOption {
-      let (buyer, seller) = deal.takerSide == .buy ? (deal.taker, deal.maker) : (deal.maker, deal.taker)
-      move(premium, from: buyer, to: seller)
-    }
-    let lots = deal.takerSide.sign * deal.lots
-    let interest =
-      changePosition(deal.taker, deal.instrument, lots: lots, premium: premium, kind)
-      + changePosition(deal.maker, deal.instrument, lots: -lots, premium: premium, kind)
-    move(fees.taker, from: deal.taker, to: SystemAccount.fees)
-    move(fees.maker, from: deal.maker, to: SystemAccount.fees)
+    // A negotiated trade has no orders.
+    let interest = trade(
+      deal.takerSide.sign * deal.lots, of: instrument, premium: premium,
+      cash: kind.isOption ? deal.takerSide.sign * premium : 0,
+      (deal.taker, fees.taker, isResting: deal.isAuction), (deal.maker, fees.maker, isResting: deal.makerOrder != 0))
     return recordTrade(deal, fees, openInterest: interest)
   }
 
@@ -49,7 +44,7 @@ extension ClearingHouse {
   func fees(
     _ kind: InstrumentKind, _ underlying: Int, lots: Quantity, premium: Amount, rates: FeeRates
   ) -> (taker: Amount, maker: Amount) {
-    let index = live.index[underlying]
+    let index = marks.rates[underlying].price
     let limit = kind.isOption ? Int128(premium) * Int128(terms.fees.premiumCap) / 1_000_000 : Int128(Int64.max)
     let base = Int128(index) * Int128(lots)
     return (Self.fee(base, rates.taker, limit), Self.fee(base, rates.maker, limit))
@@ -60,31 +55,49 @@ extension ClearingHouse {
     return Int64(clamping: max(-limit, min(limit, (base * Int128(rate) + residue) / 1_000_000_000)))
   }
 
-  /// Novation: a contract with the clearing house is added, or an opposite one closed. Closing a future pays what it has
-  /// gained since it was opened. Returns the change of the lots held long.
-  mutating func changePosition(
-    _ account: Int32, _ instrument: Int32, lots: Quantity, premium: Amount, _ kind: InstrumentKind
+  /// `Portfolios.trade`, with its events. Returns the change of the open interest.
+  private mutating func trade(
+    _ lots: Quantity, of number: InstrumentIndex, premium: Amount, cash: Amount, _ first: Portfolios.Party,
+    _ second: Portfolios.Party
   ) -> Quantity {
-    let place = holdingPlace(account, instrument)
-    let (quantity, entry) = (live.holdings[place].quantity, live.holdings[place].entry)
-    let paid = lots > 0 ? premium : -premium
-    let closing = quantity.signum() * lots.signum() < 0 ? min(quantity.magnitude, lots.magnitude) : 0
-    // Share of the old entry value that is closed, and of this trade's value that closes it; the division's residue
-    // stays with what remains open.
-    let oldPart = closing == 0 ? 0 : Int64(Int128(entry) * Int128(closing) / Int128(quantity.magnitude))
-    let newPart = closing == 0 ? 0 : Int64(Int128(paid) * Int128(closing) / Int128(lots.magnitude))
-    setPosition(at: place, quantity: quantity + lots, entry: entry - oldPart + (paid - newPart))
-    if kind == .future, closing > 0, !Mutant.has(.futureGainUnpaid) {
-      // Long: entry is positive, `newPart` negative; what comes in beyond what went out is the gain.
-      let gain = -(oldPart + newPart)
-      move(gain, from: SystemAccount.variation, to: account)
-      if gain != 0 {
-        emit(
-          .gainPaid(
-            account: live.accounts[Int(account)].id, instrument: live.instruments[Int(instrument)].id, amount: gain))
-      }
-    }
-    return max(0, quantity + lots) - max(0, quantity)
+    let (interest, gains) = portfolios.trade(lots, of: number, premium: premium, cash: cash, first, second)
+    let id = marks[number].id
+    if gains.0 != 0 { emit(.gainPaid(account: portfolios[first.account].id, instrument: id, amount: gains.0)) }
+    if gains.1 != 0 { emit(.gainPaid(account: portfolios[second.account].id, instrument: id, amount: gains.1)) }
+    return interest
+  }
+
+  /// `lots` of a position go from one account to another at the mark, without a fee. False if a balance has no room.
+  /// `keepsEntry` (P1): their entry value goes along, and the taker pays what futures have gained since, in the place of the
+  /// house.
+  mutating func exchange(
+    _ number: InstrumentIndex, lots: Quantity, from giver: AccountIndex, to taker: AccountIndex,
+    keepsEntry: Bool = false
+  ) -> Bool {
+    guard lots > 0, let held = portfolios.holding(giver, number), held.quantity != 0 else { return true }
+    guard portfolios.hasRoom(giver), portfolios.hasRoom(taker), portfolios.hasRoom(.variation) else { return false }
+    let sign = held.quantity.signum()
+    let mark = marks[number].mark ?? 0
+    let worth = sign * mark * lots
+    let entry = keepsEntry ? Int64(Int128(held.entry) * Int128(lots) / Int128(held.quantity.magnitude)) : worth
+    exchange(number, signedLots: sign * lots, entry: entry, from: giver, to: taker)
+    return true
+  }
+
+  /// The taker gets `lots` with this entry value, and pays for them at the mark. The caller has checked the room.
+  mutating func exchange(
+    _ number: InstrumentIndex, signedLots lots: Quantity, entry: Amount, from giver: AccountIndex,
+    to taker: AccountIndex
+  ) {
+    let (instrument, mark) = (marks[number], marks[number].mark ?? 0)
+    let paid = instrument.kind.isOption ? mark * lots : mark * lots - entry
+    let interest = trade(
+      -lots, of: number, premium: lots.signum() * entry, cash: -paid, (giver, 0, false), (taker, 0, false))
+    tables.instruments.update(slot: instrument.slot) { $0.openInterest &+= interest }
+    emit(
+      .positionMoved(
+        from: portfolios[giver].id, to: portfolios[taker].id, instrument: instrument.id, quantity: lots,
+        price: mark * Limits.pricePerLot, entry: entry))
   }
 
   private mutating func recordTrade(
@@ -94,29 +107,20 @@ extension ClearingHouse {
     totals.nextTrade &+= 1
     totals.volume &+= UInt64(deal.lots)
     totals.turnover &+= UInt64(deal.premium / 1_000_000)
-    let place = Int(deal.instrument)
-    tables.instruments.update(slot: live.instruments[place].slot) {
+    let place = deal.instrument
+    tables.instruments.update(slot: marks[place].slot) {
       $0.openInterest &+= Mutant.has(.openInterestOneSided) ? abs(openInterest) : openInterest
       $0.volume &+= deal.lots
       $0.lastPrice = deal.price
     }
-    keepTrade(deal, trade)
+    let view = TradeView(
+      trade: trade, height: block.height, timestamp: block.time, instrument: marks[place].id, price: deal.price,
+      quantity: deal.lots, takerSide: deal.takerSide, combo: deal.combo)
+    orderBooks.keep(view, of: place)
     return TradeEvent(
-      trade: trade, instrument: live.instruments[place].id, price: deal.price, quantity: deal.lots,
-      takerSide: deal.takerSide, taker: live.accounts[Int(deal.taker)].id, maker: live.accounts[Int(deal.maker)].id,
+      trade: trade, instrument: marks[place].id, price: deal.price, quantity: deal.lots,
+      takerSide: deal.takerSide, taker: portfolios[deal.taker].id, maker: portfolios[deal.maker].id,
       takerOrder: deal.takerOrder, makerOrder: deal.makerOrder, takerFee: fees.taker, makerFee: fees.maker)
   }
 
-  private mutating func keepTrade(_ deal: Deal, _ trade: UInt64) {
-    let place = Int(deal.instrument)
-    let view = TradeView(
-      trade: trade, height: block.height, timestamp: block.time, instrument: live.instruments[place].id,
-      price: deal.price, quantity: deal.lots, takerSide: deal.takerSide, combo: deal.combo)
-    // Twice the kept number at most, so that dropping old ones costs little for each trade.
-    if live.instruments[place].trades.count >= 2 * Limits.maxTradesKept {
-      live.instruments[place].trades.removeFirst(Limits.maxTradesKept)
-    }
-    live.instruments[place].trades.append(view)
-    live.note(.traded(instrument: deal.instrument))
-  }
 }

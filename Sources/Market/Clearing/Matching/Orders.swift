@@ -7,13 +7,9 @@ extension ClearingHouse {
   // MARK: Place
 
   @discardableResult mutating func place(
-    _ order: PlaceOrder, at place: UInt16, account: Int32
+    _ order: PlaceOrder, at place: UInt16, account: AccountIndex
   ) throws(Rejection) -> Taker {
-    if let client = order.clientID {
-      guard live.clients[AccountNumberAndClient(account: account, client: client)] == nil else {
-        throw Rejection(.duplicateClientId)
-      }
-    }
+    try checkClientID(of: order, account)
     let id = totals.nextOrder
     guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
     let point = order.timeInForce == .fok ? savepoint() : nil
@@ -22,16 +18,20 @@ extension ClearingHouse {
       takeBack(to: point, of: account)
       throw Rejection(.cannotFill)
     }
-    if let client = order.clientID { useClientID(client, order: id, account: account) }
+    if let client = order.clientID { live.commands.use(.order(client, id), by: account) }
     report(order, taker, at: place)
     return taker
   }
 
+  func checkClientID(of order: PlaceOrder, _ account: AccountIndex) throws(Rejection) {
+    if let client = order.clientID, number(of: .client(client), account) != nil { throw Rejection(.duplicateClientId) }
+  }
+
   /// Checks an order, matches it, and rests what is left if it may. Nothing has changed when this throws.
   mutating func submit(
-    _ order: PlaceOrder, id: OrderID, account: Int32, placed: Timestamp? = nil
+    _ order: PlaceOrder, id: OrderID, account: AccountIndex, placed: Timestamp? = nil
   ) throws(Rejection) -> Taker {
-    guard let number = live.instrumentNumbers[order.instrument] else { throw Rejection(.unknownInstrument) }
+    guard let number = marks.numbers[order.instrument] else { throw Rejection(.unknownInstrument) }
     return try submit(order, id: id, at: (account, number), placed: placed ?? totals.timestamp)
   }
 
@@ -60,7 +60,7 @@ extension ClearingHouse {
       let reason = taker.stopReason ?? .timeInForce
       emit(
         .orderCancelled(
-          id, account: live.accounts[Int(account)].id, instrument: order.instrument, remaining: taker.remaining, reason)
+          id, account: portfolios[account].id, instrument: order.instrument, remaining: taker.remaining, reason)
       )
     } else {
       rest(order, taker)
@@ -95,9 +95,9 @@ extension ClearingHouse {
 
   /// Rule 11: what does not depend on the risk. Returns the instrument's state. An order that slides has its price afterwards.
   private func check(
-    _ order: inout PlaceOrder, _ account: Int32, _ number: Int32
+    _ order: inout PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex
   ) throws(Rejection) -> InstrumentState {
-    let record = tables.instruments[slot: live.instruments[Int(number)].slot]
+    let record = record(of: number)
     guard record.state.takes(order) else { throw Rejection(.instrumentNotOpen) }
     guard order.price.isMultiple(of: record.tick), order.price.magnitude <= UInt64(Limits.maxPrice),
       order.price > 0 || order.instrument.isCombo
@@ -111,24 +111,24 @@ extension ClearingHouse {
     guard !isOver(order.timeInForce, order.goodTill) else { throw Rejection(.badTime) }
     guard !order.postOnly || record.state == .auction || !crosses(order, number) else { throw Rejection(.wouldCross) }
     guard isWithinLimit(order, number) else { throw Rejection(.outsideBand) }
-    guard live.accounts[Int(account)].openOrders < Limits.maxOpenOrders else { throw Rejection(.limitReached) }
-    try checkCollateralised(order, account, number)
+    guard portfolios[account].openOrders < Limits.maxOpenOrders else { throw Rejection(.limitReached) }
+    try portfolios.checkCollateralised(order, account, number)
     // At the limit what is held can still be traded.
-    let more = order.instrument.isCombo ? live.instruments[Int(number)].combo?.legs.count ?? 0 : 0
+    let more = order.instrument.isCombo ? marks[number].combo?.legs.count ?? 0 : 0
     guard
-      live.accounts[Int(account)].holdings.count + more < Limits.maxPositionsPerAccount
-        || findHolding(account, number) != nil
+      portfolios[account].holdingCount + more < Limits.maxPositionsPerAccount
+        || portfolios.holding(account, number) != nil
     else { throw Rejection(.limitReached) }
     return record.state
   }
 
   /// SPREAD-2: what else holds for a combo's order.
-  private func checkCombo(_ order: PlaceOrder, _ number: Int32) throws(Rejection) {
-    guard areLegsOpen(number), let combo = live.instruments[Int(number)].combo else {
+  private func checkCombo(_ order: PlaceOrder, _ number: InstrumentIndex) throws(Rejection) {
+    guard areLegsOpen(number), let combo = marks[number].combo else {
       throw Rejection(.instrumentNotOpen)
     }
     guard (1...Limits.maxOrderQuantity / combo.weight).contains(order.quantity) else { throw Rejection(.badQuantity) }
-    guard live.instruments[Int(number)].mark == nil || legPrices(number, order.price) != nil else {
+    guard marks[number].mark == nil || legPrices(number, order.price) != nil else {
       throw Rejection(.badPrice)
     }
   }
@@ -136,77 +136,57 @@ extension ClearingHouse {
   /// Rules 19 and 24: age of the prices, margin call, and the margin with the whole order resting (which covers every fill
   /// of it, 2.6).
   private mutating func checkRisk(
-    _ order: PlaceOrder, _ account: Int32, _ number: Int32, reducingOnly: Bool
+    _ order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, reducingOnly: Bool
   ) throws(Rejection) {
-    guard live.instruments[Int(number)].mark != nil, let standing = tradingStanding(of: Int(number)) else {
+    guard marks[number].mark != nil, let standing = priceStanding(of: number) else {
       throw Rejection(.noMark)
     }
-    let reducing = isReducing(order, account, number)
+    let reducing = portfolios.lots(account, number).closable(order.side) >= order.quantity
     let use: PriceUse = reducing ? .reduce : .trade
     guard permits(use, standing) else { throw Rejection(.stalePrice) }
     guard reducing || !order.reduceOnly && !reducingOnly else { throw Rejection(.notReducing) }
-    guard hasRoom(account) else { throw Rejection(.tooLarge) }
+    guard portfolios.hasRoom(account) else { throw Rejection(.tooLarge) }
     if !reducing {
-      let weight = live.instruments[Int(number)].weight
-      guard live.accounts[Int(account)].grossLots + order.quantity * weight <= Limits.maxAccountLots else {
+      let weight = marks[number].weight
+      guard portfolios[account].grossLots + order.quantity * weight <= Limits.maxAccountLots else {
         throw Rejection(.tooLarge)
       }
-      let slot = live.accounts[Int(account)].slot
-      guard !tables.accounts.read(slot: slot, { $0.marginCall }) || restoresHedge(order, account, number) else {
+      guard !portfolios.record(account).marginCall || restoresHedge(order, account, number) else {
         throw Rejection(.marginCall)
       }
     }
     var hypothesis = Hypothesis(
-      instrument: Int(number), lots: order.side.sign * order.quantity, price: order.price, fills: false)
-    if !live.instruments[Int(number)].isDegraded, isClearlyCovered(account, with: hypothesis) {
-      return noteCovered(account)
-    }
+      instrument: number, lots: order.side.sign * order.quantity, price: order.price, fills: false)
+    if !marks[number].isDegraded, portfolios.isClearlyCovered(account, with: hypothesis) { return }
     let requirement =
-      live.instruments[Int(number)].isDegraded
-      ? requirement(account, with: hypothesis) : sufficientRequirement(account, with: hypothesis)
+      marks[number].isDegraded
+      ? portfolios.requirement(account, with: hypothesis) : portfolios.sufficientRequirement(account, with: hypothesis)
     if requirement.excess >= 0 {
-      guard reducing || hasReserve(requirement, Int(number), account) else { throw Rejection(.degradedSurface) }
+      guard reducing || hasReserve(requirement, number, account) else { throw Rejection(.degradedSurface) }
       if requirement.free < 0, !reducing, !transaction.repricesRestingOrders, increasesRisk(hypothesis, of: account) {
         throw Rejection(.insufficientMargin)
       }
-      return noteCovered(account)
+      return
     }
     if Mutant.has(.marginUnchecked) { return }
     guard reducing || restoresHedge(order, account, number) else { throw Rejection(.insufficientMargin) }
     // While such an order rests its worst case may be above the equity: every fill is looked at by itself.
-    live.accounts[Int(account)].coveredEpoch = 0
     hypothesis.fills = true
     guard mayReduce(account, hypothesis) else { throw Rejection(.insufficientMargin) }
   }
 
-  private mutating func restoresHedge(_ order: PlaceOrder, _ account: Int32, _ number: Int32) -> Bool {
+  private mutating func restoresHedge(_ order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex) -> Bool {
     let lots = order.side.sign * order.quantity
-    return restoresHedge(account, Hypothesis(instrument: Int(number), lots: lots, price: order.price, fills: true))
-  }
-
-  /// Whether the order, with those resting before it, can only make the position smaller.
-  private func isReducing(_ order: PlaceOrder, _ account: Int32, _ number: Int32) -> Bool {
-    closable(order.side, account, number) >= order.quantity
-  }
-
-  /// Lots of a position that orders of this side could still close, beside those that rest; negative if these are more.
-  func closable(_ side: Side, _ account: Int32, _ number: Int32) -> Quantity {
-    guard let place = findHolding(account, number) else { return 0 }
-    return side == .buy
-      ? -live.holdings[place].quantity - live.holdings[place].buyLots
-      : live.holdings[place].quantity - live.holdings[place].sellLots
+    return restoresHedge(account, Hypothesis(instrument: number, lots: lots, price: order.price, fills: true))
   }
 
   /// Rule 29: a full side has a place for a better price. Of its worst orders the smallest makes room, so that what is in
   /// the book is not pushed out by dust.
   private mutating func makeRoom(for taker: Taker) -> Bool {
-    let number = Int(taker.instrument)
-    let orders = taker.side == .buy ? live.instruments[number].bids.orders : live.instruments[number].asks.orders
-    guard orders >= Limits.bookOrders(besides: tables.orders.count) else { return true }
-    let least =
-      taker.side == .buy
-      ? live.instruments[number].bids.least(ofWorst: Limits.worstBookOrders)
-      : live.instruments[number].asks.least(ofWorst: Limits.worstBookOrders)
+    guard orderBooks[taker.instrument, taker.side].orders >= Limits.bookOrders(besides: tables.orders.count) else {
+      return true
+    }
+    let least = orderBooks[taker.instrument, taker.side].least(ofWorst: Limits.worstBookOrders)
     guard let least, taker.side == .buy ? taker.price > least.price : taker.price < least.price,
       let record = tables.orders[OrderKey(least.id)], mayPushOut(record, taker)
     else { return false }
@@ -218,14 +198,13 @@ extension ClearingHouse {
   /// that is large.
   private func mayPushOut(_ order: OrderRecord, _ taker: Taker) -> Bool {
     guard taker.remaining < order.remaining else { return true }
-    guard let account = accountNumber(order.account) else { return false }
-    let own = holding(taker.account, taker.instrument)?.orders.count ?? 0
-    return own < holding(account, taker.instrument)?.orders.count ?? 0
+    guard let account = portfolios.find(order.account) else { return false }
+    return portfolios.orders(taker.account, taker.instrument).count < portfolios.orders(account, taker.instrument).count
   }
 
   /// Puts what is left of an order into the book.
   private mutating func rest(_ order: PlaceOrder, _ taker: Taker) {
-    let id = live.accounts[Int(taker.account)].id
+    let id = portfolios[taker.account].id
     var record = OrderRecord(order, account: id, priority: taker.priority, placed: taker.placed)
     record.remaining = taker.remaining
     record.quantity &-= taker.decremented
@@ -234,6 +213,7 @@ extension ClearingHouse {
       tables.icebergs.put(IcebergRecord(display: order.display, shown: order.display), for: OrderKey(taker.id))
     }
     if order.instrument.isCombo { tables.combos.update(order.instrument) { $0.used = totals.timestamp } }
+    live.ends.insert(taker.id, record.timeInForce, record.goodTill)
     let level = indexOrder(taker.id, record, at: (taker.account, taker.instrument))
     emit(.book(BookEvent(taker.id, record, shown: shownLots(taker.id, of: taker.remaining), level: level)))
   }
@@ -242,14 +222,14 @@ extension ClearingHouse {
 
   /// Rule 14: a smaller quantity at the same price keeps its place; anything else is a cancel and a new order under the
   /// same number, both or neither.
-  mutating func amend(_ amend: AmendOrder, at place: UInt16, account: Int32) throws(Rejection) {
+  mutating func amend(_ amend: AmendOrder, at place: UInt16, account: AccountIndex) throws(Rejection) {
     guard let id = number(of: amend.order, account), let record = tables.orders[OrderKey(id)],
-      record.account == live.accounts[Int(account)].id
+      record.account == portfolios[account].id
     else { throw Rejection(.unknownOrder) }
     var amend = amend
     if amend.quantity == 0 { amend.quantity = record.remaining }
-    guard let number = live.instrumentNumbers[record.instrument] else { throw Rejection(.unknownInstrument) }
-    let (state, lot) = tables.instruments.read(slot: live.instruments[Int(number)].slot) { ($0.state, $0.lot) }
+    guard let number = marks.numbers[record.instrument] else { throw Rejection(.unknownInstrument) }
+    let (state, lot) = (self.record(of: number).state, self.record(of: number).lot)
     guard state.takesOrders else { throw Rejection(.instrumentNotOpen) }
     guard amend.quantity > 0, amend.quantity <= Limits.maxOrderQuantity, amend.quantity.isMultiple(of: lot)
     else { throw Rejection(.badQuantity) }
@@ -291,8 +271,6 @@ extension ClearingHouse {
       indexOrder(id, record, at: numbers)
       block.events.removeLast(block.events.count - events)
       totals.nextEvent = next
-      // Found covered perhaps without the old order.
-      live.accounts[Int(numbers.account)].coveredEpoch = 0
       throw error
     }
   }
@@ -318,17 +296,17 @@ extension ClearingHouse {
   }
 
   /// An open order, or a trigger that has not fired.
-  func find(_ reference: OrderReference, _ account: Int32) throws(Rejection) -> OrderID {
-    guard let id = number(of: reference, account), owner(of: id) == live.accounts[Int(account)].id else {
+  func find(_ reference: OrderReference, _ account: AccountIndex) throws(Rejection) -> OrderID {
+    guard let id = number(of: reference, account), owner(of: id) == portfolios[account].id else {
       throw Rejection(.unknownOrder)
     }
     return id
   }
 
-  private func number(of reference: OrderReference, _ account: Int32) -> OrderID? {
+  private func number(of reference: OrderReference, _ account: AccountIndex) -> OrderID? {
     switch reference {
     case .order(let number): number
-    case .client(let client): live.clients[AccountNumberAndClient(account: account, client: client)]
+    case .client(let client): live.commands.orders[AccountWord(account, client)]
     }
   }
 
@@ -340,7 +318,7 @@ extension ClearingHouse {
   // MARK: Cancel
 
   /// Cancels are never charged and never refused for the state of the market; several go in the order of their numbers.
-  mutating func cancel(_ selector: CancelSelector, at place: UInt16, account: Int32) throws(Rejection) {
+  mutating func cancel(_ selector: CancelSelector, at place: UInt16, account: AccountIndex) throws(Rejection) {
     var ids: [OrderID] = []
     let looks = looks(selector, account)
     guard transaction.spendLooks(looks) else { throw Rejection(.limitReached) }
@@ -349,48 +327,45 @@ extension ClearingHouse {
     case .order(let id): return cancel(try find(.order(id), account), at: place)
     case .client(let id): return cancel(try find(.client(id), account), at: place)
     case .instrument(let id):
-      guard let number = live.instrumentNumbers[id] else { throw Rejection(.unknownInstrument) }
-      ids = holding(account, number)?.orders ?? []
-    case .underlying(let underlying): ids = openOrders(account) { $0.underlying == Int(underlying) }
-    case .all: ids = openOrders(account) { _ in true }
+      guard let number = marks.numbers[id] else { throw Rejection(.unknownInstrument) }
+      ids = portfolios.orders(account, number).ids
+    case .underlying(let underlying):
+      ids = portfolios.orders(of: account) { $0.underlying == underlying }.flatMap(\.ids)
+    case .all: ids = portfolios.orders(of: account).flatMap(\.ids)
     case .expiry(let underlying, let expiry):
-      ids = openOrders(account) { $0.id.underlying == underlying && $0.id.expiry == expiry }
-    case .side(let side): ids = openOrders(account, side)
-    case .label(let label): ids = Array(live.labels[AccountNumberAndLabel(account: account, label: label)] ?? [])
-    case .quotes:
-      for holding in live.accounts[Int(account)].holdings {
-        let (bid, ask) = (live.holdings[Int(holding)].bidQuote, live.holdings[Int(holding)].askQuote)
-        for id in [bid, ask] where id != 0 { ids.append(id) }
-      }
+      ids = portfolios.orders(of: account) { $0.underlying == underlying && $0.expiry == expiry }.flatMap(\.ids)
+    case .side(let side): ids = portfolios.orders(of: account).flatMap { $0.ids(on: side) }
+    case .label(let label): ids = portfolios.orders(of: account, labelled: label)
+    case .quotes: ids = portfolios.orders(of: account).flatMap(\.quotes)
     case .triggers: break
     }
     ids.append(contentsOf: triggers(of: account, selector))
     ids.sort()
-    if ids.count >= Limits.manyOrders { live.gaps = Gaps(least: Limits.manyOrders) }
+    orderBooks.beginRemovals()
     for id in ids { cancel(id, at: place) }
-    closeGaps()
+    orderBooks.endRemovals()
   }
 
-  /// Those that are still there, in the order of their numbers. `isBook`: all of a book, not of an account.
-  mutating func cancelOrders(_ ids: [OrderID], isBook: Bool, _ reason: CancelReason) {
-    if ids.count >= Limits.manyOrders { live.gaps = Gaps(least: isBook ? 0 : Limits.manyOrders) }
+  /// Those that are still there, in the order of their numbers.
+  mutating func cancelOrders(_ ids: [OrderID], _ reason: CancelReason) {
+    orderBooks.beginRemovals()
     for id in ids.sorted() {
       if let record = tables.orders[OrderKey(id)] { cancelOrder(id, record, reason) }
     }
-    closeGaps()
+    orderBooks.endRemovals()
   }
 
   /// How many things a cancel goes through to find what it names.
-  private func looks(_ selector: CancelSelector, _ account: Int32) -> Int {
-    let triggers = live.triggerPlaces.count(owner(account))
+  private func looks(_ selector: CancelSelector, _ account: AccountIndex) -> Int {
+    let triggers = live.triggerPlaces.count(portfolios[account].owner)
     return switch selector {
     case .order, .client: 0
     case .instrument, .triggers, .label: 1 + triggers
-    case .underlying, .all, .expiry, .quotes: 1 + triggers + live.accounts[Int(account)].holdings.count
+    case .underlying, .all, .expiry, .quotes: 1 + triggers + portfolios[account].holdingCount
     // Where there are some of the side, the others are looked at as well.
     case .side(let side):
-      live.accounts[Int(account)].holdings.reduce(1 + triggers) { sum, place in
-        sum + 1 + (live.holdings[Int(place)].openLots(side) > 0 ? live.holdings[Int(place)].orders.count : 0)
+      portfolios.orders(of: account).reduce(1 + triggers + portfolios[account].holdingCount) {
+        $0 + ($1.has(side) ? $1.count : 0)
       }
     }
   }
@@ -404,29 +379,6 @@ extension ClearingHouse {
       cancelTrigger(id, record, .requested)
       report(record, id, .cancelled, at: place)
     }
-  }
-
-  /// Orders of an account in the instruments that `matches` picks, in no particular order.
-  func openOrders(_ account: Int32, where matches: (LiveInstrument) -> Bool) -> [OrderID] {
-    var ids: [OrderID] = []
-    for place in live.accounts[Int(account)].holdings {
-      let holding = live.holdings[Int(place)]
-      if !holding.orders.isEmpty, matches(live.instruments[Int(holding.instrument)]) {
-        ids.append(contentsOf: holding.orders)
-      }
-    }
-    return ids
-  }
-
-  /// Those of one side; what has none of it is not looked through.
-  private func openOrders(_ account: Int32, _ side: Side) -> [OrderID] {
-    var ids: [OrderID] = []
-    for place in live.accounts[Int(account)].holdings {
-      let holding = live.holdings[Int(place)]
-      guard holding.openLots(side) > 0 else { continue }
-      ids.append(contentsOf: holding.orders.filter { tables.orders[OrderKey($0)]?.side == side })
-    }
-    return ids
   }
 
   mutating func cancelOrder(_ id: OrderID, _ record: OrderRecord, _ reason: CancelReason) {
@@ -452,10 +404,10 @@ extension ClearingHouse {
 
   /// An order that outlived the memory of its command gives its client id free now.
   mutating func releaseClientID(_ id: OrderID, _ record: OrderRecord) {
-    guard let client = record.clientID, record.placed + Self.commandLifetime < totals.timestamp,
-      let account = accountNumber(record.account)
+    guard let client = record.clientID, record.placed + CommandMemory.lifetime < totals.timestamp,
+      let account = portfolios.find(record.account)
     else { return }
-    forgetClientID(client, of: id, account: account)
+    live.commands.forget(.order(client, id), of: account)
   }
 
   mutating func report(

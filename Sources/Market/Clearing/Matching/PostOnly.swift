@@ -4,27 +4,26 @@ import Primitives
 
 extension ClearingHouse {
   /// What an order of this side would trade at: the best price of the other side and, for a combo, of the legs' books.
-  private func oppositePrice(_ number: Int32, _ side: Side) -> Price? {
-    let instrument = Int(number)
-    let best = side == .buy ? live.instruments[instrument].asks.best : live.instruments[instrument].bids.best
-    guard live.instruments[instrument].id.isCombo, let implied = impliedPrice(number, side) else { return best }
+  private func oppositePrice(_ number: InstrumentIndex, _ side: Side) -> Price? {
+    let best = orderBooks[number, side.opposite].best
+    guard marks[number].id.isCombo, let implied = impliedPrice(number, side) else { return best }
     return best.map { side == .buy ? min($0, implied) : max($0, implied) } ?? implied
   }
 
-  func crosses(_ order: PlaceOrder, _ number: Int32) -> Bool {
+  func crosses(_ order: PlaceOrder, _ number: InstrumentIndex) -> Bool {
     guard let best = oppositePrice(number, order.side) else { return false }
     return order.side == .buy ? best <= order.price : best >= order.price
   }
 
   /// Gives an order that would take the best price at which it does not; where there is none it is left, and refused.
-  func slide(_ order: inout PlaceOrder, _ number: Int32, tick: Price) {
+  func slide(_ order: inout PlaceOrder, _ number: InstrumentIndex, tick: Price) {
     let price = passivePrice(order.price, order.side, number, tick: tick)
     guard price.magnitude <= Limits.maxPrice.magnitude, price > 0 || order.instrument.isCombo else { return }
     order.price = price
   }
 
   /// The price, or the best one on the tick that takes nothing. It may be none that an order can have.
-  func passivePrice(_ price: Price, _ side: Side, _ number: Int32, tick: Price) -> Price {
+  func passivePrice(_ price: Price, _ side: Side, _ number: InstrumentIndex, tick: Price) -> Price {
     guard let best = oppositePrice(number, side) else { return price }
     return side == .buy
       ? min(price, Self.multiple(of: tick, upTo: best - 1)) : max(price, -Self.multiple(of: tick, upTo: -best - 1))

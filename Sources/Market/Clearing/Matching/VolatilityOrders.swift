@@ -11,13 +11,13 @@ extension ClearingHouse {
   static let volatilities: ClosedRange<Int64> = 10_000...20_000_000
 
   /// X1: an order like others, at the price of the volatility.
-  mutating func place(_ wanted: VolatilityOrder, at place: UInt16, account: Int32) throws(Rejection) {
+  mutating func place(_ wanted: VolatilityOrder, at place: UInt16, account: AccountIndex) throws(Rejection) {
     var order = wanted.order
     guard Self.volatilities.contains(wanted.volatility),
       let price = price(order.instrument, order.side, at: wanted.volatility)
     else { throw Rejection(.badPrice) }
     order.price = price
-    let owner = owner(account)
+    let owner = portfolios[account].owner
     let isFull = live.followerPlaces.taken >= Limits.maxVolatilityOrders
     guard openEntries(owner).count < Limits.maxVolatilityOrdersOfOwner,
       !isFull || live.followerPlaces.giver(to: owner) != nil
@@ -30,8 +30,8 @@ extension ClearingHouse {
   }
 
   /// X4.
-  private mutating func dropYoungest(of owner: Int32) {
-    var entries = tables.volatilities[AccountKey(live.accounts[Int(owner)].id)]?.entries ?? []
+  private mutating func dropYoungest(of owner: AccountIndex) {
+    var entries = tables.volatilities[portfolios[owner].key]?.entries ?? []
     guard let last = entries.popLast() else { return }
     if let record = tables.orders[OrderKey(last.order)], record.price == last.price {
       cancelOrder(last.order, record, .limit)
@@ -39,11 +39,10 @@ extension ClearingHouse {
     store(entries, of: owner)
   }
 
-  private mutating func store(_ entries: [VolatilityRecord.Entry], of owner: Int32) {
-    let key = AccountKey(live.accounts[Int(owner)].id)
+  private mutating func store(_ entries: [VolatilityRecord.Entry], of owner: AccountIndex) {
+    let key = portfolios[owner].key
     let change = entries.count - (tables.volatilities[key]?.entries.count ?? 0)
     live.followerPlaces.change(owner, by: change)
-    live.note(.followed(owner: owner, change: change))
     if entries.isEmpty {
       tables.volatilities.remove(key)
     } else {
@@ -52,17 +51,17 @@ extension ClearingHouse {
   }
 
   /// X3: an order that was given another price follows no more, also if it comes back to the old one.
-  mutating func endFollowing(of account: Int32) {
+  mutating func endFollowing(of account: AccountIndex) {
     guard tables.volatilities.count > 0 else { return }
-    let owner = owner(account)
+    let owner = portfolios[account].owner
     let open = openEntries(owner)
-    let known = tables.volatilities[AccountKey(live.accounts[Int(owner)].id)]?.entries.count ?? 0
+    let known = tables.volatilities[portfolios[owner].key]?.entries.count ?? 0
     if open.count < known { store(open, of: owner) }
   }
 
   /// Those whose order is still open at the price that the engine gave it.
-  private func openEntries(_ owner: Int32) -> [VolatilityRecord.Entry] {
-    (tables.volatilities[AccountKey(live.accounts[Int(owner)].id)]?.entries ?? []).filter {
+  private func openEntries(_ owner: AccountIndex) -> [VolatilityRecord.Entry] {
+    (tables.volatilities[portfolios[owner].key]?.entries ?? []).filter {
       tables.orders[OrderKey($0.order)]?.price == $0.price
     }
   }
@@ -73,7 +72,7 @@ extension ClearingHouse {
       let tick = tables.instruments[id]?.tick
     else { return nil }
     let left = max(0, id.expiry - feed.marketTime)
-    let forecast: SettlementForecast? = forecast(of: id)
+    let forecast: SettlementForecast? = marks.numbers[id].flatMap { marks[$0].forecast }
     let horizon: Int64 = forecast?.horizon(remaining: left) ?? left
     let exact = Black76.price(
       kind == .call ? .call : .put, forward: forecast?.price ?? feed.price, strike: id.strike,
@@ -86,25 +85,25 @@ extension ClearingHouse {
     guard tables.volatilities.count > 0 else { return }
     openTransaction()
     transaction.repricesRestingOrders = true
-    let owners = tables.volatilities.sortedKeys().compactMap { accountNumber($0.id) }
-    var open: [(owner: Int32, entry: VolatilityRecord.Entry)] = []
+    let owners = tables.volatilities.sortedKeys().compactMap { portfolios.find($0.id) }
+    var open: [(owner: AccountIndex, entry: VolatilityRecord.Entry)] = []
     for owner in owners { open += openEntries(owner).map { (owner, $0) } }
     open.sort { $0.entry.order < $1.entry.order }
     for place in open.indices { open[place].entry.price = follow(open[place].entry) }
-    var entries: [Int32: [VolatilityRecord.Entry]] = [:]
+    var entries: [AccountIndex: [VolatilityRecord.Entry]] = [:]
     for (owner, entry) in open where tables.orders.contains(OrderKey(entry.order)) {
       entries[owner, default: []].append(entry)
     }
     for owner in owners { store(entries[owner, default: []], of: owner) }
-    closeTransaction()
+    transaction.close()
   }
 
   /// Moves an order to the price of now. It never takes by that: it stays a tick behind what it would meet. The price that
   /// it has then.
   private mutating func follow(_ entry: VolatilityRecord.Entry) -> Price {
     let id = entry.order
-    guard let record = tables.orders[OrderKey(id)], let number = live.instrumentNumbers[record.instrument],
-      let account = accountNumber(record.account), let instrument = tables.instruments[record.instrument],
+    guard let record = tables.orders[OrderKey(id)], let number = marks.numbers[record.instrument],
+      let account = portfolios.find(record.account), let instrument = tables.instruments[record.instrument],
       instrument.state.takesOrders, instrument.state != .postOnly, pricesPermit(.trade, for: record.instrument),
       var price = price(record.instrument, record.side, at: entry.volatility)
     else { return entry.price }

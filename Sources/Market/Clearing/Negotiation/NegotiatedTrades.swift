@@ -13,7 +13,7 @@ private struct Package {
 
 extension ClearingHouse {
   /// RFQ-1 to RFQ-5. Nothing has changed when this throws.
-  mutating func negotiate(_ uses: [QuoteUse], account: Int32) throws(Rejection) {
+  mutating func negotiate(_ uses: [QuoteUse], account: AccountIndex) throws(Rejection) {
     guard let first = uses.first?.quote,
       uses.allSatisfy({ $0.quote.legs == first.legs && $0.quote.side == first.side })
     else { throw Rejection(.badTerms) }
@@ -32,14 +32,13 @@ extension ClearingHouse {
         noteMargin(of: maker, in: &margins)
         parts.append(try trade(use, package, taker: account, maker: maker))
       }
-      for party in parties { try checkItems(party) }
+      for party in parties { try portfolios.checkItems(party) }
       // RFQ-4, INV-9: after all of it, so that a maker may balance one quote with another.
-      for party in parties { live.accounts[Int(party)].coveredEpoch = 0 }
-      for party in parties where !isCovered(party) { throw Rejection(.insufficientMargin) }
+      for party in parties where !portfolios.isCovered(party) { throw Rejection(.insufficientMargin) }
       for party in parties where !hasReserve(party, package) { throw Rejection(.degradedSurface) }
       try requireOutageAddOn(of: margins)
       let event = NegotiatedTradeEvent(
-        taker: live.accounts[Int(account)].id, takerSide: first.side.opposite, legs: first.legs, parts: parts)
+        taker: portfolios[account].id, takerSide: first.side.opposite, legs: first.legs, parts: parts)
       emit(.negotiatedTrade(event))
       report(event)
     } catch {
@@ -49,9 +48,9 @@ extension ClearingHouse {
   }
 
   /// Y4.
-  private mutating func hasReserve(_ party: Int32, _ package: Package) -> Bool {
-    guard let leg = package.legs.first(where: { live.instruments[Int($0.number)].isDegraded }) else { return true }
-    return hasReserve(requirement(party), Int(leg.number), party) || Mutant.has(.firmQuoteReserveUnchecked)
+  private mutating func hasReserve(_ party: AccountIndex, _ package: Package) -> Bool {
+    guard let leg = package.legs.first(where: { marks[$0.number].isDegraded }) else { return true }
+    return hasReserve(portfolios.requirement(party), leg.number, party) || Mutant.has(.firmQuoteReserveUnchecked)
   }
 
   /// RFQ-1: what is traded must be open, on prices that are fresh.
@@ -59,14 +58,14 @@ extension ClearingHouse {
     let lot = try packageLot(legs)
     var package = Package(legs: [], lot: lot, weight: 0)
     for leg in legs {
-      guard let number = live.instrumentNumbers[leg.instrument] else { throw Rejection(.unknownInstrument) }
-      let instrument = live.instruments[Int(number)]
-      guard tables.instruments.read(slot: instrument.slot, { $0.state == .open }) else {
+      guard let number = marks.numbers[leg.instrument] else { throw Rejection(.unknownInstrument) }
+      let instrument = marks[number]
+      guard record(of: number).state == .open else {
         throw Rejection(.instrumentNotOpen)
       }
       guard instrument.mark != nil, let standing = priceStanding(of: leg.instrument) else { throw Rejection(.noMark) }
       guard permits(.trade, standing) else { throw Rejection(.stalePrice) }
-      package.legs.append(LiveCombo.Leg(number: number, ratio: leg.ratio))
+      package.legs.append((number, leg.ratio))
       package.weight += Int64(leg.ratio.magnitude)
     }
     return package
@@ -80,13 +79,15 @@ extension ClearingHouse {
   }
 
   /// RFQ-2, RFQ-3: whether the quote binds its maker to this now. Its number is used up from here on.
-  private mutating func admit(_ use: QuoteUse, _ package: Package, taker: Int32) throws(Rejection) -> Int32 {
+  private mutating func admit(_ use: QuoteUse, _ package: Package, taker: AccountIndex) throws(Rejection)
+    -> AccountIndex
+  {
     let quote = use.quote
     guard quote.chain == chain else { throw Rejection(.wrongChain) }
-    guard quote.taker == live.accounts[Int(taker)].id, !SystemAccount.isReserved(quote.maker) else {
+    guard quote.taker == portfolios[taker].id, !SystemAccount.isReserved(quote.maker) else {
       throw Rejection(.notAuthorized)
     }
-    guard let maker = accountNumber(quote.maker) else { throw Rejection(.unknownAccount) }
+    guard let maker = portfolios.find(quote.maker) else { throw Rejection(.unknownAccount) }
     guard !isSameOwner(maker, taker) else { throw Rejection(.selfTrade) }
     try permit(quote)
     guard quote.expiry >= totals.timestamp else { throw Rejection(.expired) }
@@ -94,20 +95,21 @@ extension ClearingHouse {
       use.quantity <= Limits.maxOrderQuantity / package.weight
     else { throw Rejection(.badQuantity) }
     for party in [taker, maker] { try checkParty(party, adding: use.quantity, package) }
-    try useQuoteNumber(quote.number, of: maker)
+    live.commands.use(try live.commands.check(quote.number, isQuote: true, of: maker, at: totals.timestamp), by: maker)
     return maker
   }
 
-  private func checkParty(_ account: Int32, adding lots: Quantity, _ package: Package) throws(Rejection) {
-    let party = live.accounts[Int(account)]
+  private func checkParty(_ account: AccountIndex, adding lots: Quantity, _ package: Package) throws(Rejection) {
+    let party = portfolios[account]
     // DEFAULT-7: the trade must still restore the initial margin.
-    guard !tables.accounts.read(slot: party.slot, { $0.marginCall }) || relief(of: account) != nil else {
+    guard !portfolios.record(account).marginCall || tables.reliefs.contains(portfolios[account].key) else {
       throw Rejection(.marginCall)
     }
-    guard party.grossLots + lots * package.weight <= Limits.maxAccountLots, hasRoom(account), houseHasRoom() else {
+    guard party.grossLots + lots * package.weight <= Limits.maxAccountLots, portfolios.hasRoom(account), houseHasRoom()
+    else {
       throw Rejection(.tooLarge)
     }
-    guard party.holdings.count + package.legs.count <= Limits.maxPositionsPerAccount else {
+    guard party.holdingCount + package.legs.count <= Limits.maxPositionsPerAccount else {
       throw Rejection(.limitReached)
     }
   }
@@ -115,7 +117,7 @@ extension ClearingHouse {
   /// RFQ-5: legs trade at their marks but for what is missing to the price, as those of combos do (SPREAD-4), inside
   /// the band.
   private mutating func trade(
-    _ use: QuoteUse, _ package: Package, taker: Int32, maker: Int32
+    _ use: QuoteUse, _ package: Package, taker: AccountIndex, maker: AccountIndex
   ) throws(Rejection) -> NegotiatedPart {
     let quote = use.quote
     guard quote.price.isMultiple(of: Limits.pricePerLot), quote.price.magnitude <= UInt64(Limits.maxPrice),
@@ -132,7 +134,7 @@ extension ClearingHouse {
             isAuction: false)))
     }
     return NegotiatedPart(
-      maker: live.accounts[Int(maker)].id, number: quote.number, price: quote.price, quantity: use.quantity,
+      maker: portfolios[maker].id, number: quote.number, price: quote.price, quantity: use.quantity,
       trades: trades)
   }
 

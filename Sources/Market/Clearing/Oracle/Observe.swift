@@ -32,7 +32,7 @@ extension ClearingHouse {
     let market = marketTime(at: totals.timestamp)
     for quote in observation.surfaces {
       let key = FeedKey(quote.underlying, quote.expiry)
-      guard quote.expiry > market, live.groups.contains(where: { $0.key == key }) else { continue }
+      guard quote.expiry > market, marks.groups.contains(where: { $0.key == key }) else { continue }
       let record = ObservationRecord(
         round: observation.round, price: quote.forward, volatilities: quote.volatilities)
       taken = note(key, record, validator) || taken
@@ -132,17 +132,17 @@ extension ClearingHouse {
     forgetHistory(of: underlying)
     tables.history.put(
       HistoryRecord(marketTime: record.marketTime, price: record.price), for: HistoryKey(underlying, record.round))
-    live.history[Int(underlying)].append(record.round)
+    live.history[underlying, default: []].append(record.round)
   }
 
   /// Rule 27: what nothing that expires after the last round can need. What has expired since is settled after the new one.
   private mutating func forgetHistory(of underlying: UnderlyingID) {
     guard let last = tables.feeds[FeedKey(underlying)] else { return }
-    let (place, window) = (Int(underlying), last.marketTime - Limits.settlementWindow)
-    while live.history[place].count > Limits.settlementRounds,
-      let second = tables.history[HistoryKey(underlying, live.history[place][1])], second.marketTime <= window
+    while live.history[underlying]?.count ?? 0 > Limits.settlementRounds, let round = live.history[underlying]?[1],
+      let second = tables.history[HistoryKey(underlying, round)],
+      second.marketTime <= last.marketTime - Limits.settlementWindow,
+      let first = live.history[underlying]?.removeFirst()
     {
-      let first = live.history[place].removeFirst()
       tables.history.remove(HistoryKey(underlying, first))
     }
   }

@@ -3,14 +3,6 @@
 import Ledger
 import Primitives
 
-/// An instrument's standing without its grace, as it was after so many rounds.
-struct KnownStanding: Sendable {
-  var rounds: UInt64 = 0
-  /// The risk epoch, which also grows when an expiry's feed goes; 0: not known.
-  var epoch: UInt64 = 0
-  var standing: PriceStanding?
-}
-
 extension ClearingHouse {
   // MARK: Standings
 
@@ -39,21 +31,18 @@ extension ClearingHouse {
   /// For views: the age of the oldest price under the instrument's mark, and more if it is in doubt.
   func priceAge(_ id: InstrumentID) -> Timestamp? { priceStanding(of: id).map { totals.timestamp - $0.apparentTime } }
 
-  /// For orders and trades, which need no grace. Remembered while no feed changes, because every order asks.
-  mutating func tradingStanding(of instrument: Int) -> PriceStanding? {
-    if let combo = live.instruments[instrument].combo {
-      var standing = PriceStanding(time: totals.timestamp)
+  /// Of the present mark, without reading the feeds. Settlement leaves it behind until the next marks.
+  func priceStanding(of number: InstrumentIndex) -> PriceStanding? {
+    var standing: PriceStanding? = PriceStanding(time: totals.timestamp)
+    if let combo = marks[number].combo {
       for leg in combo.legs {
-        guard let next = tradingStanding(of: Int(leg.number)) else { return nil }
-        standing.join(next)
+        guard let next = marks.standing(of: leg.number, under: rules) else { return nil }
+        standing?.join(next)
       }
-      return standing
+    } else {
+      standing = marks.standing(of: number, under: rules)
     }
-    let known = live.instruments[instrument].priced
-    if known.rounds == totals.rounds, known.epoch == live.epoch { return known.standing }
-    let id = live.instruments[instrument].id
-    let standing = standingOfRounds(id)
-    live.instruments[instrument].priced = KnownStanding(rounds: totals.rounds, epoch: live.epoch, standing: standing)
+    standing?.extendGrace(until: graceEnd(marks[number].id.underlying))
     return standing
   }
 
@@ -88,56 +77,30 @@ extension ClearingHouse {
     return standing.permits(use, at: transaction.forcedAt ?? totals.timestamp, under: rules)
   }
 
-  /// INV-17, P3: whether the prices of all that an account holds or orders permit a trade or an irreversible step. An account can
-  /// have thousands of holdings and a transaction a thousand transfers, so they are gone through once a block for each use. Where
-  /// one fails, it is looked at first the next time. A sealed batch runs at its closing block's height, and must not trust what
-  /// that block found: a restarted node would not know it.
-  mutating func pricesPermit(_ use: PriceUse, account: Int32) -> Bool {
-    let number = Int(account)
-    if live.accounts[number].freshAt == totals.height, block.height == totals.height,
-      use == .trade || use == live.accounts[number].freshUse
-    {
-      return true
-    }
-    let last = live.accounts[number].staleHolding
-    if last >= 0, live.holdings[Int(last)].account == account, !live.holdings[Int(last)].isEmpty,
-      !pricesPermit(use, holding: last)
-    {
-      return false
-    }
-    // No closure: it would take a copy of the whole engine along.
-    for holding in live.accounts[number].holdings where !pricesPermit(use, holding: holding) {
-      live.accounts[number].staleHolding = holding
-      return false
-    }
-    live.accounts[number].staleHolding = -1
-    live.accounts[number].freshAt = totals.height
-    live.accounts[number].freshUse = use
-    return true
+  /// INV-17, P3: whether the prices of all that an account holds or orders permit a trade or an irreversible step. A sealed batch
+  /// runs at its closing block's height and time, so it leaves no finding.
+  mutating func pricesPermit(_ use: PriceUse, account: AccountIndex) -> Bool {
+    var finding = block.findings[account, after: portfolios.touched]
+    if let known = finding.permitted, use == .trade || use == known { return true }
+    finding.stale = firstRefusing(use, account, suspect: finding.stale)
+    if finding.stale == nil, block.height == totals.height { finding.permitted = use }
+    block.findings[account, after: portfolios.touched] = finding
+    return finding.stale == nil
   }
 
-  private func pricesPermit(_ use: PriceUse, holding place: Int32) -> Bool {
-    pricesPermit(use, for: live.instruments[Int(live.holdings[Int(place)].instrument)].id)
+  private func firstRefusing(_ use: PriceUse, _ account: AccountIndex, suspect: InstrumentIndex?) -> InstrumentIndex? {
+    if let suspect, portfolios.holding(account, suspect) != nil, !permits(use, priceStanding(of: suspect)) {
+      return suspect
+    }
+    return portfolios.holdings(of: account).first { !permits(use, priceStanding(of: $0.instrument)) }?.instrument
   }
 
-  /// DOUBT-4: whether a position's mark is in doubt. Never before version 3.
-  func holdsPriceInDoubt(_ account: Int32) -> Bool {
-    guard rules.refusesDoubt else { return false }
-    for place in live.accounts[Int(account)].holdings where live.holdings[Int(place)].quantity != 0 {
-      let id = live.instruments[Int(live.holdings[Int(place)].instrument)].id
-      if priceStanding(of: id)?.isInDoubt == true { return true }
-    }
-    return false
+  /// DOUBT-4: the largest of the mark, the strike and the last index that was not in doubt.
+  func notionalPerLot(_ number: InstrumentIndex) -> Int128 {
+    let id = marks[number].id
+    let trusted =
+      live.history[id.underlying]?.last.flatMap { tables.history[HistoryKey(id.underlying, $0)]?.price } ?? 0
+    return Int128(max(marks[number].mark ?? 0, max(id.strike, trusted) / Limits.pricePerLot))
   }
 
-  /// DOUBT-4: whether an index is in doubt or in its grace. One that has stopped does not count, since it may never return.
-  var isAnyIndexContested: Bool {
-    for underlying in terms.underlyings.indices {
-      guard let index = priceStanding(of: FeedKey(UnderlyingID(truncatingIfNeeded: underlying))),
-        totals.timestamp - index.time <= Limits.haltAfter
-      else { continue }
-      if index.isContested(at: totals.timestamp, under: rules) { return true }
-    }
-    return false
-  }
 }

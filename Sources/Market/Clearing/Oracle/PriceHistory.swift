@@ -116,7 +116,7 @@ extension ClearingHouse {
   }
 
   private func history(of key: FeedKey, index: FeedRecord) -> IndexHistory {
-    let next = live.groups.first { $0.key.underlying == key.underlying && $0.key.expiry > index.marketTime }
+    let next = marks.groups.first { $0.key.underlying == key.underlying && $0.key.expiry > index.marketTime }
     return IndexHistory(
       underlying: key.underlying, graceUntil: tables.graces[key]?.until ?? 0, range: tables.ranges[key],
       addOn: tables.outages.addOn(of: key.underlying), mean: next.flatMap { fixedMean($0.key, index: index) })

@@ -37,17 +37,8 @@ extension ClearingHouse {
     if let changed { announce(changed, of: underlying) }
   }
 
-  /// Derives the rates in force from the tables.
-  mutating func refreshOutageRates() {
-    for place in live.index.indices {
-      let rate: Int64 = tables.outages.addOn(of: UnderlyingID(truncatingIfNeeded: place))?.schedule.addOnPpm ?? 0
-      if rate != live.margin.rates[place].outageRate { live.margin.changeRates(of: place) { $0.outageRate = rate } }
-    }
-    live.hasOutageAddOn = live.margin.rates.contains { $0.outageRate > 0 }
-  }
-
   private mutating func announce(_ schedule: AddOnSchedule, of underlying: UnderlyingID) {
-    refreshOutageRates()
+    refreshRates()
     emit(
       .outageAddOn(
         underlying: underlying, addOnPpm: schedule.addOnPpm, nextAddOnPpm: schedule.nextAddOnPpm,

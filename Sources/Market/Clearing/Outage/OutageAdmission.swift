@@ -4,42 +4,46 @@ import Primitives
 
 /// An account's margin before an action that is judged by its result.
 struct MarginBefore {
-  let account: Int32
+  let account: AccountIndex
   let requirement: Requirement
 }
 
 extension ClearingHouse {
   /// Whether an order increases risk. It is asked only if the add-on would not be covered with the order resting.
-  mutating func increasesRisk(_ order: Hypothesis, of account: Int32) -> Bool {
+  mutating func increasesRisk(_ order: Hypothesis, of account: AccountIndex) -> Bool {
     if Mutant.has(.addOnBlocksHedges) { return true }
     if onlyClosesLegs(order, of: account) { return false }
     var fill: Hypothesis = order
     fill.fills = true
-    return requirement(account, with: fill).initialWithAddOn > requirement(account).initialWithAddOn
+    return portfolios.requirement(account, with: fill).initialWithAddOn
+      > portfolios.requirement(account).initialWithAddOn
   }
 
   /// A filled combo is charged for its options without netting (SPREAD-3), so closing a spread can look like more risk.
-  private func onlyClosesLegs(_ order: Hypothesis, of account: Int32) -> Bool {
-    guard let combo = live.instruments[order.instrument].combo else { return false }
+  private func onlyClosesLegs(_ order: Hypothesis, of account: AccountIndex) -> Bool {
+    guard let combo = marks[order.instrument].combo else { return false }
     let side: Side = order.lots > 0 ? .buy : .sell
-    let resting: Quantity = holding(account, Int32(truncatingIfNeeded: order.instrument))?.openLots(side) ?? 0
+    let resting: Quantity = portfolios.lots(account, order.instrument).open(side)
     for leg in combo.legs
-    where closable(side.ofLeg(leg.ratio), account, leg.number) < (resting + abs(order.lots)) * abs(leg.ratio) {
+    where portfolios.lots(account, leg.number).closable(side.ofLeg(leg.ratio)) < (resting + abs(order.lots))
+      * abs(leg.ratio)
+    {
       return false
     }
     return true
   }
 
   /// Notes the margin of a party before it first trades. Does nothing while there is no add-on.
-  mutating func noteMargin(of account: Int32, in parties: inout [MarginBefore]) {
-    guard live.hasOutageAddOn, !parties.contains(where: { $0.account == account }) else { return }
-    parties.append(MarginBefore(account: account, requirement: requirement(account)))
+  mutating func noteMargin(of account: AccountIndex, in parties: inout [MarginBefore]) {
+    let hasAddOn = marks.rates.contains { $0.outageRate > 0 }
+    guard hasAddOn, !parties.contains(where: { $0.account == account }) else { return }
+    parties.append(MarginBefore(account: account, requirement: portfolios.requirement(account)))
   }
 
   /// After a negotiated trade or a position transfer. `payer` is the party that sent cash along, if any.
-  mutating func requireOutageAddOn(of parties: [MarginBefore], payer: Int32? = nil) throws(Rejection) {
+  mutating func requireOutageAddOn(of parties: [MarginBefore], payer: AccountIndex? = nil) throws(Rejection) {
     for party in parties {
-      let (before, after): (Requirement, Requirement) = (party.requirement, requirement(party.account))
+      let (before, after): (Requirement, Requirement) = (party.requirement, portfolios.requirement(party.account))
       guard after.free < 0 else { continue }
       if after.initialWithAddOn > before.initialWithAddOn || party.account == payer && after.free < before.free {
         throw Rejection(.insufficientMargin)

@@ -27,71 +27,69 @@ public enum Duty: Hashable, Sendable {
 extension HousePort {
   /// DUTY-1: moves cash that the payer can spare, whether or not its prices are fresh. The amount must be positive.
   public func pay(_ amount: Amount, from payer: AccountID, for duty: Duty) throws(Rejection) {
-    let account: Int32 = try number(of: payer)
+    let account = try number(of: payer)
     if duty.staysWithHouse {
-      try house.pointee.requireDutyFee(amount, account)
+      try house.requireDutyFee(amount, account)
     } else {
       try requireSpare(amount, account)
     }
-    let payee: Int32 = try payee(of: duty)
-    guard house.pointee.hasRoom(payee) else { throw Rejection(.tooLarge) }
+    let payee = try payee(of: duty)
+    guard house.portfolios.hasRoom(payee) else { throw Rejection(.tooLarge) }
     move(amount, from: account, to: payee)
     if duty == .congestionFee { forfeit(amount) }
   }
 
-  private func payee(of duty: Duty) throws(Rejection) -> Int32 {
+  private func payee(of duty: Duty) throws(Rejection) -> AccountIndex {
     switch duty {
     case .stake, .congestionFee, .bond: return try open(.escrow)
-    case .bookFee: return house.pointee.number(of: .fees)
+    case .bookFee: return .fees
     case .topUp(let pool):
-      guard let number = house.pointee.poolAccount(pool) else { throw Rejection(.unknownAccount) }
+      guard let number = house.poolAccount(pool) else { throw Rejection(.unknownAccount) }
       return number
     }
   }
 
   /// Free cash (rule 3), or cash that would still be free if everything without a usable price went badly.
-  private func requireSpare(_ amount: Amount, _ account: Int32) throws(Rejection) {
+  private func requireSpare(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
     do throws(Rejection) {
-      try house.pointee.requireFree(amount, account)
+      try house.requireFree(amount, account)
     } catch {
-      guard house.pointee.waivesPricesForDuties, (try? house.pointee.requireDutyFee(amount, account)) != nil else {
+      guard house.waivesPricesForDuties, (try? house.requireDutyFee(amount, account)) != nil else {
         throw error
       }
       let reserve: Int128 = unpricedRisk(of: account)
-      guard Int128(house.pointee.requirement(account).free) - reserve >= Int128(amount) else { throw error }
+      guard Int128(house.portfolios.requirement(account).free) - reserve >= Int128(amount) else { throw error }
     }
   }
 
   /// The whole value of long options, and the notional value of all other positions and orders, that have no usable price.
-  private func unpricedRisk(of account: Int32) -> Int128 {
-    let places: HoldingPlaces = house.pointee.live.accounts[Int(account)].holdings
-    charge(work: places.count)
+  private func unpricedRisk(of account: AccountIndex) -> Int128 {
+    charge(work: house.portfolios[account].holdingCount)
     var risk: Int128 = 0
-    for place in places {
-      let holding: Holding = house.pointee.live.holdings[Int(place)]
-      let number = Int(holding.instrument)
+    for number in house.portfolios.holdings(of: account).map(\.instrument) {
+      let holding = house.portfolios.lots(account, number)
       guard !hasUsablePrice(number) else { continue }
-      let isLongOption: Bool = holding.quantity > 0 && house.pointee.live.instruments[number].kind.isOption
+      let isLongOption: Bool = holding.quantity > 0 && house.marks[number].kind.isOption
       let notional: Int128 = notional(of: number)
-      let perLot: Int128 = isLongOption ? Int128(house.pointee.live.instruments[number].mark ?? 0) : notional
-      risk += Int128(holding.quantity.magnitude) * perLot + Int128(holding.buyLots + holding.sellLots) * notional
+      let perLot: Int128 = isLongOption ? Int128(house.marks[number].mark ?? 0) : notional
+      risk += Int128(holding.quantity.magnitude) * perLot + Int128(holding.buys + holding.sells) * notional
     }
     return risk
   }
 
-  private func hasUsablePrice(_ instrument: Int) -> Bool {
-    house.pointee.pricesPermit(.irreversible, for: house.pointee.live.instruments[instrument].id)
-      && !house.pointee.live.instruments[instrument].isDegraded
+  private func hasUsablePrice(_ instrument: InstrumentIndex) -> Bool {
+    house.pricesPermit(.irreversible, for: house.marks[instrument].id)
+      && !house.marks[instrument].isDegraded
   }
 
   /// Of one lot. A mark in doubt counts twice, because the equity may already contain a false gain of that size.
-  private func notional(of instrument: Int) -> Int128 {
-    if let combo = house.pointee.live.instruments[instrument].combo {
-      return combo.legs.reduce(0) { $0 + Int128($1.ratio.magnitude) * notional(of: Int($1.number)) }
+  private func notional(of instrument: InstrumentIndex) -> Int128 {
+    if let combo = house.marks[instrument].combo {
+      return combo.legs.reduce(0) { $0 + Int128($1.ratio.magnitude) * notional(of: $1.number) }
     }
-    let index: Price = house.pointee.live.index[house.pointee.live.instruments[instrument].underlying]
-    let perLot = max(Int128(index / Limits.pricePerLot), house.pointee.notionalPerLot(instrument))
-    let standing = house.pointee.priceStanding(of: house.pointee.live.instruments[instrument].id)
+    let index: Price = house.marks.index(under: instrument)
+    let perLot = max(Int128(index / Limits.pricePerLot), house.notionalPerLot(instrument))
+    let standing = house.priceStanding(of: house.marks[instrument].id)
     return standing?.isInDoubt == true ? 2 * perLot : perLot
   }
 }
@@ -100,10 +98,10 @@ extension ClearingHouse {
   fileprivate var waivesPricesForDuties: Bool { rules.paysDutiesWithoutPrices && !Mutant.has(.dutyNeedsPrices) }
 
   /// DUTY-1: a fee or stake must leave the initial margin covered at the last marks, however old they are.
-  mutating func requireDutyFee(_ amount: Amount, _ account: Int32) throws(Rejection) {
+  mutating func requireDutyFee(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
     guard waivesPricesForDuties else { return try requireFree(amount, account) }
     try checkFree(account, amount)
-    let debt: Amount = tables.liquidations[AccountKey(live.accounts[Int(account)].id)]?.covered ?? 0
-    guard debt <= 0, requirement(account).excess >= amount else { throw Rejection(.insufficientMargin) }
+    let owes = tables.defaults.owesWaterfall(portfolios[account].key)
+    guard !owes, portfolios.requirement(account).excess >= amount else { throw Rejection(.insufficientMargin) }
   }
 }

@@ -23,39 +23,31 @@ extension ClearingHouse {
   /// All zeros unless the pool is open. Mutating because it may bring the risk arrays up to date.
   public mutating func state(ofPool pool: AccountID) -> PoolState {
     guard let account = poolAccount(pool) else { return PoolState() }
-    let margin: Requirement = requirement(account)
-    let isLiquidated = isInLiquidation(AccountKey(pool)) && isShortfallCertain(account, margin)
+    let margin: Requirement = portfolios.requirement(account)
+    let isLiquidated = lend(&self, as: HouseHost.init) { DefaultManagement.isShortfallCertain(of: account, in: &$0) }
     return PoolState(
-      cash: cash(account), equity: margin.equity, initialMargin: margin.initial, maintenanceMargin: margin.maintenance,
+      cash: portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
+      maintenanceMargin: margin.maintenance,
       portfolio: netPortfolio(of: account), isInLiquidation: isLiquidated,
-      newMargin: live.margin.stage == .notice ? margin.floorAddition : 0)
+      newMargin: marks.stage == .notice ? margin.floorAddition : 0)
   }
 
-  /// DOUBT-6: rounds in doubt or in the grace also put an account into liquidation, although the house does not act on them.
-  private mutating func isShortfallCertain(_ account: Int32, _ margin: Requirement) -> Bool {
-    guard rules.refusesDoubt, let record = tables.liquidations[accountKey(account)], record.turns == 0,
-      record.insolventTurns == 0
-    else { return true }
-    return !isSpared(account, record, margin) && isCertain(account)
-  }
+  func poolAccount(_ pool: AccountID) -> AccountIndex? { pool.isPool ? portfolios.find(pool) : nil }
 
-  func poolAccount(_ pool: AccountID) -> Int32? { pool.isPool ? accountNumber(pool) : nil }
-
-  func isInLiquidation(_ key: AccountKey) -> Bool { tables.liquidations[key].map { $0.stage != .warned } ?? false }
 }
 
 extension HousePort {
-  public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.pointee.terms.listingAuthority }
+  public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.terms.listingAuthority }
 
-  public func emit(_ event: PrivateBookEvent) { house.pointee.emit(.privateBook(event)) }
+  public func emit(_ event: PrivateBookEvent) { house.emit(.privateBook(event)) }
 
   public func openPool(_ pool: AccountID) throws(Rejection) {
     guard pool.isPool else { throw Rejection(.unknownAccount) }
-    guard house.pointee.accountNumber(pool) == nil else { throw Rejection(.alreadyExists) }
+    guard house.portfolios.find(pool) == nil else { throw Rejection(.alreadyExists) }
     _ = try open(pool)
   }
 
-  public func state(ofPool pool: AccountID) -> PoolState { house.pointee.state(ofPool: pool) }
+  public func state(ofPool pool: AccountID) -> PoolState { house.state(ofPool: pool) }
 
   /// Rule 3, with nothing leaving.
   public func requireMargin(ofPool pool: AccountID) throws(Rejection) {
@@ -72,10 +64,10 @@ extension HousePort {
 
   /// Moves the pool's free cash (rule 3). The amount must be positive.
   public func pay(_ amount: Amount, fromPool pool: AccountID, to payee: AccountID) throws(Rejection) {
-    let (from, to): (Int32, Int32) = (try number(ofPool: pool), try number(of: payee))
-    try house.pointee.checkFree(from, amount)
+    let (from, to) = (try number(ofPool: pool), try number(of: payee))
+    try house.checkFree(from, amount)
     try requireMargin(from, without: amount)
-    guard house.pointee.hasRoom(to) else { throw Rejection(.tooLarge) }
+    guard house.portfolios.hasRoom(to) else { throw Rejection(.tooLarge) }
     move(amount, from: from, to: to)
   }
 
@@ -92,7 +84,7 @@ extension HousePort {
   public func transfer(
     _ positions: [MovedPosition], cash: Amount = 0, from member: AccountID, toPool pool: AccountID
   ) throws(Rejection) {
-    let (giver, taker): (Int32, Int32) = (try number(of: member), try number(ofPool: pool))
+    let (giver, taker) = (try number(of: member), try number(ofPool: pool))
     guard cash.magnitude <= Limits.maxTransfer.magnitude else { throw Rejection(.badAmount) }
     guard !positions.isEmpty else {
       if cash > 0 { try pay(cash, from: member, toPool: pool) }
@@ -107,22 +99,18 @@ extension HousePort {
   /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients. Only equity above that amount pays
   /// for the sale. Does nothing for a pool without positions, or on a network without liquidation.
   public func sell(pool: AccountID, reserving reserved: Amount) {
-    guard house.pointee.terms.liquidation.isOn, let account = house.pointee.poolAccount(pool),
-      !house.pointee.holdsNothing(account)
+    guard house.terms.liquidation.isOn, let account = house.poolAccount(pool),
+      !house.portfolios.isFlat(account)
     else { return }
-    let before: PoolSaleRecord? = house.pointee.tables.poolSales[AccountKey(pool)]
-    let now: Round = house.pointee.round(at: time)
-    var sale: PoolSaleRecord = before ?? PoolSaleRecord(found: now)
-    sale.reserved = max(0, reserved)
-    if sale.reserved != before?.reserved { house.pointee.tables.poolSales.put(sale, for: AccountKey(pool)) }
+    house.tables.defaults.sell(pool: AccountKey(pool), reserving: reserved, in: house.round(at: time))
   }
 
-  private func number(ofPool pool: AccountID) throws(Rejection) -> Int32 {
-    guard let account = house.pointee.poolAccount(pool) else { throw Rejection(.unknownAccount) }
+  private func number(ofPool pool: AccountID) throws(Rejection) -> AccountIndex {
+    guard let account = house.poolAccount(pool) else { throw Rejection(.unknownAccount) }
     return account
   }
 
-  private func requireMargin(_ pool: Int32, without amount: Amount) throws(Rejection) {
-    if !Mutant.has(.bookPoolMarginUnchecked) { try house.pointee.requireMargin(pool, without: amount) }
+  private func requireMargin(_ pool: AccountIndex, without amount: Amount) throws(Rejection) {
+    if !Mutant.has(.bookPoolMarginUnchecked) { try house.requireMargin(pool, without: amount) }
   }
 }

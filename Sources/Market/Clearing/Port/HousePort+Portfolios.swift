@@ -9,13 +9,11 @@ public struct Appraisal: Hashable, Sendable {
 }
 
 extension ClearingHouse {
-  func netPortfolio(of account: Int32) -> NetPortfolio {
+  func netPortfolio(of account: AccountIndex) -> NetPortfolio {
     var positions: [MovedPosition] = []
-    var cash: Int128 = Int128(self.cash(account))
-    for place in live.accounts[Int(account)].holdings {
-      let holding: Holding = live.holdings[Int(place)]
-      guard holding.quantity != 0 else { continue }
-      let instrument: InstrumentID = live.instruments[Int(holding.instrument)].id
+    var cash: Int128 = Int128(portfolios.cash(account))
+    for holding in portfolios.positions(of: account) {
+      let instrument: InstrumentID = marks[holding.instrument].id
       positions.append(MovedPosition(instrument: instrument, quantity: holding.quantity))
       if instrument.kind == .future { cash -= Int128(holding.entry) }
     }
@@ -25,22 +23,22 @@ extension ClearingHouse {
 
 extension HousePort {
   /// A position with its instrument's number and its value at the mark.
-  typealias Line = (number: Int32, lots: Quantity, worth: Amount, kind: InstrumentKind)
+  typealias Line = (number: InstrumentIndex, lots: Quantity, worth: Amount, kind: InstrumentKind)
 
   /// Everything that an account holds.
   public func portfolio(of id: AccountID) -> NetPortfolio {
-    guard let account = house.pointee.accountNumber(id) else { return NetPortfolio(positions: [], netCash: 0) }
-    return house.pointee.netPortfolio(of: account)
+    guard let account = house.portfolios.find(id) else { return NetPortfolio(positions: [], netCash: 0) }
+    return house.netPortfolio(of: account)
   }
 
   /// Some of an account's positions, with cash. Futures enter at their marks.
   public func portfolio(_ positions: [MovedPosition], cash: Amount, heldBy id: AccountID) throws(Rejection)
     -> NetPortfolio
   {
-    let account: Int32 = try number(of: id)
+    let account = try number(of: id)
     var net: Int128 = Int128(cash)
     for line in try lines(of: positions) {
-      let held: Quantity = house.pointee.heldLots(account, line.number)
+      let held: Quantity = house.portfolios.held(account, line.number)
       guard held.signum() == line.lots.signum(), line.lots.magnitude <= held.magnitude else {
         throw Rejection(.badQuantity)
       }
@@ -54,77 +52,79 @@ extension HousePort {
     let lines: [Line] = try lines(of: portfolio.positions, for: .irreversible)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A house account holds the positions for a moment, so that the margin is exactly the engine's.
-    let scratch: Int32 = house.pointee.number(of: .rounding)
-    let point: Savepoint = house.pointee.savepoint()
-    for line in lines { house.pointee.setPosition(scratch, line.number, quantity: line.lots, entry: line.worth) }
-    let margin: Amount = house.pointee.requirement(scratch).initial
-    house.pointee.restore(point)
+    let scratch = AccountIndex(SystemAccount.rounding)
+    let point: Savepoint = house.savepoint()
+    for line in lines { house.portfolios.setPosition(scratch, line.number, lots: line.lots, entry: line.worth) }
+    let margin: Amount = house.portfolios.requirement(scratch).initial
+    house.restore(point)
     charge(work: Limits.eventWork * lines.count)
     return Appraisal(equity: equity, initialMargin: margin)
   }
 
   /// `to` receives exactly the portfolio and `from` its negative, whether it holds it or not. P2 and P3 apply to both.
   public func transfer(_ portfolio: NetPortfolio, from: AccountID, to: AccountID) throws(Rejection) {
-    let (giver, taker): (Int32, Int32) = (try number(of: from), try number(of: to))
+    let (giver, taker) = (try number(of: from), try number(of: to))
     guard giver != taker else { throw Rejection(.sameAccount) }
     let lines: [Line] = try lines(of: portfolio.positions, givenBy: giver)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A parcel that was partly liquidated stays in a margin call, and must still be emptied.
     let isEmptied: Bool =
-      house.pointee.live.accounts[Int(giver)].holdings.count == lines.count && portfolio == self.portfolio(of: from)
+      house.portfolios[giver].holdingCount == lines.count && portfolio == self.portfolio(of: from)
     // DOUBT-2: only a parcel is emptied in the grace. `exchange` reports every other reason, in its own order.
     let isInGrace = pricesPermit(.trade, for: from) && !pricesPermit(.irreversible, for: from)
     guard isEmptied || !isInGrace else { throw Rejection(.stalePrice) }
-    if Mutant.has(.parcelNeedsMainAccount), isEmptied { try house.pointee.checkHealth(house.pointee.owner(taker)) }
+    if Mutant.has(.parcelNeedsMainAccount), isEmptied { try house.checkHealth(house.portfolios[taker].owner) }
     try exchange(lines, cash: equity, from: giver, to: taker, mayBeCalled: isEmptied)
   }
 
   /// Trades the lines at their marks and moves the cash, all or nothing, under P2 and P3. `mayBeCalled`: the giver may be in a
   /// margin call.
-  func exchange(_ lines: [Line], cash: Amount, from giver: Int32, to taker: Int32, mayBeCalled: Bool = false)
+  func exchange(
+    _ lines: [Line], cash: Amount, from giver: AccountIndex, to taker: AccountIndex, mayBeCalled: Bool = false
+  )
     throws(Rejection)
   {
     var hasMoved = false
     defer { if !hasMoved { chargeTransfer(positions: lines.count, between: [giver, taker]) } }
     var margins: [MarginBefore] = []
     for party in [giver, taker] {
-      try house.pointee.checkHealth(party, mayBeCalled: party == giver && mayBeCalled)
-      house.pointee.noteMargin(of: party, in: &margins)
+      try house.checkHealth(party, mayBeCalled: party == giver && mayBeCalled)
+      house.noteMargin(of: party, in: &margins)
     }
-    let before: [Amount] = [house.pointee.cash(giver), house.pointee.cash(taker)]
+    let before: [Amount] = [house.portfolios.cash(giver), house.portfolios.cash(taker)]
     let refusal: RejectionCode? = attempt { () throws(Rejection) in
       for line in lines { try move(line, from: giver, to: taker) }
-      guard house.pointee.hasRoom(giver), house.pointee.hasRoom(taker) else { throw Rejection(.tooLarge) }
-      house.pointee.move(cash, from: giver, to: taker)
+      guard house.portfolios.hasRoom(giver), house.portfolios.hasRoom(taker) else { throw Rejection(.tooLarge) }
+      house.portfolios.move(cash, from: giver, to: taker)
       for (party, former) in zip([giver, taker], before) { try requireSound(party, formerCash: former) }
-      try house.pointee.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
+      try house.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
     }
     if let refusal { throw Rejection(refusal) }
     hasMoved = true
-    let from: AccountID = house.pointee.live.accounts[Int(giver)].id
-    let to: AccountID = house.pointee.live.accounts[Int(taker)].id
+    let from: AccountID = house.portfolios[giver].id
+    let to: AccountID = house.portfolios[taker].id
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
     let event = PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0)
-    house.pointee.emit(.positionsTransferred(event))
-    // Only an emptied parcel that relief kept from liquidation has such a record here.
-    house.pointee.tables.liquidations.remove(AccountKey(from))
-    house.pointee.endMarginCall(of: giver)
+    house.emit(.positionsTransferred(event))
+    house.tables.defaults.dismiss(AccountKey(from))
+    house.endMarginCall(of: giver)
   }
 
   /// Whether an account has no cash, positions or claims, and is not in liquidation. It may scan all claims (WORK-1).
   public func isVacant(_ id: AccountID) -> Bool {
-    guard let account = house.pointee.accountNumber(id) else { return true }
-    guard house.pointee.cash(account) == 0, house.pointee.live.accounts[Int(account)].holdings.count == 0,
-      !house.pointee.tables.liquidations.contains(AccountKey(id))
+    guard let account = house.portfolios.find(id) else { return true }
+    guard house.portfolios.cash(account) == 0, house.portfolios[account].holdingCount == 0,
+      !house.tables.liquidations.contains(AccountKey(id))
     else { return false }
-    charge(work: house.pointee.tables.claims.count)
+    charge(work: house.tables.claims.count)
     var hasClaim: Bool = false
-    house.pointee.tables.claims.forEach { _, _, claim in hasClaim = hasClaim || claim.account == id }
+    house.tables.claims.forEach { _, _, claim in hasClaim = hasClaim || claim.account == id }
     return !hasClaim
   }
 
   /// P1: open instruments with fresh marks, in whole lots or as the whole of the giver's position.
-  func lines(of positions: [MovedPosition], givenBy giver: Int32? = nil, for use: PriceUse = .trade) throws(Rejection)
+  func lines(of positions: [MovedPosition], givenBy giver: AccountIndex? = nil, for use: PriceUse = .trade)
+    throws(Rejection)
     -> [Line]
   {
     guard positions.isEmpty || PositionTransfer(account: .zero, positions: positions, cash: 0).isAcceptable else {
@@ -133,15 +133,15 @@ extension HousePort {
     var lines: [Line] = []
     var gross: Quantity = 0
     for position in positions {
-      guard let number = house.pointee.live.instrumentNumbers[position.instrument],
-        let record = house.pointee.tables.instruments[position.instrument], let kind = position.instrument.kind
+      guard let number = house.marks.numbers[position.instrument],
+        let record = house.tables.instruments[position.instrument], let kind = position.instrument.kind
       else { throw Rejection(.unknownInstrument) }
       guard record.state == .open else { throw Rejection(.instrumentNotOpen) }
-      guard let mark = house.pointee.live.instruments[Int(number)].mark,
-        let standing = house.pointee.priceStanding(of: position.instrument)
+      guard let mark = house.marks[number].mark,
+        let standing = house.priceStanding(of: position.instrument)
       else { throw Rejection(.noMark) }
-      guard house.pointee.permits(use, standing) else { throw Rejection(.stalePrice) }
-      let held: Quantity? = giver.map { house.pointee.heldLots($0, number) }
+      guard house.permits(use, standing) else { throw Rejection(.stalePrice) }
+      let held: Quantity? = giver.map { house.portfolios.held($0, number) }
       guard position.quantity.isMultiple(of: record.lot) || position.quantity == held else {
         throw Rejection(.badQuantity)
       }
@@ -153,28 +153,27 @@ extension HousePort {
   }
 
   /// A trade at the mark, without fees.
-  private func move(_ line: Line, from giver: Int32, to taker: Int32) throws(Rejection) {
-    guard house.pointee.houseHasRoom() else { throw Rejection(.tooLarge) }
+  private func move(_ line: Line, from giver: AccountIndex, to taker: AccountIndex) throws(Rejection) {
+    guard house.houseHasRoom() else { throw Rejection(.tooLarge) }
     for (party, lots) in [(giver, -line.lots), (taker, line.lots)] {
-      let held: Quantity = house.pointee.heldLots(party, line.number)
-      let gross: Quantity = house.pointee.live.accounts[Int(party)].grossLots + abs(held + lots) - abs(held)
-      guard house.pointee.hasRoom(party), gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
+      let held: Quantity = house.portfolios.held(party, line.number)
+      let gross: Quantity = house.portfolios[party].grossLots + abs(held + lots) - abs(held)
+      guard house.portfolios.hasRoom(party), gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
       guard
-        house.pointee.live.accounts[Int(party)].holdings.count < Limits.maxPositionsPerAccount
-          || house.pointee.findHolding(party, line.number) != nil
+        house.portfolios[party].holdingCount < Limits.maxPositionsPerAccount
+          || house.portfolios.holding(party, line.number) != nil
       else { throw Rejection(.limitReached) }
     }
-    house.pointee.exchange(line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker)
+    house.exchange(line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker)
   }
 
   /// P2, after everything has moved.
-  private func requireSound(_ party: Int32, formerCash: Amount) throws(Rejection) {
-    guard house.pointee.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
-    try house.pointee.checkItems(party)
-    house.pointee.live.accounts[Int(party)].coveredEpoch = 0
-    guard house.pointee.isCovered(party) else { throw Rejection(.insufficientMargin) }
-    let requirement: Requirement = house.pointee.requirement(party)
-    guard house.pointee.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
+  private func requireSound(_ party: AccountIndex, formerCash: Amount) throws(Rejection) {
+    guard house.portfolios.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
+    try house.portfolios.checkItems(party)
+    guard house.portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
+    let requirement: Requirement = house.portfolios.requirement(party)
+    guard house.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
   }
 
   private static func equity(of portfolio: NetPortfolio, _ lines: [Line]) throws(Rejection) -> Amount {

@@ -9,8 +9,8 @@ extension HousePort {
   /// What this block has listed and settled so far.
   public var marketUpdates: [MarketUpdate] {
     var updates: [MarketUpdate] = []
-    for place in house.pointee.block.events.indices {
-      switch house.pointee.block.events[place].kind {
+    for place in house.block.events.indices {
+      switch house.block.events[place].kind {
       case .listed(let id): if let listing = listing(of: id) { updates.append(.listing(listing)) }
       case .expirySettled(let underlying, let expiry, let price, _, _):
         updates.append(.settlement(FeedKey(underlying, expiry), price))
@@ -24,57 +24,56 @@ extension HousePort {
   public var listings: [Listing] { instruments.compactMap { listing(of: $0.id) } }
 
   /// Whether a round was completed in this block.
-  public var hasNewPrices: Bool { house.pointee.totals.rounds != house.pointee.block.roundsBefore }
+  public var hasNewPrices: Bool { house.totals.rounds != house.block.roundsBefore }
 
   /// Ascending by underlying and expiry.
   public var feeds: [FeedPrice] {
     var feeds: [FeedPrice] = []
-    house.pointee.tables.feeds.forEach { key, _, record in feeds.append(FeedPrice(key: key, record: record)) }
+    house.tables.feeds.forEach { key, _, record in feeds.append(FeedPrice(key: key, record: record)) }
     return feeds.sorted { ($0.key.underlying, $0.key.expiry) < ($1.key.underlying, $1.key.expiry) }
   }
 
   /// The price of a contract of every unsettled instrument that has a mark, ascending by instrument.
   public var marks: [(instrument: InstrumentID, price: Price)] {
     instruments.compactMap { id, number in
-      guard house.pointee.tables.instruments[id]?.state != .settled else { return nil }
-      return house.pointee.live.instruments[number].mark.map { (id, $0 * Limits.pricePerLot) }
+      guard house.tables.instruments[id]?.state != .settled else { return nil }
+      return house.marks[number].mark.map { (id, $0 * Limits.pricePerLot) }
     }
   }
 
   /// SHARD-12. Nil before version 3.
   public var priceHistory: PriceHistory? {
-    house.pointee.rules.shardsTakeAnchorHistory ? house.pointee.priceHistory : nil
+    house.rules.shardsTakeAnchorHistory ? house.priceHistory : nil
   }
 
   /// GOV-8: nil until a quorum has changed the market.
-  public var sharedAmendments: MarketAmendments? { house.pointee.tables.amendments[SingletonKey()]?.forShards }
+  public var sharedAmendments: MarketAmendments? { house.tables.amendments[SingletonKey()]?.forShards }
 
   /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in
-      let state: InstrumentState? = house.pointee.tables.instruments[id]?.state
-      guard state != .settled, let standing = house.pointee.priceStanding(of: id) else { return true }
-      return state != .settling && house.pointee.permits(.irreversible, standing)
+      let state: InstrumentState? = house.tables.instruments[id]?.state
+      guard state != .settled, let standing = house.priceStanding(of: id) else { return true }
+      return state != .settling && house.permits(.irreversible, standing)
     }
   }
 
   /// DOUBT-7: whether a mark, however old, is in doubt or in its grace, or CLOCK-2 holds its expiry.
   public var arePricesContested: Bool {
     instruments.contains { id, _ in
-      guard house.pointee.tables.instruments[id]?.state != .settled, let standing = house.pointee.priceStanding(of: id)
+      guard house.tables.instruments[id]?.state != .settled, let standing = house.priceStanding(of: id)
       else { return false }
-      return standing.isContested(at: time, under: house.pointee.rules)
-        || house.pointee.tables.expiryHolds.contains(FeedKey(id.underlying, id.expiry))
+      return standing.isContested(at: time, under: house.rules)
+        || house.tables.expiryHolds.contains(FeedKey(id.underlying, id.expiry))
     }
   }
 
-  private var instruments: [(id: InstrumentID, number: Int)] {
-    house.pointee.live.instrumentNumbers.filter { !$0.key.isCombo }.map { ($0.key, Int($0.value)) }
-      .sorted { $0.0 < $1.0 }
+  private var instruments: [(id: InstrumentID, number: InstrumentIndex)] {
+    house.marks.numbers.filter { !$0.key.isCombo }.map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
   }
 
   private func listing(of id: InstrumentID) -> Listing? {
-    guard !id.isCombo, let record = house.pointee.tables.instruments[id], !record.state.hasExpired else { return nil }
+    guard !id.isCombo, let record = house.tables.instruments[id], !record.state.hasExpired else { return nil }
     return Listing(instrument: id, tick: record.tick, lot: record.lot)
   }
 }
@@ -83,67 +82,67 @@ extension HousePort {
 
 extension HousePort {
   /// During a delivery. It takes effect with the block's prices.
-  public func mirror(_ update: MarketUpdate) { house.pointee.block.anchorNews.append(.update(update)) }
+  public func mirror(_ update: MarketUpdate) { house.block.anchorNews.append(.update(update)) }
 
   /// Likewise. A round that is not newer than the last one is ignored.
   public func mirror(_ feeds: [FeedPrice], history: PriceHistory? = nil) {
-    house.pointee.block.anchorNews.append(.prices(feeds, history))
+    house.block.anchorNews.append(.prices(feeds, history))
   }
 
   /// SHARD-12
   public var takesAnchorHistory: Bool {
-    house.pointee.rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
+    house.rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
   }
 
   /// Money from the anchor. It opens the account if necessary.
   public func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
-    guard hasAccount(id) || !house.pointee.isShardFull else { throw Rejection(.shardFull) }
-    try house.pointee.receive(amount, for: id, reference: reference)
+    guard hasAccount(id) || !house.isShardFull else { throw Rejection(.shardFull) }
+    try house.receive(amount, for: id, reference: reference)
   }
 
   /// Free cash (rule 3) leaves for the anchor. The age of prices is judged at `pricesAsOf`, if that is given.
   public func debit(_ amount: Amount, from id: AccountID, pricesAsOf: Timestamp? = nil) throws(Rejection) {
-    let account: Int32 = try number(of: id)
+    let account = try number(of: id)
     try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.pointee.requireFree(amount, account)
+      try house.requireFree(amount, account)
     }
-    guard Int128(amount) <= -Int128(house.pointee.cash(.external)) else { throw Rejection(.notHeld) }
-    move(amount, from: account, to: house.pointee.number(of: .external))
-    house.pointee.totals.withdrawals &+= amount
+    guard Int128(amount) <= -Int128(house.portfolios.cash(.external)) else { throw Rejection(.notHeld) }
+    move(amount, from: account, to: .external)
+    house.totals.withdrawals &+= amount
   }
 
   /// Cancels all orders and triggers of an account, if it exists.
   public func cancelOrders(of id: AccountID) {
     guard let account = try? number(of: id) else { return }
-    house.pointee.transaction.renewLooks()
-    try? house.pointee.cancel(.all, at: 0, account: account)
+    house.transaction.renewLooks()
+    try? house.cancel(.all, at: 0, account: account)
   }
 
   /// Places a reduce-only, immediate-or-cancel order. `quantity` is negative to sell.
   public func reduce(
     _ instrument: InstrumentID, quantity: Quantity, price: Price, for id: AccountID, pricesAsOf: Timestamp? = nil
   ) throws(Rejection) {
-    let account: Int32 = try number(of: id)
+    let account = try number(of: id)
     guard quantity != .min else { throw Rejection(.badQuantity) }
     let order: PlaceOrder = PlaceOrder(
       instrument: instrument, side: quantity > 0 ? .buy : .sell, quantity: abs(quantity), price: price,
       timeInForce: .ioc,
       reduceOnly: true)
     try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.pointee.place(order, at: 0, account: account)
+      try house.place(order, at: 0, account: account)
     }
   }
 
   /// SHARD-2: a committee must not defeat a forced action by delaying it until its prices are stale.
-  private func judgingPrices(at moment: Timestamp?, for account: Int32, _ body: () throws(Rejection) -> Void)
+  private func judgingPrices(at moment: Timestamp?, for account: AccountIndex, _ body: () throws(Rejection) -> Void)
     throws(Rejection)
   {
     guard let moment else { return try body() }
-    house.pointee.transaction.forcedAt = min(max(0, moment), time)
-    house.pointee.live.accounts[Int(account)].freshAt = .max
+    house.transaction.forcedAt = min(max(0, moment), time)
+    house.block.findings[account, after: house.portfolios.touched].permitted = nil
     defer {
-      house.pointee.transaction.forcedAt = nil
-      house.pointee.live.accounts[Int(account)].freshAt = .max
+      house.transaction.forcedAt = nil
+      house.block.findings[account, after: house.portfolios.touched].permitted = nil
     }
     try body()
   }

@@ -6,54 +6,59 @@ public import Primitives
 
 /// Valid only during the `PortStep` that it came with. A method that throws has changed nothing.
 public struct HousePort {
-  let house: UnsafeMutablePointer<ClearingHouse>
+  let pointer: UnsafeMutablePointer<ClearingHouse>
   /// The account that pays for rolled-back work (rule 5); nil outside a request.
-  let sender: Int32?
+  let sender: AccountIndex?
+
+  var house: ClearingHouse {
+    @_transparent unsafeAddress { UnsafePointer(pointer) }
+    @_transparent nonmutating unsafeMutableAddress { pointer }
+  }
 
   // MARK: The block
 
-  public var height: Height { house.pointee.totals.height }
-  public var time: Timestamp { house.pointee.totals.timestamp }
+  public var height: Height { house.totals.height }
+  public var time: Timestamp { house.totals.timestamp }
   /// The time of the block before.
-  public var previousTime: Timestamp { house.pointee.block.timeBefore }
+  public var previousTime: Timestamp { house.block.timeBefore }
   /// Read from the genesis, because calling the house's own method would copy the house.
   public var marketTime: Timestamp { genesis.marketTime(atRealTime: time) }
-  public var chain: Digest { house.pointee.chain }
-  public var genesis: MarketGenesis { house.pointee.genesis }
-  public var terms: MarketTerms { house.pointee.terms }
-  public var rules: ProtocolRules { house.pointee.rules }
-  public var isShard: Bool { house.pointee.isShard }
+  public var chain: Digest { house.chain }
+  public var genesis: MarketGenesis { house.genesis }
+  public var terms: MarketTerms { house.terms }
+  public var rules: ProtocolRules { house.rules }
+  public var isShard: Bool { house.isShard }
   /// The identity keys of the current validators.
-  public var validators: [PublicKey] { house.pointee.validators.map(\.key) }
-  public var quorum: Int { house.pointee.quorum }
+  public var validators: [PublicKey] { house.validators.map(\.key) }
+  public var quorum: Int { house.quorum }
 
-  public func emit(_ event: InterchainEvent) { house.pointee.emit(.interchain(event)) }
+  public func emit(_ event: InterchainEvent) { house.emit(.interchain(event)) }
 
   /// Runs `body` all or nothing in the house, and returns why it failed. The caller's own tables are not rolled back.
   public func attempt(_ body: () throws(Rejection) -> Void) -> RejectionCode? {
-    let point: Savepoint = house.pointee.savepoint()
+    let point: Savepoint = house.savepoint()
     do {
       try body()
       return nil
     } catch {
       chargeRollback(to: point)
-      if let sender { house.pointee.takeBack(to: point, of: sender) } else { house.pointee.restore(point) }
+      if let sender { house.takeBack(to: point, of: sender) } else { house.restore(point) }
       return error.code
     }
   }
 
   /// Reports the request as refused although its handler returns, so that its changes stay: the fee for a costly check.
-  public func refuse(_ code: RejectionCode) { house.pointee.block.refusal = code }
+  public func refuse(_ code: RejectionCode) { house.block.refusal = code }
 
   // MARK: Accounts
 
   /// False for the house's own accounts.
-  public func hasAccount(_ id: AccountID) -> Bool { !id.isReserved && house.pointee.accountNumber(id) != nil }
+  public func hasAccount(_ id: AccountID) -> Bool { !id.isReserved && house.portfolios.find(id) != nil }
 
   /// The main account of whoever controls `id`.
-  public func owner(of id: AccountID) -> AccountID { house.pointee.ownerID(of: id) }
+  public func owner(of id: AccountID) -> AccountID { house.ownerID(of: id) }
 
-  public func cash(of id: AccountID) -> Amount { house.pointee.tables.accounts[AccountKey(id)]?.cash ?? 0 }
+  public func cash(of id: AccountID) -> Amount { house.tables.accounts[AccountKey(id)]?.cash ?? 0 }
 
   /// Does nothing if the account exists.
   public func openAccount(_ id: AccountID) throws(Rejection) {
@@ -65,24 +70,24 @@ public struct HousePort {
 
   /// Moves free cash (rule 3) between two existing accounts.
   public func pay(_ amount: Amount, from payer: AccountID, to payee: AccountID) throws(Rejection) {
-    let account: Int32 = try number(of: payer)
-    try house.pointee.transfer(amount, to: payee, account: account)
+    let account = try number(of: payer)
+    try house.transfer(amount, to: payee, account: account)
   }
 
   /// Moves free cash (rule 3) into escrow. The amount must be positive.
   public func escrow(_ amount: Amount, from payer: AccountID) throws(Rejection) {
-    let account: Int32 = try number(of: payer)
-    try house.pointee.requireFree(amount, account)
-    let escrow: Int32 = try open(.escrow)
-    guard house.pointee.hasRoom(escrow) else { throw Rejection(.tooLarge) }
+    let account = try number(of: payer)
+    try house.requireFree(amount, account)
+    let escrow = try open(.escrow)
+    guard house.portfolios.hasRoom(escrow) else { throw Rejection(.tooLarge) }
     move(amount, from: account, to: escrow)
   }
 
   /// Pays an existing account out of escrow, whatever its margin and the prices are.
   public func release(_ amount: Amount, to payee: AccountID) {
     guard amount != 0 else { return }
-    guard let escrow = house.pointee.accountNumber(.escrow), let account = house.pointee.accountNumber(payee),
-      amount > 0, amount <= house.pointee.cash(escrow)
+    guard let escrow = house.portfolios.find(.escrow), let account = house.portfolios.find(payee),
+      amount > 0, amount <= house.portfolios.cash(escrow)
     else { return invariant(false, "escrow was released that nobody had paid in, or to a missing account") }
     move(amount, from: escrow, to: account)
   }
@@ -92,22 +97,20 @@ public struct HousePort {
 
   // MARK: Within the engine
 
-  func number(of id: AccountID) throws(Rejection) -> Int32 {
-    guard !id.isReserved, let number = house.pointee.accountNumber(id) else { throw Rejection(.unknownAccount) }
+  func number(of id: AccountID) throws(Rejection) -> AccountIndex {
+    guard !id.isReserved, let number = house.portfolios.find(id) else { throw Rejection(.unknownAccount) }
     return number
   }
 
-  func open(_ id: AccountID) throws(Rejection) -> Int32 {
-    if let number = house.pointee.accountNumber(id) { return number }
-    guard Int(house.pointee.totals.nextAccount) < Limits.maxAccounts else { throw Rejection(.limitReached) }
-    return house.pointee.openAccount(id)
+  func open(_ id: AccountID) throws(Rejection) -> AccountIndex {
+    if let number = house.portfolios.find(id) { return number }
+    guard Int(house.totals.nextAccount) < Limits.maxAccounts else { throw Rejection(.limitReached) }
+    return house.openAccount(id)
   }
 
-  func move(_ amount: Amount, from payer: Int32, to payee: Int32) {
-    let (from, to): (AccountID, AccountID) = (
-      house.pointee.live.accounts[Int(payer)].id, house.pointee.live.accounts[Int(payee)].id
-    )
-    house.pointee.move(amount, from: payer, to: payee)
-    house.pointee.emit(.transfer(from: from, to: to, amount: amount))
+  func move(_ amount: Amount, from payer: AccountIndex, to payee: AccountIndex) {
+    let (from, to) = (house.portfolios[payer].id, house.portfolios[payee].id)
+    house.portfolios.move(amount, from: payer, to: payee)
+    house.emit(.transfer(from: from, to: to, amount: amount))
   }
 }

@@ -24,13 +24,13 @@ extension ClearingHouse {
   mutating func pass(_ step: PortStep, to handler: PortHandler) {
     guard rules.connectsNetworks else { return }
     openTransaction()
-    withUnsafeMutablePointer(to: &self) { _ = try? handler(step, HousePort(house: $0, sender: nil)) }
-    closeTransaction()
+    withUnsafeMutablePointer(to: &self) { _ = try? handler(step, HousePort(pointer: $0, sender: nil)) }
+    transaction.close()
   }
 
   /// The only action of an admitted transaction. It is all or nothing in either mode.
   mutating func pass(
-    _ request: PortRequest, of sent: Transaction, hash: Digest, account: Int32, to handler: PortHandler
+    _ request: PortRequest, of sent: Transaction, hash: Digest, account: AccountIndex, to handler: PortHandler
   ) {
     totals.actions &+= 1
     let sender: PortSender = PortSender(account: sent.account, key: sent.signer, transaction: hash)
@@ -41,7 +41,7 @@ extension ClearingHouse {
   }
 
   private mutating func refusal(
-    of request: PortRequest, from sender: PortSender, account: Int32, by handler: PortHandler
+    of request: PortRequest, from sender: PortSender, account: AccountIndex, by handler: PortHandler
   ) -> RejectionCode? {
     guard ownerID(of: sender.account) == AccountID(sender.key) else { return .notAuthorized }
     guard mayTakeBack(account) else { return .limitReached }
@@ -53,11 +53,11 @@ extension ClearingHouse {
     let news: Int = block.anchorNews.count
     block.refusal = nil
     let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
-      let port: HousePort = HousePort(house: house, sender: account)
+      let port: HousePort = HousePort(pointer: house, sender: account)
       let code: RejectionCode? = port.attempt { () throws(Rejection) in
         try handler(.request(request, from: sender), port)
       }
-      if code != nil || house.pointee.block.refusal != nil { port.chargeRefusal(of: request) }
+      if code != nil || port.house.block.refusal != nil { port.chargeRefusal(of: request) }
       return code
     }
     // Prices are applied after the cancels, so only a delivery may bring any.
@@ -81,8 +81,7 @@ extension ClearingHouse {
 
   /// SHARD-5: even a refused transaction leaves a record of its nonce, so this comes before the nonce is used.
   func admitOnShard(_ sent: Transaction) throws(Rejection) {
-    let remembered: Int =
-      tables.commands.count + (live.nonces.count + live.clients.count) / 8 + live.transactions.count / 4
+    let remembered: Int = tables.commands.count + live.commands.weight
     guard shardRecords + remembered >= 2 * Limits.maxShardRecords else { return }
     guard sent.actions[0].portRequest?.system == .delivery, committee.place(of: sent.signer) != nil else {
       throw Rejection(.shardFull)
@@ -127,7 +126,8 @@ extension ClearingHouse {
       proven.round <= round(at: totals.timestamp) + 3, (0...1_000_000).contains(proven.confidence),
       proven.volatilities.count == (key.expiry == 0 ? 0 : SurfaceQuote.pillars.count),
       proven.volatilities.allSatisfy(Self.volatilityRange.contains),
-      key.expiry == 0 || key.expiry > marketTime(at: totals.timestamp) && live.groups.contains(where: { $0.key == key })
+      key.expiry == 0
+        || key.expiry > marketTime(at: totals.timestamp) && marks.groups.contains(where: { $0.key == key })
     else { return }
     var record: FeedRecord = proven
     record.time = min(max(proven.time, genesis.time), totals.timestamp)

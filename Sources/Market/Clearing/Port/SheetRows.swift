@@ -12,7 +12,7 @@ struct SheetRows {
     let volatilities: (ValueCurve.Volatilities) -> (long: Int64, short: Int64)
   }
 
-  private static let slots: [Int] = Array(0..<ExpiryMarket.firstTail) + Array(37..<LiveState.slots)
+  private static let slots: [Int] = Array(0..<ExpiryMarket.firstTail) + Array(37..<Marks.scenarios)
 
   private let families: [Family]
 

@@ -5,7 +5,7 @@ public import Primitives
 
 /// What one lot of a series is worth and is charged, in 1e-6 USD. A future counts with its whole price.
 public struct SeriesRisk: Hashable, Sendable {
-  public static let scenarios: Int = LiveState.slots
+  public static let scenarios: Int = Marks.scenarios
 
   public var instrument: InstrumentID
   public var mark: Amount
@@ -60,50 +60,50 @@ extension ClearingHouse {
 
   /// POOL-3: throws unless the series are listed, unexpired and marked. Stale or degraded prices are only flagged.
   public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
-    let numbers: [Int] = try numbers(ofTerm: series)
+    let numbers: [InstrumentIndex] = try numbers(ofTerm: series)
     let key: FeedKey = FeedKey(series[0].underlying, series[0].expiry)
     guard let feed = tables.feeds[key] ?? tables.feeds[FeedKey(key.underlying)] else { throw Rejection(.noMark) }
-    let forward: Price = live.instruments[numbers[0]].forecast?.price ?? feed.price
-    let range: Price = Price(clamping: Int128(forward) * Int128(priceRange(key.underlying)) / Self.million)
+    let forward: Price = marks[numbers[0]].forecast?.price ?? feed.price
+    let range: Price = Price(clamping: Int128(forward) * Int128(priceRange(key.underlying)) / 1_000_000)
     var prices: TermPrices = TermPrices(
       series: [], forward: forward, priceRange: range, isFresh: true, isDegraded: false)
     for (id, number) in zip(series, numbers) {
-      guard let mark = live.instruments[number].mark, let standing = priceStanding(of: id) else {
+      guard let mark = marks[number].mark, let standing = priceStanding(of: id) else {
         throw Rejection(.noMark)
       }
       if !permits(.irreversible, standing) { prices.isFresh = false }
       if !permits(.trade, standing) { prices.allowsTrading = false }
-      if live.instruments[number].isDegraded { prices.isDegraded = true }
+      if marks[number].isDegraded { prices.isDegraded = true }
       prices.series.append(risk(of: number, mark: mark))
     }
     return prices
   }
 
-  private func risk(of number: Int, mark: Amount) -> SeriesRisk {
-    let isOption: Bool = live.instruments[number].kind.isOption
-    let index: Int128 = Int128(live.index[live.instruments[number].underlying] / Limits.pricePerLot)
+  private func risk(of number: InstrumentIndex, mark: Amount) -> SeriesRisk {
+    let isOption: Bool = marks[number].kind.isOption
+    let index: Int128 = Int128(marks.index(under: number) / Limits.pricePerLot)
     let charge: Amount = Amount(
       clamping: MarginRates.share(index, isOption ? terms.risk.shortOption : Self.futureCharge))
     var risk = SeriesRisk(
-      instrument: live.instruments[number].id, mark: mark,
-      values: (0..<LiveState.slots).map { [lots = live.margin.lots] in mark &+ lots.change(of: number, in: $0) },
-      longCharge: isOption ? live.margin.lots[number].bought.haircut : charge, shortCharge: charge)
-    if live.margin.stage == .inForce { risk.curve = live.margin.lots.curve(of: number) }
+      instrument: marks[number].id, mark: mark,
+      values: (0..<Marks.scenarios).map { [lots = marks.lots] in mark &+ lots.change(of: number, in: $0) },
+      longCharge: isOption ? marks.lots[number].bought.haircut : charge, shortCharge: charge)
+    if marks.stage == .inForce { risk.curve = marks.lots.curve(of: number) }
     return risk
   }
 
   /// Of distinct, unexpired series of one underlying and expiry; never empty.
-  func numbers(ofTerm series: [InstrumentID]) throws(Rejection) -> [Int] {
+  func numbers(ofTerm series: [InstrumentID]) throws(Rejection) -> [InstrumentIndex] {
     guard let first = series.first, series.count <= Limits.maxMovedPositions, Set(series).count == series.count,
       series.allSatisfy({ !$0.isCombo && $0.underlying == first.underlying && $0.expiry == first.expiry })
     else { throw Rejection(.badTerms) }
-    var numbers: [Int] = []
+    var numbers: [InstrumentIndex] = []
     for id in series {
-      guard let number = live.instrumentNumbers[id], let record = tables.instruments[id] else {
+      guard let number = marks.numbers[id], let record = tables.instruments[id] else {
         throw Rejection(.unknownInstrument)
       }
       guard !record.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
-      numbers.append(Int(number))
+      numbers.append(number)
     }
     return numbers
   }
@@ -120,36 +120,36 @@ extension ClearingHouse {
 
 extension HousePort {
   /// Whether this block has completed an oracle round.
-  public var completedRound: Bool { house.pointee.totals.rounds != house.pointee.block.roundsBefore }
+  public var completedRound: Bool { house.totals.rounds != house.block.roundsBefore }
 
   /// DOUBT-1, for all that an account holds or orders. One that does not exist holds nothing.
   public func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
-    guard let account = house.pointee.accountNumber(id) else { return true }
-    return house.pointee.pricesPermit(use, account: account)
+    guard let account = house.portfolios.find(id) else { return true }
+    return house.pricesPermit(use, account: account)
   }
 
   /// Whether any expiry has the prices for a sheet, so that a settled book could begin a new term.
   public var hasFreshTerm: Bool {
     let now = marketTime
-    return house.pointee.live.groups.contains { group in
+    return house.marks.groups.contains { group in
       guard group.key.expiry > now,
-        house.pointee.permits(.irreversible, house.pointee.priceStanding(of: FeedKey(group.key.underlying)))
+        house.permits(.irreversible, house.priceStanding(of: FeedKey(group.key.underlying)))
       else { return false }
       // Their order differs after a restart.
       return group.instruments.contains {
-        !house.pointee.live.instruments[Int($0)].isDegraded
-          && house.pointee.pricesPermit(.irreversible, for: house.pointee.live.instruments[Int($0)].id)
+        !house.marks[$0].isDegraded
+          && house.pricesPermit(.irreversible, for: house.marks[$0].id)
       }
     }
   }
 
   /// See `ClearingHouse.prices(of:)`.
-  public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices { try house.pointee.prices(of: series) }
+  public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices { try house.prices(of: series) }
 
   /// POOL-3: what a lot of each series of one expiry has paid (rule 28), or nil if it has not settled. The engine forgets
   /// settled series, so the answer is certain only at the end of the block that settles them.
   public func payoffs(of series: [InstrumentID]) -> [Amount]? {
-    guard let first = series.first, let price = house.pointee.finalPrice(of: first) else { return nil }
+    guard let first = series.first, let price = house.finalPrice(of: first) else { return nil }
     return series.map { ClearingHouse.payoff($0.kind ?? .future, strike: $0.strike, price: price) }
   }
 }

@@ -17,7 +17,7 @@ private struct QuoteSide {
 extension ClearingHouse {
   /// Q1: each side becomes what the quote says: refused sides are named in the receipt and leave no quote. An unchanged or
   /// smaller quote at its price keeps its place in the queue. A quote never takes.
-  mutating func quote(_ quotes: [Quote], at place: UInt16, account: Int32) throws(Rejection) {
+  mutating func quote(_ quotes: [Quote], at place: UInt16, account: AccountIndex) throws(Rejection) {
     guard transaction.spendQuotes(quotes.count) else { throw Rejection(.limitReached) }
     let isTogether = rules.replacesQuotesTogether && !Mutant.has(.quoteMeetsOwnFormerSide)
     transaction.outcome.orders.reserveCapacity(2 * quotes.count)
@@ -34,11 +34,9 @@ extension ClearingHouse {
   }
 
   /// Shrinks the previous quote, or takes it out of the book.
-  private mutating func makeWay(for new: inout QuoteSide, account: Int32) {
-    guard let number = live.instrumentNumbers[new.instrument], let holding = findHolding(account, number) else {
-      return
-    }
-    let old = new.side == .buy ? live.holdings[holding].bidQuote : live.holdings[holding].askQuote
+  private mutating func makeWay(for new: inout QuoteSide, account: AccountIndex) {
+    guard let number = marks.numbers[new.instrument] else { return }
+    let old = portfolios.orders(account, number).quote(new.side)
     guard old != 0, let record = tables.orders[OrderKey(old)] else { return }
     let (id, quantity) = (new.instrument, new.quantity)
     if record.price == new.price, quantity > 0, quantity <= record.remaining, canKeep(id, quantity) {
@@ -54,7 +52,7 @@ extension ClearingHouse {
     }
   }
 
-  private mutating func enter(_ new: QuoteSide, at place: UInt16, account: Int32) {
+  private mutating func enter(_ new: QuoteSide, at place: UInt16, account: AccountIndex) {
     if new.keepsPlace, let (id, record) = new.former {
       return report(record, id, remaining: new.quantity, .open, at: place)
     }

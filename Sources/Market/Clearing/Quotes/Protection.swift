@@ -6,8 +6,7 @@ import Primitives
 /// What counts for the protection.
 struct QuoteFill {
   var side: Side
-  /// Instrument number.
-  var instrument: Int32
+  var instrument: InstrumentIndex
   var lots: Quantity
 }
 
@@ -21,11 +20,11 @@ extension ProtectionRecord {
 
 extension ClearingHouse {
   /// Sets the limits of one underlying and ends a freeze.
-  mutating func protect(_ limits: Protection, account: Int32) throws(Rejection) {
+  mutating func protect(_ limits: Protection, account: AccountIndex) throws(Rejection) {
     guard Int(limits.underlying) < terms.underlyings.count, limits.isAcceptable else {
       throw Rejection(.badQuantity)
     }
-    let key = ProtectionKey(live.accounts[Int(account)].id, limits.underlying)
+    let key = ProtectionKey(portfolios[account].id, limits.underlying)
     if limits.isOff {
       tables.protections.remove(key)
     } else {
@@ -33,8 +32,8 @@ extension ClearingHouse {
     }
   }
 
-  func checkFrozen(_ underlying: UnderlyingID, _ account: Int32) throws(Rejection) {
-    let key = ProtectionKey(live.accounts[Int(account)].id, underlying)
+  func checkFrozen(_ underlying: UnderlyingID, _ account: AccountIndex) throws(Rejection) {
+    let key = ProtectionKey(portfolios[account].id, underlying)
     if let record = tables.protections[key], record.frozenUntil > totals.timestamp { throw Rejection(.protected) }
   }
 
@@ -70,7 +69,9 @@ extension ClearingHouse {
   }
 
   /// Counts a fill of a quote; at a limit all quotes of the account in the underlying go before anything else trades.
-  mutating func countQuoteFill(_ quote: OrderRecord, _ account: Int32, instrument: Int32, lots: Quantity) {
+  mutating func countQuoteFill(
+    _ quote: OrderRecord, _ account: AccountIndex, instrument: InstrumentIndex, lots: Quantity
+  ) {
     let key = ProtectionKey(quote.account, quote.instrument.underlying)
     guard var record = tables.protections[key] else { return }
     count(QuoteFill(side: quote.side, instrument: instrument, lots: lots), in: &record)
@@ -84,8 +85,8 @@ extension ClearingHouse {
     }
     record.lots &+= fill.lots
     let signed = fill.side.sign &* fill.lots
-    record.delta &+= signed &* live.instruments[Int(fill.instrument)].delta
-    record.vega &+= signed &* live.instruments[Int(fill.instrument)].vega
+    record.delta &+= signed &* marks[fill.instrument].delta
+    record.vega &+= signed &* marks[fill.instrument].vega
     record.trades &+= 1
   }
 
@@ -98,20 +99,12 @@ extension ClearingHouse {
     return !record.isAtLimit
   }
 
-  mutating func withdrawQuotes(_ key: ProtectionKey, _ account: Int32) {
+  mutating func withdrawQuotes(_ key: ProtectionKey, _ account: AccountIndex) {
     tables.protections.update(key) {
       $0.frozenUntil = $0.limits.freeze > 0 ? totals.timestamp.saturatingAdding($0.limits.freeze) : .max
     }
     emit(.quotesProtected(account: key.account, underlying: key.underlying))
-    var ids: [OrderID] = []
-    for place in live.accounts[Int(account)].holdings {
-      let holding = live.holdings[Int(place)]
-      guard live.instruments[Int(holding.instrument)].underlying == Int(key.underlying) else { continue }
-      for id in [holding.bidQuote, holding.askQuote] where id != 0 { ids.append(id) }
-    }
-    for id in ids.sorted() {
-      if let record = tables.orders[OrderKey(id)] { cancelOrder(id, record, .protection) }
-    }
+    cancelOrders(portfolios.orders(of: account) { $0.underlying == key.underlying }.flatMap(\.quotes), .protection)
   }
 }
 

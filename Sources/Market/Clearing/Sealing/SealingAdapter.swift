@@ -11,7 +11,7 @@ extension ClearingHouse {
   /// SEAL-5, for a transaction that has passed the general checks and used its nonce. It moves money only if it succeeds or
   /// throws `badSeal`.
   mutating func enqueue(
-    _ envelope: Envelope, of sent: Transaction, isValid: Bool, account: Int32
+    _ envelope: Envelope, of sent: Transaction, isValid: Bool, account: AccountIndex
   ) throws(Rejection) {
     guard isSealingOn else { throw Rejection(.sealingUnavailable) }
     if ownerID(of: sent.account) != AccountID(sent.signer) {
@@ -33,47 +33,50 @@ extension ClearingHouse {
       transaction: transaction.outcome.hash, sequence: totals.nextEvent, queuedHeight: totals.height,
       input: transaction.outcome.input, owner: owner, fee: fee, label: sent.label(for: key), payload: envelope.payload)
     tables.seals.admit(queued)
-    if let client = clientKey(of: queued) { live.transactions[client] = queued.transaction }
+    if let (id, owner) = clientID(of: queued) { live.commands.remember(id, of: owner) }
     emit(.sealQueued(transaction: queued.transaction, account: sent.account, fee: fee))
   }
 
-  private mutating func requireFee(_ fee: Amount, account: Int32) throws(Rejection) {
+  private mutating func requireFee(_ fee: Amount, account: AccountIndex) throws(Rejection) {
     guard fee > 0 else { return }
-    guard fee <= cash(account) else { throw Rejection(.insufficientMargin) }
-    guard hasRoom(number(of: .insurance)) else { throw Rejection(.limitReached) }
+    guard fee <= portfolios.cash(account) else { throw Rejection(.insufficientMargin) }
+    guard portfolios.hasRoom(.insurance) else { throw Rejection(.limitReached) }
     try requireDutyFee(fee, account)
   }
 
-  private mutating func hold(_ fee: Amount, account: Int32) throws(Rejection) {
+  private mutating func hold(_ fee: Amount, account: AccountIndex) throws(Rejection) {
     guard fee > 0 else { return }
     try requireFee(fee, account: account)
-    guard accountNumber(.sealFees) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
+    guard portfolios.find(.sealFees) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
       throw Rejection(.limitReached)
     }
-    let holder: Int32 = accountNumber(.sealFees) ?? openAccount(.sealFees)
-    move(fee, from: account, to: holder)
+    let holder = portfolios.find(.sealFees) ?? openAccount(.sealFees)
+    portfolios.move(fee, from: account, to: holder)
   }
 
   /// An account without free cash pays nothing: its margin belongs to its counterparties.
-  private mutating func chargeBadSeal(_ fee: Amount, account: Int32) {
+  private mutating func chargeBadSeal(_ fee: Amount, account: AccountIndex) {
     let paid: Amount = (try? requireFee(fee, account: account)) == nil ? 0 : fee
-    move(paid, from: account, to: .insurance)
+    portfolios.move(paid, from: account, to: .insurance)
     transaction.outcome.sealed = SealOutcome(state: .refused, fee: paid)
-    let (hash, id): (Digest, AccountID) = (transaction.outcome.hash, live.accounts[Int(account)].id)
+    let (hash, id): (Digest, AccountID) = (transaction.outcome.hash, portfolios[account].id)
     emit(.sealResolved(transaction: hash, account: id, state: .refused, fee: paid, refund: 0))
   }
 
   /// Rule 7: no record of commands names the client id of an unopened envelope, so it is free again if the envelope is dropped.
-  mutating func indexQueuedClientIDs() {
+  mutating func followQueuedClientIDs(areLoaded: Bool) {
     for envelope in tables.seals.envelopes {
-      if let client = clientKey(of: envelope) { live.transactions[client] = envelope.transaction }
+      guard let (id, owner) = clientID(of: envelope) else { continue }
+      if areLoaded { live.commands.remember(id, of: owner) } else { live.commands.forget(id, of: owner) }
     }
   }
 
-  private func clientKey(of envelope: QueuedEnvelope) -> AccountNumberAndClient? {
-    guard let client = envelope.label.clientID, let account = accountNumber(envelope.label.account) else { return nil }
-    return AccountNumberAndClient(
-      account: numbering(Transaction(envelope.label, actions: []), account: account), client: client)
+  private func clientID(of envelope: QueuedEnvelope) -> (Command, AccountIndex)? {
+    guard let client = envelope.label.clientID, let account = portfolios.find(envelope.label.account) else {
+      return nil
+    }
+    let owner = numbering(Transaction(envelope.label, actions: []), account: account)
+    return (.transaction(client, envelope.transaction), owner)
   }
 
   // MARK: Close
@@ -132,15 +135,15 @@ extension ClearingHouse {
     openTransaction(hash: envelope.transaction, input: envelope.input)
     totals.transactions &+= 1
     let fee: Amount = settleFee(of: envelope, .opened, refunds: false)
-    if let client = clientKey(of: envelope) { keepClientID(client, of: envelope.transaction) }
-    if let plain, let account = accountNumber(plain.account) {
+    if let (id, owner) = clientID(of: envelope) { live.commands.use(id, by: owner) }
+    if let plain, let account = portfolios.find(plain.account) {
       run(plain, account: account)
     } else {
       (transaction.outcome.status, transaction.outcome.rejection) = (.rejected, .badSeal)
     }
     transaction.outcome.sealed = SealOutcome(
       state: .opened, queuedHeight: envelope.queuedHeight, closedHeight: closed, openedHeight: block.height, fee: fee)
-    closeTransaction()
+    transaction.close()
     return transaction.outcome
   }
 
@@ -148,9 +151,9 @@ extension ClearingHouse {
   /// An order frees its id by its own time of placing, which must therefore match the block's record of commands.
   private mutating func dateClientOrders() {
     let time: Timestamp = totals.timestamp
-    for used in block.commands.orders {
-      tables.orders.update(OrderKey(used.entry.order)) { $0.placed = time }
-      tables.triggers.update(OrderKey(used.entry.order)) { $0.placed = time }
+    for case (_, .order(_, let id)) in live.commands.unstored {
+      tables.orders.update(OrderKey(id)) { $0.placed = time }
+      tables.triggers.update(OrderKey(id)) { $0.placed = time }
     }
   }
 
@@ -167,7 +170,7 @@ extension ClearingHouse {
     closedAt closed: Height? = nil
   ) -> TransactionOutcome {
     totals.transactions &+= 1
-    if let client = clientKey(of: envelope) { live.transactions[client] = nil }
+    if let (id, owner) = clientID(of: envelope) { live.commands.forget(id, of: owner) }
     let fee: Amount = settleFee(of: envelope, state, refunds: refunds && !Mutant.has(.sealFeeNotRefunded))
     var outcome: TransactionOutcome = TransactionOutcome(
       hash: envelope.transaction, input: envelope.input, status: .rejected, rejection: code)
@@ -181,8 +184,8 @@ extension ClearingHouse {
   ) -> Amount {
     let payee: AccountID = refunds ? envelope.label.account : SystemAccount.insurance.id
     // There is no holder if every fee so far was zero. Accounts are never deleted.
-    if let holder = accountNumber(.sealFees), let receiver = accountNumber(payee) {
-      move(envelope.fee, from: holder, to: receiver)
+    if let holder = portfolios.find(.sealFees), let receiver = portfolios.find(payee) {
+      portfolios.move(envelope.fee, from: holder, to: receiver)
     }
     let (fee, refund): (Amount, Amount) = refunds ? (0, envelope.fee) : (envelope.fee, 0)
     emit(

@@ -17,33 +17,23 @@ extension ClearingHouse {
   private func expired(where isWanted: (InstrumentState) -> Bool) -> [ExpiryGroup] {
     let now = marketTime(at: totals.timestamp)
     var found: [ExpiryGroup] = []
-    for group in live.groups where group.key.expiry <= now {
+    for group in marks.groups where group.key.expiry <= now {
       var due = group
-      due.instruments = group.instruments.filter { number in
-        tables.instruments.read(slot: live.instruments[Int(number)].slot) { isWanted($0.state) }
-      }
-      guard !due.instruments.isEmpty else { continue }
-      due.instruments.sort { live.instruments[Int($0)].id < live.instruments[Int($1)].id }
-      found.append(due)
+      due.instruments = marks.sorted(group.instruments.filter { isWanted(record(of: $0).state) })
+      if !due.instruments.isEmpty { found.append(due) }
     }
     return found
   }
 
-  private mutating func expire(_ number: Int32) {
-    let slot = live.instruments[Int(number)].slot
+  private mutating func expire(_ number: InstrumentIndex) {
+    let slot = marks[number].slot
     tables.instruments.update(slot: slot) { $0.state = .settling }
-    let id = live.instruments[Int(number)].id
+    let id = marks[number].id
     tables.auctions.remove(id)
     tables.cooldowns.remove(id)
     emit(.stateChanged(id, .settling))
-    let orders = bookOrders(number)
-    cancelOrders(orders, isBook: true, .expiry)
+    cancelOrders(orderBooks.ids(in: number), .expiry)
     cancelTriggers(live.triggers.ids(of: id).sorted(), .expiry)
-  }
-
-  func bookOrders(_ number: Int32) -> [OrderID] {
-    let instrument = live.instruments[Int(number)]
-    return (instrument.bids.levels + instrument.asks.levels).flatMap { $0.orders[$0.start...].map(\.id) }
   }
 
   /// Settles every expiry whose final price is known, unless CLOCK-2 holds it.
@@ -62,19 +52,12 @@ extension ClearingHouse {
 
   /// SHARD-2: a shard settles at its anchor's price, even if its own clock is a moment behind.
   mutating func settle(_ key: FeedKey, at price: Price) {
-    guard isPrice(price), price.isMultiple(of: Limits.pricePerLot),
-      let group = live.groups.first(where: { $0.key == key })
-    else { return }
-    var unsettled: [(id: InstrumentID, number: Int32)] = []
-    for number in group.instruments {
-      let id: InstrumentID = live.instruments[Int(number)].id
-      if tables.instruments[id]?.state != .settled { unsettled.append((id, number)) }
-    }
+    guard isPrice(price), price.isMultiple(of: Limits.pricePerLot), let group = marks.group(key) else { return }
+    let unsettled = marks.sorted(group.instruments.filter { record(of: $0).state != .settled })
     guard !unsettled.isEmpty else { return }
-    unsettled.sort { $0.id < $1.id }
-    for (id, number) in unsettled where tables.instruments[id]?.state != .settling { expire(number) }
+    for number in unsettled where record(of: number).state != .settling { expire(number) }
     retireCombos()
-    settle(key, unsettled.map(\.number), Mean(price: price, observations: 0))
+    settle(key, unsettled, Mean(price: price, observations: 0))
   }
 
   /// A round at or after the expiry is complete, or none has come for a minute of real time.
@@ -111,7 +94,7 @@ extension ClearingHouse {
     var next: Round?
     let roundsMin = settlementRounds
     let window = key.expiry - Limits.settlementWindow
-    for round in live.history[Int(key.underlying)].reversed() {
+    for round in live.history[key.underlying, default: []].reversed() {
       guard let record = tables.history[HistoryKey(key.underlying, round)], record.marketTime < key.expiry else {
         continue
       }
@@ -126,7 +109,9 @@ extension ClearingHouse {
       // Every price is younger than the expiry: the index of now is the nearest there is.
       guard let index = tables.feeds[FeedKey(key.underlying)] else { return nil }
       // DOUBT-5
-      let trusted = live.history[Int(key.underlying)].last.flatMap { tables.history[HistoryKey(key.underlying, $0)] }
+      let trusted = live.history[key.underlying, default: []].last.flatMap {
+        tables.history[HistoryKey(key.underlying, $0)]
+      }
       let price = index.isInDoubt && rules.refusesDoubt ? trusted?.price : index.price
       return price.map { Mean(price: $0, observations: 1) }
     }
@@ -160,28 +145,28 @@ extension ClearingHouse {
   }
 
   private struct Payment {
-    var account: Int32
-    var instrument: Int32
+    var account: AccountIndex
+    var instrument: InstrumentIndex
     var quantity: Quantity
     var amount: Amount
   }
 
   /// Rule 28, INV-16: what the longs receive the shorts pay, to the unit, because the price is a whole number for each lot.
-  private mutating func settle(_ key: FeedKey, _ instruments: [Int32], _ mean: Mean) {
+  private mutating func settle(_ key: FeedKey, _ instruments: [InstrumentIndex], _ mean: Mean) {
     let payments = self.payments(instruments, mean.price)
     // A sum that does not fit can only come from prices beyond all reason: the expiry waits for the rulebook's people.
     guard fits(payments) else { return }
     for payment in payments {
-      let account = live.accounts[Int(payment.account)].id
-      move(payment.amount, from: SystemAccount.variation, to: payment.account)
-      setPosition(payment.account, payment.instrument, quantity: 0, entry: 0)
+      let account = portfolios[payment.account].id
+      portfolios.move(payment.amount, from: .variation, to: payment.account)
+      portfolios.setPosition(payment.account, payment.instrument, lots: 0, entry: 0)
       emit(
         .settled(
-          account: account, instrument: live.instruments[Int(payment.instrument)].id, quantity: payment.quantity,
+          account: account, instrument: marks[payment.instrument].id, quantity: payment.quantity,
           amount: payment.amount))
     }
     for number in instruments {
-      tables.instruments.update(slot: live.instruments[Int(number)].slot) {
+      tables.instruments.update(slot: marks[number].slot) {
         $0.state = .settled
         $0.settlementPrice = mean.price
         $0.openInterest = 0
@@ -189,7 +174,6 @@ extension ClearingHouse {
       totals.settledInstruments &+= 1
     }
     dropFeed(key)
-    live.margin.invalidate()
     emit(
       .expirySettled(
         underlying: key.underlying, expiry: key.expiry, price: mean.price,
@@ -198,35 +182,29 @@ extension ClearingHouse {
   }
 
   /// Everybody's payoff, in order of account and instrument.
-  private func payments(_ instruments: [Int32], _ price: Price) -> [Payment] {
+  private func payments(_ instruments: [InstrumentIndex], _ price: Price) -> [Payment] {
     var payments: [Payment] = []
-    var settling = Array(repeating: false, count: live.instruments.count)
-    for number in instruments { settling[Int(number)] = true }
-    for holding in live.holdings where holding.quantity != 0 && settling[Int(holding.instrument)] {
-      let instrument = live.instruments[Int(holding.instrument)]
+    for holding in portfolios.positions(in: instruments) {
+      let instrument = marks[holding.instrument]
       let value = holding.quantity &* Self.payoff(instrument.kind, strike: instrument.id.strike, price: price)
       payments.append(
         Payment(
           account: holding.account, instrument: holding.instrument, quantity: holding.quantity,
           amount: instrument.kind == .future ? value &- holding.entry : value))
     }
-    payments.sort {
-      ($0.account, live.instruments[Int($0.instrument)].id.raw)
-        < ($1.account, live.instruments[Int($1.instrument)].id.raw)
-    }
-    return payments
+    return payments.sorted { ($0.account, marks[$0.instrument].id.raw) < ($1.account, marks[$1.instrument].id.raw) }
   }
 
   /// Whether every balance on the way stays within its limit.
   private func fits(_ payments: [Payment]) -> Bool {
-    var variation = Int128(cash(.variation))
-    var account: Int32 = -1
+    var variation = Int128(portfolios.cash(.variation))
+    var account: AccountIndex?
     var balance: Int128 = 0
     let limit = Int128(Limits.maxCash)
     for payment in payments {
       if payment.account != account {
         account = payment.account
-        balance = Int128(cash(account))
+        balance = Int128(portfolios.cash(payment.account))
       }
       balance += Int128(payment.amount)
       variation -= Int128(payment.amount)
@@ -251,16 +229,11 @@ extension ClearingHouse {
   /// had a price: nobody can hold them.
   mutating func pruneInstruments() {
     let limit = marketTime(at: totals.timestamp) - Limits.pruneAfter
-    guard live.groups.contains(where: { $0.key.expiry <= limit }) else { return }
-    for group in live.groups where group.key.expiry <= limit {
+    guard marks.groups.contains(where: { $0.key.expiry <= limit }) else { return }
+    for group in marks.groups where group.key.expiry <= limit {
       let isPriced = tables.feeds.contains(FeedKey(group.key.underlying))
       if !isPriced { dropFeed(group.key) }
-      for number in group.instruments {
-        let (id, slot) = (live.instruments[Int(number)].id, live.instruments[Int(number)].slot)
-        guard !isPriced || tables.instruments.read(slot: slot, { $0.state == .settled }) else { continue }
-        tables.instruments.remove(slot: slot)
-        dropInstrument(id)
-      }
+      for number in group.instruments where !isPriced || record(of: number).state == .settled { delist(number) }
     }
   }
 }

@@ -48,7 +48,7 @@ extension ClearingHouse {
     for key in tables.expiryHolds.sortedKeys() { tables.expiryHolds.update(key) { $0.postpone(by: gap) } }
     let (before, now) = (marketTime(at: block.timeBefore), marketTime(at: totals.timestamp))
     let hold = ExpiryHoldRecord(after: gap, at: totals.timestamp)
-    for key in live.groups.map(\.key) where before < key.expiry && key.expiry <= now {
+    for key in marks.groups.map(\.key) where before < key.expiry && key.expiry <= now {
       tables.expiryHolds.put(hold, for: key)
     }
   }

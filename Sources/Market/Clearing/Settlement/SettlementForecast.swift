@@ -9,32 +9,6 @@ import Ledger
 import Primitives
 import Wire
 
-struct SettlementForecast: Equatable, Sendable {
-  /// The expected settlement price, rounded down like the real one.
-  let price: Price
-  /// The index that stands in for the rest of the window.
-  let index: Price
-  /// The weight of the rest of the window in the mean, in 1e-6, rounded up, and at least `openShareMin`.
-  let openShare: Int64
-
-  /// Without a floor, margin would round to nothing in the last seconds, although missing rounds can still change the mean.
-  static let openShareMin: Int64 = 50_000
-
-  /// The expected settlement price if the index moves now by `move`, in 1e-6.
-  func price(afterMove move: Int64) -> Price {
-    let change: Int128 = Int128(index) * Int128(openShare) * Int128(move) / 1_000_000_000_000
-    return max(Limits.pricePerLot, price + Int64(change))
-  }
-
-  /// The time over which the index would accumulate the variance that is left in the mean: volatility counts by the open share.
-  func horizon(remaining: Int64) -> Int64 {
-    Int64(Int128(remaining) * Int128(openShare) * Int128(openShare) / 1_000_000_000_000)
-  }
-
-  /// The open share of a value.
-  func open(_ value: Int64) -> Int64 { Int64(Int128(value) * Int128(openShare) / 1_000_000) }
-}
-
 /// The part of an expiry's mean that earlier rounds have fixed. Times are market times.
 struct FixedMean: Equatable, Sendable {
   let expiry: Timestamp
@@ -57,7 +31,7 @@ struct FixedMean: Equatable, Sendable {
     let mean = Mutant.has(.settlementMeanIgnored) ? now.price : Int64(total / span)
     return SettlementForecast(
       price: max(1, mean / Limits.pricePerLot) * Limits.pricePerLot, index: now.price,
-      openShare: max(SettlementForecast.openShareMin, Int64((left * 1_000_000 + span - 1) / span)))
+      openShare: Int64((left * 1_000_000 + span - 1) / span))
   }
 }
 
@@ -81,12 +55,6 @@ extension ClearingHouse {
   /// Market time between two rounds.
   var roundSpan: Timestamp { genesis.clockRate * Limits.roundLength }
 
-  /// SETTLE-1: has the forecasts derived again if a version has activated since the block that last made the marks.
-  mutating func invalidateForecasts(madeAt height: Height) {
-    guard tables.governance.protocolState.versionRecord?.since ?? 0 > height else { return }
-    for place in live.groups.indices { live.groups[place].forecastIndex = nil }
-  }
-
   /// On a shard, from the part that the anchor has fixed (SHARD-12).
   func settlementForecast(_ key: FeedKey, index: FeedRecord) -> SettlementForecast? {
     if let anchors = tables.anchorHistories[FeedKey(key.underlying)]?.mean, anchors.expiry == key.expiry {
@@ -108,7 +76,7 @@ extension ClearingHouse {
     let roundsMin = settlementRounds
     var (start, next): (Timestamp, Round) = (index.marketTime, index.round)
     var sum: Int128 = 0
-    for round in live.history[Int(key.underlying)].reversed() where round < index.round {
+    for round in live.history[key.underlying, default: []].reversed() where round < index.round {
       guard start > window || rounds < roundsMin, next <= round.saturatingAdding(Limits.settlementGap),
         let record = tables.history[HistoryKey(key.underlying, round)]
       else { break }

@@ -6,41 +6,10 @@ public import Primitives
 import Wire
 
 extension ClearingHouse {
-  /// The leaf of an account's number.
-  private func balance(_ number: Int) -> SumTree.Node {
-    let slot = live.accounts[number].slot
-    // A number without an account only in a stored state that is damaged.
-    guard tables.accounts.isLive(slot: slot) else { return SumTree.Node(name: .zero, sum: 0) }
-    let cash = tables.accounts.read(slot: slot) { $0.cash }
-    return SumTree.Node(name: Digest(words: live.accounts[number].id.words), sum: max(0, cash))
-  }
-
-  /// Before a block is sealed: its changed accounts go into the tree.
-  mutating func sumBalances() {
-    var numbers: [Int] = []
-    tables.accounts.forEachChange { numbers.append(Int($0.number)) }
-    var tree = SumTree()
-    swap(&tree, &live.balances)
-    if tree.isEmpty { numbers = Array(0..<Int(totals.nextAccount)) }
-    tree.update(numbers, leaf: { balance($0) })
-    swap(&tree, &live.balances)
-    let record = SolvencyRecord(
-      root: live.balances.root, accounts: totals.nextAccount, held: totals.deposits &- totals.withdrawals)
-    tables.solvency.put(record, for: SingletonKey())
-  }
-
-  /// After a block was taken back: the tree of a million accounts is not made anew for the few that changed. Where the
-  /// block had opened one it is, since leaves never go.
-  mutating func restore(_ tree: inout SumTree, after changes: ArraySlice<RecordChange>) {
-    var numbers: [Int] = []
-    for change in changes where change.table == tables.accounts.id {
-      guard let value = change.value, let account = try? WireReader.decode(AccountRecord.self, from: value) else {
-        return
-      }
-      numbers.append(Int(account.number))
-    }
-    if !tree.isEmpty { tree.update(numbers, leaf: { balance($0) }) }
-    swap(&tree, &live.balances)
+  /// Before a block is sealed.
+  mutating func recordSolvency() {
+    let (root, held) = (portfolios.sumBalances().root, totals.deposits &- totals.withdrawals)
+    tables.solvency.put(SolvencyRecord(root: root, accounts: totals.nextAccount, held: held), for: SingletonKey())
   }
 
   public var solvency: SolvencyRecord? { tables.solvency[SingletonKey()] }
@@ -48,13 +17,8 @@ extension ClearingHouse {
   /// Shows that an account's balance is in `solvency`; nil if there is no such account. Mutating because the tree may have
   /// to be made first.
   public mutating func solvencyPath(of id: AccountID) -> SumPath? {
-    guard let number = accountNumber(id) else { return nil }
-    if live.balances.isEmpty {
-      var tree = SumTree()
-      tree.update(Array(0..<Int(totals.nextAccount)), leaf: { balance($0) })
-      live.balances = tree
-    }
-    return live.balances.path(to: Int(number))
+    guard let number = portfolios.find(id) else { return nil }
+    return portfolios.sumBalances().path(to: number.offset)
   }
 
   /// INV-20: the sum is that of all balances, built from nothing; what is owed beyond what is held is what others owe.
@@ -62,7 +26,7 @@ extension ClearingHouse {
     guard let record = solvency else { return [Violation(invariant: 20, detail: "nothing says what is owed")] }
     var found: [Violation] = []
     var tree = SumTree()
-    tree.update(Array(0..<Int(totals.nextAccount)), leaf: { balance($0) })
+    portfolios.update(&tree)
     if tree.root != SumTree.Node(name: record.root, sum: record.owed) {
       found.append(
         Violation(invariant: 20, detail: "\(record.owed) owed by the record, \(tree.root.sum) by the accounts"))

@@ -43,7 +43,7 @@ extension ClearingHouse {
 
   /// SURF-2: the nearest earlier expiry whose smile is fresh and confirmed. Any other might lift this one to a wrong level.
   private func smile(before key: FeedKey, at feed: FeedRecord) -> ArbitrageChecks.Earlier? {
-    for group in live.groups.reversed() where group.key.underlying == key.underlying && group.key.expiry < key.expiry {
+    for group in marks.groups.reversed() where group.key.underlying == key.underlying && group.key.expiry < key.expiry {
       guard let record = tables.smiles[group.key], record.fault != .jump, let standing = priceStanding(of: group.key),
         standing.permits(.trade, at: feed.time, under: rules)
       else { continue }
@@ -82,7 +82,7 @@ extension ClearingHouse {
 
   /// The expiry before this one that has a slice.
   private func surface(before key: FeedKey) -> (expiry: Timestamp, record: SurfaceRecord)? {
-    for group in live.groups.reversed() where group.key.underlying == key.underlying && group.key.expiry < key.expiry {
+    for group in marks.groups.reversed() where group.key.underlying == key.underlying && group.key.expiry < key.expiry {
       if let record = tables.surfaces[group.key], record.isKnown { return (group.key.expiry, record) }
     }
     return nil
@@ -98,24 +98,21 @@ extension ClearingHouse {
 
   /// Y4: whether equity is enough for more risk in an instrument: a quarter above the initial margin where its surface is
   /// degraded. An account without scenarios needs no surface.
-  func hasReserve(_ requirement: Requirement, _ instrument: Int, _ account: Int32) -> Bool {
-    !live.instruments[instrument].isDegraded || isCollateralised(account) || isReserve(requirement)
+  func hasReserve(_ requirement: Requirement, _ instrument: InstrumentIndex, _ account: AccountIndex) -> Bool {
+    !marks[instrument].isDegraded || portfolios.isCollateralised(account) || isReserve(requirement)
   }
 
   /// Y4: the same for what takes away money or positions, by all that the account holds and orders.
-  mutating func hasReserve(_ requirement: Requirement, _ account: Int32) -> Bool {
-    isReserve(requirement) || isCollateralised(account) || isSound(account)
+  mutating func hasReserve(_ requirement: Requirement, _ account: AccountIndex) -> Bool {
+    isReserve(requirement) || portfolios.isCollateralised(account) || isSound(account)
   }
 
   /// Whether no surface is degraded that an account's holdings stand on. As in `pricesPermit` they are gone through once a
   /// block, and again after another one came.
-  private mutating func isSound(_ account: Int32) -> Bool {
-    let number = Int(account)
-    if live.accounts[number].soundAt == totals.height, block.height == totals.height { return true }
-    let isSound = !live.accounts[number].holdings.contains {
-      live.instruments[Int(live.holdings[Int($0)].instrument)].isDegraded
-    }
-    if isSound { live.accounts[number].soundAt = totals.height }
+  private mutating func isSound(_ account: AccountIndex) -> Bool {
+    if block.findings[account, after: portfolios.touched].isSound { return true }
+    let isSound = !portfolios.holdings(of: account).contains { marks[$0.instrument].isDegraded }
+    block.findings[account, after: portfolios.touched].isSound = isSound && block.height == totals.height
     return isSound
   }
 

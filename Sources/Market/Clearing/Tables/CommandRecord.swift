@@ -9,6 +9,14 @@ struct UsedCommands: Equatable, Sendable {
   var nonces: [UInt64] = []
   var orders: [CommandRecord.ClientOrder] = []
   var transactions: [CommandRecord.ClientTransaction] = []
+
+  mutating func append(_ command: Command) {
+    switch command {
+    case .nonce(let nonce): nonces.append(nonce)
+    case .order(let client, let id): orders.append(.init(clientID: client, order: id))
+    case .transaction(let client, let hash): transactions.append(.init(clientID: client, transaction: hash))
+    }
+  }
 }
 
 /// What one account used in one block; kept until none of it could be accepted again.

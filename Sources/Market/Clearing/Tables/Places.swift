@@ -7,18 +7,18 @@
 struct Places: Sendable {
   private struct Rank: Comparable, Sendable {
     var count: Int
-    var owner: Int32
+    var owner: AccountIndex
     static func < (a: Rank, b: Rank) -> Bool { (a.count, a.owner) < (b.count, b.owner) }
   }
 
   /// Ascending.
   private var ranks: [Rank] = []
-  private var counts: [Int32: Int] = [:]
+  private var counts: [AccountIndex: Int] = [:]
   private(set) var taken = 0
 
-  func count(_ owner: Int32) -> Int { counts[owner, default: 0] }
+  func count(_ owner: AccountIndex) -> Int { counts[owner, default: 0] }
 
-  mutating func change(_ owner: Int32, by change: Int) {
+  mutating func change(_ owner: AccountIndex, by change: Int) {
     let old = count(owner)
     if old > 0 { ranks.remove(at: place(of: Rank(count: old, owner: owner))) }
     let new = old + change
@@ -31,17 +31,10 @@ struct Places: Sendable {
   }
 
   /// Who gives up a place for `wanted` more of an owner: whoever has most, if that is more than the owner would have.
-  func giver(to owner: Int32, wanting wanted: Int = 1) -> Int32? {
+  func giver(to owner: AccountIndex, wanting wanted: Int = 1) -> AccountIndex? {
     ranks.last.flatMap { $0.count > count(owner) + wanted ? $0.owner : nil }
   }
 
   /// Place of the first rank that is not lower.
-  private func place(of rank: Rank) -> Int {
-    var (low, high) = (0, ranks.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if ranks[middle] < rank { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
+  private func place(of rank: Rank) -> Int { ranks.partitionPoint { $0 < rank } }
 }

@@ -10,8 +10,8 @@ public import SealQueue
 /// sealing, rollback, release, savepoints and visiting derive.
 public struct ClearingTables: StateTables {
   public var totals = Table<SingletonKey, TotalsRecord>(id: ClearingTable.totals)
-  public var accounts = Table<AccountKey, AccountRecord>(id: ClearingTable.accounts)
-  public var positions = Table<PositionKey, PositionRecord>(id: ClearingTable.positions)
+  /// Accounts, positions and sub-accounts.
+  public var portfolios: Portfolios = Portfolios()
   public var instruments = Table<InstrumentID, InstrumentRecord>(id: ClearingTable.instruments)
   public var orders = Table<OrderKey, OrderRecord>(id: ClearingTable.orders)
   public var commands = Table<CommandKey, CommandRecord>(id: TableID(6))
@@ -20,10 +20,8 @@ public struct ClearingTables: StateTables {
   public var feeds = Table<FeedKey, FeedRecord>(id: ClearingTable.feeds)
   public var observations = Table<ObservationKey, ObservationRecord>(id: TableID(10))
   public var history = Table<HistoryKey, HistoryRecord>(id: TableID(11))
-  public var liquidations = Table<AccountKey, LiquidationRecord>(id: TableID(12))
-  public var fundShares = Table<AccountKey, FundShareRecord>(id: TableID(13))
-  public var backstops = Table<AccountKey, BackstopRecord>(id: TableID(14))
-  public var claims = Table<ClaimKey, ClaimRecord>(id: TableID(15))
+  /// Tables 12 to 15, 36, 37 and 45.
+  public var defaults: DefaultManagement = .empty
   public var graces = Table<FeedKey, GraceRecord>(id: TableID(16))
   public var protections = Table<ProtectionKey, ProtectionRecord>(id: TableID(17))
   public var leases = Table<AccountKey, LeaseRecord>(id: TableID(18))
@@ -36,10 +34,7 @@ public struct ClearingTables: StateTables {
   public var links = Table<OrderKey, LinkRecord>(id: ClearingTable.links)
   public var icebergs = Table<OrderKey, IcebergRecord>(id: ClearingTable.icebergs)
   public var amendments: Table<SingletonKey, MarketAmendments> = Table(id: ClearingTable.amendments, limit: 1, since: 3)
-  public var subAccounts = Table<AccountKey, SubAccountRecord>(id: SubAccountRecord.table)
   public var acceptances = Table<AccountKey, AcceptancesRecord>(id: TableID(35))
-  public var closeOuts = Table<AccountKey, CloseOutRecord>(id: TableID(36), since: 3)
-  public var reliefs = Table<AccountKey, ReliefRecord>(id: TableID(37), since: 3)
   public var expiryHolds: Table<FeedKey, ExpiryHoldRecord> = Table(id: TableID(38), since: 3)
   public var anchorHistories: Table<FeedKey, IndexHistory> = Table(id: TableID(39), since: 3)
   public var turnovers = Table<AccountKey, TurnoverRecord>(id: TableID(40))
@@ -47,7 +42,6 @@ public struct ClearingTables: StateTables {
   public var volatilities = Table<AccountKey, VolatilityRecord>(id: TableID(42))
   public var surfaces = Table<FeedKey, SurfaceRecord>(id: TableID(43))
   public var smiles = Table<FeedKey, SmileRecord>(id: TableID(44), since: 2)
-  public var poolSales = Table<AccountKey, PoolSaleRecord>(id: TableID(45), limit: AccountID.poolsMax, since: 2)
   public var marginNotice: Table<SingletonKey, MarginNoticeRecord> = Table(id: TableID(46), limit: 1, since: 3)
   public var attestations = Table<AttestationKey, AttestationsRecord>(id: TableID(50))
   public var sources = Table<SourceKey, SourceRecord>(id: TableID(51))
@@ -64,21 +58,17 @@ public struct ClearingTables: StateTables {
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
-      visitor.list(busy: &totals), visitor.list(busy: &accounts), visitor.list(busy: &positions),
-      visitor.list(busy: &instruments), visitor.list(busy: &orders), visitor.list(busy: &commands),
-      visitor.list(&deposits), visitor.list(&withdrawals), visitor.list(&feeds), visitor.list(&observations),
-      visitor.list(&history), visitor.list(&liquidations), visitor.list(&fundShares), visitor.list(&backstops),
-      visitor.list(&claims), visitor.list(&graces), visitor.list(&protections), visitor.list(&leases),
-      visitor.list(&auctions), visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance),
-      visitor.list(&triggers), visitor.list(&links), visitor.list(&icebergs), visitor.list(&amendments),
-      visitor.list(&subAccounts),
-      visitor.list(&acceptances), visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(&expiryHolds),
-      visitor.list(&anchorHistories), visitor.list(busy: &turnovers),
+      visitor.list(busy: &totals), visitor.list(&portfolios), visitor.list(busy: &instruments),
+      visitor.list(busy: &orders), visitor.list(busy: &commands), visitor.list(&deposits), visitor.list(&withdrawals),
+      visitor.list(&feeds), visitor.list(&observations), visitor.list(&history), visitor.list(&defaults),
+      visitor.list(&graces), visitor.list(&protections), visitor.list(&leases), visitor.list(&auctions),
+      visitor.list(&combos), visitor.list(&delegations), visitor.list(&governance), visitor.list(&triggers),
+      visitor.list(&links), visitor.list(&icebergs), visitor.list(&amendments), visitor.list(&acceptances),
+      visitor.list(&expiryHolds), visitor.list(&anchorHistories), visitor.list(busy: &turnovers),
       visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
-      visitor.list(&poolSales), visitor.list(&marginNotice), visitor.list(&attestations),
-      visitor.list(&sources), visitor.list(&outflows), visitor.list(&listingRules), visitor.list(&ranges),
-      visitor.list(&cooldowns), visitor.list(&instantOutflow), visitor.list(&outages), visitor.list(&seals),
-      visitor.list(&keyExpiries)
+      visitor.list(&marginNotice), visitor.list(&attestations), visitor.list(&sources), visitor.list(&outflows),
+      visitor.list(&listingRules), visitor.list(&ranges), visitor.list(&cooldowns), visitor.list(&instantOutflow),
+      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -87,4 +77,15 @@ public struct ClearingTables: StateTables {
 extension ClearingTables {
   /// Empty tables. Declared in an extension, and with an unused parameter, so that Swift still synthesizes its initializers.
   public init(_: Void = ()) { self.init() }
+
+  public var accounts: Table<AccountKey, AccountRecord> { _read { yield portfolios.tables.accounts } }
+  public var positions: Table<PositionKey, PositionRecord> { _read { yield portfolios.tables.positions } }
+  public var subAccounts: Table<AccountKey, SubAccountRecord> { _read { yield portfolios.tables.subAccounts } }
+  public var liquidations: Table<AccountKey, LiquidationRecord> { _read { yield defaults.liquidations } }
+  public var fundShares: Table<AccountKey, FundShareRecord> { _read { yield defaults.fundShares } }
+  public var backstops: Table<AccountKey, BackstopRecord> { _read { yield defaults.backstops } }
+  public var claims: Table<ClaimKey, ClaimRecord> { _read { yield defaults.claims } }
+  public var closeOuts: Table<AccountKey, CloseOutRecord> { _read { yield defaults.closeOuts } }
+  public var reliefs: Table<AccountKey, ReliefRecord> { _read { yield defaults.reliefs } }
+  public var poolSales: Table<AccountKey, PoolSaleRecord> { _read { yield defaults.poolSales } }
 }

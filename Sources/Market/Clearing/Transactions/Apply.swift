@@ -1,134 +1,35 @@
-// A block, from its first rule to its last.
+// A transaction, from its admission to its last action.
 
 import Governance
 import Primitives
 import SealQueue
 
 extension ClearingHouse {
-  /// Executes a block. Time never runs backwards here, whatever the block says.
-  ///
-  /// Order (rule 8): a locked batch of sealed orders; what time alone brings about (ends of orders, expiries, auctions), and
-  /// liquidation on the prices of the block before; class 0 (prices, money, cancels); completed rounds with their marks,
-  /// settlements and margin calls; class 1 (post-only); triggers; class 2 (the rest); the close of the next batch.
-  ///
-  /// `interchain` runs swaps, links, shards and private books. Without it their requests are refused.
-  public mutating func apply(
-    _ input: BlockInput, into result: inout BlockResult,
-    interchain: PortHandler = { _, _ throws(Rejection) in throw Rejection(.notAuthorized) }
-  ) {
-    result.removeAll()
-    let time: Timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
-    block.open(height: input.height, time: time, parent: totals.height, sealingKey: input.sealing.key)
-    (block.timeBefore, block.roundsBefore) = (totals.timestamp, totals.rounds)
-    result.outcomes.reserveCapacity(input.transactions.count)
-    totals.height = input.height
-    let lock: SealLock? = tables.seals.lock
-    if lock != nil, input.sealing.verdict == .waiting {
-      wait(input, interchain, into: &result.outcomes)
-    } else {
-      advance(input, ending: lock, interchain, into: &result.outcomes)
-    }
-    postponeWithdrawals(past: input.timestamp)
-    storeCommands()
-    invariant(!transaction.isOpen && !live.hasSavepoint, "a transaction is still open at the end of the block")
-    seal(into: &result.changes)
-    result.work = block.work
-    block.close(copyingEventsTo: &result.events)
-  }
-
-  /// SEAL-8: time stands still, and only governance goes on. It changes nothing that an order or a cancel reads.
-  private mutating func wait(
-    _ input: BlockInput, _ interchain: PortHandler, into outcomes: inout [TransactionOutcome]
-  ) {
-    beginGovernance(input)
-    block.firstOfCommands = totals.nextEvent
-    for (place, item) in input.transactions.enumerated() {
-      guard item.transaction == nil || !item.signatureValid else {
-        invariant(false, "a waiting block was given a valid transaction")
-        continue
-      }
-      if execute(item, place: place, interchain) { outcomes.append(transaction.outcome) }
-    }
-    endGovernance(input)
-  }
-
-  private mutating func advance(
-    _ input: BlockInput, ending lock: SealLock?, _ interchain: PortHandler,
-    into outcomes: inout [TransactionOutcome]
-  ) {
-    totals.timestamp = block.time
-    if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
-    beginGovernance(input)
-    advanceMarginNotice()
-    enactMarketChanges()
-    beginOutages(ledBy: input.leader)
-    forgetCommands()
-    invalidateForecasts(madeAt: lock?.height ?? input.height &- 1)
-    authoriseWithdrawals()
-    endTimedOrders()
-    endLeases()
-    forgetAcceptances()
-    expireInstruments()
-    retireCombos()
-    endAuctions()
-    liquidate()
-    pass(.begin, to: interchain)
-    block.firstOfCommands = totals.nextEvent
-    let classes = input.transactions.map { $0.transaction?.orderClass ?? .cancels }
-    for orderClass in OrderClass.allCases {
-      for place in classes.indices where classes[place] == orderClass {
-        if execute(input.transactions[place], place: place, interchain) { outcomes.append(transaction.outcome) }
-      }
-      if orderClass == .cancels {
-        endOfPrices()
-        judgeFund(input.transactions)
-        if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
-      }
-      if orderClass == .postOnly { fireTriggers() }
-    }
-    pass(.end, to: interchain)
-    sweepCombos()
-    endGovernance(input)
-    if !tables.seals.isEmpty { closeSealQueue(mayClose: input.sealing.mayClose, into: &outcomes) }
-  }
-
   /// The defaults open an internal transaction, for work that the engine starts itself.
   mutating func openTransaction(hash: Digest = .zero, input: UInt32 = 0) {
     invariant(block.isOpen, "a transaction outside a block")
+    // From an activation until that block's prices, the marks are still those of the version before.
+    if rebuildsBeforeTransactions, live.markedAt?.rules == rules, live.markedAt?.settlementRounds == settlementRounds {
+      rebuildIndices()
+    }
     transaction.open(hash: hash, input: input)
   }
 
-  /// Ends the transaction, and with it all of its savepoints.
-  mutating func closeTransaction() {
-    live.forgetUndo()
-    transaction.close()
-  }
-
-  private mutating func endOfPrices() {
-    endReliefOfCovered()
-    // Told by what is in the tables: a restarted node must look at the margins in the same blocks.
-    let (rounds, settled) = (totals.rounds, totals.settledInstruments)
-    // Rule 27: an expiry that a minute without prices has settled is not settled on later ones.
-    settleExpiries()
-    completeRounds()
-    followAnchor()
-    refreshMarks()
-    openPending()
-    settleExpiries()
-    pruneInstruments()
-    listByRules()
-    if totals.rounds != rounds || totals.settledInstruments != settled || isRemarkedByUpgrade || block.hasNewMargins {
-      checkMargins()
+  mutating func execute(
+    _ wanted: OrderClass, of inputs: [TransactionInput], _ classes: [OrderClass], _ interchain: PortHandler,
+    into outcomes: inout [TransactionOutcome]
+  ) {
+    for place in classes.indices where classes[place] == wanted {
+      if execute(inputs[place], place: place, interchain) { outcomes.append(transaction.outcome) }
     }
-    if totals.rounds != rounds { followVolatilities() }
   }
 
   /// Returns whether the input has an outcome in this block. An envelope that is in the queue afterwards gets its outcome later.
-  private mutating func execute(_ input: TransactionInput, place: Int, _ interchain: PortHandler) -> Bool {
+  mutating func execute(_ input: TransactionInput, place: Int, _ interchain: PortHandler) -> Bool {
     // SEAL-5: to refuse a second copy would tell the sender that the first had failed.
     if !tables.seals.isEmpty, tables.seals[input.hash] != nil, !Mutant.has(.queuedCopyAnswered) { return false }
     openTransaction(hash: input.hash, input: UInt32(truncatingIfNeeded: place))
-    defer { closeTransaction() }
+    defer { transaction.close() }
     do throws(Rejection) {
       let (transaction, account) = try admit(input)
       if transaction.actions[0].isSealed, let envelope = transaction.envelope {
@@ -136,7 +37,9 @@ extension ClearingHouse {
         try enqueue(envelope, of: transaction, isValid: input.isSealValid, account: account)
         return false
       }
-      useNonce(transaction, hash: input.hash, account: numbering(transaction, account: account))
+      let numbering = numbering(transaction, account: account)
+      live.commands.use(.nonce(transaction.nonce), by: numbering)
+      if let client = transaction.clientID { live.commands.use(.transaction(client, input.hash), by: numbering) }
       renewLease(account)
       self.transaction.verdict = transaction.actions.count == 1 ? input.evidence : nil
       if transaction.actions[0].isPortRequest, let request = transaction.actions[0].portRequest {
@@ -156,7 +59,7 @@ extension ClearingHouse {
   /// otherwise a refused one could be sent again by anybody, and be opened after all.
   private mutating func admit(
     _ input: TransactionInput
-  ) throws(Rejection) -> (transaction: Transaction, account: Int32) {
+  ) throws(Rejection) -> (transaction: Transaction, account: AccountIndex) {
     guard let transaction = input.transaction, !transaction.actions.isEmpty,
       transaction.actions.count <= Limits.maxActions
     else { throw Rejection(.malformed) }
@@ -167,16 +70,12 @@ extension ClearingHouse {
       guard delegation(of: transaction.account, to: transaction.signer) != nil else { throw Rejection(.notAuthorized) }
     }
     guard transaction.expiry >= totals.timestamp else { throw Rejection(.expired) }
-    guard let account = accountNumber(transaction.account) else { throw Rejection(.unknownAccount) }
+    guard let account = portfolios.find(transaction.account) else { throw Rejection(.unknownAccount) }
     if isShard { try admitOnShard(transaction) }
     let numbering = numbering(transaction, account: account)
-    try checkNonce(transaction, account: numbering)
-    if transaction.actions.count == 1, transaction.actions[0].isSealed {
-      useNonce(transaction.nonce, account: numbering)
-    }
-    if let client = transaction.clientID,
-      let first = live.transactions[AccountNumberAndClient(account: numbering, client: client)]
-    {
+    let nonce = try live.commands.check(transaction.nonce, of: numbering, at: totals.timestamp)
+    if transaction.actions.count == 1, transaction.actions[0].isSealed { live.commands.use(nonce, by: numbering) }
+    if let client = transaction.clientID, let first = live.commands.transactions[AccountWord(numbering, client)] {
       self.transaction.outcome.duplicateOf = first
       throw Rejection(.duplicateClientId)
     }
@@ -189,7 +88,7 @@ extension ClearingHouse {
     return (transaction, account)
   }
 
-  mutating func run(_ transaction: Transaction, account: Int32) {
+  mutating func run(_ transaction: Transaction, account: AccountIndex) {
     guard transaction.mode != .allOrNothing || mayTakeBack(account) else {
       return refuseAll(transaction.actions, because: .limitReached, at: 0, account: account)
     }
@@ -237,10 +136,10 @@ extension ClearingHouse {
     }
   }
 
-  private mutating func refuse(_ action: Action, at place: UInt16, _ code: RejectionCode, account: Int32) {
+  private mutating func refuse(_ action: Action, at place: UInt16, _ code: RejectionCode, account: AccountIndex) {
     transaction.outcome.errors.append(ActionError(action: place, code: code))
     guard let order = action.singleOrder else { return }
-    let first = order.clientID.flatMap { live.clients[AccountNumberAndClient(account: account, client: $0)] } ?? 0
+    let first = order.clientID.flatMap { live.commands.orders[AccountWord(account, $0)] } ?? 0
     transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: code == .duplicateClientId ? first : 0, clientID: order.clientID,
@@ -249,7 +148,7 @@ extension ClearingHouse {
   }
 
   private mutating func refuseAll(
-    _ actions: [Action], because code: RejectionCode, at culprit: Int, account: Int32
+    _ actions: [Action], because code: RejectionCode, at culprit: Int, account: AccountIndex
   ) {
     for (place, action) in actions.enumerated() {
       refuse(
@@ -260,7 +159,7 @@ extension ClearingHouse {
   }
 
   private mutating func run(
-    _ action: Action, at place: UInt16, account: Int32, signer: PublicKey
+    _ action: Action, at place: UInt16, account: AccountIndex, signer: PublicKey
   ) throws(Rejection) {
     switch action {
     case .place(let order): try self.place(order, at: place, account: account)
@@ -288,9 +187,9 @@ extension ClearingHouse {
     case .setState(let instrument, let state):
       guard signer == terms.listingAuthority else { throw Rejection(.notAuthorized) }
       try setState(instrument, state)
-    case .bid(let bid): try self.bid(bid, account: account)
-    case .backstop(let limit): try setBackstop(limit, account: account)
-    case .fund(let amount): try changeFund(amount, account: account)
+    case .bid(let bid): try perform(.bid(bid, by: account))
+    case .backstop(let limit): try perform(.backstop(limit: limit, of: account))
+    case .fund(let amount): try perform(.fund(amount, from: account))
     case .quote(let quotes): try quote(quotes, at: place, account: account)
     case .protect(let limits): try protect(limits, account: account)
     case .lease(let span): try setLease(span, account: account)
@@ -311,7 +210,8 @@ extension ClearingHouse {
     case .openSubAccount(let number): try openSubAccount(number, account: account)
     case .transferPositions(let transfer): try transferPositions(transfer, account: account)
     case .acceptPositions(let acceptance): try accept(acceptance, account: account)
-    case .setMarginMode(let collateralised): try setMarginMode(collateralised: collateralised, account: account)
+    case .setMarginMode(let collateralised):
+      try portfolios.setMarginMode(collateralised: collateralised, account: account)
     case .cancelWithdrawal(let number): try cancelWithdrawal(number, account: account)
     case .attest(let word): try attest(word, signer: signer, account: account)
     case .setListingRule(let rule):

@@ -20,8 +20,6 @@ struct BlockContext: Sendable {
   /// The sequence number of the first event that follows time-driven work and liquidation. The audits read this too.
   var firstOfCommands: UInt64 = 0
   var events: [Event] = []
-  /// Nonces and client ids that the block has used and not yet stored.
-  var commands: BlockCommands = BlockCommands()
   /// Feeds with observations whose rounds have not yet been examined.
   var touchedFeeds: [FeedKey] = []
   /// SHARD-2: delivered, and not yet applied.
@@ -30,19 +28,14 @@ struct BlockContext: Sendable {
   var refusal: RejectionCode?
   /// Delegations as of the start of the block, for accounts that have changed them since.
   var earlierDelegations: [AccountID: [Delegation]] = [:]
-  /// What the insurance fund has paid to bidders and backstop providers. A savepoint restores it.
-  var drawn: Amount = 0
-  /// Whether withdrawals from the default fund are suspended.
-  var isFundHeld: Bool = false
+  var defaults: DefaultBudget = DefaultBudget()
+  var findings: PriceFindings = PriceFindings()
   /// GOV-3: new terms have changed the margins, or what follows from them.
   var hasNewMargins: Bool = false
 
   // Budgets. A savepoint does not restore them, because the work was done.
-  private var rolledBackWork: [Int32: Int] = [:]
+  private var rolledBackWork: [AccountIndex: Int] = [:]
   private var workBesideEvents: Int = 0
-  private var bidAttempts: [Int32: Int] = [:]
-  private var bidsLeft: Int = 0
-  private var movesLeft: Int = 0
 
   /// Resets every field. Buffers keep their capacity.
   mutating func open(height: Height, time: Timestamp, parent: Height, sealingKey: PublicKey?) {
@@ -54,25 +47,18 @@ struct BlockContext: Sendable {
     self.sealingKey = sealingKey
     firstOfCommands = 0
     events.removeAll(keepingCapacity: true)
-    // `commands` and `touchedFeeds` were drained by the previous block; `close` checks that.
+    // `touchedFeeds` was drained by the previous block; `close` checks that.
     earlierDelegations.removeAll()
-    drawn = 0
-    isFundHeld = false
+    (defaults, findings) = (DefaultBudget(), PriceFindings())
     hasNewMargins = false
     rolledBackWork.removeAll(keepingCapacity: true)
     workBesideEvents = 0
-    bidAttempts.removeAll(keepingCapacity: true)
-    bidsLeft = Limits.maxBids
-    movesLeft = Limits.maxLiquidationMoves
   }
 
   /// Copies the block's events into an empty buffer. Hosts keep the events of many blocks, so these get no spare capacity, and
   /// the next block writes into memory that needs no growing.
   mutating func close(copyingEventsTo buffer: inout [Event]) {
     invariant(isOpen, "no block is open")
-    invariant(
-      commands.used.isEmpty && commands.orders.isEmpty && commands.opened.isEmpty,
-      "used nonces or client ids were not stored")
     invariant(touchedFeeds.isEmpty && anchorNews.isEmpty, "observations arrived after the rounds were completed")
     isOpen = false
     guard events.count <= Self.keptEventsMax else { return swap(&events, &buffer) }
@@ -82,9 +68,9 @@ struct BlockContext: Sendable {
 
   // MARK: Rolled-back work
 
-  func mayRollBack(owner: Int32) -> Bool { rolledBackWork[owner, default: 0] < Limits.maxTakenBack }
+  func mayRollBack(owner: AccountIndex) -> Bool { rolledBackWork[owner, default: 0] < Limits.maxTakenBack }
 
-  mutating func chargeRollback(_ work: Int, to owner: Int32) {
+  mutating func chargeRollback(_ work: Int, to owner: AccountIndex) {
     invariant(isOpen && work >= 0, "rolled-back work is negative or outside a block")
     rolledBackWork[owner, default: 0] += work
     workBesideEvents += work
@@ -96,30 +82,4 @@ struct BlockContext: Sendable {
   mutating func charge(work: Int) { workBesideEvents += work }
 
   mutating func forgiveRollbacks() { rolledBackWork.removeAll(keepingCapacity: true) }
-
-  // MARK: Liquidation
-
-  /// Counts a bid against its owner, whether or not it goes on to succeed. Returns false if the owner is at its limit.
-  mutating func countBidAttempt(by owner: Int32) -> Bool {
-    invariant(isOpen, "a bid outside a block")
-    guard bidAttempts[owner, default: 0] < Limits.maxBidsOfOwner else { return false }
-    bidAttempts[owner, default: 0] += 1
-    return true
-  }
-
-  var hasBidsLeft: Bool { bidsLeft > 0 }
-
-  mutating func spendBid() {
-    invariant(isOpen && bidsLeft > 0, "the block's budget of bids is overdrawn")
-    bidsLeft -= 1
-  }
-
-  /// Whether bids and the backstop may move more positions.
-  var hasMovesLeft: Bool { movesLeft > 0 }
-
-  /// The last takeover of a block may exceed the budget, but none starts without one.
-  mutating func spendMoves(_ count: Int) {
-    invariant(isOpen && movesLeft > 0, "positions moved after the block's budget ran out")
-    movesLeft -= count
-  }
 }

@@ -14,13 +14,13 @@ extension ClearingHouse {
       restore(point)
       throw error
     }
-    for listing in listings { markListed(listing.instrument) }
+    if !listings.isEmpty { refreshMarks() }
   }
 
   /// Rule 10: options and futures on the market's underlyings, until they expire.
   mutating func list(_ listing: Listing) throws(Rejection) {
     let id = listing.instrument
-    guard let kind = id.kind, listing.isAcceptable, Int(id.underlying) < terms.underlyings.count,
+    guard id.kind != nil, listing.isAcceptable, Int(id.underlying) < terms.underlyings.count,
       id.expiry > marketTime(at: max(totals.timestamp, genesis.time))
     else { throw Rejection(.badTerms) }
     guard !tables.instruments.contains(id) else { throw Rejection(.alreadyListed) }
@@ -32,56 +32,32 @@ extension ClearingHouse {
       record.state = .pending
       tables.auctions.put(AuctionRecord(.opening, until: .max), for: id)
     }
-    let slot = tables.instruments.put(record, for: id)
-    indexInstrument(id, kind: kind, slot: slot)
-    live.note(.listed(id))
+    tables.instruments.put(record, for: id)
+    index(id)
     emit(.listed(id))
   }
 
   private func hasRoomForExpiry(_ id: InstrumentID) -> Bool {
     let key = FeedKey(id.underlying, id.expiry)
-    if live.groups.contains(where: { $0.key == key }) { return true }
-    return live.groups.count { $0.key.underlying == id.underlying } < Limits.maxExpiriesPerUnderlying
+    if marks.groups.contains(where: { $0.key == key }) { return true }
+    return marks.groups.count { $0.key.underlying == id.underlying } < Limits.maxExpiriesPerUnderlying
   }
 
-  /// Makes the derived state of an instrument.
-  mutating func indexInstrument(_ id: InstrumentID, kind: InstrumentKind, slot: Int32) {
-    let number = live.add(LiveInstrument(id: id, kind: kind, slot: slot))
-    let key = FeedKey(id.underlying, id.expiry)
-    if let group = live.groups.firstIndex(where: { $0.key == key }) {
-      live.groups[group].instruments.append(number)
-      // Its marks are made again, for the new member.
-      live.groups[group].source = nil
-    } else {
-      let place = live.groups.firstIndex { ($0.key.underlying, $0.key.expiry) > (key.underlying, key.expiry) }
-      live.groups.insert(ExpiryGroup(key: key, instruments: [number]), at: place ?? live.groups.count)
-    }
+  /// Gives a listed instrument or combo its marks and its book.
+  mutating func index(_ id: InstrumentID) {
+    guard let slot = tables.instruments.slot(of: id) else { return }
+    if let number = marks.add(id, slot: slot, legs: tables.combos[id]?.legs) { orderBooks.reset(number) }
   }
 
-  private mutating func markListed(_ id: InstrumentID) {
-    let key = FeedKey(id.underlying, id.expiry)
-    guard let group = live.groups.firstIndex(where: { $0.key == key }), live.groups[group].source == nil else { return }
-    refreshMarks()
-  }
-
-  /// Forgets the derived state of an instrument that nobody holds or orders any more.
-  mutating func dropInstrument(_ id: InstrumentID) {
-    guard let number = live.instrumentNumbers[id] else { return }
-    let maker = live.instruments[Int(number)].combo?.maker ?? -1
-    live.drop(number)
-    if id.isCombo {
-      live.combos.removeAll { $0 == number }
-      live.comboPlaces.change(maker, by: -1)
-      return
-    }
-    let key = FeedKey(id.underlying, id.expiry)
-    guard let group = live.groups.firstIndex(where: { $0.key == key }) else { return }
-    live.groups[group].instruments.removeAll { $0 == number }
-    if live.groups[group].instruments.isEmpty { live.groups.remove(at: group) }
+  /// Nobody may hold or order it any more.
+  mutating func delist(_ number: InstrumentIndex) {
+    tables.instruments.remove(slot: marks[number].slot)
+    marks.drop(marks[number].id)
+    orderBooks.reset(number)
   }
 
   mutating func setState(_ id: InstrumentID, _ state: InstrumentState) throws(Rejection) {
-    guard let record = tables.instruments[id], let number = live.instrumentNumbers[id] else {
+    guard let record = tables.instruments[id], let number = marks.numbers[id] else {
       throw Rejection(.unknownInstrument)
     }
     guard !record.state.hasExpired, !state.hasExpired, !id.isCombo else { throw Rejection(.instrumentNotOpen) }
@@ -104,8 +80,8 @@ extension ClearingHouse {
     emit(.stateChanged(id, state))
   }
 
-  private func isCrossed(_ number: Int32) -> Bool {
-    guard let bid = live.instruments[Int(number)].bids.best else { return false }
-    return live.instruments[Int(number)].asks.crosses(bid)
+  private func isCrossed(_ number: InstrumentIndex) -> Bool {
+    guard let bid = orderBooks[number, .buy].best else { return false }
+    return orderBooks[number, .sell].crosses(bid)
   }
 }

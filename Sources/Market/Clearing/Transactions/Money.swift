@@ -18,49 +18,57 @@ extension ClearingHouse {
     guard amount > 0, amount <= Limits.maxTransfer, !SystemAccount.isReserved(id),
       let total = totals.deposits.adding(amount), total <= Limits.maxDeposits
     else { throw Rejection(.badAmount) }
-    if let existing = accountNumber(id), !hasRoom(existing) { throw Rejection(.badAmount) }
-    guard accountNumber(id) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
+    if let existing = portfolios.find(id), !portfolios.hasRoom(existing) { throw Rejection(.badAmount) }
+    guard portfolios.find(id) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
       throw Rejection(.limitReached)
     }
-    move(amount, from: SystemAccount.external, to: accountNumber(id) ?? openAccount(id))
+    portfolios.move(amount, from: .external, to: portfolios.find(id) ?? openAccount(id))
     totals.deposits = total
     emit(.deposit(account: id, amount: amount, reference: reference))
   }
 
-  mutating func transfer(_ amount: Amount, to: AccountID, account: Int32) throws(Rejection) {
+  mutating func transfer(_ amount: Amount, to: AccountID, account: AccountIndex) throws(Rejection) {
     let use = self.use(ofTransferFrom: account, to: to)
     try requireFree(amount, account, for: use)
-    guard !to.isReserved || to.isHouseFund && rules.governsMarket, let receiver = accountNumber(to) else {
+    guard !to.isReserved || to.isHouseFund && rules.governsMarket, let receiver = portfolios.find(to) else {
       throw Rejection(.unknownAccount)
     }
     guard receiver != account else { throw Rejection(.sameAccount) }
-    guard hasRoom(receiver) else { throw Rejection(.badAmount) }
-    move(amount, from: account, to: receiver)
-    emit(.transfer(from: live.accounts[Int(account)].id, to: to, amount: amount))
+    guard portfolios.hasRoom(receiver) else { throw Rejection(.badAmount) }
+    portfolios.move(amount, from: account, to: receiver)
+    emit(.transfer(from: portfolios[account].id, to: to, amount: amount))
   }
 
   /// DOUBT-2: the grace is there for topping up, so cash may move to an account that cannot pay it out either.
-  private mutating func use(ofTransferFrom account: Int32, to id: AccountID) -> PriceUse {
-    guard !pricesPermit(.irreversible, account: account), let receiver = accountNumber(id) else { return .irreversible }
+  private mutating func use(ofTransferFrom account: AccountIndex, to id: AccountID) -> PriceUse {
+    guard !pricesPermit(.irreversible, account: account), let receiver = portfolios.find(id) else {
+      return .irreversible
+    }
     return pricesPermit(.irreversible, account: receiver) ? .irreversible : .trade
   }
 
   /// Rule 3: what leaves an account is free cash that its initial margin does not need, on fresh prices, and not before others
   /// have back what they paid for it (LIQ-9).
-  mutating func requireFree(_ amount: Amount, _ account: Int32, for use: PriceUse = .irreversible) throws(Rejection) {
+  mutating func requireFree(_ amount: Amount, _ account: AccountIndex, for use: PriceUse = .irreversible)
+    throws(Rejection)
+  {
     try checkFree(account, amount)
     try requireMargin(account, without: amount, for: use)
   }
 
+  func checkFree(_ account: AccountIndex, _ amount: Amount) throws(Rejection) {
+    guard amount > 0, amount <= Limits.maxTransfer, amount <= portfolios.cash(account) else {
+      throw Rejection(.badAmount)
+    }
+  }
+
   /// Rule 3, apart from the cash itself.
-  mutating func requireMargin(_ account: Int32, without amount: Amount, for use: PriceUse = .irreversible)
+  mutating func requireMargin(_ account: AccountIndex, without amount: Amount, for use: PriceUse = .irreversible)
     throws(Rejection)
   {
-    if let record = tables.liquidations[AccountKey(live.accounts[Int(account)].id)], record.covered > 0 {
-      throw Rejection(.insufficientMargin)
-    }
+    guard !tables.defaults.owesWaterfall(portfolios[account].key) else { throw Rejection(.insufficientMargin) }
     guard pricesPermit(use, account: account) else { throw Rejection(.stalePrice) }
-    var after = requirement(account)
+    var after = portfolios.requirement(account)
     guard after.excess >= amount else { throw Rejection(.insufficientMargin) }
     after.equity -= amount
     guard hasReserve(after, account) else { throw Rejection(.degradedSurface) }

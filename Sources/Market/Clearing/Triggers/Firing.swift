@@ -13,7 +13,7 @@ extension ClearingHouse {
     guard tables.triggers.count > 0 else { return }
     openTransaction()
     for due in shared(dueTriggers()) { fire(due.id, due.price) }
-    closeTransaction()
+    transaction.close()
   }
 
   private struct Due {
@@ -27,7 +27,7 @@ extension ClearingHouse {
   private func dueTriggers() -> [Due] {
     var due: [Due] = []
     for (key, queue) in live.triggers.queues {
-      guard let number = live.instrumentNumbers[key.instrument], mayFire(number),
+      guard let number = marks.numbers[key.instrument], mayFire(number),
         let price = triggerPrice(number, key.source)
       else { continue }
       for entry in TriggerQueues.reached(queue, key.condition, price) {
@@ -45,11 +45,11 @@ extension ClearingHouse {
   private func shared(_ due: [Due]) -> [Due] {
     guard due.count > Limits.maxTriggersFired else { return due }
     var ranked = due
-    var counts: [Int32: Int] = [:]
+    var counts: [AccountIndex: Int] = [:]
     for place in ranked.indices {
-      guard let account = accountNumber(ranked[place].account) else { continue }
-      ranked[place].rank = counts[owner(account), default: 0]
-      counts[owner(account), default: 0] += 1
+      guard let account = portfolios.find(ranked[place].account) else { continue }
+      ranked[place].rank = counts[portfolios[account].owner, default: 0]
+      counts[portfolios[account].owner, default: 0] += 1
     }
     ranked.sort { ($0.rank, $0.id) < ($1.rank, $1.id) }
     return ranked.prefix(Limits.maxTriggersFired).sorted { $0.id < $1.id }
@@ -62,16 +62,14 @@ extension ClearingHouse {
 
   /// TRIG-4: as for a liquidation (LIQ-2), the prices are at most 3 s old and not within the grace after an outage; and
   /// orders can be placed.
-  private func mayFire(_ number: Int32) -> Bool {
-    let instrument = live.instruments[Int(number)]
-    return tables.instruments.read(slot: instrument.slot, { $0.state.takesOrders })
-      && pricesPermit(.liquidation, for: instrument.id)
+  private func mayFire(_ number: InstrumentIndex) -> Bool {
+    record(of: number).state.takesOrders && permits(.liquidation, priceStanding(of: number))
   }
 
   /// It may have gone, or its instrument be closed, by what fired before it.
   private mutating func fire(_ id: OrderID, _ price: Price) {
-    guard let record = tables.triggers[OrderKey(id)], canFire(record), let account = accountNumber(record.account),
-      let number = live.instrumentNumbers[record.order.instrument]
+    guard let record = tables.triggers[OrderKey(id)], canFire(record), let account = portfolios.find(record.account),
+      let number = marks.numbers[record.order.instrument]
     else { return }
     removeTrigger(id, record)
     emit(.triggerFired(id, account: record.account, instrument: record.order.instrument, price: price))
@@ -92,15 +90,15 @@ extension ClearingHouse {
 
   /// TRIG-5: judged as any order. A reduce-only one is made as small as what is left to reduce (INV-10).
   private mutating func placeFired(
-    _ id: OrderID, _ record: TriggerRecord, _ account: Int32, _ number: Int32
+    _ id: OrderID, _ record: TriggerRecord, _ account: AccountIndex, _ number: InstrumentIndex
   ) throws(Rejection) {
     var order = record.order
     if order.reduceOnly {
-      order.quantity = min(order.quantity, closable(order.side, account, number))
+      order.quantity = min(order.quantity, portfolios.lots(account, number).closable(order.side))
       guard order.quantity > 0 else { throw Rejection(.notReducing) }
     }
     // Triggers, positions and resting orders are in whole lots unless a stored record is damaged.
-    order.quantity -= order.quantity % lot(number)
+    order.quantity -= order.quantity % max(1, self.record(of: number).lot)
     if order.display >= order.quantity { order.display = 0 }
     guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
     let point = order.timeInForce == .fok ? savepoint() : nil

@@ -65,15 +65,7 @@ struct TriggerQueues: Sendable {
     return found
   }
 
-  private static func place(of entry: Entry, in queue: [Entry]) -> Int {
-    var low = 0
-    var high = queue.count
-    while low < high {
-      let middle = (low + high) / 2
-      if queue[middle].isBefore(entry) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
+  private static func place(of entry: Entry, in queue: [Entry]) -> Int { queue.partitionPoint { $0.isBefore(entry) } }
 }
 
 extension TriggerRecord {

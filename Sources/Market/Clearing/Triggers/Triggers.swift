@@ -7,13 +7,13 @@ import Primitives
 extension ClearingHouse {
   // MARK: Place
 
-  mutating func placeTrigger(_ trigger: TriggerOrder, at place: UInt16, account: Int32) throws(Rejection) {
+  mutating func placeTrigger(_ trigger: TriggerOrder, at place: UInt16, account: AccountIndex) throws(Rejection) {
     try checkTrigger(trigger, account, mayBeMet: false)
-    addTrigger(TriggerRecord(trigger, account: live.accounts[Int(account)].id, placed: totals.timestamp), at: place)
+    addTrigger(TriggerRecord(trigger, account: portfolios[account].id, placed: totals.timestamp), at: place)
   }
 
   /// TRIG-6, TRIG-7. All parts or none.
-  mutating func placeLinked(_ linked: LinkedOrders, at place: UInt16, account: Int32) throws(Rejection) {
+  mutating func placeLinked(_ linked: LinkedOrders, at place: UInt16, account: AccountIndex) throws(Rejection) {
     guard linked.isWellFormed else { throw Rejection(.badTrigger) }
     let clients = linked.triggers.compactMap(\.order.clientID) + [linked.order?.clientID].compactMap { $0 }
     guard Set(clients).count == clients.count else { throw Rejection(.duplicateClientId) }
@@ -34,11 +34,11 @@ extension ClearingHouse {
   }
 
   @discardableResult private mutating func addPair(
-    _ triggers: [TriggerOrder], lots: Quantity? = nil, parent: OrderID = 0, at place: UInt16, account: Int32
+    _ triggers: [TriggerOrder], lots: Quantity? = nil, parent: OrderID = 0, at place: UInt16, account: AccountIndex
   ) -> [OrderID] {
     let ids = triggers.indices.map { totals.nextOrder &+ UInt64($0) }
     for (number, trigger) in triggers.enumerated() {
-      var record = TriggerRecord(trigger, account: live.accounts[Int(account)].id, placed: totals.timestamp)
+      var record = TriggerRecord(trigger, account: portfolios[account].id, placed: totals.timestamp)
       record.order.quantity = lots ?? record.order.quantity
       record.parent = parent
       record.partner = ids.first { $0 != ids[number] } ?? 0
@@ -49,10 +49,10 @@ extension ClearingHouse {
 
   /// What the order's state, price and risk do not decide; they are looked at when it is placed.
   private func checkTrigger(
-    _ trigger: TriggerOrder, _ account: Int32, mayBeMet: Bool, beside others: Int = 0
+    _ trigger: TriggerOrder, _ account: AccountIndex, mayBeMet: Bool, beside others: Int = 0
   ) throws(Rejection) {
     let order = trigger.order
-    guard let number = live.instrumentNumbers[order.instrument], let record = tables.instruments[order.instrument]
+    guard let number = marks.numbers[order.instrument], let record = tables.instruments[order.instrument]
     else { throw Rejection(.unknownInstrument) }
     guard !record.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
     guard !order.instrument.isCombo, order.timeInForce != .auctionOnly, (1...Limits.maxPrice).contains(trigger.level)
@@ -64,12 +64,8 @@ extension ClearingHouse {
     else { throw Rejection(.badQuantity) }
     try checkDisplay(order, lot: record.lot)
     guard !isOver(order.timeInForce, order.goodTill) else { throw Rejection(.badTime) }
-    if let client = order.clientID,
-      live.clients[AccountNumberAndClient(account: account, client: client)] != nil
-    {
-      throw Rejection(.duplicateClientId)
-    }
-    let owner = owner(account)
+    try checkClientID(of: order, account)
+    let owner = portfolios[account].owner
     guard live.triggerPlaces.count(owner) + others < Limits.maxTriggersOfAccount,
       live.triggers.count + others < Limits.maxTriggers
         // Each of them takes one, and then the owner has one more.
@@ -81,8 +77,8 @@ extension ClearingHouse {
   }
 
   private mutating func addTrigger(_ record: TriggerRecord, at place: UInt16) {
-    if live.triggers.count >= Limits.maxTriggers, let account = accountNumber(record.account),
-      let giver = live.triggerPlaces.giver(to: owner(account))
+    if live.triggers.count >= Limits.maxTriggers, let account = portfolios.find(record.account),
+      let giver = live.triggerPlaces.giver(to: portfolios[account].owner)
     {
       dropYoungestTrigger(of: giver)
     }
@@ -90,16 +86,16 @@ extension ClearingHouse {
     totals.nextOrder &+= 1
     tables.triggers.put(record, for: OrderKey(id))
     indexTrigger(id, record)
-    live.note(.triggerAdded(id, record))
-    if let client = record.order.clientID, let account = accountNumber(record.account) {
-      useClientID(client, order: id, account: account)
+    live.ends.insert(id, record.order.timeInForce, record.order.goodTill)
+    if let client = record.order.clientID, let account = portfolios.find(record.account) {
+      live.commands.use(.order(client, id), by: account)
     }
     report(record, id, .waiting, at: place)
   }
 
   /// Rule 30: the youngest of all accounts of an owner.
-  private mutating func dropYoungestTrigger(of owner: Int32) {
-    let id = live.accounts[Int(owner)].id
+  private mutating func dropYoungestTrigger(of owner: AccountIndex) {
+    let id = portfolios[owner].id
     let accounts = [id] + subAccounts(of: id).map { AccountID(subAccount: $0, of: id) }
     if let youngest = accounts.compactMap({ live.triggers.owned[$0]?.max() }).max(),
       let record = tables.triggers[OrderKey(youngest)]
@@ -111,7 +107,6 @@ extension ClearingHouse {
   mutating func indexTrigger(_ id: OrderID, _ record: TriggerRecord) {
     live.triggers.insert(id, record)
     countTrigger(1, of: record.account)
-    noteEnd(of: id, record.order.timeInForce, record.order.goodTill)
   }
 
   mutating func unindexTrigger(_ id: OrderID, _ record: TriggerRecord) {
@@ -120,16 +115,15 @@ extension ClearingHouse {
   }
 
   private mutating func countTrigger(_ change: Int, of id: AccountID) {
-    guard let account = accountNumber(id) else { return }
-    live.triggerPlaces.change(owner(account), by: change)
+    guard let account = portfolios.find(id) else { return }
+    live.triggerPlaces.change(portfolios[account].owner, by: change)
   }
 
   /// What the trigger watches, per contract; nil before the first price.
-  func triggerPrice(_ number: Int32, _ source: TriggerSource) -> Price? {
-    let instrument = live.instruments[Int(number)]
+  func triggerPrice(_ number: InstrumentIndex, _ source: TriggerSource) -> Price? {
     switch source {
-    case .mark: return instrument.mark.map { $0 * Limits.pricePerLot }
-    case .index: return live.index[instrument.underlying] > 0 ? live.index[instrument.underlying] : nil
+    case .mark: marks[number].price
+    case .index: marks.index(under: number) > 0 ? marks.index(under: number) : nil
     }
   }
 
@@ -146,7 +140,6 @@ extension ClearingHouse {
   mutating func removeTrigger(_ id: OrderID, _ record: TriggerRecord) {
     tables.triggers.remove(OrderKey(id))
     unindexTrigger(id, record)
-    live.note(.triggerRemoved(id, record))
     tables.triggers.update(OrderKey(record.partner)) { $0.partner = 0 }
     guard record.parent != 0, var link = tables.links[OrderKey(record.parent)] else { return }
     link.triggers.removeAll { $0 == id }
@@ -159,16 +152,16 @@ extension ClearingHouse {
 
   /// One that outlived the memory of its command gives its client id free now.
   mutating func releaseClientID(of id: OrderID, _ record: TriggerRecord) {
-    guard let client = record.order.clientID, record.placed + Self.commandLifetime < totals.timestamp,
-      let account = accountNumber(record.account)
+    guard let client = record.order.clientID, record.placed + CommandMemory.lifetime < totals.timestamp,
+      let account = portfolios.find(record.account)
     else { return }
-    forgetClientID(client, of: id, account: account)
+    live.commands.forget(.order(client, id), of: account)
   }
 
   /// All triggers of an account that `matches` picks, ascending.
-  func triggers(of account: Int32, where matches: (TriggerRecord) -> Bool) -> [OrderID] {
+  func triggers(of account: AccountIndex, where matches: (TriggerRecord) -> Bool) -> [OrderID] {
     guard tables.triggers.count > 0 else { return [] }
-    return live.triggers.owned[live.accounts[Int(account)].id, default: []].sorted().filter {
+    return live.triggers.owned[portfolios[account].id, default: []].sorted().filter {
       tables.triggers[OrderKey($0)].map(matches) ?? false
     }
   }
@@ -180,7 +173,7 @@ extension ClearingHouse {
   }
 
   /// Those that a cancel of many means, beside the orders.
-  func triggers(of account: Int32, _ selector: CancelSelector) -> [OrderID] {
+  func triggers(of account: AccountIndex, _ selector: CancelSelector) -> [OrderID] {
     triggers(of: account) { record in
       let id = record.order.instrument
       switch selector {
@@ -202,14 +195,6 @@ extension ClearingHouse {
         remaining: record.order.quantity, state: state, error: nil))
   }
 
-  mutating func rebuildTriggers() {
-    for key in tables.triggers.sortedKeys() {
-      guard let record = tables.triggers[key] else { continue }
-      indexTrigger(key.id, record)
-      guard let client = record.order.clientID, let account = accountNumber(record.account) else { continue }
-      live.clients[AccountNumberAndClient(account: account, client: client)] = key.id
-    }
-  }
 }
 
 extension TriggerCondition {

@@ -36,16 +36,14 @@ public struct ChangePreview: Sendable {
   /// Those furthest below their maintenance margin first. It goes through all holdings.
   public mutating func shortfalls() -> [Shortfall] {
     var found: [Shortfall] = []
-    for number in 0..<Int32(clamping: future.totals.nextAccount)
-    where !future.live.accounts[Int(number)].holdings.isEmpty {
-      let new = future.requirement(number)
-      future.live.margin.leaveCells(of: number, keepingCushions: false)
+    for number in future.portfolios.all where future.portfolios[number].holdingCount > 0 {
+      let new = future.portfolios.survey(number, .exact)
       guard new.excess < 0 else { continue }
-      let old = present.requirement(number)
+      let old = present.portfolios.requirement(number)
       guard new.initial > old.initial || new.maintenance > old.maintenance else { continue }
       found.append(
         Shortfall(
-          account: future.live.accounts[Int(number)].id, equity: new.equity, initial: old.initial,
+          account: future.portfolios[number].id, equity: new.equity, initial: old.initial,
           maintenance: old.maintenance, newInitial: new.initial, newMaintenance: new.maintenance))
     }
     return found.sorted {

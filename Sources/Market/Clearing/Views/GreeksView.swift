@@ -8,9 +8,8 @@ extension ClearingHouse {
   /// Nil if there is no such option or future, or no price of it. A combo has none of its own: see its legs.
   public func greeks(_ id: InstrumentID) -> InstrumentGreeks? {
     guard !id.isCombo, let kind = id.kind, let record = tables.instruments[id], !record.state.hasExpired,
-      let feed = tables.feeds[FeedKey(id.underlying, id.expiry)] ?? tables.feeds[FeedKey(id.underlying)]
+      let market = market(FeedKey(id.underlying, id.expiry))
     else { return nil }
-    let market = market(FeedKey(id.underlying, id.expiry), feed, forecast: forecast(of: id))
     guard kind.isOption else {
       return InstrumentGreeks(
         instrument: id, forward: market.forward, volatility: 0, remaining: market.remaining,
@@ -38,11 +37,10 @@ extension ClearingHouse {
 
   /// Nil if there is no such account.
   public func greeks(of account: AccountID) -> AccountGreeks? {
-    guard let number = accountNumber(account) else { return nil }
+    guard let number = portfolios.find(account) else { return nil }
     var positions: [AccountGreeks.Position] = []
-    for place in live.accounts[Int(number)].holdings {
-      let holding = live.holdings[Int(place)]
-      guard holding.quantity != 0, let greeks = greeks(live.instruments[Int(holding.instrument)].id) else { continue }
+    for holding in portfolios.positions(of: number) {
+      guard let greeks = greeks(marks[holding.instrument].id) else { continue }
       positions.append(.init(quantity: holding.quantity, greeks: greeks))
     }
     positions.sort { $0.greeks.instrument < $1.greeks.instrument }
@@ -57,7 +55,7 @@ extension ClearingHouse {
       return Int64(clamping: lots / Int128(Limits.lotsPerContract))
     }
     let delta = sum(\.delta)
-    let index = Int(underlying) < live.index.count ? live.index[Int(underlying)] : 0
+    let index = marks.rates[Int(underlying)].price
     return PortfolioGreeks(
       underlying: underlying, delta: delta, gamma: sum(\.gamma), vegaPerPoint: sum(\.vegaPerPoint),
       thetaPerDay: sum(\.thetaPerDay),

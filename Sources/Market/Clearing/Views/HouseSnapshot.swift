@@ -33,34 +33,30 @@ public struct HouseSnapshot: Sendable {
 
   /// One pass over the accounts and their positions, without pricing.
   public init(_ house: ClearingHouse) {
-    houseCapital = house.cash(.houseCapital)
-    insurance = house.cash(.insurance)
-    instrumentCount = house.live.instruments.count
+    houseCapital = house.portfolios.cash(.houseCapital)
+    insurance = house.portfolios.cash(.insurance)
+    instrumentCount = house.marks.instruments.count
     copyAccounts(of: house)
     copyPrices(of: house)
   }
 
   private mutating func copyAccounts(of house: ClearingHouse) {
-    var shares: [Int32: Amount] = [:]
+    var shares: [AccountIndex: Amount] = [:]
     for key in house.tables.fundShares.sortedKeys() {
-      if let number = house.accountNumber(key.id) { shares[number] = house.tables.fundShares[key]?.amount }
+      if let number = house.portfolios.find(key.id) { shares[number] = house.tables.fundShares[key]?.amount }
     }
-    let isFuture = house.live.instruments.map { $0.kind == .future }
+    let isFuture = house.marks.instruments.map { $0.kind == .future }
     positions.reserveCapacity(house.tables.positions.count)
-    // `live.accounts` also keeps places of accounts whose opening was undone.
-    for number in (0..<Int32(clamping: house.totals.nextAccount)).dropFirst(SystemAccount.allCases.count) {
+    for number in house.portfolios.traders {
       let first = positions.count
       var entry: Amount = 0
-      for place in house.live.accounts[Int(number)].holdings {
-        let lots = house.live.holdings[Int(place)].quantity
-        guard lots != 0 else { continue }
-        let instrument = Int(house.live.holdings[Int(place)].instrument)
-        positions.append((instrument, lots))
-        if isFuture[instrument] { entry &+= house.live.holdings[Int(place)].entry }
+      for held in house.portfolios.holdings(of: number) where held.quantity != 0 {
+        positions.append((held.instrument.offset, held.quantity))
+        if isFuture[held.instrument.offset] { entry &+= held.entry }
       }
-      let (cash, share) = (house.cash(number), shares[number] ?? 0)
+      let (cash, share) = (house.portfolios.cash(number), shares[number] ?? 0)
       guard positions.count > first || cash < 0 || share > 0 else { continue }
-      let owner = house.live.accounts[Int(house.owner(number))].id
+      let owner = house.portfolios[house.portfolios[number].owner].id
       accounts.append(
         Account(owner: owner, cash: cash, fundShare: share, entry: entry, positions: first..<positions.count))
     }
@@ -69,17 +65,15 @@ public struct HouseSnapshot: Sendable {
   private mutating func copyPrices(of house: ClearingHouse) {
     var isHeld = [Bool](repeating: false, count: instrumentCount)
     for position in positions { isHeld[position.instrument] = true }
-    for group in house.live.groups {
+    for group in house.marks.groups {
       var held: [(number: Int, id: InstrumentID)] = []
-      for number in group.instruments where isHeld[Int(number)] {
-        let id = house.live.instruments[Int(number)].id
+      for number in group.instruments where isHeld[number.offset] {
+        let id = house.marks[number].id
         let time = house.timestamp - (house.priceAge(id) ?? house.timestamp)
         pricedAt[id.underlying] = min(time, pricedAt[id.underlying] ?? time)
-        if house.live.instruments[Int(number)].mark != nil { held.append((Int(number), id)) }
+        if house.marks[number].mark != nil { held.append((number.offset, id)) }
       }
-      guard !held.isEmpty, let feed = house.tables.feeds[group.key] ?? house.tables.feeds[FeedKey(group.key.underlying)]
-      else { continue }
-      expiries.append((group.key.underlying, house.market(group.key, feed, forecast: group.forecast), held))
+      if !held.isEmpty, let market = house.market(group.key) { expiries.append((group.key.underlying, market, held)) }
     }
   }
 

@@ -39,7 +39,7 @@ public struct Portfolio: Sendable {
   public let exposures: [Exposure]
 
   private var house: ClearingHouse
-  private let account: Int32
+  private let account: AccountIndex
   /// The prices that moves start from.
   private var feeds: [(key: FeedKey, record: FeedRecord)]
 
@@ -48,12 +48,12 @@ public struct Portfolio: Sendable {
   /// Of the last block.
   public var timestamp: Timestamp { house.timestamp }
 
-  fileprivate init(_ house: ClearingHouse, account: Int32, exposures: [Exposure]) {
+  fileprivate init(_ house: ClearingHouse, account: AccountIndex, exposures: [Exposure]) {
     var house: ClearingHouse = house
-    let requirement: Requirement = house.requirement(account)
+    let requirement: Requirement = house.portfolios.requirement(account)
     (equity, maintenance) = (requirement.equity, requirement.maintenance)
     // W2: its equity is its cash, unless it has lost a hedge (W4).
-    self.exposures = house.isCollateralised(account) && maintenance == 0 ? [] : exposures
+    self.exposures = house.portfolios.isCollateralised(account) && maintenance == 0 ? [] : exposures
     feeds = house.tables.feeds.sortedKeys().compactMap { key in house.tables.feeds[key].map { (key, $0) } }
     self.house = house
     self.account = account
@@ -69,7 +69,7 @@ public struct Portfolio: Sendable {
       house.tables.feeds.put(moved, for: key)
     }
     house.refreshMarks()
-    let charge = house.margin(account, in: Int(exposure.underlying))
+    let charge = house.portfolios.margin(account, in: Int(exposure.underlying))
     return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: charge.maintenance))
   }
 
@@ -77,12 +77,12 @@ public struct Portfolio: Sendable {
   /// only there.
   public func longStrikes(of exposure: Exposure) -> [(strike: Price, forward: Price, totalVolatility: Int64)] {
     var lots: [InstrumentID: Quantity] = [:]
-    for place in house.live.accounts[Int(account)].holdings {
-      let id: InstrumentID = house.live.instruments[Int(house.live.holdings[Int(place)].instrument)].id
+    for held in house.portfolios.positions(of: account) {
+      let id = house.marks[held.instrument].id
       guard id.underlying == exposure.underlying, id.kind?.isOption == true,
         let call = InstrumentID(underlying: id.underlying, kind: .call, expiry: id.expiry, strike: id.strike)
       else { continue }
-      lots[call, default: 0] &+= house.live.holdings[Int(place)].quantity
+      lots[call, default: 0] &+= held.quantity
     }
     return lots.filter { $0.value > 0 }.keys.sorted().compactMap { id in
       guard let feed = feeds.first(where: { $0.key == FeedKey(id.underlying, id.expiry) }) else { return nil }
@@ -97,9 +97,7 @@ public struct Portfolio: Sendable {
   public func shifted(_ shift: VolatilityShift, of exposure: Exposure) -> Portfolio {
     var shifted: Portfolio = self
     for (place, (key, record)) in feeds.enumerated() where key.underlying == exposure.underlying {
-      let forecast: SettlementForecast? = house.live.groups.first { $0.key == key }?.forecast
-      let market: ExpiryMarket = house.market(key, record, forecast: forecast)
-      guard market.middle > 0 else { continue }
+      guard let market = house.market(key, feed: record), market.middle > 0 else { continue }
       func shock(_ total: Int64) -> Int64 { shift == .up ? market.shock.up(total) : market.shock.down(total) }
       let middle: Int64 = shock(market.middle)
       shifted.feeds[place].record.volatilities = SurfaceQuote.pillars.map { pillar in
@@ -111,7 +109,6 @@ public struct Portfolio: Sendable {
       shifted.house.tables.surfaces.remove(key)
       shifted.house.tables.smiles.remove(key)
     }
-    for place in shifted.house.live.groups.indices { shifted.house.live.groups[place].source = nil }
     return shifted
   }
 }
@@ -123,14 +120,12 @@ extension FeedRecord {
 extension ClearingHouse {
   /// Nil if there is no such trader or pool. It takes as long as one what-if query.
   public func portfolio(of id: AccountID) -> Portfolio? {
-    guard let number = accountNumber(id), !id.isReserved || id.isPool else { return nil }
+    guard let number = portfolios.find(id), !id.isReserved || id.isPool else { return nil }
     var held: [[InstrumentID]?] = Array(repeating: nil, count: terms.underlyings.count)
-    for place in live.accounts[Int(number)].holdings {
-      let holding: Int = Int(place)
-      let instrument: Int = Int(live.holdings[holding].instrument)
-      let underlying: Int = live.instruments[instrument].underlying
+    for holding in portfolios.holdings(of: number) {
+      let (instrument, underlying) = (holding.instrument, marks[holding.instrument].underlying)
       if held[underlying] == nil { held[underlying] = [] }
-      if live.holdings[holding].quantity != 0 { held[underlying]?.append(live.instruments[instrument].id) }
+      if holding.quantity != 0 { held[underlying]?.append(marks[instrument].id) }
     }
     let exposures: [Portfolio.Exposure] = held.enumerated().compactMap { underlying, positions in
       positions.map { exposure(to: UnderlyingID(truncatingIfNeeded: underlying), positions: $0) }
@@ -139,7 +134,7 @@ extension ClearingHouse {
     var question: WhatIf = WhatIf()
     question.moves = exposures.map { WhatIf.Move(underlying: $0.underlying) }
     let scratch: ClearingHouse = part(of: number, for: question)
-    return scratch.accountNumber(id).map { Portfolio(scratch, account: $0, exposures: exposures) }
+    return scratch.portfolios.find(id).map { Portfolio(scratch, account: $0, exposures: exposures) }
   }
 
   private func exposure(to underlying: UnderlyingID, positions: [InstrumentID]) -> Portfolio.Exposure {
@@ -147,11 +142,11 @@ extension ClearingHouse {
     var pricedAt: Timestamp? = priceStanding(of: key)?.apparentTime
     for id in positions { pricedAt = pricedAt.flatMap { oldest in priceAge(id).map { min(oldest, timestamp - $0) } } }
     let now: Timestamp = marketTime(at: timestamp)
-    let nearest: Timestamp? = live.groups.lazy.map(\.key)
+    let nearest: Timestamp? = marks.groups.lazy.map(\.key)
       .filter { $0.underlying == underlying && $0.expiry > now && tables.feeds.contains($0) }.map(\.expiry).min()
     let expiries: Set<Timestamp> = Set(positions.map(\.expiry) + (nearest.map { [$0] } ?? []))
     return Portfolio.Exposure(
-      underlying: underlying, index: live.index[Int(underlying)], pricedAt: pricedAt,
+      underlying: underlying, index: marks.rates[Int(underlying)].price, pricedAt: pricedAt,
       graceUntil: tables.graces[key]?.until,
       impliedVolatility: expiries.compactMap { tables.feeds[FeedKey(underlying, $0)]?.atTheMoney }.max(),
       dailyVariance: tables.ranges[key]?.variance, priceRange: priceRange(underlying))

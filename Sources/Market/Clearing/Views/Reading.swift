@@ -32,17 +32,17 @@ extension ClearingHouse {
   /// How many books have orders on no side, on one and on both.
   public var booksBySides: [Int] {
     var counts = [0, 0, 0]
-    for number in live.instrumentNumbers.values {
-      let instrument = live.instruments[Int(number)]
-      counts[(instrument.bids.levels.isEmpty ? 0 : 1) + (instrument.asks.levels.isEmpty ? 0 : 1)] += 1
+    for number in marks.numbers.values {
+      counts[(orderBooks[number, .buy].levels.isEmpty ? 0 : 1) + (orderBooks[number, .sell].levels.isEmpty ? 0 : 1)] +=
+        1
     }
     return counts
   }
 
   /// Nil if there is no such account. Mutating because it may bring the risk arrays up to date, which no outcome sees.
   public mutating func account(_ id: AccountID) -> AccountView? {
-    guard let number = accountNumber(id) else { return nil }
-    let requirement = requirement(number)
+    guard let number = portfolios.find(id) else { return nil }
+    let requirement = portfolios.requirement(number)
     var view = account(id, number, requirement)
     if let announced = announcedMaintenance(of: id) {
       view?.margin.announcedMaintenance = announced
@@ -52,17 +52,10 @@ extension ClearingHouse {
     return view
   }
 
-  private func account(_ id: AccountID, _ number: Int32, _ requirement: Requirement) -> AccountView? {
+  private func account(_ id: AccountID, _ number: AccountIndex, _ requirement: Requirement) -> AccountView? {
     guard let record = tables.accounts[AccountKey(id)] else { return nil }
-    var positions: [PositionView] = []
-    var orders: [OrderID] = []
-    positions.reserveCapacity(live.accounts[Int(number)].holdings.count)
-    for entry in live.accounts[Int(number)].holdings {
-      let place = Int(entry)
-      if live.holdings[place].quantity != 0 { positions.append(positionView(place)) }
-      if !live.holdings[place].orders.isEmpty { orders.append(contentsOf: live.holdings[place].orders) }
-    }
-    positions.sort { $0.instrument < $1.instrument }
+    let positions = portfolios.positions(of: number).map { view(of: $0) }.sorted { $0.instrument < $1.instrument }
+    let orders = portfolios.orders(of: number).flatMap(\.ids)
     let own = subAccount(id)
     return AccountView(
       account: id, cash: record.cash, positions: positions, orders: orders.sorted().compactMap { order($0) },
@@ -77,14 +70,13 @@ extension ClearingHouse {
       protections: protections(of: id), lease: tables.leases[AccountKey(id)])
   }
 
-  private func positionView(_ holding: Int) -> PositionView {
-    let instrument = Int(live.holdings[holding].instrument)
-    let (quantity, entry) = (live.holdings[holding].quantity, live.holdings[holding].entry)
+  private func view(of holding: Holding) -> PositionView {
+    let (instrument, quantity, entry) = (holding.instrument, holding.quantity, holding.entry)
     let average = Int128(entry) * Int128(Limits.pricePerLot) / Int128(max(1, quantity.magnitude))
     return PositionView(
-      instrument: live.instruments[instrument].id, quantity: quantity,
+      instrument: marks[instrument].id, quantity: quantity,
       averagePrice: Int64(clamping: Int128(quantity.signum()) * average),
-      markPrice: live.instruments[instrument].mark.map { $0 * Limits.pricePerLot })
+      markPrice: marks[instrument].price)
   }
 
   public func order(_ id: OrderID) -> OrderView? {
@@ -97,38 +89,34 @@ extension ClearingHouse {
 
   /// The best `depth` levels of each side; nil if there is no such instrument.
   public func book(_ id: InstrumentID, depth: Int) -> BookView? {
-    guard let number = live.instrumentNumbers[id] else { return nil }
+    guard let number = marks.numbers[id] else { return nil }
     func levels(_ side: BookSide) -> [BookLevelView] {
       side.levels.suffix(max(0, depth)).reversed().map {
-        BookLevelView(price: $0.price, quantity: $0.shown, orders: $0.orders[$0.start...])
+        BookLevelView(price: $0.price, quantity: $0.shown, orders: $0.queue)
       }
     }
-    let instrument = live.instruments[Int(number)]
-    return BookView(instrument: id, bids: levels(instrument.bids), asks: levels(instrument.asks))
+    return BookView(instrument: id, bids: levels(orderBooks[number, .buy]), asks: levels(orderBooks[number, .sell]))
   }
 
   /// Every book with orders, of instruments and combos, ascending by identity.
   public func books(where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [BookView] {
-    live.instrumentNumbers.filter {
-      isWanted($0) && !(live.instruments[Int($1)].bids.levels.isEmpty && live.instruments[Int($1)].asks.levels.isEmpty)
-    }
-    .keys.sorted().compactMap { book($0, depth: .max) }
+    marks.numbers.filter { isWanted($0) && hasOrders($1) }.keys.sorted().compactMap { book($0, depth: .max) }
   }
 
   /// The latest trades, newest first, at most `Limits.maxTradesKept`; since the last restart.
   public func trades(_ id: InstrumentID) -> [TradeView] {
-    guard let number = live.instrumentNumbers[id] else { return [] }
-    return live.instruments[Int(number)].trades.suffix(Limits.maxTradesKept).reversed()
+    guard let number = marks.numbers[id] else { return [] }
+    return orderBooks.trades(of: number)
   }
 
   /// Every instrument, ascending by identity.
   public func instruments() -> [InstrumentView] {
-    live.instrumentNumbers.keys.sorted().compactMap { instrument($0) }
+    marks.numbers.keys.sorted().compactMap { instrument($0) }
   }
 
   /// The same as `instruments()`, and much quicker if `known`, an earlier result, has the same instruments.
   public func instruments(updating known: consuming [InstrumentView]) -> [InstrumentView] {
-    guard known.count == live.instrumentNumbers.keys.count(where: { !$0.isCombo }) else { return instruments() }
+    guard known.count == marks.numbers.keys.count(where: { !$0.isCombo }) else { return instruments() }
     for index in known.indices where !update(&known[index]) { return instruments() }
     return known
   }
@@ -142,25 +130,22 @@ extension ClearingHouse {
   /// False if the instrument is not listed.
   private func update(_ view: inout InstrumentView) -> Bool {
     let id = view.id
-    guard let number = live.instrumentNumbers[id].map({ Int($0) }) else { return false }
-    let record = tables.instruments[slot: live.instruments[number].slot]
-    let index = live.index[live.instruments[number].underlying]
+    guard let number = marks.numbers[id] else { return false }
+    let record = record(of: number)
+    let index = marks.index(under: number)
     view.update(from: record)
     view.state = effectiveState(id, record.state)
-    view.markPrice = live.instruments[number].mark.map { $0 * Limits.pricePerLot }
+    view.markPrice = marks[number].price
     view.index = index > 0 ? index : nil
-    (view.bestBid, view.bestAsk) = (live.instruments[number].bids.best, live.instruments[number].asks.best)
-    view.auction = record.state == .auction ? auction(Int32(number), record) : nil
+    (view.bestBid, view.bestAsk) = (orderBooks[number, .buy].best, orderBooks[number, .sell].best)
+    view.auction = record.state == .auction ? auction(number) : nil
     return true
   }
 
   /// What the auction would trade if it ended now.
-  private func auction(_ number: Int32, _ record: InstrumentRecord) -> AuctionView? {
-    let instrument = live.instruments[Int(number)]
-    guard let auction = tables.auctions[instrument.id] else { return nil }
-    let found = CallPrice.find(
-      bids: instrument.bids, asks: instrument.asks, tick: max(1, record.tick),
-      reference: (instrument.mark ?? 0) * Limits.pricePerLot)
+  private func auction(_ number: InstrumentIndex) -> AuctionView? {
+    guard let auction = tables.auctions[marks[number].id] else { return nil }
+    let found = callPrice(number)
     return AuctionView(
       reason: auction.reason, until: auction.until, price: found?.price, quantity: found?.quantity ?? 0)
   }
@@ -175,20 +160,16 @@ extension ClearingHouse {
   /// Every account in liquidation and pool on sale, ascending. Mutating because it may bring the risk arrays up to date.
   public mutating func liquidations() -> [LiquidationView] {
     let ids: Set<AccountID> = Set((tables.liquidations.sortedKeys() + tables.poolSales.sortedKeys()).map(\.id))
-    return ids.sorted().compactMap { id in
-      guard let number = accountNumber(id), let record = progress(of: number) else { return nil }
-      let state = standing(number)
-      return LiquidationView(
-        account: id, stage: record.stage, found: record.found, equity: state.equity,
-        maintenance: state.maintenance, reward: reward(number, record, state))
-    }
+    let accounts = ids.sorted().compactMap { portfolios.find($0) }
+    return lend(&self, as: HouseHost.init) { host in accounts.compactMap { DefaultManagement.view(of: $0, in: &host) } }
   }
 
   /// - Parameter required: `stressLoss`, where the caller knows it.
   public func funds(required: Amount? = nil) -> FundsView {
     FundsView(
-      insurance: cash(.insurance), houseCapital: cash(.houseCapital), defaultFund: cash(.defaultFund),
-      earnedFees: cash(.fees), claims: totals.claims, required: required ?? stressLoss(),
+      insurance: portfolios.cash(.insurance), houseCapital: portfolios.cash(.houseCapital),
+      defaultFund: portfolios.cash(.defaultFund),
+      earnedFees: portfolios.cash(.fees), claims: totals.claims, required: required ?? stressLoss(),
       members: tables.fundShares.sortedKeys().map {
         FundsView.Share(account: $0.id, amount: tables.fundShares[$0]?.amount ?? 0)
       },

@@ -13,11 +13,13 @@ extension ClearingHouse {
     guard question.trades.count + question.orders.count <= WhatIf.itemsMax,
       question.moves.count <= terms.underlyings.count
     else { throw .tooManyItems }
-    guard let number = accountNumber(id), !id.isReserved || id.isPool else { throw .noAccount }
+    guard let number = portfolios.find(id), !id.isReserved || id.isPool else { throw .noAccount }
     var scratch = part(of: number, for: question)
-    guard var before = scratch.account(id), let mine = scratch.accountNumber(id) else { throw .noAccount }
-    guard question.cash.magnitude <= Limits.maxTransfer.magnitude, scratch.hasRoom(mine) else { throw .badCash }
-    scratch.move(question.cash, from: SystemAccount.external, to: mine)
+    guard var before = scratch.account(id), let mine = scratch.portfolios.find(id) else { throw .noAccount }
+    guard question.cash.magnitude <= Limits.maxTransfer.magnitude, scratch.portfolios.hasRoom(mine) else {
+      throw .badCash
+    }
+    scratch.portfolios.move(question.cash, from: .external, to: mine)
     var fees: Amount = 0
     for trade in question.trades { fees += try scratch.suppose(trade, of: mine) }
     for order in question.orders { try scratch.suppose(order, of: id) }
@@ -30,46 +32,32 @@ extension ClearingHouse {
   }
 
   /// The house's accounts and this one, what it holds, and the instruments and prices in question.
-  func part(of number: Int32, for question: WhatIf) -> ClearingHouse {
+  func part(of number: AccountIndex, for question: WhatIf) -> ClearingHouse {
     var scratch = ClearingHouse(checked: genesis, chain: chain)
-    let id = live.accounts[Int(number)].id
-    var totals = totals
-    totals.nextAccount = 0
-    scratch.tables.accounts.reserveCapacity(SystemAccount.allCases.count + 1)
-    for account in SystemAccount.allCases.map(\.id) + [id] {
-      guard var record = tables.accounts[AccountKey(account)] else { continue }
-      if account == id { scratch.takeTurnover(of: number, for: &record, id, from: self) }
-      record.number = totals.nextAccount
-      totals.nextAccount += 1
-      scratch.tables.accounts.load(record, for: AccountKey(account))
+    scratch.portfolios = portfolios.excerpt(of: number)
+    if let past = tables.turnovers[portfolios[portfolios[number].owner].key] {
+      scratch.tables.turnovers.load(past, for: portfolios[number].key)
     }
+    var totals = totals
+    totals.nextAccount = UInt32(scratch.tables.accounts.count)
     scratch.tables.totals.load(totals, for: SingletonKey())
     if let version = tables.governance.protocolState.versionRecord { scratch.tables.governance.load(version) }
     if let record = tables.amendments[SingletonKey()] { scratch.tables.amendments.load(record, for: SingletonKey()) }
     if let notice = tables.marginNotice[SingletonKey()] {
       scratch.tables.marginNotice.load(notice, for: SingletonKey())
     }
-    let holdings = live.accounts[Int(number)].holdings
+    let holdings = portfolios.holdings(of: number)
     scratch.tables.instruments.reserveCapacity(holdings.count + question.trades.count + question.orders.count)
-    scratch.tables.positions.reserveCapacity(holdings.count + question.trades.count)
-    for entry in holdings {
-      let place = Int(entry)
-      let instrument = live.instruments[Int(live.holdings[place].instrument)].id
-      scratch.take(instrument, from: tables)
-      if live.holdings[place].positionSlot >= 0 {
-        let record = tables.positions[slot: live.holdings[place].positionSlot]
-        scratch.tables.positions.load(record, for: PositionKey(id, instrument))
-      }
-      for order in live.holdings[place].orders {
-        if let record = tables.orders[OrderKey(order)] { scratch.tables.orders.load(record, for: OrderKey(order)) }
-      }
+    for holding in holdings { scratch.take(marks[holding.instrument].id, from: tables) }
+    for order in portfolios.orders(of: number).flatMap(\.ids) {
+      if let record = tables.orders[OrderKey(order)] { scratch.tables.orders.load(record, for: OrderKey(order)) }
     }
     for trade in question.trades { scratch.take(trade.instrument, from: tables) }
     for order in question.orders { scratch.take(order.instrument, from: tables) }
     for underlying in Set(question.moves.map(\.underlying)) {
       scratch.takeHistory(of: underlying, for: question, from: self)
     }
-    scratch.rebuildIndices(marks: live)
+    scratch.rebuildIndices(reusing: marks)
     return scratch
   }
 
@@ -81,7 +69,7 @@ extension ClearingHouse {
     guard tables.instruments.sortedKeys().contains(where: { $0.underlying == underlying && $0.expiry < reach }) else {
       return
     }
-    for round in other.live.history[Int(underlying)] {
+    for round in other.live.history[underlying, default: []] {
       let key: HistoryKey = HistoryKey(underlying, round)
       if let record = other.tables.history[key] { tables.history.load(record, for: key) }
     }
@@ -116,33 +104,33 @@ extension ClearingHouse {
   }
 
   /// The house itself sells or buys, so that premium, entry value and fees come about as in any trade. Returns the fee.
-  private mutating func suppose(_ trade: WhatIf.Trade, of account: Int32) throws(WhatIfFault) -> Amount {
+  private mutating func suppose(_ trade: WhatIf.Trade, of account: AccountIndex) throws(WhatIfFault) -> Amount {
     let id = trade.instrument
-    guard !id.isCombo, let number = live.instrumentNumbers[id], tables.instruments[id]?.state.hasExpired == false else {
+    guard !id.isCombo, let number = marks.numbers[id], tables.instruments[id]?.state.hasExpired == false else {
       throw .noInstrument(id)
     }
-    guard let mark = live.instruments[Int(number)].mark else { throw .noPrice(id) }
+    guard let mark = marks[number].mark else { throw .noPrice(id) }
     let price = trade.price ?? mark * Limits.pricePerLot
     guard (0...Limits.maxPrice).contains(price), price % Limits.pricePerLot == 0 else { throw .badPrice(id) }
     guard trade.lots != 0, trade.lots.magnitude <= Limits.maxOrderQuantity.magnitude,
-      live.accounts[Int(account)].grossLots + Int64(trade.lots.magnitude) <= Limits.maxAccountLots, hasRoom(account)
+      portfolios[account].grossLots + Int64(trade.lots.magnitude) <= Limits.maxAccountLots, portfolios.hasRoom(account)
     else { throw .badQuantity(id) }
     let deal = Deal(
       instrument: number, price: price, lots: Int64(trade.lots.magnitude), takerSide: trade.lots > 0 ? .buy : .sell,
-      taker: account, takerOrder: 0, maker: self.number(of: .external), makerOrder: 0, isAuction: false)
+      taker: account, takerOrder: 0, maker: .external, makerOrder: 0, isAuction: false)
     return novate(deal).takerFee
   }
 
   private mutating func suppose(_ order: WhatIf.Order, of account: AccountID) throws(WhatIfFault) {
     let id = order.instrument
-    guard let number = live.instrumentNumbers[id], tables.instruments[id]?.state.hasExpired == false else {
+    guard let number = marks.numbers[id], tables.instruments[id]?.state.hasExpired == false else {
       throw .noInstrument(id)
     }
-    guard live.instruments[Int(number)].mark != nil else { throw .noPrice(id) }
-    if id.isCombo, let mine = accountNumber(account), isCollateralised(mine) { throw .noInstrument(id) }
-    let weight = live.instruments[Int(number)].weight
-    guard (1...Limits.maxOrderQuantity).contains(order.lots), let mine = accountNumber(account),
-      live.accounts[Int(mine)].grossLots + order.lots * weight <= Limits.maxAccountLots
+    guard marks[number].mark != nil else { throw .noPrice(id) }
+    if id.isCombo, let mine = portfolios.find(account), portfolios.isCollateralised(mine) { throw .noInstrument(id) }
+    let weight = marks[number].weight
+    guard (1...Limits.maxOrderQuantity).contains(order.lots), let mine = portfolios.find(account),
+      portfolios[mine].grossLots + order.lots * weight <= Limits.maxAccountLots
     else { throw .badQuantity(id) }
     guard order.price.magnitude <= Limits.maxPrice.magnitude, order.price % Limits.pricePerLot == 0,
       id.isCombo || order.price > 0
@@ -167,7 +155,7 @@ extension ClearingHouse {
       let round: Round = index.round + passed - before
       let marketTime: Timestamp = index.marketTime + time - Int64(before) * span
       tables.history.put(HistoryRecord(marketTime: marketTime, price: index.price), for: HistoryKey(underlying, round))
-      live.history[Int(underlying)].append(round)
+      live.history[underlying, default: []].append(round)
     }
     return index.round + passed
   }

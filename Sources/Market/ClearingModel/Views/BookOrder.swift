@@ -10,10 +10,9 @@ public struct BookOrder: Hashable, Sendable {
   @usableFromInline package var remaining: Quantity
   /// How much of it the book shows, and trades at its place in the queue.
   public var shown: Quantity
-  /// Account number.
-  @usableFromInline package var account: Int32
+  @usableFromInline package var account: AccountIndex
 
-  @inlinable package init(id: OrderID, priority: UInt64, remaining: Quantity, shown: Quantity, account: Int32) {
+  @inlinable package init(id: OrderID, priority: UInt64, remaining: Quantity, shown: Quantity, account: AccountIndex) {
     self.id = id
     self.priority = priority
     self.remaining = remaining

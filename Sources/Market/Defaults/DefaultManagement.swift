@@ -1,0 +1,74 @@
+// Default management: liquidation, the waterfall and the default fund. This file is all that the house can ask of it.
+//
+// Only the three static functions choose a set of rules, so the rules of a new version get a type and a folder of their own.
+
+public import Ledger
+@_exported public import Portfolios
+public import Primitives
+
+public enum DefaultStep {
+  /// At the start of a block, on the prices of the block before.
+  case liquidate
+  case beforePrices
+  /// After new prices, for each account that is below its maintenance margin or watched.
+  case review(AccountIndex, Requirement)
+  /// After the prices of a block in which a member wants to leave the default fund.
+  case judgeFund
+  // Actions of an account. Only these can throw.
+  case bid(LiquidationBid, by: AccountIndex)
+  case backstop(limit: Amount, of: AccountIndex)
+  case fund(Amount, from: AccountIndex)
+}
+
+public struct DefaultManagement: StateTables {
+  public internal(set) var liquidations: Table<AccountKey, LiquidationRecord> = Table(id: TableID(12))
+  public internal(set) var fundShares: Table<AccountKey, FundShareRecord> = Table(id: TableID(13))
+  public internal(set) var backstops: Table<AccountKey, BackstopRecord> = Table(id: TableID(14))
+  public internal(set) var claims: Table<ClaimKey, ClaimRecord> = Table(id: TableID(15))
+  public internal(set) var closeOuts: Table<AccountKey, CloseOutRecord> = Table(id: TableID(36), since: 3)
+  public internal(set) var reliefs: Table<AccountKey, ReliefRecord> = Table(id: TableID(37), since: 3)
+  public internal(set) var poolSales: Table<AccountKey, PoolSaleRecord> = Table(
+    id: TableID(45), limit: AccountID.poolsMax, since: 2)
+  /// As in `Portfolios`.
+  private let byAddress: any Sendable = 0
+
+  public static var empty: DefaultManagement { DefaultManagement() }
+
+  public mutating func list(_ visitor: inout some TableVisitor) {
+    let listed = (
+      visitor.list(&liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
+      visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(&poolSales)
+    )
+    _ = { Self.requireEveryTable(of: Self.init, in: listed) }
+  }
+
+  public static func perform(_ step: DefaultStep, in house: inout some DefaultHost) throws(Rejection) {
+    try lend(&house, as: ReleasedRules.init) { rules throws(Rejection) in try rules.perform(step) }
+  }
+
+  /// Nil unless the account is in liquidation or a pool on sale.
+  public static func view(of account: AccountIndex, in house: inout some DefaultHost) -> LiquidationView? {
+    lend(&house, as: ReleasedRules.init) { $0.view(of: account) }
+  }
+
+  /// Whether an account's shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6).
+  public static func isShortfallCertain(of account: AccountIndex, in house: inout some DefaultHost) -> Bool {
+    lend(&house, as: ReleasedRules.init) { $0.isShortfallCertain(account) }
+  }
+
+  public func watches(_ key: AccountKey) -> Bool { liquidations.contains(key) || reliefs.contains(key) }
+  /// A warning is not enough.
+  public func isInLiquidation(_ key: AccountKey) -> Bool { liquidations[key].map { $0.stage != .warned } ?? false }
+  /// LIQ-9: whether others have paid for the account, and not had it back.
+  public func owesWaterfall(_ key: AccountKey) -> Bool { liquidations[key]?.covered ?? 0 > 0 }
+
+  /// LINK-7: ends the warning of an emptied parcel that relief kept from liquidation.
+  public mutating func dismiss(_ key: AccountKey) { liquidations.remove(key) }
+
+  /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients.
+  public mutating func sell(pool key: AccountKey, reserving reserved: Amount, in round: Round) {
+    var sale = poolSales[key] ?? PoolSaleRecord(found: round)
+    sale.reserved = max(0, reserved)
+    if sale.reserved != poolSales[key]?.reserved { poolSales.put(sale, for: key) }
+  }
+}

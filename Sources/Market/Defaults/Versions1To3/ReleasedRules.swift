@@ -1,0 +1,49 @@
+// The default rules of protocol versions 1 to 3. Stored blocks replay under them, so nothing in this folder may change its behaviour.
+
+import Ledger
+import Primitives
+
+struct ReleasedRules<House: DefaultHost> {
+  static var million: Int128 { 1_000_000 }
+
+  var house: House
+
+  var portfolios: Portfolios {
+    _read { yield house.portfolios }
+    _modify { yield &house.portfolios }
+  }
+  var tables: DefaultManagement {
+    _read { yield house.defaults }
+    _modify { yield &house.defaults }
+  }
+  var marks: Marks { _read { yield house.portfolios.marks } }
+  var terms: MarketTerms { house.terms }
+  var rules: ProtocolRules { house.rules }
+
+  mutating func perform(_ step: DefaultStep) throws(Rejection) {
+    switch step {
+    case .liquidate: liquidate()
+    case .beforePrices: endReliefOfCovered()
+    case .review(let account, let state): review(account, state)
+    case .judgeFund: judgeFund()
+    case .bid(let offer, let account): try bid(offer, account: account)
+    case .backstop(let limit, let account): try setBackstop(limit, account: account)
+    case .fund(let amount, let account): try changeFund(amount, account: account)
+    }
+  }
+
+  mutating func view(of account: AccountIndex) -> LiquidationView? {
+    guard let record = progress(of: account) else { return nil }
+    let state = standing(account)
+    return LiquidationView(
+      account: portfolios[account].id, stage: record.stage, found: record.found, equity: state.equity,
+      maintenance: state.maintenance, reward: reward(account, record, state))
+  }
+
+  /// DOUBT-6: rounds in doubt or in the grace also put an account into liquidation, although the house does not act on them.
+  mutating func isShortfallCertain(_ account: AccountIndex) -> Bool {
+    guard let record = tables.liquidations[portfolios[account].key], record.stage != .warned else { return false }
+    guard rules.refusesDoubt, record.turns == 0, record.insolventTurns == 0 else { return true }
+    return !isSpared(account, record, portfolios.requirement(account)) && isCertain(account)
+  }
+}

@@ -1,0 +1,48 @@
+// Listed instruments as `Marks` shows them.
+
+public import Primitives
+
+public struct LiveInstrument: Sendable {
+  public let id: InstrumentID
+  /// Of its record.
+  public var slot: Int32
+  /// Nil for what can be held.
+  public let combo: LiveCombo?
+  /// Mark price per lot; nil before the first.
+  public var mark: Amount?
+  /// Change of a contract's value for a change of the underlying, in 1e-6.
+  public var delta: Int64 = 0
+  /// Change of value per lot with one more point of volatility.
+  public var vega: Amount = 0
+  /// MARK-1: what its mark stands on; nil for a combo, and outside the settlement window.
+  public var forecast: SettlementForecast?
+  /// Y4, of an option or of a leg.
+  public var isDegraded: Bool = false
+  /// Of the round that it is marked on.
+  var standing: PriceStanding?
+
+  @inlinable public var kind: InstrumentKind { id.kind ?? .future }
+  @inlinable public var underlying: Int { Int(id.underlying) }
+  /// Contracts in one of it: more than one for a combo.
+  @inlinable public var weight: Int64 { combo?.weight ?? 1 }
+  /// Per contract.
+  @inlinable public var price: Price? { mark.map { $0 * Limits.pricePerLot } }
+}
+
+public struct LiveCombo: Sendable {
+  public typealias Leg = (number: InstrumentIndex, ratio: Int64)
+  public var legs: [Leg] = []
+  /// Contracts in one contract of it.
+  public var weight: Int64 = 0
+}
+
+/// All series of one expiry of one underlying.
+public struct ExpiryGroup: Sendable {
+  public let key: FeedKey
+  /// Their order differs between nodes.
+  public var instruments: [InstrumentIndex]
+  /// Nil before the underlying's first price.
+  public var source: MarkSource?
+  /// False from a listing until the next marks.
+  public var isMarked: Bool = false
+}

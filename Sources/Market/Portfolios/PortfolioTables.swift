@@ -1,0 +1,108 @@
+// The records of portfolios, and how their memory follows them through a start-up, a rollback and the end of a block.
+
+public import Ledger
+import Primitives
+
+extension Portfolios: StateTables {
+  public struct Tables: StateTables {
+    public var accounts: Table<AccountKey, AccountRecord> = Table(id: ClearingTable.accounts)
+    public var positions: Table<PositionKey, PositionRecord> = Table(id: ClearingTable.positions)
+    public var subAccounts: Table<AccountKey, SubAccountRecord> = Table(id: SubAccountRecord.table)
+
+    public mutating func list(_ visitor: inout some TableVisitor) {
+      let listed = (visitor.list(busy: &accounts), visitor.list(busy: &positions), visitor.list(&subAccounts))
+      _ = { Self.requireEveryTable(of: Self.init, in: listed) }
+    }
+  }
+
+  /// The slots of records that are not in memory, between `unload` and `load`.
+  public struct Unloaded { fileprivate let accounts: [Int32], positions: [Int32], subAccounts: [Int32] }
+
+  public mutating func list(_ visitor: inout some TableVisitor) { tables.list(&visitor) }
+
+  /// Drops the records in a scope from memory, before they are rolled back. With `everything`, the marks and orders go too.
+  public mutating func unload(_ scope: TableScope) -> Unloaded {
+    let slots = Unloaded(
+      accounts: tables.accounts.slots(in: scope), positions: tables.positions.slots(in: scope),
+      subAccounts: tables.subAccounts.slots(in: scope))
+    if case .everything = scope {
+      (self, tables, touched, store) = (Portfolios(), tables, touched, HoldingStore(capacity: tables.positions.count))
+      return slots
+    }
+    if case .newestBlock = scope { rolledBack += tables.accounts.records(at: slots.accounts).map { Int($1.number) } }
+    follow(slots, areLoaded: false)
+    return slots
+  }
+
+  /// After the instruments are in `marks`. `count`: the number of accounts.
+  public mutating func load(_ slots: Unloaded, accounts count: Int) {
+    accounts.removeLast(max(0, accounts.count - count))
+    accounts += (accounts.count..<count).lazy.map { LiveAccount(id: .zero, slot: -1, owner: AccountIndex($0)) }
+    for slot in slots.accounts where tables.accounts.isLive(slot: slot) {
+      let (id, number) = (tables.accounts.key(at: slot).id, Int(tables.accounts[slot: slot].number))
+      // In range in every state that this engine wrote; a stored one may be damaged, and is found out by its root.
+      guard number < count else { continue }
+      if accounts[number].slot < 0 { accounts[number] = LiveAccount(id: id, slot: slot, owner: AccountIndex(number)) }
+      accounts[number].coveredEpoch = 0
+    }
+    follow(slots, areLoaded: true)
+  }
+
+  private mutating func follow(_ slots: Unloaded, areLoaded: Bool) {
+    for (key, record) in tables.subAccounts.records(at: slots.subAccounts) {
+      guard let account = find(key.id), let owner = find(record.owner) else { continue }
+      accounts[account.offset].owner = areLoaded ? owner : account
+    }
+    for slot in slots.positions where tables.positions.isLive(slot: slot) {
+      let key = tables.positions.key(at: slot)
+      guard let account = find(key.account), let instrument = marks.numbers[key.instrument] else { continue }
+      let record = areLoaded ? tables.positions[slot: slot] : PositionRecord(quantity: 0, entry: 0)
+      let place = if let known = place(account, instrument) { known } else { makeHolding(account, instrument) }
+      hold(record, slot: areLoaded ? slot : -1, at: place)
+      cache.leaveCells(of: account, keepingCushions: false)
+    }
+  }
+
+  /// What the last block assumed about its fills ends here, because a restarted node would not know of it.
+  public mutating func beginBlock() {
+    for (account, _) in touched where account.offset < accounts.count { accounts[account.offset].coveredEpoch = 0 }
+    touched.removeAll(keepingCapacity: touched.count < 1 << 16)
+  }
+
+  public mutating func forgetTouches(after count: Int) { touched.removeSubrange(count...) }
+
+  /// The records of the house's accounts and one other, which becomes its own owner. Nothing is loaded yet.
+  public func excerpt(of account: AccountIndex) -> Portfolios {
+    var part = Portfolios()
+    for (number, account) in (SystemAccount.allCases.map { AccountIndex($0) } + [account]).enumerated() {
+      var (copy, owner) = (record(account), record(self[account].owner))
+      (copy.tradingDay, copy.turnover, copy.feeTier) = (owner.tradingDay, owner.turnover, owner.feeTier)
+      copy.number = UInt32(number)
+      part.tables.accounts.load(copy, for: self[account].key)
+    }
+    for held in positions(of: account) {
+      part.tables.positions.load(tables.positions[slot: held.slot], for: tables.positions.key(at: held.slot))
+    }
+    return part
+  }
+
+  // MARK: Proof of solvency
+
+  /// INV-20: the tree of all balances. Call it before each block is sealed, because it follows the open block's changes.
+  public mutating func sumBalances() -> SumTree {
+    var (tree, numbers) = (SumTree(), rolledBack.filter { $0 < accounts.count })
+    swap(&tree, &balances)
+    tables.accounts.forEachChange { numbers.append(Int($0.number)) }
+    tree.truncate(to: accounts.count)
+    update(&tree, changed: numbers)
+    (balances, rolledBack) = (tree, [])
+    return tree
+  }
+
+  /// An empty tree gets all balances.
+  public func update(_ tree: inout SumTree, changed: [Int] = []) {
+    tree.update(tree.isEmpty ? Array(accounts.indices) : changed) {
+      SumTree.Node(name: Digest(words: accounts[$0].id.words), sum: max(0, cash(AccountIndex($0))))
+    }
+  }
+}
