@@ -22,10 +22,8 @@ public struct ClearingHouse: Sendable {
   /// An audit of all caches: derives everything from the tables again before each transaction. No result may differ.
   public var rebuildsBeforeTransactions: Bool = false
 
-  /// Never read. An existential makes the compiler handle the whole struct by address; without one it copies all its
-  /// bytes for most calls of a function that only reads: most of the sixth of an order's time that went into copying.
-  /// It still copies it where an argument of such a call has a condition, or reads or changes the house: take the argument into
-  /// a constant first.
+  /// Never read. An existential makes the compiler pass the whole struct by address instead of copying it for calls that only read.
+  /// It still copies it where an argument of such a call has a condition, or reads the house: take that into a constant first.
   private let byAddress: any Sendable = 0
 
   var portfolios: Portfolios {
@@ -101,18 +99,24 @@ public struct ClearingHouse: Sendable {
     tables.releaseBlock()
   }
 
-  mutating func emit(_ kind: EventKind) {
+  mutating func emit(_ kind: consuming EventKind) {
     // A damaged state may claim version 0, so events of version 1 always pass.
     invariant(kind.tag.since <= max(rules.version, 1), "event emitted before its protocol version")
     block.events.append(Event(sequence: totals.nextEvent, kind: kind))
     totals.nextEvent &+= 1
   }
 
-  /// The account must not exist.
+  /// Opens it if it does not exist.
   @discardableResult mutating func openAccount(_ id: AccountID) -> AccountIndex {
+    if let known = portfolios.find(id) { return known }
     totals.nextAccount &+= 1
     emit(.accountOpened(id))
     return portfolios.open(id)
+  }
+
+  mutating func admitAccount(_ id: AccountID) throws(Rejection) -> AccountIndex {
+    guard totals.nextAccount < Limits.maxAccounts || portfolios.find(id) != nil else { throw Rejection(.limitReached) }
+    return openAccount(id)
   }
 
   @inline(__always)
@@ -121,16 +125,10 @@ public struct ClearingHouse: Sendable {
   private mutating func found(_ validators: [Validator], version: ProtocolVersion) {
     for account in SystemAccount.allCases { openAccount(account.id) }
     // Those who act for the market have accounts, so that their commands have nonces.
-    for key in [genesis.custodian, genesis.listingAuthority]
-    where portfolios.find(AccountID(key)) == nil && !SystemAccount.isReserved(AccountID(key)) {
-      openAccount(AccountID(key))
-    }
+    for id in [genesis.custodian, genesis.listingAuthority].map(AccountID.init) where !id.isReserved { openAccount(id) }
     apply(tables.governance.found(validators, version: version))
     refreshRates()
-    for funded in genesis.accounts {
-      let number = portfolios.find(funded.account) ?? openAccount(funded.account)
-      credit(number, funded.amount)
-    }
+    for funded in genesis.accounts { credit(openAccount(funded.account), funded.amount) }
     credit(.insurance, genesis.liquidation.insurance)
     credit(.houseCapital, genesis.liquidation.houseCapital)
     for listing in genesis.listings { try? list(listing) }

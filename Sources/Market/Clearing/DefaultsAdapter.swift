@@ -5,7 +5,11 @@ import Primitives
 
 extension ClearingHouse {
   mutating func perform(_ step: DefaultStep) throws(Rejection) {
-    try lend(&self, as: HouseHost.init) { host throws(Rejection) in try DefaultManagement.perform(step, in: &host) }
+    try asHost { host throws(Rejection) in try DefaultManagement.perform(step, in: host) }
+  }
+
+  mutating func asHost<Result, Failure>(_ body: (any DefaultHost) throws(Failure) -> Result) throws(Failure) -> Result {
+    try withUnsafeMutablePointer(to: &self) { house throws(Failure) in try body(HouseHost(house: Lent(house))) }
   }
 
   mutating func liquidate() {
@@ -26,77 +30,59 @@ extension Transaction {
   fileprivate var leavesFund: Bool { actions.contains { if case .fund(let amount) = $0 { amount < 0 } else { false } } }
 }
 
-/// If the house itself conformed, its parts would have to be public and writable.
-struct HouseHost: DefaultHost {
-  var house: ClearingHouse
+/// Valid only within `asHost`.
+private struct HouseHost: DefaultHost {
+  let house: Lent<ClearingHouse>
 
-  var portfolios: Portfolios {
-    _read { yield house.portfolios }
-    _modify { yield &house.portfolios }
-  }
-  var defaults: DefaultManagement {
-    _read { yield house.tables.defaults }
-    _modify { yield &house.tables.defaults }
-  }
-  var budget: DefaultBudget {
-    get { house.block.defaults }
-    _modify { yield &house.block.defaults }
-  }
-  var totals: TotalsRecord {
-    get { house.totals }
-    set { house.totals = newValue }
-  }
-  var terms: MarketTerms { house.terms }
-  var rules: ProtocolRules { house.rules }
-  var parentHeight: Height { house.block.parent }
-  var round: Round { house.round(at: house.totals.timestamp) }
-  var events: [Event] { house.block.events }
-  var fills: [FillOutcome] { house.transaction.outcome.fills }
+  var parts: Parts { (house[\.tables.portfolios], house[\.tables.defaults], house[\.block.defaults], house[\.totals]) }
+  var terms: MarketTerms { house { $0.terms } }
+  var rules: ProtocolRules { house { $0.rules } }
+  var parentHeight: Height { house { $0.block.parent } }
+  var round: Round { house { $0.round(at: $0.totals.timestamp) } }
+  var events: [Event] { house { $0.block.events } }
+  var fills: [FillOutcome] { house { $0.transaction.outcome.fills } }
 
-  mutating func emit(_ kind: EventKind) { house.emit(kind) }
-  func priceStanding(of number: InstrumentIndex) -> PriceStanding? { house.priceStanding(of: number) }
-  func priceRange(_ underlying: UnderlyingID) -> Int64 { house.priceRange(underlying) }
-  func notionalPerLot(_ number: InstrumentIndex) -> Int128 { house.notionalPerLot(number) }
-  mutating func pricesPermit(_ use: PriceUse, account: AccountIndex) -> Bool {
-    house.pricesPermit(use, account: account)
-  }
-  func record(of number: InstrumentIndex) -> InstrumentRecord { house.record(of: number) }
-  func bestPrice(of side: Side, in number: InstrumentIndex) -> Price? { house.orderBooks[number, side].best }
-  mutating func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool { house.mayReduce(account, fill) }
-  mutating func requireFree(_ cash: Amount, _ account: AccountIndex) throws(Rejection) {
-    try house.requireFree(cash, account)
-  }
+  func emit(_ kind: EventKind) { house { $0.emit(kind) } }
+  func priceStanding(of number: InstrumentIndex) -> PriceStanding? { house { $0.priceStanding(of: number) } }
+  func priceStanding(of key: FeedKey) -> PriceStanding? { house { $0.priceStanding(of: key) } }
+  func feed(_ key: FeedKey) -> FeedRecord? { house { $0.tables.feeds[key] } }
+  func priceRange(_ underlying: UnderlyingID) -> Int64 { house { $0.priceRange(underlying) } }
+  func notionalPerLot(_ number: InstrumentIndex) -> Int128 { house { $0.notionalPerLot(number) } }
+  func pricesPermit(_ use: PriceUse, account: AccountIndex) -> Bool { house { $0.pricesPermit(use, account: account) } }
+  func record(of number: InstrumentIndex) -> InstrumentRecord { house { $0.record(of: number) } }
+  func bestPrice(of side: Side, in number: InstrumentIndex) -> Price? { house { $0.orderBooks[number, side].best } }
+  func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool { house { $0.mayReduce(account, fill) } }
 
-  func feed(_ key: FeedKey) -> (record: FeedRecord, standing: PriceStanding)? {
-    house.tables.feeds[key].flatMap { record in house.priceStanding(of: key).map { (record, $0) } }
+  func requireFree(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
+    try house.wrappedValue.requireFree(amount, account)
   }
 
   func wasInGrace(_ underlying: UnderlyingID) -> Bool {
-    house.tables.graces[FeedKey(underlying)]?.until ?? .min > house.block.timeBefore
+    house { $0.tables.graces[FeedKey(underlying)]?.until ?? .min > $0.block.timeBefore }
   }
 
-  mutating func force(_ order: PlaceOrder, at numbers: OrderPlace) -> Quantity {
-    let id = totals.nextOrder
+  func force(_ order: PlaceOrder, at numbers: OrderPlace) -> Quantity {
+    let id = house { $0.totals.nextOrder }
     var taker = Taker(order, id: id, account: numbers.account, instrument: numbers.instrument, priority: id)
-    totals.nextOrder &+= 1
-    house.match(&taker)
+    house { $0.totals.nextOrder &+= 1 }
+    house { $0.match(&taker) }
     return taker.remaining
   }
 
-  mutating func cancelAll(of account: AccountIndex, atMost limit: Int) -> Int? {
-    let (orders, triggers) = (portfolios.orders(of: account).flatMap(\.ids), house.triggers(of: account, .all))
-    guard orders.count + triggers.count <= limit else { return nil }
-    house.cancelOrders(orders, .liquidation)
-    house.cancelTriggers(triggers, .liquidation)
-    return orders.count + triggers.count
+  func cancelAll(of account: AccountIndex, atMost limit: Int) -> Int? {
+    let (orders, stops) = house { ($0.portfolios.orders(of: account).flatMap(\.ids), $0.triggers(of: account, .all)) }
+    guard orders.count + stops.count <= limit else { return nil }
+    house { $0.cancelOrders(orders, .liquidation) }
+    house { $0.cancelTriggers(stops, .liquidation) }
+    return orders.count + stops.count
   }
 
-  mutating func exchange(_ number: InstrumentIndex, lots: Quantity, from giver: AccountIndex, to taker: AccountIndex)
-    -> Bool
-  {
-    house.exchange(number, lots: lots, from: giver, to: taker)
+  func exchange(_ number: InstrumentIndex, lots: Quantity, from giver: AccountIndex, to taker: AccountIndex) -> Bool {
+    house { $0.exchange(number, lots: lots, from: giver, to: taker) }
   }
 
-  mutating func savepoint(for payer: AccountIndex) -> Savepoint? { house.mayTakeBack(payer) ? house.savepoint() : nil }
-  mutating func takeBack(to point: Savepoint, of account: AccountIndex) { house.takeBack(to: point, of: account) }
+  func savepoint(for account: AccountIndex) -> (() -> Void)? {
+    guard let point = house({ $0.mayTakeBack(account) ? $0.savepoint() : nil }) else { return nil }
+    return { house { $0.takeBack(to: point, of: account) } }
+  }
 }

@@ -42,18 +42,18 @@ public struct DefaultManagement: StateTables {
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
 
-  public static func perform(_ step: DefaultStep, in house: inout some DefaultHost) throws(Rejection) {
-    try lend(&house, as: ReleasedRules.init) { rules throws(Rejection) in try rules.perform(step) }
+  public static func perform(_ step: DefaultStep, in house: any DefaultHost) throws(Rejection) {
+    try ReleasedRules(house).perform(step)
   }
 
   /// Nil unless the account is in liquidation or a pool on sale.
-  public static func view(of account: AccountIndex, in house: inout some DefaultHost) -> LiquidationView? {
-    lend(&house, as: ReleasedRules.init) { $0.view(of: account) }
+  public static func view(of account: AccountIndex, in house: any DefaultHost) -> LiquidationView? {
+    ReleasedRules(house).view(of: account)
   }
 
   /// Whether an account's shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6).
-  public static func isShortfallCertain(of account: AccountIndex, in house: inout some DefaultHost) -> Bool {
-    lend(&house, as: ReleasedRules.init) { $0.isShortfallCertain(account) }
+  public static func isShortfallCertain(of account: AccountIndex, in house: any DefaultHost) -> Bool {
+    ReleasedRules(house).isShortfallCertain(account)
   }
 
   public func watches(_ key: AccountKey) -> Bool { liquidations.contains(key) || reliefs.contains(key) }

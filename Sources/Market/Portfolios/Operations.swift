@@ -1,7 +1,7 @@
 // The only ways in which a portfolio changes.
 //
-// An account stays known as covered through more cash and fewer open lots, and until the next block through the fills of its
-// resting orders, which its margin has allowed for (INV-9). Anything else makes `isCovered` compute it again.
+// An account stays known as covered through more cash and fewer open lots. So it does through the fill of a resting order, which
+// its margin has allowed for (INV-9), but only in that block: a restarted node would not assume it. Anything else ends it.
 
 import Ledger
 public import Primitives
@@ -48,7 +48,11 @@ extension Portfolios {
     guard amount != 0, from != to else { return }
     tables.accounts.update(slot: self[from].slot) { $0.cash &-= amount }
     tables.accounts.update(slot: self[to].slot) { $0.cash &+= amount }
-    accounts[(amount > 0 ? from : to).offset].coveredEpoch = 0
+    uncover(amount > 0 ? from : to)
+  }
+
+  private mutating func uncover(_ who: AccountIndex) {
+    if self[who].coveredEpoch != 0 { accounts[who.offset].coveredEpoch = 0 }
   }
 
   /// `first` gets the signed lots from `second`, and pays it the signed `cash`. They enter both positions at `premium`.
@@ -56,11 +60,11 @@ extension Portfolios {
   public mutating func trade(
     _ lots: Quantity, of instrument: InstrumentIndex, premium: Amount, cash: Amount, _ first: Party, _ second: Party
   ) -> (interest: Quantity, gains: (Amount, Amount)) {
-    let covered = (self[first.account].coveredEpoch, self[second.account].coveredEpoch)
+    let covered = (self[first.account].assumedEpoch(in: block), self[second.account].assumedEpoch(in: block))
     move(cash, from: first.account, to: second.account)
     let (one, other) = (novate(lots, instrument, premium, first), novate(-lots, instrument, premium, second))
-    if first.isResting { accounts[first.account.offset].coveredEpoch = covered.0 }
-    if second.isResting { accounts[second.account.offset].coveredEpoch = covered.1 }
+    if first.isResting { accounts[first.account.offset].cover(in: covered.0, until: block) }
+    if second.isResting { accounts[second.account.offset].cover(in: covered.1, until: block) }
     return (one.interest + other.interest, (one.gain, other.gain))
   }
 
@@ -80,7 +84,7 @@ extension Portfolios {
     write(PositionRecord(quantity: quantity + lots, entry: entry - oldPart + (paid - newPart)), at: place)
     // Long: entry is positive, `newPart` negative; what comes in beyond what went out is the gain.
     let gain = marks[instrument].kind == .future && !Mutant.has(.futureGainUnpaid) ? -(oldPart + newPart) : 0
-    move(gain, from: .variation, to: party.account)
+    if gain != 0 { move(gain, from: .variation, to: party.account) }
     move(party.fee, from: party.account, to: .fees)
     return (max(0, quantity + lots) - max(0, quantity), gain)
   }
@@ -110,10 +114,12 @@ extension Portfolios {
 
   /// The caller sees to the table and the margin.
   mutating func hold(_ record: PositionRecord, slot: Int32, at place: HoldingIndex) {
-    accounts[store[place].account.offset].grossLots &+= abs(record.quantity) &- abs(store[place].quantity)
-    accounts[store[place].account.offset].coveredEpoch = 0
-    (store[place].quantity, store[place].entry, store[place].slot) = (record.quantity, record.entry, slot)
-    dropIfEmpty(place)
+    var held = store[place]
+    accounts[held.account.offset].grossLots &+= abs(record.quantity) &- abs(held.quantity)
+    uncover(held.account)
+    (held.quantity, held.entry, held.slot) = (record.quantity, record.entry, slot)
+    store[place] = held
+    if held.quantity == 0 { dropIfEmpty(place) }
   }
 
   // MARK: Orders
@@ -138,7 +144,7 @@ extension Portfolios {
     let change = CellChange(
       instrument: instrument, held: held, ordered: ordered, price: order.price, sign: more.signum())
     if more != 0 { cache.apply(change, to: account, &marks) }
-    dropIfEmpty(place)
+    if lots == 0 { dropIfEmpty(place) }
   }
 
   // MARK: Holdings
@@ -167,6 +173,9 @@ extension Portfolios {
 }
 
 extension LiveAccount {
+  func assumedEpoch(in block: UInt64) -> UInt64 { block <= coveredUntil ? coveredEpoch : 0 }
+  mutating func cover(in epoch: UInt64, until block: UInt64) { (coveredEpoch, coveredUntil) = (epoch, block) }
+
   fileprivate mutating func open(_ lots: Quantity, orders: Int) {
     (openOrders, grossLots) = (openOrders + orders, grossLots &+ lots)
     if lots > 0 { coveredEpoch = 0 }

@@ -63,9 +63,8 @@ extension Portfolios: StateTables {
     }
   }
 
-  /// What the last block assumed about its fills ends here, because a restarted node would not know of it.
   public mutating func beginBlock() {
-    for (account, _) in touched where account.offset < accounts.count { accounts[account.offset].coveredEpoch = 0 }
+    block += 1
     touched.removeAll(keepingCapacity: touched.count < 1 << 16)
   }
 

@@ -19,6 +19,8 @@ public struct LiveAccount: Sendable {
   var holdings: HoldingPlaces = HoldingPlaces()
   /// The epoch in which equity is known to cover the initial margin; 0: none.
   var coveredEpoch: UInt64 = 0
+  /// The last block in which `isCovered` may rely on that.
+  var coveredUntil: UInt64 = .max
 
   public var holdingCount: Int { holdings.count }
   @inlinable public var key: AccountKey { AccountKey(id) }
@@ -43,6 +45,8 @@ public struct Portfolios: Sendable {
   /// Oldest first, since the block began.
   public internal(set) var touched: [Touch] = []
   public internal(set) var accounts: [LiveAccount] = []
+  /// Counts the blocks that began, also those that were rolled back.
+  var block: UInt64 = 0
   var store: HoldingStore
   /// The holding that changed last: mostly the next question is about it.
   var recent: HoldingIndex?
@@ -109,10 +113,18 @@ public struct Portfolios: Sendable {
   public func held(_ account: AccountIndex, _ number: InstrumentIndex) -> Quantity { lots(account, number).quantity }
   public func isFlat(_ account: AccountIndex) -> Bool { !self[account].holdings.contains { store[$0].quantity != 0 } }
 
+  public func holdsDegraded(_ account: AccountIndex) -> Bool {
+    self[account].holdings.contains { marks[store[$0].instrument].isDegraded }
+  }
+
   // The order of the following lists differs between nodes.
 
   public func holdings(of account: AccountIndex) -> [Holding] { self[account].holdings.map { store[$0] } }
-  public func positions(of account: AccountIndex) -> [Holding] { holdings(of: account).filter { $0.quantity != 0 } }
+  public func positions(of account: AccountIndex) -> [Holding] {
+    var all = holdings(of: account)
+    all.removeAll { $0.quantity == 0 }
+    return all
+  }
 
   /// Everybody's, by one pass over all holdings.
   public func positions(in instruments: [InstrumentIndex]) -> [Holding] {

@@ -82,7 +82,7 @@ extension Generator {
   /// At unchanged prices, a trader gives away about all that its add-on leaves free, and then tries small things.
   private mutating func squeeze(on model: Model) -> [Wish]? {
     let charged: [PublicKey] = cast.traders.filter {
-      let requirement: Requirement = model.requirement(model.portfolio(AccountID($0)))
+      let requirement = model.requirement(model.portfolio(AccountID($0)))
       return requirement.outageAddOn > 0 && requirement.excess > 0
     }
     guard !charged.isEmpty else { return nil }

@@ -41,7 +41,7 @@ extension PrivateBooks {
     -> ClosureReason?
   {
     if pool.isInLiquidation, !Mutant.has(.bookLiquidationIgnored) { return .liquidation }
-    if house.completedRound, MemberShare(of: book, pool: pool).isThin(at: prices, payoffs: book.payoffs),
+    if house.hasNewPrices, MemberShare(of: book, pool: pool).isThin(at: prices, payoffs: book.payoffs),
       !Mutant.has(.bookThinShareIgnored)
     {
       return .thinShare

@@ -25,11 +25,7 @@ extension ClearingHouse {
     let id = AccountID(subAccount: number, of: owner)
     guard !tables.subAccounts.contains(AccountKey(id)) else { throw Rejection(.alreadyOpen) }
     guard !SystemAccount.isReserved(id) else { throw Rejection(.badTerms) }
-    guard portfolios.find(id) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
-      throw Rejection(.limitReached)
-    }
-    let place = portfolios.find(id) ?? openAccount(id)
-    portfolios.make(place, subAccount: number, of: account)
+    portfolios.make(try admitAccount(id), subAccount: number, of: account)
     emit(.subAccountOpened(owner: owner, number: number, account: id))
   }
 

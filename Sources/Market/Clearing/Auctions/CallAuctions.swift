@@ -30,9 +30,7 @@ extension ClearingHouse {
   mutating func openPending() {
     guard tables.auctions.count > 0 else { return }
     for id in tables.auctions.sortedKeys() where tables.instruments[id]?.state == .pending {
-      guard let number = marks.numbers[id], marks[number].mark != nil, isFresh(id) else {
-        continue
-      }
+      guard let number = marks.numbers[id], marks[number].mark != nil, isFresh(id) else { continue }
       callAuction(number, .opening)
     }
   }

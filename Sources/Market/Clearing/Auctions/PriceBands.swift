@@ -39,7 +39,7 @@ extension ClearingHouse {
     let whole: Price = Int64(clamping: min(width, Int128(Limits.maxPrice)))
     // MARK-1: only the open share of the settlement price can still move.
     guard let forecast = marks[number].forecast else { return (mark, whole) }
-    let tick: Price = record(of: number).tick
+    let tick = record(of: number).tick
     return (mark, max(min(whole, tick), forecast.open(whole)))
   }
 }

@@ -130,7 +130,7 @@ extension ClearingHouse {
     guard let combo = marks[number].combo, areLegsOpen(number) else { return nil }
     var sum: Price = 0
     for leg in combo.legs {
-      guard let best = bestPrice(leg, side, limits) else { return nil }
+      guard let best = offer(leg, side, after: 0, limits)?.price else { return nil }
       sum += leg.ratio * best
     }
     return sum
@@ -142,12 +142,7 @@ extension ClearingHouse {
     }
   }
 
-  private func bestPrice(_ leg: LiveCombo.Leg, _ side: Side, _ limits: [OrderLimit]) -> Price? {
-    guard limits.isEmpty else { return offer(leg, side, after: 0, limits)?.price }
-    return orderBooks[leg.number, side.ofLeg(leg.ratio).opposite].best
-  }
-
-  /// Of the orders at that price the one that comes after so many others.
+  /// Of the orders at a leg's best price the one that comes after so many others.
   private func offer(
     _ leg: LiveCombo.Leg, _ side: Side, after others: Int, _ limits: [OrderLimit]
   ) -> (price: Price, order: BookOrder)? {
@@ -190,7 +185,7 @@ extension ClearingHouse {
     }
     lots -= lots % max(1, record(of: taker.instrument).lot)
     guard lots > 0, terms.trading.hasBand else { return lots }
-    return areInBand(legs, legs.map { bestPrice($0, taker.side, comboLimits) ?? 0 }) ? lots : 0
+    return areInBand(legs, legs.map { offer($0, taker.side, after: 0, comboLimits)?.price ?? 0 }) ? lots : 0
   }
 
   /// Nil if the order may serve; else it left its book, gives less from now on, or the legs cannot be had.
@@ -288,14 +283,7 @@ extension ClearingHouse {
         ComboTradeEvent(combo: id, price: price, quantity: lots, takerSide: taker.side, legs: trades)))
     taker.remaining -= lots
     taker.fills += trades.count
-    guard reporting else { return }
-    let order = taker.id
-    transaction.outcome.fills.append(
-      contentsOf: trades.lazy.map {
-        FillOutcome(
-          order: order, trade: $0.trade, instrument: $0.instrument, side: $0.takerSide, price: $0.price,
-          quantity: $0.quantity, fee: $0.takerFee, makerOrder: $0.makerOrder, maker: $0.maker)
-      })
+    if reporting { transaction.outcome.fills += trades.lazy.map { $0.fill } }
   }
 
   // MARK: Resting combos

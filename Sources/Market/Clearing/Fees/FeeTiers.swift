@@ -78,7 +78,6 @@ extension ClearingHouse {
       tier: tier, rates: terms.fees.rates(ofTier: tier), turnover: before,
       today: own.tradingDay == today ? own.turnover : 0)
   }
-
 }
 
 extension FeeSchedule {

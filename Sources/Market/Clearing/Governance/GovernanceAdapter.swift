@@ -111,7 +111,7 @@ extension ClearingHouse {
 
   mutating func releaseBond(_ amount: Amount, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     let sender: ActionSender = sender(signer, account)
-    let canTransfer: Bool = portfolios.find(.bonds) != nil && portfolios.hasRoom(account)
+    let canTransfer = portfolios.find(.bonds) != nil && portfolios.hasRoom(account)
     do {
       apply(try tables.governance.releaseBond(amount, by: sender, canTransfer: canTransfer, at: totals.height))
     } catch { throw Rejection(governance: error) }
@@ -124,7 +124,7 @@ extension ClearingHouse {
   }
 
   private mutating func punish(_ offence: OffenceKey) throws(GovernanceError) {
-    let canSlash: Bool = portfolios.find(.bonds) != nil && portfolios.hasRoom(.insurance)
+    let canSlash = portfolios.find(.bonds) != nil && portfolios.hasRoom(.insurance)
     let context = governanceContext
     apply(try tables.governance.punish(offence, canSlash: canSlash, in: context))
   }
@@ -149,7 +149,7 @@ extension ClearingHouse {
   mutating func apply(_ effects: [GovernanceEffect]) {
     for effect in effects {
       switch effect {
-      case .ensureAccount(let id): if portfolios.find(id) == nil { openAccount(id) }
+      case .ensureAccount(let id): openAccount(id)
       case .transfer(let amount, let from, let to): transfer(amount, from: from, to: to)
       case .forfeit(let amount): transfer(amount, from: .bonds, to: SystemAccount.insurance.id)
       case .bondChanged(let id, let change, let amount): emit(.bond(account: id, change: change, amount: amount))

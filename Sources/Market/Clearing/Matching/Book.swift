@@ -112,7 +112,7 @@ struct BookSide: Sendable {
   var best: Price? { levels.last?.price }
 
   /// The first order at the best price.
-  var head: (price: Price, order: BookOrder)? { bestOrder(after: 0).map { (levels[levels.count - 1].price, $0) } }
+  var head: (price: Price, order: BookOrder)? { offer(after: 0, within: []) }
 
   func wouldBeLast(_ order: OrderRecord) -> Bool {
     level(at: order.price).flatMap { levels[$0].orders.last?.priority } ?? 0 < order.priority
@@ -130,7 +130,7 @@ struct BookSide: Sendable {
   /// Of the orders at the best price at which one gives something, the one that comes after so many others; it shows what it
   /// gives.
   func offer(after others: Int, within limits: [OrderLimit]) -> (price: Price, order: BookOrder)? {
-    if limits.isEmpty { return bestOrder(after: others).flatMap { order in best.map { ($0, order) } } }
+    if limits.isEmpty { return bestOrder(after: others).map { (levels[levels.count - 1].price, $0) } }
     for level in levels.indices.reversed() {
       var found = 0
       for place in levels[level].start..<levels[level].orders.count {

@@ -52,7 +52,9 @@ extension ClearingHouse {
   mutating func match(_ taker: inout Taker) {
     if terms.trading.hasShares { matchInShares(&taker) }
     let band = terms.trading.hasBand ? tradeBand(taker.instrument) : nil
-    while taker.remaining > 0, !taker.stopped, reachesBest(taker), let (price, maker) = bestOpposite(taker) {
+    while taker.remaining > 0, !taker.stopped, orderBooks[taker.instrument, taker.side.opposite].crosses(taker.price),
+      let (price, maker) = bestOpposite(taker)
+    {
       // An own order gives way at any price (13): that is no trade.
       if let band, !band.contains(price), !isSameOwner(maker.account, taker.account) {
         if cancelInCooldown(maker.id, beyond: band, in: taker.instrument) { continue }
@@ -66,11 +68,6 @@ extension ClearingHouse {
       guard let record = tables.orders[OrderKey(maker.id)] else { return }
       meet(&taker, maker, record)
     }
-  }
-
-  /// Whether the other side has a price that the order takes. Most orders are away from it: their cost is this price.
-  private func reachesBest(_ taker: Taker) -> Bool {
-    orderBooks[taker.instrument, taker.side.opposite].crosses(taker.price)
   }
 
   func bestOpposite(_ taker: Taker) -> (Price, BookOrder)? {
@@ -98,8 +95,7 @@ extension ClearingHouse {
   /// Tells of an order that is gone. Those of the owner's other accounts are not for this receipt: the key that signs it may
   /// know of one account alone.
   mutating func tell(_ taker: Taker, _ id: OrderID, _ record: OrderRecord) {
-    guard prevented.count < Limits.maxFillsPerOrder, record.account == portfolios[taker.account].id
-    else { return }
+    guard prevented.count < Limits.maxFillsPerOrder, record.account == portfolios[taker.account].id else { return }
     prevented.append(
       OrderOutcome(
         action: 0, id: id, clientID: record.clientID, instrument: record.instrument,
@@ -179,10 +175,7 @@ extension ClearingHouse {
       takerOrder: taker.id, maker: maker.account, makerOrder: maker.id, isAuction: false)
     let trade = novate(deal)
     emit(.trade(trade))
-    transaction.outcome.fills.append(
-      FillOutcome(
-        order: taker.id, trade: trade.trade, instrument: record.instrument, side: taker.side, price: record.price,
-        quantity: lots, fee: trade.takerFee, makerOrder: maker.id, maker: record.account))
+    transaction.outcome.fills.append(trade.fill)
     taker.remaining -= lots
     taker.fills += 1
   }
@@ -196,7 +189,7 @@ extension ClearingHouse {
     if lots == record.remaining {
       event = BookEvent(id, record, shown: 0, level: unindexOrder(id, record, at: numbers))
       removeOrder(id)
-      releaseClientID(id, record)
+      release(record.clientID, of: id, by: record.account, placed: record.placed)
     } else if let filled = fillIceberg(id, record, by: lots, at: numbers, isAuction: isAuction) {
       event = filled
     } else {

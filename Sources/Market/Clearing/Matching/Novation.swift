@@ -122,5 +122,13 @@ extension ClearingHouse {
       takerSide: deal.takerSide, taker: portfolios[deal.taker].id, maker: portfolios[deal.maker].id,
       takerOrder: deal.takerOrder, makerOrder: deal.makerOrder, takerFee: fees.taker, makerFee: fees.maker)
   }
+}
 
+extension TradeEvent {
+  /// For the taker's receipt.
+  var fill: FillOutcome {
+    FillOutcome(
+      order: takerOrder, trade: trade, instrument: instrument, side: takerSide, price: price, quantity: quantity,
+      fee: takerFee, makerOrder: makerOrder, maker: maker)
+  }
 }

@@ -11,13 +11,7 @@ extension ClearingHouse {
   ) throws(Rejection) -> Taker {
     try checkClientID(of: order, account)
     let id = totals.nextOrder
-    guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
-    let point = order.timeInForce == .fok ? savepoint() : nil
     let taker = try submit(order, id: id, account: account)
-    if let point, taker.remaining > 0 || taker.decremented > 0 {
-      takeBack(to: point, of: account)
-      throw Rejection(.cannotFill)
-    }
     if let client = order.clientID { live.commands.use(.order(client, id), by: account) }
     report(order, taker, at: place)
     return taker
@@ -31,8 +25,15 @@ extension ClearingHouse {
   mutating func submit(
     _ order: PlaceOrder, id: OrderID, account: AccountIndex, placed: Timestamp? = nil
   ) throws(Rejection) -> Taker {
+    guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
     guard let number = marks.numbers[order.instrument] else { throw Rejection(.unknownInstrument) }
-    return try submit(order, id: id, at: (account, number), placed: placed ?? totals.timestamp)
+    let placed = placed ?? totals.timestamp
+    guard order.timeInForce == .fok else { return try submit(order, id: id, at: (account, number), placed: placed) }
+    let point = savepoint()
+    let taker = try submit(order, id: id, at: (account, number), placed: placed)
+    guard taker.remaining > 0 || taker.decremented > 0 else { return taker }
+    takeBack(to: point, of: account)
+    throw Rejection(.cannotFill)
   }
 
   private mutating func submit(
@@ -124,13 +125,9 @@ extension ClearingHouse {
 
   /// SPREAD-2: what else holds for a combo's order.
   private func checkCombo(_ order: PlaceOrder, _ number: InstrumentIndex) throws(Rejection) {
-    guard areLegsOpen(number), let combo = marks[number].combo else {
-      throw Rejection(.instrumentNotOpen)
-    }
+    guard areLegsOpen(number), let combo = marks[number].combo else { throw Rejection(.instrumentNotOpen) }
     guard (1...Limits.maxOrderQuantity / combo.weight).contains(order.quantity) else { throw Rejection(.badQuantity) }
-    guard marks[number].mark == nil || legPrices(number, order.price) != nil else {
-      throw Rejection(.badPrice)
-    }
+    guard marks[number].mark == nil || legPrices(number, order.price) != nil else { throw Rejection(.badPrice) }
   }
 
   /// Rules 19 and 24: age of the prices, margin call, and the margin with the whole order resting (which covers every fill
@@ -138,9 +135,7 @@ extension ClearingHouse {
   private mutating func checkRisk(
     _ order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, reducingOnly: Bool
   ) throws(Rejection) {
-    guard marks[number].mark != nil, let standing = priceStanding(of: number) else {
-      throw Rejection(.noMark)
-    }
+    guard marks[number].mark != nil, let standing = priceStanding(of: number) else { throw Rejection(.noMark) }
     let reducing = portfolios.lots(account, number).closable(order.side) >= order.quantity
     let use: PriceUse = reducing ? .reduce : .trade
     guard permits(use, standing) else { throw Rejection(.stalePrice) }
@@ -263,7 +258,7 @@ extension ClearingHouse {
       let taker = try submit(order, id: id, at: numbers, placed: record.placed)
       if !taker.rests {
         tables.orders.remove(OrderKey(id))
-        releaseClientID(id, record)
+        release(record.clientID, of: id, by: record.account, placed: record.placed)
       }
       report(order, taker, at: place)
     } catch {
@@ -393,7 +388,7 @@ extension ClearingHouse {
     let level = unindexOrder(id, record)
     removeOrder(id)
     emit(.book(BookEvent(id, record, shown: 0, level: level)))
-    releaseClientID(id, record)
+    release(record.clientID, of: id, by: record.account, placed: record.placed)
     unlink(id)
   }
 
@@ -402,12 +397,10 @@ extension ClearingHouse {
     if tables.icebergs.count > 0 { tables.icebergs.remove(OrderKey(id)) }
   }
 
-  /// An order that outlived the memory of its command gives its client id free now.
-  mutating func releaseClientID(_ id: OrderID, _ record: OrderRecord) {
-    guard let client = record.clientID, record.placed + CommandMemory.lifetime < totals.timestamp,
-      let account = portfolios.find(record.account)
-    else { return }
-    live.commands.forget(.order(client, id), of: account)
+  /// An order or trigger that outlived the memory of its command gives its client id free now.
+  mutating func release(_ client: UInt64?, of id: OrderID, by owner: AccountID, placed: Timestamp) {
+    guard let client, placed + CommandMemory.lifetime < totals.timestamp else { return }
+    if let account = portfolios.find(owner) { live.commands.forget(.order(client, id), of: account) }
   }
 
   mutating func report(

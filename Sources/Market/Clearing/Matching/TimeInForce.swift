@@ -28,5 +28,4 @@ extension ClearingHouse {
       if record.order.timeInForce == force, record.order.goodTill == time { cancelTrigger(id, record, .timeInForce) }
     }
   }
-
 }

@@ -8,12 +8,10 @@ import Pricing
 import Primitives
 
 extension ClearingHouse {
-  static let volatilities: ClosedRange<Int64> = 10_000...20_000_000
-
   /// X1: an order like others, at the price of the volatility.
   mutating func place(_ wanted: VolatilityOrder, at place: UInt16, account: AccountIndex) throws(Rejection) {
     var order = wanted.order
-    guard Self.volatilities.contains(wanted.volatility),
+    guard Self.volatilityRange.contains(wanted.volatility),
       let price = price(order.instrument, order.side, at: wanted.volatility)
     else { throw Rejection(.badPrice) }
     order.price = price
@@ -72,7 +70,7 @@ extension ClearingHouse {
       let tick = tables.instruments[id]?.tick
     else { return nil }
     let left = max(0, id.expiry - feed.marketTime)
-    let forecast: SettlementForecast? = marks.numbers[id].flatMap { marks[$0].forecast }
+    let forecast = marks.numbers[id].flatMap { marks[$0].forecast }
     let horizon: Int64 = forecast?.horizon(remaining: left) ?? left
     let exact = Black76.price(
       kind == .call ? .call : .put, forward: forecast?.price ?? feed.price, strike: id.strike,

@@ -40,7 +40,7 @@ extension ClearingHouse {
       let event = NegotiatedTradeEvent(
         taker: portfolios[account].id, takerSide: first.side.opposite, legs: first.legs, parts: parts)
       emit(.negotiatedTrade(event))
-      report(event)
+      transaction.outcome.fills += event.trades.map(\.fill)
     } catch {
       takeBack(to: point, of: account, with: parties)
       throw error
@@ -60,9 +60,7 @@ extension ClearingHouse {
     for leg in legs {
       guard let number = marks.numbers[leg.instrument] else { throw Rejection(.unknownInstrument) }
       let instrument = marks[number]
-      guard record(of: number).state == .open else {
-        throw Rejection(.instrumentNotOpen)
-      }
+      guard record(of: number).state == .open else { throw Rejection(.instrumentNotOpen) }
       guard instrument.mark != nil, let standing = priceStanding(of: leg.instrument) else { throw Rejection(.noMark) }
       guard permits(.trade, standing) else { throw Rejection(.stalePrice) }
       package.legs.append((number, leg.ratio))
@@ -136,14 +134,5 @@ extension ClearingHouse {
     return NegotiatedPart(
       maker: portfolios[maker].id, number: quote.number, price: quote.price, quantity: use.quantity,
       trades: trades)
-  }
-
-  private mutating func report(_ event: NegotiatedTradeEvent) {
-    for trade in event.trades {
-      transaction.outcome.fills.append(
-        FillOutcome(
-          order: 0, trade: trade.trade, instrument: trade.instrument, side: trade.takerSide, price: trade.price,
-          quantity: trade.quantity, fee: trade.takerFee, makerOrder: 0, maker: trade.maker))
-    }
   }
 }

@@ -8,16 +8,9 @@ extension ClearingHouse {
 
   /// Nil before the instrument's first price.
   public func priceStanding(of id: InstrumentID) -> PriceStanding? {
-    guard id.isCombo else {
-      var standing = standingOfRounds(id)
-      standing?.extendGrace(until: graceEnd(id.underlying))
-      return standing
-    }
-    var standing = PriceStanding(time: totals.timestamp)
-    for leg in tables.combos[id]?.legs ?? [] {
-      guard let next = priceStanding(of: leg.instrument) else { return nil }
-      standing.join(next)
-    }
+    if id.isCombo { return marks.numbers[id].flatMap { priceStanding(of: $0) } }
+    var standing = standingOfRounds(id)
+    standing?.extendGrace(until: graceEnd(id.underlying))
     return standing
   }
 
@@ -102,5 +95,4 @@ extension ClearingHouse {
       live.history[id.underlying]?.last.flatMap { tables.history[HistoryKey(id.underlying, $0)]?.price } ?? 0
     return Int128(max(marks[number].mark ?? 0, max(id.strike, trusted) / Limits.pricePerLot))
   }
-
 }

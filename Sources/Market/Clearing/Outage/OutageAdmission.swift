@@ -23,7 +23,7 @@ extension ClearingHouse {
   private func onlyClosesLegs(_ order: Hypothesis, of account: AccountIndex) -> Bool {
     guard let combo = marks[order.instrument].combo else { return false }
     let side: Side = order.lots > 0 ? .buy : .sell
-    let resting: Quantity = portfolios.lots(account, order.instrument).open(side)
+    let resting = portfolios.lots(account, order.instrument).open(side)
     for leg in combo.legs
     where portfolios.lots(account, leg.number).closable(side.ofLeg(leg.ratio)) < (resting + abs(order.lots))
       * abs(leg.ratio)
@@ -43,7 +43,7 @@ extension ClearingHouse {
   /// After a negotiated trade or a position transfer. `payer` is the party that sent cash along, if any.
   mutating func requireOutageAddOn(of parties: [MarginBefore], payer: AccountIndex? = nil) throws(Rejection) {
     for party in parties {
-      let (before, after): (Requirement, Requirement) = (party.requirement, portfolios.requirement(party.account))
+      let (before, after) = (party.requirement, portfolios.requirement(party.account))
       guard after.free < 0 else { continue }
       if after.initialWithAddOn > before.initialWithAddOn || party.account == payer && after.free < before.free {
         throw Rejection(.insufficientMargin)

@@ -54,9 +54,7 @@ extension HousePort {
     do throws(Rejection) {
       try house.requireFree(amount, account)
     } catch {
-      guard house.waivesPricesForDuties, (try? house.requireDutyFee(amount, account)) != nil else {
-        throw error
-      }
+      guard house.waivesPricesForDuties, (try? house.requireDutyFee(amount, account)) != nil else { throw error }
       let reserve: Int128 = unpricedRisk(of: account)
       guard Int128(house.portfolios.requirement(account).free) - reserve >= Int128(amount) else { throw error }
     }
@@ -69,7 +67,7 @@ extension HousePort {
     for number in house.portfolios.holdings(of: account).map(\.instrument) {
       let holding = house.portfolios.lots(account, number)
       guard !hasUsablePrice(number) else { continue }
-      let isLongOption: Bool = holding.quantity > 0 && house.marks[number].kind.isOption
+      let isLongOption = holding.quantity > 0 && house.marks[number].kind.isOption
       let notional: Int128 = notional(of: number)
       let perLot: Int128 = isLongOption ? Int128(house.marks[number].mark ?? 0) : notional
       risk += Int128(holding.quantity.magnitude) * perLot + Int128(holding.buys + holding.sells) * notional
@@ -87,7 +85,7 @@ extension HousePort {
     if let combo = house.marks[instrument].combo {
       return combo.legs.reduce(0) { $0 + Int128($1.ratio.magnitude) * notional(of: $1.number) }
     }
-    let index: Price = house.marks.index(under: instrument)
+    let index = house.marks.index(under: instrument)
     let perLot = max(Int128(index / Limits.pricePerLot), house.notionalPerLot(instrument))
     let standing = house.priceStanding(of: house.marks[instrument].id)
     return standing?.isInDoubt == true ? 2 * perLot : perLot

@@ -23,8 +23,8 @@ extension ClearingHouse {
   /// All zeros unless the pool is open. Mutating because it may bring the risk arrays up to date.
   public mutating func state(ofPool pool: AccountID) -> PoolState {
     guard let account = poolAccount(pool) else { return PoolState() }
-    let margin: Requirement = portfolios.requirement(account)
-    let isLiquidated = lend(&self, as: HouseHost.init) { DefaultManagement.isShortfallCertain(of: account, in: &$0) }
+    let margin = portfolios.requirement(account)
+    let isLiquidated = asHost { DefaultManagement.isShortfallCertain(of: account, in: $0) }
     return PoolState(
       cash: portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
       maintenanceMargin: margin.maintenance,
@@ -33,7 +33,6 @@ extension ClearingHouse {
   }
 
   func poolAccount(_ pool: AccountID) -> AccountIndex? { pool.isPool ? portfolios.find(pool) : nil }
-
 }
 
 extension HousePort {

@@ -11,9 +11,9 @@ public struct Appraisal: Hashable, Sendable {
 extension ClearingHouse {
   func netPortfolio(of account: AccountIndex) -> NetPortfolio {
     var positions: [MovedPosition] = []
-    var cash: Int128 = Int128(portfolios.cash(account))
+    var cash = Int128(portfolios.cash(account))
     for holding in portfolios.positions(of: account) {
-      let instrument: InstrumentID = marks[holding.instrument].id
+      let instrument = marks[holding.instrument].id
       positions.append(MovedPosition(instrument: instrument, quantity: holding.quantity))
       if instrument.kind == .future { cash -= Int128(holding.entry) }
     }
@@ -38,7 +38,7 @@ extension HousePort {
     let account = try number(of: id)
     var net: Int128 = Int128(cash)
     for line in try lines(of: positions) {
-      let held: Quantity = house.portfolios.held(account, line.number)
+      let held = house.portfolios.held(account, line.number)
       guard held.signum() == line.lots.signum(), line.lots.magnitude <= held.magnitude else {
         throw Rejection(.badQuantity)
       }
@@ -53,9 +53,9 @@ extension HousePort {
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A house account holds the positions for a moment, so that the margin is exactly the engine's.
     let scratch = AccountIndex(SystemAccount.rounding)
-    let point: Savepoint = house.savepoint()
+    let point = house.savepoint()
     for line in lines { house.portfolios.setPosition(scratch, line.number, lots: line.lots, entry: line.worth) }
-    let margin: Amount = house.portfolios.requirement(scratch).initial
+    let margin = house.portfolios.requirement(scratch).initial
     house.restore(point)
     charge(work: Limits.eventWork * lines.count)
     return Appraisal(equity: equity, initialMargin: margin)
@@ -68,8 +68,7 @@ extension HousePort {
     let lines: [Line] = try lines(of: portfolio.positions, givenBy: giver)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A parcel that was partly liquidated stays in a margin call, and must still be emptied.
-    let isEmptied: Bool =
-      house.portfolios[giver].holdingCount == lines.count && portfolio == self.portfolio(of: from)
+    let isEmptied = house.portfolios[giver].holdingCount == lines.count && portfolio == self.portfolio(of: from)
     // DOUBT-2: only a parcel is emptied in the grace. `exchange` reports every other reason, in its own order.
     let isInGrace = pricesPermit(.trade, for: from) && !pricesPermit(.irreversible, for: from)
     guard isEmptied || !isInGrace else { throw Rejection(.stalePrice) }
@@ -101,8 +100,8 @@ extension HousePort {
     }
     if let refusal { throw Rejection(refusal) }
     hasMoved = true
-    let from: AccountID = house.portfolios[giver].id
-    let to: AccountID = house.portfolios[taker].id
+    let from = house.portfolios[giver].id
+    let to = house.portfolios[taker].id
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
     let event = PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0)
     house.emit(.positionsTransferred(event))
@@ -141,7 +140,7 @@ extension HousePort {
         let standing = house.priceStanding(of: position.instrument)
       else { throw Rejection(.noMark) }
       guard house.permits(use, standing) else { throw Rejection(.stalePrice) }
-      let held: Quantity? = giver.map { house.portfolios.held($0, number) }
+      let held = giver.map { house.portfolios.held($0, number) }
       guard position.quantity.isMultiple(of: record.lot) || position.quantity == held else {
         throw Rejection(.badQuantity)
       }
@@ -156,8 +155,8 @@ extension HousePort {
   private func move(_ line: Line, from giver: AccountIndex, to taker: AccountIndex) throws(Rejection) {
     guard house.houseHasRoom() else { throw Rejection(.tooLarge) }
     for (party, lots) in [(giver, -line.lots), (taker, line.lots)] {
-      let held: Quantity = house.portfolios.held(party, line.number)
-      let gross: Quantity = house.portfolios[party].grossLots + abs(held + lots) - abs(held)
+      let held = house.portfolios.held(party, line.number)
+      let gross = house.portfolios[party].grossLots + abs(held + lots) - abs(held)
       guard house.portfolios.hasRoom(party), gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
       guard
         house.portfolios[party].holdingCount < Limits.maxPositionsPerAccount
@@ -172,7 +171,7 @@ extension HousePort {
     guard house.portfolios.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
     try house.portfolios.checkItems(party)
     guard house.portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
-    let requirement: Requirement = house.portfolios.requirement(party)
+    let requirement = house.portfolios.requirement(party)
     guard house.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
   }
 

@@ -52,7 +52,7 @@ extension HousePort {
   /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in
-      let state: InstrumentState? = house.tables.instruments[id]?.state
+      let state = house.tables.instruments[id]?.state
       guard state != .settled, let standing = house.priceStanding(of: id) else { return true }
       return state != .settling && house.permits(.irreversible, standing)
     }

@@ -40,7 +40,7 @@ extension HousePort {
   /// What a rollback to `point` wastes, beyond what `takeBack` counts for the sender.
   func chargeRollback(to point: Savepoint) {
     guard chargesWork else { return }
-    let events: Range<Int> = point.events..<house.block.events.count
+    let events = point.events..<house.block.events.count
     if sender == nil { charge(work: Limits.eventWork * events.count) }
     for place in events {
       guard case .positionsTransferred(let moved) = house.block.events[place].kind else { continue }

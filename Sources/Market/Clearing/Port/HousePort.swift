@@ -36,7 +36,7 @@ public struct HousePort {
 
   /// Runs `body` all or nothing in the house, and returns why it failed. The caller's own tables are not rolled back.
   public func attempt(_ body: () throws(Rejection) -> Void) -> RejectionCode? {
-    let point: Savepoint = house.savepoint()
+    let point = house.savepoint()
     do {
       try body()
       return nil
@@ -102,11 +102,7 @@ public struct HousePort {
     return number
   }
 
-  func open(_ id: AccountID) throws(Rejection) -> AccountIndex {
-    if let number = house.portfolios.find(id) { return number }
-    guard Int(house.totals.nextAccount) < Limits.maxAccounts else { throw Rejection(.limitReached) }
-    return house.openAccount(id)
-  }
+  func open(_ id: AccountID) throws(Rejection) -> AccountIndex { try house.admitAccount(id) }
 
   func move(_ amount: Amount, from payer: AccountIndex, to payee: AccountIndex) {
     let (from, to) = (house.portfolios[payer].id, house.portfolios[payee].id)

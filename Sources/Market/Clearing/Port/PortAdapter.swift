@@ -53,7 +53,7 @@ extension ClearingHouse {
     let news: Int = block.anchorNews.count
     block.refusal = nil
     let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
-      let port: HousePort = HousePort(pointer: house, sender: account)
+      let port = HousePort(pointer: house, sender: account)
       let code: RejectionCode? = port.attempt { () throws(Rejection) in
         try handler(.request(request, from: sender), port)
       }
@@ -81,7 +81,7 @@ extension ClearingHouse {
 
   /// SHARD-5: even a refused transaction leaves a record of its nonce, so this comes before the nonce is used.
   func admitOnShard(_ sent: Transaction) throws(Rejection) {
-    let remembered: Int = tables.commands.count + live.commands.weight
+    let remembered = tables.commands.count + live.commands.weight
     guard shardRecords + remembered >= 2 * Limits.maxShardRecords else { return }
     guard sent.actions[0].portRequest?.system == .delivery, committee.place(of: sent.signer) != nil else {
       throw Rejection(.shardFull)

@@ -63,14 +63,12 @@ extension ClearingHouse {
     let numbers: [InstrumentIndex] = try numbers(ofTerm: series)
     let key: FeedKey = FeedKey(series[0].underlying, series[0].expiry)
     guard let feed = tables.feeds[key] ?? tables.feeds[FeedKey(key.underlying)] else { throw Rejection(.noMark) }
-    let forward: Price = marks[numbers[0]].forecast?.price ?? feed.price
-    let range: Price = Price(clamping: Int128(forward) * Int128(priceRange(key.underlying)) / 1_000_000)
+    let forward = marks[numbers[0]].forecast?.price ?? feed.price
+    let range = Price(clamping: Int128(forward) * Int128(priceRange(key.underlying)) / 1_000_000)
     var prices: TermPrices = TermPrices(
       series: [], forward: forward, priceRange: range, isFresh: true, isDegraded: false)
     for (id, number) in zip(series, numbers) {
-      guard let mark = marks[number].mark, let standing = priceStanding(of: id) else {
-        throw Rejection(.noMark)
-      }
+      guard let mark = marks[number].mark, let standing = priceStanding(of: id) else { throw Rejection(.noMark) }
       if !permits(.irreversible, standing) { prices.isFresh = false }
       if !permits(.trade, standing) { prices.allowsTrading = false }
       if marks[number].isDegraded { prices.isDegraded = true }
@@ -80,8 +78,8 @@ extension ClearingHouse {
   }
 
   private func risk(of number: InstrumentIndex, mark: Amount) -> SeriesRisk {
-    let isOption: Bool = marks[number].kind.isOption
-    let index: Int128 = Int128(marks.index(under: number) / Limits.pricePerLot)
+    let isOption = marks[number].kind.isOption
+    let index = Int128(marks.index(under: number) / Limits.pricePerLot)
     let charge: Amount = Amount(
       clamping: MarginRates.share(index, isOption ? terms.risk.shortOption : Self.futureCharge))
     var risk = SeriesRisk(
@@ -119,9 +117,6 @@ extension ClearingHouse {
 }
 
 extension HousePort {
-  /// Whether this block has completed an oracle round.
-  public var completedRound: Bool { house.totals.rounds != house.block.roundsBefore }
-
   /// DOUBT-1, for all that an account holds or orders. One that does not exist holds nothing.
   public func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
     guard let account = house.portfolios.find(id) else { return true }

@@ -42,5 +42,4 @@ extension ClearingHouse {
       cancelTriggers(triggers(of: account) { !$0.order.reduceOnly }, .lease)
     }
   }
-
 }

@@ -47,11 +47,7 @@ extension ClearingHouse {
   private mutating func hold(_ fee: Amount, account: AccountIndex) throws(Rejection) {
     guard fee > 0 else { return }
     try requireFee(fee, account: account)
-    guard portfolios.find(.sealFees) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
-      throw Rejection(.limitReached)
-    }
-    let holder = portfolios.find(.sealFees) ?? openAccount(.sealFees)
-    portfolios.move(fee, from: account, to: holder)
+    portfolios.move(fee, from: account, to: try admitAccount(.sealFees))
   }
 
   /// An account without free cash pays nothing: its margin belongs to its counterparties.
@@ -59,7 +55,7 @@ extension ClearingHouse {
     let paid: Amount = (try? requireFee(fee, account: account)) == nil ? 0 : fee
     portfolios.move(paid, from: account, to: .insurance)
     transaction.outcome.sealed = SealOutcome(state: .refused, fee: paid)
-    let (hash, id): (Digest, AccountID) = (transaction.outcome.hash, portfolios[account].id)
+    let (hash, id) = (transaction.outcome.hash, portfolios[account].id)
     emit(.sealResolved(transaction: hash, account: id, state: .refused, fee: paid, refund: 0))
   }
 

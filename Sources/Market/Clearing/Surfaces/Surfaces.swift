@@ -111,7 +111,7 @@ extension ClearingHouse {
   /// block, and again after another one came.
   private mutating func isSound(_ account: AccountIndex) -> Bool {
     if block.findings[account, after: portfolios.touched].isSound { return true }
-    let isSound = !portfolios.holdings(of: account).contains { marks[$0.instrument].isDegraded }
+    let isSound = !portfolios.holdsDegraded(account)
     block.findings[account, after: portfolios.touched].isSound = isSound && block.height == totals.height
     return isSound
   }

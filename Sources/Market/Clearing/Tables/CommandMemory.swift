@@ -71,11 +71,17 @@ struct CommandMemory: Sendable {
 
   /// Writes the block's commands, one record for each account.
   mutating func store(in tables: inout ClearingTables, height: Height, time: Timestamp) {
-    unstored.sort { $0.account < $1.account }
+    // Sorting where each run of one account starts is cheaper than sorting the commands.
+    var runs = unstored.indices.filter { $0 == 0 || unstored[$0 - 1].account != unstored[$0].account }
+    runs.sort { unstored[$0].account < unstored[$1].account }
     var used = UsedCommands()
-    for (index, (account, command)) in unstored.enumerated() {
-      used.append(command)
-      if index + 1 < unstored.count, unstored[index + 1].account == account { continue }
+    for (index, var next) in runs.enumerated() {
+      let account = unstored[next].account
+      while next < unstored.count, unstored[next].account == account {
+        used.append(unstored[next].command)
+        next += 1
+      }
+      if index + 1 < runs.count, unstored[runs[index + 1]].account == account { continue }
       let key = CommandKey(height: height, account: tables.portfolios[account].id)
       queue.append(tables.commands.put(CommandRecord(time: time, used), for: key))
       used = UsedCommands()

@@ -117,6 +117,8 @@ extension ClearingHouse {
         if let amend {
           try self.amend(amend, at: at, account: account)
           endFollowing(of: account)
+        } else if let order = transaction.actions[place].newOrder {
+          try self.place(order, at: at, account: account)
         } else {
           try run(transaction.actions[place], at: at, account: account, signer: transaction.signer)
         }
@@ -162,11 +164,10 @@ extension ClearingHouse {
     _ action: Action, at place: UInt16, account: AccountIndex, signer: PublicKey
   ) throws(Rejection) {
     switch action {
-    case .place(let order): try self.place(order, at: place, account: account)
     case .placeInVolatility(let wanted): try self.place(wanted, at: place, account: account)
     case .cancel(let selector): try cancel(selector, at: place, account: account)
     // The caller has done it.
-    case .amend: break
+    case .place, .amend: break
     case .deposit(let deposit):
       guard signer == terms.custodian || signer == genesis.custodian && Mutant.has(.formerRoleKeyAccepted),
         terms.custody == nil
@@ -228,8 +229,9 @@ extension ClearingHouse {
 extension Action {
   var isObservation: Bool { if case .observe = self { true } else { false } }
 
-  /// Most commands change an order. They are taken out so, because copying an action costs more than what is in these.
+  /// Most commands place or change an order. They are taken out so, because copying an action costs more than what is in these.
   var amendment: AmendOrder? { if case .amend(let amend) = self { amend } else { nil } }
+  var newOrder: PlaceOrder? { if case .place(let order) = self { order } else { nil } }
 
   /// The one order that a refusal is about.
   var singleOrder: PlaceOrder? {

@@ -19,10 +19,7 @@ extension ClearingHouse {
       let total = totals.deposits.adding(amount), total <= Limits.maxDeposits
     else { throw Rejection(.badAmount) }
     if let existing = portfolios.find(id), !portfolios.hasRoom(existing) { throw Rejection(.badAmount) }
-    guard portfolios.find(id) != nil || Int(totals.nextAccount) < Limits.maxAccounts else {
-      throw Rejection(.limitReached)
-    }
-    portfolios.move(amount, from: .external, to: portfolios.find(id) ?? openAccount(id))
+    portfolios.move(amount, from: .external, to: try admitAccount(id))
     totals.deposits = total
     emit(.deposit(account: id, amount: amount, reference: reference))
   }

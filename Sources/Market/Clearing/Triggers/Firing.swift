@@ -78,7 +78,7 @@ extension ClearingHouse {
       try placeFired(id, record, account, number)
     } catch {
       emit(.triggerRejected(id, account: record.account, instrument: record.order.instrument, error.code))
-      releaseClientID(of: id, record)
+      release(record.order.clientID, of: id, by: record.account, placed: record.placed)
     }
   }
 
@@ -100,13 +100,7 @@ extension ClearingHouse {
     // Triggers, positions and resting orders are in whole lots unless a stored record is damaged.
     order.quantity -= order.quantity % max(1, self.record(of: number).lot)
     if order.display >= order.quantity { order.display = 0 }
-    guard order.timeInForce != .fok || mayTakeBack(account) else { throw Rejection(.limitReached) }
-    let point = order.timeInForce == .fok ? savepoint() : nil
     let taker = try submit(order, id: id, account: account, placed: record.placed)
-    if let point, taker.remaining > 0 || taker.decremented > 0 {
-      takeBack(to: point, of: account)
-      throw Rejection(.cannotFill)
-    }
-    if !taker.rests { releaseClientID(of: id, record) }
+    if !taker.rests { release(record.order.clientID, of: id, by: record.account, placed: record.placed) }
   }
 }

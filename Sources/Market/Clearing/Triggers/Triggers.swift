@@ -132,7 +132,7 @@ extension ClearingHouse {
   /// A trigger goes without firing; what it was linked to stays.
   mutating func cancelTrigger(_ id: OrderID, _ record: TriggerRecord, _ reason: CancelReason) {
     removeTrigger(id, record)
-    releaseClientID(of: id, record)
+    release(record.order.clientID, of: id, by: record.account, placed: record.placed)
     emit(.triggerCancelled(id, account: record.account, instrument: record.order.instrument, reason))
   }
 
@@ -148,14 +148,6 @@ extension ClearingHouse {
     } else {
       tables.links.put(link, for: OrderKey(record.parent))
     }
-  }
-
-  /// One that outlived the memory of its command gives its client id free now.
-  mutating func releaseClientID(of id: OrderID, _ record: TriggerRecord) {
-    guard let client = record.order.clientID, record.placed + CommandMemory.lifetime < totals.timestamp,
-      let account = portfolios.find(record.account)
-    else { return }
-    live.commands.forget(.order(client, id), of: account)
   }
 
   /// All triggers of an account that `matches` picks, ascending.
@@ -194,7 +186,6 @@ extension ClearingHouse {
         action: place, id: id, clientID: record.order.clientID, instrument: record.order.instrument, filled: 0,
         remaining: record.order.quantity, state: state, error: nil))
   }
-
 }
 
 extension TriggerCondition {

@@ -50,7 +50,7 @@ public struct Portfolio: Sendable {
 
   fileprivate init(_ house: ClearingHouse, account: AccountIndex, exposures: [Exposure]) {
     var house: ClearingHouse = house
-    let requirement: Requirement = house.portfolios.requirement(account)
+    let requirement = house.portfolios.requirement(account)
     (equity, maintenance) = (requirement.equity, requirement.maintenance)
     // W2: its equity is its cash, unless it has lost a hedge (W4).
     self.exposures = house.portfolios.isCollateralised(account) && maintenance == 0 ? [] : exposures
@@ -142,7 +142,7 @@ extension ClearingHouse {
     var pricedAt: Timestamp? = priceStanding(of: key)?.apparentTime
     for id in positions { pricedAt = pricedAt.flatMap { oldest in priceAge(id).map { min(oldest, timestamp - $0) } } }
     let now: Timestamp = marketTime(at: timestamp)
-    let nearest: Timestamp? = marks.groups.lazy.map(\.key)
+    let nearest = marks.groups.lazy.map(\.key)
       .filter { $0.underlying == underlying && $0.expiry > now && tables.feeds.contains($0) }.map(\.expiry).min()
     let expiries: Set<Timestamp> = Set(positions.map(\.expiry) + (nearest.map { [$0] } ?? []))
     return Portfolio.Exposure(

@@ -161,7 +161,7 @@ extension ClearingHouse {
   public mutating func liquidations() -> [LiquidationView] {
     let ids: Set<AccountID> = Set((tables.liquidations.sortedKeys() + tables.poolSales.sortedKeys()).map(\.id))
     let accounts = ids.sorted().compactMap { portfolios.find($0) }
-    return lend(&self, as: HouseHost.init) { host in accounts.compactMap { DefaultManagement.view(of: $0, in: &host) } }
+    return asHost { host in accounts.compactMap { DefaultManagement.view(of: $0, in: host) } }
   }
 
   /// - Parameter required: `stressLoss`, where the caller knows it.

@@ -32,15 +32,14 @@ extension ReleasedRules {
   }
 
   /// LIQ-7: a bid takes its share at once if the bidder's margin carries it.
-  mutating func bid(_ bid: LiquidationBid, account: AccountIndex) throws(Rejection) {
-    guard terms.liquidation.isOn, let debtor = portfolios.find(bid.account), debtor != account,
-      let record = progress(of: debtor),
-      record.stage.rawValue >= LiquidationStage.auction.rawValue, !portfolios.isFlat(debtor)
+  func bid(_ bid: LiquidationBid, account: AccountIndex) throws(Rejection) {
+    guard terms.liquidation.isOn, let debtor = find(bid.account), debtor != account, let record = progress(of: debtor),
+      record.stage.rawValue >= LiquidationStage.auction.rawValue, !isFlat(debtor)
     else { throw Rejection(.notInLiquidation) }
     guard bid.share > 0, bid.share <= 1_000_000 else { throw Rejection(.badQuantity) }
-    let owner = portfolios[account].owner
-    guard house.budget.bidAttempts[owner, default: 0] < Limits.maxBidsOfOwner else { throw Rejection(.limitReached) }
-    house.budget.bidAttempts[owner, default: 0] += 1
+    let owner = self[account].owner
+    guard budget.bidAttempts[owner, default: 0] < Limits.maxBidsOfOwner else { throw Rejection(.limitReached) }
+    budget.bidAttempts[owner, default: 0] += 1
     guard isCertain(debtor), isFresh(account) else { throw Rejection(.stalePrice) }
     let state = standing(debtor)
     guard !isCured(state) else { throw Rejection(.notInLiquidation) }
@@ -48,10 +47,10 @@ extension ReleasedRules {
     guard whole >= bid.leastReward else { throw Rejection(.badPrice) }
     let share = min(bid.share, curingShare(state, reward: whole))
     try checkBidder(account, state, share)
-    guard house.budget.bids > 0, house.budget.moves > 0, let point = house.savepoint(for: account) else {
+    guard budget.bids > 0, budget.moves > 0, let takeBack = house.savepoint(for: account) else {
       throw Rejection(.limitReached)
     }
-    house.budget.bids -= 1
+    budget.bids -= 1
     do throws(Rejection) {
       guard moveShare(share, from: debtor, to: account, roundedUp: true) else { throw Rejection(.tooLarge) }
       // INV-11: whole lots can be all of a hedge and little of what it hedges.
@@ -63,33 +62,33 @@ extension ReleasedRules {
       pay(paid, to: account, for: debtor, isInsolvent: state.equity < 0)
       guard portfolios.requirement(account).excess >= 0 else { throw Rejection(.insufficientMargin) }
     } catch {
-      house.takeBack(to: point, of: account)
+      takeBack()
       throw error
     }
   }
 
   /// A bidder has the maintenance margin of what it takes free beforehand.
-  private mutating func checkBidder(_ account: AccountIndex, _ state: Requirement, _ share: Int64) throws(Rejection) {
-    guard !portfolios.record(account).marginCall else { throw Rejection(.marginCall) }
+  private func checkBidder(_ account: AccountIndex, _ state: Requirement, _ share: Int64) throws(Rejection) {
+    guard !read({ $0.record(account) }).marginCall else { throw Rejection(.marginCall) }
     let needed = Int128(max(0, state.maintenance)) * Int128(share) / Self.million
     guard Int128(portfolios.requirement(account).excess) >= needed else { throw Rejection(.insufficientMargin) }
   }
 
   /// Moves a share of every position with a fresh price, in whole lots; false if the taker cannot have them: then the caller
   /// undoes it.
-  private mutating func moveShare(
+  private func moveShare(
     _ share: Int64, from debtor: AccountIndex, to taker: AccountIndex, roundedUp: Bool
   ) -> Bool {
     let positions = closableNow(debtor)
-    invariant(house.budget.moves > 0, "positions moved after the block's budget ran out")
-    house.budget.moves -= positions.count
+    invariant(budget.moves > 0, "positions moved after the block's budget ran out")
+    budget.moves -= positions.count
     for number in positions {
-      let held = portfolios.held(debtor, number)
+      let held = heldLots(debtor, number)
       let part = Int128(held.magnitude) * Int128(share)
       let (whole, lot) = (Int64(part / Self.million), lot(number))
       let lots = roundedUp ? wholeLots((part + 999_999) / Self.million, number, held) : whole - whole % lot
-      guard portfolios[taker].grossLots + lots <= Limits.maxAccountLots,
-        portfolios[taker].holdingCount < Limits.maxPositionsPerAccount,
+      guard self[taker].grossLots + lots <= Limits.maxAccountLots,
+        self[taker].holdingCount < Limits.maxPositionsPerAccount,
         house.exchange(number, lots: lots, from: debtor, to: taker)
       else { return false }
     }
@@ -98,30 +97,32 @@ extension ReleasedRules {
 
   /// LIQ-6: what the insurance fund still pays for positions in this block.
   private var drawable: Amount {
-    let limit = Int128(max(0, portfolios.cash(.insurance))) * Int128(terms.liquidation.drawShare) / Self.million
-    return Int64(clamping: max(0, limit - Int128(house.budget.drawn)))
+    let limit = Int128(max(0, cash(.insurance))) * Int128(terms.liquidation.drawShare) / Self.million
+    return Int64(clamping: max(0, limit - Int128(budget.drawn)))
   }
 
   /// The account itself pays, or the insurance fund within its limit for one block.
-  private mutating func pay(_ amount: Amount, to taker: AccountIndex, for debtor: AccountIndex, isInsolvent: Bool) {
+  private func pay(_ amount: Amount, to taker: AccountIndex, for debtor: AccountIndex, isInsolvent: Bool) {
     guard isInsolvent else { return moveInLiquidation(amount, from: debtor, to: taker) }
-    let (paid, key) = (min(amount, drawable), portfolios[debtor].key)
-    house.budget.drawn &+= paid
+    let (paid, key) = (min(amount, drawable), self[debtor].key)
+    budget.drawn &+= paid
     tables.closeOuts.update(key) { $0.spend(reward: paid) }
     moveInLiquidation(paid, from: .insurance, to: taker)
   }
 
   /// Fees, rewards and what goes back: money that no other event names.
-  mutating func moveInLiquidation(_ amount: Amount, from: AccountIndex, to: AccountIndex) {
+  func moveInLiquidation(_ amount: Amount, from: AccountIndex, to: AccountIndex) {
     guard amount > 0 else { return }
     portfolios.move(amount, from: from, to: to)
-    house.emit(.transfer(from: portfolios[from].id, to: portfolios[to].id, amount: amount))
+    house.emit(.transfer(from: self[from].id, to: self[to].id, amount: amount))
   }
 
   /// Instruments of an account whose positions can change hands once their prices are fresh, ascending.
   func closable(_ account: AccountIndex) -> [InstrumentIndex] {
-    let held = portfolios.positions(of: account).map(\.instrument)
-    return marks.sorted(held.filter { marks[$0].mark != nil && !house.record(of: $0).state.hasExpired })
+    let held = positions(of: account).map(\.instrument)
+    return held.filter { self[$0].mark != nil && !house.record(of: $0).state.hasExpired }.sorted {
+      self[$0].id < self[$1].id
+    }
   }
 
   private func closableNow(_ account: AccountIndex) -> [InstrumentIndex] {
@@ -131,9 +132,9 @@ extension ReleasedRules {
   // MARK: Backstop
 
   /// An account offers to take over positions in liquidation; a limit of zero ends the offer.
-  mutating func setBackstop(_ limit: Amount, account: AccountIndex) throws(Rejection) {
+  func setBackstop(_ limit: Amount, account: AccountIndex) throws(Rejection) {
     guard limit >= 0, limit <= Limits.maxTransfer else { throw Rejection(.badAmount) }
-    let key = portfolios[account].key
+    let key = self[account].key
     guard limit > 0 else {
       tables.backstops.remove(key)
       return
@@ -143,7 +144,7 @@ extension ReleasedRules {
   }
 
   /// LIQ-8: an offer costs nothing, so the places are for those with the most cash.
-  private mutating func makeRoom(for key: AccountKey) throws(Rejection) {
+  private func makeRoom(for key: AccountKey) throws(Rejection) {
     var least: (cash: Amount, id: AccountID)?
     tables.backstops.forEach { other, _, _ in
       let offer = (cash: portfolios.tables.accounts[other]?.cash ?? 0, id: other.id)
@@ -155,7 +156,7 @@ extension ReleasedRules {
 
   /// LIQ-8: each provider takes in proportion to what it can, for the highest reward or what the insurance fund offers.
   /// What does not divide into whole lots goes to the first who can take it.
-  mutating func callBackstop(_ debtor: AccountIndex, _ work: inout LiquidationWork) {
+  func callBackstop(_ debtor: AccountIndex, _ work: inout LiquidationWork) {
     let state = standing(debtor)
     guard !isCured(state), state.maintenance > 0, !isExcused(debtor, state) else { return }
     let backstop = work.backstop ?? self.backstop()
@@ -169,7 +170,7 @@ extension ReleasedRules {
     // Without equity the insurance fund pays, to all the same: who owns both sides of a default would empty it otherwise.
     if state.equity < 0 {
       reward =
-        tables.liquidations[portfolios[debtor].key].map { self.reward(debtor, $0, state) } ?? 0
+        tables.liquidations[self[debtor].key].map { self.reward(debtor, $0, state) } ?? 0
       if reward == 0, self.rules.boundsDefaultCosts { return }
     }
     var wanted = Int128(state.maintenance) * Int128(curingShare(state, reward: reward)) / Self.million
@@ -177,7 +178,7 @@ extension ReleasedRules {
     var left = wanted
     let least = leastShare(debtor)
     for pass in BackstopPass.allCases {
-      for place in providers.indices where house.budget.moves > 0 && left > 0 {
+      for place in providers.indices where budget.moves > 0 && left > 0 {
         let now = standing(debtor)
         guard now.maintenance > 0, !isCured(now) else { return }
         let capacity = Int128(providers[place].capacity)
@@ -198,7 +199,7 @@ extension ReleasedRules {
 
   /// A smaller share is less than a lot of every position.
   private func leastShare(_ debtor: AccountIndex) -> Int128 {
-    closableNow(debtor).map { Int128(lot($0)) * Self.million / Int128(portfolios.held(debtor, $0).magnitude) }.min()
+    closableNow(debtor).map { Int128(lot($0)) * Self.million / Int128(heldLots(debtor, $0).magnitude) }.min()
       ?? 0
   }
 
@@ -214,12 +215,12 @@ extension ReleasedRules {
   /// Takes whole lots of a share of every position over, for as large a part of the reward as of the maintenance margin. Lots
   /// are rounded up where there is a `limit` for what they come to. Returns by how much the margin is less: 0 if nothing
   /// fits, cannot be carried, or would not be paid.
-  private mutating func takeOver(
+  private func takeOver(
     _ share: Int64, of debtor: AccountIndex, _ now: Requirement, by taker: AccountIndex, upTo limit: Int128?,
     reward: Int128,
     for margin: Int128
   ) -> Int128 {
-    guard let point = house.savepoint(for: taker) else { return 0 }
+    guard let takeBack = house.savepoint(for: taker) else { return 0 }
     if moveShare(share, from: debtor, to: taker, roundedUp: limit != nil) {
       let taken = Int128(now.maintenance) - Int128(portfolios.requirement(debtor).maintenance)
       let paid = Int64(clamping: reward * taken / margin)
@@ -228,26 +229,26 @@ extension ReleasedRules {
         if portfolios.requirement(taker).excess >= 0 { return taken }
       }
     }
-    house.takeBack(to: point, of: taker)
+    takeBack()
     return 0
   }
 
   private func backstop() -> [(account: AccountIndex, limit: Amount)] {
     var limits: [(account: AccountIndex, limit: Amount)] = []
     tables.backstops.forEach { key, _, record in
-      if let number = portfolios.find(key.id), isFresh(number) { limits.append((number, record.limit)) }
+      if let number = find(key.id), isFresh(number) { limits.append((number, record.limit)) }
     }
     return limits.sorted { $0.account < $1.account }
   }
 
   /// What each of them can take now.
-  private mutating func capacities(
+  private func capacities(
     of backstop: [(account: AccountIndex, limit: Amount)]
   ) -> [(account: AccountIndex, capacity: Amount)] {
     var found: [(account: AccountIndex, capacity: Amount)] = []
     for (account, limit) in backstop {
       let state = portfolios.requirement(account)
-      let called = portfolios.record(account).marginCall
+      let called = read({ $0.record(account) }).marginCall
       let share = Int128(state.equity) * Int128(terms.liquidation.backstopShare) / Self.million
       let capacity = min(Int128(limit), share, Int128(state.excess))
       if !called, capacity > 0 { found.append((account, Int64(clamping: capacity))) }

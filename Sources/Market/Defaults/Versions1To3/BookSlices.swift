@@ -18,14 +18,14 @@ extension ReleasedRules {
 
   /// LIQ-4: a slice lowers the maintenance margin and leaves equity no smaller a part of it than before, so it never
   /// makes a hedged account riskier nor a solvent one insolvent. Only a close-out budget pays for more (DEFAULT-2).
-  mutating func tradeSlices(_ account: AccountIndex) {
+  func tradeSlices(_ account: AccountIndex) {
     var slices: [Slice] = []
     for instrument in worstInstruments(account) {
       if let slice = slice(account, instrument) { slices.append(slice) }
     }
     slices.sort {
       let (a, b) = ($0.freed * $1.cost, $1.freed * $0.cost)
-      return a != b ? a > b : marks[$0.instrument].id < marks[$1.instrument].id
+      return a != b ? a > b : self[$0.instrument].id < self[$1.instrument].id
     }
     for slice in slices.prefix(Limits.maxSlices) {
       guard !isCured(standing(account)) else { return }
@@ -39,13 +39,13 @@ extension ReleasedRules {
   }
 
   /// The positions that lose most in the worst scenario of their underlying.
-  private mutating func worstInstruments(_ account: AccountIndex) -> [InstrumentIndex] {
+  private func worstInstruments(_ account: AccountIndex) -> [InstrumentIndex] {
     var losses: [(loss: Int64, id: InstrumentID, number: InstrumentIndex)] = []
-    let open = portfolios.positions(of: account).filter { isOpen($0.instrument) }
-    for (underlying, positions) in Dictionary(grouping: open, by: { marks[$0.instrument].underlying }) {
+    let open = positions(of: account).filter { isOpen($0.instrument) }
+    for (underlying, positions) in Dictionary(grouping: open, by: { self[$0.instrument].underlying }) {
       let worst = portfolios.worstScenario(of: account, in: underlying)
       for (number, lots) in positions.map({ ($0.instrument, $0.quantity) }) {
-        losses.append((lots &* marks.lots.change(of: number, in: worst), marks[number].id, number))
+        losses.append((lots &* change(of: number, in: worst), self[number].id, number))
       }
     }
     losses.sort { $0.loss != $1.loss ? $0.loss < $1.loss : $0.id < $1.id }
@@ -54,15 +54,15 @@ extension ReleasedRules {
 
   /// Whether it trades, at prices that are known.
   private func isOpen(_ number: InstrumentIndex) -> Bool {
-    marks[number].mark != nil && house.record(of: number).state == .open && hasFreshPrice(number)
+    self[number].mark != nil && house.record(of: number).state == .open && hasFreshPrice(number)
   }
 
   /// Nil if the book has nothing within the band, or closing does not help.
-  private mutating func slice(_ account: AccountIndex, _ number: InstrumentIndex) -> Slice? {
-    let held = portfolios.held(account, number)
+  private func slice(_ account: AccountIndex, _ number: InstrumentIndex) -> Slice? {
+    let held = heldLots(account, number)
     let side: Side = held > 0 ? .sell : .buy
     guard let best = house.bestPrice(of: side.opposite, in: number) else { return nil }
-    let mark = marks[number].price ?? 0
+    let mark = self[number].price ?? 0
     let away = max(0, side == .buy ? best - mark : mark - best)
     for (lots, band, isFunded) in attempts(account, number, held) {
       let cost = Int128(away / Limits.pricePerLot) * Int128(lots.magnitude)
@@ -74,21 +74,21 @@ extension ReleasedRules {
     return nil
   }
 
-  private mutating func freed(by fill: Hypothesis, _ account: AccountIndex) -> Int128 {
+  private func freed(by fill: Hypothesis, _ account: AccountIndex) -> Int128 {
     Int128(portfolios.requirement(account).maintenance)
       - Int128(portfolios.requirement(account, with: fill).maintenance)
   }
 
   /// The orders to try in turn: signed lots, the distance from the mark, and whether the close-out budget pays.
-  private mutating func attempts(
+  private func attempts(
     _ account: AccountIndex, _ number: InstrumentIndex, _ held: Quantity
   ) -> [(lots: Quantity, band: Price, isFunded: Bool)] {
     let (lots, band) = (-held.signum() * sliceLots(number, held), band(number))
     guard rules.boundsDefaultCosts else { return [(lots, band, false), (lots, 0, false)] }
     let state = standing(account)
     guard state.maintenance > 0 else { return [] }
-    let mark = marks[number].mark ?? 0
-    var fee = Int128(marks.rates[marks[number].underlying].takerFee)
+    let mark = self[number].mark ?? 0
+    var fee = Int128(rates[self[number].underlying].takerFee)
     /// The widest band at which the lots cost no more than their share of the terms.
     func affordable(_ lots: Quantity, _ terms: CloseOutTerms) -> Price {
       let fill = Hypothesis(instrument: number, lots: lots, price: mark * Limits.pricePerLot, fills: true)
@@ -99,7 +99,7 @@ extension ReleasedRules {
     var terms = closeOutTerms(account, state)
     if state.equity < terms.limit {
       // DEFAULT-2. Rule 24 does not judge these orders, so they can count on the cap of an option's fee (rule 16).
-      if marks[number].kind.isOption {
+      if self[number].kind.isOption {
         fee = min(fee, MarginRates.share(Int128(mark + band / Limits.pricePerLot), self.terms.fees.premiumCap))
       }
       terms.offer = max(terms.offer, state.equity)
@@ -115,7 +115,7 @@ extension ReleasedRules {
   /// A fifth of the position, or 100,000 USD of the index, or what is there. In whole lots of the instrument.
   private func sliceLots(_ number: InstrumentIndex, _ held: Quantity) -> Quantity {
     let rules = terms.liquidation
-    let index = max(1, marks.index(under: number) / Limits.lotsPerContract)
+    let index = max(1, rates[self[number].underlying].price / Limits.lotsPerContract)
     let share = Int128(held.magnitude) * Int128(rules.sliceShare) / Self.million
     let amount = Int128(rules.sliceAmount / index)
     return wholeLots(min(Int128(held.magnitude), max(1, share, amount)), number, held)
@@ -131,13 +131,13 @@ extension ReleasedRules {
 
   /// MARK-1: the index, or its open share in the settlement window. A slice's cost must shrink with the margin that it frees.
   private func openIndex(_ number: InstrumentIndex) -> Price {
-    let index: Price = marks.index(under: number)
-    return marks[number].forecast?.open(index) ?? index
+    let index = rates[self[number].underlying].price
+    return self[number].forecast?.open(index) ?? index
   }
 
   private func band(_ number: InstrumentIndex) -> Price {
     let rules = terms.liquidation
-    let mark = Int128((marks[number].mark ?? 0) * Limits.pricePerLot)
+    let mark = Int128((self[number].mark ?? 0) * Limits.pricePerLot)
     let index = Int128(openIndex(number))
     let band = min(mark * Int128(rules.bandOfMark), index * Int128(rules.bandOfIndex)) / Self.million
     return Int64(clamping: band)
@@ -146,15 +146,15 @@ extension ReleasedRules {
   /// The mark moved by the band against the account, on the tick.
   private func limit(_ number: InstrumentIndex, _ side: Side, _ band: Price) -> Price {
     let tick = max(1, house.record(of: number).tick)
-    let mark = marks[number].price ?? 0
+    let mark = self[number].price ?? 0
     if side == .buy { return min(Limits.maxPrice, mark + band) / tick * tick }
     return max(tick, (mark - band + tick - 1) / tick * tick)
   }
 
-  private mutating func trade(_ slice: Slice, _ account: AccountIndex) {
-    let (before, key) = (standing(account), portfolios[account].key)
+  private func trade(_ slice: Slice, _ account: AccountIndex) {
+    let (before, key) = (standing(account), self[account].key)
     let order = PlaceOrder(
-      instrument: marks[slice.instrument].id, side: slice.lots > 0 ? .buy : .sell,
+      instrument: self[slice.instrument].id, side: slice.lots > 0 ? .buy : .sell,
       quantity: abs(slice.lots), price: slice.limit, timeInForce: .ioc)
     let first = house.fills.count
     let left = house.force(order, at: (account, slice.instrument))
@@ -168,13 +168,13 @@ extension ReleasedRules {
   }
 
   /// LIQ-5: for the insurance fund; never more than the equity that there is.
-  private mutating func chargeFee(
+  private func chargeFee(
     _ account: AccountIndex, _ number: InstrumentIndex, lots: Quantity, premium: Int128, before: Requirement
   ) {
     let rules = terms.liquidation
     let index = Int128(openIndex(number))
     var fee = index * Int128(lots) * Int128(rules.fee) / (Self.million * Int128(Limits.lotsPerContract))
-    if marks[number].kind.isOption { fee = min(fee, premium * Int128(rules.feeCap) / Self.million) }
+    if self[number].kind.isOption { fee = min(fee, premium * Int128(rules.feeCap) / Self.million) }
     let state: Requirement = standing(account)
     // POOL-5: the fee must not use up the share that margins the rest, and so bring about a tear-up.
     fee = min(fee, Int128(state.equity) - Int128(state.isOnSale ? state.maintenance : 0))
@@ -183,8 +183,7 @@ extension ReleasedRules {
       let covered = Int128(max(0, min(before.equity, before.maintenance)))
       fee = min(fee, Int128(state.equity) - covered * Int128(state.maintenance) / Int128(max(1, before.maintenance)))
     }
-    guard fee > 0, portfolios.hasRoom(.insurance) else { return }
+    guard fee > 0, hasRoom(.insurance) else { return }
     moveInLiquidation(Int64(clamping: fee), from: account, to: .insurance)
   }
-
 }

@@ -20,8 +20,8 @@ extension ReleasedRules {
   }
 
   /// Called after the account's orders are cancelled, because they would inflate its margin.
-  mutating func beginCloseOutTurn(_ account: AccountIndex) {
-    let key = portfolios[account].key
+  func beginCloseOutTurn(_ account: AccountIndex) {
+    let key = self[account].key
     guard rules.boundsDefaultCosts, closeOutTurns(key) > 0 else { return }
     var record = tables.closeOuts[key] ?? CloseOutRecord()
     record.beginTurn(margin: portfolios.requirement(account).maintenance, isQueued: isQueued(account))
@@ -30,24 +30,25 @@ extension ReleasedRules {
 
   /// DEFAULT-4: whether this block's slices have closed, for other accounts, more than 1 % of what this one holds.
   private func isQueued(_ account: AccountIndex) -> Bool {
-    let (turns, last) = (closeOutTurns(portfolios[account].key), terms.liquidation.lastTurns)
+    let (turns, last) = (closeOutTurns(self[account].key), terms.liquidation.lastTurns)
     guard turns >= last, turns < 10 * last else { return false }
     var (sold, held) = (Int128(0), Int128(0))
     for fill in house.fills {
-      guard let number = marks.numbers[fill.instrument], portfolios.held(account, number).signum() == -fill.side.sign
+      guard let number = read({ $0.marks.numbers[fill.instrument] }),
+        heldLots(account, number).signum() == -fill.side.sign
       else { continue }
       sold += Int128(fill.quantity) * stake(number)
     }
-    for number in closable(account) { held += Int128(portfolios.held(account, number).magnitude) * stake(number) }
+    for number in closable(account) { held += Int128(heldLots(account, number).magnitude) * stake(number) }
     return 100 * sold > held
   }
 
   /// DEFAULT-2: the book, the backstop and bidders get the same rising offer, so the cheapest of them accepts it first.
   func closeOutTerms(_ account: AccountIndex, _ state: Requirement) -> CloseOutTerms {
-    let key = portfolios[account].key
+    let key = self[account].key
     guard !state.isOnSale, let record = tables.closeOuts[key] else { return CloseOutTerms() }
-    let funds = portfolios.cash(.houseCapital).saturatingAdding(portfolios.cash(.insurance)).saturatingAdding(
-      portfolios.cash(.defaultFund))
+    let funds = cash(.houseCapital).saturatingAdding(cash(.insurance)).saturatingAdding(
+      cash(.defaultFund))
     let limit = record.limit(debt: state.debt, margin: state.maintenance, funds: max(0, funds))
     let turns = terms.liquidation.lastTurns
     let turn = Mutant.has(.wholeBudgetOfferedAtOnce) ? turns : min(closeOutTurns(key), turns)
@@ -56,13 +57,13 @@ extension ReleasedRules {
 
   /// DEFAULT-4: a tear-up does not begin while the positions sell. A liquidation that an upgrade found at its last turn has no
   /// record yet, and gets one turn with a budget.
-  mutating func defersTearUp(_ account: AccountIndex, after stage: LiquidationStage) -> Bool {
+  func defersTearUp(_ account: AccountIndex, after stage: LiquidationStage) -> Bool {
     guard rules.boundsDefaultCosts, stage != .tearUp, !Mutant.has(.tearUpInterruptsSale) else { return false }
     let margin = portfolios.requirement(account).maintenance
-    return tables.closeOuts[portfolios[account].key]?.isProgressing(margin: margin) ?? true
+    return tables.closeOuts[self[account].key]?.isProgressing(margin: margin) ?? true
   }
 
-  mutating func forgetLiquidation(_ key: AccountKey) {
+  func forgetLiquidation(_ key: AccountKey) {
     tables.liquidations.remove(key)
     if tables.closeOuts.contains(key) { tables.closeOuts.remove(key) }
   }

@@ -8,18 +8,18 @@ extension ReleasedRules {
   /// A holder before the tear-up, and the stakes of its closed lots.
   private typealias Counterparty = (before: Requirement, staked: Int128)
   /// Holders that one tear-up examines before it leaves further instruments to the next turn.
-  private static var holdersMax: Int { 16_384 }
+  private static let holdersMax: Int = 16_384
 
   /// DEFAULT-6: the most that layer 7 takes for one lot. An option counts for no more than its mark, or the debtor could
   /// pass its debt to whoever sold it worthless ones.
   func stake(_ number: InstrumentIndex) -> Int128 {
-    let instrument = marks[number]
+    let instrument = self[number]
     let range = indexPerLot(number) * Int128(house.priceRange(instrument.id.underlying)) / Self.million
     return instrument.kind.isOption ? min(range, Int128(instrument.mark ?? 0)) : range
   }
 
   /// Closes the lots at their marks, and then collects their part of the debt. `stakes` also counts lots that have to wait.
-  mutating func deleverage(
+  func deleverage(
     _ debtor: AccountIndex, _ instruments: [InstrumentIndex], lots: [Quantity], debt: Int128, stakes: Int128
   ) {
     var parties: [AccountIndex: Counterparty] = [:]
@@ -47,7 +47,7 @@ extension ReleasedRules {
       // A hedged holder has lost on one leg what it gained on the other.
       if after.maintenance > party.before.maintenance {
         due = min(due, Int128(ownMargin(account, party.before)))
-      } else if !portfolios.isCollateralised(account) {
+      } else if !isCollateralised(account) {
         due = min(due, Int128(party.before.initial))
       }
       collect(due, from: account, for: debtor, &left)
@@ -56,7 +56,7 @@ extension ReleasedRules {
   }
 
   /// DEFAULT-6: what a tear-up leaves to layer 8, so that moving a position out of its reach saves nothing.
-  private mutating func shareOfOpenPositions(
+  private func shareOfOpenPositions(
     in debt: Int128, limitsBefore: [(account: AccountIndex, limit: Amount)], but debtor: AccountIndex
   ) -> Int128 {
     let total: Int128 = limitsBefore.reduce(0) { $0 + Int128($1.limit) }
@@ -67,7 +67,7 @@ extension ReleasedRules {
   }
 
   /// DEFAULT-5: unhedged lots first and then the others, both pro-rata. Nobody is closed beyond flat (INV-13).
-  private mutating func allocate(_ lots: Quantity, of number: InstrumentIndex, among sides: [OtherSide]) -> [Quantity] {
+  private func allocate(_ lots: Quantity, of number: InstrumentIndex, among sides: [OtherSide]) -> [Quantity] {
     let lot = lot(number)
     let first = Self.split(lots / lot, over: sides.map { unhedgedLots($0.account, number) / lot })
     let rest = Self.split(lots / lot - first.reduce(0, +), over: zip(sides, first).map { $0.lots / lot - $1 })
@@ -75,16 +75,16 @@ extension ReleasedRules {
   }
 
   /// The largest of a position, its half, its quarter and its eighth that can be closed without raising the holder's risk.
-  private mutating func unhedgedLots(_ account: AccountIndex, _ number: InstrumentIndex) -> Quantity {
+  private func unhedgedLots(_ account: AccountIndex, _ number: InstrumentIndex) -> Quantity {
     guard !Mutant.has(.tearUpIgnoresHedges) else { return 0 }
-    let (held, underlying) = (portfolios.held(account, number), marks[number].underlying)
+    let (held, underlying) = (heldLots(account, number), self[number].underlying)
     let before = portfolios.margin(account, in: underlying).maintenance
-    let mark = marks[number].price ?? 0
+    let mark = self[number].price ?? 0
     for lots in [held, held / 2, held / 4, held / 8] where lots != 0 {
       let fill = Hypothesis(instrument: number, lots: -lots, price: mark, fills: true)
       guard portfolios.margin(account, in: underlying, with: fill).maintenance <= before else { continue }
       // W4: a fully collateralised account must also stay covered.
-      if !portfolios.isCollateralised(account) || portfolios.requirement(account, with: fill).maintenance == 0 {
+      if !isCollateralised(account) || portfolios.requirement(account, with: fill).maintenance == 0 {
         return abs(lots)
       }
     }
@@ -92,15 +92,15 @@ extension ReleasedRules {
   }
 
   /// DEFAULT-6: the most that layer 8 takes from each account, in order of accounts.
-  mutating func haircutLimits(but debtor: AccountIndex) -> [(account: AccountIndex, limit: Amount)] {
+  func haircutLimits(but debtor: AccountIndex) -> [(account: AccountIndex, limit: Amount)] {
     var claimed: [AccountID: Int128] = [:]
     tables.claims.forEach { _, _, claim in claimed[claim.account, default: 0] += Int128(claim.amount) }
     var found: [(account: AccountIndex, limit: Amount)] = []
-    for account in portfolios.all where account != debtor && !portfolios.isFlat(account) {
+    for account in portfolios.all where account != debtor && !isFlat(account) {
       let state = portfolios.requirement(account)
-      let uncut = Int128(ownMargin(account, state)) - claimed[portfolios[account].id, default: 0]
+      let uncut = Int128(ownMargin(account, state)) - claimed[self[account].id, default: 0]
       let limit = min(Amount(clamping: uncut), state.equity)
-      if limit > 0, portfolios.hasRoom(account) { found.append((account, limit)) }
+      if limit > 0, hasRoom(account) { found.append((account, limit)) }
     }
     return found
   }

@@ -6,18 +6,18 @@ import Primitives
 
 extension ReleasedRules {
   /// Part of the default fund that the others can do without.
-  private static var slight: Int128 { 100 }
+  private static let slight: Int128 = 100
 
   /// LIQ-13: at the prices of the block, before anybody takes a share out in it. What accounts in liquidation lack to
   /// their initial margins is what they leave unpaid in their worst scenarios; the house's capital and the insurance
   /// fund pay first.
-  mutating func judgeFund() {
-    var left = [AccountIndex.houseCapital, .insurance].reduce(Int128(portfolios.cash(.defaultFund)) / Self.slight) {
-      $0 + Int128(max(0, portfolios.cash($1)))
+  func judgeFund() {
+    var left = [AccountIndex.houseCapital, .insurance].reduce(Int128(cash(.defaultFund)) / Self.slight) {
+      $0 + Int128(max(0, cash($1)))
     }
     var debtors: [AccountIndex] = []
-    tables.liquidations.forEach { key, _, _ in if let number = portfolios.find(key.id) { debtors.append(number) } }
+    tables.liquidations.forEach { key, _, _ in if let number = find(key.id) { debtors.append(number) } }
     for debtor in debtors where left >= 0 { left += Int128(min(0, portfolios.requirement(debtor).excess)) }
-    house.budget.isFundHeld = left < 0
+    budget.isFundHeld = left < 0
   }
 }

@@ -17,9 +17,9 @@ struct LiquidationWork {
 
 extension ReleasedRules {
   /// LIQ-1: below the maintenance margin in two rounds, or far below in one, an account is liquidated.
-  mutating func review(_ number: AccountIndex, _ state: Requirement) {
+  func review(_ number: AccountIndex, _ state: Requirement) {
     guard terms.liquidation.isOn else { return }
-    let key = portfolios[number].key
+    let key = self[number].key
     let now = house.round
     let record = tables.liquidations[key]
     reviewRelief(number, state)
@@ -57,7 +57,7 @@ extension ReleasedRules {
   }
 
   /// One turn for each account in liquidation whose prices are fresh, those that waited longest first.
-  mutating func liquidate() {
+  func liquidate() {
     guard terms.liquidation.isOn else { return }
     payClaims()
     guard tables.liquidations.count > 0 || tables.poolSales.count > 0 else { return }
@@ -65,7 +65,7 @@ extension ReleasedRules {
     var work = LiquidationWork()
     for account in due(now) where work.turns > 0 && house.fills.count < Limits.maxLiquidationFills {
       if awaitsItsBook(account) { continue }
-      if tables.poolSales.contains(portfolios[account].key) {
+      if tables.poolSales.contains(self[account].key) {
         sell(pool: account, now, &work)
       } else {
         turn(account, now, &work)
@@ -75,22 +75,20 @@ extension ReleasedRules {
 
   /// DOUBT-6: a book fixes its seats at the end of a block, so its pool has no turn in the block that ends a grace.
   private func awaitsItsBook(_ account: AccountIndex) -> Bool {
-    guard portfolios[account].id.isPool, let held = portfolios.holdings(of: account).first else { return false }
-    return rules.awaitsOutageGrace && house.wasInGrace(marks[held.instrument].id.underlying)
+    guard self[account].id.isPool, let held = portfolios.holdings(of: account).first else { return false }
+    return rules.awaitsOutageGrace && house.wasInGrace(self[held.instrument].id.underlying)
   }
 
   private func due(_ now: Round) -> [AccountIndex] {
     var waiting: [(acted: Round, account: AccountIndex)] = []
     tables.liquidations.forEach { key, _, record in
       guard record.stage != .warned, record.acted < now, !tables.poolSales.contains(key),
-        let number = portfolios.find(key.id)
+        let number = find(key.id)
       else { return }
       waiting.append((record.acted, number))
     }
     tables.poolSales.forEach { key, _, sale in
-      if sale.progress.acted < now, let number = portfolios.find(key.id) {
-        waiting.append((sale.progress.acted, number))
-      }
+      if sale.progress.acted < now, let number = find(key.id) { waiting.append((sale.progress.acted, number)) }
     }
     waiting.sort { $0 < $1 }
     return waiting.map(\.account)
@@ -98,7 +96,7 @@ extension ReleasedRules {
 
   /// Whether all that an account holds has a fresh price.
   func isFresh(_ account: AccountIndex) -> Bool {
-    portfolios.positions(of: account).allSatisfy { hasFreshPrice($0.instrument) }
+    positions(of: account).allSatisfy { hasFreshPrice($0.instrument) }
   }
 
   /// LIQ-2: at most 3 s old, not in doubt, and not within the grace after an outage. The house lets no position change
@@ -106,36 +104,35 @@ extension ReleasedRules {
   func hasFreshPrice(_ number: InstrumentIndex) -> Bool { mayAct(on: house.priceStanding(of: number)) }
 
   private func mayAct(on standing: PriceStanding?) -> Bool {
-    standing?.permits(.liquidation, at: house.totals.timestamp, under: rules) == true
+    standing?.permits(.liquidation, at: totals.timestamp, under: rules) == true
   }
 
   /// By underlying.
-  private var indexes: [PriceStanding?] { marks.rates.indices.map { house.feed(FeedKey(UnderlyingID($0)))?.standing } }
+  private var indexes: [PriceStanding?] { rates.indices.map { house.priceStanding(of: FeedKey(UnderlyingID($0))) } }
 
   /// DOUBT-4: whether a position's mark is in doubt. Never before version 3.
   func holdsPriceInDoubt(_ account: AccountIndex) -> Bool {
-    rules.refusesDoubt
-      && portfolios.positions(of: account).contains { house.priceStanding(of: $0.instrument)?.isInDoubt == true }
+    rules.refusesDoubt && positions(of: account).contains { house.priceStanding(of: $0.instrument)?.isInDoubt == true }
   }
 
   /// DOUBT-4: whether an index is in doubt or in its grace. One that has stopped does not count, since it may never return.
   var isAnyIndexContested: Bool {
-    let (now, known) = (house.totals.timestamp, indexes.compactMap { $0 })
+    let (now, known) = (totals.timestamp, indexes.compactMap { $0 })
     return known.contains { now - $0.time <= Limits.haltAfter && $0.isContested(at: now, under: rules) }
   }
 
   /// LIQ-2: whether the house may act on a debtor. Prices that are old or in doubt do not protect it as long as more
   /// equity is missing than what it holds on them loses in its worst scenario; an index has to be fresh. A mark in
   /// doubt can be further off than any scenario, so DOUBT-4 also credits such a position with what it may be off by.
-  mutating func isCertain(_ account: AccountIndex) -> Bool {
-    guard !portfolios.isFlat(account) else { return true }
+  func isCertain(_ account: AccountIndex) -> Bool {
+    guard !isFlat(account) else { return true }
     let isFresh = indexes.map(mayAct)
     var isPriced = false
     var credit: Int128 = 0
     // By underlying, and in one scenario after the other: what is hedged loses little in any of them.
     var changes: [[Int128]] = isFresh.map { _ in [] }
-    for held in portfolios.positions(of: account) {
-      let (number, lots, underlying) = (held.instrument, held.quantity, marks[held.instrument].underlying)
+    for held in positions(of: account) {
+      let (number, lots, underlying) = (held.instrument, held.quantity, self[held.instrument].underlying)
       if house.record(of: number).state.hasExpired { return false }
       let standing = house.priceStanding(of: number)
       if isFresh[underlying] {
@@ -147,7 +144,7 @@ extension ReleasedRules {
       }
       if changes[underlying].isEmpty { changes[underlying] = Array(repeating: 0, count: Marks.scenarios) }
       for slot in 0..<Marks.scenarios {
-        changes[underlying][slot] += Int128(lots) * Int128(marks.lots.change(of: number, in: slot))
+        changes[underlying][slot] += Int128(lots) * Int128(change(of: number, in: slot))
       }
     }
     guard isPriced, changes.contains(where: { !$0.isEmpty }) else { return isPriced }
@@ -167,8 +164,8 @@ extension ReleasedRules {
 
   /// DOUBT-4, where only the expiry's feed is in doubt. The notional would let cheap options shield any shortfall.
   private func errorPerLot(_ number: InstrumentIndex) -> Int128 {
-    let (id, mark) = (marks[number].id, marks[number].mark ?? 0)
-    let index = marks.index(under: number)
+    let (id, mark) = (self[number].id, self[number].mark ?? 0)
+    let index = rates[self[number].underlying].price
     guard id.kind != .future else { return Int128(abs(mark - index / Limits.pricePerLot)) }
     return Int128(max(mark, (id.kind == .call ? index - id.strike : id.strike - index) / Limits.pricePerLot))
   }
@@ -179,19 +176,19 @@ extension ReleasedRules {
       && (state.equity >= state.maintenance || hasTimeToHedge(account, state))
   }
 
-  mutating func turn(_ account: AccountIndex, _ now: Round, _ work: inout LiquidationWork) {
-    let key = portfolios[account].key
+  func turn(_ account: AccountIndex, _ now: Round, _ work: inout LiquidationWork) {
+    let key = self[account].key
     // Without room for its orders nothing is added up: many may wait with thousands of them.
-    guard let record = tables.liquidations[key], portfolios[account].openOrders <= work.cancels,
+    guard let record = tables.liquidations[key], self[account].openOrders <= work.cancels,
       isCertain(account)
     else { return }
     // Orders are no part of it: who has paid in or closed enough since keeps them.
     let state = portfolios.requirement(account)
     let isOver = isCured(state) || isSpared(account, record, state)
     guard isOver || strip(account, &work) else { return }
-    work.turns -= min(Limits.maxSliceCandidates, 1 + portfolios[account].holdingCount)
+    work.turns -= min(Limits.maxSliceCandidates, 1 + self[account].holdingCount)
     guard !isOver else { return end(account, key, state) }
-    var stage = stage(record, state, flat: portfolios.isFlat(account))
+    var stage = stage(record, state, flat: isFlat(account))
     if stage == .tearUp, defersTearUp(account, after: record.stage) {
       stage = state.equity < 0 ? .insolvent : .backstop
     }
@@ -200,7 +197,7 @@ extension ReleasedRules {
       $0.acted = now
       if state.equity < 0 { $0.insolventTurns &+= 1 } else { $0.turns &+= 1 }
     }
-    if record.turns == 0, record.insolventTurns == 0 { house.totals.liquidations &+= 1 }
+    if record.turns == 0, record.insolventTurns == 0 { totals.liquidations &+= 1 }
     beginCloseOutTurn(account)
     house.emit(.liquidation(evidence(account, stage, state)))
     act(account, stage, state, &work)
@@ -222,7 +219,7 @@ extension ReleasedRules {
     return turns >= rules.bookTurns || isBelow(state, rules.auctionBelow) ? .auction : .book
   }
 
-  private mutating func act(
+  private func act(
     _ account: AccountIndex, _ stage: LiquidationStage, _ state: Requirement, _ work: inout LiquidationWork
   ) {
     switch stage {
@@ -234,21 +231,21 @@ extension ReleasedRules {
     case .tearUp: tearUp(account, &work)
     case .debt: break
     }
-    if portfolios.isFlat(account), portfolios.cash(account) < 0 { settleDebt(account, &work) }
+    if isFlat(account), cash(account) < 0 { settleDebt(account, &work) }
   }
 
   /// STAGE-2: open orders go first. False if the block has no room left for as many.
-  private mutating func strip(_ account: AccountIndex, _ work: inout LiquidationWork) -> Bool {
+  private func strip(_ account: AccountIndex, _ work: inout LiquidationWork) -> Bool {
     guard let count = house.cancelAll(of: account, atMost: work.cancels) else { return false }
     work.cancels -= count
     return true
   }
 
   /// What the waterfall paid comes back as far as there is equity above the buffer.
-  private mutating func end(_ account: AccountIndex, _ key: AccountKey, _ state: Requirement) {
+  private func end(_ account: AccountIndex, _ key: AccountKey, _ state: Requirement) {
     let spare = Int128(state.equity) - Int128(state.maintenance) * Int128(terms.liquidation.buffer) / Self.million
     if let record = tables.liquidations[key], record.covered > 0 {
-      let back = min(Int128(record.covered), spare, Int128(max(0, portfolios.cash(account))))
+      let back = min(Int128(record.covered), spare, Int128(max(0, cash(account))))
       moveInLiquidation(Int64(clamping: back), from: account, to: .insurance)
     }
     forgetLiquidation(key)
@@ -256,22 +253,22 @@ extension ReleasedRules {
   }
 
   /// LIQ-3, INV-11: the decision with everything that is needed to check it.
-  mutating func evidence(_ account: AccountIndex, _ stage: LiquidationStage, _ state: Requirement) -> LiquidationEvent {
+  func evidence(_ account: AccountIndex, _ stage: LiquidationStage, _ state: Requirement) -> LiquidationEvent {
     var keys: [FeedKey] = []
-    for id in portfolios.positions(of: account).map({ marks[$0.instrument].id }) {
+    for id in positions(of: account).map({ self[$0.instrument].id }) {
       for key in [FeedKey(id.underlying), FeedKey(id.underlying, id.expiry)] where !keys.contains(key) {
         keys.append(key)
       }
     }
     keys.sort { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }
     let prices = keys.compactMap { key in
-      (house.feed(key)?.record).map {
+      house.feed(key).map {
         PriceReference(underlying: key.underlying, expiry: key.expiry, round: $0.round, time: $0.time, price: $0.price)
       }
     }
     let reward = progress(of: account).map { self.reward(account, $0, state) } ?? 0
     return LiquidationEvent(
-      account: portfolios[account].id, stage: stage, equity: state.equity, maintenance: state.maintenance,
+      account: self[account].id, stage: stage, equity: state.equity, maintenance: state.maintenance,
       reward: reward, height: house.parentHeight, prices: prices)
   }
 }

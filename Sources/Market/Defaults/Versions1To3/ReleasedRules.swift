@@ -3,24 +3,37 @@
 import Ledger
 import Primitives
 
-struct ReleasedRules<House: DefaultHost> {
-  static var million: Int128 { 1_000_000 }
+struct ReleasedRules {
+  static let million: Int128 = 1_000_000
 
-  var house: House
+  let house: any DefaultHost
+  let terms: MarketTerms
+  let rules: ProtocolRules
+  @Lent var portfolios: Portfolios
+  @Lent var tables: DefaultManagement
+  @Lent var budget: DefaultBudget
+  @Lent var totals: TotalsRecord
 
-  var portfolios: Portfolios {
-    _read { yield house.portfolios }
-    _modify { yield &house.portfolios }
+  init(_ house: any DefaultHost) {
+    (self.house, terms, rules) = (house, house.terms, house.rules)
+    (_portfolios, _tables, _budget, _totals) = house.parts
   }
-  var tables: DefaultManagement {
-    _read { yield house.defaults }
-    _modify { yield &house.defaults }
-  }
-  var marks: Marks { _read { yield house.portfolios.marks } }
-  var terms: MarketTerms { house.terms }
-  var rules: ProtocolRules { house.rules }
 
-  mutating func perform(_ step: DefaultStep) throws(Rejection) {
+  func read<Result>(_ body: (inout Portfolios) -> Result) -> Result { _portfolios(body) }
+  var rates: [MarginRates] { read { $0.marks.rates } }
+
+  subscript(account: AccountIndex) -> LiveAccount { read { $0[account] } }
+  subscript(number: InstrumentIndex) -> LiveInstrument { read { $0.marks[number] } }
+  func find(_ id: AccountID) -> AccountIndex? { read { $0.find(id) } }
+  func cash(_ account: AccountIndex) -> Amount { read { $0.cash(account) } }
+  func hasRoom(_ account: AccountIndex) -> Bool { read { $0.hasRoom(account) } }
+  func isFlat(_ account: AccountIndex) -> Bool { read { $0.isFlat(account) } }
+  func isCollateralised(_ account: AccountIndex) -> Bool { read { $0.isCollateralised(account) } }
+  func positions(of account: AccountIndex) -> [Holding] { read { $0.positions(of: account) } }
+  func heldLots(_ holder: AccountIndex, _ of: InstrumentIndex) -> Quantity { read { $0.held(holder, of) } }
+  func change(of: InstrumentIndex, in slot: Int) -> Amount { read { $0.marks.lots.change(of: of, in: slot) } }
+
+  func perform(_ step: DefaultStep) throws(Rejection) {
     switch step {
     case .liquidate: liquidate()
     case .beforePrices: endReliefOfCovered()
@@ -32,17 +45,17 @@ struct ReleasedRules<House: DefaultHost> {
     }
   }
 
-  mutating func view(of account: AccountIndex) -> LiquidationView? {
+  func view(of account: AccountIndex) -> LiquidationView? {
     guard let record = progress(of: account) else { return nil }
     let state = standing(account)
     return LiquidationView(
-      account: portfolios[account].id, stage: record.stage, found: record.found, equity: state.equity,
+      account: self[account].id, stage: record.stage, found: record.found, equity: state.equity,
       maintenance: state.maintenance, reward: reward(account, record, state))
   }
 
   /// DOUBT-6: rounds in doubt or in the grace also put an account into liquidation, although the house does not act on them.
-  mutating func isShortfallCertain(_ account: AccountIndex) -> Bool {
-    guard let record = tables.liquidations[portfolios[account].key], record.stage != .warned else { return false }
+  func isShortfallCertain(_ account: AccountIndex) -> Bool {
+    guard let record = tables.liquidations[self[account].key], record.stage != .warned else { return false }
     guard rules.refusesDoubt, record.turns == 0, record.insolventTurns == 0 else { return true }
     return !isSpared(account, record, portfolios.requirement(account)) && isCertain(account)
   }

@@ -38,34 +38,34 @@ public struct ReliefRecord: TableRecord {
 }
 
 extension ReleasedRules {
-  func relief(of account: AccountIndex) -> ReliefRecord? { tables.reliefs[portfolios[account].key] }
+  func relief(of account: AccountIndex) -> ReliefRecord? { tables.reliefs[self[account].key] }
 
   /// Called after a tear-up or a haircut has changed the account.
-  mutating func grantRelief(to account: AccountIndex, since before: Requirement) {
+  func grantRelief(to account: AccountIndex, since before: Requirement) {
     let after = portfolios.requirement(account)
     let lost = Int128(before.equity) - Int128(before.maintenance) - Int128(after.equity) + Int128(after.maintenance)
     guard lost > 0, after.excess < 0 else { return }
     var record = relief(of: account) ?? ReliefRecord()
-    record.add(Amount(clamping: lost), at: house.totals.timestamp)
-    tables.reliefs.put(record, for: portfolios[account].key)
+    record.add(Amount(clamping: lost), at: totals.timestamp)
+    tables.reliefs.put(record, for: self[account].key)
   }
 
   /// Relief ends once the account covers its initial margin, or its maintenance margin after the time is over.
-  mutating func reviewRelief(_ account: AccountIndex, _ state: Requirement) {
+  func reviewRelief(_ account: AccountIndex, _ state: Requirement) {
     guard let record = relief(of: account), state.equity >= state.maintenance, !holdsPriceInDoubt(account) else {
       return
     }
-    let key = portfolios[account].key
-    if state.excess >= 0 || record.until <= house.totals.timestamp && !tables.isInLiquidation(key) {
+    let key = self[account].key
+    if state.excess >= 0 || record.until <= totals.timestamp && !tables.isInLiquidation(key) {
       tables.reliefs.remove(key)
     }
   }
 
   /// Before new prices, so that relief cannot outlast a new hedge and excuse risk that was taken afterwards.
-  mutating func endReliefOfCovered() {
+  func endReliefOfCovered() {
     guard tables.reliefs.count > 0 else { return }
     for key in tables.reliefs.sortedKeys() {
-      guard let account = portfolios.find(key.id), !holdsPriceInDoubt(account) else { continue }
+      guard let account = find(key.id), !holdsPriceInDoubt(account) else { continue }
       if portfolios.requirement(account).excess >= 0 { tables.reliefs.remove(key) }
     }
   }
@@ -73,7 +73,7 @@ extension ReleasedRules {
   /// DEFAULT-7: its liquidation does not begin.
   func hasTimeToHedge(_ account: AccountIndex, _ state: Requirement) -> Bool {
     guard let record = relief(of: account), !Mutant.has(.noTimeToHedge) else { return false }
-    return house.totals.timestamp < record.until && record.excuses(state)
+    return totals.timestamp < record.until && record.excuses(state)
   }
 
   /// DEFAULT-8: its liquidation pays no fee or reward.

@@ -9,20 +9,20 @@ import Primitives
 
 extension ReleasedRules {
   /// The account of a flat debtor is brought to zero by whatever layers are left.
-  mutating func settleDebt(_ debtor: AccountIndex, _ work: inout LiquidationWork) {
+  func settleDebt(_ debtor: AccountIndex, _ work: inout LiquidationWork) {
     // Every member may have to pay a part of it: as much work as an account with many positions.
     work.turns -= Limits.maxSliceCandidates
     if Mutant.has(.flatDebtUncovered) { return }
-    cover(debtor, through: 6)
+    cover(debtor)
     // DOUBT-4: the haircut follows every holder's margin and equity.
-    guard portfolios.cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested else { return }
+    guard cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested else { return }
     work.tearUps -= 1
     cutGains(for: debtor)
-    if Mutant.has(.unpaidDebtGrows) { moveInLiquidation(-portfolios.cash(debtor) / 100, from: debtor, to: .fees) }
+    if Mutant.has(.unpaidDebtGrows) { moveInLiquidation(-cash(debtor) / 100, from: debtor, to: .fees) }
   }
 
   /// LIQ-9: layers 2 to 6, in order, pay what the account's equity is below zero.
-  mutating func cover(_ debtor: AccountIndex, through last: Int) {
+  func cover(_ debtor: AccountIndex) {
     var need = -min(0, portfolios.requirement(debtor).equity)
     guard need > 0 else { return }
     let members = self.members()
@@ -31,7 +31,7 @@ extension ReleasedRules {
     takeFrom(.insurance, &need, 4, debtor)
     let others = members.filter { $0.account != debtor }
     take(&need, 5, debtor, others)
-    if last >= 6, need > 0 { assess(&need, debtor, others) }
+    if need > 0 { assess(&need, debtor, others) }
   }
 
   private struct Member {
@@ -42,31 +42,31 @@ extension ReleasedRules {
   private func members() -> [Member] {
     var members: [Member] = []
     tables.fundShares.forEach { key, _, record in
-      if let number = portfolios.find(key.id) { members.append(Member(account: number, share: record.amount)) }
+      if let number = find(key.id) { members.append(Member(account: number, share: record.amount)) }
     }
     return members.sorted { $0.account < $1.account }
   }
 
   /// A payment of one layer into the debtor's account.
-  private mutating func pay(_ amount: Amount, from source: AccountIndex, layer: UInt8, debtor: AccountIndex) {
+  private func pay(_ amount: Amount, from source: AccountIndex, layer: UInt8, debtor: AccountIndex) {
     guard amount > 0 else { return }
     portfolios.move(amount, from: source, to: debtor)
-    let key = portfolios[debtor].key
+    let key = self[debtor].key
     if layer != 2 { tables.liquidations.update(key) { $0.covered = $0.covered.saturatingAdding(amount) } }
-    house.emit(.waterfall(debtor: key.id, layer: layer, payer: portfolios[source].id, amount: amount))
+    house.emit(.waterfall(debtor: key.id, layer: layer, payer: self[source].id, amount: amount))
   }
 
-  private mutating func takeFrom(_ fund: AccountIndex, _ need: inout Amount, _ layer: UInt8, _ debtor: AccountIndex) {
-    let paid = min(need, max(0, portfolios.cash(fund)))
+  private func takeFrom(_ fund: AccountIndex, _ need: inout Amount, _ layer: UInt8, _ debtor: AccountIndex) {
+    let paid = min(need, max(0, cash(fund)))
     pay(paid, from: fund, layer: layer, debtor: debtor)
     need -= paid
   }
 
   /// Shares of the default fund, each in proportion.
-  private mutating func take(_ need: inout Amount, _ layer: UInt8, _ debtor: AccountIndex, _ members: [Member]) {
+  private func take(_ need: inout Amount, _ layer: UInt8, _ debtor: AccountIndex, _ members: [Member]) {
     let parts = Self.split(need, over: members.map(\.share))
     for (member, part) in zip(members, parts) where part > 0 {
-      let key = portfolios[member.account].key
+      let key = self[member.account].key
       pay(part, from: .defaultFund, layer: layer, debtor: debtor)
       need -= part
       changeShare(key, by: -part, since: nil, isPaid: false)
@@ -74,12 +74,12 @@ extension ReleasedRules {
   }
 
   /// Layer 6: each member pays once more up to its share, from what it has free.
-  private mutating func assess(_ need: inout Amount, _ debtor: AccountIndex, _ members: [Member]) {
-    let key = portfolios[debtor].key
+  private func assess(_ need: inout Amount, _ debtor: AccountIndex, _ members: [Member]) {
+    let key = self[debtor].key
     guard tables.liquidations[key]?.assessed == false else { return }
     tables.liquidations.update(key) { $0.assessed = true }
     let limits = members.map { member in
-      max(0, min(member.share, portfolios.requirement(member.account).excess, portfolios.cash(member.account)))
+      max(0, min(member.share, portfolios.requirement(member.account).excess, cash(member.account)))
     }
     for (member, part) in zip(members, Self.split(need, over: limits)) {
       pay(part, from: member.account, layer: 6, debtor: debtor)
@@ -114,22 +114,22 @@ extension ReleasedRules {
 
   /// LIQ-13: puts money into the default fund, or takes it out (`amount` below zero) after the notice and while no loss
   /// may reach it.
-  mutating func changeFund(_ amount: Amount, account: AccountIndex) throws(Rejection) {
+  func changeFund(_ amount: Amount, account: AccountIndex) throws(Rejection) {
     guard terms.liquidation.isOn else { throw Rejection(.fundLocked) }
-    let key = portfolios[account].key
+    let key = self[account].key
     guard amount < 0 else {
       try house.requireFree(amount, account)
-      guard portfolios.hasRoom(.defaultFund) else { throw Rejection(.badAmount) }
+      guard hasRoom(.defaultFund) else { throw Rejection(.badAmount) }
       if !tables.fundShares.contains(key), tables.fundShares.count >= Limits.maxFundMembers {
         try makeRoom(for: amount)
       }
       portfolios.move(amount, from: account, to: .defaultFund)
-      return changeShare(key, by: amount, since: house.totals.timestamp)
+      return changeShare(key, by: amount, since: totals.timestamp)
     }
     guard let share = tables.fundShares[key], amount >= -Limits.maxTransfer, share.amount >= -amount,
-      portfolios.hasRoom(account)
+      hasRoom(account)
     else { throw Rejection(.badAmount) }
-    guard house.totals.timestamp - share.since >= terms.liquidation.fundNotice, !house.budget.isFundHeld else {
+    guard totals.timestamp - share.since >= terms.liquidation.fundNotice, !budget.isFundHeld else {
       throw Rejection(.fundLocked)
     }
     portfolios.move(-amount, from: .defaultFund, to: account)
@@ -137,13 +137,13 @@ extension ReleasedRules {
   }
 
   /// The smallest share goes back to its member for a larger one: the fund never loses by it.
-  private mutating func makeRoom(for amount: Amount) throws(Rejection) {
+  private func makeRoom(for amount: Amount) throws(Rejection) {
     var least: (share: Amount, id: AccountID)?
     tables.fundShares.forEach { key, _, record in
       let member = (share: record.amount, id: key.id)
       if least.map({ member < $0 }) ?? true { least = member }
     }
-    guard let least, least.share < amount, let account = portfolios.find(least.id), portfolios.hasRoom(account) else {
+    guard let least, least.share < amount, let account = find(least.id), hasRoom(account) else {
       throw Rejection(.limitReached)
     }
     portfolios.move(least.share, from: .defaultFund, to: account)
@@ -151,11 +151,11 @@ extension ReleasedRules {
   }
 
   /// `isPaid`: by the member, or to it.
-  private mutating func changeShare(_ key: AccountKey, by amount: Amount, since: Timestamp?, isPaid: Bool = true) {
+  private func changeShare(_ key: AccountKey, by amount: Amount, since: Timestamp?, isPaid: Bool = true) {
     let before = tables.fundShares[key]
     let after = (before?.amount ?? 0) &+ amount
     if after > 0 {
-      let record = FundShareRecord(amount: after, since: since ?? before?.since ?? house.totals.timestamp)
+      let record = FundShareRecord(amount: after, since: since ?? before?.since ?? totals.timestamp)
       tables.fundShares.put(record, for: key)
     } else {
       tables.fundShares.remove(key)
@@ -166,26 +166,26 @@ extension ReleasedRules {
   // MARK: Claims
 
   /// What the house owes for gains it cut has to be paid before the insurance fund keeps anything.
-  mutating func payClaims() {
+  func payClaims() {
     for _ in 0..<Limits.maxClaimsPaid {
-      let fund = portfolios.cash(.insurance)
-      guard fund > 0, house.totals.oldestClaim < house.totals.nextClaim else { return }
-      let key = ClaimKey(house.totals.oldestClaim)
-      guard let claim = tables.claims[key], let account = portfolios.find(claim.account), portfolios.hasRoom(account)
+      let fund = cash(.insurance)
+      guard fund > 0, totals.oldestClaim < totals.nextClaim else { return }
+      let key = ClaimKey(totals.oldestClaim)
+      guard let claim = tables.claims[key], let account = find(claim.account), hasRoom(account)
       else {
-        house.totals.oldestClaim &+= 1
+        totals.oldestClaim &+= 1
         continue
       }
       let paid = min(fund, claim.amount)
       portfolios.move(paid, from: .insurance, to: account)
-      house.totals.claims &-= paid
+      totals.claims &-= paid
       house.emit(.claimPaid(account: claim.account, amount: paid))
       guard paid == claim.amount else {
         tables.claims.update(key) { $0.amount &-= paid }
         return
       }
       tables.claims.remove(key)
-      house.totals.oldestClaim &+= 1
+      totals.oldestClaim &+= 1
     }
   }
 }

@@ -150,8 +150,7 @@ extension Portfolios {
   {
     let paid = Int128(lots) * Int128(price / Limits.pricePerLot)
     guard marks[instrument].kind == .future else { return paid }
-    guard let held = holding(account, instrument), held.quantity.signum() * lots.signum() < 0
-    else { return 0 }
+    guard let held = holding(account, instrument), held.quantity.signum() * lots.signum() < 0 else { return 0 }
     let closing = Int128(min(held.quantity.magnitude, lots.magnitude))
     return Int128(held.entry) * closing / Int128(held.quantity.magnitude) + paid * closing / Int128(lots.magnitude)
       + closing

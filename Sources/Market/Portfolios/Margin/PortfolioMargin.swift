@@ -206,5 +206,4 @@ struct PortfolioMargin: Sendable {
   func cushion(of entry: Int, _ marks: Marks) -> Int128? {
     entries[entry].epoch == marks.epoch ? entries[entry].cushion : nil
   }
-
 }

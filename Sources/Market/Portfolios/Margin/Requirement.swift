@@ -163,10 +163,10 @@ extension Portfolios {
 
   /// Whether equity covers the initial margin. A yes is remembered until prices change or an operation could make it wrong.
   public mutating func isCovered(_ account: AccountIndex) -> Bool {
-    if self[account].coveredEpoch == marks.epoch { return true }
-    guard isClearlyCovered(account) || sufficientRequirement(account).excess >= 0 else { return false }
-    accounts[account.offset].coveredEpoch = marks.epoch
-    return true
+    if self[account].assumedEpoch(in: block) == marks.epoch { return true }
+    let isCovered = isClearlyCovered(account) || sufficientRequirement(account).excess >= 0
+    accounts[account.offset].cover(in: isCovered ? marks.epoch : 0, until: .max)
+    return isCovered
   }
 
   // MARK: All accounts
@@ -205,5 +205,4 @@ extension Portfolios {
     }
     return found
   }
-
 }

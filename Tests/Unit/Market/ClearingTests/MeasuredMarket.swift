@@ -77,6 +77,12 @@ final class MeasuredMarket {
     }
   }
 
+  func singleOrders(count: Int) -> [TransactionInput] {
+    (0..<count).map {
+      input(traders[Int(random.below(UInt64(traders.count)))], [.place(order(crossing: $0 % 2 == 1))])
+    }
+  }
+
   private func order(crossing: Bool) -> PlaceOrder {
     let instrument = options[Int(random.below(UInt64(options.count)))]
     let mark = house.instrument(instrument)?.markPrice ?? usd(100)

@@ -265,6 +265,28 @@ struct SpeedTests {
     #expect(market.house.instruments().count == 1_400)
   }
 
+  /// The orders come from a hundred random accounts, and half of them cross.
+  @Test func `Rolling back a block of 100 orders`() {
+    let markets = [1_000, 100_000].map { MeasuredMarket(accounts: $0, strikes: 5, expiries: 1) }
+    for market in markets { market.giveEverybodyEverything() }
+    var watches = markets.map { _ in Stopwatch() }
+    for _ in 0..<200 {
+      for (index, market) in markets.enumerated() {
+        let (inputs, before) = (market.singleOrders(count: 100), market.house.statistics)
+        let block = BlockInput(height: before.height + 1, timestamp: before.timestamp, transactions: inputs)
+        market.house.apply(block, into: &market.result)
+        var changes: [RecordChange] = []
+        watches[index].start()
+        market.house.rollbackBlock(into: &changes)
+        watches[index].stop()
+        #expect(changes.count > 100 && market.house.statistics == before)
+        market.apply(inputs)
+      }
+    }
+    let (few, many) = (watches[0].nanoseconds / 200_000, watches[1].nanoseconds / 200_000)
+    print("a rollback of 100 orders: \(few) us among 1,000 accounts, \(many) us among 100,000, \(many * 100 / few) %")
+  }
+
   /// How much dearer trading is where there are a thousand times as many accounts, and what they take.
   @Test func `A million accounts with ten positions each`() {
     var costs: [[UInt64]] = []
