@@ -13,6 +13,7 @@ extension ClearingHouse {
   }
 
   mutating func liquidate() {
+    guard !tables.defaults.isIdle else { return }
     openTransaction()
     try? perform(.liquidate)
     transaction.close()

@@ -47,7 +47,7 @@ extension ClearingHouse {
   }
 
   private mutating func applyPrices() {
-    try? perform(.beforePrices)
+    if !tables.defaults.isIdle { try? perform(.beforePrices) }
     // Told by what is in the tables: a restarted node must look at the margins in the same blocks.
     let (rounds, settled) = (totals.rounds, totals.settledInstruments)
     // Rule 27: an expiry that a minute without prices has settled is not settled on later ones.

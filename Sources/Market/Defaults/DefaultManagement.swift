@@ -56,6 +56,8 @@ public struct DefaultManagement: StateTables {
     ReleasedRules(house).isShortfallCertain(account)
   }
 
+  /// Whether `liquidate` and `beforePrices` have nothing to do.
+  public var isIdle: Bool { liquidations.count + poolSales.count + claims.count + reliefs.count == 0 }
   public func watches(_ key: AccountKey) -> Bool { liquidations.contains(key) || reliefs.contains(key) }
   /// A warning is not enough.
   public func isInLiquidation(_ key: AccountKey) -> Bool { liquidations[key].map { $0.stage != .warned } ?? false }

@@ -85,7 +85,8 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
 
   /// The account must have no holding in the instrument.
   mutating func insert(_ place: HoldingIndex, in instrument: InstrumentIndex) {
-    entries.insert(Entry(instrument: instrument, place: place), at: position(of: instrument))
+    let (entry, index) = (Entry(instrument: instrument, place: place), position(of: instrument))
+    if index == entries.count { entries.append(entry) } else { entries.insert(entry, at: index) }
   }
 
   mutating func remove(in instrument: InstrumentIndex) {

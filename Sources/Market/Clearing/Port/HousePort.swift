@@ -21,7 +21,7 @@ public struct HousePort {
   public var time: Timestamp { house.totals.timestamp }
   /// The time of the block before.
   public var previousTime: Timestamp { house.block.timeBefore }
-  /// Read from the genesis, because calling the house's own method would copy the house.
+  /// The house's own method would copy the house.
   public var marketTime: Timestamp { genesis.marketTime(atRealTime: time) }
   public var chain: Digest { house.chain }
   public var genesis: MarketGenesis { house.genesis }

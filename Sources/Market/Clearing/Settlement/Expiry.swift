@@ -12,8 +12,7 @@ extension ClearingHouse {
     for expiry in expired(where: { !$0.hasExpired }) { for number in expiry.instruments { expire(number) } }
   }
 
-  /// Instruments in such a state whose time has come, by expiry and number. (A function that changes nothing: a closure in
-  /// one that does would copy the whole state for each instrument.)
+  /// Instruments in such a state whose time has come, by expiry and number. A mutating function's closure would copy the house.
   private func expired(where isWanted: (InstrumentState) -> Bool) -> [ExpiryGroup] {
     let now = marketTime(at: totals.timestamp)
     var found: [ExpiryGroup] = []

@@ -63,7 +63,6 @@ extension ReleasedRules {
 
   /// Before new prices, so that relief cannot outlast a new hedge and excuse risk that was taken afterwards.
   func endReliefOfCovered() {
-    guard tables.reliefs.count > 0 else { return }
     for key in tables.reliefs.sortedKeys() {
       guard let account = find(key.id), !holdsPriceInDoubt(account) else { continue }
       if portfolios.requirement(account).excess >= 0 { tables.reliefs.remove(key) }
