@@ -35,6 +35,18 @@ import Wire
     #expect(all.count > 243)
   }
 
+  @Test func `A truncated tree is that of its first leaves, and grows again`() {
+    var random = SeededRandom(seed: 3)
+    let all = leaves(30, &random)
+    for count in 0...all.count {
+      var cut = tree(all)
+      cut.truncate(to: count)
+      #expect(cut.root == tree(Array(all.prefix(count))).root)
+      cut.update(Array(count..<all.count)) { all[$0] }
+      #expect(cut.root == tree(all).root)
+    }
+  }
+
   @Test(arguments: [1, 2, 3, 4, 9, 10, 27, 28, 100]) func `Each leaf has a path, and no other amount has`(count: Int) {
     var random = SeededRandom(seed: 2)
     let leaves = leaves(count, &random)

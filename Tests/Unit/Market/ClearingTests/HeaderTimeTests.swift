@@ -64,6 +64,18 @@ private final class LockedWithdrawals {
     #expect(locked.sealed.house.tables.outflows[AccountKey(SystemAccount.withdrawals.id)]?.amount == usd(500))
   }
 
+  @Test func `CUSTODY-9: a postponement that is rolled back makes no withdrawal fall due twice`() {
+    let locked = LockedWithdrawals(version: 3)
+    let market = locked.sealed.market
+    market.time += 10 * second
+    let waiting = BlockInput(height: market.height + 1, timestamp: market.time, transactions: [])
+    market.house.apply(waiting, into: &market.result)
+    #expect(market.house.withdrawal(1)?.payableFrom == market.time + 1)
+    market.house.rollbackBlock(into: &market.result.changes)
+    locked.open()
+    #expect(locked.paid == [1] && market.house.withdrawal(1)?.payableFrom == market.time)
+  }
+
   @Test func `CUSTODY-9: it holds in an activation block that waits`() {
     let locked = LockedWithdrawals(version: 2, upgrades: true)
     #expect(locked.sealed.house.protocolVersion == 2)
