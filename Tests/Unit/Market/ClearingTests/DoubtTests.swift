@@ -33,21 +33,20 @@ import Testing
   }
 
   /// Stored blocks replay on this.
-  @Test(arguments: [1, 2, 3] as [ProtocolVersion], [false, true])
-  func `DOUBT-1: an account's prices are judged once in a block`(version: ProtocolVersion, paidBefore: Bool) {
+  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
+  func `DOUBT-1: an account's prices are judged once in a block`(version: ProtocolVersion, askedBefore: Bool) {
     let market = market(version)
     market.house.rebuildsBeforeTransactions = true
     market.time += second
-    let payment = Action.withdraw(amount: usd(1), destination: [1])
-    let order = PlaceOrder(instrument: future, side: .sell, quantity: 1, price: usd(110_000))
     var sent = Market.validators.enumerated().map { seat, validator in
       market.transaction(validator, [.observe(market.observation(seat < 2 ? 90_000 : 100_000, 4_000))])
     }
-    if paidBefore { sent.append(market.transaction(alice, [payment])) }
-    // The order puts this one after the block's round.
-    sent.append(market.transaction(alice, [payment, .place(order)]))
-    market.block(sent.map(market.input))
-    #expect(market.result.outcomes.last?.errors.map(\.code) == (paidBefore ? [] : [.stalePrice]))
+    sent.append(market.transaction(alice, [.withdraw(amount: usd(1), destination: [1])]))
+    let block = BlockInput(height: market.height + 1, timestamp: market.time, transactions: sent.map(market.input))
+    market.house.apply(block, into: &market.result) { step, port in
+      if askedBefore, case .begin = step { _ = port.pricesPermit(.irreversible, for: AccountID(alice)) }
+    }
+    #expect(market.result.outcomes.last?.errors.map(\.code) == (askedBefore ? [] : [.stalePrice]))
   }
 
   @Test func `DOUBT-1: doubt is not age, and no earlier moment removes it`() throws {
