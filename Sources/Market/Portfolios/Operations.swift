@@ -1,7 +1,7 @@
 // The only ways in which a portfolio changes.
 //
-// An account stays known as covered through more cash and fewer open lots. So it does through the fill of a resting order, which
-// its margin has allowed for (INV-9), but only in that block: a restarted node would not assume it. Anything else ends it.
+// Within a step, an account stays known as covered through more cash, fewer open lots and the fills of its resting orders, which
+// its margin has allowed for (INV-9). Anything else ends that, and so does the next step, so that a restart makes no difference.
 
 import Ledger
 public import Primitives
@@ -60,11 +60,11 @@ extension Portfolios {
   public mutating func trade(
     _ lots: Quantity, of instrument: InstrumentIndex, premium: Amount, cash: Amount, _ first: Party, _ second: Party
   ) -> (interest: Quantity, gains: (Amount, Amount)) {
-    let covered = (self[first.account].assumedEpoch(in: block), self[second.account].assumedEpoch(in: block))
+    let covered = (self[first.account].coveredEpoch, self[second.account].coveredEpoch)
     move(cash, from: first.account, to: second.account)
     let (one, other) = (novate(lots, instrument, premium, first), novate(-lots, instrument, premium, second))
-    if first.isResting { accounts[first.account.offset].cover(in: covered.0, until: block) }
-    if second.isResting { accounts[second.account.offset].cover(in: covered.1, until: block) }
+    if first.isResting { accounts[first.account.offset].coveredEpoch = covered.0 }
+    if second.isResting { accounts[second.account.offset].coveredEpoch = covered.1 }
     return (one.interest + other.interest, (one.gain, other.gain))
   }
 
@@ -173,9 +173,6 @@ extension Portfolios {
 }
 
 extension LiveAccount {
-  func assumedEpoch(in block: UInt64) -> UInt64 { block <= coveredUntil ? coveredEpoch : 0 }
-  mutating func cover(in epoch: UInt64, until block: UInt64) { (coveredEpoch, coveredUntil) = (epoch, block) }
-
   fileprivate mutating func open(_ lots: Quantity, orders: Int) {
     (openOrders, grossLots) = (openOrders + orders, grossLots &+ lots)
     if lots > 0 { coveredEpoch = 0 }

@@ -63,10 +63,9 @@ extension Portfolios: StateTables {
     }
   }
 
-  public mutating func beginBlock() {
-    block += 1
-    touched.removeAll(keepingCapacity: touched.count < 1 << 16)
-  }
+  public mutating func beginBlock() { touched.removeAll(keepingCapacity: touched.count < 1 << 16) }
+  /// A step is a transaction, a block's auctions, or its sweep of combos.
+  public mutating func beginStep() { step += 1 }
 
   public mutating func forgetTouches(after count: Int) { touched.removeSubrange(count...) }
 

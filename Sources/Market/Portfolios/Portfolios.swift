@@ -19,8 +19,8 @@ public struct LiveAccount: Sendable {
   var holdings: HoldingPlaces = HoldingPlaces()
   /// The epoch in which equity is known to cover the initial margin; 0: none.
   var coveredEpoch: UInt64 = 0
-  /// The last block in which `isCovered` may rely on that.
-  var coveredUntil: UInt64 = .max
+  /// `isCovered` relies on it only in this step.
+  var coveredStep: UInt64 = 0
 
   public var holdingCount: Int { holdings.count }
   @inlinable public var key: AccountKey { AccountKey(id) }
@@ -45,8 +45,7 @@ public struct Portfolios: Sendable {
   /// Oldest first, since the block began.
   public internal(set) var touched: [Touch] = []
   public internal(set) var accounts: [LiveAccount] = []
-  /// Counts the blocks that began, also those that were rolled back.
-  var block: UInt64 = 0
+  var step: UInt64 = 0
   var store: HoldingStore
   /// The holding that changed last: mostly the next question is about it.
   var recent: HoldingIndex?

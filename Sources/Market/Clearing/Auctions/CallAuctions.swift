@@ -54,6 +54,7 @@ extension ClearingHouse {
   /// fit into one block waits for the next.
   mutating func endAuctions() {
     guard tables.auctions.count > 0 else { return }
+    portfolios.beginStep()
     var work = Limits.maxAuctionOrders
     for id in tables.auctions.sortedKeys() {
       guard let record = tables.auctions[id], record.until <= totals.timestamp,

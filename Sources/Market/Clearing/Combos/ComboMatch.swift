@@ -291,6 +291,7 @@ extension ClearingHouse {
   /// SPREAD-5: at the end of a block resting combos take what orders for their legs offer by then.
   mutating func sweepCombos() {
     guard marks.combos.contains(where: { hasOrders($0) }) else { return }
+    portfolios.beginStep()
     var work = Limits.maxComboSweeps
     let combos = marks.sorted(marks.combos)
     // Attempts can be used up by orders that never trade: so each block begins with other combos.

@@ -12,6 +12,7 @@ extension ClearingHouse {
     if rebuildsBeforeTransactions, live.markedAt?.rules == rules, live.markedAt?.settlementRounds == settlementRounds {
       rebuildIndices()
     }
+    portfolios.beginStep()
     transaction.open(hash: hash, input: input)
   }
 

@@ -161,11 +161,12 @@ extension Portfolios {
     return left >= 0
   }
 
-  /// Whether equity covers the initial margin. A yes is remembered until prices change or an operation could make it wrong.
+  /// Whether equity covers the initial margin. A yes is remembered for the step: see Operations.swift.
   public mutating func isCovered(_ account: AccountIndex) -> Bool {
-    if self[account].assumedEpoch(in: block) == marks.epoch { return true }
+    if self[account].coveredEpoch == marks.epoch, self[account].coveredStep == step { return true }
     let isCovered = isClearlyCovered(account) || sufficientRequirement(account).excess >= 0
-    accounts[account.offset].cover(in: isCovered ? marks.epoch : 0, until: .max)
+    accounts[account.offset].coveredEpoch = isCovered ? marks.epoch : 0
+    accounts[account.offset].coveredStep = step
     return isCovered
   }
 

@@ -10,6 +10,7 @@ import Testing
   private func expectSameAfterRestart(_ market: Market, _ transactions: Transaction...) {
     var (restarted, result) = (market.house, BlockResult())
     restarted.rebuildIndices()
+    restarted.rebuildsBeforeTransactions = true
     let inputs = transactions.map(market.input)
     market.block(inputs)
     restarted.apply(BlockInput(height: market.height, timestamp: market.time, transactions: inputs), into: &result)
@@ -26,8 +27,10 @@ import Testing
     PlaceOrder(instrument: Market.future(), side: side, quantity: lots, price: usd(dollars), selfTrade: .cancelTaker)
   }
 
-  @Test(arguments: 1...newestProtocolVersion)
-  func `INV-9: an account that an auction's fill left uncovered is checked again`(version: ProtocolVersion) throws {
+  @Test(arguments: 1...newestProtocolVersion, [false, true])
+  func `INV-9: an account that an auction's fill left uncovered is checked again`(version: ProtocolVersion, later: Bool)
+    throws
+  {
     let market = Market(Market.genesis(), version: version)
     let sub = AccountID(subAccount: 1, of: AccountID(Market.alice))
     market.act(Market.alice, .setMarginMode(collateralised: true), .openSubAccount(1))
@@ -45,12 +48,14 @@ import Testing
     own.account = sub
     market.submit(own)
     market.act(Market.authority, .setState(Market.future(), .open))
-    market.checks = false
-    market.submit()
-    #expect(market.position(Market.alice, Market.future()) == 1_000)
-    #expect(try #require(market.account(Market.alice)).margin.excess < 0)
-    market.checks = true
+    if later {
+      market.checks = false
+      market.submit()
+      #expect(try #require(market.account(Market.alice)).margin.excess < 0)
+      market.checks = true
+    }
     expectSameAfterRestart(market, market.transaction(Market.carol, [.place(order(.buy, 2_000, at: 98_000))]))
+    #expect(market.position(Market.alice, Market.future()) == 1_000)
     #expect(market.position(Market.carol, Market.future()) == 0)
   }
 
