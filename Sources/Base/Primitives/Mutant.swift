@@ -29,6 +29,11 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Default management.
   case budgetIgnoresDebt, wholeBudgetOfferedAtOnce, feeDrainsEquity, tearUpInterruptsSale, tearUpIgnoresHedges
   case lossSharedByEntryPrice, noTimeToHedge, excusedAccountCharged
+  // Solvency, the stop level, the charge and the gap allowance.
+  case takerFillUnchecked, makerFillUnchecked, negotiationUnchecked, positionTransferUnchecked, payoutUnchecked
+  case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
+  case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, gapAllowanceIgnored
+  case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted
   // Surface repair.
   case repairedSurfaceUnchecked, surfaceFrozenInCrash
   // Outage add-on.

@@ -7,7 +7,7 @@
 public typealias ProtocolVersion = UInt32
 
 /// The newest version that this program runs. It runs all earlier ones as well.
-public let newestProtocolVersion: ProtocolVersion = 3
+public let newestProtocolVersion: ProtocolVersion = 4
 
 /// The behaviour of one protocol version.
 @frozen public struct ProtocolRules: Hashable, Sendable {
@@ -101,6 +101,17 @@ public let newestProtocolVersion: ProtocolVersion = 3
 
   /// DEFAULT-1 and the rules after it: a default takes the cheapest way out, at a bounded cost, and spares hedged accounts.
   @inlinable public var boundsDefaultCosts: Bool { includes(3) }
+
+  /// COVER-1 and the rules after it: one solvency check judges every change to an account.
+  @inlinable public var hasOneSolvencyCheck: Bool { includes(4) }
+  /// STOP-1 and CHARGE-1 with the rules after them, in place of the DEFAULT rules: a stop level, one price limit and one charge.
+  @inlinable public var curesAtStopLevel: Bool { includes(4) }
+  /// GAP-1 and the rules after it: each underlying has an allowance for the debts that a gap would leave.
+  @inlinable public var boundsGapLosses: Bool { includes(4) }
+  /// COIN-1, COIN-2: confidence is measured before rounding, and an underlying has a contract size.
+  @inlinable public var pricesCheapCoins: Bool { includes(4) }
+  /// SAFE-1, SAFE-2: parameters stay within the ranges that the risk rules need.
+  @inlinable public var requiresSafeTerms: Bool { includes(4) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }
