@@ -29,6 +29,10 @@ extension Model {
       state.motions[id] = nil
       if isValid { hasNewMargins = enact(change, id) || hasNewMargins } else { report(change, id, .refused) }
     }
+    if protocolRules.requiresSafeTerms {
+      let latest = state.timestamp + inForce.liquidation.grace
+      state.graces = state.graces.mapValues { min($0, latest) }
+    }
     for key in [inForce.custodian, inForce.listingAuthority] where state.accounts[AccountID(key)] == nil {
       state.open(AccountID(key))
     }
@@ -83,7 +87,7 @@ extension Model {
     state.emit(.marketChange(MarketChangeEvent(id, result, from: state.timestamp, change: change)))
   }
 
-  /// GOV-2: everything waits but a lower base fee, a new source, a longer notice and a value that stays.
+  /// GOV-2: everything waits but a lower base fee, a new source, a longer notice, a lower gap allowance and a value that stays.
   private func start(of settings: [MarketSetting]) -> Timestamp {
     var after = inForce
     for setting in settings { _ = after.take(setting) }
@@ -92,6 +96,11 @@ extension Model {
     harmless.fees.maker = min(inForce.fees.maker, after.fees.maker)
     harmless.custody?.sources = after.custody?.sources ?? []
     harmless.notice = genesis.network == "test" ? after.notice : max(inForce.notice, after.notice)
+    let funds = [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(0) { $0 + state.cash($1.id) }
+    for place in inForce.underlyings.indices {
+      let isRaised = after.gapAllowance(of: UInt8(place)) ?? funds > inForce.gapAllowance(of: UInt8(place)) ?? funds
+      if !isRaised || genesis.network == "test" { harmless.allowances[place] = after.allowances[place] }
+    }
     var locks: [Timestamp] = [0]
     for name in settings.compactMap(\.parameter?.name) where genesis.network != "test" {
       if name.hasPrefix("custody.") { locks.append(inForce.custody?.delay ?? 0) }
@@ -113,10 +122,24 @@ extension Model {
 
   func isFund(_ id: AccountID) -> Bool { [SystemAccount.houseCapital.id, SystemAccount.insurance.id].contains(id) }
 
+  /// GAP-2, SAFE-1
+  private func isPermitted(_ setting: MarketSetting) -> Bool {
+    if setting.code >= 128 { return protocolRules.boundsGapLosses }
+    guard protocolRules.requiresSafeTerms, case .number(let value) = setting.value else { return true }
+    switch setting.parameter?.name {
+    case "governance.noticeSeconds": return value <= 7 * 86_400
+    case "risk.priceRangePpm": return value / 4 >= 40_000
+    case "risk.maintenancePpm": return value >= 500_000
+    case "liquidation.graceSeconds": return value <= 600
+    default: return true
+    }
+  }
+
   func refusal(of change: MarketChange) -> RejectionCode? {
     switch change {
     case .settings(let settings):
       guard !settings.isEmpty, Set(settings.map(\.code)).count == settings.count else { return .badTerms }
+      guard settings.allSatisfy(isPermitted) else { return .badTerms }
       let timeline = timeline(with: settings, 0)
       for moment in timeline.map(\.from) {
         var then = inForce

@@ -67,7 +67,7 @@ extension Model {
     } else {
       feed.volatilities = (0..<9).map { pillar in median(fresh.map { $0.volatilities[pillar] }) }
     }
-    feed.confidence = confidence(fresh, feed)
+    feed.confidence = confidence(fresh, feed, around: protocolRules.pricesCheapCoins ? middle : feed.price)
     if series.expiry == 0, !isInDoubt(feed) {
       state.history[series.underlying, default: []].append(
         PastIndex(round: round, marketTime: feed.marketTime, price: feed.price))
@@ -115,13 +115,13 @@ extension Model {
   }
 
   /// Y5.
-  private func confidence(_ spoken: [Spoken], _ feed: Feed) -> Int64 {
+  private func confidence(_ spoken: [Spoken], _ feed: Feed, around price: Price) -> Int64 {
     // The median distance, and of an even number what is between the two in the middle if that is more.
     func spread(_ values: [Int64], _ middle: Int64) -> Int128 {
       Int128(max(median(values.map { abs($0 - middle) }), values.sorted()[values.count / 2] - middle))
     }
     // Of a price in parts per million of itself.
-    var doubt = spread(spoken.map(\.price), feed.price) * 1_000_000 / Int128(feed.price) * 100
+    var doubt = spread(spoken.map(\.price), price) * 1_000_000 / Int128(price) * 100
     if !feed.volatilities.isEmpty {
       doubt = max(doubt, 10 * spread(spoken.map { $0.volatilities[4] }, feed.volatilities[4]))
     }

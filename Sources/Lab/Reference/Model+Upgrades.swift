@@ -74,7 +74,7 @@ extension Model {
     case .upgrade(let upgrade):
       guard upgrade.version == state.version + 1, upgrade.from > state.height else { throw Rejection(.badUpgrade) }
     case .parameter(let new):
-      guard new.parameter.terms.range.contains(new.value) else { throw Rejection(.badTerms) }
+      guard new.parameter.range(under: protocolRules).contains(new.value) else { throw Rejection(.badTerms) }
     case .market:
       let decided = state.motions.values.count { if case .market = $0.subject { isDecided($0) } else { false } }
       guard decided < 32 else { throw Rejection(.limitReached) }

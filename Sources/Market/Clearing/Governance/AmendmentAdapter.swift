@@ -18,8 +18,18 @@ extension ClearingHouse {
 
   /// GOV-2: when settings would apply if they were decided in the last block.
   public func start(of settings: [MarketSetting]) -> Timestamp {
-    MarketAmendments.start(
-      of: settings, decidedAt: totals.timestamp, under: terms, isTestNetwork: genesis.network == "test")
+    let funds = [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(Amount(0)) { sum, fund in
+      sum.saturatingAdding(portfolios.cash(fund))
+    }
+    return MarketAmendments.start(
+      of: settings, decidedAt: totals.timestamp, under: terms, isTestNetwork: genesis.network == "test", funds: funds)
+  }
+
+  /// SAFE-1: a sentence for each value in force or announced that is outside its safe range.
+  public var unsafeValues: [String] {
+    let present = terms.unsafeValues(isTestNetwork: genesis.network == "test")
+    let coming = amendments.announced.compactMap { $0.setting.fault(under: .newest) }.map { "as announced, " + $0 }
+    return present + coming + Parameter.allCases.compactMap { ParameterValue($0, parameter($0)).fault(under: .newest) }
   }
 
   /// Checked at the proposal, at each approval and when the change's turn comes. It reads no position.
@@ -29,7 +39,9 @@ extension ClearingHouse {
     case _ where isShard: return MarketChangeFault(.notOnShard, "a shard takes its market's terms from its anchor")
     case .settings(let settings):
       var record = amendments
-      let fault = record.announce(settings, of: 0, at: totals.timestamp, from: start(of: settings), after: terms)
+      let fault =
+        settings.compactMap { $0.fault(under: rules) }.first
+        ?? record.announce(settings, of: 0, at: totals.timestamp, from: start(of: settings), after: terms)
       return fault.map { MarketChangeFault(.badTerms, $0) }
     case .underlying(let symbol): return faultInUnderlying(symbol)
     case .role(let role, let key):
@@ -70,9 +82,20 @@ extension ClearingHouse {
       tables.governance.finishMarketChange(id)
       if isValid { enact(change, id) } else { report(change, id, .refused) }
     }
+    if rules.requiresSafeTerms { shortenGraces() }
     // GOV-5: also those of a resumed genesis.
     for key in [terms.custodian, terms.listingAuthority] where !AccountID(key).isReserved {
       apply([.ensureAccount(AccountID(key))])
+    }
+  }
+
+  /// SAFE-2: no grace has longer to run than a new one would, except that a shard waits for its anchor's (SHARD-12).
+  private mutating func shortenGraces() {
+    guard tables.graces.count > 0 else { return }
+    for underlying in terms.underlyings.indices {
+      let key = FeedKey(UnderlyingID(truncatingIfNeeded: underlying))
+      let latest = max(totals.timestamp + terms.liquidation.grace, tables.anchorHistories[key]?.graceUntil ?? 0)
+      if tables.graces[key]?.until ?? .min > latest { tables.graces.put(GraceRecord(until: latest), for: key) }
     }
   }
 
@@ -123,12 +146,12 @@ extension ClearingHouse {
 
   /// GOV-8: a shard takes its anchor's decisions like those of a quorum of its own, so its traders get the whole notice.
   mutating func follow(_ anchor: MarketAmendments) {
-    guard amendments.isBehind(anchor), !Mutant.has(.shardKeepsOwnTerms) else { return }
+    guard amendments.isBehind(anchor) || lacksAllowances(of: anchor), !Mutant.has(.shardKeepsOwnTerms) else { return }
     for symbol in anchor.symbols(beyond: terms.underlyings) {
       guard faultInUnderlying(symbol) == nil else { break }
       enact(.underlying(symbol), 0)
     }
-    for section in MarketParameter.Section.allCases {
+    for section in MarketParameter.Section.allCases where section != .gaps || rules.boundsGapLosses {
       let targets = anchor.targets(in: section)
       // A value may fit only beside one that the anchor has announced for later.
       let left = targets.filter { !follow($0.settings, from: $0.from) }.flatMap(\.settings)
@@ -139,9 +162,19 @@ extension ClearingHouse {
     tables.amendments.put(record, for: SingletonKey())
   }
 
-  private mutating func follow(_ settings: [MarketSetting], from time: Timestamp) -> Bool {
+  /// GAP-2: a shard that upgrades after its anchor has passed over the allowances until then.
+  private func lacksAllowances(of anchor: MarketAmendments) -> Bool {
+    rules.boundsGapLosses && !anchor.isBehind(amendments)
+      && anchor.targets(in: .gaps).contains { !undecided(among: $0.settings).isEmpty }
+  }
+
+  private func undecided(among settings: [MarketSetting]) -> [MarketSetting] {
     let decided = amendments.announcedTerms(after: terms)
-    let new = settings.filter { $0.parameter.flatMap(decided.value) != $0.value }
+    return settings.filter { $0.parameter.flatMap(decided.value) != $0.value }
+  }
+
+  private mutating func follow(_ settings: [MarketSetting], from time: Timestamp) -> Bool {
+    let new = undecided(among: settings)
     // Before its first deposit a shard has nobody to warn.
     return new.isEmpty || announce(new, 0, from: max(time, totals.deposits == 0 ? totals.timestamp : start(of: new)))
   }

@@ -84,7 +84,10 @@ extension ClearingHouse {
         record.volatilities.append(median(observations.map { $0.volatilities[pillar] }))
       }
     }
-    record.confidence = Confidence.of(observations, seats: validators.count, record)
+    // COIN-1: the rounding of a cheap coin's index is no disagreement.
+    var medians = record
+    if rules.pricesCheapCoins, !Mutant.has(.confidenceAfterRounding) { medians.price = middle }
+    record.confidence = Confidence.of(observations, seats: validators.count, medians)
     adopt(record, of: feed, observedMedian: middle)
   }
 
@@ -106,7 +109,9 @@ extension ClearingHouse {
         followRange(observedMedian ?? record.price, at: record.marketTime, of: feed)
       }
     }
-    if observedMedian != nil { judgeObservations(of: feed, round: round, median: record.price) }
+    if let observedMedian {
+      judgeObservations(of: feed, round: round, median: rules.pricesCheapCoins ? observedMedian : record.price)
+    }
     let last: FeedRecord? = tables.feeds[feed]
     tables.feeds.put(record, for: feed)
     fitSurface(feed, record, following: history)

@@ -45,13 +45,17 @@ public struct MarketAmendments: TableRecord, Hashable {
   /// The terms in force. Nil if they do not fit this genesis.
   public func terms(over genesis: MarketGenesis) -> MarketTerms? {
     var terms = MarketTerms(genesis)
-    for setting in settings where terms.take(setting) != nil { return nil }
     for added in underlyings {
       if Int(added.number) == terms.underlyings.count, !terms.underlyings.contains(added.terms) {
         terms.underlyings.append(added.terms)
       }
-      guard terms.underlyings.firstIndex(of: added.terms) == Int(added.number) else { return nil }
+      guard terms.underlyings.firstIndex(of: added.terms) == Int(added.number),
+        Int(added.number) < Limits.maxUnderlyings
+      else { return nil }
+      // Also where a resumed genesis lists it.
+      terms.allowances[Int(added.number)] = MarketParameter.funds
     }
+    for setting in settings where terms.take(setting) != nil { return nil }
     for holder in holders where terms[holder.role] == holder.founder { terms[holder.role] = holder.key }
     return terms.fault == nil && terms.underlyings.count <= Limits.maxUnderlyings ? terms : nil
   }
@@ -111,11 +115,11 @@ public struct MarketAmendments: TableRecord, Hashable {
 
   /// GOV-2: when settings that are decided at `now` apply.
   public static func start(
-    of new: [MarketSetting], decidedAt now: Timestamp, under terms: MarketTerms, isTestNetwork: Bool
+    of new: [MarketSetting], decidedAt now: Timestamp, under terms: MarketTerms, isTestNetwork: Bool, funds: Amount
   )
     -> Timestamp
   {
-    let waits = new.contains { terms.needsNotice(for: $0, isTestNetwork: isTestNetwork) }
+    let waits = new.contains { terms.needsNotice(for: $0, isTestNetwork: isTestNetwork, funds: funds) }
     guard waits, !Mutant.has(.noticeSkipped) else { return now }
     return now + terms.notice + (isTestNetwork ? 0 : new.map(terms.timeToLeave).max() ?? 0)
   }

@@ -1,16 +1,20 @@
 // GOV-1: the market parameters by their names in the genesis file, with their ranges. Commands, routes and the engine read this list.
 
 public import Governance
-import Primitives
+public import Primitives
 
 public struct MarketParameter: Sendable {
   /// Values of different sections never constrain each other.
   public enum Section: String, CaseIterable, Sendable {
     case governance, risk, fees, trading, liquidation, custody
+    /// GAP-2: named like risk parameters, but they change no margin.
+    case gaps
   }
 
   public enum Unit: Sendable {
     case plain, seconds, money, contracts, flag
+    /// Money, or `MarketParameter.funds`.
+    case allowance
 
     /// The engine's units in one of a proposal's.
     var scale: Int64 { self == .seconds ? Duration64.second : 1 }
@@ -20,6 +24,7 @@ public struct MarketParameter: Sendable {
       switch self {
       case .plain, .seconds: String(value)
       case .money: Decimal.format(value, scale: Decimal.moneyScale)
+      case .allowance: value == MarketParameter.funds ? "funds" : Self.money.format(value)
       case .contracts: Decimal.format(value, scale: Decimal.quantityScale)
       case .flag: value == 0 ? "false" : value == 1 ? "true" : String(value)
       }
@@ -39,12 +44,20 @@ public struct MarketParameter: Sendable {
   public let code: UInt8
   public let section: Section
   /// Such as `risk.priceRangePpm`.
-  public let name: String
-  public let kind: Kind
+  public private(set) var name: String
+  public private(set) var kind: Kind
+
+  /// GAP-2: the value of an allowance that follows the house's funds.
+  public static let funds: Int64 = -1
+  /// The underlying's symbol follows.
+  public static let allowancePrefix: String = "risk.gapAllowance."
+  /// The underlying's number is added.
+  private static let allowanceCode: UInt8 = 128
 
   /// What it can be set to, as words that follow "must be".
   public var range: String {
     switch kind {
+    case .number(_, let range, .allowance): "funds, or from 0 to \(range.upperBound / 1_000_000)"
     case .number(_, let range, let unit) where range.count == 1: unit.format(range.lowerBound)
     case .number(_, let range, let unit): "from \(unit.format(range.lowerBound)) to \(unit.format(range.upperBound))"
     case .tiers: "up to \(FeeSchedule.maxTiers) of TURNOVER:TAKER:MAKER, or none"
@@ -64,9 +77,45 @@ public struct MarketParameter: Sendable {
     }
   }
 
-  public init?(code: UInt8) {
-    guard let found = Self.all.first(where: { $0.code == code }) else { return nil }
-    self = found
+  /// False for the gap allowance of an underlying that has not been added.
+  func exists(among underlyings: [UnderlyingTerms]) -> Bool { Int(code) < Int(Self.allowanceCode) + underlyings.count }
+
+  /// Why it cannot have this number, as a sentence. Nil if it can, and for values of other kinds.
+  func fault(in value: MarketSetting.Value) -> String? {
+    guard case (.number(_, let bounds, _), .number(let number)) = (kind, value), !bounds.contains(number) else {
+      return nil
+    }
+    return "\(name) is \(format(value)), but must be \(range)"
+  }
+
+  /// SAFE-1: with the range that a new value must be in. Values in force may be outside it.
+  public func restricted(by rules: ProtocolRules) -> Self {
+    guard rules.requiresSafeTerms, !Mutant.has(.unsafeTermsAccepted), let safe = Self.safeRanges[name],
+      case .number(let place, _, let unit) = kind
+    else { return self }
+    var narrow = self
+    narrow.kind = .number(place, safe, unit)
+    return narrow
+  }
+
+  /// What a quorum can set on a network, with the ranges that it must keep to.
+  public static func governed(under rules: ProtocolRules, underlyings: [UnderlyingTerms]) -> [Self] {
+    let allowances = underlyings.indices.compactMap {
+      Self(code: allowanceCode &+ UInt8(clamping: $0), underlyings: underlyings)
+    }
+    return all.map { $0.restricted(by: rules) } + (rules.boundsGapLosses ? allowances : [])
+  }
+
+  /// `underlyings` give a gap allowance its name.
+  public init?(code: UInt8, underlyings: [UnderlyingTerms] = []) {
+    if let found = Self.all.first(where: { $0.code == code }) {
+      self = found
+      return
+    }
+    let underlying = code &- Self.allowanceCode
+    guard Int(underlying) < Limits.maxUnderlyings else { return nil }
+    self = Self(code, .gaps, "", \.allowances[Int(underlying)], Self.funds...Limits.maxTransfer, .allowance)
+    name = Self.allowancePrefix + underlyings.symbol(of: underlying)
   }
 
   public init?(name: String) {
@@ -89,7 +138,13 @@ public struct MarketParameter: Sendable {
   private static let width: ClosedRange<Int64> = 0...10_000_000
   private static let money: ClosedRange<Int64> = 0...Limits.maxTransfer
 
-  /// Ascending by code.
+  /// The stop level covers a quarter of the price range, which must reach an ordinary move of 4 %.
+  private static let safeRanges: [String: ClosedRange<Int64>] = [
+    "governance.noticeSeconds": 1...7 * day, "risk.priceRangePpm": 160_000...900_000,
+    "risk.maintenancePpm": 500_000...1_000_000, "liquidation.graceSeconds": 0...600,
+  ]
+
+  /// Ascending by code, without the gap allowances.
   public static let all: [MarketParameter] = [
     Self(1, .governance, "noticeSeconds", \.notice, 1...30 * day, .seconds),
     Self(10, .risk, "priceRangePpm", \.risk.priceRange, 10_000...900_000),
@@ -142,4 +197,11 @@ extension MarketSetting {
 
   /// Nil for an unknown code.
   public var parameter: MarketParameter? { MarketParameter(code: code) }
+
+  /// GAP-2, SAFE-1: why a proposal cannot contain it under these rules, whatever the other terms are.
+  public func fault(under rules: ProtocolRules) -> String? {
+    if parameter?.section == .gaps { return rules.boundsGapLosses ? nil : "there is no parameter \(code)" }
+    return rules.requiresSafeTerms && parameter?.section != .custody
+      ? parameter?.restricted(by: rules).fault(in: value) : nil
+  }
 }

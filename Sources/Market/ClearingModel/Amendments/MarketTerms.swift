@@ -15,12 +15,30 @@ public struct MarketTerms: Hashable, Sendable {
   public var custody: CustodyTerms?
   /// GOV-2: real time from the approval of a change that can hurt a trader until it applies.
   public var notice: Timestamp
+  /// GAP-2: as proposals state them, for every possible underlying.
+  package var allowances: [Amount]
+
+  private static let testAllowance: Amount = 10_000_000_000_000
 
   public init(_ genesis: MarketGenesis) {
     (underlyings, custodian, listingAuthority) = (genesis.underlyings, genesis.custodian, genesis.listingAuthority)
     (risk, fees, liquidation) = (genesis.risk, genesis.fees, genesis.liquidation)
     (trading, custody) = (genesis.trading, genesis.custody)
     notice = genesis.network == "test" ? Duration64.minute : Duration64.day
+    allowances = (0..<Limits.maxUnderlyings).map {
+      genesis.network == "test" && $0 < genesis.underlyings.count ? Self.testAllowance : MarketParameter.funds
+    }
+  }
+
+  /// GAP-2: nil stands for the funds, which are the house's capital, the insurance fund and the default fund.
+  public func gapAllowance(of underlying: UnderlyingID) -> Amount? {
+    Int(underlying) < allowances.count && allowances[Int(underlying)] >= 0 ? allowances[Int(underlying)] : nil
+  }
+
+  /// SAFE-1: a sentence for each value outside its safe range. A test network may do without liquidation.
+  public func unsafeValues(isTestNetwork: Bool) -> [String] {
+    MarketParameter.all.filter { $0.section != .custody && !(isTestNetwork && $0.name == "liquidation.enabled") }
+      .compactMap { value(of: $0).flatMap($0.restricted(by: .newest).fault) }
   }
 
   public subscript(role: MarketRole) -> PublicKey {
@@ -45,15 +63,15 @@ public struct MarketTerms: Hashable, Sendable {
 
   /// GOV-1: takes a value that is within its range. Otherwise nothing changes, and the result says why.
   package mutating func take(_ setting: MarketSetting) -> String? {
-    guard let parameter = MarketParameter(code: setting.code) else { return "there is no parameter \(setting.code)" }
+    guard let parameter = MarketParameter(code: setting.code, underlyings: underlyings),
+      parameter.exists(among: underlyings)
+    else { return "there is no parameter \(setting.code)" }
     guard value(of: parameter) != nil else {
       return "\(parameter.name) does not apply, because the genesis has no custody section"
     }
     switch (parameter.kind, setting.value) {
-    case (.number(let place, let range, let unit), .number(let number)):
-      guard range.contains(number) else {
-        return "\(parameter.name) is \(unit.format(number)), but must be \(parameter.range)"
-      }
+    case (.number(let place, _, let unit), .number(let number)):
+      if let fault = parameter.fault(in: setting.value) { return fault }
       self[keyPath: place] = number * unit.scale
     case (.tiers, .numbers(let numbers)) where numbers.count.isMultiple(of: 3):
       fees.tiers = stride(from: 0, to: numbers.count, by: 3).map {
@@ -66,7 +84,7 @@ public struct MarketTerms: Hashable, Sendable {
   }
 
   /// GOV-2: whether a valid setting can hurt a trader. A lower margin can too: it moves the scenarios, and risks the funds.
-  func needsNotice(for setting: MarketSetting, isTestNetwork: Bool) -> Bool {
+  func needsNotice(for setting: MarketSetting, isTestNetwork: Bool, funds: Amount) -> Bool {
     guard let parameter = MarketParameter(code: setting.code), let present = value(of: parameter),
       present != setting.value
     else { return false }
@@ -74,6 +92,7 @@ public struct MarketTerms: Hashable, Sendable {
       return parameter.section != .custody
     }
     if parameter.section == .governance { return new < old && !isTestNetwork }
+    if parameter.section == .gaps { return (new < 0 ? funds : new) > (old < 0 ? funds : old) && !isTestNetwork }
     return new > old || !["fees.takerPpm", "fees.makerPpm"].contains(parameter.name)
   }
 

@@ -195,7 +195,7 @@ public struct ChangeQueue: StateTables {
       return
     }
     if case .parameter(let new) = change {
-      guard new.fault == nil else { throw .badTerms }
+      guard new.fault(under: ProtocolRules(version: constraints.version)) == nil else { throw .badTerms }
       return
     }
     // The engine has checked its content.

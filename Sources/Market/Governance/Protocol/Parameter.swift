@@ -65,9 +65,15 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
         initial: 1, since: 2)
     case .marginNoticeSeconds:
       Terms(
-        summary: "Time from the upgrade to version 3 until its maintenance margin applies, in seconds.",
+        summary: "Time from an upgrade until its maintenance margin and stop level apply, in seconds.",
         range: 1...2_592_000, initial: 86_400, since: 3)
     }
+  }
+
+  /// SAFE-1: the range that a new value must be in.
+  public func range(under rules: ProtocolRules) -> ClosedRange<Int64> {
+    self == .marginNoticeSeconds && rules.requiresSafeTerms && !Mutant.has(.unsafeTermsAccepted)
+      ? 1...604_800 : terms.range
   }
 
   /// As commands, the API and genesis files spell it.
@@ -100,9 +106,13 @@ public struct ParameterValue: Hashable, Sendable, WireCodable {
   }
 
   /// Why the parameter cannot have this value; nil if it can.
-  public var fault: String? {
-    let range = parameter.terms.range
-    return range.contains(value)
+  public var fault: String? { fault(outside: parameter.terms.range) }
+
+  /// Why a proposal or a new genesis cannot set it; nil if it can.
+  public func fault(under rules: ProtocolRules) -> String? { fault(outside: parameter.range(under: rules)) }
+
+  private func fault(outside range: ClosedRange<Int64>) -> String? {
+    range.contains(value)
       ? nil : "\(parameter.name) is \(value), but must be from \(range.lowerBound) to \(range.upperBound)"
   }
 
