@@ -2963,6 +2963,9 @@ components:
         noticeEnd:
           type: string
           description: "The real time at which the first of those notices ends."
+        stopLevel:
+          description: "From protocol version 4: the equity below which the house closes positions at once."
+          $ref: "#/components/schemas/Decimal"
     Order:
       type: object
       required: [id, instrument, side, price, quantity, filled, remaining, shown, volatility, state, timeInForce, goodTill, untilHeight, reduceOnly, postOnly, clientId, label]
@@ -4924,7 +4927,7 @@ components:
             $ref: "#/components/schemas/SupposedMove"
     StressReport:
       type: object
-      required: [height, stateRoot, consistency, accounts, positions, stalePrices, moves]
+      required: [height, stateRoot, consistency, accounts, positions, stalePrices, moves, protocolVersion, gaps]
       properties:
         height:
           type: integer
@@ -4945,6 +4948,34 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/StressOutcome"
+        protocolVersion:
+          type: integer
+        gaps:
+          description: "One for each underlying. Empty before protocol version 4, and without liquidation."
+          type: array
+          items:
+            $ref: "#/components/schemas/StressGap"
+    StressGap:
+      type: object
+      required: [underlying, fall, rise, exposure, allowance, beyond]
+      properties:
+        underlying:
+          type: string
+        fall:
+          description: "The sum of all accounts' debts after a fall of a third. It lags by at most 100 rounds."
+          $ref: "#/components/schemas/Decimal"
+        rise:
+          description: "The same after a rise."
+          $ref: "#/components/schemas/Decimal"
+        exposure:
+          description: "The larger of the two."
+          $ref: "#/components/schemas/Decimal"
+        allowance:
+          description: "The gap allowance in USD."
+          $ref: "#/components/schemas/Decimal"
+        beyond:
+          description: "Whether the exposure exceeds the allowance."
+          type: boolean
     StressStalePrice:
       type: object
       required: [underlying]
@@ -5003,6 +5034,7 @@ components:
         used:
           $ref: "#/components/schemas/Decimal"
     StressLayer:
+      description: "From protocol version 4, otherTraders are the winners of the price step (layer 7)."
       type: string
       enum: [ownShares, houseCapital, insurance, defaultFund, assessment, otherTraders]
     SupposedTrade:

@@ -6,7 +6,7 @@
 # It upgrades from each of `releases` in common.sh, or only from the one that --from names. --old is that release's executable, by
 # default the latest release's; without it, the release is built from the repository's history, once, and kept in .build/releases.
 # Without --new it builds this checkout. Paths are relative to the repository.
-# The nodes of a release that cannot talk to this checkout's first get the oldest release that can.
+# The nodes of a release that cannot talk to this checkout's first get each later release, up to one that can.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 from='' old='' new='' data=../shared/data/deribit-chain seconds=''
@@ -42,8 +42,11 @@ done
 
 through=()
 if [ -n "$from" ] && [[ " ${releases[*]} " != *" $from "* ]]; then
-  through=(--through "$(deploy/dev/release.sh "${releases[0]}")")
-  seconds=${seconds:-150}
+  for step in $(printf '%s\n' "${!release_commits[@]}" | sort -V | sed "0,/^$from\$/d"); do
+    through+=(--through "$(deploy/dev/release.sh "$step")")
+    [ "$step" != "${releases[0]}" ] || break
+  done
+  seconds=${seconds:-$((120 + 25 * ${#through[@]}))}
 fi
 if [ -n "$from$old" ]; then releases=("${from:-${releases[-1]}}"); fi
 if [ -z "$new" ]; then

@@ -3,18 +3,18 @@
 public import Clearing
 public import Primitives
 
-/// Layers 2 to 6 of the default waterfall, and 7 and 8 together.
+/// Layers 2 to 6 of the default waterfall, and then what traders pay: layer 7, and before version 4 also layer 8.
 public enum WaterfallLayer: String, CaseIterable, Sendable {
   case ownShares, houseCapital, insurance, defaultFund, assessment, otherTraders
 
-  public var title: String {
+  public func title(under rules: ProtocolRules) -> String {
     switch self {
     case .ownShares: "defaulters' fund shares"
     case .houseCapital: "house capital"
     case .insurance: "insurance fund"
     case .defaultFund: "default fund"
     case .assessment: "assessment of members"
-    case .otherTraders: "other traders"
+    case .otherTraders: rules.curesAtStopLevel ? "step's winners" : "other traders"
     }
   }
 }

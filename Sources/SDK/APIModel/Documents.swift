@@ -312,6 +312,8 @@ public struct MarginDocument: Codable, Sendable {
   /// Only while a margin notice runs: the maintenance margin under the new rules, and when it starts to apply.
   public var announcedMaintenance: String?
   public var noticeEnd: String?
+  /// From protocol version 4: the equity below which the house closes positions at once.
+  public var stopLevel: String?
 }
 
 /// What trades cost the account today, and the turnover that decides it: of its owner, in USD at the index.

@@ -10,7 +10,7 @@ extension MarginDocument {
       mode: view.mode.rawValue, equity: money(view.equity), initial: money(view.initial),
       maintenance: money(view.maintenance), excess: money(view.excess), outageAddOn: money(view.outageAddOn),
       announcedMaintenance: view.announcedMaintenance.map { money($0) },
-      noticeEnd: view.noticeEnd.map { ISO8601.format($0) })
+      noticeEnd: view.noticeEnd.map { ISO8601.format($0) }, stopLevel: view.stopLevel.map { money($0) })
   }
 }
 

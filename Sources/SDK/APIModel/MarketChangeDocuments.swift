@@ -29,20 +29,21 @@ extension MarketChange {
     }
   }
 
-  public var summary: String {
+  public func summary(underlyings: [UnderlyingTerms]) -> String {
     switch self {
-    case .settings: "set " + values(under: nil).map { "\($0.name) to \($0.new)" }.joined(separator: ", ")
-    case .underlying(let symbol): "add the underlying \(symbol)"
+    case .settings:
+      "set " + values(under: nil, underlyings: underlyings).map { "\($0.name) to \($0.new)" }.joined(separator: ", ")
+    case .underlying(let symbol): "add the underlying \(symbol)" + Self.size(of: UnderlyingTerms(symbol: symbol))
     case .role(let role, let key): "make \(key.hex) the \(role == .custodian ? "custodian" : "listing authority")"
     case .payment(let amount, let payee): "pay \(money(amount)) USD of earned fees to \(Self.name(of: payee))"
     }
   }
 
-  public func values(under terms: MarketTerms?) -> [ChangedValue] {
+  public func values(under terms: MarketTerms?, underlyings: [UnderlyingTerms]) -> [ChangedValue] {
     switch self {
     case .settings(let settings):
       return settings.compactMap { setting in
-        setting.parameter.map {
+        MarketParameter(code: setting.code, underlyings: underlyings).map {
           ChangedValue($0.name, old: terms?.value(of: $0).map($0.format), new: $0.format(setting.value))
         }
       }
@@ -53,6 +54,10 @@ extension MarketChange {
         ChangedValue("amount", old: nil, new: money(amount)), ChangedValue("to", old: nil, new: Self.name(of: payee)),
       ]
     }
+  }
+
+  private static func size(of terms: UnderlyingTerms) -> String {
+    terms.contractSize == 1 ? "" : " (\(terms.contractSize) \(terms.coin) per contract)"
   }
 
   private static func name(of payee: AccountID) -> String {
@@ -73,9 +78,10 @@ public struct MarketChangeDocument: Codable, Sendable {
   public let values: [ChangedValue]
   public let height: UInt64
 
-  public init(_ event: MarketChangeEvent, height: Height, terms: MarketTerms? = nil) {
+  public init(_ event: MarketChangeEvent, height: Height, underlyings: [UnderlyingTerms], terms: MarketTerms? = nil) {
     (id, state, from, self.height) = (event.id, "\(event.state)", ISO8601.format(event.from), height)
-    (kind, summary, values) = (event.change.kind, event.change.summary, event.change.values(under: terms))
+    (kind, summary) = (event.change.kind, event.change.summary(underlyings: underlyings))
+    values = event.change.values(under: terms, underlyings: underlyings)
   }
 
   /// GOV-2: those whose notice is running, the earliest first.
@@ -83,7 +89,7 @@ public struct MarketChangeDocument: Codable, Sendable {
     amendments.announced.byChange.map {
       Self(
         MarketChangeEvent($0.change, .announced, from: $0.from, change: .settings($0.settings)), height: height,
-        terms: terms)
+        underlyings: terms.underlyings, terms: terms)
     }
   }
 }
@@ -103,8 +109,8 @@ public struct MarketTermsDocument: Codable, Sendable {
   public let listingAuthority: String
   public let notices: [MarketChangeDocument]
 
-  public init(_ terms: MarketTerms, _ amendments: MarketAmendments, height: Height) {
-    parameters = MarketParameter.all.compactMap { parameter in
+  public init(_ terms: MarketTerms, _ amendments: MarketAmendments, rules: ProtocolRules, height: Height) {
+    parameters = MarketParameter.governed(under: rules, underlyings: terms.underlyings).compactMap { parameter in
       terms.value(of: parameter).map {
         Parameter(name: parameter.name, value: parameter.format($0), range: parameter.range)
       }

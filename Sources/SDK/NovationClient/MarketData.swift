@@ -64,6 +64,8 @@ public struct Account: Sendable, Hashable {
   public let initialMargin: FixedDecimal
   /// The equity below which the account is liquidated.
   public let maintenanceMargin: FixedDecimal
+  /// The equity below which the house closes positions at once. Nil before protocol version 4.
+  public let stopLevel: FixedDecimal?
   /// The block after which it was read.
   public let height: UInt64
   /// The JSON that this was read from. Give it to `OfflineVerifier` if it has a proof.
@@ -74,6 +76,7 @@ public struct Account: Sendable, Hashable {
     equity = try fields.object("margin").decimal("equity")
     initialMargin = try fields.object("margin").decimal("initial")
     maintenanceMargin = try fields.object("margin").decimal("maintenance")
+    stopLevel = fields.object("margin").has("stopLevel") ? try fields.object("margin").decimal("stopLevel") : nil
     height = try fields.number("height")
     self.document = document
   }

@@ -30,7 +30,7 @@ class LeveragedAccounts:
     def __init__(self, client: Program, validators: list[Node], keys: Path) -> None:
         self.client, self.validators, self.keys, self.node = client, validators, keys, validators[0]
         self.numbers = list(PORTFOLIOS)
-        self.prices = {"BTC": "100000"}
+        self.prices = {"BTC": "100000", "ETH": "3500"}
         self.over = threading.Event()
         self.feeder = threading.Thread(target=self.feed, daemon=True)
         self.feeder.start()
@@ -81,27 +81,30 @@ class LeveragedAccounts:
         return ["order", "place", "--instrument", instrument, *terms, "--price", price]
 
     def open(self) -> None:
-        """Builds each portfolio, and takes out all but 25 USD of what the rules allow."""
         listings = [{"instrument": name, "tick": "1", "lot": "0.001"} for held in PORTFOLIOS.values() for name in held]
         wait("the constant index", lambda: '"100000.000000"' in json.dumps(self.query("oracle")), 30, 0.5)
         self.send("authority", "submit", "-", text=json.dumps({"actions": [{"type": "list", "instruments": listings}]}))
         for number, held in PORTFOLIOS.items():
-            self.send("alice", "account", "sub", "open", number)
-            self.send("alice", "transfer", "--to", f"alice/{number}", "--amount", 400_000)
-            for instrument, contracts in held.items():
-                self.send("alice", *self.order(instrument, contracts), "--subaccount", number)
-                self.send("maker1", *self.order(instrument, -contracts))
-            account = self.query("account", f"alice/{number}")
-            spare = min(Decimal(account["margin"]["excess"]), Decimal(account["balances"]["USD"])) - 25
-            self.send("alice", "transfer", "--to", "alice", "--amount", spare, "--subaccount", number)
-            margin = self.query("account", f"alice/{number}")["margin"]
-            say(f"alice/{number} holds {held} on {margin['equity']} USD")
+            self.build(number, held)
         self.send("alice", *self.withdrawal())
+
+    def build(self, number: int, held: dict[str, int]) -> None:
+        """Builds a portfolio, and takes out all but 25 USD of what the rules allow."""
+        self.send("alice", "account", "sub", "open", number)
+        self.send("alice", "transfer", "--to", f"alice/{number}", "--amount", 400_000)
+        for instrument, contracts in held.items():
+            self.send("alice", *self.order(instrument, contracts), "--subaccount", number)
+            self.send("maker1", *self.order(instrument, -contracts))
+        account = self.query("account", f"alice/{number}")
+        spare = min(Decimal(account["margin"]["excess"]), Decimal(account["balances"]["USD"])) - 25
+        self.send("alice", "transfer", "--to", "alice", "--amount", spare, "--subaccount", number)
+        margin = self.query("account", f"alice/{number}")["margin"]
+        say(f"alice/{number} holds {held} on {margin['equity']} USD")
 
     def withdrawal(self) -> list[object]:
         return ["withdraw", "--amount", 1, "--destination", "a test", "--subaccount", 1]
 
-    def check_kept(self, check: Callable[[object, str], None]) -> None:
+    def check_kept(self, check: Callable[[object, str], None], earlier_calls: int) -> None:
         """Call it after the upgrade. It first waits for more rounds than a liquidation needs to begin."""
 
         def price_round() -> int:
@@ -110,8 +113,8 @@ class LeveragedAccounts:
         first = price_round()
         say("waiting for ten rounds of prices after the upgrade")
         wait("ten more rounds", lambda: price_round() >= first + 10, 60, 1)
-        status = self.node.status()
-        check(status["totals"]["marginCalls"] == 0, f"there were {status['totals']['marginCalls']} margin calls")
+        calls = self.node.status()["totals"]["marginCalls"] - earlier_calls
+        check(calls == 0, f"there were {calls} new margin calls")
         for number, held in PORTFOLIOS.items():
             account = self.query("account", f"alice/{number}")
             kept = {position["instrument"]: float(position["quantity"]) for position in account["positions"]}

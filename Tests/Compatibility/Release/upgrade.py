@@ -22,18 +22,23 @@ from clients import Clients
 from governance import Quorum
 from journal import append_to_lane
 from leverage import CLOCK_START, MARGIN_FLOOR_VERSION, LeveragedAccounts
+from liquidation import GOVERNANCE_VERSION, OpenLiquidation
 from network import Failure, Key, Node, Program, Receipt, digest, free_port, require, say, wait
 from tap import Tap
 
 GAP_LIMIT = 2.0
 PARAMETER = ("rekeySeconds", 900)
-# A validator's action that each protocol version is the first to decode.
+# A validator's action that each protocol version is the first to accept.
 FIRST_ACTIONS = {
     # proposeChange, parameter, epochSeconds, its value.
     2: struct.pack("<BBHq", 20, 6, 1, 45),
     # The same for marginNoticeSeconds.
     3: struct.pack("<BBHq", 20, 6, 40, 3600),
+    # proposeChange, market, settings, one of them, the first underlying's gap allowance, a number, its value.
+    4: struct.pack("<BBBIBBq", 20, 7, 0, 1, 128, 0, 10**14),
 }
+# Those that the version before can decode, with the code of their refusal. The others are malformed.
+EARLY_REFUSALS = {4: "badTerms"}
 # Market seconds that the generated tape lasts.
 TAPE_SECONDS = 68 * 3600
 
@@ -155,10 +160,13 @@ class Upgrade:
             append_to_lane(node.home / "ledger" / "journal", self.chain, owner, lane, smuggled)
         self.restart(node, program)
 
-    def replace_all(self) -> None:
-        if self.options.through:
+    def install_intermediate_releases(self) -> None:
+        for path in self.options.through:
             for node in self.nodes:
-                self.replace(node, Program(self.options.through, self.scratch))
+                self.replace(node, Program(path, self.scratch))
+
+    def replace_all(self) -> None:
+        self.install_intermediate_releases()
         former = self.nodes[0].status()["newestProtocolVersion"]
         self.replace(self.validators[0], self.new)
         versions = f"versions {former} and {self.newest}"
@@ -178,11 +186,15 @@ class Upgrade:
         """An action of the next version is offered to both kinds of node, and gets into a block."""
         early = self.first_action(replaced, version)
         self.replace(replaced, self.new, smuggled=early)
+        code = EARLY_REFUSALS.get(version, "malformed") if version == self.released + 1 else "malformed"
         for number, kind in [(0, "a new"), (3, "a released")]:
             status, answer = self.validators[number].submit(self.first_action(self.validators[number], version))
             reason = answer.get("error", {}).get("message", "")
-            explained = number != 0 or f"version {version}" in reason
-            self.check(status in (400, 409) and explained, f"{kind} node refuses the early action: {reason}")
+            if code == "malformed":
+                refused = status in (400, 409) and (number != 0 or f"version {self.released}" in reason)
+            else:
+                refused = answer.get("error", {}).get("code") == code
+            self.check(refused, f"{kind} node refuses the early action: {reason}")
         path = f"/v1/transactions/{digest(early).hex()}"
 
         def receipt(node: Node) -> Any:
@@ -192,7 +204,7 @@ class Upgrade:
         height = min(outcomes)[0]
         roots = {node.root(height) for node in self.nodes}
         self.check(
-            outcomes == {(height, "rejected", "malformed")} and len(roots) == 1,
+            outcomes == {(height, "rejected", code)} and len(roots) == 1,
             f"in block {height} two new and three released nodes treat the early action alike: {outcomes}",
         )
 
@@ -396,11 +408,17 @@ class Upgrade:
         clients = self.start_clients()
         try:
             accounts.open()
+            liquidation = OpenLiquidation(accounts, self.check) if self.released >= GOVERNANCE_VERSION else None
+            if liquidation:
+                liquidation.begin()
+            self.install_intermediate_releases()
             for node in self.nodes:
                 self.replace(node, self.new)
             for version in range(self.released + 1, self.newest + 1):
                 self.activate(version)
-            accounts.check_kept(self.check)
+            accounts.check_kept(self.check, earlier_calls=1 if liquidation else 0)
+            if liquidation:
+                liquidation.finish()
             if self.released < MARGIN_FLOOR_VERSION:
                 accounts.check_notice(self.check)
             Quorum(self.new, accounts, self.check).govern()
@@ -413,7 +431,7 @@ class Upgrade:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--old", type=Path, required=True, help="the released executable")
-    parser.add_argument("--through", type=Path, help="a release to install first, if --old cannot talk to --new")
+    parser.add_argument("--through", type=Path, action="append", default=[], help="a release to install on the way")
     parser.add_argument("--new", type=Path, required=True, help="the executable to upgrade to")
     parser.add_argument("--verifier", type=Path, required=True, help="the release's docs/examples/verify.py")
     parser.add_argument("--data", type=Path, required=True, help="option chains; the generated tape if it is absent")
@@ -423,8 +441,8 @@ def main() -> None:
         parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
     failed = []
-    # The leveraged accounts need a release that the new executable can replace directly.
-    for run in [Upgrade.run_replay] if options.through else [Upgrade.run_leveraged, Upgrade.run_replay]:
+    # The leveraged accounts need 0.2.0 or later.
+    for run in [Upgrade.run_replay] if len(options.through) > 1 else [Upgrade.run_leveraged, Upgrade.run_replay]:
         scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
         upgrade = Upgrade(options, scratch)
         try:

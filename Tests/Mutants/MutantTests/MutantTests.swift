@@ -162,6 +162,8 @@ extension Mutant {
       .market
     case .noticeSkipped, .formerRoleKeyAccepted, .payoutIgnoresCover, .keyOutlivesExpiry: .governedMarket
     case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
+    case .confidenceAfterRounding: .script(doubtFromRounding)
+    case .unsafeTermsAccepted: .script(unsafeMaintenance)
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)
     case .floorIgnoresDecay, .floorIgnoresOrders: .margin(.initial)

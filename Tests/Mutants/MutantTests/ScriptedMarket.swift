@@ -75,6 +75,14 @@ final class ScriptedMarket {
     applyBlock(Self.validators.map { input($0, [.observe(observation)]) })
   }
 
+  /// Completes a round of the index alone, one second later.
+  func publishIndex(_ price: Price) {
+    time += Duration64.second
+    let observation = Observation(
+      round: house.round(at: time), prices: [IndexQuote(underlying: 0, price: price)], surfaces: [])
+    applyBlock(Self.validators.map { input($0, [.observe(observation)]) })
+  }
+
   /// No block for this long, then two, of which the second has prices.
   func halt(for span: Timestamp, index: Int64 = 100_000) {
     time += span

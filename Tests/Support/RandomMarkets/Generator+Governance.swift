@@ -69,6 +69,9 @@ extension Generator {
     case 3...5:
       let payees = [AccountID(pick(cast.traders)), AccountID(pick(cast.traders)), pick(SystemAccount.allCases).id]
       return .payment(perhaps(model.state.cash(SystemAccount.fees.id) / between(1, 4)), to: pick(payees))
+    case 6 where model.protocolRules.boundsGapLosses:
+      let value = pick([MarketParameter.funds, -2, 0, between(1, 20_000_000) * 1_000_000])
+      return .settings([MarketSetting(code: UInt8(between(128, 130)), value: .number(value))])
     default: return .settings((0..<between(1, 3)).map { _ in setting(pick(Self.parameters), model) })
     }
   }

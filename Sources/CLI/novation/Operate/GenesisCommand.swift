@@ -33,9 +33,11 @@ struct GenesisCommand: ParsableCommand {
     @Option(help: "Time of the genesis block, such as 2026-03-02T08:00Z. (default: now)") var time: TimeArgument?
     @Option(help: "Market time at genesis; test networks only.") var clockStart: TimeArgument?
     @Option(help: "Market seconds per real second; test networks only.") var clockRate: Int64?
-    @Option(name: .customLong("underlying"), help: "Symbol of an underlying; repeat for more.") var underlyings:
-      [String] =
-        ["BTC", "ETH"]
+    @Option(
+      name: .customLong("underlying"),
+      help: "Symbol of an underlying, such as SOL, or SHIB1M for a million coins per contract; repeat for more.")
+    var underlyings: [String] =
+      ["BTC", "ETH"]
     @Option(help: "Who credits deposits: a public key, or a name in the keystore.") var custodian: String
     @Option(help: "Who lists instruments: a public key, or a name in the keystore.") var listingAuthority: String
     @Option(

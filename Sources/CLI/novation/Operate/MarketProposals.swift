@@ -19,6 +19,7 @@ extension ValidatorCommand.Propose {
           novation validator propose parameter epochSeconds 60 --key identity.key
           novation validator propose parameter fees.takerPpm 500 fees.makerPpm 200 --key identity.key
           novation validator propose parameter risk.priceRangePpm 25% --key identity.key --dry-run
+          novation validator propose parameter risk.gapAllowance.BTC 500k --key identity.key
         """)
     @Argument(help: "The parameter's name, such as epochSeconds or risk.priceRangePpm.") var name: String
     @Argument(help: "Its new value: a whole number in its own unit, or a value such as 10m, 2% or 0.01usd.")
@@ -49,31 +50,47 @@ extension ValidatorCommand.Propose {
         if let fault = new.fault { throw CommandFailure(.failed, fault, hint: "nothing was sent") }
         change = .parameter(new)
       } else {
-        guard pairs.count <= MarketParameter.all.count else {
+        guard pairs.count <= MarketParameter.all.count + Limits.maxUnderlyings else {
           throw CommandFailure(.failed, "a parameter is named twice", hint: "nothing was sent")
         }
-        change = .market(.settings(try pairs.map(Self.setting)))
+        let known = try await marketParameters()
+        change = .market(.settings(try pairs.map { try Self.setting($0, $1, among: known) }))
       }
       try await options.propose(change, try await options.validators())
+    }
+
+    /// Only a gap allowance needs the node, which knows the underlyings.
+    private func marketParameters() async throws -> [MarketParameter] {
+      guard pairs.contains(where: { $0.name.lowercased().contains("allowance") }) else { return MarketParameter.all }
+      let api = options.signing.submit.socket.api
+      let status = try await api.read(RequestPath("status"), timeout: options.signing.duration)
+      let rules = ProtocolRules(version: ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
+      guard rules.boundsGapLosses else {
+        throw CommandFailure(
+          .failed, "gap allowances need protocol version 4, but the network runs version \(rules.version)",
+          hint: "nothing was sent")
+      }
+      let terms = try await NetworkTerms.load(from: api, timeout: options.signing.duration)
+      return MarketParameter.governed(under: rules, underlyings: terms.underlyings)
     }
 
     private static func network(_ name: String) -> Governance.Parameter? {
       TypedName.match(name, in: Governance.Parameter.allCases.map(\.name)).flatMap { Governance.Parameter(name: $0) }
     }
 
-    private static func market(_ name: String) -> MarketParameter? {
-      TypedName.match(name, in: MarketParameter.all.map(\.name)).flatMap { MarketParameter(name: $0) }
+    private static func market(_ name: String, among all: [MarketParameter] = MarketParameter.all) -> MarketParameter? {
+      TypedName.match(name, in: all.map(\.name)).flatMap { match in all.first { $0.name == match } }
     }
 
     private static func typed<Value>(_ name: String, _ read: () throws -> Value) throws -> Value {
       do { return try read() } catch { throw ValidationError("\(name) \(error).") }
     }
 
-    private static func setting(_ name: String, _ text: String) throws -> MarketSetting {
-      if let parameter = market(name) { return MarketSetting(parameter, try parameter.value(typed: text)) }
-      let all = MarketParameter.all
-      let similar = all.filter { name.hasPrefix($0.section.rawValue + ".") || $0.name.hasSuffix("." + name) }.map(
-        \.name)
+    private static func setting(_ name: String, _ text: String, among all: [MarketParameter]) throws -> MarketSetting {
+      if let parameter = market(name, among: all) {
+        return MarketSetting(parameter, try typed(parameter.name) { try parameter.value(typed: text) })
+      }
+      let similar = all.map(\.name).filter { name.hasPrefix($0.prefix { $0 != "." } + ".") || $0.hasSuffix("." + name) }
       let hint =
         if ["liquidation.insurance", "liquidation.houseCapital"].contains(name) {
           "it is a starting balance; pay into the fund with `novation fund insurance` or `novation fund house-capital`"
@@ -91,7 +108,8 @@ extension ValidatorCommand.Propose {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "underlying", abstract: "Add an underlying.",
       discussion: "It trades once the validators' feeders supply its prices and the listing authority lists it.")
-    @Argument(help: "Its symbol, such as SOL.") var symbol: String
+    @Argument(help: "Its symbol, such as SOL. An ending of 1K, 1M or 1B is the coins per contract, as in SHIB1M.")
+    var symbol: String
     @OptionGroup var options: ProposalOptions
 
     func validate() throws {
@@ -161,6 +179,12 @@ extension MarketParameter {
     let items = text.split(separator: ",").map { String($0.drop { $0 == " " }) }
     switch kind {
     case .number(_, _, .money): return .number(try TypedDecimal.money(text))
+    case .number(_, _, .allowance):
+      if text.lowercased() == "funds" { return .number(Self.funds) }
+      guard let amount = try? TypedDecimal.money(text), amount >= 0 else {
+        throw TypedValueError(text, "is not \(range) USD")
+      }
+      return .number(amount)
     case .number(_, _, .contracts): return .number(try TypedDecimal.quantity(text))
     case .number(_, _, .flag):
       guard let place = ["false", "true", "0", "1"].firstIndex(of: text.lowercased()) else {

@@ -101,6 +101,9 @@ extension QueryCommand {
 }
 
 enum MarginReport {
+  /// Nil before protocol version 4.
+  static func stopLevel(_ margin: JSONValue?) -> String? { margin?["stopLevel"]?.string.map { HumanText.decimal($0) } }
+
   /// Nil unless a margin notice is running.
   static func notice(_ margin: JSONValue?) -> String? {
     guard let margin, let amount = margin["announcedMaintenance"]?.string else { return nil }
@@ -115,6 +118,7 @@ enum MarginReport {
       for name in ["equity", "initial", "maintenance", "excess"] {
         facts.add(name, HumanText.decimal(answer["before"]?.text(name) ?? ""))
       }
+      facts.add("stop level", stopLevel(answer["before"]))
       OutageAddOnView.add(answer["before"], to: &facts)
       facts.add("margin notice", notice(answer["before"]))
       return facts.render(style: style)
@@ -136,6 +140,8 @@ enum MarginReport {
       ])
     }
     let margins: [JSONValue?] = [answer["before"], answer["after"]]
+    let levels = margins.compactMap(stopLevel)
+    if levels.count == margins.count { table.add((["stop level"] + levels).map { TextTable.Cell($0) }) }
     if margins.contains(where: OutageAddOnView.isCharged) {
       table.add((["outage add-on"] + margins.map(OutageAddOnView.addOn)).map { TextTable.Cell($0) })
       table.add((["available"] + margins.map(OutageAddOnView.available)).map { TextTable.Cell($0) })

@@ -38,6 +38,7 @@ enum AccountView {
     if let margin = account["margin"] {
       facts.add("margin mode", margin["mode"]?.string)
       for name in ["equity", "initial", "maintenance"] { facts.add(name, money(margin, name)) }
+      facts.add("stop level", MarginReport.stopLevel(margin))
       let excess = HumanText.decimal(margin.text("excess"))
       facts.add("excess", TextTable.Cell(excess, excess.hasPrefix("-") ? .red : nil))
       OutageAddOnView.add(margin, to: &facts)

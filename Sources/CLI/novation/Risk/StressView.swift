@@ -1,4 +1,4 @@
-// A stress test for people: the moves, the owners who owe most, and the waterfall in the worst move.
+// A stress test for people: the moves, the owners who owe most, the waterfall in the worst move, and the gap allowances.
 
 import Platform
 import Primitives
@@ -6,18 +6,24 @@ import Stress
 
 enum StressView {
   static func render(_ report: JSONValue, top: Int, _ style: Style) -> String {
+    let rules = ProtocolRules(version: ProtocolVersion(clamping: report["protocolVersion"]?.integer ?? 1))
     let moves = report["moves"]?.array ?? []
     var table = TextTable([.init("move"), .init("uncovered", .right), .init("accounts", .right), .init("reaches")])
     for move in moves {
-      table.add([.init(move.text("name")), usd(move["uncovered"]), count(move["accounts"]), layer(move["reaches"])])
+      table.add([
+        .init(move.text("name")), usd(move["uncovered"]), count(move["accounts"]), layer(move["reaches"], rules),
+      ])
     }
     var text = table.render(style: style) + "\n"
     if let worst = moves.max(by: { loss($0) < loss($1) }), loss(worst) > 0 {
       text += owners(in: moves, top: top).render(style: style)
       text += "\nWaterfall in the worst move (\(printable(worst.text("name")))):\n"
-      text += waterfall(of: worst).render(style: style) + "\n"
+      text += waterfall(of: worst, rules).render(style: style) + "\n"
     } else {
       text += "Every account covers its loss in every move.\n"
+    }
+    if let entries = report["gaps"]?.array, !entries.isEmpty {
+      text += "Debts after a move of a third:\n" + gaps(entries).render(style: style) + "\n"
     }
     for stale in report["stalePrices"]?.array ?? [] {
       let age = stale["ageMilliseconds"]?.integer?.multiplied(by: Duration64.millisecond)
@@ -42,10 +48,20 @@ enum StressView {
     return table
   }
 
-  private static func waterfall(of move: JSONValue) -> TextTable {
+  private static func waterfall(of move: JSONValue, _ rules: ProtocolRules) -> TextTable {
     var table = TextTable([.init("layer"), .init("available", .right), .init("used", .right)])
     for draw in move["waterfall"]?.array ?? [] {
-      table.add([layer(draw["layer"]), usd(draw["available"]), usd(draw["used"])])
+      table.add([layer(draw["layer"], rules), usd(draw["available"]), usd(draw["used"])])
+    }
+    return table
+  }
+
+  private static func gaps(_ entries: [JSONValue]) -> TextTable {
+    let amounts = ["fall", "rise", "exposure", "allowance"]
+    var table = TextTable([.init("underlying")] + amounts.map { .init($0, .right) } + [.init("state")])
+    for entry in entries {
+      let state: TextTable.Cell = entry["beyond"]?.bool == true ? .init("beyond", .yellow) : .init("within")
+      table.add([.init(entry.text("underlying"))] + amounts.map { usd(entry[$0]) } + [state])
     }
     return table
   }
@@ -60,7 +76,7 @@ enum StressView {
 
   private static func count(_ value: JSONValue?) -> TextTable.Cell { .init(HumanText.count(value?.integer ?? 0)) }
 
-  private static func layer(_ value: JSONValue?) -> TextTable.Cell {
-    .init(value?.string.map { WaterfallLayer(rawValue: $0)?.title ?? $0 } ?? "-")
+  private static func layer(_ value: JSONValue?, _ rules: ProtocolRules) -> TextTable.Cell {
+    .init(value?.string.map { WaterfallLayer(rawValue: $0)?.title(under: rules) ?? $0 } ?? "-")
   }
 }

@@ -8,7 +8,7 @@ import Sodium
 final class Governors {
   /// Margins stay within what the traders of a run can afford, and bands wide enough for its trades at the mark.
   private static let choices: [(name: String, values: [Int64])] = [
-    ("risk.priceRangePpm", [150_000, 180_000, 200_000]), ("risk.priceRangeMostPpm", [0, 400_000]),
+    ("risk.priceRangePpm", [160_000, 180_000, 200_000]), ("risk.priceRangeMostPpm", [0, 400_000]),
     ("risk.maintenancePpm", [700_000, 900_000]), ("risk.shortOptionPpm", [2_000, 8_000]),
     ("risk.deltaPpm", [5_000, 12_000]), ("risk.haircutPpm", [0, 50_000]), ("risk.skewPpm", [100_000, 300_000]),
     ("fees.takerPpm", [50, 300, 600]), ("fees.makerPpm", [0, 100, 400]), ("trading.bandOfIndexPpm", [0, 100_000]),

@@ -29,7 +29,7 @@ public struct LiquidationLog: Sendable {
   private static let stages: [String] = ["book", "auction", "backstop", "insolvent", "tearUp", "debt"]
   private static let layers: [Int: String] = [
     2: "own default fund share", 3: "house capital", 4: "insurance fund", 5: "default fund", 6: "assessment",
-    7: "tear-up", 8: "gains haircut",
+    7: "winning traders", 8: "gains haircut",
   ]
 
   public private(set) var liquidations: [ReplayReport.Liquidation] = []

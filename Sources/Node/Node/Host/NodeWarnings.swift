@@ -37,6 +37,9 @@ public enum NodeWarnings {
           quorum: replica.committee.quorum)
       },
     ]
+    warnings += replica.clearing.unsafeValues.map {
+      "unsafe parameter: \($0); see `novation validator propose parameter`"
+    }
     for name in Quarantine.contents(of: home + "/ledger") {
       warnings.append("\(home)/ledger/\(name) is a quarantined damaged ledger: run `novation doctor`")
     }
@@ -53,9 +56,13 @@ public enum NodeWarnings {
 
   /// Only test networks may stay on rules that let traders take the house's money.
   public static func unsafeRules(_ rules: ProtocolRules, network: String) -> String? {
-    guard network != "test", !rules.marginsBetweenScenarios else { return nil }
-    return "this network should upgrade to protocol version 3: under version \(rules.version), margin misses losses "
-      + "between scenarios, and a defaulter can collect the insurance fund (see docs/upgrades.md)"
+    guard network != "test", !rules.hasOneSolvencyCheck else { return nil }
+    let reason =
+      rules.marginsBetweenScenarios
+      ? "a trader can evade margin, and a gap in one underlying is charged to the traders of others"
+      : "margin misses losses between scenarios, and a defaulter can collect the insurance fund"
+    return
+      "this network should upgrade to protocol version 4: under version \(rules.version), \(reason) (see docs/upgrades.md)"
   }
 
   /// Only test networks may run on an unoptimised executable.

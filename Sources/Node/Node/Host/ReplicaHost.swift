@@ -553,7 +553,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     log.notice(
       text,
       metadata: [
-        "change": "\(event.id)", "from": "\(ISO8601.format(event.from))", "summary": "\(event.change.summary)",
+        "change": "\(event.id)", "from": "\(ISO8601.format(event.from))",
+        "summary": "\(event.change.summary(underlyings: underlyings.all))",
       ])
   }
 

@@ -53,9 +53,7 @@ public struct FeedJudge: Sendable {
       throw .init(.stale, "older than the previous observation of this feed")
     }
     defer { states[quote.feed] = state }
-    guard Self.isPossible(quote) else {
-      throw .init(.wild, "out of range: prices must be from 0.001 to 1,000,000 and volatilities from 0.01 to 20")
-    }
+    if let fault = Self.rangeFault(quote.price, quote.volatilities) { throw .init(.wild, fault) }
     let known = Self.reference(state.last, reference, now: now)
     if let known, !Self.isNear(quote, known, Self.jumpMax, Self.volatilityJumpMax), !Self.confirms(quote, &state) {
       throw .init(
@@ -91,9 +89,14 @@ public struct FeedJudge: Sendable {
   }
 
   /// The bounds of the engine, which refuses the whole observation beyond them.
-  private static func isPossible(_ quote: TimedQuote) -> Bool {
-    (Limits.pricePerLot...Limits.maxPrice).contains(quote.price)
-      && quote.volatilities.allSatisfy { (10_000...20_000_000).contains($0) }
+  static func rangeFault(_ price: Price, _ volatilities: [Int64] = []) -> String? {
+    if (Limits.pricePerLot...Limits.maxPrice).contains(price),
+      volatilities.allSatisfy({ (10_000...20_000_000).contains($0) })
+    {
+      return nil
+    }
+    return "out of range: prices must be from 0.001 to 1,000,000 and volatilities from 0.01 to 20"
+      + (price < Limits.pricePerLot ? "; a cheaper coin needs an underlying with a contract size, such as SHIB1M" : "")
   }
 
   private static func isNear(_ quote: TimedQuote, _ known: Known, _ share: Int64, _ points: Int64) -> Bool {

@@ -43,13 +43,13 @@ public enum ObservationLine {
     guard bytes.count <= bytesMax else { throw malformed("the line is longer than \(bytesMax) bytes") }
     let line: Fields = try Fields(bytes)
     guard let symbol = line["underlying"]?.string else { throw malformed("underlying is missing or not a string") }
-    guard let underlying = try? InstrumentName.resolve(underlying: symbol, underlyings: underlyings) else {
+    guard let subject = PriceSubject(symbol, underlyings: underlyings) else {
       throw .init(.unlisted, "underlying \"\(printable(String(symbol.prefix(16))))\" is not listed")
     }
     guard let time = line["time"].flatMap(instant) else {
       throw malformed("time is missing, or neither ISO 8601 nor a number of seconds or milliseconds since 1970")
     }
-    guard surfaceKeys.allSatisfy({ line[$0] == nil }) else { return try surface(line, underlying, time) }
+    guard surfaceKeys.allSatisfy({ line[$0] == nil }) else { return try surface(line, subject, time) }
     // Other keys are the feeder's own, but a forward must not pass for the index because of a misspelling.
     for key in line.members.keys.sorted() where line[key] != nil {
       let isList: Bool = line[key]?.array != nil
@@ -57,7 +57,9 @@ public enum ObservationLine {
         throw malformed("unknown key \"\(printable(String(key.prefix(40))))\"; did you mean \(meant)?")
       }
     }
-    return TimedQuote(feed: FeedKey(underlying), price: try price(line, "price"), volatilities: [], time: time)
+    return TimedQuote(
+      feed: FeedKey(subject.underlying), price: try positive(line["price"], "price", parse: subject.price),
+      volatilities: [], time: time)
   }
 
   private static let surfaceKeys: [String] = ["expiry", "forward", "volatilities"]
@@ -82,7 +84,7 @@ public enum ObservationLine {
   }
 
   private static func surface(
-    _ line: Fields, _ underlying: UnderlyingID, _ time: Timestamp
+    _ line: Fields, _ subject: PriceSubject, _ time: Timestamp
   ) throws(ObservationRefusal) -> TimedQuote {
     guard let expiry = line["expiry"].flatMap(expiry), expiry > 0 else {
       throw malformed("expiry is missing or not ISO 8601")
@@ -91,16 +93,12 @@ public enum ObservationLine {
       throw malformed("volatilities must be a list of \(SurfaceQuote.pillars.count) numbers")
     }
     return TimedQuote(
-      feed: FeedKey(underlying, expiry), price: try price(line, "forward"), volatilities: try volatilities(list),
+      feed: FeedKey(subject.underlying, expiry), price: try positive(line["forward"], "forward", parse: subject.price),
+      volatilities: try volatilities(list),
       time: time)
   }
 
   private static func malformed(_ message: String) -> ObservationRefusal { .init(.malformed, message) }
-
-  private static func price(_ line: Fields, _ name: String) throws(ObservationRefusal) -> Price {
-    try positive(line[name], name) { (text) throws(TypedValueError) in try TypedDecimal.money(text, rounding: .nearest)
-    }
-  }
 
   /// Fractions, or strings with a percent sign. One wing may well exceed 500 %, but if most of a surface does, its feeder
   /// has left the sign out.
@@ -132,7 +130,9 @@ public enum ObservationLine {
     } catch {
       throw malformed("\(name) \(error)")
     }
-    guard parsed > 0 else { throw malformed("\(name) \"\(printable(String(text.prefix(40))))\" is not positive") }
+    guard parsed > 0 else {
+      throw malformed("\(name) \"\(printable(String(text.prefix(40))))\" is not positive at six decimals")
+    }
     return parsed
   }
 

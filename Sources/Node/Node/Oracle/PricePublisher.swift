@@ -156,7 +156,7 @@ public final class PricePublisher: @unchecked Sendable {
   /// Publishes these prices from the next round on, in place of what was published before.
   public func use(_ document: ObservationDocument) async throws {
     let prices = try document.prices.map { entry in
-      IndexQuote(underlying: try underlying(entry.underlying), price: try decimal(entry.price, "price"))
+      try quote(entry.price, "price", of: entry.underlying)
     }
     let surfaces = try document.surfaces.map { entry in
       guard let expiry = ISO8601.parse(entry.expiry) else {
@@ -166,9 +166,10 @@ public final class PricePublisher: @unchecked Sendable {
         throw ObservationFault(
           description: "a surface needs \(SurfaceQuote.pillars.count) volatilities, found \(entry.volatilities.count)")
       }
+      let volatilities = try entry.volatilities.map { try decimal($0, "volatility") }
+      let forward = try quote(entry.forward, "forward", of: entry.underlying, volatilities)
       return SurfaceQuote(
-        underlying: try underlying(entry.underlying), expiry: expiry, forward: try decimal(entry.forward, "forward"),
-        volatilities: try entry.volatilities.map { try decimal($0, "volatility") })
+        underlying: forward.underlying, expiry: expiry, forward: forward.price, volatilities: volatilities)
     }
     guard surfaces.count <= Limits.maxSurfacesPerObservation, prices.count <= Limits.maxUnderlyings else {
       throw ObservationFault(
@@ -178,16 +179,26 @@ public final class PricePublisher: @unchecked Sendable {
     try await host.loop.submit { [self] in given = (prices, surfaces) }.get()
   }
 
-  private func underlying(_ symbol: String) throws -> UnderlyingID {
-    guard let id = try? InstrumentName.resolve(underlying: symbol, underlyings: host.underlyings.all) else {
+  private func quote(_ text: String, _ what: String, of symbol: String, _ volatilities: [Int64] = []) throws
+    -> IndexQuote
+  {
+    guard let subject = PriceSubject(symbol, underlyings: host.underlyings.all) else {
       throw ObservationFault(description: "underlying \"\(symbol.prefix(16))\" is not listed")
     }
-    return id
+    guard let price = try? subject.price(text), price > 0 else { throw Self.notPositive(text, what) }
+    if let fault = FeedJudge.rangeFault(price, volatilities) {
+      throw ObservationFault(description: "\(symbol.prefix(16)): \(fault)")
+    }
+    return IndexQuote(underlying: subject.underlying, price: price)
+  }
+
+  private static func notPositive(_ text: String, _ what: String) -> ObservationFault {
+    ObservationFault(description: "\(what) \"\(text.prefix(40))\" is not a positive decimal number at six decimals")
   }
 
   private func decimal(_ text: String, _ what: String) throws -> Int64 {
     guard let value = try? TypedDecimal.parse(text, scale: Decimal.moneyScale, rounding: .nearest), value > 0 else {
-      throw ObservationFault(description: "\(what) \"\(text.prefix(40))\" is not a positive decimal number")
+      throw Self.notPositive(text, what)
     }
     return value
   }

@@ -51,12 +51,13 @@ public struct SyntheticMarket: Sendable {
     self.underlyings = underlyings
   }
 
-  /// With a market around 100 USD for each further underlying of a network.
+  /// With a market around 100 USD for each further underlying of a network, and none that the network lacks.
   func covering(_ all: [UnderlyingTerms]) -> SyntheticMarket {
     let further = all.dropFirst(underlyings.count).map {
       SyntheticUnderlying(symbol: $0.symbol, start: 100, volatility: 0.8)
     }
-    return SyntheticMarket(seed: seed, start: start, crash: crash, underlyings: underlyings + further)
+    return SyntheticMarket(
+      seed: seed, start: start, crash: crash, underlyings: Array(underlyings.prefix(all.count)) + further)
   }
 
   /// Index in USD at a market time. The walk is a sum of sine waves with seeded phases: any moment costs the same, and

@@ -41,10 +41,10 @@ extension APIServer {
       try await read(try ReadOptions(request)) { replica, point in
         let stored = Parameter.allCases.compactMap { parameter in
           replica.clearing.parameterRecord(parameter).map { record in
-            let terms = parameter.terms
+            let range = parameter.range(under: replica.clearing.rules)
             return ParametersDocument.Parameter(
-              name: parameter.name, value: record.value, minimum: terms.range.lowerBound,
-              maximum: terms.range.upperBound, since: record.since, summary: terms.summary)
+              name: parameter.name, value: record.value, minimum: range.lowerBound,
+              maximum: range.upperBound, since: record.since, summary: parameter.terms.summary)
           }
         }
         let activations = replica.clearing.activations.map {
@@ -52,7 +52,8 @@ extension APIServer {
         }
         return ParametersDocument(
           protocolVersion: replica.clearing.protocolVersion, parameters: stored, activations: activations,
-          market: MarketTermsDocument(replica.clearing.terms, replica.clearing.amendments, height: point.height),
+          market: MarketTermsDocument(
+            replica.clearing.terms, replica.clearing.amendments, rules: replica.clearing.rules, height: point.height),
           height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
       })
   }

@@ -61,7 +61,10 @@ extension APIServer {
 
   /// A receipt has only the code; this names the value and its range.
   private static func unfit(_ change: ValidatorChange?, _ replica: Replica) -> (code: String, message: String)? {
-    change?.market.flatMap { replica.clearing.refusal(of: $0) }.map { ($0.code.name, $0.reason) }
+    if case .parameter(let new) = change {
+      return new.fault(under: replica.clearing.rules).map { (RejectionCode.badTerms.name, $0) }
+    }
+    return change?.market.flatMap { replica.clearing.refusal(of: $0) }.map { ($0.code.name, $0.reason) }
   }
 
   /// VER-2

@@ -55,7 +55,11 @@ struct ChangeDescription {
         "parameter", "set \(new.parameter.name) to \(new.value)",
         [ChangedValue(new.parameter.name, old: parameters[new.parameter].map { String($0) }, new: String(new.value))]
       )
-    case .market(let change): return (change.kind, change.summary, change.values(under: terms))
+    case .market(let change):
+      return (
+        change.kind, change.summary(underlyings: terms.underlyings),
+        change.values(under: terms, underlyings: terms.underlyings)
+      )
     }
   }
 

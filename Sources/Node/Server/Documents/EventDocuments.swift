@@ -180,7 +180,7 @@ struct EventDocuments {
         nextAddOnPpm: next, nextAt: ISO8601.format(time), height: height)
       append(sequence, "outageAddOn", SystemAccount.external.id) { $0.outageAddOn = change }
     case .marketChange(let event):
-      let document = MarketChangeDocument(event, height: height)
+      let document = MarketChangeDocument(event, height: height, underlyings: underlyings)
       append(sequence, "marketChange", SystemAccount.external.id) {
         ($0.detail, $0.marketChange) = (document.state, document)
       }

@@ -217,7 +217,7 @@ struct StreamEvents: Sendable {
           underlying: name(underlying), addOnPpm: rate, nextAddOnPpm: next, nextAt: ISO8601.format(time),
           height: height), to: &list)
     case .marketChange(let event) where wanted.has("governance") || wanted.has("margin") && event.change.concernsMargin:
-      add("marketChange", id, MarketChangeDocument(event, height: height), to: &list)
+      add("marketChange", id, MarketChangeDocument(event, height: height, underlyings: underlyings), to: &list)
     case .interchain(let event) where wanted.has("interchain") && (wanted.party ?? event.account) == event.account:
       add("\(event.kind)", id, InterchainEventDocument(event, height: height), to: &list)
     case .privateBook(let event) where wanted.has("private") && (wanted.party ?? event.account) == event.account:

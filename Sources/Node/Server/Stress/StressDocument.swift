@@ -12,7 +12,36 @@ struct StressReport: Sendable {
     var ageMilliseconds: Int64?
   }
 
+  /// What the replica's loop copies.
+  struct Input: Sendable {
+    let house: HouseSnapshot
+    let rules: ProtocolRules
+    let gaps: [GapView]
+
+    init(_ clearing: ClearingHouse) {
+      (house, rules, gaps) = (HouseSnapshot(clearing), clearing.rules, clearing.gapExposures())
+    }
+  }
+
+  /// GAP-1: the debts that a move of a third would leave in one underlying.
+  struct Gap: Encodable, Sendable {
+    let underlying: String
+    let fall: String
+    let rise: String
+    let exposure: String
+    let allowance: String
+    let beyond: Bool
+
+    init(_ view: GapView, of symbol: String) {
+      let worst = max(view.fall, view.rise)
+      (underlying, fall, rise) = (symbol, money(view.fall), money(view.rise))
+      (exposure, allowance, beyond) = (money(worst), money(view.allowance), worst > view.allowance)
+    }
+  }
+
   var point: ReadPoint
+  var rules: ProtocolRules
+  var gaps: [Gap]
   var accounts: Int
   var positions: Int
   var stale: [Stale]
@@ -49,10 +78,13 @@ struct StressDocument: Encodable {
   private let positions: Int
   private let stalePrices: [StressReport.Stale]
   private let moves: [Move]
+  private let protocolVersion: UInt32
+  private let gaps: [StressReport.Gap]
 
   init(_ report: StressReport) {
     (height, stateRoot, consistency) = (report.point.height, report.point.stateRoot, report.point.consistency)
     (accounts, positions, stalePrices) = (report.accounts, report.positions, report.stale)
+    (protocolVersion, gaps) = (report.rules.version, report.gaps)
     moves = report.outcomes.map { outcome in
       let owners = outcome.owners.map {
         Owner(

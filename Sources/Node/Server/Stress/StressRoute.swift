@@ -44,8 +44,9 @@ final class StressRoute: Sendable {
     guard pending.add(1, ordering: .relaxed).newValue <= Self.pendingMax else { throw APIError.busy }
     return try await offLoop {
       let (moves, top) = try read(Array(buffer.readableBytesView))
-      let (house, point) = try await api.read(options) { replica, point in (HouseSnapshot(replica.clearing), point) }
-      return APIResponse.json(StressDocument(await report(house, at: point, moves: moves, top: top)))
+      let (input, point) = try await api.read(options) { replica, point in (StressReport.Input(replica.clearing), point)
+      }
+      return APIResponse.json(StressDocument(await report(input, at: point, moves: moves, top: top)))
     }
   }
 
@@ -63,10 +64,10 @@ final class StressRoute: Sendable {
   private func refresh() async throws -> StressReport {
     var rest: Int64 = 0
     defer { kept.withLock { $0?.until = Clock.monotonic + rest } }
-    let (began, house, point) = try await api.host.readLocal { replica in
-      (Clock.monotonic, HouseSnapshot(replica.clearing), ReadPoint(replica.point(.local)))
+    let (began, input, point) = try await api.host.readLocal { replica in
+      (Clock.monotonic, StressReport.Input(replica.clearing), ReadPoint(replica.point(.local)))
     }
-    let result = await report(house, at: point, moves: StressMove.builtIn(for: terms), top: 0)
+    let result = await report(input, at: point, moves: StressMove.builtIn(for: terms), top: 0)
     rest = max(5 * Duration64.second, 20 * (Clock.monotonic - began))
     return result
   }
@@ -96,9 +97,10 @@ final class StressRoute: Sendable {
     return (moves ?? StressMove.builtIn(for: terms), top)
   }
 
-  private func report(_ house: HouseSnapshot, at point: ReadPoint, moves: [StressMove], top: Int) async -> StressReport
+  private func report(_ input: StressReport.Input, at point: ReadPoint, moves: [StressMove], top: Int) async
+    -> StressReport
   {
-    let now = api.host.clock.wall
+    let (now, house) = (api.host.clock.wall, input.house)
     return await withCheckedContinuation { caller in
       queue.async { [terms] in
         let test = StressTest(house)
@@ -108,7 +110,8 @@ final class StressRoute: Sendable {
         }
         caller.resume(
           returning: StressReport(
-            point: point, accounts: house.accounts.count, positions: house.positionCount, stale: stale,
+            point: point, rules: input.rules, gaps: zip(input.gaps, terms).map { StressReport.Gap($0, of: $1.symbol) },
+            accounts: house.accounts.count, positions: house.positionCount, stale: stale,
             outcomes: moves.map { test.outcome(of: $0, top: top) }))
       }
     }

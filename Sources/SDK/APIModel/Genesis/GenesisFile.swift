@@ -365,8 +365,16 @@ public struct GenesisFile: Codable, Sendable {
     let genesis = Genesis(
       name: name, validators: nodes, market: market, keys: schedule, resume: try resume.map(resumePoint),
       version: protocolVersion ?? 1, parameters: try parameterValues())
-    if let text = genesis.fault() { throw GenesisError(text) }
+    if let text = genesis.fault() ?? unsafeValue(in: genesis) { throw GenesisError(text) }
     return genesis
+  }
+
+  /// SAFE-1: a resumed chain and a shard inherit their values from a genesis that may be older than the rule.
+  private func unsafeValue(in genesis: Genesis) -> String? {
+    let rules = ProtocolRules(version: genesis.version)
+    guard rules.requiresSafeTerms, resume == nil, anchor == nil else { return nil }
+    return MarketTerms(genesis.market).unsafeValues(isTestNetwork: network == "test").first
+      ?? genesis.parameters.compactMap { $0.fault(under: rules) }.first
   }
 
   private func parameterValues() throws(GenesisError) -> [ParameterValue] {

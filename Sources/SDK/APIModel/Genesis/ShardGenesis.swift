@@ -37,6 +37,12 @@ extension Genesis {
     guard (own.time, own.clockStart, own.clockRate) == (theirs.time, theirs.clockStart, theirs.clockRate) else {
       return "its time, clockStart or clockRate is not the anchor's"
     }
+    // SAFE-1: it may inherit an unsafe value, but not introduce one.
+    let faults = [own, theirs].map { MarketTerms($0).unsafeValues(isTestNetwork: $0.network == "test") }
+    if ProtocolRules(version: version).requiresSafeTerms, let new = faults[0].first(where: { !faults[1].contains($0) })
+    {
+      return "its " + new
+    }
     return own.underlyings == theirs.underlyings ? nil : "its underlyings are not the anchor's, in the anchor's order"
   }
 }

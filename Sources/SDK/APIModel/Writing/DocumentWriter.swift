@@ -263,6 +263,10 @@ public struct DocumentWriter: ~Copyable {
     }
     json.key("outageAddOn")
     json.money(margin.outageAddOn)
+    if let level = margin.stopLevel {
+      json.key("stopLevel")
+      json.money(level)
+    }
     json.close("}")
   }
 

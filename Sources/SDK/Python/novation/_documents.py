@@ -193,13 +193,16 @@ class Account:
     initial_margin: Decimal
     maintenance_margin: Decimal
     document: Document = field(repr=False, compare=False)
+    # The equity below which the house closes positions at once. None before protocol version 4.
+    stop_level: Decimal | None = None
 
     @classmethod
     def read(cls, document: Document) -> Self:
         equity, initial, maintenance = (
             decimal(document["margin"][key]) for key in ("equity", "initial", "maintenance")
         )
-        return cls(int(document["height"]), Holdings.read(document), equity, initial, maintenance, document)
+        stop = decimal(document["margin"]["stopLevel"]) if "stopLevel" in document["margin"] else None
+        return cls(int(document["height"]), Holdings.read(document), equity, initial, maintenance, document, stop)
 
 
 @dataclass(frozen=True)

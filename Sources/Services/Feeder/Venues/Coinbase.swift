@@ -11,8 +11,8 @@ enum Coinbase {
   }
 
   /// `time` is that of the last trade. The book is current, so the price is its mid.
-  static func quote(in document: JSONValue) throws(SourceFault) -> Quote {
-    let price: Double = try Quote.mid(bid: document["bid"], ask: document["ask"])
+  static func quote(in document: JSONValue, size: Double) throws(SourceFault) -> Quote {
+    let price: Double = try Quote.mid(bid: document["bid"], ask: document["ask"], size: size)
     guard let text = document["time"]?.string, let time = ISO8601.parse(text) else {
       throw SourceFault(.malformed, "the ticker has no time")
     }

@@ -52,16 +52,20 @@ package enum Deribit {
   }
 
   /// `usOut` dates the reply, not the index, so only a change of price shows activity.
-  static func quote(in document: JSONValue) throws(SourceFault) -> Quote {
+  static func quote(in document: JSONValue, size: Double) throws(SourceFault) -> Quote {
     guard let result = document["result"] else { throw SourceFault(.malformed, "the reply has no result") }
-    guard let price = Quote.price(result["index_price"]) else { throw SourceFault(.empty, "no usable index price") }
+    guard let price = Quote.price(result["index_price"], size: size) else {
+      throw SourceFault(.empty, "no usable index price" + Quote.rangeNote)
+    }
     return Quote(price: price, time: sendingTime(document), activity: [.number(price)])
   }
 
   /// Skips rows that are not options on `symbol`, or lack a forward or a volatility.
-  package static func chain(_ symbol: String, in document: JSONValue) throws(SourceFault) -> OptionChain {
+  package static func chain(_ symbol: String, in document: JSONValue, size: Double = 1) throws(SourceFault)
+    -> OptionChain
+  {
     guard let entries = document["result"]?.array else { throw SourceFault(.malformed, "the reply has no result") }
-    let rows: [Row] = entries.compactMap { Row($0, symbol: symbol) }
+    let rows: [Row] = entries.compactMap { Row($0, symbol: symbol, size: size) }
     guard !rows.isEmpty else { throw SourceFault(.empty, "no option has a forward and a volatility") }
     guard let time = rows.compactMap(\.time).max() ?? sendingTime(document) else {
       throw SourceFault(.malformed, "the chain has no time")
@@ -89,13 +93,13 @@ package enum Deribit {
     let index: Double?
     let time: Timestamp?
 
-    init?(_ entry: JSONValue, symbol: String) {
+    init?(_ entry: JSONValue, symbol: String, size: Double) {
       let name: [Substring] = entry["instrument_name"]?.string?.split(separator: "-") ?? []
       guard name.count == 4, name[0] == symbol, name[3] == "C" || name[3] == "P",
         let expiry = ExpiryName.parse(String(name[1])),
         // A strike of 0.625 is written 0d625.
-        let strike = Quote.price(.string(String(name[2].map { $0 == "d" ? "." : $0 }))),
-        let forward = Quote.price(entry["underlying_price"]), let percentage = entry["mark_iv"]?.double,
+        let strike = Quote.price(.string(String(name[2].map { $0 == "d" ? "." : $0 })), size: size),
+        let forward = Quote.price(entry["underlying_price"], size: size), let percentage = entry["mark_iv"]?.double,
         Self.percentages.contains(percentage)
       else { return nil }
       self.expiry = expiry
@@ -103,8 +107,8 @@ package enum Deribit {
       // Marks are in the currency of settlement: the underlying, or a dollar coin.
       option = ChainQuote(
         strike: strike, isCall: name[3] == "C", volatility: percentage / 100,
-        mark: entry["mark_price"]?.double.map { symbol.contains("_") ? $0 : $0 * forward })
-      index = Quote.price(entry["estimated_delivery_price"])
+        mark: entry["mark_price"]?.double.map { symbol.contains("_") ? $0 * size : $0 * forward })
+      index = Quote.price(entry["estimated_delivery_price"], size: size)
       time = entry["creation_timestamp"]?.integer?.multiplied(by: Duration64.millisecond)
     }
   }

@@ -21,13 +21,13 @@ enum Kraken {
   }
 
   /// The ticker has no timestamp. Its best bid and ask with their sizes, last trade, volume and trade count show activity.
-  static func quote(_ pair: String, in document: JSONValue) throws(SourceFault) -> Quote {
+  static func quote(_ pair: String, in document: JSONValue, size: Double) throws(SourceFault) -> Quote {
     guard let result = document["result"] else { throw SourceFault(.malformed, "the reply has no result") }
     // Older pairs are answered under another name than the one that was asked for: XBTUSD as XXBTZUSD.
     guard let ticker = result["X\(pair.dropLast(3))Z\(pair.suffix(3))"] ?? result[pair] else {
       throw SourceFault(.empty, "the reply has no ticker for \(pair)")
     }
-    let price: Double = try Quote.mid(bid: ticker["b"]?.array?.first, ask: ticker["a"]?.array?.first)
+    let price: Double = try Quote.mid(bid: ticker["b"]?.array?.first, ask: ticker["a"]?.array?.first, size: size)
     return Quote(price: price, time: nil, activity: ["a", "b", "c", "v", "t"].compactMap { ticker[$0] })
   }
 }

@@ -118,8 +118,9 @@ struct VenuePoller: Sendable {
   private func delivery(of symbols: VenueSymbols, from document: Result<JSONValue, SourceFault>) -> Delivery {
     let venue: Venue = connection.venue
     let symbol = isChain ? symbols.deribitOptions : symbols.ticker(at: venue) ?? ""
+    let size = Double(UnderlyingTerms(symbol: symbols.underlying).contractSize)
     return isChain
-      ? .chain(Result { () throws(SourceFault) in try Deribit.chain(symbol, in: document.get()) })
-      : .quote(venue, Result { () throws(SourceFault) in try venue.quote(symbol, in: document.get()) })
+      ? .chain(Result { () throws(SourceFault) in try Deribit.chain(symbol, in: document.get(), size: size) })
+      : .quote(venue, Result { () throws(SourceFault) in try venue.quote(symbol, in: document.get(), size: size) })
   }
 }

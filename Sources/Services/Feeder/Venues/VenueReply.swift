@@ -24,12 +24,12 @@ extension Venue {
     }
   }
 
-  /// `symbol` is the venue's own.
-  package func quote(_ symbol: String, in document: JSONValue) throws(SourceFault) -> Quote {
+  /// `symbol` is the venue's own. Venues quote one coin, and a contract is for `size` of them.
+  package func quote(_ symbol: String, in document: JSONValue, size: Double = 1) throws(SourceFault) -> Quote {
     switch self {
-    case .coinbase: try Coinbase.quote(in: document)
-    case .kraken: try Kraken.quote(symbol, in: document)
-    case .deribit: try Deribit.quote(in: document)
+    case .coinbase: try Coinbase.quote(in: document, size: size)
+    case .kraken: try Kraken.quote(symbol, in: document, size: size)
+    case .deribit: try Deribit.quote(in: document, size: size)
     }
   }
 

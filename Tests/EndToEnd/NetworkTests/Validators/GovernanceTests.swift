@@ -8,6 +8,10 @@ extension NetworkTests {
     private static let afterwards = #"""
       fails() { if "$@"; then echo "accepted: $*"; exit 1; fi; }
       fails as 0 propose parameter risk.priceRangePpm 95%
+      fails as 0 propose parameter risk.maintenancePpm 80
+      fails as 0 propose parameter liquidation.graceSeconds 365d
+      fails as 0 propose parameter governance.noticeSeconds 30d
+      fails as 0 propose parameter marginNoticeSeconds 30d
       fails as 0 propose parameter liquidation.insurance 5
       fails novation attest deposit --number 2 --account bob --amount 1 --key custodian
       as 0 propose data node0 --operator Acme
@@ -43,8 +47,13 @@ extension NetworkTests {
         "Change parameters", /below their initial margin: [12]; below their maintenance margin, and so liquidated: 0/)
       try page.expect("Change parameters", /It applies 3s after its approval/)
       try page.expect("Treasury", /insurance fund +[\d,]*20,?100/)
-      try page.expect("Treasury", /risk\.priceRangePpm +200000 +from 10000 to 900000/)
-      try page.expect("Treasury", /risk\.priceRangePpm is 950000, but must be from 10000 to 900000/)
+      try page.expect("Treasury", /risk\.priceRangePpm +200000 +from 160000 to 900000/)
+      try page.expect("Treasury", /risk\.priceRangePpm is 950000, but must be from 160000 to 900000/)
+      try page.expect("Treasury", /maintenancePpm is 80, but must be from 500000 to 1000000/)
+      try page.expect("Treasury", /graceSeconds is 31536000, but must be from 0 to 600/)
+      try page.expect("Treasury", /\.noticeSeconds is 2592000, but must be from 1 to 604800/)
+      try page.expect("Treasury", /marginNoticeSeconds is 2592000, but must be from 1 to 604800/)
+      try page.expect("Treasury", /risk\.gapAllowance\.SOL +500,?000/)
       try page.expect("Treasury", /operatorName +\S+ -> Acme\nNothing was sent/)
       try page.expect("Treasury", /SOL-22APR26 +3 +100\.2/)
       try page.expect("Treasury", /trade +any\s.*20\d\d-\d\d-\d\d/)

@@ -62,6 +62,28 @@ extension SimulatedNetwork {
     #expect(world.shard.house.terms.fees.taker == 1_200 && world.shard.house.terms.fees.maker == 800)
   }
 
+  @Test func `GAP-2: a shard takes its anchor's allowance once it has upgraded`() {
+    let world = World(version: 3)
+    #expect(world.anchor.upgrade())
+    world.anchor.decide(.settings([MarketSetting(code: 128, value: .number(5))]))
+    world.anchor.advance(by: seconds(1))
+    world.deliver()
+    #expect(world.shard.house.terms.gapAllowance(of: 0) == dollars(10_000_000))
+    #expect(world.shard.upgrade())
+    world.anchor.advance(by: seconds(1))
+    world.deliver()
+    #expect(world.shard.house.terms.gapAllowance(of: 0) == 5)
+  }
+
+  @Test func `SAFE-1: a shard follows an unsafe value that its anchor accepted under version 3`() {
+    let world = World(version: 3)
+    world.anchor.decide(setting("risk.maintenancePpm", 80))
+    #expect(world.anchor.upgrade() && world.shard.upgrade())
+    world.anchor.advance(by: seconds(61))
+    world.deliver()
+    #expect(world.shard.house.terms.risk.maintenance == 80 && world.shard.house.unsafeValues.count == 1)
+  }
+
   @Test func `GOV-4, GOV-8: a listing in the block that adds its underlying reaches the shard`() throws {
     let world = World()
     let id = try #require(

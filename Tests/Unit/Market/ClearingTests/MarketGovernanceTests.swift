@@ -9,7 +9,10 @@ import Testing
 import Wire
 
 private func settings(_ values: (String, Int64)...) -> MarketChange {
-  .settings(values.compactMap { name, value in MarketParameter(name: name).map { MarketSetting($0, .number(value)) } })
+  let known = MarketParameter.governed(
+    under: .newest, underlyings: ["BTC", "ETH", "SOL"].map(UnderlyingTerms.init(symbol:)))
+  return .settings(
+    values.compactMap { name, value in known.first { $0.name == name }.map { MarketSetting($0, .number(value)) } })
 }
 
 extension Market {
@@ -72,10 +75,10 @@ extension Market {
   @Test func `GOV-1: an invalid proposal names the value and its range, and changes nothing`() {
     let market = Market()
     let faults: [(MarketChange, String)] = [
-      (settings(("risk.priceRangePpm", 5)), "risk.priceRangePpm is 5, but must be from 10000 to 900000"),
+      (settings(("risk.priceRangePpm", 5)), "risk.priceRangePpm is 5, but must be from 160000 to 900000"),
       (settings(("fees.takerPpm", 50)), "maker <= taker"),
       (settings(("liquidation.enabled", 0)), "liquidation.enabled is false, but must be true"),
-      (settings(("liquidation.graceSeconds", .max)), "from 0 to 31536000"),
+      (settings(("liquidation.graceSeconds", .max)), "from 0 to 600"),
       (settings(("custody.least", 1)), "no custody section"),
       (settings(("risk.deltaPpm", 1), ("risk.deltaPpm", 2)), "only once"),
       (.settings([MarketSetting(code: 255, value: .number(0))]), "no parameter 255"),
@@ -105,14 +108,14 @@ extension Market {
     let market = Market(funds: 250_000, liquidation: LiquidationParameters())
     market.trade(contracts: 10)
     let present = market.account(alice)?.margin.maintenance ?? 0
-    market.decide(settings(("risk.priceRangePpm", 360_000), ("risk.maintenancePpm", 400_000)))
+    market.decide(settings(("risk.priceRangePpm", 360_000), ("risk.maintenancePpm", 500_000)))
     market.price(after: 50 * second)
     market.decide(settings(("risk.maintenancePpm", 800_000)))
     let (end, told) = (market.time + 60 * second, market.account(alice)?.margin)
     #expect(market.changeStates == [.announced, .inForce] && told?.noticeEnd == end)
     #expect(told?.announcedMaintenance ?? 0 > present * 3 / 2)
     market.price(after: 20 * second)
-    market.decide(settings(("risk.maintenancePpm", 400_000)))
+    market.decide(settings(("risk.maintenancePpm", 500_000)))
     #expect(market.account(alice)?.margin == told && market.house.statistics.marginCalls == 0)
   }
 
@@ -256,5 +259,91 @@ extension Market {
     }
     let gift = Action.transfer(to: SystemAccount.insurance.id, amount: 1)
     #expect(Market(Market.genesis(), version: 2).act(alice, gift).rejection == .unknownAccount)
+  }
+}
+
+@Suite struct GapAllowanceTermsTests {
+  private let btc = "risk.gapAllowance.BTC"
+
+  @Test func `GAP-2: founding underlyings of a test network start at ten million, and added ones at the funds`() {
+    let market = Market()
+    #expect(market.decide(settings(("risk.gapAllowance.SOL", 1))) == .badTerms)
+    market.decide(.underlying("SOL"))
+    #expect([0, 1, 2].map(market.house.terms.gapAllowance) == [usd(10_000_000), usd(10_000_000), nil])
+    market.decide(settings(("risk.gapAllowance.SOL", usd(7)), (btc, MarketParameter.funds)))
+    market.house = restarted(&market.house)
+    #expect([0, 1, 2].map(market.house.terms.gapAllowance) == [nil, usd(10_000_000), usd(7)])
+    #expect(market.house.amendments.announced.isEmpty && market.decide(settings((btc, -2))) == .badTerms)
+  }
+
+  @Test func `GAP-2: a lower allowance applies at once, and a higher one after a notice that is no margin notice`() {
+    var genesis = Market.genesis()
+    (genesis.network, genesis.liquidation.insurance) = ("main", usd(1_000))
+    let market = Market(genesis)
+    #expect(market.house.terms.gapAllowance(of: 0) == nil)
+    market.decide(settings((btc, usd(999))))
+    for higher in [usd(5_000), MarketParameter.funds] {
+      market.decide(settings((btc, higher)))
+      #expect(market.changeStates == [.announced] && market.house.marginNoticeEnd == nil)
+      #expect(market.house.terms.gapAllowance(of: 0) == usd(999))
+    }
+    market.price(after: Duration64.day)
+    #expect(market.house.terms.gapAllowance(of: 0) == nil)
+  }
+
+  @Test func `GAP-2: version 3 knows no allowance, and its clients find none among the settings`() throws {
+    let market = Market(Market.genesis(), version: 3)
+    #expect(market.house.refusal(of: settings((btc, 1)))?.reason == "there is no parameter 128")
+    #expect(market.decide(settings((btc, 1))) == .badTerms)
+    market.upgradeNow()
+    #expect(market.decide(settings((btc, 1))) == nil)
+    let bytes = market.house.amendments.wireBytes
+    #expect(Array(bytes[8..<16]) == [0, 0, 0, 0, 1, 0, 0, 0])
+    #expect(try WireReader.decode(MarketAmendments.self, from: bytes) == market.house.amendments)
+  }
+}
+
+@Suite struct SafeTermsTests {
+  @Test(
+    arguments: [
+      ("risk.maintenancePpm", 500_000, 499_999), ("risk.priceRangePpm", 160_000, 159_999),
+      ("liquidation.graceSeconds", 600, 601), ("governance.noticeSeconds", 604_800, 604_801),
+    ] as [(String, Int64, Int64)])
+  func `SAFE-1: an unsafe value is refused, but one that version 3 accepted only warns`(
+    name: String, edge: Int64, beyond: Int64
+  ) {
+    let market = Market(Market.genesis(), version: 3)
+    #expect(market.decide(settings((name, beyond))) == nil)
+    market.upgradeNow()
+    #expect(market.house.unsafeValues.count == 1)
+    market.price(after: 61 * second)
+    let reason = market.house.refusal(of: settings((name, beyond)))?.reason ?? ""
+    #expect(reason.hasPrefix("\(name) is \(beyond), but must be from") && reason.contains("\(edge)"))
+    #expect(market.house.unsafeValues == [reason] && market.decide(settings((name, beyond))) == .badTerms)
+    #expect(market.decide(settings(("risk.deltaPpm", 9_000))) == nil && market.decide(settings((name, edge))) == nil)
+  }
+
+  @Test(arguments: [3, 4] as [ProtocolVersion]) func `SAFE-1: a margin notice lasts at most a week`(
+    version: ProtocolVersion
+  ) {
+    let market = Market(Market.genesis(), version: version)
+    let refusals = [604_800, 604_801].map {
+      market.act(Market.validators[0], .proposeChange(.parameter(ParameterValue(.marginNoticeSeconds, $0)))).rejection
+    }
+    #expect(refusals == [nil, version == 3 ? nil : .badTerms])
+  }
+
+  @Test(arguments: [3, 4] as [ProtocolVersion]) func `SAFE-2: a lowered grace shortens a running one`(
+    version: ProtocolVersion
+  ) {
+    var genesis = Market.genesis()
+    genesis.liquidation.grace = 600 * second
+    let market = Market(genesis, version: version)
+    market.price(after: 20 * second)
+    let first = market.time + 600 * second
+    market.decide(settings(("governance.noticeSeconds", 1)))
+    market.decide(settings(("liquidation.graceSeconds", 5)))
+    market.price()
+    #expect(market.house.tables.graces[FeedKey(0)]?.until == (version == 3 ? first : market.time + 5 * second))
   }
 }

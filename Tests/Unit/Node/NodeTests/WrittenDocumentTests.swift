@@ -130,6 +130,20 @@ private func quote(_ line: String) throws(ObservationRefusal) -> TimedQuote {
     #expect(error?.verdict == .malformed && error?.message.contains(message) == true, "\(error?.message ?? "")")
   }
 
+  @Test func `COIN-2: a line prices a contract under its symbol, and a coin under the coin's`() {
+    let listed = ["SHIB1M", "DOGE", "DOGE1K", "X1K", "X1M"].map(UnderlyingTerms.init(symbol:))
+    func price(_ name: String, _ text: String) -> Price? {
+      try? ObservationLine.parse(
+        Array(#"{"underlying":"\#(name)","time":2,"price":\#(text)}"#.utf8), underlyings: listed
+      ).price
+    }
+    for (name, text) in [("SHIB", "0.00001234"), ("shib", "1.234e-5"), ("SHIB1M", "12.34")] {
+      #expect(price(name, text) == 12_340_000)
+    }
+    #expect(price("DOGE", "0.08") == 80_000)
+    #expect(price("X", "1") == nil && price("SHIB", "1e12") == nil)
+  }
+
   @Test func aFeedersOwnKeysAreIgnored() throws {
     let line = #"{"underlying": "BTC", "time": 2, "price": 5, "expires": 9, "volatility": 0.6, "venues": ["a"]}"#
     #expect(try quote(line).price == 5_000_000)

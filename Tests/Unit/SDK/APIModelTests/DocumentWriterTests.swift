@@ -197,6 +197,7 @@ private struct Values {
   mutating func scrambled(_ account: AccountView) -> AccountView {
     var view: AccountView = account
     (view.cash, view.margin.excess, view.fees.rates.maker) = (signed(), signed(), signed())
+    if view.cash.isMultiple(of: 2) { view.margin.stopLevel = view.cash }
     if view.cash < 0 { (view.margin.announcedMaintenance, view.margin.noticeEnd) = (signed(), Duration64.day + 1) }
     for index in view.positions.indices { view.positions[index].markPrice = flag() ? signed() : nil }
     let forces: [TimeInForce] = (0...UInt8.max).compactMap(TimeInForce.init(rawValue:))

@@ -54,10 +54,34 @@ import Testing
       {"enabled": false, "insurance": "1.000000", "houseCapital": "2.000000", "graceSeconds": 3, "fundNoticeSeconds": 4,
        "bookTurns": 5, "auctionTurns": 6, "lastTurns": 7}
       """#)
+    file.protocolVersion = 3
     let market = try file.genesis().market
     #expect(JSONText.render(GenesisFile.Risk(market.risk)) == JSONText.render(file.risk))
     #expect(JSONText.render(GenesisFile.Trading(market.trading)) == JSONText.render(file.trading))
     #expect(JSONText.render(GenesisFile.Liquidation(market.liquidation)) == JSONText.render(file.liquidation))
+  }
+
+  @Test func `SAFE-1: only a new genesis of version 4 is refused for an unsafe value`() throws {
+    func key(_ digit: Character) -> String { "58" + String(repeating: "66", count: 30) + "6\(digit)" }
+    let cases: [(String, (inout GenesisFile) -> Void)] = [
+      ("risk.maintenancePpm is 80, but must be from 500000 to 1000000", { $0.risk = .init(maintenancePpm: 80) }),
+      ("liquidation.enabled is false, but must be true", { $0.liquidation = .init(enabled: false) }),
+      (
+        "marginNoticeSeconds is 604801, but must be from 1 to 604800",
+        { $0.parameters = ["marginNoticeSeconds": 604_801] }
+      ),
+    ]
+    for (message, change) in cases {
+      var file = try GenesisFile.create(
+        name: "net", network: "main", time: 1_767_600_000 * Duration64.second, underlyings: ["BTC"],
+        custodian: key("1"), listingAuthority: key("2"))
+      file.validators = [.init(name: "v", key: key("6"), address: "host:1")]
+      change(&file)
+      let error = #expect(throws: GenesisError.self) { try file.genesis() }
+      #expect(error?.description == message)
+      file.protocolVersion = 3
+      #expect(try file.genesis().version == 3)
+    }
   }
 
   /// "a risk parameter is out of range" said of none which one it was, and of a key given twice the first counted.

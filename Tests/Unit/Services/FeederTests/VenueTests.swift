@@ -9,6 +9,25 @@ import Feeder
   /// 2026-03-25T09:00:00Z.
   private static let now: Timestamp = 1_774_429_200 * Duration64.second
 
+  @Test func `COIN-2: a venue's prices for a coin become those of a contract`() throws {
+    let replies: [Venue: String] = [
+      .coinbase: #"{"bid":"0.00001233","ask":"0.00001235","time":"2026-03-25T09:00:00Z"}"#,
+      .kraken: #"{"result":{"SHIBUSD":{"b":["0.00001233"],"a":["0.00001235"]}}}"#,
+      .deribit: #"{"result":{"index_price":1.234e-5}}"#,
+    ]
+    for (venue, body) in replies {
+      let reply = try document(venue, body)
+      let price = try venue.quote("SHIBUSD", in: reply, size: 1e6).price
+      #expect((price * 1e6).rounded() == 12_340_000)
+      #expect(throws: SourceFault.self) { try venue.quote("SHIBUSD", in: reply) }
+    }
+    let row =
+      #"{"instrument_name":"SHIB_USDC-27MAR26-0d000012-C","underlying_price":1.2e-5,"mark_iv":90,"mark_price":1e-6}"#
+    let chain = try Deribit.chain("SHIB_USDC", in: document(.deribit, #"{"usOut":1,"result":[\#(row)]}"#), size: 1e6)
+    let option = try #require(chain.expiries.first?.options.first)
+    #expect(option.strike.rounded() == 12 && option.mark?.rounded() == 1)
+  }
+
   private func document(
     _ venue: Venue, _ body: String, status: Int = 200, headers: [String: String] = [:]
   ) throws(SourceFault) -> JSONValue {

@@ -76,10 +76,11 @@ import Testing
         ": v1, v3 (not connected); the network will stall at that block unless a quorum upgrades") == true)
   }
 
-  @Test(arguments: 1...newestProtocolVersion) func aMainNetworkIsToldToUpgradeToVersion3(version: ProtocolVersion) {
+  @Test(arguments: 1...newestProtocolVersion) func aMainNetworkIsToldWhyToUpgrade(version: ProtocolVersion) {
     let rules = ProtocolRules(version: version)
     let warning = NodeWarnings.unsafeRules(rules, network: "main")
-    #expect(warning?.contains("under version \(version), margin misses") == (version < 3 ? true : nil))
+    let reason = version < 3 ? "margin misses" : "a trader can evade margin"
+    #expect(warning?.contains("under version \(version), \(reason)") == (version < 4 ? true : nil))
     #expect(NodeWarnings.unsafeRules(rules, network: "test") == nil)
   }
 }
