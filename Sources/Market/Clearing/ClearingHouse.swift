@@ -89,6 +89,7 @@ public struct ClearingHouse: Sendable {
 
   mutating func seal(into changes: inout [RecordChange]) {
     tables.totals.put(totals, for: SingletonKey())
+    portfolios.recordGapDebts()
     recordSolvency()
     tables.sealBlock(into: &changes)
   }

@@ -43,6 +43,28 @@ extension ClearingHouse {
     return found
   }
 
+  /// From version 4. INV-27: others pay no more than a debt and the limit of its sale. INV-15: the layers pay in their order.
+  func checkCharges(_ events: [Event]) -> [Violation] {
+    var found: [Violation] = []
+    var (left, last): ([AccountID: Int128], UInt8) = ([:], 0)
+    for event in events {
+      if case .liquidation(let turn) = event.kind {
+        if !block.isForced(event.sequence) { left[turn.account] = -Int128(turn.equity) }
+        if turn.stage == .backstop { left[turn.account] = Int128(turn.reward) }
+      }
+      guard case .waterfall(let debtor, let layer, _, let amount) = event.kind else { continue }
+      left[debtor, default: 0] -= Int128(amount)
+      if left[debtor, default: 0] < 0 {
+        found.append(Violation(invariant: 27, detail: "event \(event.sequence) pays too much"))
+      }
+      if block.isForced(event.sequence) ? layer > 4 : layer < last {
+        found.append(Violation(invariant: 15, detail: "event \(event.sequence): layer \(layer) is out of turn"))
+      }
+      last = layer
+    }
+    return found
+  }
+
   /// INV-27: a close-out belongs to a liquidation, and neither spends nor offers more than its largest budget (DEFAULT-1).
   func checkCloseOuts(_ events: [Event]) -> [Violation] {
     guard rules.boundsDefaultCosts else { return [] }
@@ -58,12 +80,12 @@ extension ClearingHouse {
     return faulty.map { Violation(invariant: 27, detail: "the close-out of \($0) has no budget for its costs") }
   }
 
-  /// What the house did at the beginning of the block, by event: whose positions it may only make smaller, and by which
+  /// What the house did in its turns, by event: whose positions it may only make smaller, and by which
   /// invariant. Those of a debtor (INV-11), and when they are torn up those of the other sides (INV-13).
   func shrinkingMoves(_ events: [Event]) -> [UInt64: [AccountID: Int]] {
     var moves: [UInt64: [AccountID: Int]] = [:]
     var (debtor, isTorn): (AccountID?, Bool) = (nil, false)
-    for event in events where event.sequence < block.firstOfCommands {
+    for event in events where block.isForced(event.sequence) {
       switch event.kind {
       case .liquidation(let decision): (debtor, isTorn) = (decision.account, decision.stage == .tearUp)
       case .trade(let trade) where trade.taker == debtor: moves[event.sequence] = [trade.taker: 11]

@@ -12,10 +12,12 @@ extension ClearingHouse {
     try withUnsafeMutablePointer(to: &self) { house throws(Failure) in try body(HouseHost(house: Lent(house))) }
   }
 
-  mutating func liquidate() {
+  mutating func liquidate(_ step: DefaultStep) {
     guard !tables.defaults.isIdle else { return }
     openTransaction()
-    try? perform(.liquidate)
+    let first = totals.nextEvent
+    try? perform(step)
+    if totals.nextEvent > first { block.forcedEvents.append(first..<totals.nextEvent) }
     transaction.close()
     // What the backstop could not carry is not held against its commands.
     block.forgiveRollbacks()
@@ -80,6 +82,19 @@ private struct HouseHost: DefaultHost {
 
   func exchange(_ number: InstrumentIndex, lots: Quantity, from giver: AccountIndex, to taker: AccountIndex) -> Bool {
     house { $0.exchange(number, lots: lots, from: giver, to: taker) }
+  }
+
+  func isUsable(_ number: InstrumentIndex) -> Bool { house { !$0.isStepOpen(number) } }
+  func force(_ fill: Hypothesis, on account: AccountIndex) -> Quantity { house { $0.force(fill, on: account) } }
+
+  func forcedFill(closing number: InstrumentIndex, of account: AccountIndex, isUrgent: Bool) -> Hypothesis? {
+    house { $0.forcedFill(closing: number, of: account, isUrgent: isUrgent) }
+  }
+
+  func suppose(_ body: () -> Void) {
+    let point = house { $0.savepoint() }
+    body()
+    house { $0.restore(point) }
   }
 
   func savepoint(for account: AccountIndex) -> (() -> Void)? {

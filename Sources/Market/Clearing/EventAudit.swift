@@ -8,7 +8,8 @@ extension ClearingHouse {
   /// may only reduce, as far as the caller knows them. Mutating because it may bring the risk arrays up to date.
   public mutating func checkEvents(_ events: [Event], reducing: Set<OrderID> = []) -> [Violation] {
     var found = checkMoves(events, reducing: reducing) + checkFills(events) + checkWithdrawn(events)
-    found += checkWaterfall(events) + checkTearUps(events) + checkCloseOuts(events)
+    found +=
+      checksSolvency ? checkCharges(events) : checkWaterfall(events) + checkTearUps(events) + checkCloseOuts(events)
     func note(_ invariant: Int, _ event: Event, _ fault: String?) {
       if let fault { found.append(Violation(invariant: invariant, detail: "event \(event.sequence): \(fault)")) }
     }
@@ -80,14 +81,22 @@ extension ClearingHouse {
 
   /// INV-11: whom the house acted on was short of margin or on sale (POOL-4), on a fresh index, in the state that the event names.
   private func fault(_ decision: LiquidationEvent) -> String? {
-    if decision.height != block.parent { return "a liquidation on the state of height \(decision.height)" }
+    if decision.height != (checksSolvency ? totals.height : block.parent) {
+      return "a liquidation on the state of height \(decision.height)"
+    }
     let isOnSale: Bool = tables.poolSales.contains(AccountKey(decision.account))
     let buffer = Int128(decision.maintenance) * Int128(terms.liquidation.buffer)
-    if !isOnSale, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
+    // STOP-1, STOP-5: the event shows neither W2, nor the legs of a package that have just been sold, nor a sale that has ended.
+    let isCure = decision.stage.rawValue >= LiquidationStage.backstop.rawValue
+    let isCollateralised = tables.accounts[AccountKey(decision.account)]?.isCollateralised == true
+    let isHidden =
+      checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || decision.account.isPool)
+    if !isOnSale, !isHidden, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
       return "\(decision.account) was liquidated with enough equity"
     }
     let isFresh = decision.prices.contains { $0.expiry == 0 && totals.timestamp - $0.time <= Limits.freshFor }
-    guard !isFresh, decision.stage != .debt else { return nil }
+    // CHARGE-3: a settlement can leave a debt beside positions without a usable price.
+    guard !isFresh, decision.stage != .debt, !checksSolvency || decision.stage != .insolvent else { return nil }
     return "\(decision.account) was liquidated on old prices"
   }
 

@@ -22,23 +22,31 @@ extension ClearingHouse {
       guard case .trade(let trade) = event.kind, let record = tables.instruments[trade.instrument] else { continue }
       var fault = trade.quantity.isMultiple(of: record.lot) ? nil : "trade \(trade.trade) is not in whole lots"
       if event.sequence > max(amended, auctions[trade.instrument] ?? 0) {
-        fault = fault ?? self.fault(trade, restingAt: prices[trade.makerOrder], isMarked: event.sequence > priced)
+        // STOP-5: a forced sale may give the maker a better price than it asked for.
+        let mayImprove = checksSolvency && block.isForced(event.sequence)
+        fault =
+          fault
+          ?? self.fault(
+            trade, restingAt: prices[trade.makerOrder], mayImprove: mayImprove, isMarked: event.sequence > priced)
       }
       if let fault { found.append(Violation(invariant: 7, detail: "event \(event.sequence): \(fault)")) }
     }
     return found
   }
 
-  private func fault(_ trade: TradeEvent, restingAt price: Price?, isMarked: Bool) -> String? {
-    if let price, price != trade.price { return "trade \(trade.trade) is not at the price of its maker" }
+  private func fault(_ trade: TradeEvent, restingAt price: Price?, mayImprove: Bool, isMarked: Bool) -> String? {
+    let price = price ?? trade.price
+    if mayImprove ? trade.takerSide.sign * (trade.price - price) < 0 : price != trade.price {
+      return "trade \(trade.trade) is not at the price of its maker"
+    }
     guard let number = marks.numbers[trade.instrument] else { return nil }
     if isMarked, terms.trading.hasBand, !tradeBand(number).contains(trade.price) {
       return "trade \(trade.trade) is outside the band"
     }
     let isBuy = trade.takerSide == .buy
     for level in orderBooks[number, trade.takerSide.opposite].levels.reversed() {
-      let isBetter = isBuy ? level.price < trade.price : level.price > trade.price
-      guard isBetter || level.price == trade.price && !terms.trading.hasShares else { return nil }
+      let isBetter = isBuy ? level.price < price : level.price > price
+      guard isBetter || level.price == price && !terms.trading.hasShares else { return nil }
       // An order's place in time is never before its number, so what is before that of the other one was there first.
       if let first = level.queue.first, first.priority < trade.makerOrder {
         return "trade \(trade.trade) passed over order \(first.id)"

@@ -200,6 +200,20 @@ extension ClearingHouse {
     return found
   }
 
+  /// INV-4 from version 4: an account below its stop level on usable prices waits for a cure, or has time to hedge (STOP-9).
+  private mutating func checkStops() -> [Violation] {
+    var found: [Violation] = []
+    for account in portfolios.traders where portfolios.sufficientRequirement(account).excess < 0 {
+      let key = portfolios[account].key
+      guard portfolios.cover(account).isBelowStop, portfolios.openGain(account) == 0,
+        tables.liquidations[key]?.isUrgent != true,
+        !portfolios.positions(of: account).contains(where: { isStepOpen($0.instrument) }), !tables.reliefs.contains(key)
+      else { continue }
+      found.append(Violation(invariant: 4, detail: "account \(account.offset) is below its stop level"))
+    }
+    return found
+  }
+
   /// Turns after which a liquidation has ended, whatever is left of it: far more than all its stages take.
   private static let longestLiquidation: UInt64 = 10_000
 
@@ -207,6 +221,7 @@ extension ClearingHouse {
   /// more and owes what nobody can pay (STAGE-9).
   private mutating func checkDebtors() -> [Violation] {
     guard terms.liquidation.isOn else { return [] }
+    guard !checksSolvency else { return checkStops() }
     var found: [Violation] = []
     tables.liquidations.forEach { key, _, record in
       let turns = UInt64(record.turns) + UInt64(record.insolventTurns)

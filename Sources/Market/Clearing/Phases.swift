@@ -15,6 +15,7 @@ extension ClearingHouse {
     beginGovernance(input)
     advanceMarginNotice()
     enactMarketChanges()
+    if block.hasNewMargins { portfolios.revalueGapDebts() }
     beginOutages(ledBy: input.leader)
     // 3. What time alone brings about.
     live.commands.expire(in: &tables, at: totals.timestamp)
@@ -25,22 +26,24 @@ extension ClearingHouse {
     expireInstruments()
     retireCombos()
     endAuctions()
-    // 4. Liquidation on the prices of the block before, and the other systems' deadlines.
-    liquidate()
+    // 4. Claims, liquidation before version 4, and the other systems' deadlines.
+    liquidate(.liquidate)
     pass(.begin, to: interchain)
     block.firstOfCommands = totals.nextEvent
     // 5. Observations, money and cancels.
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
-    // 6. New prices, with their settlements and margin calls.
+    // 6. New prices, with their settlements, margin calls and debts.
     applyPrices()
     judgeFund(before: input.transactions)
     if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
-    // 7. Makers first, then triggers, then everything that may take.
+    // 7. Makers first, then forced sales, then triggers, then everything that may take.
     execute(.postOnly, of: input.transactions, classes, interchain, into: &outcomes)
+    if checksSolvency { liquidate(.takeTurns(ofPools: false)) }
     fireTriggers()
     execute(.rest, of: input.transactions, classes, interchain, into: &outcomes)
     // 8. What the transactions have made due, and the close of the next sealed batch.
     pass(.end, to: interchain)
+    if checksSolvency { liquidate(.takeTurns(ofPools: true)) }
     sweepCombos()
     endGovernance(input)
     if !tables.seals.isEmpty { closeSealQueue(mayClose: input.sealing.mayClose, into: &outcomes) }
@@ -50,6 +53,7 @@ extension ClearingHouse {
     if !tables.defaults.isIdle { try? perform(.beforePrices) }
     // Told by what is in the tables: a restarted node must look at the margins in the same blocks.
     let (rounds, settled) = (totals.rounds, totals.settledInstruments)
+    let (firstEvent, steps) = (block.events.count, marks.countsGaps ? StepGains(since: &marks) : nil)
     // Rule 27: an expiry that a minute without prices has settled is not settled on later ones.
     settleExpiries()
     completeRounds()
@@ -59,8 +63,9 @@ extension ClearingHouse {
     settleExpiries()
     pruneInstruments()
     listByRules()
+    if checksSolvency { block.findings = PriceFindings() }
     if totals.rounds != rounds || totals.settledInstruments != settled || isRemarkedByUpgrade || block.hasNewMargins {
-      checkMargins()
+      if let steps { endSteps(steps, settledFrom: firstEvent) } else { checkMargins() }
     }
     if totals.rounds != rounds { followVolatilities() }
   }

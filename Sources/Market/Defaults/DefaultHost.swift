@@ -33,6 +33,11 @@ public protocol DefaultHost {
   func cancelAll(of account: AccountIndex, atMost limit: Int) -> Int?
   func exchange(_ number: InstrumentIndex, lots: Quantity, from giver: AccountIndex, to taker: AccountIndex)
     -> Bool
+  func isUsable(_ number: InstrumentIndex) -> Bool
+  func forcedFill(closing number: InstrumentIndex, of account: AccountIndex, isUrgent: Bool) -> Hypothesis?
+  func force(_ fill: Hypothesis, on account: AccountIndex) -> Quantity
+  /// Rolls back whatever the body has done.
+  func suppose(_ body: () -> Void)
   func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool
   func requireFree(_ amount: Amount, _ account: AccountIndex) throws(Rejection)
   /// Rule 5: returns what rolls back to here, or nil if the account may have nothing more rolled back.
@@ -50,6 +55,13 @@ public struct DefaultBudget: Sendable {
   var bids: Int = Limits.maxBids
   /// Of positions. The last takeover of a block may exceed them, but none starts without one.
   var moves: Int = Limits.maxLiquidationMoves
+  /// STOP-8. The last turn of a block may exceed them.
+  var cures: Int = 16_384
+  var slices: Int = 2_304
+  var fills: Int = Limits.maxLiquidationFills
+  var cancels: Int = Limits.maxLiquidationCancels
+  /// STOP-4: what the block's prices have left each debtor owing.
+  var debts: [AccountIndex: Amount] = [:]
 
   public init() {}
 

@@ -12,6 +12,10 @@ public enum DefaultStep {
   case beforePrices
   /// After new prices, for each account that is below its maintenance margin or watched.
   case review(AccountIndex, Requirement)
+  /// From version 4, after the reviews.
+  case payDebts(StepGains)
+  /// From version 4: before a block's takers, and for pools once more after their books could close.
+  case takeTurns(ofPools: Bool)
   /// After the prices of a block in which a member wants to leave the default fund.
   case judgeFund
   // Actions of an account. Only these can throw.
@@ -43,17 +47,21 @@ public struct DefaultManagement: StateTables {
   }
 
   public static func perform(_ step: DefaultStep, in house: any DefaultHost) throws(Rejection) {
-    try ReleasedRules(house).perform(step)
+    let rules = StopRules(access: HouseAccess(house))
+    try rules.areInForce ? rules.perform(step) : ReleasedRules(access: rules.access).perform(step)
   }
 
   /// Nil unless the account is in liquidation or a pool on sale.
   public static func view(of account: AccountIndex, in house: any DefaultHost) -> LiquidationView? {
-    ReleasedRules(house).view(of: account)
+    let rules = StopRules(access: HouseAccess(house))
+    return rules.areInForce ? rules.view(of: account) : ReleasedRules(access: rules.access).view(of: account)
   }
 
   /// Whether an account's shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6).
   public static func isShortfallCertain(of account: AccountIndex, in house: any DefaultHost) -> Bool {
-    ReleasedRules(house).isShortfallCertain(account)
+    let rules = StopRules(access: HouseAccess(house))
+    if rules.areInForce { return rules.tables.isInLiquidation(rules[account].key) }
+    return ReleasedRules(access: rules.access).isShortfallCertain(account)
   }
 
   /// Whether `liquidate` and `beforePrices` have nothing to do.
@@ -64,7 +72,7 @@ public struct DefaultManagement: StateTables {
   /// LIQ-9: whether others have paid for the account, and not had it back.
   public func owesWaterfall(_ key: AccountKey) -> Bool { liquidations[key]?.covered ?? 0 > 0 }
 
-  /// LINK-7: ends the warning of an emptied parcel that relief kept from liquidation.
+  /// LINK-7: ends the warning or liquidation of an emptied parcel.
   public mutating func dismiss(_ key: AccountKey) { liquidations.remove(key) }
 
   /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients.

@@ -49,6 +49,8 @@ extension Portfolios {
     tables.accounts.update(slot: self[from].slot) { $0.cash &-= amount }
     tables.accounts.update(slot: self[to].slot) { $0.cash &+= amount }
     uncover(amount > 0 ? from : to)
+    outdateGapDebts(of: from)
+    outdateGapDebts(of: to)
   }
 
   private mutating func uncover(_ who: AccountIndex) {
@@ -63,9 +65,14 @@ extension Portfolios {
     let covered = (self[first.account].coveredEpoch, self[second.account].coveredEpoch)
     move(cash, from: first.account, to: second.account)
     let (one, other) = (novate(lots, instrument, premium, first), novate(-lots, instrument, premium, second))
-    if first.isResting { accounts[first.account.offset].coveredEpoch = covered.0 }
-    if second.isResting { accounts[second.account.offset].coveredEpoch = covered.1 }
+    if staysCovered(first) { accounts[first.account.offset].coveredEpoch = covered.0 }
+    if staysCovered(second) { accounts[second.account.offset].coveredEpoch = covered.1 }
     return (one.interest + other.interest, (one.gain, other.gain))
+  }
+
+  /// Under W2 a fill can raise the cash that the account's other orders would take. Version 4 looks again.
+  @inline(__always) private func staysCovered(_ party: Party) -> Bool {
+    party.isResting && (marks.stopStage == .scenarios || !isCollateralised(party.account))
   }
 
   /// Novation: a contract with the clearing house is added, or an opposite one closed. Closing a future pays what it has
@@ -109,6 +116,7 @@ extension Portfolios {
       instrument: old.instrument, held: store.lots(at: place), filled: record.quantity &- old.quantity,
       paid: record.entry &- old.entry)
     cache.apply(change, to: old.account, &marks)
+    outdateGapDebts(of: old.account)
     hold(record, slot: slot, at: place)
   }
 
@@ -117,6 +125,7 @@ extension Portfolios {
     var held = store[place]
     accounts[held.account.offset].grossLots &+= abs(record.quantity) &- abs(held.quantity)
     uncover(held.account)
+    changeSums(of: held, to: record)
     (held.quantity, held.entry, held.slot) = (record.quantity, record.entry, slot)
     store[place] = held
     if held.quantity == 0 { dropIfEmpty(place) }

@@ -8,9 +8,14 @@ extension Portfolios: StateTables {
     public var accounts: Table<AccountKey, AccountRecord> = Table(id: ClearingTable.accounts)
     public var positions: Table<PositionKey, PositionRecord> = Table(id: ClearingTable.positions)
     public var subAccounts: Table<AccountKey, SubAccountRecord> = Table(id: SubAccountRecord.table)
+    public var steps: OpenSteps = OpenSteps()
+    var gaps: GapDebts = GapDebts()
 
     public mutating func list(_ visitor: inout some TableVisitor) {
-      let listed = (visitor.list(busy: &accounts), visitor.list(busy: &positions), visitor.list(&subAccounts))
+      let listed = (
+        visitor.list(busy: &accounts), visitor.list(busy: &positions), visitor.list(&subAccounts), visitor.list(&steps),
+        visitor.list(&gaps)
+      )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
   }
@@ -26,10 +31,13 @@ extension Portfolios: StateTables {
       accounts: tables.accounts.slots(in: scope), positions: tables.positions.slots(in: scope),
       subAccounts: tables.subAccounts.slots(in: scope))
     if case .everything = scope {
-      (self, tables, touched, store) = (Portfolios(), tables, touched, HoldingStore(capacity: tables.positions.count))
+      (self, tables, touched, gapOutdated) = (Portfolios(), tables, touched, gapOutdated)
+      store = HoldingStore(capacity: tables.positions.count)
       return slots
     }
     if case .newestBlock = scope { rolledBack += tables.accounts.records(at: slots.accounts).map { Int($1.number) } }
+    while let account = gapOutdated.popLast() { accounts[account.offset].isGapOutdated = false }
+    if tables.steps.changesMarks(in: scope) { marks.beginEpoch() }
     follow(slots, areLoaded: false)
     return slots
   }

@@ -21,6 +21,7 @@ public struct LiveAccount: Sendable {
   var coveredEpoch: UInt64 = 0
   /// `isCovered` relies on it only in this step.
   var coveredStep: UInt64 = 0
+  var isGapOutdated: Bool = false
 
   public var holdingCount: Int { holdings.count }
   @inlinable public var key: AccountKey { AccountKey(id) }
@@ -51,6 +52,10 @@ public struct Portfolios: Sendable {
   var recent: HoldingIndex?
   var labels: [AccountWord: Set<OrderID>] = [:]
   var cache: PortfolioMargin = PortfolioMargin()
+  /// By entry of the cache.
+  var positionSums: [PositionSums] = []
+  /// Accounts that have changed since their gap debts were recorded. Empty between blocks.
+  var gapOutdated: [AccountIndex] = []
   /// Empty until somebody asks. It has yet to learn of the accounts that were rolled back.
   var balances: SumTree = SumTree()
   var rolledBack: [Int] = []

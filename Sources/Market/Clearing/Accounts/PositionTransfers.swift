@@ -14,7 +14,11 @@ extension ClearingHouse {
     guard mayTakeBack(account) else { throw Rejection(.limitReached) }
     for party in [account, receiver] { try checkHealth(party) }
     var margins: [MarginBefore] = []
-    for party in [account, receiver] { noteMargin(of: party, in: &margins) }
+    var check = SolvencyCheck()
+    for party in [account, receiver] {
+      noteMargin(of: party, in: &margins)
+      include(party, in: &check)
+    }
     let point = savepoint()
     do throws(Rejection) {
       let isOwn = isSameOwner(account, receiver)
@@ -31,8 +35,9 @@ extension ClearingHouse {
       try moveCash(transfer.cash, from: account, to: receiver)
       try portfolios.checkItems(receiver)
       // INV-9: both, after all of it.
+      if !Mutant.has(.positionTransferUnchecked) { try require(check) }
       for party in [account, receiver] {
-        guard portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
+        guard checksSolvency || portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
         guard hasReserve(portfolios.requirement(party), party) else { throw Rejection(.degradedSurface) }
       }
       try requireOutageAddOn(of: margins, payer: transfer.cash == 0 ? nil : transfer.cash > 0 ? account : receiver)
@@ -50,6 +55,15 @@ extension ClearingHouse {
 
   /// P3: nobody in trouble takes part, on either side, and all that either holds is priced afresh.
   mutating func checkHealth(_ account: AccountIndex, mayBeCalled: Bool = false) throws(Rejection) {
+    if checksSolvency, mayBeCalled {
+      // LINK-7: a liquidation has no deadline, so a parcel cannot wait for its end.
+      let owes = tables.defaults.owesWaterfall(portfolios[account].key) || portfolios.equity(account) < 0
+      guard !owes else { throw Rejection(.marginCall) }
+      guard pricesPermit(.trade, account: account), portfolios.openGain(account) <= 0 else {
+        throw Rejection(.stalePrice)
+      }
+      return
+    }
     let (party, hasRelief) = (portfolios[account], mayBeCalled && tables.reliefs.contains(portfolios[account].key))
     guard mayBeCalled || !portfolios.record(account).marginCall,
       hasRelief
@@ -57,7 +71,7 @@ extension ClearingHouse {
     else { throw Rejection(.marginCall) }
     guard pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
     // Between two rounds nothing has called it yet. LINK-7: relief can keep a parcel below its margin for long.
-    let now = portfolios.requirement(account)
+    let now = portfolios.statement(account)
     guard now.equity >= (hasRelief ? 0 : now.maintenance) else { throw Rejection(.marginCall) }
   }
 

@@ -178,6 +178,11 @@ extension ClearingHouse {
     guard lots > 0, lots == first || tradable(buy.order, buy.record, number, lots: lots, price: price) == lots else {
       return 0
     }
+    let fill = Hypothesis(instrument: number, lots: -lots, price: price, fills: true)
+    if checksSolvency, let failure = failure(of: fill, for: trader(sell.order.account), from: buy.order.account) {
+      cancelOrders([failure.account == buy.order.account ? buy.order.id : sell.order.id], .margin)
+      return 0
+    }
     takeFromBook(buy.order, buy.record, lots, instrument: number, isAuction: true)
     takeFromBook(sell.order, sell.record, lots, instrument: number, isAuction: true)
     let isBuyYounger = buy.order.priority > sell.order.priority

@@ -11,6 +11,11 @@ private struct Pick {
   var order: BookOrder
   var record: OrderRecord
   var lots: Quantity
+
+  /// As its owner sees it.
+  var fill: Hypothesis {
+    Hypothesis(instrument: number, lots: record.side.sign * lots, price: record.price, fills: true)
+  }
 }
 
 /// What the books of the legs said.
@@ -63,6 +68,7 @@ extension ClearingHouse {
       guard givesTooMuch(record.side, record.price, taker.instrument) else { return taker.stopReason = .band }
       return cancelOrder(maker.id, record, .band)
     }
+    guard mayFill(&taker, lots, of: maker, at: record.price) else { return }
     takeFromBook(maker, record, lots, instrument: taker.instrument)
     var trades: [TradeEvent] = []
     trades.reserveCapacity(prices.count)
@@ -168,8 +174,37 @@ extension ClearingHouse {
         others += 1
       }
     }
+    if checksSolvency, let failure = failure(of: picks, for: taker, lots: lots) {
+      if failure.account == taker.account { taker.stop(failure.code) }
+      cancelOrders(picks.filter { $0.order.account == failure.account }.map(\.order.id), .margin)
+      return taker.stopped ? .nothing : .changed
+    }
     execute(picks, combo, &taker, lots, reporting)
     return .traded
+  }
+
+  /// COVER-3: the taker gets the combo at the sum of the prices, and each maker all of its fills at once.
+  private mutating func failure(of picks: [Pick], for taker: Taker, lots: Quantity) -> SolvencyCheck.Failure? {
+    let paid: Amount = picks.reduce(0) { $0 - $1.fill.lots * ($1.record.price / Limits.pricePerLot) }
+    let signed = taker.side.sign * lots
+    let whole = Hypothesis(
+      instrument: taker.instrument, lots: signed, price: paid / signed * Limits.pricePerLot, fills: true)
+    var isClear = portfolios.isClearlySolvent(taker.account, after: whole, parties: picks.count + 1)
+    for pick in picks where isClear {
+      // Gap debts are convex, so several fills together add no more than the worst of them so many times over.
+      var fill = pick.fill
+      fill.lots *= Int64(picks.count { $0.order.account == pick.order.account })
+      isClear =
+        abs(fill.lots) <= Limits.maxOrderQuantity
+        && portfolios.isClearlySolvent(pick.order.account, after: fill, parties: picks.count + 1)
+    }
+    guard !isClear else { return nil }
+    var check = SolvencyCheck(isStepOpen: isStepOpen(taker.instrument))
+    for maker in picks.map(\.order.account) {
+      check.include(maker, as: .covered, fills: picks.filter { $0.order.account == maker }.map(\.fill), in: &portfolios)
+    }
+    check.include(taker.account, as: .covered, fills: [whole], in: &portfolios)
+    return check.failure(in: &portfolios)
   }
 
   /// Lots of the combo that the best prices of its legs have; none where one of them is out of its band.
@@ -338,7 +373,7 @@ extension ClearingHouse {
       if record.quote { countQuoteFill(record, order.account, instrument: number, lots: lots) }
     }
     if taker.stopped, let rest = tables.orders[OrderKey(order.id)] {
-      cancelOrder(order.id, rest, .selfTrade)
+      cancelOrder(order.id, rest, taker.stopReason == .margin ? .margin : .selfTrade)
       return true
     }
     return answer == .traded

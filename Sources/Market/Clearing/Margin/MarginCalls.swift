@@ -19,7 +19,12 @@ extension ClearingHouse {
   private mutating func checkMargin(_ account: AccountIndex) {
     let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
     let isWatched = tables.defaults.watches(key) || Mutant.has(.liquidationSpreadsToPools)
-    let state = portfolios.survey(account, isCalled || isWatched ? .exact : .bounded)
+    defer { portfolios.leaveCells(of: account) }
+    var state = portfolios.requirement(account, .bounded)
+    // Both levels are at most the initial margin, and the bounds of MARGIN-2 are upper bounds.
+    let isClear =
+      checksSolvency ? state.excess >= max(0, portfolios.openGain(account)) : state.equity >= state.maintenance
+    if isCalled || isWatched || !isClear { state = portfolios.statement(account) }
     if !isCalled, state.equity < (Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance) {
       portfolios.setMarginCall(true, of: account)
       totals.marginCalls &+= 1
@@ -27,13 +32,17 @@ extension ClearingHouse {
     } else if isCalled, state.excess >= 0 {
       endMarginCall(of: account)
     }
-    if isWatched || state.equity < state.maintenance { try? perform(.review(account, state)) }
+    // STOP-1, STOP-2: W2 and open steps can put an account in breach that its statement shows as covered.
+    let mayDiffer =
+      checksSolvency && !isClear && (portfolios.isCollateralised(account) || portfolios.openGain(account) > 0)
+    if isWatched || state.equity < state.maintenance || mayDiffer { try? perform(.review(account, state)) }
   }
 
   /// Rule 24: whether an account that its equity does not cover may make a fill that only reduces: its excess at the marks gets
   /// no worse, and a price worse than the mark leaves the maintenance margin covered, or as well covered in proportion as it
   /// was. Otherwise the margin that closing frees could be given away to an accomplice, down to a debt.
   mutating func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
+    guard !checksSolvency else { return isNoWorse(account, after: fill) }
     let before = portfolios.requirement(account)
     let after = portfolios.requirement(account, with: fill)
     // DEFAULT-3: only a close-out's budget may create a debt or add to one.
@@ -47,8 +56,9 @@ extension ClearingHouse {
     return old >= 0 && new * Int128(before.maintenance) >= old * Int128(after.maintenance)
   }
 
-  /// DEFAULT-7: whether a fill counts as reducing in rules 24 and 25 although it opens a position.
+  /// DEFAULT-7, COVER-3: whether a fill counts as reducing in rules 24 and 25 although it opens a position.
   mutating func restoresHedge(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
+    guard !checksSolvency else { return isNoWorse(account, after: fill) }
     guard tables.reliefs.contains(portfolios[account].key), !marks[fill.instrument].id.isCombo else { return false }
     return portfolios.requirement(account, with: fill).maintenance < portfolios.requirement(account).maintenance
   }

@@ -1,4 +1,5 @@
 // MARGIN-5: on a chain that upgrades to version 3, the floor applies to initial margin at once and to maintenance margin after a notice.
+// STOP-9: so does the stop level of version 4.
 //
 // The stage follows a record, not the version: the activation block may be a waiting block, and a locked batch of sealed orders
 // must execute under the rules of its close.
@@ -30,9 +31,14 @@ extension ClearingHouse {
   /// The real time at which the first running notice of new margins ends: the floor's, or that of risk parameters (GOV-2).
   public var marginNoticeEnd: Timestamp? { [floorNoticeEnd, riskNoticeEnd].compactMap { $0 }.min() }
 
+  /// Of the floor or the stop level.
   private var floorNoticeEnd: Timestamp? {
-    guard let record = tables.marginNotice[SingletonKey()], !record.isOver else { return nil }
-    return record.began.saturatingAdding(parameter(.marginNoticeSeconds).multiplied(by: Duration64.second) ?? 0)
+    end(of: tables.marginNotice[SingletonKey()]) ?? end(of: tables.stopNotice[SingletonKey()])
+  }
+
+  private func end(of notice: MarginNoticeRecord?) -> Timestamp? {
+    guard let notice, !notice.isOver else { return nil }
+    return notice.began.saturatingAdding(parameter(.marginNoticeSeconds).multiplied(by: Duration64.second) ?? 0)
   }
 
   private var riskNoticeEnd: Timestamp? {
@@ -41,9 +47,9 @@ extension ClearingHouse {
 
   /// The highest maintenance margin that an account will need at present prices as the notices end. Nil unless one is running.
   public mutating func announcedMaintenance(of id: AccountID) -> Amount? {
-    guard marks.stage == .notice || riskNoticeEnd != nil, let number = portfolios.find(id) else { return nil }
+    guard marginNoticeEnd != nil, let number = portfolios.find(id) else { return nil }
     guard riskNoticeEnd != nil, portfolios[number].holdingCount > 0 else {
-      return portfolios.requirement(number, .announced).maintenance
+      return portfolios.statement(number, .announced).maintenance
     }
     var scratch = part(of: number, for: WhatIf())
     var highest: Amount?
@@ -52,29 +58,44 @@ extension ClearingHouse {
       _ = steps.enact(at: next)
       guard let then = steps.terms(over: genesis), let number = scratch.portfolios.find(id) else { break }
       scratch.adopt(then)
-      highest = max(highest ?? 0, scratch.portfolios.requirement(number, .announced).maintenance)
+      highest = max(highest ?? 0, scratch.portfolios.statement(number, .announced).maintenance)
     }
     // The floor's notice may end first, under the present parameters.
     guard floorNoticeEnd ?? .max < riskNoticeEnd ?? .max else { return highest }
-    return max(highest ?? 0, portfolios.requirement(number, .announced).maintenance)
+    return max(highest ?? 0, portfolios.statement(number, .announced).maintenance)
   }
 
   /// At the start of a block that is not waiting, after governance.
   mutating func advanceMarginNotice() {
-    let known = tables.marginNotice[SingletonKey()]
-    guard known?.isOver != true, rules.marginsBetweenScenarios else { return }
-    var isOver = marks.stage == .inForce || Mutant.has(.marginNoticeSkipped)
-    if let end = floorNoticeEnd { isOver = end <= totals.timestamp }
-    guard isOver || known == nil else { return }
-    let record = MarginNoticeRecord(began: known?.began ?? totals.timestamp, isOver: isOver)
-    tables.marginNotice.put(record, for: SingletonKey())
+    let (floor, stop) = (tables.marginNotice[SingletonKey()], tables.stopNotice[SingletonKey()])
+    let (hasFloor, hasStop) = (marks.stage == .inForce || Mutant.has(.marginNoticeSkipped), marks.stopStage == .inForce)
+    if rules.marginsBetweenScenarios, floor?.isOver != true, let record = notice(after: floor, isNeedless: hasFloor) {
+      tables.marginNotice.put(record, for: SingletonKey())
+      refreshRates()
+    }
+    guard rules.curesAtStopLevel, stop?.isOver != true,
+      let record = notice(after: stop, isNeedless: hasStop || Mutant.has(.stopNoticeSkipped))
+    else { return }
+    tables.stopNotice.put(record, for: SingletonKey())
     refreshRates()
+    if !hasStop { block.hasNewMargins = true }
   }
 
-  /// A chain that is founded with the floor needs no notice. It gets its record in block 1 (VER-7).
-  var marginStage: MarginStage {
-    if let record = tables.marginNotice[SingletonKey()] { return record.isOver ? .inForce : .notice }
-    return rules.marginsBetweenScenarios && tables.governance.protocolState.versionRecord?.since == 0
-      ? .inForce : .scenarios
+  /// Nil while it is running.
+  private func notice(after known: MarginNoticeRecord?, isNeedless: Bool) -> MarginNoticeRecord? {
+    let isOver = end(of: known).map { $0 <= totals.timestamp } ?? isNeedless
+    return isOver || known == nil ? MarginNoticeRecord(began: known?.began ?? totals.timestamp, isOver: isOver) : nil
+  }
+
+  /// A chain that is founded with a rule needs no notice. It gets its record in block 1 (VER-7).
+  var marginStages: (floor: MarginStage, stop: MarginStage) {
+    let isFounding = tables.governance.protocolState.versionRecord?.since == 0
+    func stage(_ record: MarginNoticeRecord?, _ applies: Bool) -> MarginStage {
+      record.map { $0.isOver ? .inForce : .notice } ?? (applies && isFounding ? .inForce : .scenarios)
+    }
+    return (
+      stage(tables.marginNotice[SingletonKey()], rules.marginsBetweenScenarios),
+      stage(tables.stopNotice[SingletonKey()], rules.curesAtStopLevel && rules.hasOneSolvencyCheck)
+    )
   }
 }

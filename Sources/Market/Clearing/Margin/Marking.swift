@@ -26,14 +26,14 @@ extension ClearingHouse {
     live.markedAt = priceStamp
   }
 
-  mutating func refreshRates() { marks.follow(ratesInForce, indexes: indexes, stage: marginStage) }
+  mutating func refreshRates() { marks.follow(ratesInForce, indexes: indexes, stages: marginStages) }
 
   private var indexes: [FeedRecord?] { terms.underlyings.indices.map { tables.feeds[FeedKey(UnderlyingID($0))] } }
 
   private var ratesInForce: [MarginRates] {
     indexes.enumerated().map { underlying, index in
       let rate = tables.outages.addOn(of: UnderlyingID(underlying))?.schedule.addOnPpm ?? 0
-      return MarginRates(index: index?.price ?? 0, terms: terms, outageRate: rate)
+      return MarginRates(of: UnderlyingID(underlying), index: index?.price ?? 0, terms: terms, outageRate: rate)
     }
   }
 

@@ -24,7 +24,13 @@ struct Taker {
   var isBarred = false
   /// Lots that self-trade prevention took away.
   var decremented: Quantity = 0
+  /// COVER-3: how its fills are judged, and why one was refused.
+  var role: SolvencyCheck.Role = .covered
+  private var failure: RejectionCode?
+
   var stopped: Bool { stopReason != nil }
+
+  mutating func stop(_ failure: RejectionCode) { (stopReason, self.failure) = (.margin, failure) }
   /// Rule 15: why what is left may not stay, for the receipt; nil where the order itself says so.
   var refusal: RejectionCode? {
     switch stopReason {
@@ -32,7 +38,7 @@ struct Taker {
     case .band: .outsideBand
     case .limit: .limitReached
     case .bookFull: .bookFull
-    default: nil
+    default: failure
     }
   }
 
@@ -119,8 +125,9 @@ extension ClearingHouse {
     }
     let most = min(taker.remaining, maker.shown)
     let lots = tradable(maker, record, taker.instrument, lots: most, price: record.price)
-    guard lots > 0 else { return }
-    fill(&taker, maker, record, lots)
+    let price = taker.role == .forced || Mutant.has(.tradeAtTakerPrice) ? taker.price : record.price
+    guard lots > 0, mayFill(&taker, lots, of: maker, at: price) else { return }
+    fill(&taker, maker, record, lots, at: price)
     if record.quote { countQuoteFill(record, maker.account, instrument: taker.instrument, lots: lots) }
   }
 
@@ -143,9 +150,9 @@ extension ClearingHouse {
         return 0
       }
     }
-    // INV-9: also the maker's margin must hold, at the prices of now.
+    // INV-9: also the maker's margin must hold, at the prices of now. From version 4 the fill itself is judged.
     guard portfolios.hasRoom(maker.account),
-      portfolios.isCovered(maker.account) || improves(maker.account, record, instrument, lots, price)
+      checksSolvency || portfolios.isCovered(maker.account) || improves(maker.account, record, instrument, lots, price)
     else {
       cancelOrder(maker.id, record, .margin)
       return 0
@@ -167,11 +174,12 @@ extension ClearingHouse {
     return mayReduce(account, hypothesis)
   }
 
-  private mutating func fill(_ taker: inout Taker, _ maker: BookOrder, _ record: OrderRecord, _ lots: Quantity) {
+  private mutating func fill(
+    _ taker: inout Taker, _ maker: BookOrder, _ record: OrderRecord, _ lots: Quantity, at price: Price
+  ) {
     takeFromBook(maker, record, lots, instrument: taker.instrument)
     let deal = Deal(
-      instrument: taker.instrument, price: Mutant.has(.tradeAtTakerPrice) ? taker.price : record.price, lots: lots,
-      takerSide: taker.side, taker: taker.account,
+      instrument: taker.instrument, price: price, lots: lots, takerSide: taker.side, taker: taker.account,
       takerOrder: taker.id, maker: maker.account, makerOrder: maker.id, isAuction: false)
     let trade = novate(deal)
     emit(.trade(trade))

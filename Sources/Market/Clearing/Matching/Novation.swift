@@ -32,6 +32,10 @@ extension ClearingHouse {
     let rates = feeRates(taker: deal.taker, maker: deal.maker, isAuction: deal.isAuction)
     let fees = self.fees(kind, underlying, lots: deal.lots, premium: premium, rates: rates)
     countTurnover(deal)
+    if isStepOpen(instrument) {
+      let lots = (deal.takerSide.sign * deal.lots, instrument)
+      portfolios.countInOpenStep(lots, at: deal.price / Limits.pricePerLot, buyer: deal.taker, seller: deal.maker)
+    }
     // A negotiated trade has no orders.
     let interest = trade(
       deal.takerSide.sign * deal.lots, of: instrument, premium: premium,
@@ -90,6 +94,7 @@ extension ClearingHouse {
     to taker: AccountIndex
   ) {
     let (instrument, mark) = (marks[number], marks[number].mark ?? 0)
+    if isStepOpen(number) { portfolios.countInOpenStep((lots, number), at: mark, buyer: taker, seller: giver) }
     let paid = instrument.kind.isOption ? mark * lots : mark * lots - entry
     let interest = trade(
       -lots, of: number, premium: lots.signum() * entry, cash: -paid, (giver, 0, false), (taker, 0, false))

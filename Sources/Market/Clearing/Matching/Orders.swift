@@ -43,11 +43,12 @@ extension ClearingHouse {
     if !prevented.isEmpty { prevented.removeAll(keepingCapacity: true) }
     var order = order
     let state = try check(&order, account, number)
-    try checkRisk(order, account, number, reducingOnly: state == .reduceOnly)
+    let role = try checkRisk(order, account, number, reducingOnly: state == .reduceOnly)
+    if marks.countsGaps { try requireGapRoom(for: order.side.sign * order.quantity, at: numbers) }
     // A new order's number is its priority; an amended order keeps its number and goes to the end of the queue.
     var taker = Taker(order, id: id, account: account, instrument: number, priority: totals.nextOrder)
     totals.nextOrder &+= 1
-    taker.placed = placed
+    (taker.placed, taker.role) = (placed, role)
     if order.instrument.isCombo { matchCombo(&taker) } else if state != .auction { match(&taker) }
     guard taker.remaining > 0 else { return taker }
     let mayStay = !order.timeInForce.isImmediate
@@ -134,7 +135,7 @@ extension ClearingHouse {
   /// of it, 2.6).
   private mutating func checkRisk(
     _ order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, reducingOnly: Bool
-  ) throws(Rejection) {
+  ) throws(Rejection) -> SolvencyCheck.Role {
     guard marks[number].mark != nil, let standing = priceStanding(of: number) else { throw Rejection(.noMark) }
     let reducing = portfolios.lots(account, number).closable(order.side) >= order.quantity
     let use: PriceUse = reducing ? .reduce : .trade
@@ -152,7 +153,7 @@ extension ClearingHouse {
     }
     var hypothesis = Hypothesis(
       instrument: number, lots: order.side.sign * order.quantity, price: order.price, fills: false)
-    if !marks[number].isDegraded, portfolios.isClearlyCovered(account, with: hypothesis) { return }
+    if !marks[number].isDegraded, portfolios.isClearlyCovered(account, with: hypothesis) { return .covered }
     let requirement =
       marks[number].isDegraded
       ? portfolios.requirement(account, with: hypothesis) : portfolios.sufficientRequirement(account, with: hypothesis)
@@ -161,13 +162,16 @@ extension ClearingHouse {
       if requirement.free < 0, !reducing, !transaction.repricesRestingOrders, increasesRisk(hypothesis, of: account) {
         throw Rejection(.insufficientMargin)
       }
-      return
+      return .covered
     }
-    if Mutant.has(.marginUnchecked) { return }
-    guard reducing || restoresHedge(order, account, number) else { throw Rejection(.insufficientMargin) }
+    if Mutant.has(.marginUnchecked) || Mutant.has(.takerFillUnchecked) && reducing { return .covered }
+    guard reducing || checksSolvency || restoresHedge(order, account, number) else {
+      throw Rejection(.insufficientMargin)
+    }
     // While such an order rests its worst case may be above the equity: every fill is looked at by itself.
     hypothesis.fills = true
     guard mayReduce(account, hypothesis) else { throw Rejection(.insufficientMargin) }
+    return .uncovered
   }
 
   private mutating func restoresHedge(_ order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex) -> Bool {

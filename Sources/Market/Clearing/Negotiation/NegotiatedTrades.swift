@@ -25,16 +25,22 @@ extension ClearingHouse {
     do throws(Rejection) {
       var parts: [NegotiatedPart] = []
       var margins: [MarginBefore] = []
+      var check = SolvencyCheck()
       noteMargin(of: account, in: &margins)
+      include(account, in: &check)
       for use in uses {
         let maker = try admit(use, package, taker: account)
         parties.append(maker)
         noteMargin(of: maker, in: &margins)
+        include(maker, in: &check)
         parts.append(try trade(use, package, taker: account, maker: maker))
       }
       for party in parties { try portfolios.checkItems(party) }
       // RFQ-4, INV-9: after all of it, so that a maker may balance one quote with another.
-      for party in parties where !portfolios.isCovered(party) { throw Rejection(.insufficientMargin) }
+      if !Mutant.has(.negotiationUnchecked) { try require(check) }
+      for party in parties where !checksSolvency && !portfolios.isCovered(party) {
+        throw Rejection(.insufficientMargin)
+      }
       for party in parties where !hasReserve(party, package) { throw Rejection(.degradedSurface) }
       try requireOutageAddOn(of: margins)
       let event = NegotiatedTradeEvent(
@@ -100,7 +106,8 @@ extension ClearingHouse {
   private func checkParty(_ account: AccountIndex, adding lots: Quantity, _ package: Package) throws(Rejection) {
     let party = portfolios[account]
     // DEFAULT-7: the trade must still restore the initial margin.
-    guard !portfolios.record(account).marginCall || tables.reliefs.contains(portfolios[account].key) else {
+    guard checksSolvency || !portfolios.record(account).marginCall || tables.reliefs.contains(portfolios[account].key)
+    else {
       throw Rejection(.marginCall)
     }
     guard party.grossLots + lots * package.weight <= Limits.maxAccountLots, portfolios.hasRoom(account), houseHasRoom()

@@ -1,6 +1,6 @@
 // INV-17, Y4: what a block has found out about all the prices of an account, which can have thousands of holdings.
 //
-// It is no cache: a finding outlasts the block's own round, so results depend on it. It follows from the block alone.
+// It is no cache: before version 4 a finding outlasts the block's own round, so results depend on it. It follows from the block alone.
 
 struct PriceFindings: Sendable {
   struct Finding: Sendable {

@@ -57,6 +57,7 @@ extension HousePort {
       guard house.waivesPricesForDuties, (try? house.requireDutyFee(amount, account)) != nil else { throw error }
       let reserve: Int128 = unpricedRisk(of: account)
       guard Int128(house.portfolios.requirement(account).free) - reserve >= Int128(amount) else { throw error }
+      try house.requireSolvency(of: account, paying: amount)
     }
   }
 
@@ -101,5 +102,6 @@ extension ClearingHouse {
     try checkFree(account, amount)
     let owes = tables.defaults.owesWaterfall(portfolios[account].key)
     guard !owes, portfolios.requirement(account).excess >= amount else { throw Rejection(.insufficientMargin) }
+    try requireSolvency(of: account, paying: amount, as: .onDuty)
   }
 }

@@ -23,7 +23,7 @@ extension ClearingHouse {
   /// All zeros unless the pool is open. Mutating because it may bring the risk arrays up to date.
   public mutating func state(ofPool pool: AccountID) -> PoolState {
     guard let account = poolAccount(pool) else { return PoolState() }
-    let margin = portfolios.requirement(account)
+    let margin = portfolios.statement(account)
     let isLiquidated = asHost { DefaultManagement.isShortfallCertain(of: account, in: $0) }
     return PoolState(
       cash: portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,

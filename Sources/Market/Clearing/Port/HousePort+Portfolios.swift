@@ -86,9 +86,11 @@ extension HousePort {
     var hasMoved = false
     defer { if !hasMoved { chargeTransfer(positions: lines.count, between: [giver, taker]) } }
     var margins: [MarginBefore] = []
+    var check = SolvencyCheck()
     for party in [giver, taker] {
       try house.checkHealth(party, mayBeCalled: party == giver && mayBeCalled)
       house.noteMargin(of: party, in: &margins)
+      check.include(party, as: party == giver && mayBeCalled ? .forced : .covered, in: &house.portfolios)
     }
     let before: [Amount] = [house.portfolios.cash(giver), house.portfolios.cash(taker)]
     let refusal: RejectionCode? = attempt { () throws(Rejection) in
@@ -96,6 +98,7 @@ extension HousePort {
       guard house.portfolios.hasRoom(giver), house.portfolios.hasRoom(taker) else { throw Rejection(.tooLarge) }
       house.portfolios.move(cash, from: giver, to: taker)
       for (party, former) in zip([giver, taker], before) { try requireSound(party, formerCash: former) }
+      try house.require(check)
       try house.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
     }
     if let refusal { throw Rejection(refusal) }
@@ -105,6 +108,7 @@ extension HousePort {
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
     let event = PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0)
     house.emit(.positionsTransferred(event))
+    if house.tables.defaults.isInLiquidation(AccountKey(from)) { house.emit(.liquidationEnded(account: from)) }
     house.tables.defaults.dismiss(AccountKey(from))
     house.endMarginCall(of: giver)
   }

@@ -145,6 +145,6 @@ extension HousePort {
   /// settled series, so the answer is certain only at the end of the block that settles them.
   public func payoffs(of series: [InstrumentID]) -> [Amount]? {
     guard let first = series.first, let price = house.finalPrice(of: first) else { return nil }
-    return series.map { ClearingHouse.payoff($0.kind ?? .future, strike: $0.strike, price: price) }
+    return series.map { ($0.kind ?? .future).payoff(strike: $0.strike, price: price) }
   }
 }

@@ -134,15 +134,6 @@ extension ClearingHouse {
 
   // MARK: Payment
 
-  /// What one lot pays at expiry; a future against its entry value.
-  static func payoff(_ kind: InstrumentKind, strike: Price, price: Price) -> Amount {
-    switch kind {
-    case .future: price / Limits.pricePerLot
-    case .call: max(0, price - strike) / Limits.pricePerLot
-    case .put: max(0, strike - price) / Limits.pricePerLot
-    }
-  }
-
   private struct Payment {
     var account: AccountIndex
     var instrument: InstrumentIndex
@@ -185,7 +176,7 @@ extension ClearingHouse {
     var payments: [Payment] = []
     for holding in portfolios.positions(in: instruments) {
       let instrument = marks[holding.instrument]
-      let value = holding.quantity &* Self.payoff(instrument.kind, strike: instrument.id.strike, price: price)
+      let value = holding.quantity &* instrument.kind.payoff(strike: instrument.id.strike, price: price)
       payments.append(
         Payment(
           account: holding.account, instrument: holding.instrument, quantity: holding.quantity,

@@ -10,7 +10,7 @@ public import SealQueue
 /// sealing, rollback, release, savepoints and visiting derive.
 public struct ClearingTables: StateTables {
   public var totals = Table<SingletonKey, TotalsRecord>(id: ClearingTable.totals)
-  /// Accounts, positions and sub-accounts.
+  /// Accounts, positions, sub-accounts, open steps and gap debts.
   public var portfolios: Portfolios = Portfolios()
   public var instruments = Table<InstrumentID, InstrumentRecord>(id: ClearingTable.instruments)
   public var orders = Table<OrderKey, OrderRecord>(id: ClearingTable.orders)
@@ -55,6 +55,7 @@ public struct ClearingTables: StateTables {
   /// Tables 62 and 63.
   public var seals: EnvelopeQueue = EnvelopeQueue()
   public var keyExpiries: Table<AccountKey, KeyExpiriesRecord> = Table(id: TableID(74), since: 3)
+  public var stopNotice: Table<SingletonKey, MarginNoticeRecord> = Table(id: TableID(92), limit: 1, since: 4)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
@@ -68,7 +69,7 @@ public struct ClearingTables: StateTables {
       visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
       visitor.list(&marginNotice), visitor.list(&attestations), visitor.list(&sources), visitor.list(&outflows),
       visitor.list(&listingRules), visitor.list(&ranges), visitor.list(&cooldowns), visitor.list(&instantOutflow),
-      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries)
+      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries), visitor.list(&stopNotice)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

@@ -19,6 +19,8 @@ struct BlockContext: Sendable {
   private(set) var sealingKey: PublicKey?
   /// The sequence number of the first event that follows time-driven work and liquidation. The audits read this too.
   var firstOfCommands: UInt64 = 0
+  /// For the audits: the events of the house's turns in liquidation.
+  var forcedEvents: [Range<UInt64>] = []
   var events: [Event] = []
   /// Feeds with observations whose rounds have not yet been examined.
   var touchedFeeds: [FeedKey] = []
@@ -46,6 +48,7 @@ struct BlockContext: Sendable {
     self.parent = parent
     self.sealingKey = sealingKey
     firstOfCommands = 0
+    if !forcedEvents.isEmpty { forcedEvents = [] }
     events.removeAll(keepingCapacity: true)
     // `touchedFeeds` was drained by the previous block; `close` checks that.
     earlierDelegations.removeAll()
@@ -65,6 +68,8 @@ struct BlockContext: Sendable {
     buffer.append(contentsOf: events)
     events.removeAll(keepingCapacity: true)
   }
+
+  func isForced(_ event: UInt64) -> Bool { forcedEvents.contains { $0.contains(event) } }
 
   // MARK: Rolled-back work
 

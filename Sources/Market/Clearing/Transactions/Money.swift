@@ -65,11 +65,13 @@ extension ClearingHouse {
   {
     guard !tables.defaults.owesWaterfall(portfolios[account].key) else { throw Rejection(.insufficientMargin) }
     guard pricesPermit(use, account: account) else { throw Rejection(.stalePrice) }
+    if Mutant.has(.payoutUnchecked) { return }
     var after = portfolios.requirement(account)
     guard after.excess >= amount else { throw Rejection(.insufficientMargin) }
     after.equity -= amount
     guard hasReserve(after, account) else { throw Rejection(.degradedSurface) }
     // DSR-7
     guard after.free >= 0 || Mutant.has(.addOnWithdrawable) else { throw Rejection(.insufficientMargin) }
+    try requireSolvency(of: account, paying: amount)
   }
 }

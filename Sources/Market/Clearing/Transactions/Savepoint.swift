@@ -19,6 +19,7 @@ struct Savepoint {
 extension ClearingHouse {
   mutating func savepoint() -> Savepoint {
     invariant(transaction.isOpen, "a savepoint outside a transaction")
+    portfolios.recordGapDebts()
     return Savepoint(
       marks: tables.mark(), touched: portfolios.touched.count, events: block.events.count,
       fills: transaction.outcome.fills.count, orders: transaction.outcome.orders.count,

@@ -37,9 +37,10 @@ public struct ChangePreview: Sendable {
   public mutating func shortfalls() -> [Shortfall] {
     var found: [Shortfall] = []
     for number in future.portfolios.all where future.portfolios[number].holdingCount > 0 {
-      let new = future.portfolios.survey(number, .exact)
+      let new = future.portfolios.statement(number)
+      future.portfolios.leaveCells(of: number)
       guard new.excess < 0 else { continue }
-      let old = present.portfolios.requirement(number)
+      let old = present.portfolios.statement(number)
       guard new.initial > old.initial || new.maintenance > old.maintenance else { continue }
       found.append(
         Shortfall(

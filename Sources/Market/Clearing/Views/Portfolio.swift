@@ -50,7 +50,7 @@ public struct Portfolio: Sendable {
 
   fileprivate init(_ house: ClearingHouse, account: AccountIndex, exposures: [Exposure]) {
     var house: ClearingHouse = house
-    let requirement = house.portfolios.requirement(account)
+    let requirement = house.portfolios.statement(account)
     (equity, maintenance) = (requirement.equity, requirement.maintenance)
     // W2: its equity is its cash, unless it has lost a hedge (W4).
     self.exposures = house.portfolios.isCollateralised(account) && maintenance == 0 ? [] : exposures
@@ -69,7 +69,10 @@ public struct Portfolio: Sendable {
       house.tables.feeds.put(moved, for: key)
     }
     house.refreshMarks()
-    let charge = house.portfolios.margin(account, in: Int(exposure.underlying))
+    var charge = house.portfolios.margin(account, in: Int(exposure.underlying))
+    if house.checksSolvency {
+      charge.maintenance = Int128(house.portfolios.cover(account, in: 1 << exposure.underlying).maintenance)
+    }
     return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: charge.maintenance))
   }
 

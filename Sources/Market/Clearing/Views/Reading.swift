@@ -42,8 +42,9 @@ extension ClearingHouse {
   /// Nil if there is no such account. Mutating because it may bring the risk arrays up to date, which no outcome sees.
   public mutating func account(_ id: AccountID) -> AccountView? {
     guard let number = portfolios.find(id) else { return nil }
-    let requirement = portfolios.requirement(number)
+    let requirement = portfolios.statement(number)
     var view = account(id, number, requirement)
+    view?.margin.stopLevel = requirement.stop
     if let announced = announcedMaintenance(of: id) {
       view?.margin.announcedMaintenance = announced
       view?.margin.noticeEnd = marginNoticeEnd
@@ -163,6 +164,9 @@ extension ClearingHouse {
     let accounts = ids.sorted().compactMap { portfolios.find($0) }
     return asHost { host in accounts.compactMap { DefaultManagement.view(of: $0, in: host) } }
   }
+
+  /// By underlying. Empty before version 4, and without liquidation.
+  public func gapExposures() -> [GapView] { portfolios.gapExposures }
 
   /// - Parameter required: `stressLoss`, where the caller knows it.
   public func funds(required: Amount? = nil) -> FundsView {

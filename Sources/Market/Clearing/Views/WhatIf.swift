@@ -46,6 +46,7 @@ extension ClearingHouse {
     if let notice = tables.marginNotice[SingletonKey()] {
       scratch.tables.marginNotice.load(notice, for: SingletonKey())
     }
+    if let notice = tables.stopNotice[SingletonKey()] { scratch.tables.stopNotice.load(notice, for: SingletonKey()) }
     let holdings = portfolios.holdings(of: number)
     scratch.tables.instruments.reserveCapacity(holdings.count + question.trades.count + question.orders.count)
     for holding in holdings { scratch.take(marks[holding.instrument].id, from: tables) }

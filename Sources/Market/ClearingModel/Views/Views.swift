@@ -100,6 +100,8 @@ public struct MarginView: Hashable, Sendable {
   /// While a margin notice runs: the maintenance margin under the new rules, and the real time from which it applies.
   public var announcedMaintenance: Amount?
   public var noticeEnd: Timestamp?
+  /// STOP-1: below this equity the house closes positions at once. Nil before version 4.
+  public var stopLevel: Amount?
 
   package init(
     mode: MarginMode, equity: Amount, initial: Amount, maintenance: Amount, excess: Amount, outageAddOn: Amount

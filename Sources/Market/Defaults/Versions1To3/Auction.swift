@@ -110,13 +110,6 @@ extension ReleasedRules {
     moveInLiquidation(paid, from: .insurance, to: taker)
   }
 
-  /// Fees, rewards and what goes back: money that no other event names.
-  func moveInLiquidation(_ amount: Amount, from: AccountIndex, to: AccountIndex) {
-    guard amount > 0 else { return }
-    portfolios.move(amount, from: from, to: to)
-    house.emit(.transfer(from: self[from].id, to: self[to].id, amount: amount))
-  }
-
   /// Instruments of an account whose positions can change hands once their prices are fresh, ascending.
   func closable(_ account: AccountIndex) -> [InstrumentIndex] {
     let held = positions(of: account).map(\.instrument)
@@ -130,29 +123,6 @@ extension ReleasedRules {
   }
 
   // MARK: Backstop
-
-  /// An account offers to take over positions in liquidation; a limit of zero ends the offer.
-  func setBackstop(_ limit: Amount, account: AccountIndex) throws(Rejection) {
-    guard limit >= 0, limit <= Limits.maxTransfer else { throw Rejection(.badAmount) }
-    let key = self[account].key
-    guard limit > 0 else {
-      tables.backstops.remove(key)
-      return
-    }
-    if !tables.backstops.contains(key), tables.backstops.count >= Limits.maxBackstops { try makeRoom(for: key) }
-    tables.backstops.put(BackstopRecord(limit: limit), for: key)
-  }
-
-  /// LIQ-8: an offer costs nothing, so the places are for those with the most cash.
-  private func makeRoom(for key: AccountKey) throws(Rejection) {
-    var least: (cash: Amount, id: AccountID)?
-    tables.backstops.forEach { other, _, _ in
-      let offer = (cash: portfolios.tables.accounts[other]?.cash ?? 0, id: other.id)
-      if least.map({ offer < $0 }) ?? true { least = offer }
-    }
-    guard let least, least.cash < portfolios.tables.accounts[key]?.cash ?? 0 else { throw Rejection(.limitReached) }
-    tables.backstops.remove(AccountKey(least.id))
-  }
 
   /// LIQ-8: each provider takes in proportion to what it can, for the highest reward or what the insurance fund offers.
   /// What does not divide into whole lots goes to the first who can take it.
@@ -231,28 +201,5 @@ extension ReleasedRules {
     }
     takeBack()
     return 0
-  }
-
-  private func backstop() -> [(account: AccountIndex, limit: Amount)] {
-    var limits: [(account: AccountIndex, limit: Amount)] = []
-    tables.backstops.forEach { key, _, record in
-      if let number = find(key.id), isFresh(number) { limits.append((number, record.limit)) }
-    }
-    return limits.sorted { $0.account < $1.account }
-  }
-
-  /// What each of them can take now.
-  private func capacities(
-    of backstop: [(account: AccountIndex, limit: Amount)]
-  ) -> [(account: AccountIndex, capacity: Amount)] {
-    var found: [(account: AccountIndex, capacity: Amount)] = []
-    for (account, limit) in backstop {
-      let state = portfolios.requirement(account)
-      let called = read({ $0.record(account) }).marginCall
-      let share = Int128(state.equity) * Int128(terms.liquidation.backstopShare) / Self.million
-      let capacity = min(Int128(limit), share, Int128(state.excess))
-      if !called, capacity > 0 { found.append((account, Int64(clamping: capacity))) }
-    }
-    return found
   }
 }

@@ -112,29 +112,6 @@ extension ReleasedRules {
     return (isExcused ? [narrow, 0] : [band, narrow, 0]).map { (lots, $0, false) }
   }
 
-  /// A fifth of the position, or 100,000 USD of the index, or what is there. In whole lots of the instrument.
-  private func sliceLots(_ number: InstrumentIndex, _ held: Quantity) -> Quantity {
-    let rules = terms.liquidation
-    let index = max(1, rates[self[number].underlying].price / Limits.lotsPerContract)
-    let share = Int128(held.magnitude) * Int128(rules.sliceShare) / Self.million
-    let amount = Int128(rules.sliceAmount / index)
-    return wholeLots(min(Int128(held.magnitude), max(1, share, amount)), number, held)
-  }
-
-  /// Rounded up to the instrument's lot, at most what is held.
-  func wholeLots(_ lots: Int128, _ number: InstrumentIndex, _ held: Quantity) -> Quantity {
-    let lot = Int128(self.lot(number))
-    return Int64(clamping: min(Int128(held.magnitude), (lots + lot - 1) / lot * lot))
-  }
-
-  func lot(_ number: InstrumentIndex) -> Quantity { max(1, house.record(of: number).lot) }
-
-  /// MARK-1: the index, or its open share in the settlement window. A slice's cost must shrink with the margin that it frees.
-  private func openIndex(_ number: InstrumentIndex) -> Price {
-    let index = rates[self[number].underlying].price
-    return self[number].forecast?.open(index) ?? index
-  }
-
   private func band(_ number: InstrumentIndex) -> Price {
     let rules = terms.liquidation
     let mark = Int128((self[number].mark ?? 0) * Limits.pricePerLot)
@@ -171,10 +148,7 @@ extension ReleasedRules {
   private func chargeFee(
     _ account: AccountIndex, _ number: InstrumentIndex, lots: Quantity, premium: Int128, before: Requirement
   ) {
-    let rules = terms.liquidation
-    let index = Int128(openIndex(number))
-    var fee = index * Int128(lots) * Int128(rules.fee) / (Self.million * Int128(Limits.lotsPerContract))
-    if self[number].kind.isOption { fee = min(fee, premium * Int128(rules.feeCap) / Self.million) }
+    var fee = liquidationFee(number, lots: lots, premium: premium)
     let state: Requirement = standing(account)
     // POOL-5: the fee must not use up the share that margins the rest, and so bring about a tear-up.
     fee = min(fee, Int128(state.equity) - Int128(state.isOnSale ? state.maintenance : 0))

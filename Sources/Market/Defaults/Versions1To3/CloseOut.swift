@@ -62,9 +62,4 @@ extension ReleasedRules {
     let margin = portfolios.requirement(account).maintenance
     return tables.closeOuts[self[account].key]?.isProgressing(margin: margin) ?? true
   }
-
-  func forgetLiquidation(_ key: AccountKey) {
-    tables.liquidations.remove(key)
-    if tables.closeOuts.contains(key) { tables.closeOuts.remove(key) }
-  }
 }

@@ -94,19 +94,6 @@ extension ReleasedRules {
     return waiting.map(\.account)
   }
 
-  /// Whether all that an account holds has a fresh price.
-  func isFresh(_ account: AccountIndex) -> Bool {
-    positions(of: account).allSatisfy { hasFreshPrice($0.instrument) }
-  }
-
-  /// LIQ-2: at most 3 s old, not in doubt, and not within the grace after an outage. The house lets no position change
-  /// hands at another price.
-  func hasFreshPrice(_ number: InstrumentIndex) -> Bool { mayAct(on: house.priceStanding(of: number)) }
-
-  private func mayAct(on standing: PriceStanding?) -> Bool {
-    standing?.permits(.liquidation, at: totals.timestamp, under: rules) == true
-  }
-
   /// By underlying.
   private var indexes: [PriceStanding?] { rates.indices.map { house.priceStanding(of: FeedKey(UnderlyingID($0))) } }
 
@@ -254,21 +241,9 @@ extension ReleasedRules {
 
   /// LIQ-3, INV-11: the decision with everything that is needed to check it.
   func evidence(_ account: AccountIndex, _ stage: LiquidationStage, _ state: Requirement) -> LiquidationEvent {
-    var keys: [FeedKey] = []
-    for id in positions(of: account).map({ self[$0.instrument].id }) {
-      for key in [FeedKey(id.underlying), FeedKey(id.underlying, id.expiry)] where !keys.contains(key) {
-        keys.append(key)
-      }
-    }
-    keys.sort { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }
-    let prices = keys.compactMap { key in
-      house.feed(key).map {
-        PriceReference(underlying: key.underlying, expiry: key.expiry, round: $0.round, time: $0.time, price: $0.price)
-      }
-    }
     let reward = progress(of: account).map { self.reward(account, $0, state) } ?? 0
     return LiquidationEvent(
       account: self[account].id, stage: stage, equity: state.equity, maintenance: state.maintenance,
-      reward: reward, height: house.parentHeight, prices: prices)
+      reward: reward, height: house.parentHeight, prices: prices(of: account))
   }
 }

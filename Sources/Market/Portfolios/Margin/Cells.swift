@@ -111,7 +111,8 @@ struct RiskCells: Sendable {
 
   /// Sums the positions and the charges, all at once. The caller then passes each open order to `addOrder`.
   mutating func build(
-    _ cell: Int, underlying: Int, _ places: HoldingPlaces, of holdings: HoldingStore, _ marks: inout Marks
+    _ cell: Int, underlying: Int, _ places: HoldingPlaces, of holdings: HoldingStore, withOrders: Bool = true,
+    _ marks: inout Marks
   ) {
     held.removeAll(keepingCapacity: true)
     if !nodes[cell].isEmpty { nodes[cell].removeAll() }
@@ -120,7 +121,8 @@ struct RiskCells: Sendable {
     // Neighbours are mostly of one expiry.
     var run = TermPart()
     for place in places {
-      let (instrument, own) = (holdings[place].instrument, holdings.lots(at: place))
+      let instrument = holdings[place].instrument
+      let own = withOrders ? holdings.lots(at: place) : HeldLots(quantity: holdings[place].quantity)
       let lot = marks.lots[instrument]
       guard lot.underlying == underlying else { continue }
       total.hold(own.quantity, paid: holdings[place].entry, lot)
@@ -237,7 +239,7 @@ struct RiskCells: Sendable {
   /// those after the change. Nil if an interval has to be summed first, which needs the cell's `lines`.
   mutating func floor(
     of cell: Int, _ sums: CellSums, after change: CellChange?, lines: [MarginLine]?, _ marks: inout Marks,
-    where matters: (_ bound: WorstLoss) -> Bool
+    among wanted: UInt64 = .max, where matters: (_ bound: WorstLoss) -> Bool
   ) -> WorstLoss? {
     let intervals = PriceInterval.all(expiring: sums.charges.expiriesWithinDay)
     func scope(_ place: Int) -> NodeSums.Scope { place < intervals.count ? .interval(intervals[place]) : .basis }
@@ -248,7 +250,7 @@ struct RiskCells: Sendable {
       return grid[intervals[place].slots.low].raised(to: grid[intervals[place].slots.high]).adding(sums.charges.sag)
     }
     var needed: UInt64 = 0
-    for place in 0..<intervals.count + 1 where matters(bound(place)) {
+    for place in 0..<intervals.count + 1 where wanted & 1 << place != 0 && matters(bound(place)) {
       if Mutant.has(.floorIgnoresDecay), place / PriceInterval.count == 3 { continue }
       if Mutant.has(.floorIgnoresBasis), scope(place) == .basis { continue }
       needed |= 1 << place

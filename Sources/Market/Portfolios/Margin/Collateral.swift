@@ -100,11 +100,27 @@ extension Portfolios {
     for series in Set(claims.map(\.series)) {
       let mine = claims.filter { $0.series == series }
       guard mine.reduce(0, { $0 + $1.slope }) >= 0 else { return nil }
-      var least = mine.reduce(0) { $0 + $1.value(at: 0) }
-      for strike in Set(mine.map(\.strike)) { least = min(least, mine.reduce(0) { $0 + $1.value(at: strike) }) }
-      loss += max(mine.reduce(0) { $0 + $1.times * $1.outlay }, -least)
+      loss += Self.loss(atStrikesOf: mine)
     }
     return claims.reduce(loss) { $0 + $1.times * $1.fee }
+  }
+
+  private static func loss(atStrikesOf claims: [Claim]) -> Int128 {
+    var least = claims.reduce(0) { $0 + $1.value(at: 0) }
+    for strike in Set(claims.map(\.strike)) { least = min(least, claims.reduce(0) { $0 + $1.value(at: strike) }) }
+    return max(claims.reduce(0) { $0 + $1.times * $1.outlay }, -least)
+  }
+
+  /// COVER-1: W2 for the positions alone, without fees.
+  func collateral(of account: AccountIndex, after fill: Hypothesis?) -> Cover.Collateral {
+    var (spare, naked) = (Int128(cash(account)), Int128(0))
+    if let fill { spare -= outlay(account, fill.instrument, fill.lots, fill.price) }
+    let claims = (claims(of: account) + supposed(fill, account)).filter { !$0.isOrder }
+    for mine in Dictionary(grouping: claims, by: \.series).values {
+      spare -= Self.loss(atStrikesOf: mine)
+      naked -= min(0, mine.reduce(0) { $0 + $1.slope })
+    }
+    return (Amount(clamping: spare), Quantity(clamping: naked))
   }
 
   private func claims(of account: AccountIndex) -> [Claim] {

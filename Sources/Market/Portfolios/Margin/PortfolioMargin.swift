@@ -22,6 +22,8 @@ struct PortfolioMargin: Sendable {
     let underlying: Int32
     /// -1: none.
     var cell: Int32 = -1
+    /// The entry for the same positions without their orders; -1: none.
+    var twin: Int32 = -1
   }
 
   private var entries: [Entry] = []
@@ -65,12 +67,30 @@ struct PortfolioMargin: Sendable {
       guard let entry = entry(account, underlying) else { continue }
       if !keepingCushions { entries[entry].epoch = 0 }
       leaveCell(entry)
+      if entries[entry].twin >= 0 { leaveCell(Int(entries[entry].twin)) }
     }
+  }
+
+  /// COVER-1: only accounts that have orders and lack margin, or that somebody looks at, ever get one.
+  mutating func makeTwin(of entry: Int) -> Int {
+    if entries[entry].twin < 0 {
+      entries[entry].twin = Int32(truncatingIfNeeded: entries.count)
+      entries.append(Entry(underlying: entries[entry].underlying))
+    }
+    return Int(entries[entry].twin)
+  }
+
+  @inline(never) private mutating func apply(_ change: CellChange, toTwin twin: Int, _ marks: inout Marks) {
+    guard isBuilt(twin, marks) else { return }
+    let held = HeldLots(quantity: change.held.quantity)
+    let fill = CellChange(instrument: change.instrument, held: held, filled: change.filled, paid: change.paid)
+    cells.apply(fill, to: Int(entries[twin].cell), &marks)
   }
 
   /// Changes the cushion, and the cell if it is kept up.
   mutating func apply(_ change: CellChange, to account: AccountIndex, _ marks: inout Marks) {
     guard let entry = entry(account, marks.lots[change.instrument].underlying) else { return }
+    if change.ordered == 0, entries[entry].twin >= 0 { apply(change, toTwin: Int(entries[entry].twin), &marks) }
     guard entries[entry].epoch == marks.epoch || isBuilt(entry, marks) else { return }
     var ordered: Int128 = 0
     if change.ordered != 0 { ordered = marks.need(change.instrument, lots: change.ordered, price: change.price) }
@@ -95,7 +115,9 @@ struct PortfolioMargin: Sendable {
   }
 
   /// Sums the account's positions and open orders.
-  mutating func build(_ entry: Int, _ places: HoldingPlaces, of holdings: HoldingStore, _ marks: inout Marks) {
+  mutating func build(
+    _ entry: Int, _ places: HoldingPlaces, of holdings: HoldingStore, withOrders: Bool = true, _ marks: inout Marks
+  ) {
     // The cushion was not enough: the cell is not left again before the next prices.
     if entries[entry].epoch == marks.epoch { entries[entry].keptEpoch = marks.epoch }
     entries[entry].epoch = 0
@@ -103,8 +125,8 @@ struct PortfolioMargin: Sendable {
     let cell = Int(entries[entry].cell)
     while builds.count <= cell { builds.append((0, 0)) }
     builds[cell] = (marks.epoch, 0)
-    cells.build(cell, underlying: Int(entries[entry].underlying), places, of: holdings, &marks)
-    for place in places where holdings[place].hasOrders {
+    cells.build(cell, underlying: Int(entries[entry].underlying), places, of: holdings, withOrders: withOrders, &marks)
+    for place in places where withOrders && holdings[place].hasOrders {
       let instrument = holdings[place].instrument
       guard marks.lots[instrument].underlying == entries[entry].underlying else { continue }
       for order in holdings[ordersAt: place].entries where order.lots != 0 {
@@ -163,6 +185,20 @@ struct PortfolioMargin: Sendable {
     margin.limitToPremiums(of: sums)
     margin.floorAddition = max(0, margin.risk - scanned.risk)
     return margin
+  }
+
+  /// STOP-1: what a built cell without orders loses within a quarter of the range, or `least` if that is more. Nil as in `margin`.
+  mutating func nearbyLoss(
+    of entry: Int, after change: CellChange?, least: Amount, lines: [MarginLine]?, _ marks: inout Marks
+  ) -> Amount? {
+    let cell = Int(entries[entry].cell)
+    let sums = cells.sums(of: cell, after: change, &marks)
+    let loss = cells.floor(of: cell, sums, after: change, lines: lines, &marks, among: PriceInterval.nearby) {
+      $0.positions > least
+    }
+    // MARGIN-4
+    let most = sums.charges.short | sums.charges.futures == 0 ? sums.optionValue : .max
+    return loss.map { max(least, min($0.positions, most)) }
   }
 
   /// MARGIN-7: the most that an account's positions lose in the scenarios or between them. No entry changes.

@@ -32,6 +32,8 @@ public struct Requirement {
   /// As in `CellMargin`.
   public var floorAddition: Amount = 0
   var isExact: Bool = true
+  /// STOP-1. Only `statement` sets it.
+  public var stop: Amount?
   public var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
   /// DSR-7: what is left for new risk and for withdrawals.
   public var free: Amount { Int64(clamping: Int128(equity) - Int128(initial) - Int128(outageAddOn)) }
@@ -179,14 +181,8 @@ extension Portfolios {
     return all.filter { self[$0].holdingCount > 0 || record($0).marginCall || $0.offset >= firstDebtor && cash($0) < 0 }
   }
 
-  /// For a pass over many accounts, most of which do nothing before the next prices: it keeps no risk arrays.
-  /// MARGIN-2: `bounded` gives upper bounds only for an account that covers its maintenance margin even so.
-  public mutating func survey(_ account: AccountIndex, _ precision: Precision) -> Requirement {
-    var found = requirement(account, precision)
-    if !found.isExact, found.equity < found.maintenance { found = requirement(account) }
-    cache.leaveCells(of: account, keepingCushions: true)
-    return found
-  }
+  /// Frees an account's risk arrays until they are needed again, for a pass over many accounts.
+  public mutating func leaveCells(of account: AccountIndex) { cache.leaveCells(of: account, keepingCushions: true) }
 
   /// INV-12: risk arrays kept up by increments are those built from nothing, and no cushion is larger than what is left.
   /// INV-9: an account that is remembered as covered is covered.

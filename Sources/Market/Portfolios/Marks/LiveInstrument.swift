@@ -46,3 +46,14 @@ public struct ExpiryGroup: Sendable {
   /// False from a listing until the next marks.
   public var isMarked: Bool = false
 }
+
+extension InstrumentKind {
+  /// What one lot pays at expiry; a future against its entry value.
+  public func payoff(strike: Price, price: Price) -> Amount {
+    switch self {
+    case .future: price / Limits.pricePerLot
+    case .call: max(0, price - strike) / Limits.pricePerLot
+    case .put: max(0, strike - price) / Limits.pricePerLot
+    }
+  }
+}

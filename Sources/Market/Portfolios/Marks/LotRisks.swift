@@ -54,6 +54,8 @@ public struct LotRisk: Sendable {
   var term: TermPart
   public var bought: LotCharge = LotCharge()
   var sold: LotCharge = LotCharge()
+  /// What a long lot loses in a gap.
+  var gap: GapAmounts = GapAmounts()
 
   init(_ id: InstrumentID) {
     (underlying, isOption, isCombo) = (Int(id.underlying), id.kind?.isOption == true, id.isCombo)
@@ -129,7 +131,7 @@ public struct LotRisks: Sendable {
     }
     let curve = ValueCurve(id, prices, market: market)
     var risk = LotRisk(id)
-    (risk.mark, risk.delta, risk.term) = (valuation.mark, valuation.delta, valuation.term)
+    (risk.mark, risk.delta, risk.term, risk.gap) = (valuation.mark, valuation.delta, valuation.term, valuation.gap)
     if risk.isOption { (risk.bought.haircut, risk.bought.sag) = (market.haircut(of: valuation.mark), curve.sag) }
     if curve.expiresWithinDay {
       risk.bought.noteExpiry(at: id.expiry)
@@ -151,6 +153,7 @@ public struct LotRisks: Sendable {
       risk.bought.add(own.charge(side), times: abs(leg.ratio))
       risk.sold.add(own.charge(side.opposite), times: abs(leg.ratio))
       risk.delta += leg.ratio * own.delta
+      risk.gap.add(own.gap, times: leg.ratio)
       // One of each expiry: the margin is asked with each by itself, and legs are in the order of their kinds first.
       let part = parts.firstIndex { $0.expiry == own.term.expiry } ?? parts.count
       if part == parts.count { parts.append(TermPart(expiry: own.term.expiry)) }

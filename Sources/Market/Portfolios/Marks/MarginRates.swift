@@ -38,8 +38,14 @@ public struct MarginRates: Equatable, Sendable {
   public let takerFee: Amount
   /// DSR-7, in ppm.
   public let outageRate: Int64
+  let premiumCap: Int64
+  let hasLiquidation: Bool
+  /// GAP-2: nil for the funds.
+  let gapAllowance: Amount?
 
-  public init(index price: Price, terms: MarketTerms, outageRate: Int64) {
+  public init(of underlying: UnderlyingID, index price: Price, terms: MarketTerms, outageRate: Int64) {
+    (premiumCap, hasLiquidation) = (terms.fees.premiumCap, terms.liquidation.isOn)
+    gapAllowance = terms.gapAllowance(of: underlying)
     (risk, self.price, index, self.outageRate) = (terms.risk, price, price / Limits.pricePerLot, outageRate)
     // F3: what open orders reserve is the fee of those without a tier, rounded up.
     takerFee = Int64((Int128(price) * Int128(terms.fees.taker) + 999_999_999) / 1_000_000_000)

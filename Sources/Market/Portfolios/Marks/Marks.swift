@@ -26,6 +26,10 @@ public struct Marks: Sendable {
   /// By underlying.
   public private(set) var rates: [MarginRates] = []
   public private(set) var stage: MarginStage = .scenarios
+  /// STOP-9: `scenarios` until the risk rules of version 4 apply.
+  public private(set) var stopStage: MarginStage = .scenarios
+  /// Whether they apply on a network with liquidation, so that steps and gaps are counted.
+  public private(set) var countsGaps: Bool = false
   private(set) var epoch: UInt64 = 1
   /// The latest index round of each underlying.
   private var rounds: [(standing: PriceStanding, marketTime: Timestamp)?] = []
@@ -101,10 +105,25 @@ public struct Marks: Sendable {
 
   // MARK: Prices
 
-  public mutating func follow(_ rates: [MarginRates], indexes: [FeedRecord?], stage: MarginStage) {
+  public mutating func follow(
+    _ rates: [MarginRates], indexes: [FeedRecord?], stages: (floor: MarginStage, stop: MarginStage)
+  ) {
     rounds = indexes.map { $0.map { (PriceStanding(time: $0.time, isInDoubt: $0.isInDoubt), $0.marketTime) } }
-    guard rates != self.rates || stage != self.stage else { return }
-    (self.rates, self.stage, epoch) = (rates, stage, epoch + 1)
+    guard rates != self.rates || stages != (stage, stopStage) else { return }
+    (self.rates, stage, stopStage, epoch) = (rates, stages.floor, stages.stop, epoch + 1)
+    countsGaps = stopStage != .scenarios && rates.first?.hasLiquidation == true
+  }
+
+  mutating func beginEpoch() { epoch += 1 }
+
+  /// What a fill costs against the mark, with the highest fee that it can pay (rule 16).
+  public func cost(of fill: Hypothesis) -> Amount {
+    let (number, underlying) = (fill.instrument, lots[fill.instrument].underlying)
+    var fee = lots[number].weight &* rates[underlying].takerFee
+    if lots[number].isOption {
+      fee = min(fee, (fill.price / Limits.pricePerLot &* rates[underlying].premiumCap &+ 999_999) / 1_000_000)
+    }
+    return abs(fill.lots) &* fee &- fill.lots &* lots[number].edge(over: fill.price)
   }
 
   /// Takes one source for each group. Where `other` has marked the same source, its results are copied.

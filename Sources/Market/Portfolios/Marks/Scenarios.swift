@@ -19,7 +19,7 @@ public struct ExpiryMarket: Sendable {
   public let root: YearRoot
   let rootTomorrow: YearRoot
   public let lnForward: Int64
-  /// Forward and its logarithm in each slot.
+  /// Forward and its logarithm in each slot, and then in `gapSlots`.
   var shocked: [Price] = []
   var lnShocked: [Int64] = []
   /// Weights of the slots in 1e-6: the tails count in part.
@@ -38,6 +38,8 @@ public struct ExpiryMarket: Sendable {
   /// Z3: part of a long option's value that is no collateral, in 1e-6.
   let haircut: Int64
 
+  /// GAP-1: a third down and a third up, at unchanged volatility. They are no part of the margin.
+  static var gapSlots: Range<Int> { Marks.scenarios..<Marks.scenarios + 2 }
   /// Slots 27 to 34.
   public static let firstTail = 27
   static let tails: [(move: Int64, weight: Int64)] = [
@@ -72,7 +74,7 @@ public struct ExpiryMarket: Sendable {
     // A jump only waits for a second round that says the same.
     let isInDoubt = isDegraded && curve.fault != .jump || feed.isInDoubt
     haircut = isInDoubt && remaining <= Limits.settlementWindow ? 1_000_000 : risk.haircut
-    for slot in 0..<Marks.scenarios {
+    for slot in 0..<Self.gapSlots.upperBound {
       let (move, weight) = Self.move(slot, range: range)
       let price = forecast?.price(afterMove: move) ?? moved(move)
       shocked.append(price)
@@ -88,7 +90,7 @@ public struct ExpiryMarket: Sendable {
       let tail = tails[slot - firstTail]
       return (tail.move, min(1_000_000, tail.weight * range / 180_000))
     }
-    return (0, 1_000_000)
+    return (slot < gapSlots.lowerBound ? 0 : slot == gapSlots.lowerBound ? -333_333 : 333_333, 1_000_000)
   }
 
   /// LIQ-12: what a change in each tail counts for the default fund by what it counts here, in 1e-6: that of -33 %
@@ -131,7 +133,7 @@ extension ExpiryMarket {
 /// What a call of one strike is worth in each slot. A put is worth as much less as the forward is above the strike, to the last
 /// unit (`Black76`), so that one pricing serves both. One value serves all strikes of an expiry in turn.
 struct StrikePrices {
-  private(set) var calls = [Price](repeating: 0, count: Marks.scenarios)
+  private(set) var calls = [Price](repeating: 0, count: ExpiryMarket.gapSlots.upperBound)
   private(set) var strike: Price = 0
   /// With one more point of volatility.
   private(set) var moreVolatile: Price = 0
@@ -154,6 +156,7 @@ struct StrikePrices {
       calls[slot + 2] = market.call(slot + 2, strike, lnStrike: lnStrike, up)
     }
     for slot in 27..<35 { calls[slot] = market.call(slot, strike, lnStrike: lnStrike, up) }
+    for slot in ExpiryMarket.gapSlots { calls[slot] = market.call(slot, strike, lnStrike: lnStrike, flat) }
     let (tilt, place) = (market.tilt, market.place(lnStrike: lnStrike))
     fill(35, market, lnStrike, tilt.tilted(total, at: place))
     fill(36, market, lnStrike, tilt.tilted(total, at: -place))
@@ -178,6 +181,7 @@ public struct Valuation {
   let delta: Int64
   private(set) var vega: Amount = 0
   private(set) var term: TermPart
+  let gap: GapAmounts
 
   /// `prices`: at its strike; nil for a future. `changes`: where those of the scenarios go.
   init(_ id: InstrumentID, _ prices: StrikePrices?, market: ExpiryMarket, changes: UnsafeMutableBufferPointer<Int64>) {
@@ -196,6 +200,7 @@ public struct Valuation {
     term.up = Self.weigh(changes[16], market.basisWeight)
     for slot in 27..<Marks.scenarios { changes[slot] = Self.weigh(changes[slot], market.weights[slot]) }
     self.mark = mark
+    gap = GapAmounts(fall: mark - value(Marks.scenarios), rise: mark - value(Marks.scenarios + 1))
     guard let prices else { return }
     let more = prices.moreVolatile - (isPut ? market.forward - strike : 0)
     vega = Self.perLot(more) - mark

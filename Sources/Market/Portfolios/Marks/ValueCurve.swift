@@ -39,6 +39,8 @@ public struct PriceInterval: Hashable, Sendable {
   private static let byExpiries: [[PriceInterval]] = [Level.tomorrow, .fromExpiry, .fromNow].map {
     intervals(of: [.down, .unchanged, .up, $0])
   }
+  /// STOP-1: among `all`, those within a quarter of the range at unchanged volatility, today and tomorrow. One bit for each.
+  static var nearby: UInt64 { 0x1800_1800 }
   /// Z1: from a quarter of the range down to a quarter up.
   static let ofBasis: [PriceInterval] = Array(intervals(of: [.unchanged])[3...4])
 

@@ -1,0 +1,41 @@
+// CHARGE-1: tells `OpenSteps` which prices are usable.
+
+import Ledger
+import Primitives
+
+extension ClearingHouse {
+  /// Whether the price of a contract, or of a combo's leg, is not usable. Never where no steps are counted.
+  func isStepOpen(_ number: InstrumentIndex) -> Bool {
+    guard marks.countsGaps else { return false }
+    if let combo = marks[number].combo { return combo.legs.contains { isStepOpen($0.number) } }
+    return !mayEndStep(number) || portfolios.tables.steps.hasMoved(marks[number].id)
+  }
+
+  private func mayEndStep(_ number: InstrumentIndex) -> Bool {
+    guard let standing = priceStanding(of: number), !record(of: number).state.hasExpired else { return false }
+    return standing.permits(.liquidation, at: totals.timestamp, under: rules)
+  }
+
+  /// The expiries whose steps stay open, and the contracts that somebody holds. A settlement price is always usable.
+  private var stepScope: (open: Set<FeedKey>, held: [InstrumentIndex]) {
+    let open = marks.groups.filter { !$0.instruments.contains { mayEndStep($0) || record(of: $0).state == .settled } }
+    let held = marks.groups.flatMap { $0.instruments.filter { record(of: $0).openInterest > 0 } }
+    return (Set(open.map(\.key)), open.isEmpty ? held : marks.sorted(held))
+  }
+
+  /// After new prices: ends their steps, makes the margin calls, and has the debts paid.
+  mutating func endSteps(_ steps: StepGains, settledFrom firstEvent: Int) {
+    var (gains, price) = (steps, Price(0))
+    for event in block.events[firstEvent...].reversed() {
+      if case .expirySettled(_, _, let mean, _, _) = event.kind { price = mean }
+      guard case .settled(let account, let id, let lots, _) = event.kind, let kind = id.kind else { continue }
+      portfolios.count(
+        settled: lots, of: PositionKey(account, id), at: kind.payoff(strike: id.strike, price: price), in: &gains)
+    }
+    let (open, held) = stepScope
+    portfolios.endSteps(but: open, held: held, into: &gains)
+    checkMargins()
+    if !tables.defaults.isIdle { try? perform(.payDebts(gains)) }
+    portfolios.revalueGapDebts()
+  }
+}

@@ -1,0 +1,81 @@
+// STOP-2: an account as far as the house may act on it, which is at the last usable prices.
+
+import Ledger
+import Primitives
+
+struct FirmAccount: DefaultRules {
+  let access: HouseAccess
+  let account: AccountIndex
+  /// The contracts that it holds and whose prices are usable, ascending.
+  private(set) var usable: [InstrumentIndex] = []
+  /// No step that it takes part in is open.
+  let isComplete: Bool
+  /// POOL-4
+  let isOnSale: Bool
+  /// A bit for each underlying with a usable position.
+  private var underlyings: UInt64 = 0
+  /// What the house adds to the equity at the marks, and the part of the result that the account may not have.
+  private var adjustment: Amount = 0
+  private var unsure: Amount = 0
+
+  init(_ account: AccountIndex, _ rules: some DefaultRules) {
+    (access, self.account) = (rules.access, account)
+    var others: [Holding] = []
+    for held in rules.positions(of: account) {
+      if rules.house.isUsable(held.instrument) { usable.append(held.instrument) } else { others.append(held) }
+    }
+    let (gain, sale) = (rules.portfolios.openGain(account), rules.tables.poolSales[rules[account].key])
+    (isComplete, isOnSale) = (others.isEmpty && gain == 0, sale != nil && !rules.isFlat(account))
+    usable = read { $0.marks.sorted(usable) }
+    for number in usable { underlyings |= 1 << self[number].underlying }
+    others.removeAll { house.record(of: $0.instrument).state.hasExpired }
+    var credit: Int128 = 0
+    for (underlying, positions) in Dictionary(grouping: others, by: { self[$0.instrument].underlying })
+    where underlyings & 1 << underlying != 0 {
+      credit += self.credit(for: positions, in: underlying)
+    }
+    let firm = Int128(portfolios.equity(account)) - Int128(gain)
+    let reserved = isOnSale && !Mutant.has(.poolSaleUnbounded) ? min(max(0, firm), Int128(sale?.reserved ?? 0)) : 0
+    adjustment = Amount(clamping: credit - Int128(gain) - reserved)
+    unsure = Amount(clamping: credit - min(0, Int128(gain)))
+  }
+
+  var key: AccountKey { self[account].key }
+
+  /// As it is, or after some lots have changed hands at the mark.
+  func cover(after trade: Portfolios.Lots? = nil) -> Cover {
+    var cover = portfolios.cover(account, after: trade, in: underlyings)
+    cover.equity = cover.equity.saturatingAdding(adjustment)
+    return cover
+  }
+
+  /// The equity that it has at both the firm and the present marks.
+  var means: Amount { max(0, portfolios.equity(account).saturatingAdding(adjustment).saturatingAdding(-unsure)) }
+
+  /// It keeps no position, whatever its equity.
+  var mustClose: Bool { isOnSale || tables.owesWaterfall(key) }
+
+  /// What it lacks to leave liquidation.
+  func shortfall(_ cover: Cover) -> Amount {
+    mustClose ? cover.maintenance : cover.shortfall(to: terms.liquidation.buffer)
+  }
+
+  func mustStop(_ cover: Cover) -> Bool {
+    if Mutant.has(.stopLevelIgnored), cover.equity > 0 { return false }
+    return cover.isBelowStop || isOnSale && (cover.equity <= 0 || Mutant.has(.poolTornUpEarly))
+  }
+
+  /// Positions without a usable price may hedge the others, and their marks may overstate the margin.
+  private func credit(for positions: [Holding], in underlying: Int) -> Int128 {
+    func sum(_ perLot: (InstrumentIndex) -> Amount) -> Int128 {
+      positions.reduce(0) { $0 + Int128($1.quantity) * Int128(perLot($1.instrument)) }
+    }
+    let firm = sum { number in read { $0.firmMark(of: number) } }
+    let (index, range) = (rates[underlying].price, house.priceRange(UnderlyingID(underlying)))
+    let payoffs = [-range, 0, range].map { move in
+      sum { self[$0].kind.payoff(strike: self[$0].id.strike, price: index + index * move / 1_000_000) }
+    }
+    let loss = (0..<Marks.scenarios).map { slot in -sum { change(of: $0, in: slot) } }
+    return payoffs.reduce(firm, max) - firm + loss.reduce(0, max)
+  }
+}

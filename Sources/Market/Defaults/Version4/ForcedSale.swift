@@ -1,0 +1,238 @@
+// STOP-4, STOP-5, STOP-7: the sale of one account's positions in one turn, to the book, the backstop or a bidder, under one limit.
+
+import Ledger
+import Primitives
+
+struct ForcedSale: DefaultRules {
+  enum Cause: Equatable {
+    case gradual(turns: UInt32)
+    case stop
+    /// Another's default has taken its hedge or its gain.
+    case victim
+    case debt(Amount)
+  }
+
+  private let firm: FirmAccount
+  private let cause: Cause
+  /// What freeing all of `margin` may cost: without the liquidation fee, and with it.
+  private(set) var offer: Amount = 0
+  private var limit: Amount = 0
+  private let margin: Amount
+  private var spent: Amount = 0
+
+  var access: HouseAccess { firm.access }
+  private var account: AccountIndex { firm.account }
+  private var isUrgent: Bool { if case .gradual = cause { false } else { true } }
+
+  init(of firm: FirmAccount, _ cause: Cause) {
+    (self.firm, self.cause, margin) = (firm, cause, firm.cover().maintenance)
+    // POOL-5: until its book has closed, nobody knows how much of a pool's equity is the member's.
+    guard firm.isOnSale || !firm.key.id.isPool else { return }
+    let (rules, margin) = (terms.liquidation, Int128(margin))
+    func share(_ rate: Int64) -> Amount { Amount(margin * Int128(rate) / Self.million) }
+    switch cause {
+    case .gradual, .stop: limit = min(firm.means, share(min(300_000, rules.discountEnd)))
+    case .victim: limit = min(firm.means, share(10_000))
+    case .debt(let debt): limit = min(debt, share(100_000), cash(.houseCapital).saturatingAdding(cash(.insurance)))
+    }
+    if Mutant.has(.salePriceUnlimited) { limit = self.margin }
+    offer = limit
+    guard case .gradual(let turns) = cause else { return }
+    let turn = min(max(0, Int64(turns) - rules.bookTurns), rules.auctionTurns)
+    offer = min(
+      limit, share(rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns))
+  }
+
+  private func part(of whole: Amount, freeing freed: Amount) -> Amount {
+    min(limit - min(limit, spent), Amount(clamping: Int128(whole) * Int128(freed) / Int128(max(1, margin))))
+  }
+
+  /// The share of every position, in ppm, whose transfer ends the liquidation.
+  var curingShare: Int128 { curingShare(paying: offer) }
+
+  private func curingShare(paying whole: Amount) -> Int128 {
+    let cover = firm.cover()
+    let missing = Int128(firm.shortfall(cover))
+    let gained = missing + Int128(cover.equity) - Int128(part(of: whole, freeing: cover.maintenance))
+    return firm.mustClose || gained <= missing ? Self.million : (missing * Self.million + gained - 1) / gained
+  }
+
+  private func lots(_ share: Int128, of number: InstrumentIndex) -> Quantity {
+    let held = heldLots(account, number)
+    return wholeLots((Int128(held.magnitude) * share + 999_999) / Self.million, number, held)
+  }
+
+  // MARK: Single legs
+
+  /// The shortfall and the liquidation fee after closing so many lots, at a price or else at the mark. Nil if that costs too much.
+  private func outcome(closing lots: Quantity, of number: InstrumentIndex, at price: Price?, from now: Cover)
+    -> (shortfall: Amount, fee: Amount)?
+  {
+    let signed = -heldLots(account, number).signum() * lots
+    let after = firm.cover(after: (signed, number))
+    guard let price else { return (firm.shortfall(after), 0) }
+    let freed = now.maintenance - after.maintenance
+    let cost = read { $0.marks.cost(of: Hypothesis(instrument: number, lots: signed, price: price, fills: true)) }
+    guard freed >= 0, cost <= part(of: offer, freeing: freed) else { return nil }
+    var fee: Amount = 0
+    if cause == .stop || !isUrgent, hasRoom(.insurance) {
+      let whole = liquidationFee(number, lots: lots, premium: Int128(price / Limits.pricePerLot) * Int128(lots))
+      fee = min(Amount(clamping: whole), part(of: limit, freeing: freed) - max(0, cost))
+    }
+    return (firm.shortfall(after.paying(cost + fee)), fee)
+  }
+
+  /// The most lots that are affordable, and of which the last still lowers the shortfall. Margin is convex, so bisection finds them.
+  private func usefulLots(of number: InstrumentIndex, upTo most: Quantity, at price: Price?) -> Quantity {
+    let (now, step) = (firm.cover(), lot(number))
+    func shortfall(_ steps: Int64) -> Amount? {
+      steps == 0 ? firm.shortfall(now) : outcome(closing: steps * step, of: number, at: price, from: now)?.shortfall
+    }
+    func isUseful(_ steps: Int64) -> Bool { shortfall(steps).map { $0 < shortfall(steps - 1) ?? .max } ?? false }
+    var (low, high) = (Int64(1), most / step)
+    guard high > 0, isUseful(1) else { return 0 }
+    if isUseful(high) { low = high }
+    while high - low > 1 {
+      if isUseful((low + high) / 2) { low = (low + high) / 2 } else { high = (low + high) / 2 }
+    }
+    return low * step
+  }
+
+  /// The legs whose first lot lowers the shortfall, the most effective first.
+  private func usefulLegs(onBook: Bool) -> [InstrumentIndex] {
+    let now = firm.cover()
+    var legs: [(gain: Amount, number: InstrumentIndex)] = []
+    for number in firm.usable where heldLots(account, number) != 0 && firm.shortfall(now) > 0 {
+      let price = onBook ? bestFill(number)?.price : nil
+      guard price != nil || !onBook, let after = outcome(closing: lot(number), of: number, at: price, from: now),
+        after.shortfall < firm.shortfall(now)
+      else { continue }
+      legs.append(((firm.shortfall(now) - after.shortfall) / lot(number), number))
+    }
+    return legs.sorted { ($1.gain, self[$0.number].id) < ($0.gain, self[$1.number].id) }.map(\.number)
+  }
+
+  private func bestFill(_ number: InstrumentIndex) -> Hypothesis? {
+    guard budget.fills > -Limits.maxLiquidationFills, !(isUrgent && Mutant.has(.tearUpBeforeBook)) else { return nil }
+    return house.forcedFill(closing: number, of: account, isUrgent: isUrgent)
+  }
+
+  /// Returns the lots that traded. If none did, the order has left the book.
+  private mutating func take(_ lots: Quantity, of best: Hypothesis) -> Quantity {
+    var fill = best
+    fill.lots = best.lots.signum() * lots
+    fill.lots = best.lots.signum() * house.force(fill, on: account)
+    spent += max(0, read { $0.marks.cost(of: fill) })
+    budget.fills -= 1
+    return abs(fill.lots)
+  }
+
+  /// A slice of each useful leg or, in a cure, all that helps. One leg can make another useful.
+  mutating func sellOnBook() {
+    for _ in 0..<(isUrgent ? 4 : 1) {
+      let legs = usefulLegs(onBook: true)
+      guard !legs.isEmpty else { return }
+      for number in legs { sell(upTo: isUrgent ? .max : sliceLots(number, heldLots(account, number)), of: number) }
+    }
+  }
+
+  private mutating func sell(upTo most: Quantity, of number: InstrumentIndex) {
+    var left = most
+    while let best = bestFill(number),
+      case let lots = usefulLots(of: number, upTo: min(left, abs(best.lots)), at: best.price),
+      lots > 0, let whole = outcome(closing: lots, of: number, at: best.price, from: firm.cover())?.fee
+    {
+      let sold = take(lots, of: best)
+      let fee = Amount(Int128(whole) * Int128(sold) / Int128(lots))
+      moveInLiquidation(fee, from: account, to: .insurance)
+      (left, spent) = (left - sold, spent + fee)
+    }
+  }
+
+  // MARK: Packages
+
+  /// Chooses the lots whose closing cures the account, and offers them to the book. Each lot may cost a part of the package's
+  /// limit, by its largest change in a scenario. Returns those that are left to tear up.
+  mutating func sellPackage(isWhole: Bool) -> [Portfolios.Lots] {
+    var (package, freed) = (firm.usable.map { (lots: abs(heldLots(account, $0)), of: $0) }, firm.cover().maintenance)
+    house.suppose {
+      func close(_ lots: Quantity, _ number: InstrumentIndex) {
+        _ = house.exchange(number, lots: lots, from: account, to: AccountIndex(SystemAccount.rounding))
+      }
+      for number in isWhole ? [] : usefulLegs(onBook: false) {
+        close(usefulLots(of: number, upTo: abs(heldLots(account, number)), at: nil), number)
+      }
+      let share = isWhole ? Self.million : firm.shortfall(firm.cover()) > 0 ? curingShare(paying: 0) : 0
+      for number in firm.usable { close(lots(share, of: number), number) }
+      for index in package.indices { package[index].lots -= abs(heldLots(account, package[index].of)) }
+      freed = max(0, freed - firm.cover().maintenance)
+    }
+    let risks = package.map { leg in
+      Int128((0..<Marks.scenarios).reduce(1) { max($0, abs(change(of: leg.of, in: $1))) })
+    }
+    let (risk, allowed) = (
+      zip(package, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }, Int128(part(of: offer, freeing: freed))
+    )
+    for index in package.indices {
+      while package[index].lots > 0, let best = bestFill(package[index].of),
+        Int128(read { $0.marks.cost(of: best) } / abs(best.lots)) * risk <= allowed * risks[index]
+      {
+        package[index].lots -= take(min(package[index].lots, abs(best.lots)), of: best)
+      }
+    }
+    return package.filter { $0.lots > 0 }
+  }
+
+  // MARK: Takeovers
+
+  /// Each provider in turn takes its part of what is still needed, for the whole offer.
+  mutating func callBackstop() {
+    guard offer > 0, tables.backstops.count > 0, budget.moves > 0, firm.shortfall(firm.cover()) > 0 else { return }
+    let providers = capacities(of: backstop().filter { $0.account != account })
+    var left: Int128 = providers.reduce(0) { $0 + Int128($1.capacity) }
+    budget.moves -= providers.count
+    for (provider, capacity) in providers where firm.shortfall(firm.cover()) > 0 {
+      let wanted = (curingShare * Int128(capacity) + left - 1) / left
+      let most = Int128(capacity) * Self.million / Int128(max(1, firm.cover().maintenance))
+      try? transfer(wanted, atMost: most, to: provider, leastReward: 0)
+      left -= Int128(capacity)
+    }
+  }
+
+  /// Moves a share of every usable position at the mark. `share` is rounded up to whole lots, and `most` down.
+  mutating func transfer(
+    _ share: Int128, atMost most: Int128 = Self.million, to taker: AccountIndex, leastReward: Amount
+  )
+    throws(Rejection)
+  {
+    guard budget.moves > 0, let takeBack = house.savepoint(for: taker) else { throw Rejection(.limitReached) }
+    budget.moves -= firm.usable.count
+    let before = firm.cover()
+    var check = SolvencyCheck()
+    check.include(account, as: .forced, in: &portfolios)
+    if !Mutant.has(.bidderUnchecked) { check.include(taker, as: .covered, in: &portfolios) }
+    do throws(Rejection) {
+      for number in firm.usable {
+        let cap = Quantity(clamping: Int128(heldLots(account, number).magnitude) * most / Self.million)
+        let lots = min(lots(share, of: number), cap - cap % lot(number))
+        guard self[taker].grossLots + lots <= Limits.maxAccountLots,
+          self[taker].holdingCount < Limits.maxPositionsPerAccount,
+          house.exchange(number, lots: lots, from: account, to: taker)
+        else { throw Rejection(.tooLarge) }
+      }
+      let after = firm.cover()
+      let reward = part(of: offer, freeing: before.maintenance - after.maintenance)
+      // Whole lots can be all of a hedge and little of what it hedges.
+      guard after.maintenance < before.maintenance, isUrgent || after.paying(reward).isNoWorse(than: before) else {
+        throw Rejection(.badQuantity)
+      }
+      guard reward >= leastReward else { throw Rejection(.badPrice) }
+      moveInLiquidation(reward, from: account, to: taker)
+      if let failure = check.failure(in: &portfolios) { throw Rejection(failure.code) }
+      spent += reward
+    } catch {
+      takeBack()
+      throw error
+    }
+  }
+}

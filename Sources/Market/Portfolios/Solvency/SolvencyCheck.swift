@@ -1,0 +1,166 @@
+// COVER-2, GAP-3: the one check that every change to an account's cash or positions has to pass, from version 4.
+
+public import Primitives
+
+/// Include each party before the change. Then make the change, or leave that to the `fills` and `payment` that came with the
+/// party, and ask for the `failure`.
+public struct SolvencyCheck {
+  public enum Role {
+    /// It covers its initial margin afterwards. With fills: that margin has allowed for their orders.
+    case covered
+    /// The same, or its positions are no worse covered. With fills: only the latter.
+    case uncovered
+    /// DUTY-1: like `covered`, but the money stays with the house, so that GAP-3 does not apply.
+    case onDuty
+    /// The house closes or empties it. It is not judged, and others may take over its part of the allowance.
+    case forced
+  }
+
+  public typealias Failure = (account: AccountIndex, code: RejectionCode)
+
+  /// An account's equity, and its gap losses by underlying.
+  private struct GapRisk {
+    var equity: Amount
+    var losses: [GapAmounts]
+
+    func debts(_ underlying: Int) -> GapAmounts { losses[underlying].beyond(equity) }
+    /// What closing all positions may cost beyond the allowance.
+    var closingCost: Int128 { losses.reduce(0) { $0 + Int128($1.worst) } * 3 / 100 }
+  }
+
+  private struct Party {
+    let account: AccountIndex
+    let role: Role
+    let fills: [Hypothesis]
+    let payment: Amount
+    let risk: GapRisk
+    /// Nil where only the initial margin will do.
+    var cover: Cover?
+  }
+
+  private var parties: [Party] = []
+  private let isStepOpen: Bool
+
+  /// `isStepOpen`: the price of what is filled is not usable (CHARGE-1).
+  public init(isStepOpen: Bool = false) { self.isStepOpen = isStepOpen }
+
+  public mutating func include(
+    _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], payment: Amount = 0, in all: inout Portfolios
+  ) {
+    guard all.marks.stopStage != .scenarios, !parties.contains(where: { $0.account == account }) else { return }
+    var party = Party(account: account, role: role, fills: fills, payment: payment, risk: Self.risk(of: account, &all))
+    let gain = all.openGain(account)
+    let isSingle = fills.count == 1 && !all.marks.lots[fills[0].instrument].isCombo
+    if fills.isEmpty ? role == .uncovered : isSingle && (role == .uncovered || gain > 0) {
+      party.cover = all.cover(account).reserving(gain)
+    }
+    parties.append(party)
+  }
+
+  /// The first party that lacks margin, or else the first that goes beyond an allowance.
+  public func failure(in all: inout Portfolios) -> Failure? { marginFailure(in: &all) ?? gapFailure(in: &all) }
+
+  public func marginFailure(in all: inout Portfolios) -> Failure? {
+    for party in parties where party.role != .forced {
+      var gain = all.openGain(party.account)
+      if coversInitial(party, and: max(0, gain), &all) { continue }
+      let code: RejectionCode = gain > 0 && coversInitial(party, and: 0, &all) ? .stalePrice : .insufficientMargin
+      guard let before = party.cover else { return (party.account, code) }
+      var after = all.cover(party.account, after: party.fills.first.map { ($0.lots, $0.instrument) })
+      if let fill = party.fills.first {
+        after = after.paying(all.marks.cost(of: fill))
+        if isStepOpen {
+          gain = gain.saturatingAdding(fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price))
+        }
+      }
+      guard after.reserving(gain).isNoWorse(than: before) else { return (party.account, code) }
+    }
+    return nil
+  }
+
+  private func coversInitial(_ party: Party, and gain: Amount, _ all: inout Portfolios) -> Bool {
+    guard !party.fills.isEmpty else {
+      let needed = gain.saturatingAdding(party.payment)
+      return needed == 0 ? all.isCovered(party.account) : all.requirement(party.account).excess >= needed
+    }
+    guard party.role == .covered else { return false }
+    for var order in party.fills where gain > 0 {
+      order.fills = false
+      if all.requirement(party.account, with: order).excess < gain { return false }
+    }
+    return true
+  }
+
+  public func gapFailure(in all: inout Portfolios) -> Failure? {
+    guard all.marks.countsGaps, !Mutant.has(.gapAllowanceIgnored) else { return nil }
+    all.recordGapDebts()
+    let results = parties.map { (party: $0, after: Self.risk(of: $0.account, after: $0, &all)) }
+    let isForced = parties.contains { $0.role == .forced }
+    for (party, after) in results where party.role == .covered || party.role == .uncovered {
+      for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
+        var (sum, change) = (all.tables.gaps[underlying], GapSums())
+        for (other, result) in results {
+          sum.replace(all.tables.gaps[all[other.account].id, underlying], by: result.debts(underlying))
+          change.replace(other.risk.debts(underlying), by: result.debts(underlying))
+        }
+        let (old, new) = (party.risk.debts(underlying), after.debts(underlying))
+        let allowance = Int128(all.gapAllowance(of: underlying))
+        func exceeds(_ sum: Int128, _ change: Int128, _ old: Amount, _ new: Amount) -> Bool {
+          sum > allowance && new > 0 && (change > 0 || !isForced)
+            && Int128(new) + after.closingCost > Int128(old) + party.risk.closingCost
+        }
+        if exceeds(sum.fall, change.fall, old.fall, new.fall) || exceeds(sum.rise, change.rise, old.rise, new.rise) {
+          return (party.account, .gapAllowance)
+        }
+      }
+    }
+    return nil
+  }
+
+  private static func risk(of account: AccountIndex, after change: Party? = nil, _ all: inout Portfolios) -> GapRisk {
+    var risk = GapRisk(equity: all.equity(account) &- (change?.payment ?? 0), losses: [])
+    for underlying in all.marks.rates.indices { risk.losses.append(all.sums(account, underlying).gapLoss) }
+    for fill in change?.fills ?? [] {
+      let lot = all.marks.lots[fill.instrument]
+      risk.equity &-= all.marks.cost(of: fill)
+      risk.losses[lot.underlying].add(lot.gap, times: fill.lots)
+    }
+    return risk
+  }
+}
+
+extension Cover {
+  /// CHARGE-2: the gain of an open step is no collateral.
+  fileprivate func reserving(_ gain: Amount) -> Cover {
+    var firm = self
+    firm.equity = equity.saturatingAdding(-max(0, gain))
+    return firm
+  }
+}
+
+extension Portfolios {
+  /// A shortcut without allocations: `SolvencyCheck` passes if this holds for the one fill of each of so many covered parties.
+  public mutating func isClearlySolvent(_ account: AccountIndex, after fill: Hypothesis, parties: Int) -> Bool {
+    guard marks.countsGaps else { return true }
+    guard openGain(account) <= 0 else { return false }
+    var (equity, worst) = (cash(account) &- marks.cost(of: fill), Amount(0))
+    for underlying in marks.rates.indices {
+      let sums = sums(account, underlying)
+      var loss = sums.gapLoss
+      if underlying == marks.lots[fill.instrument].underlying {
+        loss.add(marks.lots[fill.instrument].gap, times: fill.lots)
+      }
+      (equity, worst) = (equity &+ sums.value, max(worst, loss.worst))
+    }
+    return worst <= equity || hasGapRoom(for: (Int128(worst) - Int128(equity)) * Int128(parties))
+  }
+
+  @inline(never) private mutating func hasGapRoom(for debt: Int128) -> Bool {
+    recordGapDebts()
+    for underlying in marks.rates.indices {
+      let sum = tables.gaps[underlying]
+      if max(sum.fall, sum.rise) > Int128(gapAllowance(of: underlying)) - debt { return false }
+    }
+    return true
+  }
+}
