@@ -12,7 +12,7 @@ extension Model {
     if let difference = totalsDifference(engine) ?? sealingDifference(engine) { return difference }
     return moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
       ?? marketDifference(engine) ?? defaultDifference(engine) ?? ownerDifference(engine) ?? custodyDifference(engine)
-      ?? outageDifference(engine) ?? marginDifference(&engine)
+      ?? outageDifference(engine) ?? marginDifference(&engine) ?? gapDifference(engine)
   }
 
   private func totalsDifference(_ engine: ClearingHouse) -> String? {
@@ -231,7 +231,7 @@ extension Model {
     // What the others have is their cash, which was compared.
     let holders = state.positions.filter { !$0.value.isEmpty }.keys
     for id in Set(state.orders.values.map(\.account)).union(holders) {
-      let requirement = requirement(portfolio(id))
+      let requirement = statement(id)
       let mine = [requirement.equity, requirement.initial, requirement.maintenance, requirement.outageAddOn].map {
         Int64(clamping: $0)
       }
@@ -244,8 +244,17 @@ extension Model {
       let margin = view?.margin
       let theirs = margin.map { [$0.equity, $0.initial, $0.maintenance, $0.outageAddOn] }
       if theirs != mine { return "margin of \(id): engine \(theirs ?? []), model \(mine)" }
+      if margin?.stopLevel != requirement.stop.map({ Int64(clamping: $0) }) {
+        return "stop level of \(id): engine \(margin?.stopLevel ?? -1), model \(requirement.stop ?? -1)"
+      }
     }
     return nil
+  }
+
+  private func gapDifference(_ engine: ClearingHouse) -> String? {
+    let theirs = engine.gapExposures().flatMap { [[$0.fall, $0.allowance], [$0.rise, $0.allowance]] }
+    let mine = (countsGaps ? gapExposures() : []).enumerated().map { [Int64(clamping: $1), gapAllowance($0 / 2)] }
+    return theirs == mine ? nil : "gap exposures and allowances: engine \(theirs), model \(mine)"
   }
 
   /// The first outcome or event in which a block's result is not the model's.

@@ -42,6 +42,7 @@ extension Model {
       state.acceptances[receiver]?[giver] = nil
     }
     let before: [Requirement] = [giver, receiver].map { requirement(portfolio($0)) }
+    let parties = [party(giver), party(receiver)]
     var (giversFee, receiversFee) = (Amount(0), Amount(0))
     for moved in transfer.positions {
       let fees = try move(moved, from: giver, to: receiver, isOwn: isOwn)
@@ -58,9 +59,7 @@ extension Model {
       guard state.cash(transfer.cash > 0 ? giver : receiver) >= 0 else { throw Rejection(.badAmount) }
     }
     try checkItems(receiver)
-    for party in [giver, receiver] where requirement(portfolio(party)).excess < 0 {
-      throw Rejection(.insufficientMargin)
-    }
+    try require(parties)
     try requireAddOn(of: giver, ifRiskierThan: before[0], .positionGiver, else: .positionTransfer)
     try requireAddOn(of: receiver, ifRiskierThan: before[1], .positionReceiver, else: .positionTransfer)
     let payer: Portfolio = portfolio(transfer.cash > 0 ? giver : receiver)
@@ -96,7 +95,7 @@ extension Model {
     for instrument in Array(portfolio.positions.keys) + portfolio.orders.map(\.instrument) {
       guard let age = priceAge(instrument), age <= 3 * Self.second else { throw Rejection(.stalePrice) }
     }
-    let now = requirement(portfolio)
+    let now = statement(account)
     if now.equity < now.maintenance { throw Rejection(.marginCall) }
   }
 
@@ -129,6 +128,7 @@ extension Model {
     _ id: InstrumentID, _ lots: Quantity, entry: Amount, from giver: AccountID, to receiver: AccountID
   ) {
     guard let terms = Terms(id), let mark = state.values[id]?.mark else { return }
+    countInStep(id, lots, at: mark, buyer: receiver, seller: giver)
     state.move(terms.kind == .future ? mark * lots - entry : mark * lots, from: receiver, to: giver)
     trade(giver, id, terms, -lots, -entry)
     trade(receiver, id, terms, lots, entry)

@@ -36,9 +36,11 @@ extension Model {
 
   /// B2.
   func isInBand(_ id: InstrumentID, _ price: Price) -> Bool {
-    let rules = inForce.trading
-    let found = width(id, rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility)
-    return found.map { abs(price - $0.mark) <= $0.width } ?? true
+    bandWidth(id).map { abs(Int128(price) - mark(id) * 1_000) <= $0 } ?? true
+  }
+
+  func bandWidth(_ id: InstrumentID) -> Price? {
+    width(id, inForce.trading.bandOfMark, inForce.trading.bandOfIndex, inForce.trading.bandOfVolatility)?.width
   }
 
   package var hasBand: Bool {
@@ -210,6 +212,10 @@ extension Model {
       let most = tradable(bid, min(bid.remaining, ask.remaining), at: price)
       let lots = most > 0 ? tradable(ask, most, at: price) : 0
       guard lots > 0, lots == most || tradable(bid, lots, at: price) == lots else { continue }
+      guard mayFill([bid.part(lots, at: price)], by: ask.part(lots, at: price), as: nil) else {
+        if state.takerFailure != nil { remove(ask, .margin) }
+        continue
+      }
       takeFromBook(bid, lots, isAuction: true)
       takeFromBook(ask, lots, isAuction: true)
       let trade = exchange(

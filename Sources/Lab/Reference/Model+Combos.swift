@@ -4,12 +4,12 @@ package import Clearing
 package import Primitives
 
 /// What the books of a combo's legs said.
-private enum LegsAnswer {
+private enum LegsAnswer: Equatable {
   case traded
   /// An order that may not trade has gone: ask again.
   case changed
-  /// The combo's order ends, by its self-trade rule.
-  case stopped
+  /// The combo's order ends, by its self-trade rule or by COVER-3.
+  case stopped(CancelReason)
   /// All legs cannot be had.
   case nothing
 }
@@ -120,7 +120,7 @@ extension Model {
       let implied = impliedPrice(taker.instrument, taker.side, most).flatMap { isGood($0) ? $0 : nil }
       if let implied, own.map({ taker.side == .buy ? implied < $0.price : implied > $0.price }) ?? true {
         let answer = takeLegs(&taker, &fills, &most)
-        if answer == .stopped { return .selfTrade }
+        if case .stopped(let reason) = answer { return reason }
         if answer != .nothing { continue }
       }
       guard let own else { return nil }
@@ -134,6 +134,10 @@ extension Model {
       guard let prices = tradablePrices(legs, own.price) else {
         guard givesTooMuch(own) else { return .band }
         remove(own, .band)
+        continue
+      }
+      guard mayFill([own.part(lots)], by: taker.part(lots, at: own.price), as: .covered) else {
+        if state.takerFailure != nil { return .margin }
         continue
       }
       takeFromBook(own, lots)
@@ -256,12 +260,16 @@ extension Model {
         wanted -= part
       }
     }
+    let price = zip(legs, offers).reduce(0) { $0 + $1.0.ratio * $1.1[0].order.price }
+    guard mayFill(picks.map { $0.order.part($0.lots) }, by: taker.part(lots, at: price), as: .covered) else {
+      return state.takerFailure == nil ? .changed : .stopped(.margin)
+    }
     var trades: [TradeEvent] = []
     for pick in picks {
       takeFromBook(pick.order, pick.lots)
       trades.append(exchange(deal(pick.leg, pick.order.price, pick.lots, taker, pick.order)))
     }
-    finish(&taker, lots, zip(legs, offers).reduce(0) { $0 + $1.0.ratio * $1.1[0].order.price }, trades)
+    finish(&taker, lots, price, trades)
     fills += trades.count
     for pick in picks { countFill(pick.order, pick.lots) }
     return .traded
@@ -274,9 +282,9 @@ extension Model {
     quotes: [(order: Order, lots: Quantity)]
   ) -> LegsAnswer? {
     if owner(order.account) == owner(taker.account) {
-      guard taker.selfTrade == .cancelMaker || taker.selfTrade == .cancelBoth else { return .stopped }
+      guard taker.selfTrade == .cancelMaker || taker.selfTrade == .cancelBoth else { return .stopped(.selfTrade) }
       giveWay(order, to: taker)
-      return taker.selfTrade == .cancelMaker ? .changed : .stopped
+      return taker.selfTrade == .cancelMaker ? .changed : .stopped(.selfTrade)
     }
     if order.reduceOnly, closable(order) == 0 {
       remove(order, .reduceOnly)
@@ -340,7 +348,8 @@ extension Model {
       takeFromBook(order, most - taker.remaining)
       countFill(order, most - taker.remaining)
     }
-    if answer == .stopped { remove(order, .selfTrade) }
-    return answer == .traded || answer == .stopped
+    guard case .stopped(let reason) = answer else { return answer == .traded }
+    remove(order, reason)
+    return true
   }
 }

@@ -44,7 +44,7 @@ extension Model {
     guard amount > 0 else { return }
     need -= amount
     state.move(Int64(amount), from: payer, to: debtor)
-    if (3...6).contains(layer) { state.liquidations[debtor]?.covered += Int64(amount) }
+    if (3...(checksSolvency ? 7 : 6)).contains(layer) { state.liquidations[debtor]?.covered += Int64(amount) }
     state.emit(.waterfall(debtor: debtor, layer: layer, payer: payer, amount: Int64(amount)))
   }
 
@@ -178,7 +178,7 @@ extension Model {
   }
 
   /// What a default takes stands in an event of its own.
-  private mutating func changeShare(_ account: AccountID, by amount: Amount, isDefault: Bool = false) {
+  mutating func changeShare(_ account: AccountID, by amount: Amount, isDefault: Bool = false) {
     var share = state.fundShares[account] ?? FundShare(amount: 0, since: state.timestamp)
     share.amount += amount
     if amount > 0 { share.since = state.timestamp }

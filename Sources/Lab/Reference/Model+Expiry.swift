@@ -109,8 +109,9 @@ extension Model {
   }
 
   /// Payoff of one lot.
-  private func payoff(_ terms: Terms, _ price: Price) -> Amount {
-    switch terms.kind {
+  func payoff(_ id: InstrumentID, _ price: Price) -> Amount {
+    guard let terms = Terms(id) else { return 0 }
+    return switch terms.kind {
     case .future: price / 1_000
     case .call: max(0, price - terms.strike) / 1_000
     case .put: max(0, terms.strike - price) / 1_000
@@ -123,7 +124,7 @@ extension Model {
     for (account, _) in before.accounts.sorted(by: { $0.value.number < $1.value.number }) {
       for id in ids {
         guard let terms = Terms(id), let position = before.positions[account]?[id] else { continue }
-        let value = position.quantity * payoff(terms, price)
+        let value = position.quantity * payoff(id, price)
         let amount = terms.kind == .future ? value - position.entry : value
         state.move(amount, from: SystemAccount.variation.id, to: account)
         set(Position(), account, id)

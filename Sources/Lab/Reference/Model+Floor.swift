@@ -40,6 +40,16 @@ struct Floor {
     return max(worst, min(basis + sag, sum))
   }
 
+  /// STOP-1: within a quarter of the range at unchanged volatility, tomorrow and today.
+  func nearbyLoss(scenarios: [Int128], atLeast least: Int128) -> Int128 {
+    var worst = least
+    for (level, interval) in [(3, 3), (3, 4), (1, 3), (1, 4)] {
+      let bound = sag - min(scenarios[3 * interval + 1], scenarios[3 * interval + 4])
+      if bound > worst { worst = max(worst, min(bound, loss(level, interval, expiry: nil))) }
+    }
+    return worst
+  }
+
   private func loss(_ level: Int, _ interval: Int, expiry: Timestamp?) -> Int128 {
     var sums = [Int128](repeating: 0, count: 18)
     for line in lines where expiry == nil || line.legs.contains(where: { $0.expiry == expiry }) {
@@ -77,12 +87,16 @@ extension Model {
   }
 
   package var isUnderMarginNotice: Bool { state.floor != .absent && state.floor != .inForce }
+  package var isUnderStopNotice: Bool { state.stop != .absent && state.stop != .inForce }
 
   mutating func advanceNotice() {
-    if case .announced(let time) = state.floor, state.timestamp - time >= parameter(.marginNoticeSeconds) * Self.second
-    {
-      state.floor = .inForce
+    func next(_ stage: FloorStage, _ applies: Bool) -> FloorStage {
+      if case .announced(let time) = stage, state.timestamp - time >= parameter(.marginNoticeSeconds) * Self.second {
+        return .inForce
+      }
+      return stage == .absent && applies ? .announced(at: state.timestamp) : stage
     }
-    if state.floor == .absent, protocolRules.marginsBetweenScenarios { state.floor = .announced(at: state.timestamp) }
+    state.floor = next(state.floor, protocolRules.marginsBetweenScenarios)
+    state.stop = next(state.stop, protocolRules.curesAtStopLevel)
   }
 }

@@ -56,6 +56,11 @@ extension Model {
     (state.drawn, state.passes, state.sliced, bids) = (0, 4, [], [:])
     guard rules.isOn else { return }
     payClaims()
+    if checksSolvency {
+      // STOP-9
+      (newDebts, state.closeOuts, state.reliefs) = ([:], [:], state.reliefs.filter { $0.value.until > state.timestamp })
+      return
+    }
     func number(_ id: AccountID) -> UInt32 { state.accounts[id]?.number ?? 0 }
     let waiting = state.liquidations.filter { $0.value.stage != .warned && $0.value.acted < round }
     let inOrder = waiting.sorted { ($0.value.acted, number($0.key)) < ($1.value.acted, number($1.key)) }
@@ -108,8 +113,10 @@ extension Model {
 
   /// What positions gain in each scenario.
   func scenarios(_ held: [InstrumentID: Position]) -> [Int128] {
-    (0..<40).map { slot in
-      held.reduce(0) { $0 + Int128($1.value.quantity) * Int128(state.values[$1.key]?.changes[slot] ?? 0) }
+    held.reduce(into: Array(repeating: 0, count: 40)) { sums, position in
+      for (slot, change) in (state.values[position.key]?.changes ?? []).enumerated() {
+        sums[slot] += Int128(position.value.quantity) * Int128(change)
+      }
     }
   }
 
@@ -123,10 +130,7 @@ extension Model {
     guard !isCured(now), hasActed || now.equity < now.maintenance && !hasTimeToHedge(id, now) else {
       return end(id, now)
     }
-    // STAGE-2.
-    let triggers = state.triggers.filter { $0.value.account == id }.keys.sorted()
-    for order in state.ordersOf(id) { remove(order, .liquidation) }
-    for trigger in triggers { drop(trigger, .liquidation) }
+    cancelForLiquidation(id)
     // DEFAULT-4.
     let margin = requirement(portfolio(id)).maintenance
     let isSelling = state.closeOuts[id].map { $0.isQueued || 100 * margin < 99 * $0.lastMargin } ?? true
@@ -157,6 +161,13 @@ extension Model {
     if isCured(after) { end(id, after) }
   }
 
+  /// STAGE-2.
+  mutating func cancelForLiquidation(_ id: AccountID) {
+    let triggers = state.triggers.filter { $0.value.account == id }.keys.sorted()
+    for order in state.ordersOf(id) { remove(order, .liquidation) }
+    for trigger in triggers { drop(trigger, .liquidation) }
+  }
+
   private func stage(_ id: AccountID, _ entry: Liquidation, _ now: Requirement) -> LiquidationStage {
     if state.positions[id]?.isEmpty ?? true { return .debt }
     if now.equity < 0 || entry.covered > 0 { return entry.insolventTurns < rules.lastTurns ? .insolvent : .tearUp }
@@ -166,7 +177,7 @@ extension Model {
     return turns >= rules.bookTurns || isBelow(rules.auctionBelow, now) ? .auction : .book
   }
 
-  private func evidence(_ id: AccountID, _ entry: Liquidation, _ now: Requirement) -> LiquidationEvent {
+  func prices(of id: AccountID) -> [PriceReference] {
     let held = Set((state.positions[id] ?? [:]).keys.compactMap { Terms($0)?.series })
     var prices: [PriceReference] = []
     for series in held.union(held.map { Series(underlying: $0.underlying) }).sorted() {
@@ -175,10 +186,14 @@ extension Model {
         PriceReference(
           underlying: series.underlying, expiry: series.expiry, round: feed.round, time: feed.time, price: feed.price))
     }
-    return LiquidationEvent(
+    return prices
+  }
+
+  private func evidence(_ id: AccountID, _ entry: Liquidation, _ now: Requirement) -> LiquidationEvent {
+    LiquidationEvent(
       account: id, stage: entry.stage, equity: Int64(clamping: now.equity),
       maintenance: Int64(clamping: now.maintenance), reward: Int64(clamping: reward(id, entry, now)),
-      height: state.height - 1, prices: prices)
+      height: state.height - 1, prices: prices(of: id))
   }
 
   /// What others paid goes back as far as there is equity above the buffer.

@@ -18,6 +18,8 @@ package struct Requirement {
   var equity: Int128 = 0
   var initial: Int128 = 0
   var maintenance: Int128 = 0
+  /// STOP-1. Only `statement` sets it.
+  var stop: Int128?
   /// Z3, part of `initial`.
   var haircut: Int128 = 0
   /// DSR-7, not part of `initial`.
@@ -31,16 +33,16 @@ package struct Requirement {
 
 extension Model {
   package func portfolio(_ account: AccountID) -> Portfolio {
-    Portfolio(
-      cash: Int128(state.cash(account)), positions: state.positions[account] ?? [:], orders: state.ordersOf(account),
-      isCollateralised: state.accounts[account]?.isCollateralised == true)
+    var portfolio = held(by: account)
+    portfolio.orders = state.ordersOf(account)
+    return portfolio
   }
 
   /// 0 before the first round.
   package func index(_ underlying: UnderlyingID) -> Price { state.feeds[Series(underlying: underlying)]?.price ?? 0 }
 
   /// Fee of one lot at the taker's rate, rounded up: what each open lot and each supposed fill is charged.
-  private func feePerLot(_ underlying: UnderlyingID) -> Int128 {
+  func feePerLot(_ underlying: UnderlyingID) -> Int128 {
     (Int128(index(underlying)) * Int128(inForce.fees.taker) + 999_999_999) / 1_000_000_000
   }
 
@@ -111,7 +113,7 @@ extension Model {
   }
 
   /// What the account has at a settlement price, if only orders that lose by it are filled.
-  private func settled(_ portfolio: Portfolio, _ series: Series, _ price: Int128) -> Int128 {
+  func settled(_ portfolio: Portfolio, _ series: Series, _ price: Int128) -> Int128 {
     func payoff(_ id: InstrumentID) -> Int128? {
       guard let terms = Terms(id), terms.series == series else { return nil }
       let above = price - Int128(terms.strike / 1_000)
@@ -140,6 +142,7 @@ extension Model {
       }
     }
     var result = Requirement()
+    if orders.isEmpty, !netted.positions.keys.contains(where: { $0.underlying == underlying }) { return result }
     var marked: Int128 = 0
     var scenarios = Array(repeating: Int128(0), count: 40)
     var (delta, up, down, openLots) = (Int128(0), Int128(0), Int128(0), Int128(0))
@@ -205,13 +208,22 @@ extension Model {
   /// MARGIN-7: the most that the positions lose, in the scenarios or between them.
   func worstLoss(_ portfolio: Portfolio, _ underlying: UnderlyingID) -> Int128 {
     let held = portfolio.positions.filter { $0.key.underlying == underlying }
-    let scenarios = (0..<40).map { slot in
-      held.reduce(Int128(0)) { $0 + Int128($1.value.quantity) * Int128(value(of: $1.key)?.changes[slot] ?? 0) }
-    }
+    let scenarios = scenarios(held)
     let (basis, options) = (betweenExpiries(portfolio, [], underlying).loss, options(portfolio, [], underlying))
     let worst = max(0, basis, -(scenarios.min() ?? 0))
     let floor = Floor(lines: held.map { floorLine($0, $1.quantity) }, sag: options.sag, expiring: options.expiring)
     return options.sag > 0 ? max(worst, floor.loss(scenarios: scenarios, basis: basis) { $0 > worst }) : worst
+  }
+
+  /// STOP-1, with MARGIN-4.
+  func nearbyLoss(_ portfolio: Portfolio, _ underlying: UnderlyingID, atLeast least: Int128) -> Int128 {
+    let (held, options) = (
+      portfolio.positions.filter { $0.key.underlying == underlying }, options(portfolio, [], underlying)
+    )
+    let floor = Floor(lines: held.map { floorLine($0, $1.quantity) }, sag: options.sag, expiring: options.expiring)
+    let loss = floor.nearbyLoss(scenarios: scenarios(held), atLeast: least)
+    guard options.short == 0, !options.hasFutures else { return loss }
+    return min(loss, held.reduce(0) { $0 + Int128($1.value.quantity) * mark($1.key) })
   }
 
   /// Rule 22 and Z3: options short if all sells fill, and what is not lent on those long if all buys do. What is held covers
@@ -296,7 +308,7 @@ extension Model {
   }
 
   /// A millionth, rounded up.
-  private func up6(_ value: Int128) -> Int128 { (value + 999_999) / 1_000_000 }
+  func up6(_ value: Int128) -> Int128 { (value + 999_999) / 1_000_000 }
 
   private func deltaCharge(_ delta: Int128, _ index: Int128) -> Int128 {
     let dollars = up6(delta * index)
@@ -321,8 +333,8 @@ extension Model {
     return (side == .buy ? -held : held) - resting
   }
 
-  /// Rules 19 and 24, for an order that is not in the book.
-  func checkRisk(_ order: Order) throws(Rejection) {
+  /// Rules 19 and 24, for an order that is not in the book. Returns how its fills are judged (COVER-3).
+  func checkRisk(_ order: Order) throws(Rejection) -> Party.Role {
     guard value(of: order.instrument) != nil, let age = priceAge(order.instrument) else { throw Rejection(.noMark) }
     let before = portfolio(order.account)
     let isReducing = stillClosable(order.side, order.instrument, before) >= order.quantity
@@ -331,7 +343,10 @@ extension Model {
       throw Rejection(.notReducing)
     }
     guard hasRoom(order.account) else { throw Rejection(.tooLarge) }
-    let isHedge = restoresHedge(order, order.quantity, beside: before)
+    var isHedge: Bool {
+      guard checksSolvency else { return restoresHedge(order, order.quantity, beside: before) }
+      return marginFailure(party(order.account, .uncovered, fills: [order])) == nil
+    }
     if !isReducing {
       let more = order.quantity * contracts(order.instrument)
       guard gross(before) + more <= 1_000_000_000 else { throw Rejection(.tooLarge) }
@@ -339,10 +354,11 @@ extension Model {
     }
     var with = before
     with.orders.append(order)
-    if requirement(with).excess >= 0 { return }
-    guard isReducing || isHedge, mayReduce(before, before, order, order.quantity) else {
+    if requirement(with).excess >= 0 { return .covered }
+    guard checksSolvency ? isHedge : (isReducing || isHedge) && mayReduce(before, before, order, order.quantity) else {
       throw Rejection(.insufficientMargin)
     }
+    return .uncovered
   }
 
   /// Rule 24: from `before` to `after` with `lots` of the order filled, is the account no worse? At a price worse than
@@ -381,7 +397,10 @@ extension Model {
       // An expiry can leave a debt with an account that holds nothing any more.
       let isDebtor = inForce.liquidation.isOn && account.cash < 0 && !isReserved(id)
       guard account.isCalled || isDebtor || !portfolio.positions.isEmpty || !portfolio.orders.isEmpty else { continue }
-      let requirement = requirement(portfolio)
+      // Both levels of STOP-1 are at most the initial margin.
+      let mayBeClear = checksSolvency && !account.isCalled && state.liquidations[id] == nil
+      if mayBeClear, requirement(portfolio).excess >= max(0, openGain(id)) { continue }
+      let requirement = statement(id)
       if !account.isCalled, requirement.equity < requirement.maintenance {
         state.accounts[id]?.isCalled = true
         state.marginCalls += 1
@@ -393,7 +412,7 @@ extension Model {
         state.accounts[id]?.isCalled = false
         state.emit(.marginRestored(account: id))
       }
-      watch(id, requirement)
+      if checksSolvency { review(id, requirement) } else { watch(id, requirement) }
     }
   }
 }

@@ -20,7 +20,7 @@ struct Deal {
 
 extension Model {
   /// Lets an order trade. Why it stopped, if what is left may not rest.
-  mutating func match(_ taker: inout Order) -> CancelReason? {
+  mutating func match(_ taker: inout Order, as role: Party.Role) -> CancelReason? {
     var fills = 0
     var shares: [Share] = []
     // M4: fills before the last sharing, and sharings without any.
@@ -54,11 +54,9 @@ extension Model {
         if let stop = preventSelfTrade(&taker, maker, most: most) { return stop }
         continue
       }
-      let lots = tradable(maker, min(taker.remaining, maker.remaining, share.lots), at: maker.price)
-      guard lots > 0 else { continue }
-      fill(&taker, maker, lots)
-      countFill(maker, lots)
-      fills += 1
+      let most = min(taker.remaining, maker.remaining, share.lots)
+      if meet(&taker, maker, upTo: most, at: maker.price, as: role) > 0 { fills += 1 }
+      if state.takerFailure != nil { return .margin }
     }
     return nil
   }
@@ -99,7 +97,7 @@ extension Model {
       withdrawQuotes(maker)
       return 0
     }
-    guard hasRoom(maker.account), mayFill(maker, lots, at: price) else {
+    guard hasRoom(maker.account), checksSolvency || mayFill(maker, lots, at: price) else {
       remove(maker, .margin)
       return 0
     }
@@ -130,15 +128,22 @@ extension Model {
     return mayReduce(before, after, fill, lots)
   }
 
-  private mutating func fill(_ taker: inout Order, _ maker: Order, _ lots: Quantity) {
+  /// Returns the lots that traded. If none did, the maker's order has gone or the taker has failed.
+  mutating func meet(_ taker: inout Order, _ maker: Order, upTo most: Quantity, at price: Price, as role: Party.Role)
+    -> Quantity
+  {
+    let lots = tradable(maker, most, at: price)
+    guard lots > 0, mayFill([maker.part(lots, at: price)], by: taker.part(lots, at: price), as: role) else { return 0 }
     takeFromBook(maker, lots)
     let trade = exchange(
       Deal(
-        instrument: maker.instrument, price: maker.price, lots: lots, side: taker.side, taker: taker.account,
+        instrument: maker.instrument, price: price, lots: lots, side: taker.side, taker: taker.account,
         maker: maker.account, takerOrder: taker.id, makerOrder: maker.id))
     taker.remaining -= lots
     state.emit(.trade(trade))
     state.outcome.fills.append(report(trade))
+    countFill(maker, lots)
+    return lots
   }
 
   /// Lots of a resting order trade. The next slice of an iceberg goes to the end of the queue; in an auction all of it trades at
@@ -182,6 +187,7 @@ extension Model {
     trade.makerFee = fee(terms, deal.isAuction ? max(0, makerRates.maker) : makerRates.maker, lots, premium)
     for party in [deal.taker, deal.maker] where !deal.isAuction { countTurnover(party, terms, lots, premium) }
     let (buyer, seller) = deal.side == .buy ? (deal.taker, deal.maker) : (deal.maker, deal.taker)
+    countInStep(id, lots, at: deal.price / 1_000, buyer: buyer, seller: seller)
     if terms.kind != .future { state.move(premium, from: buyer, to: seller) }
     let sign: Int64 = deal.side == .buy ? 1 : -1
     self.trade(deal.taker, id, terms, sign * lots, sign * premium)

@@ -83,12 +83,13 @@ extension Model {
       throw Rejection(.badAmount)
     }
     // LIQ-9
-    if let debt = state.liquidations[account]?.covered, debt > 0 { throw Rejection(.insufficientMargin) }
+    if owesWaterfall(account) { throw Rejection(.insufficientMargin) }
     var portfolio = portfolio(account)
     guard isTopUp ? isPricedAfresh(portfolio) : mayPayOut(portfolio) else { throw Rejection(.stalePrice) }
     guard requirement(portfolio).excess >= Int128(amount) else { throw Rejection(.insufficientMargin) }
     portfolio.cash -= Int128(amount)
     try requireAddOn(of: portfolio, path)
+    if checksSolvency { try require([party(account, .covered, payment: amount)]) }
   }
 
   /// DOUBT-2

@@ -18,6 +18,7 @@ extension Model {
     }
     let parties: [AccountID] = [taker] + uses.map(\.quote.maker)
     let before: [Requirement] = parties.map { requirement(portfolio($0)) }
+    let judged = parties.indices.filter { parties.firstIndex(of: parties[$0]) == $0 }.map { party(parties[$0]) }
     var parts: [NegotiatedPart] = []
     for use in uses {
       try admit(use, lot, taker)
@@ -25,7 +26,7 @@ extension Model {
     }
     for party in parties { try checkItems(party) }
     // RFQ-4.
-    for party in parties where !isCovered(party) { throw Rejection(.insufficientMargin) }
+    try require(judged)
     for (party, old) in zip(parties, before) {
       let path: AdmissionPath = party == taker ? .firmQuoteTaker : .firmQuoteMaker
       try requireAddOn(of: party, ifRiskierThan: old, path, else: .firmQuote)
@@ -63,7 +64,9 @@ extension Model {
       use.quantity <= Self.maxQuantity / weight
     else { throw Rejection(.badQuantity) }
     for party in [taker, quote.maker] {
-      if state.accounts[party]?.isCalled == true, state.reliefs[party] == nil { throw Rejection(.marginCall) }
+      if !checksSolvency, state.accounts[party]?.isCalled == true, state.reliefs[party] == nil {
+        throw Rejection(.marginCall)
+      }
       guard gross(portfolio(party)) + use.quantity * weight <= 1_000_000_000, hasRoom(party), houseHasRoom else {
         throw Rejection(.tooLarge)
       }

@@ -58,15 +58,17 @@ extension Model {
       placed: placed,
       reduceOnly: order.reduceOnly, postOnly: order.postOnly, slides: order.slides, selfTrade: order.selfTrade,
       clientID: order.clientID, label: order.label, isQuote: isQuote)
-    try checkRisk(entry)
+    let role = try checkRisk(entry)
     try requireAddOn(for: entry, path)
+    let atMark = entry.part(entry.quantity, at: Int64(mark(order.instrument)) * 1_000)
+    guard beyondAllowance([party(account, role, fills: [atMark])]) == nil else { throw Rejection(.gapAllowance) }
     state.nextOrder += 1
-    state.prevented = []
+    (state.prevented, state.takerFailure) = ([], nil)
     var result = Placed(order: entry)
     if state.combos[order.instrument] != nil {
       result.stop = matchCombo(&result.order)
     } else if state.instruments[order.instrument]?.state != .auction {
-      result.stop = match(&result.order)
+      result.stop = match(&result.order, as: role)
     }
     if order.timeInForce == .fok, result.filled < order.quantity { throw Rejection(.cannotFill) }
     guard result.order.remaining > 0 else { return result }
@@ -101,7 +103,7 @@ extension Model {
       .selfTrade: .selfTrade, .limit: .limitReached, .bookFull: .bookFull, .band: .outsideBand,
     ]
     let isFilled = placed.filled == order.quantity
-    let reason = placed.stop.flatMap { reasons[$0] } ?? (placed.filled == 0 ? .cannotFill : nil)
+    let reason = placed.stop.flatMap { reasons[$0] ?? state.takerFailure } ?? (placed.filled == 0 ? .cannotFill : nil)
     state.outcome.orders.append(
       OrderOutcome(
         action: place, id: placed.order.id, clientID: order.clientID, instrument: order.instrument,

@@ -42,12 +42,11 @@ extension Model {
 
   /// At the edge of the band, or if that does not help at the mark; nil if nobody offers it there.
   private func slice(_ account: AccountID, _ id: InstrumentID) -> Slice? {
-    let (rules, index) = (inForce.liquidation, Int128(index(underlying(id))))
+    let rules = inForce.liquidation
     let (held, mark) = (state.position(account, id).quantity, (state.values[id]?.mark ?? 0) * 1_000)
     let side: Side = held > 0 ? .sell : .buy
     guard let best = state.best(id, against: side)?.price, let tick = state.instruments[id]?.tick else { return nil }
-    let part = Int128(abs(held)) * Int128(rules.sliceShare) / Self.million
-    let lots = wholeLots(max(1, part, Int128(rules.sliceAmount) / max(1, index / 1_000)), id, held)
+    let lots = sliceLots(id, held)
     let band = min(Int128(mark) * Int128(rules.bandOfMark), openIndex(id) * Int128(rules.bandOfIndex)) / Self.million
     let now = requirement(portfolio(account))
     let isFunded = boundsDefaults && now.equity < closeOutTerms(account, now).limit
@@ -69,6 +68,18 @@ extension Model {
       return Slice(order: order, freed: freed, cost: max(1, Int128(loss) * Int128(lots)))
     }
     return nil
+  }
+
+  func sliceLots(_ id: InstrumentID, _ held: Quantity) -> Quantity {
+    let part = Int128(abs(held)) * Int128(inForce.liquidation.sliceShare) / Self.million
+    let amount = inForce.liquidation.sliceAmount / max(1, index(underlying(id)) / 1_000)
+    return wholeLots(max(1, part, Int128(amount)), id, held)
+  }
+
+  /// LIQ-5.
+  func liquidationFee(_ id: InstrumentID, _ lots: Int128, premium: Int128) -> Int128 {
+    let fee = openIndex(id) * lots * Int128(inForce.liquidation.fee) / (1_000 * Self.million)
+    return id.kind == .future ? fee : min(fee, premium * Int128(inForce.liquidation.feeCap) / Self.million)
   }
 
   /// An immediate order at the mark.
@@ -122,19 +133,13 @@ extension Model {
     state.nextOrder += 1
     state.outcome.fills = []
     let old = requirement(portfolio(order.account))
-    _ = match(&order)
+    _ = match(&order, as: .forced)
     state.sliced += state.outcome.fills
     let new = requirement(portfolio(order.account))
     state.closeOuts[order.account]?.slippage += max(0, min(0, old.equity) - new.equity)
     if isExcused(order.account, old) { return }
-    // LIQ-5.
-    let (rules, id) = (inForce.liquidation, order.instrument)
-    let lots = Int128(order.quantity - order.remaining)
-    var fee = openIndex(id) * lots * Int128(rules.fee) / (1_000 * Self.million)
-    if Terms(id)?.kind != .future {
-      let premium = state.outcome.fills.reduce(Int128(0)) { $0 + Int128($1.price / 1_000) * Int128($1.quantity) }
-      fee = min(fee, premium * Int128(rules.feeCap) / Self.million)
-    }
+    let premium = state.outcome.fills.reduce(Int128(0)) { $0 + Int128($1.price / 1_000) * Int128($1.quantity) }
+    var fee = liquidationFee(order.instrument, Int128(order.quantity - order.remaining), premium: premium)
     // DEFAULT-3.
     let kept = boundsDefaults ? min(new.maintenance, max(0, old.equity) * new.maintenance / old.maintenance) : 0
     fee = min(fee, new.equity - kept)

@@ -15,10 +15,14 @@ extension Model {
     guard now.equity >= 0 else {
       return now.maintenance * min(Int128(entry.insolventTurns), Int128(rules.lastTurns)) / Int128(rules.lastTurns)
     }
-    let turn = min(max(0, Int64(entry.turns) - rules.bookTurns), rules.auctionTurns)
-    let share = rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns
-    return min(
-      now.equity, max(0, now.maintenance - (state.reliefs[id]?.amount ?? 0)) * Int128(share) / Self.million)
+    let own = max(0, now.maintenance - (state.reliefs[id]?.amount ?? 0))
+    return min(now.equity, own * discount(after: entry.turns) / Self.million)
+  }
+
+  /// In millionths of the margin.
+  func discount(after turns: UInt32) -> Int128 {
+    let turn = min(max(0, Int64(turns) - rules.bookTurns), rules.auctionTurns)
+    return Int128(rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns)
   }
 
   /// What the insurance fund still pays in this block.
@@ -47,12 +51,13 @@ extension Model {
   mutating func bid(_ bid: LiquidationBid, _ bidder: AccountID) throws(Rejection) {
     let debtor = bid.account
     guard rules.isOn, debtor != bidder, let entry = state.liquidations[debtor],
-      ![.warned, .book].contains(entry.stage),
+      checksSolvency ? entry.stage == .auction : ![.warned, .book].contains(entry.stage),
       !(state.positions[debtor] ?? [:]).isEmpty
     else { throw Rejection(.notInLiquidation) }
     guard (1...1_000_000).contains(bid.share) else { throw Rejection(.badQuantity) }
     guard bids[owner(bidder), default: 0] < 8 else { throw Rejection(.limitReached) }
     bids[owner(bidder), default: 0] += 1
+    if checksSolvency { return try takeOver(bid, by: bidder) }
     guard mayAct(on: debtor), (state.positions[bidder] ?? [:]).keys.allSatisfy({ hasFreshPrice($0) }) else {
       throw Rejection(.stalePrice)
     }
@@ -153,7 +158,7 @@ extension Model {
     }
   }
 
-  private func providers(but debtor: AccountID) -> [(id: AccountID, capacity: Int128)] {
+  func providers(but debtor: AccountID) -> [(id: AccountID, capacity: Int128)] {
     let offers = state.backstops.filter { id, _ in
       id != debtor && state.accounts[id]?.isCalled == false
         && (state.positions[id] ?? [:]).keys.allSatisfy { hasFreshPrice($0) }

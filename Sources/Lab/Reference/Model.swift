@@ -17,6 +17,8 @@ public struct Model: Sendable {
   var notices: [Notice] = []
   /// Bids of each owner in this block, refused ones too (LIQ-7).
   var bids: [AccountID: Int] = [:]
+  /// STOP-4: what this block's prices have left each debtor owing.
+  var newDebts: [AccountID: Int128] = [:]
   /// No share leaves the default fund in this block (LIQ-13).
   var isFundHeld = false
   /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
@@ -40,6 +42,7 @@ public struct Model: Sendable {
     inForce = MarketTerms(genesis)
     state.version = version
     if protocolRules.marginsBetweenScenarios { state.floor = .inForce }
+    if protocolRules.curesAtStopLevel { state.stop = .inForce }
     for entry in parameters { state.parameters[entry.parameter] = entry.value }
     for account in SystemAccount.allCases { state.open(account.id) }
     for key in [genesis.custodian, genesis.listingAuthority] + genesis.validators {
@@ -89,8 +92,9 @@ public struct Model: Sendable {
       valid[lent.key] = lent.value.filter { delegation(lent.key, $0.key) != nil }
     }
     let isActivation = enactMotions()
+    let stop = state.stop
     advanceNotice()
-    let hasNewMargins = amendMarket()
+    let hasNewMargins = amendMarket() || state.stop != stop
     watchOutages(leader: block.leader)
     authoriseWithdrawals()
     endTimedOrders()
@@ -112,6 +116,7 @@ public struct Model: Sendable {
         endPrices(isActivation: isActivation, hasNewMargins: hasNewMargins)
         isFundHeld = mayLossesReachMembers()
       }
+      if rank == 1, checksSolvency { takeTurns() }
       if rank == 1 { fireTriggers() }
     }
     sweepCombos()
@@ -147,8 +152,10 @@ public struct Model: Sendable {
   }
 
   private mutating func endPrices(isActivation: Bool, hasNewMargins: Bool) {
-    state.reliefs = state.reliefs.filter { requirement(portfolio($0.key)).excess < 0 || holdsDoubt($0.key) }
-    let (rounds, settled) = (state.rounds, state.settledInstruments)
+    state.reliefs = state.reliefs.filter {
+      checksSolvency || requirement(portfolio($0.key)).excess < 0 || holdsDoubt($0.key)
+    }
+    let (rounds, settled, before) = (state.rounds, state.settledInstruments, state)
     settleExpiries()
     completeRounds()
     openPending()
@@ -161,7 +168,11 @@ public struct Model: Sendable {
       && state.instruments.keys.compactMap { Terms($0)?.series }.contains {
         expectation($0) != nil || state.feeds[$0] != nil
       }
-    if state.rounds != rounds || state.settledInstruments != settled || isRemarked || hasNewMargins { checkMargins() }
+    if state.rounds != rounds || state.settledInstruments != settled || isRemarked || hasNewMargins {
+      let gains = countsGaps ? endSteps(since: before) : nil
+      checkMargins()
+      if let gains { payDebts(from: gains) }
+    }
     if state.rounds != rounds { followVolatilities() }
   }
 

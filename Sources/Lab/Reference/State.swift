@@ -170,6 +170,11 @@ package struct State: Sendable {
   var nextCombo: UInt32 = 1
   package var version: ProtocolVersion = 1
   var floor: FloorStage = .absent
+  /// STOP-9
+  var stop: FloorStage = .absent
+  /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.
+  var firmMarks: [InstrumentID: Int128] = [:]
+  var tradingGains: [AccountID: [Series: Int128]] = [:]
   package var parameters: [Parameter: Int64] = [:]
   package var motions: [ChangeID: Motion] = [:]
   package var nextMotion: ChangeID = 1
@@ -247,6 +252,8 @@ package struct State: Sendable {
   var outcome = TransactionOutcome(hash: .zero, input: 0)
   /// Orders of its own account that the last one would have met.
   var prevented: [Order] = []
+  /// COVER-3: why the taker of the last fill was refused, if it was.
+  var takerFailure: RejectionCode?
 
   package func ordersOf(_ account: AccountID) -> [Order] {
     orders.values.filter { $0.account == account }.sorted { $0.id < $1.id }

@@ -67,6 +67,8 @@ package struct Valuation: Sendable {
   var haircut: Int64 = 0
   /// With a point of volatility more, as it is.
   var point: Int64 = 0
+  /// GAP-1: after a fall and a rise of a third.
+  var gapLosses: [Int64] = []
   /// Nil for a combo.
   var curve: LotCurve?
 }
@@ -90,7 +92,7 @@ struct Outlook {
   let apart: Int128
   /// Z3, in parts per million.
   let haircut: Int64
-  /// Forwards of the scenarios with logarithms and weights.
+  /// Forwards of the scenarios and the two gaps, with logarithms and weights.
   var forwards: [(price: Price, ln: Int128, weight: Int64)] = []
   /// The underlying in the scenarios: the same as the forwards, but for MARK-1.
   var spots: [Price] = []
@@ -115,7 +117,7 @@ struct Outlook {
     skew = (Int128(risk.skew) * max((1 << 56) / 5, shrinking) / 1_000_000) >> 24
     apart = (Int128(risk.term) << 32) * Int128(max(-720, 720 - left / 3_600_000_000_000)) / 720_000_000
     haircut = feed.confidence < 550_000 && calendar <= 1_800_000_000_000 ? 1_000_000 : risk.haircut
-    for slot in 0..<40 {
+    for slot in 0..<42 {
       let (move, weight) = Self.scenario(slot, range: range)
       var price = Int64(Int128(expectation?.index ?? feed.price) * Int128(1_000_000 + move) / 1_000_000)
       spots.append(price)
@@ -144,6 +146,7 @@ struct Outlook {
     case 27..<35:
       let (percent, thousandths) = tails[slot - 27]
       return (percent * 10_000, min(1_000_000, thousandths * 1_000 * range / 180_000))
+    case 40, 41: return (slot == 40 ? -333_333 : 333_333, 1_000_000)
     default: return (0, 1_000_000)
     }
   }
@@ -245,6 +248,7 @@ struct Outlook {
       changes.append(Int64((product < 0 ? product - 999_999 : product) / 1_000_000))
     }
     var result = Valuation(mark: mark, delta: delta, changes: changes)
+    result.gapLosses = [mark - values[40], mark - values[41]]
     result.curve = LotCurve(terms, nodes: nodes, totals: levels, basis: basis)
     func weighed(_ change: Int64) -> Int64 {
       let product = Int128(change) * basis
@@ -276,7 +280,7 @@ struct Outlook {
     func tilted(_ change: Int128) -> Int64 { Int64(clamping: (Int128(flat) * ((1 << 32) + change)) >> 32) }
     func towards(_ shocked: Int64) -> Int64 { flat + Int64((Int128(shocked - flat) * abs(apart)) >> 32) }
     let lnStrike = nodes.ln(terms.strike)
-    let values: [Int64] = (0..<40).map { slot in
+    let values: [Int64] = (0..<42).map { slot in
       let total =
         switch slot {
         case 0..<27: [down, flat, up][slot % 3]
@@ -285,6 +289,7 @@ struct Outlook {
         case 36: tilted(-tilt)
         case 37: towards(apart > 0 ? up : down)
         case 38: towards(apart > 0 ? down : up)
+        case 40, 41: flat
         default: Self.total(volatility, rootTomorrow)
         }
       let price = Self.black(terms.kind, forwards[slot], terms.strike, lnStrike: lnStrike, total: total)

@@ -1,0 +1,149 @@
+// The one check and the gap allowance: COVER-2, COVER-3, CHARGE-2 and GAP-1 to GAP-3.
+//
+// Exposures are summed afresh. The engine's sums are the same up to 512 accounts, and lag beyond that.
+
+import Clearing
+import Primitives
+
+/// An account before a change. The change is made afterwards, or is supposed as `fills` and a `payment`.
+struct Party {
+  /// It needs its initial margin, may be no worse covered instead, or is not judged.
+  enum Role { case covered, uncovered, forced }
+
+  let id: AccountID
+  let role: Role
+  let before: Portfolio
+  let openGain: Int128
+  let fills: [Order]
+  let payment: Int128
+}
+
+extension Order {
+  /// So many of its lots, at its own price or another.
+  func part(_ lots: Quantity, at price: Price? = nil) -> Order {
+    var part = self
+    (part.remaining, part.price) = (lots, price ?? self.price)
+    return part
+  }
+}
+
+extension Model {
+  typealias Failure = (id: AccountID, code: RejectionCode)
+
+  var countsGaps: Bool { checksSolvency && inForce.liquidation.isOn }
+
+  /// Without a role, it is judged by whether it covers its initial margin now.
+  func party(_ id: AccountID, _ role: Party.Role? = nil, fills: [Order] = [], payment: Amount = 0) -> Party {
+    Party(
+      id: id, role: role ?? (!checksSolvency || isCovered(id) ? .covered : .uncovered), before: held(by: id),
+      openGain: openGain(id), fills: fills, payment: Int128(payment))
+  }
+
+  /// The first party that lacks margin, or else the first that goes beyond an allowance.
+  func failure(_ parties: [Party]) -> Failure? {
+    for party in parties where party.role != .forced {
+      if let code = marginFailure(party) { return (party.id, code) }
+    }
+    return beyondAllowance(parties).map { ($0, .gapAllowance) }
+  }
+
+  /// Before version 4 this asks for the initial margin alone.
+  func require(_ parties: [Party]) throws(Rejection) {
+    if let failure = failure(parties) { throw Rejection(failure.code) }
+  }
+
+  /// Judges the fills of resting orders and of the one that takes them. Makers who fail lose those orders, and a taker's
+  /// failure is left in `state.takerFailure`.
+  mutating func mayFill(_ makers: [Order], by taker: Order, as role: Party.Role?) -> Bool {
+    state.takerFailure = nil
+    guard checksSolvency else { return true }
+    var parties: [Party] = []
+    for id in makers.map(\.account) where !parties.contains(where: { $0.id == id }) {
+      parties.append(party(id, fills: makers.filter { $0.account == id }))
+    }
+    guard let (id, code) = failure(parties + [party(taker.account, role, fills: [taker])]) else { return true }
+    if id == taker.account { state.takerFailure = code }
+    for order in state.ordersOf(id) where makers.contains(where: { $0.id == order.id }) { remove(order, .margin) }
+    return false
+  }
+
+  /// Against the mark, with the highest fee.
+  func cost(_ fill: Order) -> Int128 {
+    let (id, price) = (fill.instrument, Int128(fill.price / 1_000))
+    var fee = Int128(contracts(id)) * feePerLot(id.underlying)
+    if id.kind == .call || id.kind == .put { fee = min(fee, up6(price * Int128(inForce.fees.premiumCap))) }
+    return Int128(fill.remaining) * fee + Int128(fill.lots) * (price - mark(id))
+  }
+
+  func marginFailure(_ party: Party) -> RejectionCode? {
+    func coversInitial(and gain: Int128) -> Bool {
+      if party.fills.isEmpty { return requirement(portfolio(party.id)).excess >= gain + party.payment }
+      guard party.role == .covered, gain > 0 else { return party.role == .covered }
+      return party.fills.allSatisfy { fill in
+        var with = portfolio(party.id)
+        with.orders.append(fill)
+        return requirement(with).excess >= gain
+      }
+    }
+    var gain = openGain(party.id)
+    if coversInitial(and: max(0, gain)) { return nil }
+    let code: RejectionCode = gain > 0 && coversInitial(and: 0) ? .stalePrice : .insufficientMargin
+    let fill = party.fills.first
+    guard fill.map({ party.fills.count == 1 && !isCombo($0.instrument) }) ?? (party.role == .uncovered) else {
+      return code
+    }
+    if let fill, isStepOpen(fill.instrument) {
+      gain += Int128(fill.lots) * (mark(fill.instrument) - Int128(fill.price / 1_000))
+    }
+    var (old, new) = (cover(party.before), cover(held(by: party.id), after: fill).paying(fill.map(cost) ?? 0))
+    old.equity -= max(0, party.openGain)
+    new.equity -= max(0, gain)
+    return new.isNoWorse(than: old) ? nil : code
+  }
+
+  // MARK: Gaps
+
+  /// GAP-1: the debts after a fall and a rise of each underlying in turn. GAP-3: what closing may cost.
+  private func gapRisk(_ held: Portfolio, fills: [Order] = [], payment: Int128 = 0) -> (debts: [Int128], spread: Int128)
+  {
+    var losses = [Int128](repeating: 0, count: 2 * inForce.underlyings.count)
+    let traded = fills.flatMap { fill in legs(fill.instrument).map { ($0.instrument, fill.lots * $0.ratio) } }
+    for (id, lots) in held.positions.map({ ($0.key, $0.value.quantity) }) + traded {
+      for (side, loss) in (state.values[id]?.gapLosses ?? []).enumerated() {
+        losses[2 * Int(id.underlying) + side] += Int128(lots) * Int128(loss)
+      }
+    }
+    let equity = max(0, fills.map(cost).reduce(equity(held) - payment, -))
+    let worst: [Int128] = inForce.underlyings.indices.map { max(0, losses[2 * $0], losses[2 * $0 + 1]) }
+    return (losses.map { max(0, $0 - equity) }, worst.reduce(0, +) * 3 / 100)
+  }
+
+  /// After a fall and a rise of each underlying in turn.
+  func gapExposures(without parties: [AccountID] = []) -> [Int128] {
+    let debts = state.positions.keys.filter { !parties.contains($0) }.map { gapRisk(held(by: $0)).debts }
+    return (0..<2 * inForce.underlyings.count).map { gap in debts.reduce(0) { $0 + $1[gap] } }
+  }
+
+  /// GAP-2
+  func gapAllowance(_ underlying: Int) -> Amount {
+    inForce.gapAllowance(of: UInt8(underlying))
+      ?? [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(0) { $0 + state.cash($1.id) }
+  }
+
+  /// GAP-3
+  func beyondAllowance(_ parties: [Party]) -> AccountID? {
+    guard countsGaps else { return nil }
+    let after = parties.map { gapRisk(held(by: $0.id), fills: $0.fills, payment: $0.payment) }
+    for (party, new) in zip(parties, after) where party.role != .forced {
+      for (gap, debt) in new.debts.enumerated() where debt > 0 {
+        let (old, sum) = (gapRisk(party.before), after.reduce(0) { $0 + $1.debts[gap] })
+        guard debt + new.spread > old.debts[gap] + old.spread,
+          gapExposures(without: parties.map(\.id))[gap] + sum > gapAllowance(gap / 2)
+        else { continue }
+        let isRaised = sum > parties.reduce(0) { $0 + gapRisk($1.before).debts[gap] }
+        if isRaised || parties.allSatisfy({ $0.role != .forced }) { return party.id }
+      }
+    }
+    return nil
+  }
+}

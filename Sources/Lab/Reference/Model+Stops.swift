@@ -1,0 +1,175 @@
+// Liquidation from version 4: entry and exit, turns and tear-ups (STOP-3, STOP-5, STOP-6). The work limits of STOP-8 are not modelled.
+
+import Clearing
+import Primitives
+
+extension Liquidation {
+  /// It waits for a cure. The stage `tearUp` says that another's default caused that.
+  var isUrgent: Bool { ![.warned, .book, .auction].contains(stage) }
+}
+
+/// STOP-6: a block's tear-ups go on in each queue where the last one stopped.
+private struct Queues {
+  /// The positions by which the queues are ordered.
+  var positions: [AccountID: [InstrumentID: Position]] = [:]
+  /// By instrument and sign, over all three passes.
+  var asked: [InstrumentID: [Int64: Int]] = [:]
+  var closed: Set<AccountID> = []
+}
+
+extension Model {
+  private var rules: LiquidationParameters { inForce.liquidation }
+
+  func isFlat(_ id: AccountID) -> Bool { state.positions[id]?.isEmpty ?? true }
+
+  private func entry(_ id: AccountID) -> Liquidation {
+    state.liquidations[id] ?? Liquidation(found: currentRound, acted: currentRound)
+  }
+
+  // MARK: STOP-3
+
+  mutating func review(_ id: AccountID, _ now: Requirement) {
+    guard rules.isOn, !finish(firm(id)) else { return }
+    var entry = entry(id)
+    let (cover, share) = (cover(firm(id)), currentRound > entry.found ? 1_000_000 : rules.certainBelow)
+    // STOP-9
+    if entry.stage != .warned || !isExcused(id, now) {
+      if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }
+      if entry.stage == .warned, cover.shortfall(to: share) > 0 { entry.stage = .book }
+    }
+    state.liquidations[id] = entry
+  }
+
+  /// CHARGE-5, and the end of the liquidation unless margin is still missing.
+  mutating func finish(_ firm: Firm) -> Bool {
+    let (id, entry) = (firm.id, entry(firm.id))
+    if entry.covered > 0, hasRoom(SystemAccount.insurance.id) {
+      let back = min(Int128(entry.covered), means(firm))
+      pay(back, from: id, to: SystemAccount.insurance.id)
+      state.liquidations[id]?.covered -= Int64(back)
+      guard back == entry.covered || firm.isComplete else { return false }
+    }
+    if isFlat(id), cover(firm).debt > 0 { state.liquidations[id]?.stage = .debt }
+    let share = entry.turns > 0 || entry.insolventTurns > 0 ? rules.buffer : 1_000_000
+    guard cover(firm).shortfall(to: share) == 0, cover(held(by: id)).shortfall(to: share) == 0 else { return false }
+    if entry.stage != .warned { state.emit(.liquidationEnded(account: id)) }
+    state.liquidations[id] = nil
+    return true
+  }
+
+  /// STOP-6: whether a tear-up or a charge has left it in need of a cure.
+  mutating func isHit(_ id: AccountID) -> Bool {
+    let (entry, cover) = (entry(id), cover(firm(id)))
+    guard !entry.isUrgent, entry.stage == .warned ? cover.isBelowMaintenance : cover.isBelowStop else { return false }
+    state.liquidations[id, default: entry].stage = .tearUp
+    return true
+  }
+
+  mutating func announce(_ stage: LiquidationStage, _ firm: Firm, reward: Int128 = 0) {
+    let cover = cover(firm)
+    let event = LiquidationEvent(
+      account: firm.id, stage: stage, equity: Int64(clamping: cover.equity),
+      maintenance: Int64(clamping: cover.maintenance), reward: Int64(clamping: reward), height: state.height,
+      prices: prices(of: firm.id))
+    state.emit(.liquidation(event))
+  }
+
+  // MARK: STOP-5
+
+  /// Cures first, the worst covered first; then whoever has waited longest.
+  mutating func takeTurns() {
+    var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
+    for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
+      if entry(id).isUrgent, case let cover = cover(firm(id)) {
+        due.append(((0, cover.equity * Self.million / max(1, cover.stop), age), id))
+      } else if entry(id).stage != .warned, entry(id).acted < currentRound {
+        due.append(((1, Int128(entry(id).acted), age), id))
+      }
+    }
+    var (waiting, queues) = (due.sorted { $0.rank < $1.rank }.map(\.id), Queues())
+    while !waiting.isEmpty {
+      queues.closed = []
+      takeTurn(firm(waiting.removeFirst()), &queues)
+      for holder in inOrder(queues.closed) where isHit(holder) { waiting.append(holder) }
+    }
+  }
+
+  private mutating func takeTurn(_ firm: Firm, _ queues: inout Queues) {
+    guard entry(firm.id).stage != .warned, !finish(firm) else { return }
+    let (id, old, now) = (firm.id, entry(firm.id), cover(firm))
+    let isVictim = old.stage == .tearUp && old.covered == 0
+    let isUrgent = now.isBelowStop || isVictim && now.isBelowMaintenance
+    guard !firm.usable.isEmpty, isUrgent || old.acted < currentRound && shortfall(firm, now) > 0 else {
+      if old.isUrgent { state.liquidations[id]?.stage = .book }
+      return
+    }
+    cancelForLiquidation(id)
+    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 ? old.covered : 0)
+    var entry = old
+    entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
+    entry.acted = currentRound
+    if debt > 0 { entry.insolventTurns += 1 } else { entry.turns += 1 }
+    state.liquidations[id] = entry
+    if !isUrgent {
+      var sale = sale(firm, .gradual)
+      announce(entry.stage, firm, reward: sale.offer)
+      sellOnBook(&sale)
+      if old.turns >= rules.bookTurns + rules.auctionTurns { callBackstop(&sale) }
+    }
+    if isUrgent || cover(firm).isBelowStop { cure(firm, debt > 0 ? .debt(debt) : isVictim ? .victim : .stop, &queues) }
+    _ = finish(self.firm(id))
+  }
+
+  private mutating func cure(_ firm: Firm, _ cause: Sale.Cause, _ queues: inout Queues) {
+    var sale = sale(firm, cause)
+    let (owed, isDebtor) = (cover(firm).debt, owesWaterfall(firm.id))
+    announce(.backstop, firm, reward: sale.offer)
+    sellOnBook(&sale)
+    callBackstop(&sale)
+    for isWhole in [isDebtor || cover(firm).equity <= 0, true] where isDebtor || cover(firm).isBelowMaintenance {
+      let unsold = sellPackage(&sale, isWhole: isWhole)
+      if !unsold.isEmpty { announce(.tearUp, firm) }
+      for (id, lots) in unsold {
+        guard case let left = tearUp(lots, of: id, firm.id, &queues), left > 0 else { continue }
+        (queues.positions, queues.asked) = (state.positions, [:])
+        _ = tearUp(left, of: id, firm.id, &queues)
+      }
+    }
+    _ = drawOnFunds([(firm.id, cover(firm).debt - owed)])
+  }
+
+  // MARK: STOP-6
+
+  /// Returns the lots for which the queue had no holder.
+  private mutating func tearUp(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues)
+    -> Quantity
+  {
+    let sign = state.position(debtor, id).quantity.signum()
+    let sizes = queues.positions.mapValues { -sign * ($0[id]?.quantity ?? 0) }.filter { $0.value > 0 }
+    let holders = inOrder(sizes.keys).sorted { sizes[$0, default: 0] > sizes[$1, default: 0] }
+    var left = lots
+    while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < 3 * holders.count {
+      let (holder, pass) = (holders[index % holders.count], index / holders.count)
+      let most = min(left, -sign * state.position(holder, id).quantity)
+      let given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
+      if given > 0, handOver(id, sign * given, from: debtor, to: holder) {
+        queues.closed.insert(holder)
+        left -= given
+      }
+      if left > 0 { queues.asked[id, default: [:]][sign] = index + 1 }
+    }
+    return left
+  }
+
+  /// All, a half, a quarter or an eighth of the lots, or none.
+  private func spare(_ most: Quantity, of id: InstrumentID, _ holder: AccountID, mayRaiseMargin: Bool) -> Quantity {
+    let old = cover(held(by: holder))
+    for part: Int64 in [1, 2, 4, 8] {
+      guard case let lots = most / part / lot(id) * lot(id), lots > 0 else { break }
+      let new = cover(held(by: holder), after: closing(lots, of: id, holder))
+      if new.maintenance <= old.maintenance, new.uncovered <= old.uncovered { return lots }
+      if mayRaiseMargin, new.collateral == nil ? new.equity >= new.initial : new.uncovered == 0 { return lots }
+    }
+    return 0
+  }
+}
