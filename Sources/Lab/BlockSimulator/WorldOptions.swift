@@ -91,6 +91,8 @@ public struct WorldOptions: Sendable {
   public var windsDown: Bool = false
   /// If set, every network runs this protocol version throughout, and is held to the promises all the same.
   public var version: ProtocolVersion?
+  /// Otherwise a network ends at this one. It begins a version earlier for each of its upgrades, but not before version 2.
+  public var lastVersion: ProtocolVersion = newestProtocolVersion
   /// Whether nodes are rebuilt from their records now and then. It must make no difference.
   public var restarts: Bool = true
 
@@ -131,6 +133,7 @@ public struct WorldOptions: Sendable {
       plan(.rekey(network: dice.number(in: anyNetwork)), percent: 30, steps: outage.step...outage.step)
     }
     for network in anyNetwork { plan(.upgrade(network: network), percent: 30) }
+    options.repeatUpgrades()
     return options
   }
 
@@ -186,6 +189,20 @@ public struct WorldOptions: Sendable {
     if on.contains(.upgrade), version == nil {
       for network in anyNetwork { plan(.upgrade(network: network), percent: 100, steps: 8...55) }
     }
+    options.repeatUpgrades()
     return options
+  }
+
+  /// Half of the upgrades are followed by another.
+  private mutating func repeatUpgrades() {
+    var dice = Dice(SeededRandom(seed: seed).stream(4))
+    for case (let step, .upgrade(let network)) in incidents where dice.chance(50) {
+      incidents.append((dice.number(in: (step + 1)...(faultySteps - 1)), .upgrade(network: network)))
+    }
+  }
+
+  func firstVersion(of network: Int) -> ProtocolVersion {
+    let upgrades = incidents.count { $0.incident == .upgrade(network: network) }
+    return version ?? ProtocolVersion(max(2, Int(lastVersion) - upgrades))
   }
 }

@@ -76,6 +76,7 @@ public final class WorldSimulation {
       governors = sites.enumerated().map { Governors(on: $1, number: $0, run: run) }
       for site in allSites { NoticeChecker(of: site, run: run).start() }
     }
+    for site in sites { ChargeChecker(of: site, run: run).start() }
     guard options.windsDown else { return }
     for site in allSites {
       let isShard = !sites.contains { $0 === site }
@@ -96,8 +97,7 @@ public final class WorldSimulation {
     {
       $0.market.liquidation = Self.liquidation
       $0.market.liquidation.insurance = insurance
-      if options.incidents.contains(where: { $0.incident == .upgrade(network: number) }) { $0.version -= 1 }
-      $0.version = options.version ?? $0.version
+      $0.version = options.firstVersion(of: number)
       if options.books != nil || options.windsDown { furnish(&$0) }
     }
     let site: Site = Site(network, run: run)
@@ -281,7 +281,8 @@ public final class WorldSimulation {
     case .resumption(let number):
       check()
       sites[number].resume()
-    case .upgrade(let number): sites[number].upgrade()
+    case .upgrade(let number):
+      if sites[number].network.house.protocolVersion < options.lastVersion { sites[number].upgrade() }
     case .forgery: isForging = true
     case .conflict:
       for adversary in adversaries where adversary.checker.route.source === sites.last { adversary.equivocate() }

@@ -29,8 +29,8 @@ struct OrderTracker {
     for event in block.events { read(event.kind, time: block.time) }
   }
 
-  /// For each of the anchor's messages, the last trade of its account before it, unless something came between the two that no
-  /// order causes.
+  /// For each of the anchor's messages that succeeded, the last trade of its account before it, unless something came between the
+  /// two that no order causes.
   private static func forcedTrades(in events: [Event]) -> [TradeEvent] {
     var found: [TradeEvent] = []
     var last: TradeEvent?
@@ -38,9 +38,11 @@ struct OrderTracker {
       switch event.kind {
       case .trade(let trade): last = trade
       case .interchain(let message):
-        if let last, message.kind == .shardMessageExecuted, message.account == last.taker { found.append(last) }
+        if let last, message.kind == .shardMessageExecuted, message.reason == nil, message.account == last.taker {
+          found.append(last)
+        }
         last = nil
-      case .transfer, .deposit, .price, .liquidation, .liquidationEnded: last = nil
+      case .transfer, .deposit, .price, .liquidation, .liquidationEnded, .positionMoved, .waterfall: last = nil
       default: break
       }
     }

@@ -15,8 +15,8 @@ struct ProfitTracker {
   /// Of the current block: for each liquidated account, those that took its positions.
   private var takers: [AccountID: Set<AccountID>] = [:]
 
-  /// The latest payment of the default waterfall.
-  private var lastPayment: Amount = 0
+  /// What the default fund has paid since it last charged a share. One share can pay several debtors (CHARGE-3).
+  private var fundPayments: Amount = 0
 
   init(saved: HistoryReader) { self.saved = saved }
 
@@ -144,10 +144,12 @@ struct ProfitTracker {
       let isLiquidation: Bool = from == insurance || to == insurance || takers[from]?.contains(to) == true
       try move(amount, from: from, to: to, as: isLiquidation ? \.liquidation : \.transfers)
     case .waterfall(let debtor, _, let payer, let amount):
-      lastPayment = amount
+      if payer == SystemAccount.defaultFund.id { fundPayments &+= amount }
       try move(amount, from: payer, to: debtor, as: \.liquidation)
     // A share that changes without a payment by its member has just paid for a default.
-    case .fundShare(let account, change: 0, _): try forfeit(lastPayment, of: account)
+    case .fundShare(let account, change: 0, _):
+      try forfeit(fundPayments, of: account)
+      fundPayments = 0
     case .offence(let event): try forfeit(event.slashed, of: AccountID(event.offence.offender))
     case .claimPaid(let account, let amount): try add(amount, to: \.liquidation, of: account)
     case .fundShare(let account, let change, _), .bond(let account, let change, _):

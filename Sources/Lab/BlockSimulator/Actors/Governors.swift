@@ -21,6 +21,8 @@ final class Governors {
   private let run: Run
   /// Of its own, so that the other actors of a seed do the same with and without it.
   private var dice: Dice
+  /// The model of private books does not know GAP-3, so their network keeps its ample allowance.
+  private let setsAllowance: Bool
   private let delegate: Signer
   private var delegateEnd: Timestamp?
 
@@ -28,6 +30,7 @@ final class Governors {
 
   init(on site: Site, number: Int, run: Run) {
     (self.site, self.run) = (site, run)
+    setsAllowance = number > 0 || run.options.books == nil
     dice = Dice(SeededRandom(seed: run.options.seed).stream(UInt64(10 + number)))
     delegate = SimulatedNetwork.signer("delegate", scheme: site.network.scheme)
   }
@@ -59,6 +62,9 @@ final class Governors {
 
   private func change(of house: ClearingHouse) -> MarketChange {
     guard house.terms.notice <= 8 * Duration64.second else { return settings([Self.choices[Self.choices.count - 1]]) }
+    if setsAllowance, house.rules.boundsGapLosses, dice.chance(15) {
+      return network.gapAllowanceChange(to: dice.pick([0, dollars(1_000), MarketParameter.funds]))
+    }
     switch dice.number(in: 0...9) {
     case 0: return .underlying("SOL")
     case 1:

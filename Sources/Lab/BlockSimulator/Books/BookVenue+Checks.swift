@@ -52,13 +52,37 @@ extension BookVenue {
     }
   }
 
+  /// STOP-5, STOP-6: a pool is cured only below its stop level, or below its maintenance margin after another's default.
+  func check(_ turn: LiquidationEvent, in block: SimulatedBlock) {
+    guard let number = model.books.firstIndex(where: { $0.pool == turn.account }) else { return }
+    if turn.stage == .tearUp { count(.poolsTornUp) }
+    guard turn.stage == .backstop, let margin = model.market.margin(of: turn.account) else { return }
+    let share = margin.equity - (model.reserved(number) ?? 0)
+    let isHit = block.events.contains {
+      switch $0.kind {
+      case .waterfall(_, _, turn.account, _), .positionMoved(_, turn.account, _, _, _, _): true
+      default: false
+      }
+    }
+    let level = isHit ? margin.maintenance : margin.stop
+    require(
+      share <= 0 || share < level, "ZK-13",
+      "pool \(number) was torn up although the member's share of \(share) covered \(level)")
+  }
+
   /// ZK-13: a sale costs only the member's share, and there is no tear-up while that has equity and the pool is sound.
-  /// `market` is the engine's work in the block, which it does at the marks from before.
+  /// `market` is the engine's work in the block, which until version 3 it does at the marks from before.
   func checkSales(in block: SimulatedBlock, before: BookModel, market: PlainMarket) {
     for book in before.books {
+      let taken = market.rules.curesAtStopLevel ? losses[Int(book.number)].lastTaken : 0
+      require(taken == 0, "ZK-13", "the sale of pool \(book.number) took \(taken) of what is its clients'")
       guard let reserved = before.reserved(Int(book.number)) else { continue }
       if market.prices(of: book.series) == nil, market[book.pool].lots != before.market[book.pool].lots {
         count(.poolsRunToExpiry)
+      }
+      guard !market.rules.curesAtStopLevel else {
+        if block.hasSale(of: book.pool) { count(.poolsSold) }
+        continue
       }
       guard let equity = before.market.margin(of: book.pool)?.equity else { continue }
       let earlier = block.events.prefix {
@@ -88,5 +112,20 @@ extension BookVenue {
         "the sale of pool \(book.number) took its equity from \(equity) to \(left), but \(reserved) is its clients'"
           + (cut > 0 ? " and haircuts took only \(cut)" : ""))
     }
+  }
+}
+
+extension SimulatedBlock {
+  /// On the book or by a takeover.
+  fileprivate func hasSale(of pool: AccountID) -> Bool {
+    for event in events {
+      switch event.kind {
+      case .liquidation(let turn) where turn.account == pool && turn.stage == .tearUp: return false
+      case .trade(let trade) where trade.taker == pool: return true
+      case .positionMoved(pool, _, _, _, _, _): return true
+      default: break
+      }
+    }
+    return false
   }
 }

@@ -21,6 +21,8 @@ final class BookVenue {
   var hasGapped: Bool = false
   var observer: ((PrivateBookEvent) -> Void)?
   private(set) var model: BookModel
+  /// As the books left it in the latest block, before the pools' turns.
+  private(set) var unsold: PlainMarket = PlainMarket()
   /// By book.
   private(set) var losses: [PoolLosses]
   private var chain: Digest
@@ -82,8 +84,9 @@ final class BookVenue {
     let (hash, sent) = (awaited?.hash, awaited?.sent)
     awaited = nil
     let (events, before) = (block.bookEvents, model)
+    let turns = poolTurns(in: block)
     var market: PlainMarket
-    if sent == nil, events.isEmpty {
+    if sent == nil, events.isEmpty, !turns.contains(where: \.kind.movesPositions) {
       market = PlainMarket(network.house, listed: terms.near + terms.far)
     } else {
       let parties = members.map(\.account) + (sent.map { [$0.sender] } ?? [])
@@ -102,12 +105,26 @@ final class BookVenue {
       same(block.rejection(of: hash), refusal, "the refusal of \(sent.request) in book \(sent.book)")
       if let refusal { count("refusedAs", refusal) }
     }
+    unsold = model.market
+    for event in turns {
+      if case .liquidation(let turn) = event.kind { check(turn, in: block) }
+      model.follow(event.kind)
+    }
     if run.violations.isEmpty { compare() }
     for number in model.books.indices {
-      losses[number].follow(book: number, in: block, before: before, market: market, after: model)
+      losses[number].follow(book: number, in: block, before: before, market: market, unsold: unsold, after: model)
     }
     checkSales(in: block, before: before, market: market)
     if run.violations.isEmpty { for event in events { observer?(event) } }
+  }
+
+  /// The events from the first turn of a pool on. None before version 4, where they precede the books' work.
+  private func poolTurns(in block: SimulatedBlock) -> ArraySlice<Event> {
+    let turns = block.events.drop {
+      guard case .liquidation(let turn) = $0.kind else { return true }
+      return !turn.account.isPool || turn.stage == .insolvent || turn.stage == .debt
+    }
+    return turns.isEmpty || network.house.rules.curesAtStopLevel ? turns : []
   }
 
   // MARK: Findings
@@ -127,6 +144,15 @@ final class BookVenue {
   func same<Value: Equatable>(_ actual: Value?, _ expected: Value?, _ name: @autoclosure () -> String) {
     guard actual != expected else { return }
     same(actual.map { "\($0)" } ?? "none", expected.map { "\($0)" } ?? "none", name())
+  }
+}
+
+extension EventKind {
+  fileprivate var movesPositions: Bool {
+    switch self {
+    case .trade, .positionMoved: true
+    default: false
+    }
   }
 }
 

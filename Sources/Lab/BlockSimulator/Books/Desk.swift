@@ -141,7 +141,7 @@ final class Desk {
 
   /// ZK-13: a gap excuses a closure only if it has used up the margin. The model itself decides whether a share is thin.
   private func checkMargin(for reason: PlainClosure) {
-    let spare = venue.model.market.margin(of: book.pool).map { $0.equity - $0.maintenance } ?? 0
+    let spare = venue.unsold.margin(of: book.pool).map { $0.equity - $0.maintenance } ?? 0
     venue.run.count(Excuse.bookClosedByGap)
     venue.run.require(
       losses.unexplained == 0 && (reason == .thinShare || spare < 0), .honestParty, on: venue.site,

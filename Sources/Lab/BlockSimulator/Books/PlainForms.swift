@@ -51,6 +51,7 @@ extension PlainMarket {
   init(_ house: ClearingHouse, listed: [InstrumentID]) {
     self.init()
     (time, rules, risk) = (house.timestamp, house.rules, house.terms.risk)
+    hasStopLevel = house.tables.stopNotice[SingletonKey()]?.isOver == true
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
       prices[expiry] = try? house.prices(of: series)
@@ -85,6 +86,8 @@ extension PlainMarket {
       transactions: executor.system.tables.barrier.heldTransactions + block.inputs,
       leader: executor.system.keys.holders.keys[Int(block.header.leader)], sealing: block.executed.sealing)
     var limits: [AccountID: PlainLimits] = [:]
+    var pools: [AccountID: PoolState] = [:]
+    var unsold: [AccountID: (portfolio: NetPortfolio, cash: Amount)] = [:]
     var result = BlockResult()
     house.apply(input, into: &result) { step, port throws(Rejection) in
       switch step {
@@ -100,10 +103,25 @@ extension PlainMarket {
           let amount = party == sent?.sender ? sent?.request.payment : nil
           limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: port)
         }
+        guard port.rules.curesAtStopLevel else { return }
+        for book in venue.model.books { pools[book.pool] = port.state(ofPool: book.pool) }
+        guard pools.values.contains(where: \.isInLiquidation) else { return }
+        for key in venue.network.house.tables.accounts.sortedKeys() {
+          unsold[key.id] = (port.portfolio(of: key.id), port.cash(of: key.id))
+        }
       }
     }
     self.init(house, listed: venue.terms.near + venue.terms.far)
     for (party, found) in limits { accounts[party]?.limits = found }
+    for (id, (portfolio, cash)) in unsold {
+      accounts[id]?.netCash = Int128(portfolio.netCash)
+      accounts[id]?.entries = Int128(cash - portfolio.netCash)
+      accounts[id]?.lots = Dictionary(uniqueKeysWithValues: portfolio.positions.map { ($0.instrument, $0.quantity) })
+    }
+    for (id, pool) in pools {
+      (self[id].openGain, self[id].isShortfallCertain) = (Int128(pool.openGain), pool.isInLiquidation)
+      if pool.isInLiquidation { self[id].isInLiquidation = true }
+    }
   }
 
   private static func isAnyUsable(in house: ClearingHouse) -> Bool {

@@ -8,34 +8,51 @@ import Reference
 struct PoolLosses {
   /// The part of the present shortfall that those causes explain.
   private(set) var shortfallMax: Int128 = 0
-  /// What the engine has taken from the pool without a rule.
+  /// What the engine has taken from the pool without a rule: in all, and in the latest block.
   private(set) var unexplained: Int128 = 0
+  private(set) var lastTaken: Int128 = 0
   /// Per lot of each series: the latest marks, or the payoffs.
   private var marks: [Amount]?
 
-  /// `market` is the engine's work in the block, which moves positions at the marks from before. `after` adds the books' own.
+  /// `market` is the engine's work in the block, `unsold` adds the books' own, and `after` the pools' turns of version 4.
   mutating func follow(
-    book number: Int, in block: SimulatedBlock, before: BookModel, market: PlainMarket, after: BookModel
+    book number: Int, in block: SimulatedBlock, before: BookModel, market: PlainMarket, unsold: PlainMarket,
+    after: BookModel
   ) {
     let book = after.books[number]
+    lastTaken = 0
     if let old = marks {
       let former = before.books[number]
       let new = former.payoffs ?? book.payoffs ?? market.prices(of: former.series)?.series.map(\.mark) ?? old
       let (start, end) = (
         Self.equity(of: former, in: before.market, at: old), Self.equity(of: former, in: market, at: new)
       )
-      let unmoved = end - Self.gain(of: former, in: market, block, from: old, to: new)
-      let least = min(start, before.reserved(number) ?? start) - block.events.haircuts(of: book.pool)
-      // POOL-7: what it loses below zero is the house's loss.
-      let taken = max(0, max(0, least) - max(0, unmoved))
-      unexplained += taken
+      let (reserved, cut) = (before.reserved(number) ?? .max, block.events.haircuts(of: book.pool))
+      // From version 4 positions move at the block's new marks, and until then at those from before.
+      let taken =
+        market.rules.curesAtStopLevel
+        ? take(from: min(Self.equity(of: former, in: before.market, at: new) - cut, reserved), leaving: end)
+        : take(
+          from: min(start, reserved) - cut, leaving: end - Self.gain(of: former, in: market, block, from: old, to: new))
       shortfallMax +=
         Self.shortfall(of: former, equity: end + taken, at: new) - Self.shortfall(of: former, equity: start, at: old)
     }
     marks = book.payoffs ?? market.prices(of: book.series)?.series.map(\.mark) ?? marks
     guard let marks else { return }
-    let present = Self.shortfall(of: book, equity: Self.equity(of: book, in: after.market, at: marks), at: marks)
-    shortfallMax = max(0, min(shortfallMax, present))
+    let (start, end) = (
+      Self.equity(of: book, in: unsold, at: marks), Self.equity(of: book, in: after.market, at: marks)
+    )
+    let present = Self.shortfall(of: book, equity: start, at: marks)
+    let taken = take(from: min(start, after.reserved(number) ?? .max), leaving: end)
+    let bySale = Self.shortfall(of: book, equity: end + taken, at: marks) - present
+    shortfallMax = max(0, max(0, min(shortfallMax, present)) + bySale)
+  }
+
+  /// Counts what the pool lacks of the equity that it had to keep. POOL-7: what it loses below zero is the house's loss.
+  private mutating func take(from least: Int128, leaving equity: Int128) -> Int128 {
+    let taken = max(0, least - max(0, equity))
+    (unexplained, lastTaken) = (unexplained + taken, lastTaken + taken)
+    return taken
   }
 
   private static func equity(of book: PlainBook, in market: PlainMarket, at marks: [Amount]) -> Int128 {
@@ -67,7 +84,7 @@ struct PoolLosses {
 }
 
 extension Sequence<Event> {
-  /// LIQ-10, LIQ-11: what an account has paid for the defaults of others.
+  /// LIQ-10, LIQ-11, CHARGE-4: what an account has paid for the defaults of others.
   func haircuts(of account: AccountID) -> Int128 {
     var sum: Int128 = 0
     for case .waterfall(_, _, account, let amount) in map(\.kind) { sum += Int128(amount) }

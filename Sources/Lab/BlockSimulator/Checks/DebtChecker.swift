@@ -1,5 +1,5 @@
 // The bounds of the one exception to PROMISE-4: a debt stays behind only if the funds are spent, and is at most the deficit
-// that a gap has left in its account.
+// that a gap has left in its account. From version 4 it must also predate that version.
 
 import Clearing
 import Execution
@@ -10,6 +10,8 @@ final class DebtChecker {
   private let site: Site
   private let run: Run
   private var deficits: Deficits = Deficits()
+  /// What is left of the deficits that version 4 took over.
+  private var inherited: Amount = 0
 
   init(of site: Site, run: Run) {
     (self.site, self.run) = (site, run)
@@ -40,6 +42,12 @@ final class DebtChecker {
     guard site.network.genesis.market.anchor == nil else { return }
     run.require(
       deficits.unexplained == 0, .exit, on: site, "deficits exceed what the gap explains by \(deficits.unexplained)")
+    let house = site.network.house
+    guard !house.hasOpenSteps else { return }
+    run.require(
+      !house.rules.curesAtStopLevel || deficits.total <= inherited, "CHARGE-3",
+      "debts of \(deficits.total - inherited) have outlived their step on \(site.network.name)")
+    inherited = deficits.total
   }
 
   /// LIQ-9: the turn of a flat debtor ends its debt, or empties the funds.

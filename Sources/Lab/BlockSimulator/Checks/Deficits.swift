@@ -12,25 +12,25 @@ struct Deficits {
   }
 
   private var deficits: [AccountID: Deficit] = [:]
-  /// Per lot: the latest marks, or the payoffs.
-  private var marks: [InstrumentID: Amount] = [:]
-  private var settlements: [FeedKey: Price] = [:]
+  private var marks: LatestMarks = LatestMarks()
   /// Of all accounts together, after the latest block.
   private(set) var unexplained: Amount = 0
+  private(set) var total: Amount = 0
 
   func explained(of account: AccountID) -> Amount { deficits[account]?.explained ?? 0 }
 
   mutating func follow(_ events: [Event], from before: ClearingHouse, to house: ClearingHouse) {
-    let (holdings, oldMarks) = (Holdings.read(house.tables), marks)
-    updateMarks(of: Set(holdings.values.flatMap(\.lots.keys)).union(marks.keys), after: events, in: house)
+    let (holdings, oldMarks) = (Holdings.read(house.tables), marks.all)
+    marks.update(Set(holdings.values.flatMap(\.lots.keys)).union(oldMarks.keys), after: events, in: house)
     lazy var former = Holdings.read(before.tables)
     var next: [AccountID: Deficit] = [:]
-    unexplained = 0
+    (unexplained, total) = (0, 0)
     for (account, held) in holdings where !account.isReserved || account.isPool {
-      let actual = -held.lots.reduce(held.cash) { $0 + $1.value * marks[$1.key, default: 0] }
+      let actual = -held.lots.reduce(held.cash) { $0 + $1.value * marks[$1.key] }
       guard actual > 0 else { continue }
+      total += actual
       var deficit = deficits[account] ?? Deficit()
-      for (series, mark) in marks {
+      for (series, mark) in marks.all {
         // Lots that change in the block may do so before its prices or after them.
         let fall = oldMarks[series, default: mark] - mark
         deficit.explained += max(fall * (former[account]?.lots[series] ?? 0), fall * (held.lots[series] ?? 0))
@@ -50,17 +50,5 @@ struct Deficits {
       next[account] = held.lots.isEmpty ? Deficit(explained: deficit.explained) : deficit
     }
     deficits = next
-  }
-
-  private mutating func updateMarks(of instruments: Set<InstrumentID>, after events: [Event], in house: ClearingHouse) {
-    for case .expirySettled(let underlying, let expiry, let price, _, _) in events.lazy.map(\.kind) {
-      settlements[FeedKey(underlying, expiry)] = price
-    }
-    for series in instruments {
-      let payoff = settlements[FeedKey(series.underlying, series.expiry)].map {
-        max(0, series.kind == .put ? series.strike - $0 : $0 - series.strike)
-      }
-      if let price = payoff ?? house.instrument(series)?.markPrice { marks[series] = price / Limits.pricePerLot }
-    }
   }
 }

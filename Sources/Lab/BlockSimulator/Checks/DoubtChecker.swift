@@ -26,8 +26,13 @@ final class DoubtChecker {
   func start() { site.watch(witness) }
 
   private func witness(_ block: SimulatedBlock, before: BlockExecutor) {
+    var debtor: AccountID?
     for event in block.events {
+      if case .liquidation(let turn) = event.kind { debtor = turn.account }
       switch event.kind {
+      case .trade(let trade) where trade.taker == debtor && doubted.contains(trade.instrument.underlying):
+        let isOwn = block.executed.result.outcomes.contains { $0.orders.contains { $0.id == trade.takerOrder } }
+        require(isOwn, "a position was sold by force")
       case .price(let underlying, 0, _, let price): follow(price, of: underlying)
       case .expirySettled(let underlying, _, let price, _, _) where source === site.network:
         require(
@@ -51,9 +56,10 @@ final class DoubtChecker {
   }
 
   private func check(_ event: EventKind, before: ClearingTables) {
+    func formerSeries(of account: AccountID) -> [InstrumentID] { Holdings.read(before)[account]?.lots.map(\.key) ?? [] }
     /// What the account held both before and after the block.
     func held(by account: AccountID) -> [InstrumentID] {
-      (Holdings.read(before)[account]?.lots ?? [:]).keys.filter { site.network.lots(account, $0) != 0 }
+      formerSeries(of: account).filter { site.network.lots(account, $0) != 0 }
     }
     func forbid(_ step: String, of account: AccountID) {
       require(!held(by: account).contains { doubted.contains($0.underlying) }, "\(step) was allowed")
@@ -63,7 +69,9 @@ final class DoubtChecker {
     case .positionMoved(_, _, let instrument, _, _, _):
       require(!doubted.contains(instrument.underlying), "a position changed hands at its mark")
     case .liquidation(let turn):
-      let held = held(by: turn.account)
+      // STOP-5: one turn can close everything that has a usable price.
+      let isCured = site.network.house.rules.curesAtStopLevel
+      let held = isCured ? formerSeries(of: turn.account) : held(by: turn.account)
       require(held.isEmpty || !held.allSatisfy { doubted.contains($0.underlying) }, "an account was liquidated")
     case .interchain(let event):
       switch event.kind {

@@ -65,6 +65,7 @@ final class NoticeChecker {
     let isEqual =
       ours.underlyings == theirs.underlyings && ours.risk == theirs.risk && ours.fees == theirs.fees
       && ours.trading == theirs.trading
+      && (!shard.house.rules.boundsGapLosses || ours.gapAllowance(of: 0) == theirs.gapAllowance(of: 0))
     return isEqual ? nil : ("GOV-8", "\(shard.name) does not have its anchor's terms")
   }
 }

@@ -19,7 +19,7 @@ struct ParcelChecker {
     guard run.isCalm else { return }
     for outcome in block.executed.result.outcomes {
       guard let code = outcome.rejection ?? outcome.errors.first?.code,
-        code == .marginCall || code == .insufficientMargin,
+        [.marginCall, .insufficientMargin, .gapAllowance].contains(code),
         case .collect(let parcel)? = try? site.requests[outcome.hash]?.request.decode(LinkAction.self),
         let taker = block.inputs.first(where: { $0.hash == outcome.hash })?.transaction?.account,
         let old = Self.excess(of: parcel, and: taker, in: before.clearing),
@@ -36,9 +36,13 @@ struct ParcelChecker {
     var house = house
     var sum: Amount = 0
     for account in [parcel, taker] {
-      guard let margin = house.account(account)?.margin, margin.equity >= margin.maintenance,
-        house.tables.liquidations[AccountKey(account)] == nil
-      else { return nil }
+      guard let margin = house.account(account)?.margin else { return nil }
+      let record = house.tables.liquidations[AccountKey(account)]
+      if account == parcel, house.rules.hasOneSolvencyCheck {
+        guard margin.equity >= 0, record?.covered ?? 0 == 0 else { return nil }
+      } else {
+        guard margin.equity >= margin.maintenance, record == nil else { return nil }
+      }
       sum += margin.excess
     }
     return sum

@@ -4,6 +4,7 @@ public import Books
 public import Clearing
 import Consensus
 public import Execution
+import Governance
 import Ledger
 public import Primitives
 public import Sodium
@@ -77,6 +78,18 @@ extension SimulatedNetwork {
     }
     let block = makeBlock()
     precondition(sent.allSatisfy { block.rejection(of: $0) == nil }, "a deposit was refused")
+  }
+
+  /// GAP-2: a quorum sets the allowance of BTC, and its notice passes.
+  public func setGapAllowance(_ amount: Amount) {
+    approve(.market(gapAllowanceChange(to: amount)))
+    advance(by: house.terms.notice + 3 * VirtualClock.stride)
+  }
+
+  func gapAllowanceChange(to amount: Amount) -> MarketChange {
+    let all = MarketParameter.governed(under: house.rules, underlyings: house.terms.underlyings)
+    let chosen = all.filter { $0.name == MarketParameter.allowancePrefix + "BTC" }
+    return .settings(chosen.map { MarketSetting($0, .number(amount)) })
   }
 
   /// The mark, rounded to the tick; nil without prices.

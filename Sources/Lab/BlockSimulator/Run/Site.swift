@@ -217,6 +217,7 @@ final class Site {
       run.count(.blocks)
       if block.isWaiting { run.count(.waitingBlocks) }
       for outcome in block.executed.result.outcomes {
+        if outcome.rejection ?? outcome.errors.first?.code == .gapAllowance { run.count(.gapAllowanceRefusals) }
         guard let attack = attacks.removeValue(forKey: outcome.hash) else { continue }
         run.require(block.rejection(of: outcome.hash) != nil, attack.rule, "\(network.name) executed \(attack.name)")
         run.count(.attacksRefused)

@@ -44,6 +44,9 @@ public struct BookModel: Sendable {
     return refusal
   }
 
+  /// From version 4: an event of the pools' turns, which come after the books' own work.
+  public mutating func follow(_ event: EventKind) { market.follow(event) }
+
   /// RESUME-3: before the first block of a new chain.
   public mutating func resume() { for number in books.indices { overtakeSheet(number) } }
 

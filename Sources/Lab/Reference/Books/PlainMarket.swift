@@ -22,6 +22,8 @@ public struct PlainAccount: Sendable {
   public var isInLiquidation: Bool = false
   /// DOUBT-6, of a pool.
   public var isShortfallCertain: Bool = true
+  /// CHARGE-2, of a pool.
+  public var openGain: Int128 = 0
   public var limits: PlainLimits = PlainLimits()
 
   public init() {}
@@ -29,7 +31,8 @@ public struct PlainAccount: Sendable {
   var cash: Int128 { netCash + entries }
 }
 
-/// The engine after a block, as it would be if no book had done anything in that block.
+/// The engine after a block, as it would be if no book had done anything in that block. From version 4, the pools have
+/// yet to take their turns.
 public struct PlainMarket: Sendable {
   public var time: Timestamp = 0
   public var completedRound: Bool = false
@@ -39,6 +42,8 @@ public struct PlainMarket: Sendable {
   /// Whether any expiry has the prices for a sheet.
   public var hasFreshTerm: Bool = true
   public var rules: ProtocolRules = .newest
+  /// STOP-9: the notice of the stop level is over.
+  public var hasStopLevel: Bool = false
   public var risk: RiskParameters = RiskParameters()
   /// R of Z4, in 1e-6.
   public var priceRange: Int64 = 0
@@ -77,9 +82,9 @@ public struct PlainMarket: Sendable {
     return series.map { max(0, $0.kind == .put ? $0.strike - price : price - $0.strike) / 1_000 }
   }
 
-  /// Rules 20, 22 and 23 for a pool, which has one expiry and no orders. Nil while its positions
+  /// Rules 20, 22, 23 and STOP-1 for a pool, which has one expiry and no orders. Nil while its positions
   /// await their settlement price.
-  public func margin(of id: AccountID) -> (equity: Int128, initial: Int128, maintenance: Int128)? {
+  public func margin(of id: AccountID) -> (equity: Int128, initial: Int128, maintenance: Int128, stop: Int128)? {
     let account: PlainAccount = self[id]
     guard let series = account.lots.isEmpty ? [] : prices(of: Array(account.lots.keys))?.series else { return nil }
     func up(_ millionths: Int128) -> Int128 { (millionths + 999_999) / 1_000_000 }
@@ -106,25 +111,31 @@ public struct PlainMarket: Sendable {
     var initial = worst + short + charge
     var maintenance = up(worst * share) + up(short * Int128(risk.maintenanceShortOption)) + (charge + 1) / 2
     guard series.first?.curve != nil else {
-      return (equity, announcedInitial?(id, account.lots) ?? initial + haircut, maintenance)
+      return (equity, announcedInitial?(id, account.lots) ?? initial + haircut, maintenance, (maintenance + 2) / 3)
     }
+    let all = PriceInterval.all(expiring: 0)
+    // The two on either side of the forward, at unchanged volatility and tomorrow.
+    let nearby = hasStopLevel ? [11, 12, 27, 28].map { all[$0] } : []
+    var stop = self.floor(account.lots, series, changes: changes, in: nearby, above: maintenance / 3)
     let floor = floor(
-      account.lots, series, changes: changes, above: min(initial, maintenance * 1_000_000 / max(1, share)))
+      account.lots, series, changes: changes, in: all, above: min(initial, maintenance * 1_000_000 / max(1, share)))
     (initial, maintenance) = (max(initial, floor), max(maintenance, up(floor * share)))
     if account.lots.allSatisfy({ $0.key.kind != .future && $0.value > 0 }) {
       (initial, maintenance) = (min(initial, equity - account.netCash), min(maintenance, equity - account.netCash))
+      stop = min(stop, equity - account.netCash)
     }
-    return (equity, initial + haircut, maintenance)
+    return (equity, initial + haircut, max(maintenance, stop), max((maintenance + 2) / 3, stop))
   }
 
   /// MARGIN-1, on the engine's bounds. Exact only above `least`.
-  private func floor(_ held: [InstrumentID: Quantity], _ series: [SeriesRisk], changes: [Int128], above least: Int128)
-    -> Int128
-  {
+  private func floor(
+    _ held: [InstrumentID: Quantity], _ series: [SeriesRisk], changes: [Int128], in intervals: [PriceInterval],
+    above least: Int128
+  ) -> Int128 {
     let lots = series.map { Int128(held[$0.instrument] ?? 0) }
     let sag: Int128 = zip(lots, series).reduce(0) { $0 + max(0, $1.0) * Int128($1.1.curve?.sag ?? 0) }
     var worst: Int128 = 0
-    for interval in PriceInterval.all(expiring: 0) {
+    for interval in intervals {
       let bound = sag - min(changes[interval.slots.low], changes[interval.slots.high])
       guard bound > least else { continue }
       var gains = [Int128](repeating: 0, count: 18)
@@ -145,6 +156,7 @@ public struct PlainMarket: Sendable {
     try require(isFresh(id), .stalePrice)
     guard let margin = margin(of: id) else { return }
     try require(margin.equity - amount >= margin.initial, .insufficientMargin)
+    try require(margin.equity - amount - self[id].openGain >= margin.initial, .stalePrice)
   }
 
   mutating func pay(_ amount: Int128, from payer: AccountID, to payee: AccountID) throws(Rejection) {
@@ -172,22 +184,44 @@ public struct PlainMarket: Sendable {
     if let margin = margin(of: pool) { try require(margin.equity >= margin.maintenance, .marginCall) }
     let cashBefore: Int128 = self[pool].cash
     for (position, risk) in zip(transfer.positions, term.series) {
-      buy(position.quantity, of: risk, for: pool)
-      buy(-position.quantity, of: risk, for: member)
+      move(position.quantity, of: risk.instrument, at: risk.mark, from: member, to: pool)
     }
     move(Int128(transfer.cash), from: member, to: pool)
     try require(self[pool].cash >= min(0, cashBefore), .badAmount)
     try requireFree(0, of: pool)
   }
 
-  private mutating func buy(_ lots: Quantity, of risk: SeriesRisk, for id: AccountID) {
-    let held: Quantity = self[id].lots[risk.instrument] ?? 0
-    self[id].netCash -= Int128(lots) * Int128(risk.mark)
-    self[id].lots[risk.instrument] = held + lots == 0 ? nil : held + lots
-    guard risk.instrument.kind == .future else { return }
+  /// Enters an event of a forced sale.
+  mutating func follow(_ event: EventKind) {
+    switch event {
+    case .trade(let trade):
+      let lots = trade.takerSide.sign * trade.quantity
+      move(lots, of: trade.instrument, at: trade.price / 1_000, from: trade.maker, to: trade.taker)
+      move(Int128(trade.takerFee), from: trade.taker, to: SystemAccount.fees.id)
+      move(Int128(trade.makerFee), from: trade.maker, to: SystemAccount.fees.id)
+    case .positionMoved(let giver, let taker, let series, let lots, let price, _):
+      move(lots, of: series, at: price / 1_000, from: giver, to: taker)
+    case .transfer(let payer, let payee, let amount), .waterfall(let payee, _, let payer, let amount):
+      move(Int128(amount), from: payer, to: payee)
+    default: break
+    }
+  }
+
+  private mutating func move(
+    _ lots: Quantity, of series: InstrumentID, at price: Amount, from seller: AccountID, to buyer: AccountID
+  ) {
+    buy(lots, of: series, at: price, for: buyer)
+    buy(-lots, of: series, at: price, for: seller)
+  }
+
+  private mutating func buy(_ lots: Quantity, of series: InstrumentID, at price: Amount, for id: AccountID) {
+    let held: Quantity = self[id].lots[series] ?? 0
+    self[id].netCash -= Int128(lots) * Int128(price)
+    self[id].lots[series] = held + lots == 0 ? nil : held + lots
+    guard series.kind == .future else { return }
     let closed: Quantity = held.signum() == -lots.signum() ? min(abs(held), abs(lots)) : 0
     if closed > 0 { self[id].entries -= self[id].entries * Int128(closed) / Int128(abs(held)) }
-    self[id].entries += Int128(lots - lots.signum() * closed) * Int128(risk.mark)
+    self[id].entries += Int128(lots - lots.signum() * closed) * Int128(price)
   }
 
   private func isFresh(_ id: AccountID) -> Bool { self[id].lots.keys.allSatisfy { prices[$0.expiry]?.isFresh == true } }

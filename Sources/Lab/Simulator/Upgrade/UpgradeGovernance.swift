@@ -120,7 +120,8 @@ struct UpgradeGovernance {
     let host: SimulatedHost = voters.first { !$0.isHonest && random.below(2) == 0 } ?? host
     guard host.isUp else { return }
     let signer: Signer = host.isHonest && random.below(2) == 0 ? simulation.identities.traders[0] : host.signer
-    let bytes: [UInt8] = simulation.transaction(by: signer, [firstAction(of: simulation.options.nextVersion)])
+    guard let action = firstAction(of: simulation.options.nextVersion) else { return }
+    let bytes = simulation.transaction(by: signer, [action])
     let input: TransactionInput = TransactionCheck.run(
       bytes, chain: simulation.chain, scheme: simulation.options.signatures,
       rules: host.isHonest ? host.rules : .newest)
@@ -129,11 +130,10 @@ struct UpgradeGovernance {
     simulation.submit(bytes, to: host, checked: input)
   }
 
-  /// A change of a parameter that the version introduces.
-  private mutating func firstAction(of version: ProtocolVersion) -> Action {
-    guard Parameter.rekeySeconds.terms.since < version,
-      let new = Parameter.allCases.first(where: { $0.terms.since == version })
-    else { return parameterChange() }
+  /// A change of a parameter that the version introduces. Nil if it has none.
+  private mutating func firstAction(of version: ProtocolVersion) -> Action? {
+    guard Parameter.rekeySeconds.terms.since < version else { return parameterChange() }
+    guard let new = Parameter.allCases.first(where: { $0.terms.since == version }) else { return nil }
     return .proposeChange(.parameter(ParameterValue(new, new.terms.initial)))
   }
 

@@ -15,6 +15,8 @@ public struct PoolState: Hashable, Sendable {
   public var isInLiquidation: Bool = false
   /// MARGIN-5: while the notice is running, what the floor adds to its initial margin.
   public var newMargin: Amount = 0
+  /// CHARGE-2: the part of its equity that covers no transfer or payment.
+  public var openGain: Amount = 0
 
   public var isFlat: Bool { portfolio.positions.isEmpty }
 }
@@ -29,7 +31,7 @@ extension ClearingHouse {
       cash: portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
       maintenanceMargin: margin.maintenance,
       portfolio: netPortfolio(of: account), isInLiquidation: isLiquidated,
-      newMargin: marks.stage == .notice ? margin.floorAddition : 0)
+      newMargin: marks.stage == .notice ? margin.floorAddition : 0, openGain: max(0, portfolios.openGain(account)))
   }
 
   func poolAccount(_ pool: AccountID) -> AccountIndex? { pool.isPool ? portfolios.find(pool) : nil }

@@ -1,0 +1,59 @@
+// CHARGE-4: beyond the funds, only the winners of a step pay for its debts, and none more than it gained.
+
+import Clearing
+import Execution
+import Ledger
+import Primitives
+
+struct ChargeChecker {
+  private let site: Site
+  private let run: Run
+
+  init(of site: Site, run: Run) { (self.site, self.run) = (site, run) }
+
+  func start() { site.watch(witness) }
+
+  private func witness(_ block: SimulatedBlock, before: BlockExecutor) {
+    var charges: [AccountID: Amount] = [:]
+    for case .waterfall(_, 7..., let payer, let amount) in block.events.lazy.map(\.kind) {
+      charges[payer, default: 0] += amount
+    }
+    guard !charges.isEmpty, site.network.house.rules.curesAtStopLevel else { return }
+    let (old, house) = (before.clearing, site.network.house)
+    run.count(.charges)
+    run.require(house.funds().claims <= old.funds().claims, "CHARGE-4", "a charge has left a claim")
+    // Only a step that lies within one block is valued here.
+    guard !old.hasOpenSteps, !house.hasOpenSteps else { return }
+    let gains = Self.gains(in: block.events, from: old, to: house)
+    for (payer, amount) in charges.sorted(by: { $0.key < $1.key }) {
+      let gain = gains[payer] ?? 0
+      run.require(amount <= gain, "CHARGE-4", "\(payer.hex) was charged \(amount), but gained \(gain)")
+    }
+  }
+
+  private static func gains(in events: [Event], from old: ClearingHouse, to house: ClearingHouse) -> [AccountID: Amount]
+  {
+    let holdings = Holdings.read(old.tables)
+    let listed = Set(old.tables.instruments.sortedKeys())
+    var (first, last) = (LatestMarks(), LatestMarks())
+    first.update(listed, after: [], in: old)
+    last.update(listed, after: events, in: house)
+    var gains = holdings.mapValues { $0.lots.reduce(0) { $0 + $1.value * (last[$1.key] - first[$1.key]) } }
+    for event in events {
+      if case .waterfall = event.kind { break }
+      // A sealed batch or an auction trades before the prices. If the old ones are stale, its own price counts (CHARGE-1).
+      guard case .trade(let trade) = event.kind else { continue }
+      let (series, lots) = (trade.instrument, trade.takerSide.sign * trade.quantity)
+      for (account, lots) in [(trade.taker, lots), (trade.maker, -lots)] {
+        let cost = min(lots * first[series], lots * (trade.price / Limits.pricePerLot))
+        gains[account, default: 0] += lots * last[series] - cost
+      }
+    }
+    return gains
+  }
+}
+
+extension ClearingHouse {
+  /// CHARGE-1
+  var hasOpenSteps: Bool { !tables.portfolios.tables.steps.isEmpty }
+}
