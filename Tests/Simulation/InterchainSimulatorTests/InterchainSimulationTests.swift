@@ -24,10 +24,12 @@ import Testing
   }
 
   @Test func `VER-3: links and a shard carry on while their ends upgrade one after the other`() {
-    let upgrades: [(Int, Incident)] = [(15, .upgrade(network: 0)), (35, .upgrade(network: 1))]
+    let upgrades: [(Int, Incident)] = [
+      (10, .upgrade(network: 0)), (20, .upgrade(network: 0)), (35, .upgrade(network: 1)),
+    ]
     let report = WorldSimulation.run(
       WorldOptions(seed: 1, networks: 2, shards: [ShardOptions(.honest)], incidents: upgrades))
-    #expect(report.violations == [] && report[.upgrades] == 3)
+    #expect(report.violations == [] && report[.upgrades] == 5)
   }
 
   @Test func `EXIT-1: a gap after a shard has halted reaches its default fund`() {

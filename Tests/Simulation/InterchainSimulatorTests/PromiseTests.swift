@@ -28,7 +28,18 @@ import Testing
     }
   }
 
-  /// Without an excuse: a called owner's parcel, one after a haircut, and a forward beside the index.
+  @Test func `CHARGE-4, GAP-3: the promises hold where winners are charged and the allowance binds`() {
+    var missing = Set([WorldMark.charges, .gapAllowanceRefusals].map(\.rawValue))
+    for seed: UInt64 in 1...40 where !missing.isEmpty {
+      var options = WorldOptions(seed: seed, networks: 2, incidents: [(45, .priceGap)])
+      (options.systems, options.windsDown) = ([.defaults, .links, .marketChanges], true)
+      missing.subtract(check(options).counts.keys)
+    }
+    #expect(missing == [])
+  }
+
+  /// Without an excuse: a called owner's parcel, one after a haircut, and a forward beside the index. Version 3 has
+  /// the haircuts and lasting debts that these seeds were chosen for.
   @Test(
     arguments: [
       (69, nil), (768, nil), (1_914, nil), (1_416, .clientShortfall), (1_686, .shareTakenByHaircut),
@@ -38,6 +49,7 @@ import Testing
   func `rare losses stay within their bounds`(seed: UInt64, excuse: Excuse?) {
     var options = WorldOptions.combined(seed: seed)
     options.systems.remove(.marketChanges)
+    options.lastVersion = 3
     let report = check(options)
     if let excuse { #expect(report.counts[excuse.rawValue] != nil, "no \(excuse)") }
   }

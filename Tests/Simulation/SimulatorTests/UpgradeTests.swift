@@ -35,13 +35,15 @@ import Testing
     #expect(report.marks[.prematureActionOrdered] > 0)
   }
 
-  @Test(arguments: [false, true]) func ver3SealingAndElectionsCarryOnIntoVersion3(isAttacked: Bool) {
+  @Test(arguments: [(3, false), (2, true)] as [(ProtocolVersion, Bool)])
+  func ver3SealingAndElectionsCarryOnIntoTheNextVersion(from version: ProtocolVersion, isAttacked: Bool) {
     var options = calm(seed: 1, epochBlocks: 64)
-    (options.version, options.sealing, options.isAsynchronous) = (2, SealingOptions(), isAttacked)
+    (options.version, options.sealing, options.isAsynchronous) = (version, SealingOptions(), isAttacked)
     options.upgrade?.proposeAt = 5 * Duration64.second
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
-    #expect(report.marks[.upgradeActivated] == 1 && report.marks[.prematureActionOrdered] > 0)
+    // Version 4 has no new action.
+    #expect(report.marks[.upgradeActivated] == 1 && (report.marks[.prematureActionOrdered] > 0) == (version == 2))
     #expect(report.marks[.envelopeOpened] > 0 && report.marks[.envelopeAbandoned] == 0)
     #expect(!isAttacked || report.fallback.finalised > 0)
   }

@@ -156,7 +156,7 @@ import Wire
 
   @Test(arguments: [true, false])
   func `LINK-8: a parcel that is liquidated in transit goes to the answer's winner`(isAccepted: Bool) throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(version: 3)
     let future = [lots(1_000, pair.a.market.future)]
     pair.acquire(future)
     if isAccepted { pair.accept(future) }
@@ -177,6 +177,61 @@ import Wire
     pair.relay(from: pair.b, to: pair.a)
     #expect(pair.a.cash(winner) == before + left && pair.a.links.parcels.isEmpty)
     #expect(holdings(pair.bob.account, on: pair.b) == (isAccepted ? future : []))
+    pair.expectSound()
+  }
+
+  /// One future and 26,000 USD, which `b` has refused.
+  private func refusedFuture(_ pair: LinkedPair) throws -> AccountID {
+    let future = [lots(1_000, pair.a.market.future)]
+    pair.acquire(future)
+    #expect(pair.send(dollars(26_000), future) == nil)
+    pair.relay(from: pair.a, to: pair.b)
+    return try parcel(pair)
+  }
+
+  /// Above the stop level, below it, and in debt.
+  @Test(arguments: [(82_000, 1_000...1_000), (77_000, 1...999), (70_000, 0...0)] as [(Int64, ClosedRange<Quantity>)])
+  func `LINK-7: a parcel returns with what its liquidation has left so far`(price: Int64, left: ClosedRange<Quantity>)
+    throws
+  {
+    let pair = LinkedPair()
+    let parcel = try refusedFuture(pair)
+    let before = pair.a.cash(pair.alice.account)
+    pair.a.indexPrices[0] = dollars(price)
+    pair.a.advance(by: 6 * Duration64.second)
+    #expect(pair.a.house.tables.liquidations.contains(AccountKey(parcel)) == (price == 82_000))
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(left.contains(pair.a.lots(pair.alice.account, pair.a.market.future)) && pair.a.links.parcels.isEmpty)
+    #expect(pair.a.cash(pair.alice.account) == before + dollars(max(0, price - 74_000)))
+    pair.expectSound()
+  }
+
+  @Test func `GAP-3: beyond the allowance a parcel still returns, and a new one must cover the gap`() throws {
+    let pair = LinkedPair()
+    let future = [lots(1_000, pair.a.market.future)]
+    _ = try refusedFuture(pair)
+    let spare = pair.a.cash(pair.alice.account) - dollars(1_000)
+    #expect(pair.a.send(.transfer(to: pair.bob.account, amount: spare), by: pair.alice) == nil)
+    pair.a.setGapAllowance(0)
+    pair.relay(from: pair.b, to: pair.a)
+    #expect(holdings(pair.alice.account, on: pair.a) == future && pair.a.links.parcels.isEmpty)
+    pair.a.fund(pair.alice.account, dollars(10_000))
+    #expect(pair.send(dollars(26_000), future) == .gapAllowance && pair.send(dollars(34_000), future) == nil)
+    pair.expectSound()
+  }
+
+  @Test func `CHARGE-2: a parcel with an open gain waits for the end of its step`() throws {
+    let pair = LinkedPair()
+    let parcel = try refusedFuture(pair)
+    let before = pair.a.cash(pair.alice.account)
+    pair.a.indexPrices[0] = dollars(101_000)
+    pair.skip(11 * Duration64.second)
+    pair.relay(from: pair.b, to: pair.a)
+    pair.a.restart()
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .stalePrice)
+    pair.a.advance(by: Duration64.minute)
+    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == nil && pair.a.links.parcels.isEmpty)
+    #expect(pair.a.cash(pair.alice.account) == before + dollars(27_000))
     pair.expectSound()
   }
 
@@ -202,7 +257,7 @@ import Wire
   }
 
   @Test func `LINK-7: a parcel that a haircut has left below its margin is emptied`() throws {
-    let pair = LinkedPair()
+    let pair = LinkedPair(version: 3)
     let ether = try #require(InstrumentID(underlying: 1, kind: .future, expiry: pair.a.market.future.expiry, strike: 0))
     let future = [lots(10_000, ether)]
     #expect(

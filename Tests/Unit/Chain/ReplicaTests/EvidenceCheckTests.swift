@@ -53,7 +53,7 @@ import Wire
 
   func verdict(_ a: Vote, _ b: Vote) -> EvidenceVerdict? { verdict(.doubleVote, Evidence.votes(a, b).wireBytes) }
 
-  var guilty: EvidenceVerdict { EvidenceVerdict(offender: Self.keys[1], place: 9, versions: [2, 3]) }
+  var guilty: EvidenceVerdict { EvidenceVerdict(offender: Self.keys[1], place: 9, versions: [2, 3, 4]) }
 
   @Test func `J3: votes that no honest validator signs both, in either order`() {
     let pairs = [
@@ -64,7 +64,7 @@ import Wire
     ]
     for (a, b) in pairs {
       var guilty = guilty
-      if a.kind == .finalize, b.kind == .finalize { guilty.versions = [1, 2, 3] }
+      if a.kind == .finalize, b.kind == .finalize { guilty.versions = [1, 2, 3, 4] }
       #expect(verdict(a, b) == guilty)
       #expect(verdict(b, a) == guilty)
     }
@@ -128,7 +128,7 @@ import Wire
     func judge(_ a: SignedHeader, _ b: SignedHeader) -> EvidenceVerdict? {
       verdict(.doubleProposal, Evidence.headers(a, b).wireBytes)
     }
-    #expect(judge(header(1), header(2)) == EvidenceVerdict(offender: leader, place: 9, versions: [2, 3]))
+    #expect(judge(header(1), header(2)) == EvidenceVerdict(offender: leader, place: 9, versions: [2, 3, 4]))
     #expect(judge(header(1), header(1)) == nil, "the same, sent again")
     #expect(judge(header(1), header(2, view: 9 + 4)) == nil, "its next view")
     // CONS-12, RECONF-2: views are counted on, so it may lead this view in two committees.
@@ -143,7 +143,7 @@ import Wire
     #expect(judge(header(1), forged) == nil)
   }
 
-  @Test(arguments: [1, 2, 3] as [ProtocolVersion])
+  @Test(arguments: 1...newestProtocolVersion)
   func `ASYNC-6: a fallback and a Finalize for one block are an offence only under version 1`(version: ProtocolVersion)
   {
     let committee = Committee(

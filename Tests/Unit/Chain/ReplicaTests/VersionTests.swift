@@ -106,8 +106,8 @@ import Wire
     let check = EvidenceCheckTests()
     let old = Committee(chain: EvidenceCheckTests.chain, epoch: 2, keys: EvidenceCheckTests.keys, protocolRules: one)
     #expect(check.verdict(check.vote(.first, 1, in: old), check.vote(.first, 2, in: old))?.versions == [1])
-    #expect(check.verdict(check.vote(.first, 1), check.vote(.first, 2))?.versions == [2, 3])
-    #expect(check.verdict(check.vote(.finalize, 1), check.vote(.finalize, 2))?.versions == [1, 2, 3])
+    #expect(check.verdict(check.vote(.first, 1), check.vote(.first, 2))?.versions == [2, 3, 4])
+    #expect(check.verdict(check.vote(.finalize, 1), check.vote(.finalize, 2))?.versions == [1, 2, 3, 4])
     #expect(check.verdict(check.vote(.first, 1, in: old), check.vote(.first, 2)) == nil)
   }
 

@@ -12,7 +12,7 @@ import Sodium
 import Testing
 
 @Suite struct AnchorPriceTests {
-  private static let versions: [ProtocolVersion] = [2, 3]
+  private static let versions: [ProtocolVersion] = [2, 3, 4]
 
   /// Alice is long one contract of Bob's on the shard, and each has 100,000 USD there.
   private func trade(_ instrument: InstrumentID, in world: World) {
@@ -37,7 +37,7 @@ import Testing
     forceHome(in: world)
     for _ in 0..<2 { world.anchor.makeDividedRound([dollars(90_000)]) }
     world.deliver()
-    expect(world.shard.messageFailures, is: [version == 3 ? .stalePrice : nil])
+    expect(world.shard.messageFailures, is: [version >= 3 ? .stalePrice : nil])
     world.audit()
   }
 
@@ -50,7 +50,7 @@ import Testing
     let records = world.anchor.certified(world.names([world.record.messagesSent - 1]))
     world.clock.now += seconds(70)
     expect(world.send(.records(records)), is: nil)
-    expect(world.shard.messageFailures, is: [version == 3 ? .stalePrice : nil])
+    expect(world.shard.messageFailures, is: [version >= 3 ? .stalePrice : nil])
   }
 
   @Test func `DOUBT-3 A committee cannot defeat a forced action by withholding prices`() {
@@ -63,16 +63,31 @@ import Testing
     expect(world.shard.send(ShardAction.sendHome(1).request, by: world.alice), is: .stalePrice)
   }
 
+  @Test func `CHARGE-2 A forced action leaves only the gain of an open step behind`() throws {
+    let world = World()
+    trade(world.anchor.market.future, in: world)
+    world.anchor.indexPrices[0] = dollars(102_000)
+    world.anchor.advance(by: seconds(15))
+    world.deliver()
+    let own = try #require(world.shard.account(world.alice.account)).margin.excess - dollars(2_000)
+    for amount in [own + dollars(1), own - dollars(1)] {
+      expect(world.send(.force(shard: world.id, subAccount: 0, .sendHome(amount)), by: world.alice), is: nil)
+    }
+    world.deliver()
+    expect(world.shard.messageFailures, is: [.stalePrice, nil])
+    world.audit()
+  }
+
   @Test(arguments: versions)
   func `DOUBT-7 A closed shard is not valued at marks in doubt`(version: ProtocolVersion) {
     let world = World(version: version)
     expect(world.send(.force(shard: world.id, subAccount: 0, .cancelOrders), by: world.alice), is: nil)
     expect(world.send(world.notice(), by: world.watcher), is: nil)
     for _ in 0..<35 { world.anchor.makeDividedRound([dollars(90_000)]) }
-    expect(world.record.status, is: version == 3 ? .closed : .valuing)
+    expect(world.record.status, is: version >= 3 ? .closed : .valuing)
     world.wait(for: .valuing)
     let mark = world.registry.closingMarks(world.id)?.marks.first { $0.instrument == world.anchor.market.future }
-    expect(mark?.price, is: dollars(version == 3 ? 100_000 : 90_000))
+    expect(mark?.price, is: dollars(version >= 3 ? 100_000 : 90_000))
   }
 
   // MARK: History
@@ -93,10 +108,10 @@ import Testing
     let market = world.anchor.market
     pauseInWindow(world)
     world.audit()
-    for instrument in [market.nearFuture, market.nearCall] where version == 3 {
+    for instrument in [market.nearFuture, market.nearCall] where version >= 3 {
       expect(mark(instrument, on: world.shard), is: mark(instrument, on: world.anchor))
     }
-    expect(mark(market.nearFuture, on: world.shard) == mark(market.nearFuture, on: world.anchor), is: version == 3)
+    expect(mark(market.nearFuture, on: world.shard) == mark(market.nearFuture, on: world.anchor), is: version >= 3)
   }
 
   @Test func `SHARD-12 A what-if query on a shard continues the anchor's mean`() throws {
@@ -129,7 +144,7 @@ import Testing
     let ranges = [world.anchor, world.shard].map { $0.house.tables.ranges[FeedKey(0)]?.range ?? 0 }
     let addOns = [world.anchor, world.shard].map { $0.house.outageReport(of: 0)?.schedule.addOnPpm ?? 0 }
     #expect(ranges[0] > 180_000 && addOns[0] > 0)
-    expect([ranges[0] == ranges[1], addOns[0] == addOns[1]], is: [version == 3, version == 3])
+    expect([ranges[0] == ranges[1], addOns[0] == addOns[1]], is: [version >= 3, version >= 3])
     world.audit()
   }
 
@@ -152,8 +167,8 @@ import Testing
     for rounds in [[900_000, 900_000], [1_400_000]] as [[Int64]] {
       rounds.forEach(report)
       world.deliver()
-      if version == 3 || rounds.count == 2 {
-        expect(mark(call, on: world.shard) == mark(call, on: anchor), is: version == 3)
+      if version >= 3 || rounds.count == 2 {
+        expect(mark(call, on: world.shard) == mark(call, on: anchor), is: version >= 3)
       }
     }
     expect(world.shard.house.tables.smiles[FeedKey(0, call.expiry)]?.fault, is: .jump)

@@ -115,17 +115,18 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test func `ZK-13 A pool in liquidation closes its book before the house sells anything`() {
-    let book = TestBook.closing(seats: 1, capital: 50_000)
+  @Test(arguments: [3, 4] as [ProtocolVersion])
+  func `ZK-13 A pool in liquidation closes its book before the house sells anything`(version: ProtocolVersion) {
+    let book = TestBook.closing(seats: 1, capital: 50_000, version: version)
     book.commitHedged([2_000])
     book.gap(to: 54_000)
     #expect(book.reason == .liquidation && book.closure?.marks == [dollars(54)] && !book.pool.isFlat)
-    // The seat's deficit of 42,000 falls to the share. Nobody buys, so part of the pool is torn up and the rest stays.
+    // The seat's deficit of 42,000 falls to the share. Nobody buys, so version 3 tears up part of the pool. Version 4 waits.
     #expect(book.claim(0) == nil)
     book.wait(10)
-    #expect(!book.pool.isInLiquidation && !book.pool.isFlat && book.pool.equity == dollars(8_000))
+    #expect(book.pool.isInLiquidation == (version == 4) && !book.pool.isFlat && book.pool.equity == dollars(8_000))
     #expect(book.network.send(.backstop(limit: dollars(100_000)), by: book.stranger) == nil)
-    book.wait(1)
+    book.wait(2)
     #expect(book.received == [0] && book.pool.equity == 0 && book.remainders.count == 1)
     book.expectSound()
   }
@@ -146,7 +147,7 @@ import ZeroKnowledge
   }
 
   @Test func `ZK-13 An accomplice who buys in the sale gets no more than the member's share`() {
-    let book = TestBook.closing()
+    let book = TestBook.closing(version: 3)
     let (network, accomplice) = (book.network, book.network.traders[4])
     book.commitHedged([2_000, 2_000])
     book.waitForClosure()
@@ -162,6 +163,35 @@ import ZeroKnowledge
     #expect(book.claim(0) == nil && book.claim(1) == nil)
     #expect(book.received == [dollars(50_000), dollars(50_000)] && book.remainders == [])
     book.expectSound()
+  }
+
+  @Test(arguments: [(74_600, 0), (75_050, 4_000)] as [(Int64, Quantity)])
+  func `STOP-4 A pool below its stop level sells only at a price that the member's share pays for`(
+    price: Int64, sold: Quantity
+  ) {
+    let book = TestBook.closing()
+    let (network, accomplice) = (book.network, book.network.traders[4])
+    book.commitHedged([2_000, 2_000])
+    book.waitForClosure()
+    book.gap(to: 80_000)
+    let bid = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 4_000, price: dollars(price))
+    #expect(network.send(.place(bid), by: accomplice) == nil)
+    // 400 USD of the share are left.
+    book.gap(to: 75_100)
+    #expect(book.pool.isFlat && network.lots(accomplice.account, network.market.future) == sold)
+    #expect(book.claim(0) == nil && book.claim(1) == nil && book.received == [dollars(50_000), dollars(50_000)])
+    book.expectSound()
+  }
+
+  @Test func `GAP-3 Beyond the allowance, a pool pays its clients once the member covers the gap`() {
+    let book = TestBook(capital: dollars(250_000))
+    book.network.setGapAllowance(0)
+    // The pool has 350,000 USD, and loses a third of 100,000 on each future.
+    #expect(book.hedge(book.network.market.future, lots: 11_000) == .gapAllowance)
+    #expect(book.hedge(book.network.market.future, lots: 10_000) == nil && book.open(0) == nil)
+    #expect(book.commit() == .gapAllowance && book.received == [0, 0])
+    #expect(book.commit(transfer: PoolTransfer(positions: [], cash: dollars(34_000))) == nil)
+    #expect(book.received == [dollars(50_000), 0] && book.network.violations() == [])
   }
 
   @Test func `ZK-13 A member that is silent after expiry leaves the seats their payoffs`() {
@@ -214,8 +244,9 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test func `ZK-4 A tear-up against the pool falls on the member's share`() {
-    let book = TestBook.closing()
+  @Test(arguments: [3, 4] as [ProtocolVersion])
+  func `ZK-4 A tear-up against the pool falls on the member's share`(version: ProtocolVersion) {
+    let book = TestBook.closing(version: version)
     let (network, future) = (book.network, book.network.market.future)
     let debtor = SimulatedNetwork.signer("debtor")
     network.fund(debtor.account, dollars(45_000))

@@ -27,29 +27,47 @@ import Testing
     book.gap(to: price)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
+  @Test(arguments: [2, 3, 4] as [ProtocolVersion])
   func `DOUBT-6 A round in doubt closes no book through its pool`(version: ProtocolVersion) {
     let book = book(version, isHedged: true)
     for _ in 0..<3 { book.network.makeDividedRound([dollars(50_000), dollars(4_000)]) }
     book.wait(3)
-    #expect(book.reason == (version == 3 ? nil : .liquidation))
+    #expect(book.reason == (version >= 3 ? nil : .liquidation))
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
+  @Test(arguments: [2, 3, 4] as [ProtocolVersion])
   func `DOUBT-6 A member has the grace to fund a thin share, and its clocks pause`(version: ProtocolVersion) {
     let book = book(version, isHedged: false)
     outage(in: book, endingAt: 116_000)
     book.wait(16)
-    #expect(book.reason == (version == 3 ? nil : .thinShare))
-    guard version == 3 else { return }
+    #expect(book.reason == (version >= 3 ? nil : .thinShare))
+    guard version >= 3 else { return }
     #expect(book.takeSheet() == .stalePrice && book.open(0) == .stalePrice)
     #expect(book.send(.fund(0, amount: dollars(100_000))) == nil)
     book.wait(5)
     #expect(book.commit() == nil && book.reason == nil)
   }
 
-  @Test func `DOUBT-6 After the grace the seats are fixed before the house touches the pool`() {
+  @Test func `DOUBT-6 An upgrade in the grace closes no book`() {
     let book = book(3, isHedged: true)
+    outage(in: book, endingAt: 54_000)
+    book.wait(2)
+    #expect(book.network.upgrade())
+    book.wait(2)
+    #expect(book.reason == nil && !book.pool.isFlat)
+  }
+
+  @Test func `CHARGE-2 A pool's gain in the grace covers no hedge`() {
+    let book = book(4, isHedged: true)
+    outage(in: book, endingAt: 110_000)
+    // Five futures need about 106,000 USD, and the pool had 100,000.
+    #expect(book.pool.openGain == dollars(20_000) && book.hedge(book.network.market.future, lots: 3_000) == .stalePrice)
+    #expect(book.hedge(book.network.market.future, lots: 3_000, cash: dollars(100_000)) == nil)
+  }
+
+  @Test(arguments: [3, 4] as [ProtocolVersion])
+  func `DOUBT-6 After the grace the seats are fixed before the house touches the pool`(version: ProtocolVersion) {
+    let book = book(version, isHedged: true)
     outage(in: book, endingAt: 54_000)
     #expect(book.waitForClosure() > 15 && book.reason == .liquidation && book.closure != nil)
     let first = book.network.blocks.flatMap(\.events).lazy.compactMap { event -> Bool? in
