@@ -68,6 +68,23 @@ private struct Script {
 }
 
 @Suite struct ScriptedHistoryTests {
+  @Test func `CHARGE-3: a fund share that pays several debtors loses all that it paid`() throws {
+    var script = try Script(.future)
+    func payment(_ amount: Amount, from fund: SystemAccount) -> EventKind {
+      .waterfall(
+        debtor: AccountID(words: (3, 3, 3, UInt64(amount))), layer: fund == .insurance ? 4 : 5, payer: fund.id,
+        amount: amount)
+    }
+    try script.block([
+      payment(1, from: .insurance), payment(2, from: .defaultFund), payment(4, from: .defaultFund),
+      .fundShare(account: alice, change: 0, amount: 0), payment(8, from: .defaultFund),
+      .fundShare(account: bob, change: 0, amount: 0),
+    ])
+    try script.history.save()
+    let losses = try [alice, bob].map { try script.history.reader.profit(of: $0).liquidation }
+    #expect(losses == [-6, -8])
+  }
+
   @Test(arguments: [InstrumentKind.call, .future])
   func `HISTORY-2: partial closes, a flip and settlement realise at average cost`(kind: InstrumentKind) throws {
     var script = try Script(kind)
