@@ -49,7 +49,6 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
   case changeClosed = 43
   case fixedValidators = 44
   case badUpgrade = 45
-  case gapAllowance = 47
   case unknownStandby = 80
   case standbyRests = 81
   case standbyDecided = 82
@@ -236,7 +235,6 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .badSuccession: "The peer's pinned validators did not sign this replacement of its key."
     case .unknownShard: "The shard does not exist."
     case .shardClosed: "The shard has closed."
-    case .gapAllowance: "The gap allowance is used up, so the account must cover a price move of a third itself."
     case .shardFull: "The shard or its message queue is at its size limit."
     case .notOnShard: "This action is not available on a shard, which gets its prices and money from its anchor."
     case .notBonded: "The key is not a bonded member of the shard's committee."

@@ -60,7 +60,7 @@ public struct DefaultManagement: StateTables {
   /// Whether an account's shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6).
   public static func isShortfallCertain(of account: AccountIndex, in house: any DefaultHost) -> Bool {
     let rules = StopRules(access: HouseAccess(house))
-    if rules.areInForce { return rules.tables.isInLiquidation(rules[account].key) }
+    if rules.areInForce { return rules.tables.isInLiquidation(rules[account].key) && rules.isFresh(account) }
     return ReleasedRules(access: rules.access).isShortfallCertain(account)
   }
 

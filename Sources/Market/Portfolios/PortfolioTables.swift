@@ -11,6 +11,9 @@ extension Portfolios: StateTables {
     public var steps: OpenSteps = OpenSteps()
     var gaps: GapDebts = GapDebts()
 
+    /// SHARD-5: the records of steps and gaps that traders can multiply.
+    public var riskRecords: Int { steps.traders + gaps.count }
+
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(busy: &accounts), visitor.list(busy: &positions), visitor.list(&subAccounts), visitor.list(&steps),

@@ -52,8 +52,7 @@ public struct Portfolios: Sendable {
   var recent: HoldingIndex?
   var labels: [AccountWord: Set<OrderID>] = [:]
   var cache: PortfolioMargin = PortfolioMargin()
-  /// By entry of the cache.
-  var positionSums: [PositionSums] = []
+  var positionCache: PositionCache = PositionCache()
   /// Accounts that have changed since their gap debts were recorded. Empty between blocks.
   var gapOutdated: [AccountIndex] = []
   /// Empty until somebody asks. It has yet to learn of the accounts that were rolled back.

@@ -28,8 +28,6 @@ extension RejectionCode {
       "Check this machine's clock and sign again. A firm quote can be used once, before it expires."
     case .notReducing:
       "`novation query position NAME` shows the position; open orders that would close it also count."
-    case .gapAllowance:
-      "Add collateral, hedge or reduce the size; `novation risk stress` shows each underlying's allowance."
     case .wouldCross: "Use a price that does not cross the book, or omit --post-only."
     case .cannotFill: "Reduce the quantity or change the price; `novation book NAME` shows the liquidity."
     case .protected: "`novation query account NAME` shows the limits, their usage and when the freeze ends."

@@ -199,7 +199,7 @@ extension ClearingHouse {
         && portfolios.isClearlySolvent(pick.order.account, after: fill, parties: picks.count + 1)
     }
     guard !isClear else { return nil }
-    var check = SolvencyCheck(isStepOpen: isStepOpen(taker.instrument))
+    var check = SolvencyCheck()
     for maker in picks.map(\.order.account) {
       check.include(maker, as: .covered, fills: picks.filter { $0.order.account == maker }.map(\.fill), in: &portfolios)
     }

@@ -18,7 +18,7 @@ extension ClearingHouse {
 
   /// GOV-2: when settings would apply if they were decided in the last block.
   public func start(of settings: [MarketSetting]) -> Timestamp {
-    let funds = [AccountIndex.houseCapital, .insurance, .defaultFund].reduce(Amount(0)) { sum, fund in
+    let funds = [AccountIndex.houseCapital, .insurance].reduce(Amount(0)) { sum, fund in
       sum.saturatingAdding(portfolios.cash(fund))
     }
     return MarketAmendments.start(

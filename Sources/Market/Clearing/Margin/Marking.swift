@@ -11,12 +11,14 @@ struct PriceStamp: Equatable, Sendable {
   let settled: UInt64
   let rules: ProtocolRules
   let settlementRounds: Int
+  let checksSolvency: Bool
 }
 
 extension ClearingHouse {
   var priceStamp: PriceStamp {
     PriceStamp(
-      rounds: totals.rounds, settled: totals.settledInstruments, rules: rules, settlementRounds: settlementRounds)
+      rounds: totals.rounds, settled: totals.settledInstruments, rules: rules, settlementRounds: settlementRounds,
+      checksSolvency: checksSolvency)
   }
 
   /// Brings every mark up to the prices in the tables. Marks are a function of these prices alone.
@@ -47,6 +49,8 @@ extension ClearingHouse {
       let (known, rounds) = ((other?.group(group.key) ?? group).source, settlementRounds)
       let isKnown = known?.forecastIndex == index && (other != nil || known?.forecastRounds == rounds)
       source?.forecast = isKnown ? known?.forecast : settlementForecast(group.key, index: index)
+      let share = index.marketTime >= group.key.expiry ? 0 : source?.forecast?.exactShare
+      if checksSolvency { source?.movingShare = share }
       guard var source, source.forecast != nil else { return source }
       (source.forecastIndex, source.forecastRounds) = (index, rounds)
       return source

@@ -22,7 +22,7 @@ extension ClearingHouse {
     {
       return nil
     }
-    var check = SolvencyCheck(isStepOpen: isStepOpen(fill.instrument))
+    var check = SolvencyCheck(countsPrice: countsPrice(of: fill.instrument))
     check.include(maker, as: role, fills: [opposite], in: &portfolios)
     check.include(taker.account, as: taker.role, fills: [fill], in: &portfolios)
     return check.failure(in: &portfolios)
@@ -41,7 +41,7 @@ extension ClearingHouse {
 
   /// For an order that the initial margin does not cover.
   mutating func isNoWorse(_ account: AccountIndex, after fill: Hypothesis) -> Bool {
-    var check = SolvencyCheck(isStepOpen: isStepOpen(fill.instrument))
+    var check = SolvencyCheck(countsPrice: countsPrice(of: fill.instrument))
     check.include(account, as: .uncovered, fills: [fill], in: &portfolios)
     return check.marginFailure(in: &portfolios) == nil
   }

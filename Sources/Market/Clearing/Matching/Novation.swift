@@ -34,7 +34,8 @@ extension ClearingHouse {
     countTurnover(deal)
     if isStepOpen(instrument) {
       let lots = (deal.takerSide.sign * deal.lots, instrument)
-      portfolios.countInOpenStep(lots, at: deal.price / Limits.pricePerLot, buyer: deal.taker, seller: deal.maker)
+      let perLot = countsPrice(of: instrument) ? deal.price / Limits.pricePerLot : marks[instrument].mark ?? 0
+      portfolios.countInOpenStep(lots, at: perLot, buyer: deal.taker, seller: deal.maker)
     }
     // A negotiated trade has no orders.
     let interest = trade(

@@ -4,16 +4,31 @@ import Ledger
 import Primitives
 
 extension ClearingHouse {
-  /// Whether the price of a contract, or of a combo's leg, is not usable. Never where no steps are counted.
+  /// Whether the price of a contract is not usable. Never where no steps are counted.
   func isStepOpen(_ number: InstrumentIndex) -> Bool {
     guard marks.countsGaps else { return false }
-    if let combo = marks[number].combo { return combo.legs.contains { isStepOpen($0.number) } }
     return !mayEndStep(number) || portfolios.tables.steps.hasMoved(marks[number].id)
   }
 
+  /// Whether a trade enters its step at its own price. Where the mark is trusted, overpaying must not pass a gain on.
+  func countsPrice(of number: InstrumentIndex) -> Bool { marks.countsGaps && !isCurrent(number, for: .trade) }
+
   private func mayEndStep(_ number: InstrumentIndex) -> Bool {
-    guard let standing = priceStanding(of: number), !record(of: number).state.hasExpired else { return false }
-    return standing.permits(.liquidation, at: totals.timestamp, under: rules)
+    isCurrent(number, for: .liquidation) && !record(of: number).state.hasExpired
+  }
+
+  private func isCurrent(_ number: InstrumentIndex, for use: PriceUse) -> Bool {
+    guard priceStanding(of: number)?.permits(use, at: totals.timestamp, under: rules) == true else { return false }
+    return !marks.lagsIndex(number) || !hasIndexMoved(since: marks[number].id)
+  }
+
+  /// Feeds complete their rounds separately, and one that has yet to show a move would make a hedge across expiries look lost.
+  @inline(never) private func hasIndexMoved(since id: InstrumentID) -> Bool {
+    guard let own = tables.feeds[FeedKey(id.underlying, id.expiry)]?.round,
+      let round = live.history[id.underlying]?.last(where: { $0 <= own }),
+      let then = tables.history[HistoryKey(id.underlying, round)]
+    else { return false }
+    return abs(marks.rates[Int(id.underlying)].price - then.price) > then.price / 200
   }
 
   /// The expiries whose steps stay open, and the contracts that somebody holds. A settlement price is always usable.

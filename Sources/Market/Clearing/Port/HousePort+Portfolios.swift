@@ -117,7 +117,8 @@ extension HousePort {
   public func isVacant(_ id: AccountID) -> Bool {
     guard let account = house.portfolios.find(id) else { return true }
     guard house.portfolios.cash(account) == 0, house.portfolios[account].holdingCount == 0,
-      !house.tables.liquidations.contains(AccountKey(id))
+      !house.tables.liquidations.contains(AccountKey(id)),
+      house.portfolios.tables.steps.tradingGain(of: AccountKey(id)) == nil
     else { return false }
     charge(work: house.tables.claims.count)
     var hasClaim: Bool = false

@@ -74,7 +74,8 @@ extension ClearingHouse {
     let orders: Int = tables.orders.count + tables.triggers.count + tables.icebergs.count + tables.links.count
     let accounts: Int = tables.accounts.count + tables.subAccounts.count + tables.turnovers.count + tables.leases.count
     let large: Int = tables.delegations.count + tables.acceptances.count + tables.volatilities.count
-    return orders + accounts + tables.positions.count + tables.protections.count + 16 * large
+    return orders + accounts + tables.positions.count + tables.protections.count + portfolios.tables.riskRecords + 16
+      * large
   }
 
   var isShardFull: Bool { shardRecords >= Limits.maxShardRecords }

@@ -9,7 +9,9 @@ extension ClearingHouse {
   mutating func openTransaction(hash: Digest = .zero, input: UInt32 = 0) {
     invariant(block.isOpen, "a transaction outside a block")
     // From an activation until that block's prices, the marks are still those of the version before.
-    if rebuildsBeforeTransactions, live.markedAt?.rules == rules, live.markedAt?.settlementRounds == settlementRounds {
+    if rebuildsBeforeTransactions, live.markedAt?.rules == rules, live.markedAt?.settlementRounds == settlementRounds,
+      live.markedAt?.checksSolvency == checksSolvency
+    {
       rebuildIndices()
     }
     portfolios.beginStep()

@@ -8,7 +8,7 @@ struct FirmAccount: DefaultRules {
   let account: AccountIndex
   /// The contracts that it holds and whose prices are usable, ascending.
   private(set) var usable: [InstrumentIndex] = []
-  /// No step that it takes part in is open.
+  /// No open step can change its equity.
   let isComplete: Bool
   /// POOL-4
   let isOnSale: Bool
@@ -24,7 +24,8 @@ struct FirmAccount: DefaultRules {
     for held in rules.positions(of: account) {
       if rules.house.isUsable(held.instrument) { usable.append(held.instrument) } else { others.append(held) }
     }
-    let (gain, sale) = (rules.portfolios.openGain(account), rules.tables.poolSales[rules[account].key])
+    let gain = rules.isFlat(account) ? 0 : rules.portfolios.openGain(account)
+    let sale = rules.tables.poolSales[rules[account].key]
     (isComplete, isOnSale) = (others.isEmpty && gain == 0, sale != nil && !rules.isFlat(account))
     usable = read { $0.marks.sorted(usable) }
     for number in usable { underlyings |= 1 << self[number].underlying }

@@ -103,7 +103,11 @@ struct StopRules: DefaultRules {
     var debts: [LossSharing.Part] = []
     for account in accounts(where: { $1.isUrgent }) {
       let firm = FirmAccount(account, self)
-      guard case let debt = firm.cover().debt, debt > 0 else { continue }
+      // Marks that were in doubt at the activation count as firm, so beside an open step only a new loss is certain.
+      let loss =
+        firm.isComplete
+        ? .max : read { $0.gains(of: account, in: gains) }.reduce(Amount(0)) { $0.saturatingAdding(0 &- $1) }
+      guard case let debt = min(firm.cover().debt, loss), debt > 0 else { continue }
       announce(isFlat(firm.account) ? .debt : .insolvent, of: firm, reward: 0)
       debts.append((firm.account, debt))
       budget.debts[firm.account] = debt
@@ -129,14 +133,14 @@ struct StopRules: DefaultRules {
       guard let record = tables.liquidations[firm.key], !firm.usable.isEmpty else { continue }
       if record.isUrgent || ofPools && firm.mustStop(firm.cover()) {
         let cover = firm.cover()
-        due.append(((0, Int128(cover.equity) * Self.million / Int128(max(1, cover.stop))), firm.account))
+        due.append(((0, Int128(cover.equity) - Int128(cover.stop)), firm.account))
       } else if record.acted < now {
         due.append(((1, Int128(record.acted)), firm.account))
       }
     }
     var queue = due.sorted { $0.rank == $1.rank ? $0.account < $1.account : $0.rank < $1.rank }[...]
     var holders = HolderQueues(access: access)
-    while budget.cures > 0, budget.fills > 0, let (rank, account) = queue.popFirst() {
+    while min(budget.cures, budget.fills, budget.cancels) > 0, let (rank, account) = queue.popFirst() {
       guard rank.0 == 0 || budget.slices > 0 else { continue }
       turn(of: FirmAccount(account, self), &holders)
       portfolios.leaveCells(of: account)
@@ -154,16 +158,13 @@ struct StopRules: DefaultRules {
       if record.isUrgent { tables.liquidations.update(firm.key) { $0.stage = .book } }
       return
     }
-    guard self[firm.account].openOrders <= budget.cancels,
-      let cancelled = house.cancelAll(of: firm.account, atMost: budget.cancels)
-    else { return }
-    budget.cancels -= cancelled
+    budget.cancels -= house.cancelAll(of: firm.account, atMost: .max) ?? 0
     if !record.hasBegun, !firm.isOnSale { totals.liquidations &+= 1 }
     let debt = budget.debts.removeValue(forKey: firm.account) ?? (record.insolventTurns == 0 ? record.covered : 0)
     let (rules, turns) = (terms.liquidation, record.turns)
     record.stage = turns >= rules.bookTurns || cover.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     record.acted = house.round
-    if debt > 0 { record.insolventTurns &+= 1 } else { record.turns &+= 1 }
+    if debt > 0 { record.insolventTurns &+= 1 } else if !isVictim { record.turns &+= 1 }
     tables.liquidations.put(record, for: firm.key)
     if !isUrgent {
       budget.slices -= 8 + firm.usable.count

@@ -54,8 +54,8 @@ public struct LotRisk: Sendable {
   var term: TermPart
   public var bought: LotCharge = LotCharge()
   var sold: LotCharge = LotCharge()
-  /// What a long lot loses in a gap.
-  var gap: GapAmounts = GapAmounts()
+  /// The most that a lot of either side changes by in a gap.
+  var swing: Amount = 0
 
   init(_ id: InstrumentID) {
     (underlying, isOption, isCombo) = (Int(id.underlying), id.kind?.isOption == true, id.isCombo)
@@ -76,6 +76,8 @@ public struct LotRisks: Sendable {
   /// What few margin checks read.
   private struct Details: Sendable {
     var curve: ValueCurve = ValueCurve()
+    /// Of a long lot of a contract.
+    var gap: GapLosses = GapLosses()
     /// Changes from the mark, in the intervals that were needed since it was made.
     var bands: [Amount] = []
     /// For each interval, the end of its long and short nodes in `bands`; 0 if it has none.
@@ -108,6 +110,13 @@ public struct LotRisks: Sendable {
     changes.withUnsafeBufferPointer(body)
   }
 
+  func add(_ lots: Quantity, of instrument: InstrumentIndex, to ladder: inout GapLadder) {
+    guard risks[instrument.offset].isCombo else {
+      return ladder.add(details[instrument.offset].gap, times: lots, expiry: risks[instrument.offset].term.expiry)
+    }
+    for leg in details[instrument.offset].legs { add(lots &* leg.ratio, of: leg.number, to: &ladder) }
+  }
+
   // MARK: Marking
 
   /// Gives a known number, or the next one, to an instrument without prices.
@@ -131,7 +140,8 @@ public struct LotRisks: Sendable {
     }
     let curve = ValueCurve(id, prices, market: market)
     var risk = LotRisk(id)
-    (risk.mark, risk.delta, risk.term, risk.gap) = (valuation.mark, valuation.delta, valuation.term, valuation.gap)
+    (risk.mark, risk.delta, risk.term) = (valuation.mark, valuation.delta, valuation.term)
+    (risk.swing, details[instrument.offset].gap) = (valuation.gap.swing, valuation.gap)
     if risk.isOption { (risk.bought.haircut, risk.bought.sag) = (market.haircut(of: valuation.mark), curve.sag) }
     if curve.expiresWithinDay {
       risk.bought.noteExpiry(at: id.expiry)
@@ -153,7 +163,7 @@ public struct LotRisks: Sendable {
       risk.bought.add(own.charge(side), times: abs(leg.ratio))
       risk.sold.add(own.charge(side.opposite), times: abs(leg.ratio))
       risk.delta += leg.ratio * own.delta
-      risk.gap.add(own.gap, times: leg.ratio)
+      risk.swing += abs(leg.ratio) * own.swing
       // One of each expiry: the margin is asked with each by itself, and legs are in the order of their kinds first.
       let part = parts.firstIndex { $0.expiry == own.term.expiry } ?? parts.count
       if part == parts.count { parts.append(TermPart(expiry: own.term.expiry)) }

@@ -14,6 +14,8 @@ public struct MarkSource: Equatable, Sendable {
   public var forecast: SettlementForecast?
   public var forecastIndex: FeedRecord?
   public var forecastRounds: Int = 0
+  /// COVER-4: the part of the settlement price that scenarios still move, in 1e-6. Nil before the window, and before version 4.
+  public var movingShare: Int64?
 
   public init(_ feed: FeedRecord, risk: RiskParameters, range: Int64, rules: ProtocolRules) {
     (self.feed, self.risk, self.range, self.rules) = (feed, risk, range, rules)
@@ -21,7 +23,8 @@ public struct MarkSource: Equatable, Sendable {
 
   public func market(expiry: Timestamp) -> ExpiryMarket {
     let curve = VolatilityCurve(medians: feed.volatilities, smile: smile, slice: slice, rules: rules)
-    return ExpiryMarket(feed, expiry: expiry, risk: risk, range: range, curve: curve, forecast: forecast)
+    return ExpiryMarket(
+      feed, expiry: expiry, risk: risk, range: range, curve: curve, forecast: forecast, movingShare: movingShare)
   }
 }
 
@@ -32,17 +35,20 @@ public struct SettlementForecast: Equatable, Sendable {
   let index: Price
   /// The weight of the rest of the window in the mean, in 1e-6, rounded up, and at least `openShareMin`.
   let openShare: Int64
+  /// The same without that floor.
+  public let exactShare: Int64
 
   /// Without a floor, margin would round to nothing in the last seconds, although missing rounds can still change the mean.
   static let openShareMin: Int64 = 50_000
 
   public init(price: Price, index: Price, openShare: Int64) {
     (self.price, self.index, self.openShare) = (price, index, max(Self.openShareMin, openShare))
+    exactShare = openShare
   }
 
   /// The expected settlement price if the index moves now by `move`, in 1e-6.
-  public func price(afterMove move: Int64) -> Price {
-    let change: Int128 = Int128(index) * Int128(openShare) * Int128(move) / 1_000_000_000_000
+  public func price(afterMove move: Int64, share: Int64? = nil) -> Price {
+    let change: Int128 = Int128(index) * Int128(share ?? openShare) * Int128(move) / 1_000_000_000_000
     return max(Limits.pricePerLot, price + Int64(change))
   }
 

@@ -57,6 +57,12 @@ public struct Marks: Sendable {
     return standing
   }
 
+  /// Whether a contract's mark stands on an older round than its index has.
+  public func lagsIndex(_ number: InstrumentIndex) -> Bool {
+    self[number].forecast == nil
+      && self[number].standing?.time ?? .max < rounds[self[number].underlying]?.standing.time ?? .min
+  }
+
   // MARK: Listing
 
   /// A combo is marked at once, and a contract with its group. Nil only for a damaged record.

@@ -38,8 +38,8 @@ public struct ExpiryMarket: Sendable {
   /// Z3: part of a long option's value that is no collateral, in 1e-6.
   let haircut: Int64
 
-  /// GAP-1: a third down and a third up, at unchanged volatility. They are no part of the margin.
-  static var gapSlots: Range<Int> { Marks.scenarios..<Marks.scenarios + 2 }
+  /// GAP-1: 5/24 to 8/24 down and then up, at unchanged volatility. They are no part of the margin.
+  static var gapSlots: Range<Int> { Marks.scenarios..<Marks.scenarios + 8 }
   /// Slots 27 to 34.
   public static let firstTail = 27
   static let tails: [(move: Int64, weight: Int64)] = [
@@ -49,7 +49,7 @@ public struct ExpiryMarket: Sendable {
 
   init(
     _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, curve: VolatilityCurve,
-    forecast: SettlementForecast?
+    forecast: SettlementForecast?, movingShare: Int64?
   ) {
     (self.forecast, standing) = (forecast, PriceStanding(time: feed.time, isInDoubt: feed.isInDoubt))
     forward = forecast?.price ?? feed.price
@@ -76,7 +76,7 @@ public struct ExpiryMarket: Sendable {
     haircut = isInDoubt && remaining <= Limits.settlementWindow ? 1_000_000 : risk.haircut
     for slot in 0..<Self.gapSlots.upperBound {
       let (move, weight) = Self.move(slot, range: range)
-      let price = forecast?.price(afterMove: move) ?? moved(move)
+      let price = forecast?.price(afterMove: move, share: movingShare) ?? moved(movingShare == 0 ? 0 : move)
       shocked.append(price)
       lnShocked.append(FixedMath.lnQ56(price))
       weights.append(weight)
@@ -90,7 +90,8 @@ public struct ExpiryMarket: Sendable {
       let tail = tails[slot - firstTail]
       return (tail.move, min(1_000_000, tail.weight * range / 180_000))
     }
-    return (slot < gapSlots.lowerBound ? 0 : slot == gapSlots.lowerBound ? -333_333 : 333_333, 1_000_000)
+    let point = Int64(slot - gapSlots.lowerBound)
+    return (point < 0 ? 0 : (point < 4 ? -5 - point : 1 + point) * 1_000_000 / 24, 1_000_000)
   }
 
   /// LIQ-12: what a change in each tail counts for the default fund by what it counts here, in 1e-6: that of -33 %
@@ -181,7 +182,7 @@ public struct Valuation {
   let delta: Int64
   private(set) var vega: Amount = 0
   private(set) var term: TermPart
-  let gap: GapAmounts
+  let gap: GapLosses
 
   /// `prices`: at its strike; nil for a future. `changes`: where those of the scenarios go.
   init(_ id: InstrumentID, _ prices: StrikePrices?, market: ExpiryMarket, changes: UnsafeMutableBufferPointer<Int64>) {
@@ -200,7 +201,7 @@ public struct Valuation {
     term.up = Self.weigh(changes[16], market.basisWeight)
     for slot in 27..<Marks.scenarios { changes[slot] = Self.weigh(changes[slot], market.weights[slot]) }
     self.mark = mark
-    gap = GapAmounts(fall: mark - value(Marks.scenarios), rise: mark - value(Marks.scenarios + 1))
+    gap = GapLosses(points: InlineArray { mark - value(Marks.scenarios + $0) })
     guard let prices else { return }
     let more = prices.moreVolatile - (isPut ? market.forward - strike : 0)
     vega = Self.perLot(more) - mark

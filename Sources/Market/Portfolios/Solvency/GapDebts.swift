@@ -1,4 +1,4 @@
-// GAP-1: what each account would owe after a move of a third, and the sums of that by underlying.
+// GAP-1: what each account would owe after a move of up to a third, and the sums of that by underlying.
 
 public import Ledger
 import Primitives
@@ -9,15 +9,11 @@ struct GapAmounts: TableRecord {
   var fall: Amount = 0
   var rise: Amount = 0
 
-  var worst: Amount { max(0, max(fall, rise)) }
-
-  mutating func add(_ other: GapAmounts, times lots: Quantity) {
-    (fall, rise) = (fall &+ lots &* other.fall, rise &+ lots &* other.rise)
-  }
+  var worst: Amount { max(fall, rise) }
 
   /// The debts that these losses would leave.
   func beyond(_ equity: Amount) -> GapAmounts {
-    GapAmounts(fall: max(0, max(0, fall) - max(0, equity)), rise: max(0, max(0, rise) - max(0, equity)))
+    GapAmounts(fall: max(0, fall - max(0, equity)), rise: max(0, rise - max(0, equity)))
   }
 
   func encode(to writer: inout WireWriter) {
@@ -65,6 +61,7 @@ public struct GapDebts: StateTables {
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
 
+  var count: Int { debts.count }
   subscript(underlying: Int) -> GapSums { sums[FeedKey(UnderlyingID(underlying))] ?? GapSums() }
 
   subscript(id: AccountID, underlying: Int) -> GapAmounts {
@@ -106,7 +103,7 @@ extension Portfolios {
   /// GAP-2
   func gapAllowance(of underlying: Int) -> Amount {
     if let governed = marks.rates[underlying].gapAllowance { return governed }
-    return cash(.houseCapital).saturatingAdding(cash(.insurance)).saturatingAdding(cash(.defaultFund))
+    return cash(.houseCapital).saturatingAdding(cash(.insurance))
   }
 
   /// Its cash or a position has changed.
@@ -122,7 +119,8 @@ extension Portfolios {
       accounts[account.offset].isGapOutdated = false
       let (id, equity) = (self[account].id, equity(account))
       for underlying in marks.rates.indices {
-        tables.gaps.record(sums(account, underlying).gapLoss.beyond(equity), of: id, in: underlying)
+        let losses = sums(account, underlying).gapBound > equity ? gapLosses(account, underlying) : GapAmounts()
+        tables.gaps.record(losses.beyond(equity), of: id, in: underlying)
       }
     }
   }

@@ -53,10 +53,11 @@ public struct OpenSteps: StateTables {
   @inline(__always) public var isEmpty: Bool { marks.count | trades.count == 0 }
   @inline(__always) public func hasMoved(_ id: InstrumentID) -> Bool { marks.count > 0 && marks.contains(id) }
 
+  var traders: Int { trades.count }
   func changesMarks(in scope: TableScope) -> Bool { !marks.slots(in: scope).isEmpty }
 
-  func tradingGain(of key: AccountKey) -> Amount {
-    trades[key]?.gains.reduce(0) { $0.saturatingAdding($1.amount) } ?? 0
+  public func tradingGain(of key: AccountKey) -> Amount? {
+    trades[key]?.gains.reduce(0) { $0.saturatingAdding($1.amount) }
   }
 }
 

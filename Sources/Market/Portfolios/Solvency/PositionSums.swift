@@ -1,4 +1,4 @@
-// The sums over an account's positions that are linear in their lots. Each is built at most once between two prices.
+// Sums over an account's positions that need no scenarios. Each is built at most once between two prices.
 
 public import Primitives
 
@@ -6,9 +6,19 @@ public import Primitives
 struct PositionSums: Sendable {
   fileprivate var epoch: UInt64 = 0
   fileprivate(set) var value: Amount = 0
-  fileprivate(set) var gapLoss: GapAmounts = GapAmounts()
   /// CHARGE-1: the part of `value` that marks have added since they were last usable.
   fileprivate(set) var openGain: Amount = 0
+  /// At least the worst gap loss. It differs between nodes.
+  fileprivate(set) var gapBound: Amount = 0
+  /// In `ladders`; -1 until the bound was not enough.
+  fileprivate var ladder: Int = -1
+}
+
+struct PositionCache: Sendable {
+  /// By entry of `PortfolioMargin`.
+  fileprivate var sums: [PositionSums] = []
+  fileprivate var ladders: [GapLadder] = []
+  fileprivate var laddersEpoch: UInt64 = 0
 }
 
 extension Portfolios {
@@ -21,8 +31,11 @@ extension Portfolios {
 
   /// CHARGE-1: what an account has gained, or lost if negative, in the steps that have not ended.
   @inline(__always) public mutating func openGain(_ account: AccountIndex) -> Amount {
-    guard !tables.steps.isEmpty else { return 0 }
-    var gain = tables.steps.tradingGain(of: self[account].key)
+    tables.steps.isEmpty || !marks.countsGaps ? 0 : sumOpenGain(account)
+  }
+
+  @inline(never) private mutating func sumOpenGain(_ account: AccountIndex) -> Amount {
+    var gain = tables.steps.tradingGain(of: self[account].key) ?? 0
     for underlying in marks.rates.indices { gain = gain.saturatingAdding(sums(account, underlying).openGain) }
     return gain
   }
@@ -30,21 +43,39 @@ extension Portfolios {
   @inline(__always) mutating func sums(_ account: AccountIndex, _ underlying: Int) -> PositionSums {
     guard let entry = cache.entry(account, underlying) else { return PositionSums() }
     if !hasSums(entry) { buildSums(entry, account, underlying) }
-    return positionSums[entry]
+    return positionCache.sums[entry]
   }
 
-  mutating func changeSums(of held: Holding, to record: PositionRecord) {
+  /// GAP-1, as it is or after those of the fills that are in this underlying.
+  mutating func gapLosses(_ account: AccountIndex, _ underlying: Int, after fills: [Hypothesis] = []) -> GapAmounts {
+    var ladder = GapLadder()
+    if let entry = cache.entry(account, underlying) {
+      if sums(account, underlying).ladder < 0 { buildLadder(entry, account, underlying) }
+      ladder = positionCache.ladders[positionCache.sums[entry].ladder]
+      let losses = ladder.worst
+      positionCache.sums[entry].gapBound = losses.worst
+      if fills.isEmpty { return losses }
+    }
+    for fill in fills where marks.lots[fill.instrument].underlying == underlying {
+      marks.lots.add(fill.lots, of: fill.instrument, to: &ladder)
+    }
+    return ladder.worst
+  }
+
+  @inline(__always) mutating func changeSums(of held: Holding, to record: PositionRecord) {
     guard let entry = cache.entry(held.account, marks.lots[held.instrument].underlying), hasSums(entry) else { return }
-    add(record.quantity &- held.quantity, of: held.instrument, paid: record.entry &- held.entry, to: entry)
+    let (lots, ladder) = (record.quantity &- held.quantity, positionCache.sums[entry].ladder)
+    add(lots, of: held.instrument, paid: record.entry &- held.entry, to: entry)
+    if ladder >= 0 { marks.lots.add(lots, of: held.instrument, to: &positionCache.ladders[ladder]) }
   }
 
   @inline(__always) private func hasSums(_ entry: Int) -> Bool {
-    entry < positionSums.count && positionSums[entry].epoch == marks.epoch
+    entry < positionCache.sums.count && positionCache.sums[entry].epoch == marks.epoch
   }
 
   @inline(never) private mutating func buildSums(_ entry: Int, _ account: AccountIndex, _ underlying: Int) {
-    while positionSums.count <= entry { positionSums.append(PositionSums()) }
-    positionSums[entry] = PositionSums(epoch: marks.epoch)
+    while positionCache.sums.count <= entry { positionCache.sums.append(PositionSums()) }
+    positionCache.sums[entry] = PositionSums(epoch: marks.epoch)
     for place in self[account].holdings {
       let held = store[place]
       guard held.quantity != 0, marks.lots[held.instrument].underlying == underlying else { continue }
@@ -52,12 +83,24 @@ extension Portfolios {
     }
   }
 
+  private mutating func buildLadder(_ entry: Int, _ account: AccountIndex, _ underlying: Int) {
+    if positionCache.laddersEpoch != marks.epoch {
+      (positionCache.ladders, positionCache.laddersEpoch) = ([], marks.epoch)
+    }
+    var ladder = GapLadder()
+    for held in positions(of: account) where marks.lots[held.instrument].underlying == underlying {
+      marks.lots.add(held.quantity, of: held.instrument, to: &ladder)
+    }
+    positionCache.sums[entry].ladder = positionCache.ladders.count
+    positionCache.ladders.append(ladder)
+  }
+
   @inline(__always) private mutating func add(_ lots: Quantity, of number: InstrumentIndex, paid: Amount, to entry: Int)
   {
-    var sums = positionSums[entry]
+    var sums = positionCache.sums[entry]
     sums.value &+= marks.lots[number].value(of: lots, paid: paid)
-    sums.gapLoss.add(marks.lots[number].gap, times: lots)
+    sums.gapBound = sums.gapBound.saturatingAdding(abs(lots) &* marks.lots[number].swing)
     if !tables.steps.isEmpty { sums.openGain &+= lots &* (marks.lots[number].mark &- firmMark(of: number)) }
-    positionSums[entry] = sums
+    positionCache.sums[entry] = sums
   }
 }

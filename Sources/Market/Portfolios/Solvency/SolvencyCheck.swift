@@ -39,16 +39,17 @@ public struct SolvencyCheck {
   }
 
   private var parties: [Party] = []
-  private let isStepOpen: Bool
+  private let countsPrice: Bool
+  private var isForced: Bool { parties.contains { $0.role == .forced } }
 
-  /// `isStepOpen`: the price of what is filled is not usable (CHARGE-1).
-  public init(isStepOpen: Bool = false) { self.isStepOpen = isStepOpen }
+  /// `countsPrice`: what is filled has no trusted mark, so the fill's price is part of the step (CHARGE-1).
+  public init(countsPrice: Bool = false) { self.countsPrice = countsPrice }
 
   public mutating func include(
     _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], payment: Amount = 0, in all: inout Portfolios
   ) {
     guard all.marks.stopStage != .scenarios, !parties.contains(where: { $0.account == account }) else { return }
-    var party = Party(account: account, role: role, fills: fills, payment: payment, risk: Self.risk(of: account, &all))
+    var party = Party(account: account, role: role, fills: fills, payment: payment, risk: risk(of: account, &all))
     let gain = all.openGain(account)
     let isSingle = fills.count == 1 && !all.marks.lots[fills[0].instrument].isCombo
     if fills.isEmpty ? role == .uncovered : isSingle && (role == .uncovered || gain > 0) {
@@ -69,7 +70,7 @@ public struct SolvencyCheck {
       var after = all.cover(party.account, after: party.fills.first.map { ($0.lots, $0.instrument) })
       if let fill = party.fills.first {
         after = after.paying(all.marks.cost(of: fill))
-        if isStepOpen {
+        if countsPrice {
           gain = gain.saturatingAdding(fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price))
         }
       }
@@ -94,8 +95,7 @@ public struct SolvencyCheck {
   public func gapFailure(in all: inout Portfolios) -> Failure? {
     guard all.marks.countsGaps, !Mutant.has(.gapAllowanceIgnored) else { return nil }
     all.recordGapDebts()
-    let results = parties.map { (party: $0, after: Self.risk(of: $0.account, after: $0, &all)) }
-    let isForced = parties.contains { $0.role == .forced }
+    let results = parties.map { (party: $0, after: risk(of: $0.account, after: $0, &all)) }
     for (party, after) in results where party.role == .covered || party.role == .uncovered {
       for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
         var (sum, change) = (all.tables.gaps[underlying], GapSums())
@@ -105,25 +105,26 @@ public struct SolvencyCheck {
         }
         let (old, new) = (party.risk.debts(underlying), after.debts(underlying))
         let allowance = Int128(all.gapAllowance(of: underlying))
+        var slack = party.risk.closingCost - after.closingCost
+        if after.losses[underlying].worst > party.risk.losses[underlying].worst { slack = min(0, slack) }
         func exceeds(_ sum: Int128, _ change: Int128, _ old: Amount, _ new: Amount) -> Bool {
-          sum > allowance && new > 0 && (change > 0 || !isForced)
-            && Int128(new) + after.closingCost > Int128(old) + party.risk.closingCost
+          sum > allowance && new > 0 && (change > 0 || !isForced) && Int128(new - old) > slack
         }
         if exceeds(sum.fall, change.fall, old.fall, new.fall) || exceeds(sum.rise, change.rise, old.rise, new.rise) {
-          return (party.account, .gapAllowance)
+          return (party.account, .insufficientMargin)
         }
       }
     }
     return nil
   }
 
-  private static func risk(of account: AccountIndex, after change: Party? = nil, _ all: inout Portfolios) -> GapRisk {
+  private func risk(of account: AccountIndex, after change: Party? = nil, _ all: inout Portfolios) -> GapRisk {
     var risk = GapRisk(equity: all.equity(account) &- (change?.payment ?? 0), losses: [])
-    for underlying in all.marks.rates.indices { risk.losses.append(all.sums(account, underlying).gapLoss) }
-    for fill in change?.fills ?? [] {
-      let lot = all.marks.lots[fill.instrument]
-      risk.equity &-= all.marks.cost(of: fill)
-      risk.losses[lot.underlying].add(lot.gap, times: fill.lots)
+    let fills = change?.fills ?? []
+    for underlying in all.marks.rates.indices { risk.losses.append(all.gapLosses(account, underlying, after: fills)) }
+    for fill in fills {
+      risk.equity &+=
+        isForced ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0 &- all.marks.cost(of: fill)
     }
     return risk
   }
@@ -143,23 +144,27 @@ extension Portfolios {
   public mutating func isClearlySolvent(_ account: AccountIndex, after fill: Hypothesis, parties: Int) -> Bool {
     guard marks.countsGaps else { return true }
     guard openGain(account) <= 0 else { return false }
-    var (equity, worst) = (cash(account) &- marks.cost(of: fill), Amount(0))
+    var (left, bound) = (
+      cash(account) &- marks.cost(of: fill) &- abs(fill.lots) &* marks.lots[fill.instrument].swing, Amount(0)
+    )
     for underlying in marks.rates.indices {
       let sums = sums(account, underlying)
-      var loss = sums.gapLoss
-      if underlying == marks.lots[fill.instrument].underlying {
-        loss.add(marks.lots[fill.instrument].gap, times: fill.lots)
-      }
-      (equity, worst) = (equity &+ sums.value, max(worst, loss.worst))
+      (left, bound) = (left &+ sums.value, max(bound, sums.gapBound))
     }
-    return worst <= equity || hasGapRoom(for: (Int128(worst) - Int128(equity)) * Int128(parties))
+    return bound <= left || hasGapRoom(account, equity: left, parties: parties)
   }
 
-  @inline(never) private mutating func hasGapRoom(for debt: Int128) -> Bool {
+  /// The exact losses decide, so that every node records gap debts at the same moments.
+  @inline(never) private mutating func hasGapRoom(_ account: AccountIndex, equity: Amount, parties: Int) -> Bool {
+    var debt: Int128 = 0
+    for underlying in marks.rates.indices {
+      debt = max(debt, Int128(gapLosses(account, underlying).worst) - Int128(equity))
+    }
+    guard debt > 0 else { return true }
     recordGapDebts()
     for underlying in marks.rates.indices {
       let sum = tables.gaps[underlying]
-      if max(sum.fall, sum.rise) > Int128(gapAllowance(of: underlying)) - debt { return false }
+      if max(sum.fall, sum.rise) > Int128(gapAllowance(of: underlying)) - debt * Int128(parties) { return false }
     }
     return true
   }

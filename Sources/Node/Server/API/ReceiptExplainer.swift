@@ -81,6 +81,8 @@ final class ReceiptExplainer: Sendable {
       let margin = try? replica.clearing.whatIf(transaction.account, question).after.margin
     else { return nil }
     let required = margin.initial.saturatingAdding(margin.outageAddOn)
+    // GAP-3 has the same code, and the margin would not explain it.
+    guard required > margin.equity || margin.stopLevel == nil else { return nil }
     (figures.requiredMargin, figures.equity) = (money(required), money(margin.equity))
     figures.shortfall = money(max(0, Amount(clamping: Int128(required) - Int128(margin.equity))))
     return figures

@@ -8,7 +8,6 @@ _RUNS: dict[int, str] = {
     "alreadyListed badTerms badRound badObservation mixedActions allOrNothing marginCall selfTrade "
     "unknownWithdrawal badTime notInLiquidation fundLocked protected outsideBand unknownKey unknownValidator "
     "validatorConflict tooFewValidators unknownChange changeClosed fixedValidators badUpgrade",
-    47: "gapAllowance",
     50: "badTrigger wouldTrigger linkedOrder badDisplay",
     60: "notAccepted alreadyOpen",
     70: "badEvidence lateEvidence punishedBefore jailed bondLocked",
