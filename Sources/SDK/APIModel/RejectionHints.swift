@@ -7,7 +7,7 @@ extension RejectionCode {
   public var hint: String {
     switch self {
     case .insufficientMargin, .marginCall:
-      "Deposit funds, cancel orders or reduce positions; `novation query margin NAME` shows the requirement."
+      "Deposit funds, cancel orders or reduce positions; `novation query margin NAME` shows the requirement. Beyond the gap allowance (`novation risk stress`), equity must cover a move of a third."
     case .badPrice, .badQuantity, .instrumentNotOpen:
       "`novation query instrument NAME` shows the tick size, lot size and state."
     case .unknownInstrument: "`novation query instrument` lists the instruments."

@@ -30,7 +30,7 @@ public struct MarketTerms: Hashable, Sendable {
     }
   }
 
-  /// GAP-2: nil stands for the funds, which are the house's capital, the insurance fund and the default fund.
+  /// GAP-2: nil stands for the funds, which are the house's capital and the insurance fund.
   public func gapAllowance(of underlying: UnderlyingID) -> Amount? {
     Int(underlying) < allowances.count && allowances[Int(underlying)] >= 0 ? allowances[Int(underlying)] : nil
   }
