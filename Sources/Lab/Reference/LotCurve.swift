@@ -7,9 +7,11 @@ import Primitives
 final class Nodes: @unchecked Sendable {
   let low: Price
   let high: Price
+  /// GAP-1: the forward after four falls and four rises.
+  let gaps: [Price]
   private var logarithms: [Price: Int128] = [:]
 
-  init(low: Price, high: Price) { (self.low, self.high) = (low, high) }
+  init(low: Price, high: Price, gaps: [Price]) { (self.low, self.high, self.gaps) = (low, high, gaps) }
 
   subscript(node: Int) -> Price { low + (high - low) * Int64(node) / 64 }
 
@@ -30,6 +32,10 @@ final class LotCurve: @unchecked Sendable {
   /// Total volatilities of the levels: down, unchanged, up and tomorrow. None for a future.
   private let totals: [Int64]
   private var known: [Int: [Int64]] = [:]
+  /// GAP-1
+  private(set) lazy var afterGaps: [Int64] = nodes.gaps.map {
+    Outlook.perLot(terms.kind == .future ? $0 : price(terms.kind, at: $0, totals[1]))
+  }
 
   var expiresWithinDay: Bool { totals.last == 0 }
 

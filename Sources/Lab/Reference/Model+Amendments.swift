@@ -96,7 +96,6 @@ extension Model {
     harmless.fees.maker = min(inForce.fees.maker, after.fees.maker)
     harmless.custody?.sources = after.custody?.sources ?? []
     harmless.notice = genesis.network == "test" ? after.notice : max(inForce.notice, after.notice)
-    let funds = [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(0) { $0 + state.cash($1.id) }
     for place in inForce.underlyings.indices {
       let isRaised = after.gapAllowance(of: UInt8(place)) ?? funds > inForce.gapAllowance(of: UInt8(place)) ?? funds
       if !isRaised || genesis.network == "test" { harmless.allowances[place] = after.allowances[place] }

@@ -13,7 +13,21 @@ extension Model {
   // MARK: CHARGE-1
 
   private func isUsable(_ id: InstrumentID) -> Bool {
-    hasFreshPrice(id) && state.instruments[id]?.state.isOver == false
+    hasFreshPrice(id) && !lagsIndex(id) && state.instruments[id]?.state.isOver == false
+  }
+
+  /// Whether the index has moved by more than 0.5 % since the round that marks it.
+  private func lagsIndex(_ id: InstrumentID) -> Bool {
+    guard let own = state.feeds[id.series], let index = state.feeds[Series(underlying: id.underlying)],
+      own.time < index.time, state.sources[id]?.expectation == nil,
+      let then = state.history[id.underlying]?.last(where: { $0.round <= own.round })
+    else { return false }
+    return abs(index.price - then.price) > then.price / 200
+  }
+
+  /// Whether a trade enters its step at its own price rather than the mark.
+  func countsPrice(_ id: InstrumentID) -> Bool {
+    countsGaps && (priceAge(id) ?? .max > 3 * Self.second || lagsIndex(id))
   }
 
   func isStepOpen(_ id: InstrumentID) -> Bool { countsGaps && (!isUsable(id) || state.firmMarks[id] != nil) }
@@ -21,7 +35,8 @@ extension Model {
   func firmMark(_ id: InstrumentID) -> Int128 { state.firmMarks[id] ?? mark(id) }
 
   package func openGain(_ id: AccountID) -> Int128 {
-    state.firmMarks.reduce(state.tradingGains[id]?.values.reduce(0, +) ?? 0) {
+    guard countsGaps else { return 0 }
+    return state.firmMarks.reduce(state.tradingGains[id]?.values.reduce(0, +) ?? 0) {
       $0 + Int128(state.position(id, $1.key).quantity) * (mark($1.key) - $1.value)
     }
   }
@@ -30,7 +45,7 @@ extension Model {
     _ id: InstrumentID, _ lots: Quantity, at perLot: Amount, buyer: AccountID, seller: AccountID
   ) {
     guard isStepOpen(id) else { return }
-    let gain = Int128(lots) * (firmMark(id) - Int128(perLot))
+    let gain = Int128(lots) * (firmMark(id) - (countsPrice(id) ? Int128(perLot) : mark(id)))
     state.tradingGains[buyer, default: [:]][id.series, default: 0] += gain
     state.tradingGains[seller, default: [:]][id.series, default: 0] -= gain
   }
@@ -63,7 +78,8 @@ extension Model {
   mutating func payDebts(from gains: [AccountID: [Int128]]) {
     var debts: [Due] = []
     for id in inOrder(state.liquidations.filter(\.value.isUrgent).keys) {
-      guard case let debt = cover(firm(id)).debt, debt > 0 else { continue }
+      let most = firm(id).isComplete ? .max : gains[id]?.reduce(0, -) ?? 0
+      guard case let debt = min(cover(firm(id)).debt, most), debt > 0 else { continue }
       announce(isFlat(id) ? .debt : .insolvent, firm(id))
       debts.append((id, debt))
       newDebts[id] = debt

@@ -46,7 +46,7 @@ struct Firm {
   let id: AccountID
   let usable: [InstrumentID]
   let openGain: Int128
-  /// It takes part in no open step.
+  /// No open step can change its equity.
   let isComplete: Bool
   var credit: Int128 = 0
 }
@@ -111,7 +111,7 @@ extension Model {
   // MARK: STOP-2
 
   func firm(_ id: AccountID) -> Firm {
-    let (positions, gain) = (state.positions[id] ?? [:], openGain(id))
+    let (positions, gain) = (state.positions[id] ?? [:], isFlat(id) ? 0 : openGain(id))
     let usable = positions.keys.filter { !isStepOpen($0) }.sorted()
     var firm = Firm(id: id, usable: usable, openGain: gain, isComplete: usable.count == positions.count && gain == 0)
     for underlying in Set(usable.map(\.underlying)) {

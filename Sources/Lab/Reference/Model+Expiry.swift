@@ -105,7 +105,7 @@ extension Model {
     let (price, _, span) = mean(series, index, supposing: later)
     guard span > Int128(left) else { return nil }
     let open: Int128 = (Int128(left) * 1_000_000 + span - 1) / span
-    return Expectation(price: price, index: index.price, open: max(50_000, open))
+    return Expectation(price: price, index: index.price, exact: open)
   }
 
   /// Payoff of one lot.

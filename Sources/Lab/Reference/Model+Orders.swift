@@ -61,7 +61,10 @@ extension Model {
     let role = try checkRisk(entry)
     try requireAddOn(for: entry, path)
     let atMark = entry.part(entry.quantity, at: Int64(mark(order.instrument)) * 1_000)
-    guard beyondAllowance([party(account, role, fills: [atMark])]) == nil else { throw Rejection(.gapAllowance) }
+    guard beyondAllowance([party(account, role, fills: [atMark])]) == nil else {
+      gapRefusals += 1
+      throw Rejection(.insufficientMargin)
+    }
     state.nextOrder += 1
     (state.prevented, state.takerFailure) = ([], nil)
     var result = Placed(order: entry)

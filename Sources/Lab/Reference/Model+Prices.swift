@@ -163,15 +163,13 @@ extension Model {
       guard let terms = Terms(id), instrument.state != .settled,
         let feed = state.feeds[terms.series] ?? state.feeds[Series(underlying: terms.underlying)]
       else { continue }
-      let source = Source(
+      var source = Source(
         feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series],
         isSmooth: protocolRules.repairsSurfaces)
+      let isPast = state.feeds[Series(underlying: terms.underlying)]?.marketTime ?? .min >= terms.expiry
+      if checksSolvency { source.movingShare = isPast ? 0 : source.expectation?.exact }
       if state.sources[id] == source { continue }
-      let outlook =
-        outlooks[terms.series]
-        ?? Outlook(
-          feed, expiry: terms.expiry, risk: inForce.risk, range: source.range, expectation: source.expectation,
-          isSmooth: source.isSmooth)
+      let outlook = outlooks[terms.series] ?? Outlook(source, expiry: terms.expiry, risk: inForce.risk)
       outlooks[terms.series] = outlook
       state.values[id] = outlook.value(terms)
       state.sources[id] = source

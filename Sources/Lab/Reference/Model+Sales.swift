@@ -33,12 +33,11 @@ extension Model {
   /// STOP-4
   func sale(_ firm: Firm, _ cause: Sale.Cause) -> Sale {
     let margin = cover(firm).maintenance
-    let funds = Int128(state.cash(SystemAccount.houseCapital.id) + state.cash(SystemAccount.insurance.id))
     let limit =
       switch cause {
       case .gradual, .stop: min(means(firm), margin * Int128(min(300_000, rules.discountEnd)) / Self.million)
       case .victim: min(means(firm), margin / 100)
-      case .debt(let debt): min(debt, margin / 10, funds)
+      case .debt(let debt): min(debt, margin / 10, Int128(funds))
       }
     let rising = margin * discount(after: state.liquidations[firm.id]?.turns ?? 0) / Self.million
     return Sale(

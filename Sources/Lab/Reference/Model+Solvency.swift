@@ -18,6 +18,17 @@ struct Party {
   let payment: Int128
 }
 
+/// GAP-1, for a fall and a rise of each underlying in turn.
+private struct GapRisk {
+  var equity: Int128
+  var losses: [Int128]
+
+  func debt(_ gap: Int) -> Int128 { max(0, losses[gap] - max(0, equity)) }
+  func worst(_ underlying: Int) -> Int128 { max(losses[2 * underlying], losses[2 * underlying + 1]) }
+  /// GAP-3: what closing everything may cost.
+  var spread: Int128 { (0..<losses.count / 2).map(worst).reduce(0, +) * 3 / 100 }
+}
+
 extension Order {
   /// So many of its lots, at its own price or another.
   func part(_ lots: Quantity, at price: Price? = nil) -> Order {
@@ -44,7 +55,7 @@ extension Model {
     for party in parties where party.role != .forced {
       if let code = marginFailure(party) { return (party.id, code) }
     }
-    return beyondAllowance(parties).map { ($0, .gapAllowance) }
+    return beyondAllowance(parties).map { ($0, .insufficientMargin) }
   }
 
   /// Before version 4 this asks for the initial margin alone.
@@ -67,12 +78,16 @@ extension Model {
     return false
   }
 
+  private func edge(_ fill: Order) -> Int128 {
+    Int128(fill.lots) * (mark(fill.instrument) - Int128(fill.price / 1_000))
+  }
+
   /// Against the mark, with the highest fee.
   func cost(_ fill: Order) -> Int128 {
     let (id, price) = (fill.instrument, Int128(fill.price / 1_000))
     var fee = Int128(contracts(id)) * feePerLot(id.underlying)
     if id.kind == .call || id.kind == .put { fee = min(fee, up6(price * Int128(inForce.fees.premiumCap))) }
-    return Int128(fill.remaining) * fee + Int128(fill.lots) * (price - mark(id))
+    return Int128(fill.remaining) * fee - edge(fill)
   }
 
   func marginFailure(_ party: Party) -> RejectionCode? {
@@ -92,9 +107,7 @@ extension Model {
     guard fill.map({ party.fills.count == 1 && !isCombo($0.instrument) }) ?? (party.role == .uncovered) else {
       return code
     }
-    if let fill, isStepOpen(fill.instrument) {
-      gain += Int128(fill.lots) * (mark(fill.instrument) - Int128(fill.price / 1_000))
-    }
+    if let fill, countsPrice(fill.instrument) { gain += edge(fill) }
     var (old, new) = (cover(party.before), cover(held(by: party.id), after: fill).paying(fill.map(cost) ?? 0))
     old.equity -= max(0, party.openGain)
     new.equity -= max(0, gain)
@@ -103,45 +116,57 @@ extension Model {
 
   // MARK: Gaps
 
-  /// GAP-1: the debts after a fall and a rise of each underlying in turn. GAP-3: what closing may cost.
-  private func gapRisk(_ held: Portfolio, fills: [Order] = [], payment: Int128 = 0) -> (debts: [Int128], spread: Int128)
-  {
-    var losses = [Int128](repeating: 0, count: 2 * inForce.underlyings.count)
-    let traded = fills.flatMap { fill in legs(fill.instrument).map { ($0.instrument, fill.lots * $0.ratio) } }
-    for (id, lots) in held.positions.map({ ($0.key, $0.value.quantity) }) + traded {
-      for (side, loss) in (state.values[id]?.gapLosses ?? []).enumerated() {
-        losses[2 * Int(id.underlying) + side] += Int128(lots) * Int128(loss)
+  /// The fills count at their prices, without fees.
+  private func gapRisk(_ held: Portfolio, fills: [Order] = []) -> GapRisk {
+    var risk = GapRisk(equity: equity(held), losses: Array(repeating: 0, count: 2 * inForce.underlyings.count))
+    var lines = held.positions.map { (id: $0.key, lots: $0.value.quantity) }
+    for fill in fills {
+      risk.equity += edge(fill)
+      lines += legs(fill.instrument).map { ($0.instrument, fill.lots * $0.ratio) }
+    }
+    for first in Set(lines.map(\.id.series)) {
+      var losses = [Int128](repeating: 0, count: 8)
+      for (id, lots) in lines where id.underlying == first.underlying && id.expiry >= first.expiry {
+        guard let value = state.values[id], let after = value.curve?.afterGaps else { continue }
+        for move in 0..<8 { losses[move] += Int128(lots) * Int128(value.mark - after[move]) }
+      }
+      for move in 0..<8 {
+        let gap = 2 * Int(first.underlying) + move / 4
+        risk.losses[gap] = max(risk.losses[gap], losses[move])
       }
     }
-    let equity = max(0, fills.map(cost).reduce(equity(held) - payment, -))
-    let worst: [Int128] = inForce.underlyings.indices.map { max(0, losses[2 * $0], losses[2 * $0 + 1]) }
-    return (losses.map { max(0, $0 - equity) }, worst.reduce(0, +) * 3 / 100)
+    return risk
   }
 
   /// After a fall and a rise of each underlying in turn.
   func gapExposures(without parties: [AccountID] = []) -> [Int128] {
-    let debts = state.positions.keys.filter { !parties.contains($0) }.map { gapRisk(held(by: $0)).debts }
-    return (0..<2 * inForce.underlyings.count).map { gap in debts.reduce(0) { $0 + $1[gap] } }
+    let risks = state.positions.keys.filter { !parties.contains($0) }.map { gapRisk(held(by: $0)) }
+    return (0..<2 * inForce.underlyings.count).map { gap in risks.reduce(0) { $0 + $1.debt(gap) } }
   }
 
+  /// What pays before the members do.
+  var funds: Amount { state.cash(SystemAccount.houseCapital.id) + state.cash(SystemAccount.insurance.id) }
+
   /// GAP-2
-  func gapAllowance(_ underlying: Int) -> Amount {
-    inForce.gapAllowance(of: UInt8(underlying))
-      ?? [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(0) { $0 + state.cash($1.id) }
-  }
+  func gapAllowance(_ underlying: Int) -> Amount { inForce.gapAllowance(of: UInt8(underlying)) ?? funds }
 
   /// GAP-3
   func beyondAllowance(_ parties: [Party]) -> AccountID? {
     guard countsGaps else { return nil }
-    let after = parties.map { gapRisk(held(by: $0.id), fills: $0.fills, payment: $0.payment) }
+    let isForced = parties.contains { $0.role == .forced }
+    let after = parties.map { party in
+      var held = held(by: party.id)
+      if !isForced { held.cash -= party.fills.reduce(party.payment) { $0 + cost($1) + edge($1) } }
+      return gapRisk(held, fills: party.fills)
+    }
     for (party, new) in zip(parties, after) where party.role != .forced {
-      for (gap, debt) in new.debts.enumerated() where debt > 0 {
-        let (old, sum) = (gapRisk(party.before), after.reduce(0) { $0 + $1.debts[gap] })
-        guard debt + new.spread > old.debts[gap] + old.spread,
+      for gap in new.losses.indices where new.debt(gap) > 0 {
+        let (old, sum) = (gapRisk(party.before), after.reduce(0) { $0 + $1.debt(gap) })
+        let rise = new.debt(gap) - old.debt(gap)
+        guard rise + new.spread > old.spread || rise > 0 && new.worst(gap / 2) > old.worst(gap / 2),
           gapExposures(without: parties.map(\.id))[gap] + sum > gapAllowance(gap / 2)
         else { continue }
-        let isRaised = sum > parties.reduce(0) { $0 + gapRisk($1.before).debts[gap] }
-        if isRaised || parties.allSatisfy({ $0.role != .forced }) { return party.id }
+        if !isForced || sum > parties.reduce(0, { $0 + gapRisk($1.before).debt(gap) }) { return party.id }
       }
     }
     return nil

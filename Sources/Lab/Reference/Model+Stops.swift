@@ -76,12 +76,12 @@ extension Model {
 
   // MARK: STOP-5
 
-  /// Cures first, the worst covered first; then whoever has waited longest.
+  /// Cures first, by what is missing to the stop level; then whoever has waited longest.
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
     for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
       if entry(id).isUrgent, case let cover = cover(firm(id)) {
-        due.append(((0, cover.equity * Self.million / max(1, cover.stop), age), id))
+        due.append(((0, cover.equity - cover.stop, age), id))
       } else if entry(id).stage != .warned, entry(id).acted < currentRound {
         due.append(((1, Int128(entry(id).acted), age), id))
       }
@@ -108,7 +108,7 @@ extension Model {
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
-    if debt > 0 { entry.insolventTurns += 1 } else { entry.turns += 1 }
+    if debt > 0 { entry.insolventTurns += 1 } else if !isVictim { entry.turns += 1 }
     state.liquidations[id] = entry
     if !isUrgent {
       var sale = sale(firm, .gradual)

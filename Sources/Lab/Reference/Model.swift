@@ -23,6 +23,8 @@ public struct Model: Sendable {
   var isFundHeld = false
   /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
   package var outageCases: [OutageCase: Int] = [:]
+  /// Likewise, how many arriving orders GAP-3 has refused.
+  package var gapRefusals: Int = 0
   /// The time of the opening block, while its batch executes (SEAL-9).
   var openingTime: Timestamp?
 

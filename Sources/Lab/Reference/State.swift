@@ -106,6 +106,8 @@ package struct Source: Equatable {
   var range: Int64
   package var expectation: Expectation?
   var isSmooth: Bool
+  /// COVER-4, in parts per million.
+  var movingShare: Int128?
 }
 
 struct DepositDone: Equatable {

@@ -26,7 +26,9 @@ struct Feed: Equatable {
 package struct Expectation: Equatable {
   var price: Price
   var index: Price
-  var open: Int128
+  var exact: Int128
+
+  var open: Int128 { max(50_000, exact) }
 
   /// Volatility counts by the open weight, so time does by its square.
   func time(_ left: Int64) -> Int64 { Int64(Int128(left) * open * open / 1_000_000_000_000) }
@@ -67,8 +69,6 @@ package struct Valuation: Sendable {
   var haircut: Int64 = 0
   /// With a point of volatility more, as it is.
   var point: Int64 = 0
-  /// GAP-1: after a fall and a rise of a third.
-  var gapLosses: [Int64] = []
   /// Nil for a combo.
   var curve: LotCurve?
 }
@@ -92,7 +92,7 @@ struct Outlook {
   let apart: Int128
   /// Z3, in parts per million.
   let haircut: Int64
-  /// Forwards of the scenarios and the two gaps, with logarithms and weights.
+  /// Forwards of the scenarios with logarithms and weights.
   var forwards: [(price: Price, ln: Int128, weight: Int64)] = []
   /// The underlying in the scenarios: the same as the forwards, but for MARK-1.
   var spots: [Price] = []
@@ -100,8 +100,9 @@ struct Outlook {
 
   static let year: Int128 = 365 * 24 * 3_600 * 1_000_000_000
 
-  init(_ feed: Feed, expiry: Timestamp, risk: RiskParameters, range: Int64, expectation: Expectation?, isSmooth: Bool) {
-    self.isSmooth = isSmooth
+  init(_ source: Source, expiry: Timestamp, risk: RiskParameters) {
+    let (feed, range, expectation) = (source.feed, source.range, source.expectation)
+    isSmooth = source.isSmooth
     forward = expectation?.price ?? feed.price
     volatilities = feed.volatilities
     let calendar = max(0, expiry - feed.marketTime)
@@ -117,17 +118,21 @@ struct Outlook {
     skew = (Int128(risk.skew) * max((1 << 56) / 5, shrinking) / 1_000_000) >> 24
     apart = (Int128(risk.term) << 32) * Int128(max(-720, 720 - left / 3_600_000_000_000)) / 720_000_000
     haircut = feed.confidence < 550_000 && calendar <= 1_800_000_000_000 ? 1_000_000 : risk.haircut
-    for slot in 0..<42 {
-      let (move, weight) = Self.scenario(slot, range: range)
-      var price = Int64(Int128(expectation?.index ?? feed.price) * Int128(1_000_000 + move) / 1_000_000)
-      spots.append(price)
-      if let expectation {
-        let change = Int128(expectation.index) * Int128(move) * expectation.open / 1_000_000_000_000
-        price = max(1_000, expectation.price + Int64(change))
-      }
-      forwards.append((price, Exact.ln(price), weight))
+    func spot(_ move: Int64) -> Price {
+      Int64(Int128(expectation?.index ?? feed.price) * Int128(1_000_000 + move) / 1_000_000)
     }
-    nodes = Nodes(low: forwards[0].price, high: forwards[26].price)
+    func moved(_ move: Int64) -> Price {
+      guard let expectation else { return spot(source.movingShare == 0 ? 0 : move) }
+      let change = Int128(expectation.index) * Int128(move) * (source.movingShare ?? expectation.open)
+      return max(1_000, expectation.price + Int64(change / 1_000_000_000_000))
+    }
+    let gaps: [Int64] = [-5, -6, -7, -8, 5, 6, 7, 8]
+    nodes = Nodes(low: moved(-range), high: moved(range), gaps: gaps.map { moved($0 * 1_000_000 / 24) })
+    for slot in 0..<40 {
+      let (move, weight) = Self.scenario(slot, range: range)
+      spots.append(spot(move))
+      forwards.append((moved(move), nodes.ln(moved(move)), weight))
+    }
   }
 
   static func rootYears(_ nanoseconds: Int64) -> Int128 {
@@ -146,7 +151,6 @@ struct Outlook {
     case 27..<35:
       let (percent, thousandths) = tails[slot - 27]
       return (percent * 10_000, min(1_000_000, thousandths * 1_000 * range / 180_000))
-    case 40, 41: return (slot == 40 ? -333_333 : 333_333, 1_000_000)
     default: return (0, 1_000_000)
     }
   }
@@ -161,7 +165,7 @@ struct Outlook {
   private func place(of strike: Price) -> Int128? {
     let middle = Int128(Self.total(volatilities[4] * 1_000, root))
     guard middle > 0 else { return nil }
-    let moneyness = Exact.ln(strike) - Exact.ln(forward)
+    let moneyness = nodes.ln(strike) - nodes.ln(forward)
     let size = (abs(moneyness) >> 16) * 10_000 / (middle << 40)
     return moneyness < 0 ? -size : size
   }
@@ -248,7 +252,6 @@ struct Outlook {
       changes.append(Int64((product < 0 ? product - 999_999 : product) / 1_000_000))
     }
     var result = Valuation(mark: mark, delta: delta, changes: changes)
-    result.gapLosses = [mark - values[40], mark - values[41]]
     result.curve = LotCurve(terms, nodes: nodes, totals: levels, basis: basis)
     func weighed(_ change: Int64) -> Int64 {
       let product = Int128(change) * basis
@@ -268,7 +271,7 @@ struct Outlook {
   private func valueOfMore(_ terms: Terms) -> Int64 {
     let total = Self.total(volatility(at: terms.strike) + 10_000_000, root)
     return Self.perLot(
-      Self.black(terms.kind, forwards[13], terms.strike, lnStrike: Exact.ln(terms.strike), total: total))
+      Self.black(terms.kind, forwards[13], terms.strike, lnStrike: nodes.ln(terms.strike), total: total))
   }
 
   private func optionValues(_ terms: Terms) -> (values: [Int64], levels: [Int64]) {
@@ -280,7 +283,7 @@ struct Outlook {
     func tilted(_ change: Int128) -> Int64 { Int64(clamping: (Int128(flat) * ((1 << 32) + change)) >> 32) }
     func towards(_ shocked: Int64) -> Int64 { flat + Int64((Int128(shocked - flat) * abs(apart)) >> 32) }
     let lnStrike = nodes.ln(terms.strike)
-    let values: [Int64] = (0..<42).map { slot in
+    let values: [Int64] = (0..<40).map { slot in
       let total =
         switch slot {
         case 0..<27: [down, flat, up][slot % 3]
@@ -289,7 +292,6 @@ struct Outlook {
         case 36: tilted(-tilt)
         case 37: towards(apart > 0 ? up : down)
         case 38: towards(apart > 0 ? down : up)
-        case 40, 41: flat
         default: Self.total(volatility, rootTomorrow)
         }
       let price = Self.black(terms.kind, forwards[slot], terms.strike, lnStrike: lnStrike, total: total)
