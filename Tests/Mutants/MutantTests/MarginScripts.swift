@@ -28,3 +28,11 @@ func anUpgradeAnnouncesItsMargin() throws(ScenarioFailure) {
   for _ in 0..<10 { market.applyBlock() }
   try require(market.house.protocolVersion == 3 && market.house.marginNoticeEnd != nil, "the notice is running")
 }
+
+/// STOP-9
+func stopLevelWithoutNotice() -> String? {
+  let market = ScriptedMarket(version: 3)
+  market.decide(.upgrade(Upgrade(version: 4, from: 12)))
+  for _ in 0..<10 { market.applyBlock() }
+  return market.house.protocolVersion == 4 && market.house.marginNoticeEnd != nil ? nil : "no notice is running"
+}

@@ -53,7 +53,7 @@ extension NetworkTests {
       let shown = devnet.run(["risk", "stress", "--socket", devnet.socket(0)])
       #expect(shown.output.contains(/BTC +[\d,]{7} +0 +[\d,]{7} +100,000 +beyond/), shown.summary)
       let refused = devnet.place("buy", future.name, "1", at: String(future.mark), by: "alice")
-      #expect(refused.code == 1 && refused.output.contains("gapAllowance"), refused.summary)
+      #expect(refused.code == 1 && refused.output.contains("insufficientMargin"), refused.summary)
       try devnet.decide(["parameter", "risk.gapAllowance.BTC", "funds"], change: 2, quorum: 1)
       #expect(Moment.wait { gap()["allowance"].text == "0.000000" })
     }

@@ -85,11 +85,11 @@ extension NetworkTests {
       let bankrupt = try #require(
         report["liquidations"].list.first { $0["name"].text == "trader1" }, "\(result.output)")
       func amount(_ value: JSON) -> Double { Double(value.text) ?? .nan }
-      // 250,000 - 0.4 x 4.6 x 250,000, give or take its other trades.
-      #expect((-260_000 ... -120_000).contains(amount(bankrupt["lowestEquity"])))
-      #expect(bankrupt["stage"].text == "insolvent" && !bankrupt["ended"].flag)
-      // The waterfall pays only after 30 rounds.
-      #expect(amount(report["badDebt"]) > 120_000 && report["badDebt"] == report["badDebtOutstanding"])
+      // At most 0.4 x 4.6 x 250,000 - 250,000 and its other trades. The first round that shows a debt closes it.
+      let debt = -amount(bankrupt["lowestEquity"])
+      #expect(debt > 0 && debt < 260_000)
+      #expect(bankrupt["stage"].text == "tearUp" && bankrupt["ended"].flag)
+      #expect(amount(report["badDebt"]) >= debt && amount(report["badDebtOutstanding"]) == 0)
     }
   }
 }

@@ -38,8 +38,8 @@ extension NetworkTests {
       // What the page says of each part is what was printed.
       let said: [(part: Int, text: Regex<Substring>)] = [
         (1, /BTC-28MAR26 +-1 +100200/), (1, /BTC +5s +\d of 10/),
-        (3, /BTC-28MAR26 +-0\.07\s/), (3, /trade,BTC-28MAR26,0\.930,107000/),
-        (4, /insolvent +-8\d{3}\./),
+        (3, /BTC-28MAR26 +-0\.794\s/), (3, /trade,BTC-28MAR26,0\.206,107000/),
+        (4, /equity +0\n/),
         (5, /ETH-28MAR26 +1 +0 +filled +buy/), (5, /ETH-28MAR26 +2 +3 +cancelled .*buy/),
         (5, /ETH-28MAR26 +mark <= +3100 +sell/), (5, /ETH-28MAR26 +0 +1 +open +3649\.95 +buy/),
         (5, /ETH-28MAR26 +0 +1 +open +3900 +sell\n/), (5, /ETH-2APR26-3500-P +0 +1 +open +[\d.]+ +buy/),

@@ -63,7 +63,7 @@ extension NetworkTests {
         switch place {
         case 1:
           let isKnown = Moment.wait {
-            api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [3, 3, 3, 2]
+            api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [4, 4, 4, 2]
           }
           #expect(isKnown, result.summary)
           let early = try run(

@@ -122,7 +122,7 @@ import Testing
     genesis.accounts = [(Market.alice, 1_000_000), (Market.bob, 30_000), (Market.carol, 1_000_000)].map {
       FundedAccount(account: AccountID($0), amount: usd($1))
     }
-    let market = Market(genesis)
+    let market = Market(genesis, version: 3)
     market.act(Market.alice, .setMarginMode(collateralised: true))
     market.order(Market.bob, .sell, call, 1_000, at: 2_000)
     market.order(Market.alice, .buy, call, 1_000, at: 2_000)
@@ -145,7 +145,7 @@ import Testing
     genesis.accounts = [(Market.alice, 20_000), (Market.bob, 30_000), (Market.carol, 1_000_000)].map {
       FundedAccount(account: AccountID($0), amount: usd($1))
     }
-    let market = Market(genesis)
+    let market = Market(genesis, version: 3)
     let (far, near) = (Market.option(90_000, .put), Market.option(100_000, .put))
     market.act(Market.alice, .setMarginMode(collateralised: true))
     market.order(Market.bob, .sell, near, 1_000, at: 2_000)

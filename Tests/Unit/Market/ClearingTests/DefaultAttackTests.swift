@@ -1,4 +1,5 @@
 // Attempts to gain by the default of somebody else, or to hide from one's own: each of these once succeeded.
+// As in `LiquidationTests`, the default is version 3.
 
 import Clearing
 import Ledger
@@ -42,9 +43,11 @@ import Testing
     #expect(equity > 0 && margin(market)?.equity == equity)
   }
 
-  @Test(arguments: [InstrumentState.auction, .postOnly, .reduceOnly, .halted])
-  func `LIQ-7, LIQ-10, INV-22: positions change hands in whatever state trading is`(_ state: InstrumentState) throws {
-    let market = tests.short(tests.rules(insurance: 10_000))
+  @Test(arguments: [InstrumentState.auction, .postOnly, .reduceOnly, .halted], 3...newestProtocolVersion)
+  func `LIQ-7, LIQ-10, INV-22: positions change hands in whatever state trading is`(
+    _ state: InstrumentState, version: ProtocolVersion
+  ) throws {
+    let market = tests.short(tests.rules(insurance: 10_000), version: version)
     let level = tests.callLevel(market)
     tests.enrich(market, Market.carol, 1_000_000)
     for _ in 0..<5 { market.price(level) }
@@ -56,9 +59,10 @@ import Testing
   }
 
   /// A millionth was a whole lot of every position: all of the hedge, and a tenth of what it hedged.
-  @Test func `LIQ-7, INV-11: no bid takes the hedge away`() throws {
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-7, INV-11: no bid takes the hedge away`(version: ProtocolVersion) throws {
     let (sold, hedge) = (Market.option(110_000), Market.option(90_000))
-    let market = Market(funds: 30_000, liquidation: tests.rules())
+    let market = Market(Market.genesis(funds: 30_000, liquidation: tests.rules()), version: version)
     tests.enrich(market, Market.bob, 1_000_000)
     tests.enrich(market, Market.carol, 1_000_000)
     market.order(Market.bob, .buy, sold, 1_000, at: 400)
@@ -109,9 +113,11 @@ import Testing
     #expect(market.position(Market.carol, call) == -100 && market.position(Market.bob, call) == 100)
   }
 
-  @Test(arguments: [0, 1_000_000] as [Int64])
-  func `LIQ-8: the backstop takes over for a reward, and for none it does not`(_ insurance: Int64) throws {
-    let market = tests.short(tests.rules(insurance: insurance))
+  @Test(arguments: [0, 1_000_000] as [Int64], 3...newestProtocolVersion)
+  func `LIQ-8: the backstop takes over for a reward, and for none it does not`(
+    _ insurance: Int64, version: ProtocolVersion
+  ) throws {
+    let market = tests.short(tests.rules(insurance: insurance), version: version)
     tests.enrich(market, Market.carol, 5_000_000)
     market.act(Market.carol, .backstop(limit: usd(1_000_000)))
     let before = try #require(margin(market, Market.carol)?.equity)
@@ -127,7 +133,7 @@ import Testing
 
   /// A debt that gains did not cover took them again in each round, and so the winners' own money.
   /// From version 3 the limit is the maintenance margin of both holders (DEFAULT-6).
-  @Test(arguments: [2, newestProtocolVersion]) func `LIQ-11: no gain is cut twice`(version: ProtocolVersion) {
+  @Test(arguments: [2, 3] as [ProtocolVersion]) func `LIQ-11: no gain is cut twice`(version: ProtocolVersion) {
     let market = tests.expired(tests.rules(), gaining: 50, version: version)
     var cut: Amount = 0
     for _ in 0..<5 {
@@ -145,7 +151,7 @@ import Testing
   @Test(arguments: [1, 200_000] as [Quantity])
   func `LIQ-2: an index in doubt protects its holder only as far as it matters`(_ lots: Quantity) {
     let ether = Market.option(4_000, underlying: 1)
-    let market = Market(funds: 40_000, liquidation: tests.rules())
+    let market = Market(Market.genesis(funds: 40_000, liquidation: tests.rules()), version: 3)
     for trader in [Market.bob, Market.carol] { tests.enrich(market, trader, 5_000_000) }
     market.order(Market.bob, .sell, ether, lots, at: 10)
     #expect(market.order(Market.alice, .buy, ether, lots, at: 10)?.state == .filled)
@@ -166,7 +172,7 @@ import Testing
   /// Whoever bid for a debtor got the other positions at a mark that validators no longer agreed about, and the whole reward.
   @Test func `LIQ-2, LIQ-6, LIQ-7: what has no fresh price changes hands when it has one again`() throws {
     let ether = Market.option(4_000, underlying: 1)
-    let market = Market(funds: 40_000, liquidation: tests.rules())
+    let market = Market(Market.genesis(funds: 40_000, liquidation: tests.rules()), version: 3)
     for trader in [Market.bob, Market.carol] { tests.enrich(market, trader, 5_000_000) }
     for (buyer, option, price) in [(Market.alice, ether, 10), (Market.bob, call, 2_000)]
       as [(PublicKey, InstrumentID, Int64)]
@@ -246,7 +252,7 @@ import Testing
     var genesis = Market.genesis(funds: funds, liquidation: tests.rules(insurance: insurance))
     genesis.listings = sold.map { Listing(instrument: $0, tick: 10_000, lot: 1) }
     genesis.accounts[1].amount = usd(100_000_000)
-    let market = Market(genesis)
+    let market = Market(genesis, version: 3)
     market.checks = false
     return (market, sold)
   }
@@ -267,7 +273,7 @@ import Testing
     let small = (0..<200).map { key(1_000 + UInt64($0)) }
     genesis.accounts += small.map { FundedAccount(account: AccountID($0), amount: usd(3_000)) }
     genesis.accounts[1].amount = usd(10_000_000)
-    let market = Market(genesis)
+    let market = Market(genesis, version: 3)
     market.checks = false
     market.order(Market.bob, .buy, call, 100 * Quantity(small.count), at: 2_000)
     for seller in small { #expect(market.order(seller, .sell, call, 100, at: 2_000)?.state == .filled) }

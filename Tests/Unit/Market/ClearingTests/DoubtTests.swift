@@ -33,8 +33,10 @@ import Testing
   }
 
   /// Stored blocks replay on this.
-  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
-  func `DOUBT-1: an account's prices are judged once in a block`(version: ProtocolVersion, askedBefore: Bool) {
+  @Test(arguments: 2...newestProtocolVersion, [false, true])
+  func `DOUBT-1: an account's prices are judged again after a round only from version 4`(
+    version: ProtocolVersion, askedBefore: Bool
+  ) {
     let market = market(version)
     market.house.rebuildsBeforeTransactions = true
     market.time += second
@@ -46,11 +48,11 @@ import Testing
     market.house.apply(block, into: &market.result) { step, port in
       if askedBefore, case .begin = step { _ = port.pricesPermit(.irreversible, for: AccountID(alice)) }
     }
-    #expect(market.result.outcomes.last?.errors.map(\.code) == (askedBefore ? [] : [.stalePrice]))
+    #expect(market.result.outcomes.last?.errors.map(\.code) == (askedBefore && version < 4 ? [] : [.stalePrice]))
   }
 
   @Test func `DOUBT-1: doubt is not age, and no earlier moment removes it`() throws {
-    let market = market(3)
+    let market = market(newestProtocolVersion)
     dispute(market, 90_000)
     let standing = try #require(market.house.priceStanding(of: future))
     #expect(standing.isInDoubt && standing.time == market.time)
@@ -61,7 +63,7 @@ import Testing
     #expect(market.house.pricesPermit(.reduce, for: future))
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DOUBT-1: no strike is listed around an index in doubt`(version: ProtocolVersion) {
     let market = market(version)
     dispute(market, 10_000)
@@ -69,16 +71,16 @@ import Testing
     (rule.days, rule.strikes, rule.step, rule.tick, rule.lot) = (1, 1, 20_000, usd(5), 10)
     let before = market.house.tables.instruments.count
     #expect(market.act(Market.authority, .setListingRule(rule)).rejection == nil)
-    #expect((market.house.tables.instruments.count == before) == (version == 3))
+    #expect((market.house.tables.instruments.count == before) == (version >= 3))
     market.price()
     #expect(market.house.tables.instruments.count > before)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DOUBT-2: in the grace traders can trade and top up, but take nothing out`(version: ProtocolVersion) {
     let market = market(version)
     market.price(after: 11 * second)
-    let refusal: RejectionCode? = version == 3 ? .stalePrice : nil
+    let refusal: RejectionCode? = version >= 3 ? .stalePrice : nil
     #expect(market.act(alice, .withdraw(amount: usd(1), destination: [])).rejection == refusal)
     #expect(market.act(alice, .transfer(to: AccountID(carol), amount: usd(1))).rejection == refusal)
     #expect(market.act(carol, .withdraw(amount: usd(1), destination: [])).rejection == nil)
@@ -90,7 +92,7 @@ import Testing
   }
 
   @Test func `DOUBT-2: a first order in the grace counts at once`() {
-    let market = market(3)
+    let market = market(newestProtocolVersion)
     market.price(after: 11 * second)
     let withdrawal = Action.withdraw(amount: usd(1), destination: [])
     let order = PlaceOrder(instrument: future, side: .buy, quantity: 1, price: usd(99_000))
@@ -98,7 +100,7 @@ import Testing
     #expect(outcome.withdrawals.count == 1 && outcome.errors.map(\.code) == [.stalePrice])
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DOUBT-4: a shortfall that only a mark in doubt shows starts no liquidation`(version: ProtocolVersion) {
     let market = market(version, funds: 30_000)
     let ether = Market.option(4_000, underlying: 1)
@@ -131,12 +133,12 @@ import Testing
       market.house.tables.claims.count > 0 && market.house.tables.accounts[AccountKey(AccountID(alice))]?.cash == 0)
   }
 
-  @Test(arguments: [2, 3] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DOUBT-5: rounds in doubt do not move the settlement price`(version: ProtocolVersion) throws {
     let market = market(version)
     market.price(after: Market.friday - 20 * second - market.time)
     for _ in 0..<20 { dispute(market, 90_000) }
     let price = try #require(market.house.instrument(future)?.settlementPrice)
-    #expect(price == usd(version == 3 ? 100_000 : 90_500))
+    #expect(price == usd(version >= 3 ? 100_000 : 90_500))
   }
 }

@@ -113,10 +113,11 @@ private struct Book {
   }
 
   /// Slices with their fee, a bid with its reward, an insolvency that the fund pays bidders for, and tearing up.
-  @Test func `Every payment of a liquidation is an event`() {
+  @Test(arguments: 3...newestProtocolVersion)
+  func `Every payment of a liquidation is an event`(version: ProtocolVersion) {
     var rules = LiquidationParameters()
     rules.insurance = usd(200_000)
-    let market = Market(funds: 60_000, liquidation: rules)
+    let market = Market(Market.genesis(funds: 60_000, liquidation: rules), version: version)
     var book = Book()
     book.cash = balances(market)
     func check(_ line: Int = #line) {
@@ -145,7 +146,7 @@ private struct Book {
     }
     #expect(market.position(Market.alice, future) > -500)
     act(Market.carol, .bid(LiquidationBid(account: alice, share: 100_000, leastReward: 1)))
-    for round in 0..<40 {
+    for round in 0..<(version == 3 ? 40 : 1) {
       market.price(180_000)
       check()
       if round == 20 { act(Market.bob, .bid(LiquidationBid(account: alice, share: 300_000, leastReward: 1))) }

@@ -166,7 +166,7 @@ import Testing
 
   // MARK: Liquidation and default
 
-  func defaulting(version: ProtocolVersion = newestProtocolVersion) -> Market {
+  func defaulting(version: ProtocolVersion = 3) -> Market {
     let market = Market(Market.genesis(funds: 30_000, liquidation: LiquidationParameters()), version: version)
     market.act(Market.carol, .fund(amount: usd(1_000)))
     market.order(Market.alice, .sell, call, 1_000, at: 2_000)
@@ -225,6 +225,14 @@ import Testing
       table.update(OrderKey(id)) { $0.quote = false }
     }
     #expect(found == [6])
+  }
+
+  @Test func `INV-4 an account below its stop level that nobody cures`() {
+    let market = LiquidationTests().short(LiquidationParameters(), version: newestProtocolVersion)
+    let found = broken(market) { (table: inout Table<AccountKey, AccountRecord>) in
+      table.update(AccountKey(AccountID(Market.alice))) { $0.cash -= usd(28_000) }
+    }
+    #expect(found.contains(4))
   }
 
   @Test func `INV-22 a liquidation without end`() {
@@ -296,17 +304,17 @@ import Testing
   }
 
   /// The first block in which an account is at this stage of its liquidation.
-  func liquidation(_ stage: LiquidationStage, version: ProtocolVersion = newestProtocolVersion) throws -> (
+  func liquidation(_ stage: LiquidationStage, version: ProtocolVersion = 3) throws -> (
     market: Market, events: [Event], decision: LiquidationEvent
   ) {
     let market = defaulting(version: version)
     for _ in 0..<80 {
-      market.price(160_000)
       for event in market.result.events {
         if case .liquidation(let decision) = event.kind, decision.stage == stage {
           return (market, market.result.events, decision)
         }
       }
+      market.price(160_000)
     }
     throw Missing()
   }
@@ -366,8 +374,9 @@ import Testing
     #expect(found.contains(2) && broken(market, events) == [13])
   }
 
-  @Test func `INV-5, INV-15 layers that pay too much, or before their turn`() throws {
-    let (market, events, _) = try liquidation(.tearUp)
+  @Test(arguments: 3...newestProtocolVersion)
+  func `INV-5, INV-15, INV-27 layers that pay too much, or before their turn`(version: ProtocolVersion) throws {
+    let (market, events, _) = try liquidation(.tearUp, version: version)
     func broken(_ change: (inout UInt8, inout Amount) -> Void) -> Set<Int> {
       self.broken(
         market,
@@ -379,7 +388,7 @@ import Testing
         })
     }
     #expect(broken { _, _ in } == [])
-    #expect(broken { layer, amount in amount += layer == 7 ? 1 : 0 } == [5])
+    #expect(broken { layer, amount in amount += layer == 7 ? 1 : 0 } == [version == 3 ? 5 : 27])
     #expect(broken { layer, _ in layer = layer == 5 ? 7 : layer } == [15])
   }
 

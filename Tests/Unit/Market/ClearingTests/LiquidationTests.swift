@@ -5,6 +5,7 @@ import Testing
 import Wire
 
 /// Alice is short one call of Bob's on 30,000 USD; a rise of the index brings her below her maintenance margin.
+/// Most of these rules end with version 3, so that is the default here. The folder `Risk` tests their successors.
 @Suite struct LiquidationTests {
   let call = Market.option(100_000)
   let alice = AccountID(Market.alice)
@@ -18,7 +19,7 @@ import Wire
 
   func short(
     _ rules: LiquidationParameters, lots: Quantity = 1_000, funds: Int64 = 30_000,
-    version: ProtocolVersion = newestProtocolVersion
+    version: ProtocolVersion = 3
   ) -> Market {
     let market = Market(Market.genesis(funds: funds, liquidation: rules), version: version)
     market.order(Market.alice, .sell, call, lots, at: 2_000)
@@ -80,8 +81,9 @@ import Wire
     #expect(stages(market) == [.book])
   }
 
-  @Test func `LIQ-1: switched off, a margin call stops at reducing orders`() {
-    let market = short(.off)
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-1: switched off, a margin call stops at reducing orders`(version: ProtocolVersion) {
+    let market = short(.off, version: version)
     for _ in 0..<9 { market.price(125_000) }
     #expect(market.account(Market.alice)?.margin.mode == .marginCall)
     #expect(record(market) == nil)
@@ -152,16 +154,18 @@ import Wire
     #expect(market.house.book(call, depth: 5)?.asks.contains { $0.price == usd(mark + 5_000) } == true)
   }
 
-  @Test(arguments: [125_000, 10_000] as [Int64])
-  func `LIQ-5: slices pay the insurance fund half a percent of the index, or part of the premium`(_ cap: Int64) throws {
+  @Test(arguments: [125_000, 10_000] as [Int64], 3...newestProtocolVersion)
+  func `LIQ-5: slices pay the insurance fund half a percent of the index, or part of the premium`(
+    _ cap: Int64, version: ProtocolVersion
+  ) throws {
     var rules = rules()
     rules.feeCap = cap
-    let market = short(rules)
+    let market = short(rules, version: version)
     let level = callLevel(market)
     let mark = try #require(market.house.instrument(call)?.markPrice) / usd(1)
     enrich(market, Market.carol, 1_000_000)
     market.order(Market.carol, .sell, call, 1_000, at: mark + 50)
-    for _ in 0..<2 { market.price(level) }
+    for _ in 0..<(version == 3 ? 2 : 1) { market.price(level) }
     var (lots, paid): (Quantity, Amount) = (0, 0)
     for event in market.result.events {
       if case .trade(let trade) = event.kind, trade.taker == alice { lots += trade.quantity }
@@ -193,8 +197,9 @@ import Wire
     #expect(market.account(Market.alice)?.orders.isEmpty == true && market.house.triggers(of: alice).isEmpty)
   }
 
-  @Test func `LIQ-4: the hedge of a spread is not sold before what it hedges`() throws {
-    let market = Market(funds: 30_000, liquidation: rules())
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-4: the hedge of a spread is not sold before what it hedges`(version: ProtocolVersion) throws {
+    let market = Market(Market.genesis(funds: 30_000, liquidation: rules()), version: version)
     let wing = Market.option(110_000)
     enrich(market, Market.carol, 5_000_000)
     market.order(Market.carol, .sell, wing, 500, at: 400)
@@ -212,8 +217,11 @@ import Wire
 
   // MARK: Auction and backstop
 
-  @Test func `LIQ-6, LIQ-7: a bidder with margin takes a share at the mark for the reward`() throws {
-    let market = short(rules())
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-6, LIQ-7, STOP-7: a bidder with margin takes a share at the mark for the reward`(version: ProtocolVersion)
+    throws
+  {
+    let market = short(rules(), version: version)
     let level = callLevel(market)
     let bid = LiquidationBid(account: alice, share: 1_000_000, leastReward: 0)
     enrich(market, Market.carol, 1_000_000)
@@ -238,7 +246,7 @@ import Wire
     #expect(record(market) == nil)
   }
 
-  @Test(arguments: 2...newestProtocolVersion)
+  @Test(arguments: [2, 3] as [ProtocolVersion])
   func `LIQ-6, LIQ-7: a bid is paid what it asks for, or refused, also when the fund is at its block limit`(
     version: ProtocolVersion
   ) {
@@ -293,7 +301,7 @@ import Wire
   }
 
   @Test func `LIQ-8: who offers nothing keeps nobody out of the backstop`() {
-    let market = short(rules())
+    let market = short(rules(), version: newestProtocolVersion)
     let idle = (0...Limits.maxBackstops).map { key(1_000 + UInt64($0)) }
     for (place, account) in idle.enumerated() { enrich(market, account, 10 + Int64(place)) }
     for account in idle.dropFirst() {
@@ -309,7 +317,7 @@ import Wire
   // MARK: Waterfall
 
   @Test func `Tiny shares keep nobody out of the default fund`() {
-    let market = short(rules())
+    let market = short(rules(), version: newestProtocolVersion)
     market.checks = false
     let tiny = (0..<Limits.maxFundMembers).map { key(1_000 + UInt64($0)) }
     for account in tiny {
@@ -327,15 +335,16 @@ import Wire
   /// A gap from 100,000 to 160,000: Alice's 30,000 do not cover a loss of about 58,000.
   func gap(_ market: Market, rounds: Int = 40) -> [UInt8: Amount] {
     var layers: [UInt8: Amount] = [:]
-    for _ in 0..<rounds {
+    for _ in 0..<(market.house.rules.curesAtStopLevel ? 1 : rounds) {
       market.price(160_000)
       layers.merge(self.layers(market)) { $0 + $1 }
     }
     return layers
   }
 
-  @Test func `LIQ-9: layers pay in order and only as much as is missing`() throws {
-    let market = short(rules(insurance: 10_000, capital: 3_000))
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-9: layers pay in order and only as much as is missing`(version: ProtocolVersion) throws {
+    let market = short(rules(insurance: 10_000, capital: 3_000), version: version)
     enrich(market, Market.carol, 1_000_000)
     market.act(Market.carol, .fund(amount: usd(5_000)))
     market.act(Market.alice, .fund(amount: usd(1_000)))
@@ -355,8 +364,9 @@ import Wire
     #expect(cash(market, .insurance) == 0 && cash(market, .defaultFund) == 0)
   }
 
-  @Test func `LIQ-9: a large fund leaves the later layers alone`() throws {
-    let market = short(rules(insurance: 100_000, capital: 100_000))
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-9: a large fund leaves the later layers alone`(version: ProtocolVersion) throws {
+    let market = short(rules(insurance: 100_000, capital: 100_000), version: version)
     let bob = try #require(market.account(Market.bob)?.cash)
     let layers = gap(market)
     #expect(Set(layers.keys) == [3])
@@ -365,8 +375,11 @@ import Wire
     #expect(market.account(Market.alice)?.cash == 0)
   }
 
-  @Test func `LIQ-10: deleveraging is pro rata among gains, never beyond flat, never into a loss (INV-13)`() throws {
-    let market = Market(funds: 60_000, liquidation: rules())
+  @Test(arguments: 3...newestProtocolVersion)
+  func `LIQ-10: deleveraging is pro rata among gains, never beyond flat, never into a loss (INV-13)`(
+    version: ProtocolVersion
+  ) throws {
+    let market = Market(Market.genesis(funds: 60_000, liquidation: rules()), version: version)
     market.order(Market.alice, .sell, call, 2_000, at: 2_000)
     market.order(Market.bob, .buy, call, 1_500, at: 2_000)
     market.order(Market.carol, .buy, call, 500, at: 2_000)
@@ -387,7 +400,7 @@ import Wire
   /// An expiry that settles 60,000 away while nobody could act, because prices were stale: the debt is of a flat account.
   /// Bob has a gain of 60,000 on each contract of another one.
   func expired(
-    _ rules: LiquidationParameters, gaining lots: Quantity = 1_000, version: ProtocolVersion = newestProtocolVersion
+    _ rules: LiquidationParameters, gaining lots: Quantity = 1_000, version: ProtocolVersion = 3
   ) -> Market {
     let later = Market.future(expiry: Market.friday + 7 * Duration64.day)
     let market = Market(Market.genesis(funds: 30_000, liquidation: rules), version: version)
@@ -472,21 +485,23 @@ import Wire
   // MARK: Fund
 
   /// One account with a thousandth of the fund's size kept everybody's shares in it.
-  @Test(arguments: [true, false])
-  func `LIQ-13: dust in liquidation holds no shares, and nobody flees a loss that may reach them`(_ isDust: Bool) {
+  @Test(arguments: [true, false], 3...newestProtocolVersion)
+  func `LIQ-13: dust in liquidation holds no shares, and nobody flees a loss that may reach them`(
+    _ isDust: Bool, version: ProtocolVersion
+  ) {
     var rules = rules(insurance: 1_000)
     rules.fundNotice = second
-    let market = short(rules, lots: isDust ? 100 : 1_000, funds: isDust ? 3_000 : 30_000)
+    let market = short(rules, lots: isDust ? 100 : 1_000, funds: isDust ? 3_000 : 30_000, version: version)
     enrich(market, Market.carol, 1_000_000)
     #expect(market.act(Market.carol, .fund(amount: usd(500_000))).status == .executed)
-    for _ in 0..<3 { market.price(125_000) }
+    for _ in 0..<3 { market.price(120_000) }
     #expect(record(market) != nil)
     let left = market.act(Market.carol, .fund(amount: -usd(500_000)))
     #expect(left.rejection == (isDust ? nil : .fundLocked))
   }
 
   @Test func `LIQ-13: a contribution stays for the notice`() {
-    let market = short(rules())
+    let market = short(rules(), version: newestProtocolVersion)
     enrich(market, Market.carol, 10_000)
     #expect(market.act(Market.carol, .fund(amount: usd(1_000))).status == .executed)
     #expect(market.act(Market.carol, .fund(amount: -usd(1))).rejection == .fundLocked)
@@ -496,9 +511,10 @@ import Wire
     #expect(market.act(Market.carol, .fund(amount: .min)).rejection == .badAmount)
   }
 
-  @Test func `Events of a default and the parameters can be read back`() throws {
-    let market = short(rules(insurance: 1_000))
-    for _ in 0..<40 {
+  @Test(arguments: 3...newestProtocolVersion)
+  func `Events of a default and the parameters can be read back`(version: ProtocolVersion) throws {
+    let market = short(rules(insurance: 1_000), version: version)
+    for _ in 0..<(version == 3 ? 40 : 1) {
       market.price(160_000)
       for event in market.result.events {
         #expect(try WireReader.decode(Event.self, from: event.wireBytes) == event)

@@ -8,11 +8,11 @@ import Testing
   let call = Market.option(100_000)
   let pool = Market.pool
 
-  /// One turn on the book, four in the auction and two for the backstop.
-  private func market(cash: Int64 = 100_000, share: Amount) -> Market {
+  /// One turn on the book, four in the auction and two for the backstop. These stages end with version 3.
+  private func market(cash: Int64 = 100_000, share: Amount, version: ProtocolVersion = 3) -> Market {
     var rules = LiquidationParameters()
     (rules.bookTurns, rules.auctionTurns, rules.lastTurns, rules.insurance) = (1, 4, 2, usd(500_000))
-    let market = Market.withPool(cash: cash, holding: [call: -1_000], liquidation: rules)
+    let market = Market.withPool(cash: cash, holding: [call: -1_000], liquidation: rules, version: version)
     market.request { $0.sell(pool: pool, reserving: usd(cash) - share) }
     return market
   }
@@ -93,6 +93,48 @@ import Testing
     #expect(run(market, rounds: 8, at: 120_000).filter { $0 == .tearUp }.count == 1)
     #expect(!market.pool.isInLiquidation && !market.pool.isFlat && market.pool.equity > market.pool.maintenanceMargin)
     #expect(market.house.liquidations().map(\.stage) == [.backstop])
+  }
+
+  @Test func `POOL-4, STOP-5: a pool above its stop level waits for a buyer and a fresh price`() throws {
+    let market = market(share: usd(20_000), version: newestProtocolVersion)
+    #expect(run(market, rounds: 9).allSatisfy { $0 == .auction } && market.pool.isInLiquidation)
+    try ask(market, above: 100)
+    market.time += 5 * second
+    market.block([])
+    #expect(!market.pool.isFlat)
+    run(market, rounds: 1)
+    #expect(market.position(Market.bob, call) == -1_000 && (usd(99_000)..<usd(99_900)).contains(market.pool.cash))
+    #expect(market.house.liquidations().isEmpty && market.house.tables.poolSales.count == 0)
+  }
+
+  @Test(arguments: [150, 400] as [Int64], [false, true])
+  func `POOL-5, STOP-4: a pool below its stop level is closed whole, for no more than the share`(
+    share: Int64, hasBackstop: Bool
+  ) throws {
+    let market = Market.withPool(holding: [call: -1_000])
+    try ask(market, above: 200)
+    if hasBackstop { market.act(Market.carol, .backstop(limit: usd(1_000_000))) }
+    market.request { $0.sell(pool: pool, reserving: usd(100_000 - share)) }
+    #expect(market.pool.isFlat && market.pool.cash >= usd(100_000 - share))
+    #expect(market.position(Market.bob, call) == (share == 400 ? -1_000 : 0))
+    #expect(market.position(Market.alice, call) == (share == 400 || hasBackstop ? 1_000 : 0))
+  }
+
+  @Test func `STOP-4: the cure of a pool whose book is open costs its clients nothing`() {
+    let market = Market.withPool(cash: 30_000, holding: [call: -1_000])
+    market.act(Market.bob, .backstop(limit: usd(1_000_000)))
+    market.order(Market.bob, .sell, call, 1_000, at: 28_200)
+    #expect(run(market, rounds: 1, at: 128_000).last == .tearUp && market.position(Market.bob, call) == 0)
+    #expect(market.pool.equity > usd(4_400) && market.pool.equity >= market.pool.maintenanceMargin)
+  }
+
+  @Test func `POOL-7, CHARGE-3: a pool's debt is paid in the block of the gap`() throws {
+    let market = market(cash: 30_000, share: usd(10_000), version: newestProtocolVersion)
+    let cash = market.pool.cash
+    market.price(160_000)
+    let debt = try #require(market.house.instrument(call)?.markPrice) - cash
+    #expect(market.pool.isFlat && market.pool.cash == 0 && market.house.liquidations().isEmpty)
+    #expect(market.house.funds().insurance == usd(500_000) - debt)
   }
 
   @Test func `POOL-7: the waterfall pays for an insolvent pool`() {

@@ -201,7 +201,7 @@ import Wire
     sealed.queue(sealed.envelope(alice, [buy]))
     for _ in 0..<3 {
       sealed.market.time += second
-      sealed.block(sealed.prices(155_000), mayClose: false)
+      sealed.block(sealed.prices(145_000), mayClose: false)
     }
     #expect(sealed.house.tables.liquidations[AccountKey(AccountID(alice))] != nil)
     let cash = sealed.cash(alice)

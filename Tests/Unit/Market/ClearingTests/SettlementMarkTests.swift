@@ -49,7 +49,7 @@ import Testing
 
   @Test(arguments: [(1_800, 19_050), (900, 9_512), (180, 1_900), (90, 950), (1, 950)] as [(Int64, Int64)])
   func `MARK-1: margin covers the open share, and never less than a twentieth`(left: Int64, dollars: Int64) {
-    let initial: Amount? = market(left: left).account(Market.alice)?.margin.initial
+    let initial: Amount? = market(version: 3, left: left).account(Market.alice)?.margin.initial
     #expect(initial.map { $0 / usd(1) } == dollars)
   }
 

@@ -222,7 +222,7 @@ final class TriggerMarket {
   @Test func `TRIG-3: a liquidated account loses its triggers with its orders`() {
     let setup = TriggerMarket(funds: 200_000, liquidation: LiquidationParameters())
     setup.place(Setup.stop(.sell, 1_000, at: 70_000, level: 75_000))
-    for _ in 0..<4 { setup.market.price(84_000) }
+    for _ in 0..<4 { setup.market.price(88_000) }
     #expect(setup.market.house.liquidations().map(\.account).contains(AccountID(Market.alice)))
     #expect(setup.triggers().isEmpty)
   }

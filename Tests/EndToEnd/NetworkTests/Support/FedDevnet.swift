@@ -1,0 +1,124 @@
+// A protected devnet of one validator, whose prices the test sets. Its funds are 105,000 USD, and volatility is 40 %.
+//
+// It starts two hours before the expiry of 26 March 2026. A trader is a key's name, or one with a sub-account such as `alice/1`.
+
+import Foundation
+import Testing
+
+struct FedDevnet {
+  private let devnet: Devnet
+
+  /// `body` begins with BTC at 100,000 and ETH at 4,000.
+  static func run(_ options: [String] = [], listing names: [String], _ body: (FedDevnet) throws -> Void) throws {
+    let common = ["--protected", "--validators", "1", "--no-instruments", "--clock-start", "2026-03-26T06:00:00Z"]
+    let network = FedDevnet(devnet: try Devnet(common + options, nodes: 1))
+    defer { network.devnet.tearDown() }
+    // Before the listing, so that no synthetic surface comes first.
+    try network.publish(btc: 100_000, eth: 4_000)
+    let listings = names.map { #"{"instrument": "\#($0)", "tick": "5", "lot": "0.01"}"# }
+    try network.submit([#"{"type": "list", "instruments": [\#(listings.joined(separator: ","))]}"#], by: "authority")
+    try network.move()
+    try body(network)
+  }
+
+  // MARK: Prices
+
+  private func publish(btc: Int, eth: Int) throws {
+    var (prices, surfaces) = ([String](), [String]())
+    for (symbol, price) in [("BTC", btc), ("ETH", eth)] {
+      prices.append(#"{"underlying": "\#(symbol)", "price": "\#(price)"}"#)
+      surfaces += [26, 27].map {
+        #"{"underlying": "\#(symbol)", "expiry": "2026-03-\#($0)T08:00:00Z", "forward": "\#(price)", "#
+          + #""volatilities": \#(Array(repeating: "0.4", count: 9))}"#
+      }
+    }
+    let body = #"{"prices": [\#(prices.joined(separator: ","))], "surfaces": [\#(surfaces.joined(separator: ","))]}"#
+    let answer = devnet.api(0).post("/v1/test/observations", Array(body.utf8))
+    try #require(answer.status == 200, answer.summary)
+  }
+
+  /// Returns once every future is marked there.
+  func move(btc: Int = 100_000, eth: Int = 4_000) throws {
+    try publish(btc: btc, eth: eth)
+    try wait {
+      let futures = devnet.api(0).get("/v1/instruments?kind=future").json["instruments"].list
+      return !futures.isEmpty
+        && futures.allSatisfy { $0["markPrice"].amount == Double($0["underlying"].text == "BTC" ? btc : eth) }
+    }
+  }
+
+  func wait(sourceLocation: SourceLocation = #_sourceLocation, until condition: () -> Bool) throws {
+    let isMet = Moment.wait(until: condition)
+    try #require(isMet, "\(liquidations.rendered)\n\(devnet.logs())", sourceLocation: sourceLocation)
+  }
+
+  // MARK: Commands
+
+  func ask(_ line: String, by trader: String, input: String? = nil) -> Program.Result {
+    let parts = trader.components(separatedBy: "/")
+    let signer = ["--key", devnet.keyPath(parts[0])] + parts.dropFirst().flatMap { ["--subaccount", $0] }
+    return devnet.ask(line.components(separatedBy: " ") + signer, input: input)
+  }
+
+  @discardableResult func must(_ line: String, by trader: String, input: String? = nil) throws -> String {
+    let result = ask(line, by: trader, input: input)
+    try #require(result.code == 0, "\(line): \(result.summary)")
+    return result.output
+  }
+
+  func transaction(_ actions: [String], mode: String) -> String {
+    #"{"mode": "\#(mode)", "actions": [\#(actions.joined(separator: ","))]}"#
+  }
+
+  func submit(_ actions: [String], by trader: String) throws {
+    try must("submit -", by: trader, input: transaction(actions, mode: "allOrNothing"))
+  }
+
+  /// The action for an order of signed contracts.
+  func order(_ size: Double, _ name: String, at price: Int) -> String {
+    let side = size > 0 ? "buy" : "sell"
+    return
+      #"{"type": "place", "instrument": "\#(name)", "side": "\#(side)", "quantity": "\#(abs(size))", "price": "\#(price)"}"#
+  }
+
+  func open(_ trader: String, with dollars: Int) throws {
+    let parts = trader.components(separatedBy: "/")
+    try must("account sub open \(parts[1])", by: parts[0])
+    try must("transfer --to \(trader) --amount \(dollars)", by: parts[0])
+  }
+
+  func trade(_ trader: String, _ size: Double, _ name: String, at price: Int, with other: String = "maker1") throws {
+    try submit([order(-size, name, at: price)], by: other)
+    try submit([order(size, name, at: price)], by: trader)
+  }
+
+  /// Buys all legs at once from maker1, so that none needs margin alone.
+  func buy(_ trader: String, _ size: Int, legs: KeyValuePairs<String, Int>, at price: Int) throws {
+    let terms =
+      legs.map { "--leg \($0):\($1)" }.joined(separator: " ") + " --side sell --quantity \(size) --price \(price)"
+    devnet.folder.write("quote", try must("rfq quote --taker \(trader) \(terms) --valid 3m", by: "maker1"))
+    try must("rfq take \(devnet.folder.path("quote"))", by: trader)
+  }
+
+  // MARK: Reading
+
+  func account(_ trader: String) -> JSON { devnet.ask(["query", "account", trader]).json }
+  func equity(_ trader: String) -> Double { account(trader)["margin"]["equity"].amount }
+
+  func positions(_ trader: String) -> [String: Double] {
+    account(trader)["positions"].list.reduce(into: [:]) { $0[$1["instrument"].text] = $1["quantity"].amount }
+  }
+
+  var liquidations: JSON { devnet.api(0).get("/v1/liquidations").json }
+
+  /// What the house's capital and the insurance fund have lost.
+  var cost: Double {
+    let funds = liquidations["funds"]
+    return 105_000 - funds["insurance"].amount - funds["houseCapital"].amount
+  }
+}
+
+extension JSON {
+  /// A decimal string as a number.
+  var amount: Double { Double(text) ?? .nan }
+}

@@ -1,0 +1,85 @@
+// Only a gap's winners pay for it, and no debt outlives its step.
+
+import Clearing
+import Ledger
+import Primitives
+import Testing
+
+struct ChargeTests: RiskSuite {
+  @Test(arguments: [true, false])
+  func `CHARGE-1, CHARGE-2: a winner cannot leave with its gain during doubt or grace, whatever restarts`(inDoubt: Bool)
+  {
+    let venue = RiskMarket(funds: [20_000, 30_000, 100_000])
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(carol, 1_000, btc)
+    (venue.isReplayed, venue.disputed) = (true, inDoubt ? [FeedKey(0)] : [])
+    venue.price(60_000, every: inDoubt ? 1 : 11)
+    venue.trade(bob, 1_000, btc, with: carol)
+    #expect(venue.market.account(bob)?.cash == usd(70_000) && venue.layers.isEmpty)
+    #expect(venue.withdraw(bob, 30_001) == .stalePrice && venue.withdraw(bob, 30_000) == nil)
+    for exit in [Action.transfer(to: AccountID(carol), amount: 1), .fund(amount: 1)] {
+      #expect(venue.act(bob, exit) == .stalePrice)
+    }
+    // Nor by losing it to an accomplice in another underlying.
+    #expect(venue.order(carol, -1_000, eth, at: 40_000) == nil)
+    venue.order(bob, 1_000, eth, at: 40_000)
+    #expect(venue.held(bob, eth) == 0)
+
+    venue.disputed = []
+    venue.price(60_000, every: 3)
+    #expect([bob, carol, maker].map(venue.paid) == [10_000, 0, 10_000].map(usd))
+    #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
+  }
+
+  @Test func `CHARGE-1: a settlement ends its step, and its winners pay`() {
+    let future = Market.future(expiry: soon)
+    let venue = RiskMarket(listing: [future]) { ($0.clockRate, $0.liquidation.grace) = (360, Duration64.minute) }
+    venue.trade(alice, 1_000, future, with: bob)
+    venue.price(60_000, every: 11)
+    venue.price(60_000, rounds: 7)
+    #expect(venue.layers.isEmpty)
+    venue.isReplayed = true
+    venue.price(60_000)
+    #expect(venue.held(bob, future) == 0 && venue.paid(by: bob) == usd(20_000))
+    #expect(venue.equity(alice) == 0 && venue.stage(alice) == nil)
+  }
+
+  @Test func `CHARGE-3: the layers pay in order, before any payout of that block`() {
+    let venue = RiskMarket(funds: [21_000, 30_000, 100_000], insurance: 3_000) {
+      $0.liquidation.houseCapital = usd(2_000)
+    }
+    venue.act(alice, .fund(amount: usd(1_000)))
+    venue.act(carol, .fund(amount: usd(4_000)))
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.price(60_000, with: [venue.market.transaction(carol, [.withdraw(amount: usd(96_000), destination: [1])])])
+    #expect(venue.layers == [2: 1_000, 3: 2_000, 4: 3_000, 5: 4_000, 6: 4_000, 7: 6_000].mapValues(usd))
+    #expect([alice, bob, carol].map(venue.equity) == [0, 64_000, 92_000].map(usd))
+    #expect(venue.stage(alice) == nil && venue.market.house.funds().claims == 0)
+  }
+
+  @Test func `CHARGE-4: winners in the debtor's underlying pay pro-rata, and other winners nothing`() {
+    let venue = RiskMarket(funds: [20_000, 100_000, 100_000, 100_000])
+    venue.trade(alice, 20_000, eth, with: bob)
+    venue.trade(alice, 5_000, eth, with: carol)
+    venue.trade(key(13), 1_000, btc)
+    venue.price(110_000, eth: 2_000)
+    #expect([bob, carol, key(13), maker].map(venue.paid) == [24_000, 6_000, 0, 0].map(usd))
+  }
+
+  @Test func `CHARGE-4: nobody pays beyond its net gain, so passing the gain on saves nothing`() {
+    let venue = RiskMarket()
+    venue.trade(alice, 25_000, eth, with: bob)
+    venue.trade(bob, 900, btc, with: carol)
+    venue.price(50_000, eth: 2_000)
+    #expect([bob, carol].map(venue.paid) == [5_000, 25_000].map(usd) && venue.equity(alice) == 0)
+  }
+
+  @Test(arguments: [(79_600, 400, 0), (82_000, 0, 2_000)] as [(Int64, Int64, Int64)])
+  func `CHARGE-5: a sale above the mark repays the fund before the debtor`(bid: Int64, cost: Int64, kept: Int64) {
+    let venue = RiskMarket(insurance: 5_000)
+    venue.trade(alice, 1_000, btc)
+    venue.order(bob, 1_000, btc, at: bid)
+    venue.price(79_000)
+    #expect(venue.layers == [4: usd(1_000)] && venue.insurance == usd(5_000 - cost) && venue.equity(alice) == usd(kept))
+  }
+}
