@@ -34,7 +34,7 @@ public enum WorldMark: String, Sendable, CaseIterable {
   case withdrawalsPaid, withdrawalsCancelled, withdrawalsLapsed, withdrawalsDueWhileWaiting
   case feedOutages, priceDisputes, forcedActionsInDoubt, challengesWithoutPrices, commitsWithoutMemberPrices
   case shardMarksInSettlementWindow, committeesMissed, committeesProven, stepsWithHeldExpiries
-  case defaults, charges, gapAllowanceRefusals, parameterChanges, worldsEmptied
+  case defaults, charges, refusalsBeyondAllowance, parameterChanges, worldsEmptied
   case noticesEnded, noticesEndedOnShards, underlyingsAdded, rolesReplaced, feesPaidOut, payoutsRefused
 }
 

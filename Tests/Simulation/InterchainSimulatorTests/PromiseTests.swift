@@ -29,7 +29,7 @@ import Testing
   }
 
   @Test func `CHARGE-4, GAP-3: the promises hold where winners are charged and the allowance binds`() {
-    var missing = Set([WorldMark.charges, .gapAllowanceRefusals].map(\.rawValue))
+    var missing = Set([WorldMark.charges, .refusalsBeyondAllowance].map(\.rawValue))
     for seed: UInt64 in 1...40 where !missing.isEmpty {
       var options = WorldOptions(seed: seed, networks: 2, incidents: [(45, .priceGap)])
       (options.systems, options.windsDown) = ([.defaults, .links, .marketChanges], true)

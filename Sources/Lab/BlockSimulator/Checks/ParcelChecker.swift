@@ -19,7 +19,7 @@ struct ParcelChecker {
     guard run.isCalm else { return }
     for outcome in block.executed.result.outcomes {
       guard let code = outcome.rejection ?? outcome.errors.first?.code,
-        [.marginCall, .insufficientMargin, .gapAllowance].contains(code),
+        code == .marginCall || code == .insufficientMargin,
         case .collect(let parcel)? = try? site.requests[outcome.hash]?.request.decode(LinkAction.self),
         let taker = block.inputs.first(where: { $0.hash == outcome.hash })?.transaction?.account,
         let old = Self.excess(of: parcel, and: taker, in: before.clearing),

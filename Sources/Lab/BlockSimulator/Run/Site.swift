@@ -58,6 +58,9 @@ final class Site {
   /// Version 2 breaks the promises. Unless that is what the run is to show, they count from the upgrade on.
   var keepsPromises: Bool { run.options.version != nil || network.executor.nextProtocolVersion >= 3 }
 
+  /// GAP-3
+  private var isBeyondAllowance: Bool { network.house.gapExposures().contains { max($0.fall, $0.rise) > $0.allowance } }
+
   /// Shows `witness` every final block as soon as it is made, with the state before it.
   func watch(_ witness: @escaping (SimulatedBlock, _ before: BlockExecutor) -> Void) {
     let earlier = network.witness
@@ -217,7 +220,7 @@ final class Site {
       run.count(.blocks)
       if block.isWaiting { run.count(.waitingBlocks) }
       for outcome in block.executed.result.outcomes {
-        if outcome.rejection ?? outcome.errors.first?.code == .gapAllowance { run.count(.gapAllowanceRefusals) }
+        if outcome.rejection == .insufficientMargin, isBeyondAllowance { run.count(.refusalsBeyondAllowance) }
         guard let attack = attacks.removeValue(forKey: outcome.hash) else { continue }
         run.require(block.rejection(of: outcome.hash) != nil, attack.rule, "\(network.name) executed \(attack.name)")
         run.count(.attacksRefused)

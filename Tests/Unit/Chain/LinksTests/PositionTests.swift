@@ -216,7 +216,7 @@ import Wire
     pair.relay(from: pair.b, to: pair.a)
     #expect(holdings(pair.alice.account, on: pair.a) == future && pair.a.links.parcels.isEmpty)
     pair.a.fund(pair.alice.account, dollars(10_000))
-    #expect(pair.send(dollars(26_000), future) == .gapAllowance && pair.send(dollars(34_000), future) == nil)
+    #expect(pair.send(dollars(26_000), future) == .insufficientMargin && pair.send(dollars(34_000), future) == nil)
     pair.expectSound()
   }
 

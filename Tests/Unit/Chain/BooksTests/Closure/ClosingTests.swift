@@ -187,9 +187,9 @@ import ZeroKnowledge
     let book = TestBook(capital: dollars(250_000))
     book.network.setGapAllowance(0)
     // The pool has 350,000 USD, and loses a third of 100,000 on each future.
-    #expect(book.hedge(book.network.market.future, lots: 11_000) == .gapAllowance)
+    #expect(book.hedge(book.network.market.future, lots: 11_000) == .insufficientMargin)
     #expect(book.hedge(book.network.market.future, lots: 10_000) == nil && book.open(0) == nil)
-    #expect(book.commit() == .gapAllowance && book.received == [0, 0])
+    #expect(book.commit() == .insufficientMargin && book.received == [0, 0])
     #expect(book.commit(transfer: PoolTransfer(positions: [], cash: dollars(34_000))) == nil)
     #expect(book.received == [dollars(50_000), 0] && book.network.violations() == [])
   }
