@@ -73,12 +73,24 @@ extension ClearingHouse {
       tables.marginNotice.put(record, for: SingletonKey())
       refreshRates()
     }
-    guard rules.curesAtStopLevel, stop?.isOver != true,
+    guard rules.curesAtStopLevel, stop?.isOver != true, checksSolvency || !isSharingLoss(),
       let record = notice(after: stop, isNeedless: hasStop || Mutant.has(.stopNoticeSkipped))
     else { return }
     tables.stopNotice.put(record, for: SingletonKey())
     refreshRates()
     if !hasStop { block.hasNewMargins = true }
+  }
+
+  /// STOP-9: version 4 does not know who won an earlier gap. A grace and the turns of DEFAULT-4 take at most 900 rounds.
+  private mutating func isSharingLoss() -> Bool {
+    var left = Int128(portfolios.cash(.houseCapital)) + Int128(portfolios.cash(.insurance))
+    let now = round(at: totals.timestamp)
+    for key in tables.liquidations.sortedKeys()
+    where (tables.liquidations[key]?.found ?? 0).saturatingAdding(900) >= now {
+      guard let account = portfolios.find(key.id), !portfolios.isFlat(account) else { continue }
+      left -= Int128(portfolios.requirement(account).debt)
+    }
+    return left < 0
   }
 
   /// Nil while it is running.
