@@ -41,6 +41,7 @@ extension DefaultRules {
   }
 
   func read<Result>(_ body: (inout Portfolios) -> Result) -> Result { access.parts.0(body) }
+  func owesWaterfall(_ key: AccountKey) -> Bool { access.parts.1 { $0.owesWaterfall(key) } }
   var rates: [MarginRates] { read { $0.marks.rates } }
 
   subscript(account: AccountIndex) -> LiveAccount { read { $0[account] } }

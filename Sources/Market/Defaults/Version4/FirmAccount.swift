@@ -54,7 +54,7 @@ struct FirmAccount: DefaultRules {
   var means: Amount { max(0, portfolios.equity(account).saturatingAdding(adjustment).saturatingAdding(-unsure)) }
 
   /// It keeps no position, whatever its equity.
-  var mustClose: Bool { isOnSale || tables.owesWaterfall(key) }
+  var mustClose: Bool { isOnSale || owesWaterfall(key) }
 
   /// What it lacks to leave liquidation.
   func shortfall(_ cover: Cover) -> Amount {

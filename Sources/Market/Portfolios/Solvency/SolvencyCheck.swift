@@ -33,7 +33,8 @@ public struct SolvencyCheck {
     let role: Role
     let fills: [Hypothesis]
     let payment: Amount
-    let risk: GapRisk
+    /// Nil where the change is only supposed, so that the account still shows it.
+    var risk: GapRisk?
     /// Nil where only the initial margin will do.
     var cover: Cover?
   }
@@ -49,7 +50,8 @@ public struct SolvencyCheck {
     _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], payment: Amount = 0, in all: inout Portfolios
   ) {
     guard all.marks.stopStage != .scenarios, !parties.contains(where: { $0.account == account }) else { return }
-    var party = Party(account: account, role: role, fills: fills, payment: payment, risk: risk(of: account, &all))
+    var party = Party(account: account, role: role, fills: fills, payment: payment)
+    if fills.isEmpty, all.marks.countsGaps { party.risk = risk(of: account, &all) }
     let gain = all.openGain(account)
     let isSingle = fills.count == 1 && !all.marks.lots[fills[0].instrument].isCombo
     if fills.isEmpty ? role == .uncovered : isSingle && (role == .uncovered || gain > 0) {
@@ -95,18 +97,20 @@ public struct SolvencyCheck {
   public func gapFailure(in all: inout Portfolios) -> Failure? {
     guard all.marks.countsGaps, !Mutant.has(.gapAllowanceIgnored) else { return nil }
     all.recordGapDebts()
-    let results = parties.map { (party: $0, after: risk(of: $0.account, after: $0, &all)) }
-    for (party, after) in results where party.role == .covered || party.role == .uncovered {
+    let results = parties.map {
+      (party: $0, before: $0.risk ?? risk(of: $0.account, &all), after: risk(of: $0.account, after: $0, &all))
+    }
+    for (party, before, after) in results where party.role == .covered || party.role == .uncovered {
       for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
         var (sum, change) = (all.tables.gaps[underlying], GapSums())
-        for (other, result) in results {
+        for (other, former, result) in results {
           sum.replace(all.tables.gaps[all[other.account].id, underlying], by: result.debts(underlying))
-          change.replace(other.risk.debts(underlying), by: result.debts(underlying))
+          change.replace(former.debts(underlying), by: result.debts(underlying))
         }
-        let (old, new) = (party.risk.debts(underlying), after.debts(underlying))
+        let (old, new) = (before.debts(underlying), after.debts(underlying))
         let allowance = Int128(all.gapAllowance(of: underlying))
-        var slack = party.risk.closingCost - after.closingCost
-        if after.losses[underlying].worst > party.risk.losses[underlying].worst { slack = min(0, slack) }
+        var slack = before.closingCost - after.closingCost
+        if after.losses[underlying].worst > before.losses[underlying].worst { slack = min(0, slack) }
         func exceeds(_ sum: Int128, _ change: Int128, _ old: Amount, _ new: Amount) -> Bool {
           sum > allowance && new > 0 && (change > 0 || !isForced) && Int128(new - old) > slack
         }
