@@ -89,6 +89,12 @@ extension Model {
   package var isUnderMarginNotice: Bool { state.floor != .absent && state.floor != .inForce }
   package var isUnderStopNotice: Bool { state.stop != .absent && state.stop != .inForce }
 
+  /// STOP-9: recent debts beyond the funds are shared under the rules under which they arose.
+  private var isSharingLoss: Bool {
+    let recent = state.liquidations.filter { $0.value.found + 900 >= currentRound && !isFlat($0.key) }
+    return recent.keys.reduce(Int128(0)) { $0 + max(0, -requirement(portfolio($1)).equity) } > funds
+  }
+
   mutating func advanceNotice() {
     func next(_ stage: FloorStage, _ applies: Bool) -> FloorStage {
       if case .announced(let time) = stage, state.timestamp - time >= parameter(.marginNoticeSeconds) * Self.second {
@@ -97,6 +103,6 @@ extension Model {
       return stage == .absent && applies ? .announced(at: state.timestamp) : stage
     }
     state.floor = next(state.floor, protocolRules.marginsBetweenScenarios)
-    state.stop = next(state.stop, protocolRules.curesAtStopLevel)
+    state.stop = next(state.stop, protocolRules.curesAtStopLevel && !checksSolvency && !isSharingLoss)
   }
 }
