@@ -74,13 +74,13 @@ extension BookVenue {
   /// `market` is the engine's work in the block, which until version 3 it does at the marks from before.
   func checkSales(in block: SimulatedBlock, before: BookModel, market: PlainMarket) {
     for book in before.books {
-      let taken = market.rules.curesAtStopLevel ? losses[Int(book.number)].lastTaken : 0
+      let taken = market.curesAtStopLevel ? losses[Int(book.number)].lastTaken : 0
       require(taken == 0, "ZK-13", "the sale of pool \(book.number) took \(taken) of what is its clients'")
       guard let reserved = before.reserved(Int(book.number)) else { continue }
       if market.prices(of: book.series) == nil, market[book.pool].lots != before.market[book.pool].lots {
         count(.poolsRunToExpiry)
       }
-      guard !market.rules.curesAtStopLevel else {
+      guard !market.curesAtStopLevel else {
         if block.hasSale(of: book.pool) { count(.poolsSold) }
         continue
       }

@@ -124,7 +124,7 @@ final class BookVenue {
       guard case .liquidation(let turn) = $0.kind else { return true }
       return !turn.account.isPool || turn.stage == .insolvent || turn.stage == .debt
     }
-    return turns.isEmpty || network.house.rules.curesAtStopLevel ? turns : []
+    return turns.isEmpty || network.house.curesAtStopLevel ? turns : []
   }
 
   // MARK: Findings

@@ -51,6 +51,7 @@ extension PlainMarket {
   init(_ house: ClearingHouse, listed: [InstrumentID]) {
     self.init()
     (time, rules, risk) = (house.timestamp, house.rules, house.terms.risk)
+    curesAtStopLevel = house.curesAtStopLevel
     hasStopLevel = house.tables.stopNotice[SingletonKey()]?.isOver == true
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
@@ -103,7 +104,7 @@ extension PlainMarket {
           let amount = party == sent?.sender ? sent?.request.payment : nil
           limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: port)
         }
-        guard port.rules.curesAtStopLevel else { return }
+        guard venue.network.house.curesAtStopLevel else { return }
         for book in venue.model.books { pools[book.pool] = port.state(ofPool: book.pool) }
         guard pools.values.contains(where: \.isInLiquidation) else { return }
         for key in venue.network.house.tables.accounts.sortedKeys() {

@@ -30,7 +30,7 @@ struct PoolLosses {
       let (reserved, cut) = (before.reserved(number) ?? .max, block.events.haircuts(of: book.pool))
       // From version 4 positions move at the block's new marks, and until then at those from before.
       let taken =
-        market.rules.curesAtStopLevel
+        market.curesAtStopLevel
         ? take(from: min(Self.equity(of: former, in: before.market, at: new) - cut, reserved), leaving: end)
         : take(
           from: min(start, reserved) - cut, leaving: end - Self.gain(of: former, in: market, block, from: old, to: new))

@@ -18,7 +18,7 @@ struct ChargeChecker {
     for case .waterfall(_, 7..., let payer, let amount) in block.events.lazy.map(\.kind) {
       charges[payer, default: 0] += amount
     }
-    guard !charges.isEmpty, site.network.house.rules.curesAtStopLevel else { return }
+    guard !charges.isEmpty, site.network.house.curesAtStopLevel else { return }
     let (old, house) = (before.clearing, site.network.house)
     run.count(.charges)
     run.require(house.funds().claims <= old.funds().claims, "CHARGE-4", "a charge has left a claim")
@@ -54,6 +54,8 @@ struct ChargeChecker {
 }
 
 extension ClearingHouse {
+  /// STOP-9: the risk rules of version 4 may begin later than the version.
+  var curesAtStopLevel: Bool { tables.stopNotice.count > 0 }
   /// CHARGE-1
   var hasOpenSteps: Bool { !tables.portfolios.tables.steps.isEmpty }
 }

@@ -45,7 +45,7 @@ final class DebtChecker {
     let house = site.network.house
     guard !house.hasOpenSteps else { return }
     run.require(
-      !house.rules.curesAtStopLevel || deficits.total <= inherited, "CHARGE-3",
+      !house.curesAtStopLevel || deficits.total <= inherited, "CHARGE-3",
       "debts of \(deficits.total - inherited) have outlived their step on \(site.network.name)")
     inherited = deficits.total
   }

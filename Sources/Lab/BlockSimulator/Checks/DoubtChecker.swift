@@ -70,7 +70,7 @@ final class DoubtChecker {
       require(!doubted.contains(instrument.underlying), "a position changed hands at its mark")
     case .liquidation(let turn):
       // STOP-5: one turn can close everything that has a usable price.
-      let isCured = site.network.house.rules.curesAtStopLevel
+      let isCured = site.network.house.curesAtStopLevel
       let held = isCured ? formerSeries(of: turn.account) : held(by: turn.account)
       require(held.isEmpty || !held.allSatisfy { doubted.contains($0.underlying) }, "an account was liquidated")
     case .interchain(let event):

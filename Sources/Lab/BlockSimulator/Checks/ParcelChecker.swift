@@ -38,7 +38,7 @@ struct ParcelChecker {
     for account in [parcel, taker] {
       guard let margin = house.account(account)?.margin else { return nil }
       let record = house.tables.liquidations[AccountKey(account)]
-      if account == parcel, house.rules.hasOneSolvencyCheck {
+      if account == parcel, house.curesAtStopLevel {
         guard margin.equity >= 0, record?.covered ?? 0 == 0 else { return nil }
       } else {
         guard margin.equity >= margin.maintenance, record == nil else { return nil }

@@ -42,7 +42,8 @@ public struct PlainMarket: Sendable {
   /// Whether any expiry has the prices for a sheet.
   public var hasFreshTerm: Bool = true
   public var rules: ProtocolRules = .newest
-  /// STOP-9: the notice of the stop level is over.
+  /// STOP-9: the notice of the stop level has begun, and is over.
+  public var curesAtStopLevel: Bool = false
   public var hasStopLevel: Bool = false
   public var risk: RiskParameters = RiskParameters()
   /// R of Z4, in 1e-6.
