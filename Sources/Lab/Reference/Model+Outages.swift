@@ -75,7 +75,7 @@ extension Model {
   }
 
   mutating func requireAddOn(of portfolio: Portfolio, _ path: AdmissionPath) throws(Rejection) {
-    guard requirement(portfolio).free < 0 else { return }
+    guard hasAddOn, requirement(portfolio).free < 0 else { return }
     reach(.refusal(path))
     throw Rejection(.insufficientMargin)
   }
@@ -98,7 +98,7 @@ extension Model {
   ) throws(Rejection) {
     let after: Requirement = requirement(portfolio(party))
     if after.total > before.total { return try requireAddOn(of: portfolio(party), path) }
-    if after.free < 0 { reach(.exemption(exemption)) }
+    if after.excess >= 0, after.free < 0 { reach(.exemption(exemption)) }
   }
 
   /// Nil if the order increases risk.
