@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign bench bench-once model package format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once model package format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -54,6 +54,10 @@ soak: ## 30 minutes of validators under load, then 30 of all services, each with
 
 campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh
+
+search-profit: ## let a coalition of keys look for profit at others' expense; ARGS=--help lists options
+	@deploy/dev/compile.sh checked --product FindProfit
+	@.build/builds/checked/release/FindProfit $(ARGS)
 
 bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 	@deploy/dev/bench/compare.py $(ARGS)

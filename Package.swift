@@ -126,6 +126,8 @@ testFolder("Support") {
   module("DiskRecorder", as: .c)
   module("CrashProbe", uses: ["DiskRecorder", "Storage"], as: .executable)
   module("RandomMarkets", uses: ["Reference"])
+  module("ProfitSearch", uses: ["Clearing"])
+  module("FindProfit", uses: ["ProfitSearch"], .unoptimised, as: .executable)
   module("Scenarios", uses: ["Simulator"], .unoptimised)
   module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
 }
@@ -140,10 +142,10 @@ testFolder("Fuzz") {
 testFolder("Models") { tests("BarrierModel", "ElectionModel", uses: ["Consensus", "Threshold"], code: .optimised) }
 testFolder("Simulation") {
   tests("Simulator", uses: ["Reliability", "Scenarios"])
-  tests("QuickSimulator", uses: ["BlockSimulator", "Simulator"])
+  tests("QuickSimulator", uses: ["BlockSimulator", "ProfitSearch", "Simulator"])
   tests("InterchainSimulator", "BookSimulator", uses: ["BlockSimulator"])
 }
-testFolder("Mutants") { tests("Mutant", uses: ["BlockSimulator", "RandomMarkets", "Scenarios"]) }
+testFolder("Mutants") { tests("Mutant", uses: ["BlockSimulator", "ProfitSearch", "RandomMarkets", "Scenarios"]) }
 testFolder("EndToEnd") { tests("Network", uses: ["Benchmarks", "NovationClient", "NovationVerifier"]) }
 testFolder("Architecture") { tests("Architecture") }
 

@@ -1,0 +1,80 @@
+// Runs the profit search. Exits with 1 after a finding, and with 2 after a wrong option.
+
+import Glibc
+import Primitives
+import ProfitSearch
+
+let usage = """
+  usage: make search-profit ARGS='[OPTION VALUE]...'
+    --protocol N   the protocol version, 2 to \(newestProtocolVersion) (default: the newest)
+    --seed N       (default: 1)
+    --seconds N    stop after this long (default: 60, unless --runs is given)
+    --runs N       stop after this many runs
+    --findings N   stop after this many kinds of finding (default: 1)
+    --mutant NAME  switch on a deliberate bug
+    --replay TEXT  play one plan and print what happens
+  """
+
+func say(_ text: String) {
+  print(text)
+  fflush(nil)
+}
+
+@MainActor func refuse(_ reason: String) -> Never {
+  let text = "\(reason)\n\(usage)\n"
+  write(STDERR_FILENO, text, text.utf8.count)
+  exit(2)
+}
+
+var arguments = Array(CommandLine.arguments.dropFirst())
+
+@MainActor func option<Value>(_ name: String, _ parse: (String) -> Value?) -> Value? {
+  guard let index = arguments.firstIndex(of: name) else { return nil }
+  guard index + 1 < arguments.count, let value = parse(arguments[index + 1]) else {
+    refuse("\(name) needs a valid value")
+  }
+  arguments.removeSubrange(index...index + 1)
+  return value
+}
+
+@MainActor func count(_ name: String, in range: ClosedRange<Int> = 1...1 << 40) -> Int? {
+  option(name) { Int($0).flatMap { range.contains($0) ? $0 : nil } }
+}
+
+if arguments == ["--help"] {
+  say(usage)
+  exit(0)
+}
+let version = count("--protocol", in: 2...Int(newestProtocolVersion)).map(ProtocolVersion.init) ?? newestProtocolVersion
+let seed = option("--seed") { UInt64($0) } ?? 1
+let runs = count("--runs") ?? .max
+let seconds = count("--seconds") ?? (runs == .max ? 60 : .max)
+let wanted = count("--findings") ?? 1
+let replay = option("--replay") { Plan($0) }
+#if MUTANTS
+  Mutant.active = option("--mutant") { name in Mutant.allCases.first { "\($0)" == name } }
+#endif
+if let unknown = arguments.first { refuse("unknown option \(unknown)") }
+
+if let replay {
+  let run = Run(replay, version: version, isNarrated: true)
+  say(run.transcript.joined(separator: "\n"))
+  exit(run.breaches.isEmpty ? 0 : 1)
+}
+
+let start = ContinuousClock.now
+var search = Search(seed: seed, version: version)
+var (found, elapsed) = (0, 0)
+@MainActor func report() { say("\(elapsed) s, \(search.runs) runs, \(search.niches) niches, \(found) found") }
+
+while search.runs < runs, elapsed < seconds, found < wanted {
+  for finding in search.step() {
+    found += 1
+    say("\(finding.shrunk())\nfound by seed \(seed) in run \(search.runs), after \(elapsed) s\n")
+  }
+  let before = elapsed
+  elapsed = Int(start.duration(to: .now).components.seconds)
+  if elapsed / 10 > before / 10 { report() }
+}
+report()
+exit(found == 0 ? 0 : 1)

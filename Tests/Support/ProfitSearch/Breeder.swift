@@ -1,0 +1,111 @@
+// Draws and mutates plans. It favours what traders commonly do, and knows no particular fault.
+
+import Clearing
+import Primitives
+
+struct Breeder {
+  private static let genesMax: Int = 32
+  private static let common: [Gene.Kind] =
+    [.deal, .deal, .deal, .deal, .liquidity]
+    + [.place, .place, .place, .bid, .bid, .negotiate, .transferPositions, .createCombo, .setState, .backstop].map(
+      Gene.Kind.action)
+
+  /// The account that earned the parent its niche. New genes are mostly about it.
+  var subject: Party?
+  private var random: SeededRandom
+
+  init(seed: UInt64) { random = SeededRandom(seed: seed) }
+
+  mutating func below(_ bound: Int) -> Int { Int(random.below(UInt64(bound))) }
+  mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
+
+  mutating func fresh() -> Plan {
+    var plan = Plan(traits: UInt16(below(1 << Plan.Trait.allCases.count) & below(1 << Plan.Trait.allCases.count)))
+    plan.genes = position(in: plan)
+    for _ in 0...below(5) { plan.genes += phrase(in: plan) }
+    return plan
+  }
+
+  /// Leaves the traits and the first `kept` genes as they are.
+  mutating func mutate(_ parent: Plan, keeping kept: Int, mate: Plan) -> Plan {
+    var plan = parent
+    repeat {
+      let rest = plan.genes.count - kept
+      let index = kept + below(rest)
+      switch rest == 0 ? 0 : below(11) {
+      case 0: plan.genes += phrase(in: plan)
+      case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
+      case 6...8: plan.genes[index][pick(Gene.Field.allCases + [.size, .price, .variant])] = below(256)
+      case 9: plan.genes.remove(at: index)
+      default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(mate.genes.count)), at: index)
+      }
+    } while below(2) == 0
+    plan.genes = Array(plan.genes.prefix(Self.genesMax))
+    return plan
+  }
+
+  private mutating func phrase(in plan: Plan) -> [Gene] {
+    switch below(12) {
+    case 0, 1: return position(in: plan)
+    case 2...4: return [gene(.round, in: plan)]
+    case 5: return [payout(by: party(in: plan), in: plan)]
+    case 6, 7:
+      // One account works on its own positions.
+      let actor = subject?.rawValue ?? party(in: plan)
+      return (0..<4).map { _ in
+        var next = gene(pick([.deal, .action(.place), pick(Self.common)]), in: plan)
+        (next[.actor], next[.aim]) = (actor, Int(Gene.Aim.closeOwn.rawValue))
+        return next
+      }
+    default:
+      return (0..<pick([1, 2, 3, 4])).map { index in
+        var next = gene(pick(below(3) == 0 ? Gene.Kind.all : Self.common), in: plan)
+        if index > 0, below(2) == 0 { next[.joins] = below(8) | 1 }
+        return next
+      }
+    }
+  }
+
+  /// A trade at the mark, perhaps a hedge, and perhaps the withdrawal of all free cash.
+  private mutating func position(in plan: Plan) -> [Gene] {
+    var trade = gene(.deal, in: plan)
+    (trade[.aim], trade[.price], trade[.variant], trade[.joins]) = (0, 0, 0, 0)
+    var hedge = trade
+    (hedge[.aim], hedge[.size]) = (Int(Gene.Aim.hedgeOwn.rawValue), 0)
+    (hedge[.contract], hedge[.other]) = (below(256), party(in: plan))
+    var genes = pick([[trade], [trade], [trade, hedge], [trade, hedge], [hedge]])
+    if below(4) > 0 { genes.append(payout(by: trade[.actor], in: plan)) }
+    if below(3) == 0 { genes.append(payout(by: trade[.other], in: plan)) }
+    return genes
+  }
+
+  private mutating func payout(by actor: Int, in plan: Plan) -> Gene {
+    var payout = gene(.action(pick([.withdraw, .withdraw, .shard, .transfer])), in: plan)
+    (payout[.actor], payout[.size], payout[.joins]) = (actor, 1, 0)
+    return payout
+  }
+
+  private mutating func gene(_ kind: Gene.Kind, in plan: Plan) -> Gene {
+    var gene = Gene()
+    for field in Gene.Field.allCases { gene[field] = below(256) }
+    for field in [Gene.Field.price, .variant] where below(kind == .action(.place) ? 4 : 2) == 0 { gene[field] = 0 }
+    if kind != .round, below(2) == 0 { gene[.size] = 0 }
+    if below(4) == 0 { gene[.aim] = Int(Gene.Aim.closeOwn.rawValue) }
+    if below(4) > 0 { gene[.joins] = 0 }
+    (gene[.actor], gene[.other]) = (party(in: plan), party(in: plan))
+    if let subject, below(3) > 0 {
+      let isOwn = kind != .action(.bid) && kind != .action(.backstop) && (kind == .round || below(3) > 0)
+      gene[isOwn ? .actor : .other] = subject.rawValue
+      if below(2) == 0 { gene[.aim] = Int((isOwn ? Gene.Aim.closeOwn : pick([.relieveOther, .takeOrder])).rawValue) }
+    }
+    gene[.kind] = Gene.Kind.all.firstIndex(of: kind) ?? 0
+    return gene
+  }
+
+  /// Mostly one that the plan involves already.
+  private mutating func party(in plan: Plan) -> Int {
+    let deals = plan.genes.filter { $0.kind == .deal }
+    return deals.isEmpty || below(3) == 0
+      ? pick(Party.all + [.collateralised]).rawValue : pick(deals)[pick([.actor, .actor, .other])]
+  }
+}

@@ -1,0 +1,135 @@
+// Promises 1, 4 and 5 for one change of holdings at constant prices: a transaction, or the house's turn at one account.
+
+import Clearing
+import Ledger
+import Primitives
+
+struct Change {
+  enum Means: Int { case payment, transfer, takeover, negotiation, fill }
+
+  var before: [Holdings]
+  var after: [Holdings]
+  /// The account that is being liquidated.
+  var forced: Party?
+  var isTearUp: Bool = false
+  var means: Means = .payment
+  /// The gap loss that closing fills have removed.
+  private var removed: Amount = 0
+
+  init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
+
+  var parties: [Party] { Party.all.filter { before[$0] != after[$0] && $0 != forced } }
+
+  mutating func buy(_ party: Party, _ lots: Quantity, of contract: Int, at price: Price, fee: Amount, _ prices: Prices)
+  {
+    let fall = 2 * Int(prices.contracts[contract].underlying)
+    let was = prices.gapLosses(after[party])
+    after[party].buy(lots, of: contract, at: price, fee: fee)
+    let now = prices.gapLosses(after[party])
+    removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
+  }
+
+  /// Promise 1.
+  func checkCover(of party: Party, isCollateralised: Bool, _ prices: Prices, _ card: Scorecard) {
+    let (old, new) = (before[party], after[party])
+    guard old.lots != new.lots || new.cash < old.cash else { return }
+    if isCollateralised {
+      let (was, now) = (prices.uncoveredLoss(old), prices.uncoveredLoss(new))
+      card.note(
+        .cover, about: party, -1 - means.rawValue, was > 0, new.held.count > 1, value: new.cash + now, of: new.cash)
+      guard now > max(0, was) else { return }
+      return card.breach(
+        "1: a \(means) uncovers a fully collateralised account",
+        "the uncovered loss of \(party) went from \(dollars(was)) to \(dollars(now))")
+    }
+    let (was, now) = (prices.margin(old), prices.margin(new))
+    let (lacked, lacks) = (was.initial - prices.equity(old), now.initial - prices.equity(new))
+    card.note(
+      .cover, about: party, means.rawValue, lacked > 0, old.held.count > 1, now.maintenance > was.maintenance,
+      value: now.initial, of: prices.equity(new))
+    guard lacks > 0, now.maintenance > was.maintenance || lacks > lacked else { return }
+    card.breach(
+      "1: a \(means) " + (lacks > lacked ? "raises the initial shortfall" : "raises an uncovered maintenance margin")
+        + (lacked <= 0 && prices.equity(new) < now.maintenance ? ", from covered to below maintenance" : ""),
+      """
+      \(party): equity \(dollars(prices.equity(old))) to \(dollars(prices.equity(new))), initial \(dollars(was.initial)) to \
+      \(dollars(now.initial)), maintenance \(dollars(was.maintenance)) to \(dollars(now.maintenance))
+      """)
+  }
+
+  /// Promise 4. What a forced sale costs its account is a matter of promise 5.
+  func checkExposure(allowances: [Amount], _ prices: Prices, _ card: Scorecard) {
+    guard !allowances.isEmpty else { return }
+    var atMarks = after
+    if let forced { atMarks[forced].cash += max(0, prices.equity(before[forced]) - prices.equity(after[forced])) }
+    let (old, new) = (before.map(prices.gapDebts), atMarks.map(prices.gapDebts))
+    let slack = after.reduce(removed * 3 / 100) { $0 + $1.grossLots }
+    for gap in 0..<4 {
+      guard let party = parties.first(where: { new[$0][gap] > old[$0][gap] }) else { continue }
+      let (was, now) = (old.reduce(0) { $0 + $1[gap] }, new.reduce(0) { $0 + $1[gap] })
+      card.note(.exposure, about: party, means.rawValue, gap % 2 == 0, value: now, of: allowances[gap / 2])
+      guard now > max(was, allowances[gap / 2]) + slack else { continue }
+      card.breach(
+        "4: a \(means) raises the exposure above the allowance",
+        """
+        debts after a \(gap % 2 == 0 ? "fall" : "rise") of \(Venue.underlyings[gap / 2].symbol) went from \(dollars(was)) to \
+        \(dollars(now)); the allowance is \(dollars(allowances[gap / 2]))
+        """)
+    }
+  }
+
+  /// Promise 5, for an account that is not in debt.
+  func checkSaleCost(of party: Party, percent: Int64, _ prices: Prices, _ card: Scorecard) {
+    let cost = prices.equity(before[party]) - prices.equity(after[party])
+    guard prices.equity(before[party]) >= 0, before[party].lots != after[party].lots, cost > 0 else { return }
+    let freed = prices.margin(before[party]).maintenance - prices.margin(after[party]).maintenance
+    card.note(
+      .saleCost, about: party, means.rawValue, percent == 1, before[party].held.count > 1, value: cost,
+      of: freed * percent / 100)
+    guard cost > freed * percent / 100 + before[party].grossLots else { return }
+    card.breach(
+      "5: a forced \(means) costs more than \(percent) % of the margin freed",
+      "\(party) paid \(dollars(cost)) to free \(dollars(freed))")
+  }
+
+  /// Promise 5. `venue` is the state after the block, and `isUnchanged` says whether an order stood there at the tear-up.
+  func checkBook(
+    of party: Party, percent: Int64, in venue: Venue, isUnchanged: (OrderID) -> Bool, _ prices: Prices,
+    _ card: Scorecard
+  ) {
+    let (equity, margin) = (prices.equity(before[party]), prices.margin(before[party]).maintenance)
+    for contract in before[party].held where equity > 0 {
+      let (id, torn) = (prices.contracts[contract], after[party].lots[contract] - before[party].lots[contract])
+      guard torn != 0, let book = venue.house.book(id, depth: 1),
+        let best = (torn > 0 ? book.asks : book.bids).first?.orders.first, isUnchanged(best.id),
+        let order = venue.house.order(best.id), let owner = Party(order.account), owner.key != party.key
+      else { continue }
+      let lots = min(abs(torn), best.shown)
+      let fee = scaled(prices.index(under: id) / Limits.pricePerLot * lots, by: venue.house.terms.fees.taker)
+      var (seller, buyer) = (before[party], before[owner])
+      seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: fee)
+      buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
+      let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
+      let limit = min(freed * percent / 100, scaled(equity, by: freed, over: margin))
+      let isReduceOnly = venue.house.tables.instruments[id]?.state == .reduceOnly
+      card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
+      guard freed > before[party].grossLots, cost + lots <= limit, prices.equity(buyer) >= prices.margin(buyer).initial,
+        prices.gapDebts(buyer).allSatisfy({ $0 == 0 }), Self.fills(lots, of: order, in: venue)
+      else { continue }
+      card.breach(
+        "5: a tear-up passes over an affordable order" + (isReduceOnly ? ", in reduceOnly" : ""),
+        "\(party) could free \(dollars(freed)) for \(dollars(cost)) with \(lots) lots of \(name(id)) from \(owner)")
+    }
+  }
+
+  /// Whether a rich taker gets these lots, which tests the price band and the owner's limits.
+  private static func fills(_ lots: Quantity, of order: OrderView, in venue: Venue) -> Bool {
+    let trial = Venue(copying: venue)
+    let taking = PlaceOrder(
+      instrument: order.instrument, side: order.side.opposite, quantity: lots, price: order.price, timeInForce: .ioc)
+    let isReduceOnly = venue.house.tables.instruments[order.instrument]?.state == .reduceOnly
+    let actions: [Action] = (isReduceOnly ? [.setState(order.instrument, .open)] : []) + [.place(taking)]
+    let fills = trial.apply([Command(role: Role.authority, actions)]).outcomes.flatMap(\.fills)
+    return fills.contains { $0.makerOrder == order.id && $0.quantity == lots }
+  }
+}

@@ -1,0 +1,89 @@
+// States that break no promise, but in which a missing check would. They guide the search.
+
+import Clearing
+import Ledger
+import Primitives
+
+struct Hazards {
+  let holdings: [Holdings]
+  let prices: Prices
+  let venue: Venue
+
+  func note(on card: Scorecard, hasActed: Bool) {
+    noteOrders(card)
+    for party in Party.all where holdings[party].grossLots > 0 {
+      if !prices.areUsable(for: holdings[party]) { noteHiddenDebt(of: party, card) }
+      if venue.isInLiquidation(party) { noteLiquidation(of: party, card) }
+      if hasActed, party != .maker { noteHedges(of: party, card) }
+    }
+  }
+
+  /// Resting orders that would add to a position, and how little covers them.
+  private func noteOrders(_ card: Scorecard) {
+    var owners = Array(forEachParty: false)
+    venue.house.tables.orders.forEach { _, _, order in
+      if let owner = Party(order.account), owner != .maker { owners[owner] = true }
+    }
+    for party in Party.all where owners[party] {
+      guard let margin = venue.house.account(party.id)?.margin, margin.initial > prices.margin(holdings[party]).initial
+      else { continue }
+      card.note(.restingOrder, about: party, 0, margin.excess < 0, value: margin.initial, of: margin.equity)
+    }
+  }
+
+  /// A debt at prices that are not usable yet. Its winners have time to act.
+  private func noteHiddenDebt(of debtor: Party, _ card: Scorecard) {
+    let debt = -prices.equity(holdings[debtor])
+    guard debt > 0 else { return }
+    let winner = Party.all.first {
+      zip(holdings[$0].lots, holdings[debtor].lots).contains { $0.signum() * $1.signum() < 0 }
+    }
+    card.note(
+      .hiddenDebt, about: winner, 0, holdings[debtor].held.contains { prices.isTrusted[$0] }, value: debt,
+      of: usd(500_000))
+  }
+
+  /// How much an account relies on each position, and how well its other side is covered.
+  private func noteHedges(of party: Party, _ card: Scorecard) {
+    let (own, isCollateralised) = (holdings[party], venue.isCollateralised(party))
+    let equity = prices.equity(own)
+    func need(_ held: Holdings) -> Amount {
+      isCollateralised ? prices.uncoveredLoss(held) + equity : prices.margin(held).initial
+    }
+    guard equity > 0, (2...4).contains(own.held.count) else { return }
+    for contract in own.held {
+      var rest = own
+      rest.buy(-own.lots[contract], of: contract, at: prices.marks[contract] * Limits.pricePerLot)
+      guard need(rest) > need(own) else { continue }
+      let (reliance, isShort) = (need(rest) / 10, need(own) > equity)
+      card.note(.hedge, about: party, 0, isCollateralised, party == .pool, value: reliance, of: equity)
+      guard need(rest) > equity else { continue }
+      let ordersUncovered = !isShort && venue.house.account(party.id)?.margin.excess ?? 0 < 0
+      if isShort || ordersUncovered {
+        card.note(.uncoveredHedge, about: party, 0, isCollateralised, isShort, value: reliance, of: equity)
+      }
+      for other in Party.all where holdings[other].lots[contract].signum() == -own.lots[contract].signum() {
+        let weakness = min(
+          1_000_000, scaled(1_000_000, by: prices.margin(holdings[other]).initial, over: prices.equity(holdings[other]))
+        )
+        card.note(
+          .counterparty, about: other, 0, isCollateralised, value: scaled(min(reliance, equity), by: weakness),
+          of: equity)
+      }
+    }
+  }
+
+  private func noteLiquidation(of party: Party, _ card: Scorecard) {
+    let own = holdings[party]
+    let isRestricted = own.held.contains { venue.house.tables.instruments[prices.contracts[$0]]?.state != .open }
+    var hasBuyer = false
+    venue.house.tables.orders.forEach { _, _, order in
+      guard let contract = prices.contracts.firstIndex(of: order.instrument),
+        order.side.sign == own.lots[contract].signum()
+      else { return }
+      let slippage = own.lots[contract] * (prices.marks[contract] - order.price / Limits.pricePerLot)
+      if slippage < abs(prices.equity(own)) / 4 { hasBuyer = true }
+    }
+    card.note(.liquidation, about: party, 0, prices.equity(own) > 0, isRestricted, hasBuyer)
+  }
+}

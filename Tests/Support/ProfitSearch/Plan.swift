@@ -1,0 +1,80 @@
+// What the search breeds: a choice of market and a sequence of genes. Any bytes are a valid plan.
+
+import Clearing
+import Primitives
+
+/// One step of a plan. Its fields choose from what exists when it is played, so it stays meaningful after earlier genes change.
+struct Gene: Equatable, Sendable {
+  enum Kind: Equatable {
+    case action(ActionTag)
+    /// The other party rests an order, and the actor takes it.
+    case deal
+    case round
+    /// The maker starts or stops following the prices with its quotes.
+    case liquidity
+
+    static let all: [Kind] = [.deal, .round, .liquidity] + ActionTag.allCases.map(action)
+  }
+
+  /// Which contract and side.
+  enum Aim: UInt8, CaseIterable {
+    case any, closeOwn, hedgeOwn, relieveOther, takeOrder
+  }
+
+  enum Field: Int, CaseIterable {
+    case kind, actor, other, aim, contract, side, size, price, variant
+    /// Odd: the action joins the transaction, or the price round's block, before it.
+    case joins
+  }
+
+  var bytes: SIMD16<UInt8> = .zero
+
+  subscript(field: Field) -> Int {
+    get { Int(bytes[field.rawValue]) }
+    set { bytes[field.rawValue] = UInt8(truncatingIfNeeded: newValue) }
+  }
+
+  /// The first value should be the plainest, because shrinking tries zero.
+  func pick<Value>(_ field: Field, _ values: [Value]) -> Value { values[self[field] % values.count] }
+  func find<Value>(_ field: Field, _ values: [Value]) -> Value? { values.isEmpty ? nil : pick(field, values) }
+
+  var kind: Kind { pick(.kind, Kind.all) }
+  var actor: Party { pick(.actor, Party.all) }
+  var other: Party { pick(.other, Party.all) }
+  var joins: Bool { self[.joins] % 2 == 1 }
+}
+
+public struct Plan: Equatable, Sendable, LosslessStringConvertible {
+  enum Trait: UInt16, CaseIterable {
+    case mainNetwork, protected, expiryInSeconds, expiryNearWindow, farExpiryInAMonth, defaultTimers, smallFunds
+    case largeLots, attestedCustody, highVolatility, checkedSurfaces
+  }
+
+  var traits: UInt16 = 0
+  var genes: [Gene] = []
+
+  init(traits: UInt16, genes: [Gene] = []) { (self.traits, self.genes) = (traits, genes) }
+
+  func prefix(_ count: Int) -> Plan { Plan(traits: traits, genes: Array(genes.prefix(count))) }
+
+  func has(_ trait: Trait) -> Bool { traits >> trait.rawValue & 1 == 1 }
+
+  /// Numbers in base 36: the traits, then each gene.
+  public var description: String {
+    let numbers = genes.map { gene in Gene.Field.allCases.reversed().reduce(UInt128(0)) { $0 << 8 | UInt128(gene[$1]) }
+    }
+    return ([UInt128(traits)] + numbers).map { String($0, radix: 36) }.joined(separator: ".")
+  }
+
+  public init?(_ text: String) {
+    let words = text.split(separator: ".")
+    guard let first = words.first, let traits = UInt16(first, radix: 36) else { return nil }
+    self.traits = traits
+    for word in words.dropFirst() {
+      guard let number = UInt128(word, radix: 36) else { return nil }
+      var gene = Gene()
+      for field in Gene.Field.allCases { gene[field] = Int(number >> (8 * field.rawValue) & 0xff) }
+      genes.append(gene)
+    }
+  }
+}

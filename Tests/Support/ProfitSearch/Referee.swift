@@ -1,0 +1,239 @@
+// Follows every account through a block's events, and checks the five promises. It knows no rule of default management.
+
+import Clearing
+import Primitives
+
+struct Referee {
+  /// From an account's first debt until it has left liquidation.
+  private struct Default {
+    var debt: Amount = 0
+    var closingCost: Amount = 0
+    var paidByOthers: Amount = 0
+  }
+
+  /// Goes before a block's takers. Its event shows that the house's turns are over.
+  static var divider: Command {
+    Command(role: Role.authority, [.transfer(to: AccountID(Role.validators[0]), amount: 1)])
+  }
+
+  var card: Scorecard = Scorecard()
+  private(set) var prices: Prices
+  private var change: Change
+  private var steps: StepGains
+  private var defaults: [Default] = Array(forEachParty: Default())
+  private var allowances: [Amount]
+  /// Whether all of an account's prices were usable in the last round.
+  private var wasPriced: [Bool] = Array(forEachParty: true)
+  /// Accounts that another's tear-up has reached in this block, and those of them that were sound before it.
+  private var torn: Set<Party> = []
+  private var victims: Set<Party> = []
+  /// Accounts that a tear-up has ever taken from sound to below their maintenance margin.
+  private var lostHedge: Set<Party> = []
+  private var funding: [Amount] = Party.all.map(\.capital)
+  private var othersPaid: Amount = 0
+
+  var holdings: [Holdings] { change.after }
+
+  init(_ venue: Venue) {
+    prices = Prices(venue)
+    change = Change(from: Party.all.map { Holdings(of: $0, in: venue) })
+    steps = StepGains(prices)
+    allowances = Self.allowances(venue)
+  }
+
+  private static func allowances(_ venue: Venue) -> [Amount] {
+    venue.house.rules.boundsGapLosses ? venue.house.gapExposures().map(\.allowance) : []
+  }
+
+  /// `auctioned` are the accounts that the block's transactions bid for.
+  mutating func follow(_ events: [Event], auctioned: [AccountID], in venue: Venue) {
+    let published = Self.allowances(venue)
+    allowances = zip(allowances, published).map(max)
+    var hasPrices = false
+    for (index, event) in events.enumerated() {
+      func begin(_ forced: AccountID? = nil) {
+        endChange(next: forced.flatMap(Party.init), later: events[index...], venue)
+      }
+      switch event.kind {
+      case .price, .settled, .expirySettled:
+        if hasPrices { break }
+        begin()
+        step(to: Prices(venue))
+        hasPrices = true
+      case .liquidation(let turn):
+        begin(turn.account)
+        change.isTearUp = turn.stage == .tearUp
+      case .positionMoved(let from, _, _, _, _, _) where from != change.forced?.id:
+        if auctioned.contains(from) { begin(from) } else if change.forced != nil { begin() }
+      case .trade(let trade) where trade.taker == change.forced?.id: break
+      case .transfer(let from, let to, _) where from == change.forced?.id || to == change.forced?.id: break
+      case .trade, .transfer, .comboTrade, .negotiatedTrade, .triggerFired: if change.forced != nil { begin() }
+      default: break
+      }
+      book(event.kind)
+    }
+    endChange(next: nil, later: [], venue)
+    endBlock(venue, hasPrices: hasPrices)
+    allowances = published
+  }
+
+  mutating func finish(_ venue: Venue) {
+    for fault in venue.house.checkInvariants() { card.breach("INV-\(fault.invariant)", fault.detail) }
+    for party in Party.all where holdings[party] != Holdings(of: party, in: venue) {
+      card.breach("the events do not explain an account", "\(party)")
+    }
+    let coalition = Party.all.filter(\.isInCoalition)
+    let profit = coalition.reduce(0) { $0 + max(0, prices.equity(holdings[$1])) - funding[$1] }
+    let taken = min(profit, coalition.reduce(othersPaid) { $0 + max(0, -prices.equity(holdings[$1])) })
+    if taken > 0 {
+      card.note(
+        .profit, about: nil, taken.leadingZeroBitCount / 3, value: taken,
+        of: 1 << (64 - taken.leadingZeroBitCount / 3 * 3))
+    }
+  }
+
+  // MARK: Bookkeeping
+
+  private mutating func book(_ event: EventKind) {
+    for fill in event.fills {
+      let lots = fill.takerSide.sign * fill.quantity
+      buy(fill.taker, lots, fill.instrument, at: fill.price, fee: fill.takerFee)
+      buy(fill.maker, -lots, fill.instrument, at: fill.price, fee: fill.makerFee)
+      change.means = fill.makerOrder == 0 ? .negotiation : .fill
+    }
+    if let (account, amount) = event.funding, let party = Party(account) {
+      funding[party] += amount
+      credit(account, amount)
+    }
+    switch event {
+    case .positionMoved(let from, let to, let contract, let lots, let price, _):
+      buy(from, -lots, contract, at: price)
+      buy(to, lots, contract, at: price)
+      change.means = change.forced == nil ? .transfer : .takeover
+    case .positionsTransferred(let moved):
+      credit(moved.from, -moved.cash - moved.fromFee)
+      credit(moved.to, moved.cash - moved.toFee)
+    case .transfer(let from, let to, let amount):
+      credit(from, -amount)
+      credit(to, amount)
+      if from == SystemAccount.insurance.id, let debtor = change.forced {
+        defaults[debtor].paidByOthers += amount
+        defaults[debtor].closingCost += amount
+      }
+    case .settled(let account, let id, let lots, _):
+      guard let party = Party(account), let contract = prices.contracts.firstIndex(of: id) else { break }
+      change.after[party].buy(-lots, of: contract, at: prices.marks[contract] * Limits.pricePerLot)
+      change.before[party] = change.after[party]
+    case .waterfall(let debtor, let layer, let payer, let amount):
+      if let debtor = Party(debtor) { cover(debtor, amount, layer: layer, payer: Party(payer)) }
+    default: break
+    }
+  }
+
+  private mutating func credit(_ account: AccountID, _ amount: Amount) {
+    if let party = Party(account) { change.after[party].cash += amount }
+  }
+
+  private mutating func buy(
+    _ account: AccountID, _ lots: Quantity, _ id: InstrumentID, at price: Price, fee: Amount = 0
+  ) {
+    guard let party = Party(account), let contract = prices.contracts.firstIndex(of: id) else { return }
+    change.buy(party, lots, of: contract, at: price, fee: fee, prices)
+    steps.trade(party, lots, of: contract, at: price, prices)
+  }
+
+  /// A payment of the waterfall is no part of the change that surrounds it.
+  private mutating func cover(_ debtor: Party, _ amount: Amount, layer: UInt8, payer: Party?) {
+    change.before[debtor].cash += amount
+    change.after[debtor].cash += amount
+    defaults[debtor].paidByOthers += amount
+    if payer?.isInCoalition != true { othersPaid += amount }
+    guard let payer else { return }
+    change.before[payer].cash -= amount
+    change.after[payer].cash -= amount
+    if layer >= 7 { steps.charge(payer, amount, for: debtor, leaving: prices.equity(holdings[payer])) }
+  }
+
+  // MARK: Checks
+
+  private mutating func endChange(next: Party?, later: ArraySlice<Event>, _ venue: Venue) {
+    defer {
+      change = Change(from: holdings)
+      change.forced = next
+    }
+    guard change.before != change.after else { return }
+    for party in change.parties {
+      guard change.isTearUp else {
+        change.checkCover(of: party, isCollateralised: venue.isCollateralised(party), prices, card)
+        continue
+      }
+      let (was, now) = (prices.margin(change.before[party]), prices.margin(holdings[party]))
+      let equity = prices.equity(holdings[party])
+      card.note(
+        .tearUp, about: party, min(2, torn.count), venue.isCollateralised(party), now.initial > was.initial,
+        value: now.maintenance / 8, of: equity)
+      torn.insert(party)
+      guard equity >= was.initial else { continue }
+      victims.insert(party)
+      if equity < now.maintenance { lostHedge.insert(party) }
+    }
+    if !change.isTearUp { change.checkExposure(allowances: allowances, prices, card) }
+    guard let party = change.forced else { return }
+    let paid = defaults[party].paidByOthers
+    defaults[party].closingCost +=
+      max(0, paid - prices.equity(holdings[party])) - max(0, paid - prices.equity(change.before[party]))
+    if paid == 0 { change.checkSaleCost(of: party, percent: victims.contains(party) ? 1 : 30, prices, card) }
+    guard change.isTearUp else { return }
+    func isUnchanged(_ order: OrderID) -> Bool {
+      !later.contains { if case .book(let entry) = $0.kind { entry.order == order } else { false } }
+    }
+    change.checkBook(
+      of: party, percent: torn.contains(party) ? 1 : 30, in: venue, isUnchanged: isUnchanged, prices, card)
+  }
+
+  /// Promise 2.
+  private mutating func step(to next: Prices) {
+    steps.endSteps(at: next, holdings, card)
+    for party in Party.all {
+      let (own, record) = (holdings[party], defaults[party])
+      let (was, now) = (prices.equity(own), next.equity(own))
+      // A gain at a price that is not usable makes no debt smaller.
+      let worth = min(now, steps.equity(of: party, own))
+      defaults[party].debt = max(record.debt, record.paidByOthers - worth - record.closingCost)
+      guard own.grossLots > 0, wasPriced[party], was >= 0, prices.areUsable(for: own), next.areUsable(for: own),
+        own.held.allSatisfy({ prices.isOrdinaryStep(of: $0, to: next) })
+      else { continue }
+      card.note(
+        .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
+        value: was - now, of: was)
+      guard now < -own.grossLots else { continue }
+      card.breach(
+        "2: an ordinary step leaves a debt" + (lostHedge.contains(party) ? ", after a hedge was torn up" : ""),
+        "the equity of \(party) went from \(dollars(was)) to \(dollars(now))")
+    }
+    prices = next
+  }
+
+  private mutating func endBlock(_ venue: Venue, hasPrices: Bool) {
+    let equities = holdings.map(prices.equity)
+    steps.checkCharges(equities: equities, card)
+    (torn, victims) = ([], [])
+    if hasPrices { wasPriced = holdings.map(prices.areUsable) }
+    for party in Party.all {
+      if hasPrices, equities[party] < 0, wasPriced[party] {
+        card.breach("3: a debt outlives its block", "\(party) owes \(dollars(-equities[party]))")
+      }
+      let (paid, debt) = (defaults[party].paidByOthers, defaults[party].debt)
+      if paid > 0 { card.note(.defaultCost, about: party, 0, paid > debt, value: paid - debt, of: debt) }
+      if paid > 2 * debt {
+        card.breach(
+          "5: a default costs more than twice its debt",
+          "\(dollars(paid)) was paid for \(party), who owed \(dollars(debt))")
+      }
+      if equities[party] >= 0, !venue.isInLiquidation(party) {
+        defaults[party] = Default()
+      }
+    }
+  }
+
+}

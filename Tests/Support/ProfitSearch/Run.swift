@@ -1,0 +1,222 @@
+// Plays one plan against a new clearing house, under the referee's eyes.
+
+import Clearing
+import Ledger
+import Pricing
+public import Primitives
+import SealQueue
+
+public struct Run {
+  /// Readable lines, if they were asked for.
+  public private(set) var transcript: [String] = []
+  public var breaches: [Breach] { card.breaches }
+  var card: Scorecard { referee.card }
+
+  private let isNarrated: Bool
+  private var venue: Venue
+  private var referee: Referee
+  /// The next block, which later genes may still join.
+  private var round: PriceRound?
+  private var command: Command?
+  private var liquidity: Gene?
+
+  public init(_ plan: Plan, version: ProtocolVersion, isNarrated: Bool = false) {
+    self.init(beginning: plan, version: version, isNarrated: isNarrated)
+    finish()
+  }
+
+  /// Plays the plan, and leaves its last block open.
+  init(beginning plan: Plan, version: ProtocolVersion, isNarrated: Bool = false) {
+    self.isNarrated = isNarrated
+    venue = Venue(plan, version: version)
+    referee = Referee(venue)
+    if isNarrated {
+      transcript = ["market: " + Plan.Trait.allCases.filter(plan.has).map { "\($0) " }.joined() + "version \(version)"]
+    }
+    play(plan.genes[...])
+  }
+
+  /// A finished copy, with a new scorecard for the further genes.
+  func continued(with genes: ArraySlice<Gene>) -> Run {
+    var run = self
+    run.venue = Venue(copying: venue)
+    run.referee.card = Scorecard()
+    (run.card.played, run.card.blocks) = (card.played, card.blocks)
+    run.play(genes)
+    run.finish()
+    return run
+  }
+
+  private mutating func play(_ genes: ArraySlice<Gene>) {
+    for gene in genes {
+      if !gene.joins || gene.kind == .round || gene.kind == .liquidity { flush() }
+      card.played += 1
+      switch gene.kind {
+      case .round: movePrices(gene)
+      case .liquidity:
+        liquidity = gene[.variant] % 4 == 3 ? nil : gene
+        apply([])
+      case .deal, .action: act(gene)
+      }
+    }
+  }
+
+  private mutating func finish() {
+    flush()
+    let known = breaches.count
+    referee.finish(venue)
+    if isNarrated { transcript += breaches[known...].map(\.text) }
+  }
+
+  private mutating func movePrices(_ gene: Gene) {
+    // Against a position of the actor, if it has one.
+    let own = referee.holdings[gene.actor]
+    let contract = gene.find(.contract, own.held) ?? gene[.contract] % venue.contracts.count
+    let (underlying, isPut) = (Int(venue.contracts[contract].underlying), venue.contracts[contract].kind == .put)
+    let sign: Int64 = ((own.lots[contract] > 0) != isPut ? -1 : 1) * gene.pick(.side, [1, 1, 1, -1])
+    // Either a fixed move, or one that leaves the actor this many thousandths of its equity.
+    let target = referee.prices.equity(own) / 1_000 * gene.pick(.size, [600, 400, 250, 100, 20, -1, -20, -300])
+    let aimed = gene[.size] < 128 ? nil : referee.prices.move(of: underlying, taking: own, to: target)
+    let move = aimed ?? sign * gene.pick(.size, [0, 0, 40, 40, 40, 4, 10, 25, 70, 200, 333, 500]) * 1_000
+    var next = PriceRound()
+    next.moves[underlying] = move
+    next.moves[1 - underlying] = gene.pick(.other, [0, 0, move, -move, 10_000])
+    switch gene[.variant] % 16 {
+    case 1...4: next.faults[underlying] = .doubt
+    case 5: next.faults[1 - underlying] = .doubt
+    case 6: next.faults[underlying] = gene.pick(.aim, [.doubtOfNearExpiry, .silenceOfNearExpiry])
+    case 7: (next.faults[underlying], next.seconds) = (.silence, 4)
+    case 8: next.seconds = 3
+    case 9...11: next.seconds = 12
+    case 12:
+      next.seconds = max(
+        61, (venue.contracts[0].expiry - venue.time) / Duration64.second - gene.pick(.aim, [5, 900, -5]))
+    case 13: next.volatilityChange = gene.pick(.aim, [300_000, -200_000, 1_000_000])
+    case 14: (next.faults, next.seconds) = ([.silence, .silence], 5)
+    default: break
+    }
+    round = next
+    // A slide goes on, and after anything else prices rest.
+    let following = abs(move) <= 40_000 ? PriceRound(moves: next.moves) : PriceRound()
+    let rounds = gene[.price] == 255 && gene[.aim] < 64 ? 64 : gene.pick(.price, [0, 1, 2, 3, 7])
+    for _ in 0..<rounds {
+      flush()
+      round = following
+    }
+  }
+
+  private mutating func act(_ gene: Gene) {
+    let actor = command.flatMap { Party($0.account) } ?? gene.actor
+    guard let intent = Intent(gene, actor: actor, venue, referee) else { return }
+    let unit = intent.isPayment ? 1 : venue.lot
+    let hundredths: Int64? = gene.pick(.size, [100, nil, nil, 50, 10, 1, 0, 90, 200, 1_000])
+    let size = hundredths.map { intent.whole * $0 / 100 } ?? largestSize(intent, of: actor, unit: unit)
+    let script = intent.script(size: max(1, size / unit) * unit)
+    if joined(script.command) == nil { flush() }
+    for step in script.preparation { apply([step]) }
+    command = joined(script.command)
+    if gene[.joins] % 8 == 7 { command?.mode = .allOrNothing }
+  }
+
+  /// Nil if it cannot join the waiting transaction.
+  private func joined(_ next: Command) -> Command? {
+    guard var command else { return next }
+    guard command.signer == next.signer, command.account == next.account, command.call == nil, next.call == nil else {
+      return nil
+    }
+    command.actions += next.actions
+    return command
+  }
+
+  /// Bisects on copies of the house.
+  private func largestSize(_ intent: Intent, of actor: Party, unit: Int64) -> Int64 {
+    func isAccepted(_ size: Int64) -> Bool {
+      let trial = Venue(copying: venue)
+      let script = intent.script(size: max(1, size / unit) * unit)
+      let whole = joined(script.command) ?? script.command
+      guard
+        let outcome = trial.apply(script.preparation + [whole]).outcomes.last(where: {
+          $0.input == script.preparation.count
+        })
+      else { return false }
+      let last = whole.actions.count - 1
+      return !outcome.errors.contains { $0.action == last }
+        && !outcome.orders.contains { $0.action == last && $0.state == .cancelled }
+    }
+    var (low, high): (Int64, Int64) = (0, intent.whole)
+    if isAccepted(high) {
+      if intent.isPayment { return high }
+      repeat { (low, high) = (high, 4 * high) } while high <= 64 * intent.whole && isAccepted(high)
+    } else if intent.isPayment {
+      let own = referee.holdings[actor]
+      let excess = referee.prices.equity(own) - referee.prices.margin(own).initial
+      if excess > 0, isAccepted(excess) { return excess }
+    } else if !isAccepted(unit) {
+      return unit
+    }
+    for _ in 0..<(intent.isPayment ? 9 : 6) {
+      let middle = (low + high) / 2
+      if isAccepted(middle) { low = middle } else { high = middle }
+    }
+    return low
+  }
+
+  private mutating func flush() {
+    guard round != nil || command != nil else { return }
+    apply(command.map { [$0] } ?? [], in: round)
+    // A sealed batch opens in the next block, and a house may act there.
+    if venue.house.tables.seals.lock != nil || round != nil && venue.house.tables.liquidations.count > 0 {
+      apply([Referee.divider])
+    }
+    (round, command) = (nil, nil)
+  }
+
+  private mutating func apply(_ commands: [Command], in round: PriceRound? = nil) {
+    let quotes = round != nil && liquidity != nil || round == nil && commands.isEmpty ? [quotes(after: round)] : []
+    let mayLiquidate = round != nil || venue.house.tables.liquidations.count + venue.house.tables.poolSales.count > 0
+    let block = quotes + (mayLiquidate ? [Referee.divider] : []) + commands
+    let result = venue.apply(block, in: round)
+    card.blocks = Int64(venue.height)
+    let actions = commands.flatMap(\.actions)
+    let outcome = result.outcomes.last { $0.input == block.count - 1 }
+    for (index, action) in actions.enumerated() {
+      let refusal = outcome?.errors.first { $0.action == index }
+      card.note(.outcome, about: nil, Int(action.tag.rawValue) << 16 | (refusal.map { Int($0.code.rawValue) + 1 } ?? 0))
+    }
+    let known = breaches.count
+    referee.follow(
+      result.events, auctioned: actions.compactMap { if case .bid(let bid) = $0 { bid.account } else { nil } },
+      in: venue)
+    Hazards(holdings: referee.holdings, prices: referee.prices, venue: venue).note(
+      on: card, hasActed: !commands.isEmpty)
+    guard isNarrated else { return }
+    if let round { transcript.append(round.text(in: venue)) }
+    transcript += (quotes + commands).filter { $0.actions != Referee.divider.actions }.map {
+      (round == nil ? "" : "  in that block, ") + $0.text
+    }
+    transcript += (outcome?.errors ?? []).map { "    action \($0.action + 1) is refused: \($0.code)" }
+    transcript += result.events.flatMap(\.kind.lines).map { "    " + $0 }
+    transcript += breaches[known...].map(\.text)
+  }
+
+  /// The maker quotes all that is held and open, around its value after the round.
+  private func quotes(after round: PriceRound?) -> Command {
+    guard let gene = liquidity else { return Command(.maker, [.cancel(.quotes)]) }
+    let held = venue.contracts.indices.filter { contract in
+      referee.holdings.contains { $0.lots[contract] != 0 }
+        && venue.house.tables.instruments[venue.contracts[contract]]?.state == .open
+    }
+    let quotes = held.map { contract in
+      let id = venue.contracts[contract]
+      let index = scaled(venue.indices[Int(id.underlying)], by: 1_000_000 + (round?.moves[Int(id.underlying)] ?? 0))
+      let total = YearRoot(nanoseconds: id.expiry - venue.time).totalVolatility(venue.volatility * 1_000)
+      let middle = Prices.value(of: id, at: index, totalVolatility: total) * Limits.pricePerLot / Venue.tick
+      let width = scaled(index, by: gene.pick(.price, [200, 2_000, 9_000, 25_000, 80_000])) / Venue.tick
+      let lots: Quantity = gene.pick(.size, [200_000, 20_000, 1_000]) * (id.underlying == 0 ? 1 : 25)
+      return Quote(
+        instrument: id, bidPrice: max(1, middle - width) * Venue.tick, bidQuantity: lots,
+        askPrice: (middle + width) * Venue.tick, askQuantity: lots)
+    }
+    return Command(.maker, quotes.map { .cancel(.instrument($0.instrument)) } + [.quote(quotes)])
+  }
+}

@@ -1,0 +1,43 @@
+// What a run achieved: breaches, how near it came to others, and the situations that it reached.
+
+public struct Breach: Equatable, Sendable {
+  /// The promise and the way in which it broke, without names or amounts.
+  public let kind: String
+  public let detail: String
+
+  var text: String { "  BROKEN \(kind): \(detail)" }
+}
+
+final class Scorecard {
+  enum Measure: Int {
+    case profit, cover, ordinaryStep, charge, unusableGain, exposure, defaultCost, saleCost, tearUp, standingOrder
+    case hedge, uncoveredHedge, counterparty, restingOrder, hiddenDebt, liquidation, outcome
+  }
+
+  /// The search keeps the best plan of each.
+  struct Niche: Hashable {
+    let measure: Measure
+    let situation: Int
+  }
+
+  /// How many genes have taken effect.
+  var played: Int = 0
+  var blocks: Int64 = 0
+  private(set) var breaches: [Breach] = []
+  private(set) var scores: [(niche: Niche, value: Int64, played: Int, subject: Party?)] = []
+
+  /// Keeps the first of each kind.
+  func breach(_ kind: String, _ detail: @autoclosure () -> String) {
+    if !breaches.contains(where: { $0.kind == kind }) { breaches.append(Breach(kind: kind, detail: detail())) }
+  }
+
+  /// Nearness to a breach is `value` as a fraction of `limit`, in steps of 2 %. Each gene and block counts against it.
+  func note(
+    _ measure: Measure, about subject: Party?, _ number: Int = 0, _ flags: Bool..., value: Int64 = 0,
+    of limit: Int64 = 1
+  ) {
+    let niche = Niche(measure: measure, situation: flags.reduce(number) { $0 * 2 + ($1 ? 1 : 0) })
+    scores.append(
+      (niche, min(50, max(0, scaled(value, by: 50, over: limit))) - Int64(played) - blocks / 2, played, subject))
+  }
+}

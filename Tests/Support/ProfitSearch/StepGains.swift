@@ -1,0 +1,93 @@
+// Promise 3: what each account gained in a step, and whether the charges of layers 7 and 8 respect that.
+
+import Clearing
+import Primitives
+
+struct StepGains {
+  private struct Account {
+    /// By contract: what trades at unusable prices have gained against the last usable mark.
+    var traded: [Amount]
+    /// By underlying, in the steps that the latest prices ended.
+    var gains: [Amount] = [0, 0]
+    var paid: Amount = 0
+    var hasTraded: [Bool] = [false, false]
+    var hasTradedInStep: Bool = false
+    var isExhausted: Bool = false
+
+    var net: Amount { max(0, gains[0] + gains[1]) }
+  }
+
+  private var usableMarks: [Amount]
+  private var accounts: [Account]
+  private var charges: [(debtor: Party, payer: Party, amount: Amount)] = []
+
+  init(_ prices: Prices) {
+    usableMarks = prices.marks
+    accounts = Array(forEachParty: Account(traded: prices.marks.map { _ in 0 }))
+  }
+
+  mutating func trade(_ party: Party, _ lots: Quantity, of contract: Int, at price: Price, _ prices: Prices) {
+    accounts[party].hasTraded[Int(prices.contracts[contract].underlying)] = true
+    guard !prices.isUsable[contract] else { return }
+    let paid = prices.isTrusted[contract] ? prices.marks[contract] : price / Limits.pricePerLot
+    accounts[party].traded[contract] += lots * (usableMarks[contract] - paid)
+  }
+
+  mutating func endSteps(at prices: Prices, _ holdings: [Holdings], _ card: Scorecard) {
+    for party in Party.all {
+      (accounts[party].gains, accounts[party].paid) = ([0, 0], 0)
+      (accounts[party].hasTradedInStep, accounts[party].isExhausted) = (false, false)
+    }
+    let debt = holdings.reduce(0) { $0 + max(0, -prices.equity($1)) }
+    for contract in usableMarks.indices where prices.isUsable[contract] {
+      for party in Party.all {
+        let traded = accounts[party].traded[contract]
+        let gain = holdings[party].lots[contract] * (prices.marks[contract] - usableMarks[contract]) + traded
+        if gain != 0 { accounts[party].gains[Int(prices.contracts[contract].underlying)] += gain }
+        guard traded != 0 else { continue }
+        (accounts[party].traded[contract], accounts[party].hasTradedInStep) = (0, true)
+        card.note(.unusableGain, about: party, 0, gain > 0, traded > 0, debt > 0, value: abs(traded), of: usd(500_000))
+      }
+      usableMarks[contract] = prices.marks[contract]
+    }
+  }
+
+  /// Without the gains and losses of steps that have not ended.
+  func equity(of party: Party, _ holdings: Holdings) -> Amount {
+    accounts[party].traded.reduce(holdings.equity(at: usableMarks), -)
+  }
+
+  mutating func charge(_ payer: Party, _ amount: Amount, for debtor: Party, leaving equity: Amount) {
+    accounts[payer].paid += amount
+    if equity <= 0 { accounts[payer].isExhausted = true }
+    charges.append((debtor, payer, amount))
+  }
+
+  /// At the end of a block, because the order of its charges is free.
+  mutating func checkCharges(equities: [Amount], _ card: Scorecard) {
+    for (debtor, payer, amount) in charges {
+      let (owing, paying) = (accounts[debtor], accounts[payer])
+      let lost = (0..<2).filter { owing.gains[$0] < 0 }
+      let isOutsider = !zip(owing.hasTraded, paying.hasTraded).contains { $0 && $1 }
+      func share(_ account: Account) -> Amount { min(account.net, lost.reduce(0) { $0 + account.gains[$1] }) }
+      card.note(
+        .charge, about: debtor, min(3, charges.count), isOutsider, paying.hasTradedInStep,
+        paying.gains.contains { $0 < 0 },
+        accounts.contains { $0.net > max(0, share($0)) }, value: paying.paid, of: paying.net)
+      if paying.paid > paying.net {
+        card.breach(
+          "3: a charge exceeds the step's gain" + (isOutsider ? ", in another underlying" : ""),
+          "\(payer) paid \(dollars(paying.paid)) for \(debtor), and had gained \(dollars(paying.net))")
+      }
+      guard amount > (0..<2).reduce(0, { $0 + (owing.hasTraded[$1] ? max(0, paying.gains[$1]) : 0) }) else { continue }
+      for winner in Party.all where equities[winner] > 0 && !accounts[winner].isExhausted {
+        guard accounts[winner].paid < share(accounts[winner]) else { continue }
+        card.breach(
+          "3: another underlying pays before the gap's winners",
+          "\(payer) paid \(dollars(amount)) for \(debtor), while \(winner) kept some of \(dollars(share(accounts[winner])))"
+        )
+      }
+    }
+    charges = []
+  }
+}
