@@ -91,10 +91,9 @@ private struct HouseHost: DefaultHost {
     house { $0.forcedFill(closing: number, of: account, isUrgent: isUrgent) }
   }
 
-  func suppose(_ body: () -> Void) {
+  func attempt(_ body: () -> Bool) {
     let point = house { $0.savepoint() }
-    body()
-    house { $0.restore(point) }
+    if !body() { house { $0.restore(point) } }
   }
 
   func savepoint(for account: AccountIndex) -> (() -> Void)? {

@@ -36,8 +36,8 @@ public protocol DefaultHost {
   func isUsable(_ number: InstrumentIndex) -> Bool
   func forcedFill(closing number: InstrumentIndex, of account: AccountIndex, isUrgent: Bool) -> Hypothesis?
   func force(_ fill: Hypothesis, on account: AccountIndex) -> Quantity
-  /// Rolls back whatever the body has done.
-  func suppose(_ body: () -> Void)
+  /// Rolls back whatever the body has done, unless it returns true.
+  func attempt(_ body: () -> Bool)
   func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool
   func requireFree(_ amount: Amount, _ account: AccountIndex) throws(Rejection)
   /// Rule 5: returns what rolls back to here, or nil if the account may have nothing more rolled back.

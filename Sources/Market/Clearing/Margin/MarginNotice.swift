@@ -68,6 +68,7 @@ extension ClearingHouse {
   /// At the start of a block that is not waiting, after governance.
   mutating func advanceMarginNotice() {
     let (floor, stop) = (tables.marginNotice[SingletonKey()], tables.stopNotice[SingletonKey()])
+    guard floor?.isOver != true || stop?.isOver != true else { return }
     let (hasFloor, hasStop) = (marks.stage == .inForce || Mutant.has(.marginNoticeSkipped), marks.stopStage == .inForce)
     if rules.marginsBetweenScenarios, floor?.isOver != true, let record = notice(after: floor, isNeedless: hasFloor) {
       tables.marginNotice.put(record, for: SingletonKey())

@@ -12,6 +12,9 @@ struct ForcedSale: DefaultRules {
     case debt(Amount)
   }
 
+  /// Closing one leg can make another useful, so a cure goes through them so many times.
+  private static let passesMax: Int = 4
+
   private let firm: FirmAccount
   private let cause: Cause
   /// What freeing all of `margin` may cost: without the liquidation fee, and with it.
@@ -89,13 +92,16 @@ struct ForcedSale: DefaultRules {
       steps == 0 ? firm.shortfall(now) : outcome(closing: steps * step, of: number, at: price, from: now)?.shortfall
     }
     func isUseful(_ steps: Int64) -> Bool { shortfall(steps).map { $0 < shortfall(steps - 1) ?? .max } ?? false }
-    var (low, high) = (Int64(1), most / step)
-    guard high > 0, isUseful(1) else { return 0 }
-    if isUseful(high) { low = high }
+    return most >= step && isUseful(1) ? Self.last(in: 1...most / step, where: isUseful) * step : 0
+  }
+
+  /// The end of the range if it holds there, and otherwise by bisection. It is taken to hold at the start.
+  private static func last(in range: ClosedRange<Int64>, where holds: (Int64) -> Bool) -> Int64 {
+    var (low, high) = (holds(range.upperBound) ? range.upperBound : range.lowerBound, range.upperBound)
     while high - low > 1 {
-      if isUseful((low + high) / 2) { low = (low + high) / 2 } else { high = (low + high) / 2 }
+      if holds((low + high) / 2) { low = (low + high) / 2 } else { high = (low + high) / 2 }
     }
-    return low * step
+    return low
   }
 
   /// The legs whose first lot lowers the shortfall, the most effective first.
@@ -127,9 +133,9 @@ struct ForcedSale: DefaultRules {
     return abs(fill.lots)
   }
 
-  /// A slice of each useful leg or, in a cure, all that helps. One leg can make another useful.
+  /// A slice of each useful leg or, in a cure, all that helps.
   mutating func sellOnBook() {
-    for _ in 0..<(isUrgent ? 4 : 1) {
+    for _ in 0..<(isUrgent ? Self.passesMax : 1) {
       let legs = usefulLegs(onBook: true)
       guard !legs.isEmpty else { return }
       for number in legs { sell(upTo: isUrgent ? .max : sliceLots(number, heldLots(account, number)), of: number) }
@@ -151,37 +157,68 @@ struct ForcedSale: DefaultRules {
 
   // MARK: Packages
 
-  /// Chooses the lots whose closing cures the account, and offers them to the book. Each lot may cost a part of the package's
-  /// limit, by its largest change in a scenario. Returns those that are left to tear up.
-  mutating func sellPackage(isWhole: Bool) -> [Portfolios.Lots] {
-    var (package, freed) = (firm.usable.map { (lots: abs(heldLots(account, $0)), of: $0) }, firm.cover().maintenance)
-    house.suppose {
+  /// The lots whose closing at the mark ends the shortfall, and the margin that they free.
+  private func package(isWhole: Bool) -> (parts: [Portfolios.Lots], freed: Amount) {
+    var (parts, freed) = (firm.usable.map { (lots: abs(heldLots(account, $0)), of: $0) }, firm.cover().maintenance)
+    house.attempt {
       func close(_ lots: Quantity, _ number: InstrumentIndex) {
         _ = house.exchange(number, lots: lots, from: account, to: AccountIndex(SystemAccount.rounding))
       }
-      for number in isWhole ? [] : usefulLegs(onBook: false) {
-        close(usefulLots(of: number, upTo: abs(heldLots(account, number)), at: nil), number)
+      for _ in 0..<Self.passesMax where !isWhole {
+        for number in usefulLegs(onBook: false) {
+          close(usefulLots(of: number, upTo: abs(heldLots(account, number)), at: nil), number)
+        }
       }
       let share = isWhole ? Self.million : firm.shortfall(firm.cover()) > 0 ? curingShare(paying: 0) : 0
       for number in firm.usable { close(lots(share, of: number), number) }
-      for index in package.indices { package[index].lots -= abs(heldLots(account, package[index].of)) }
+      for index in parts.indices { parts[index].lots -= abs(heldLots(account, parts[index].of)) }
       freed = max(0, freed - firm.cover().maintenance)
+      return false
     }
-    let risks = package.map { leg in
-      Int128((0..<Marks.scenarios).reduce(1) { max($0, abs(change(of: leg.of, in: $1))) })
-    }
-    let (risk, allowed) = (
-      zip(package, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }, Int128(part(of: offer, freeing: freed))
-    )
-    for index in package.indices {
-      while package[index].lots > 0, let best = bestFill(package[index].of),
-        Int128(read { $0.marks.cost(of: best) } / abs(best.lots)) * risk <= allowed * risks[index]
-      {
-        package[index].lots -= take(min(package[index].lots, abs(best.lots)), of: best)
-      }
-    }
-    return package.filter { $0.lots > 0 }
+    return (parts.filter { $0.lots > 0 }, freed)
   }
+
+  /// Offers a package to the book, because legs can free margin together that none frees alone. Each lot may cost a part of the
+  /// limit, by its largest change in a scenario. The fills stand if they are affordable together. Returns what is left.
+  mutating func sellPackage(isWhole: Bool) -> [Portfolios.Lots] {
+    let ((parts, freed), before) = (package(isWhole: isWhole), firm.cover().maintenance)
+    let risks = parts.map { leg in Int128((0..<Marks.scenarios).reduce(1) { max($0, abs(change(of: leg.of, in: $1))) })
+    }
+    let risk: Int128 = zip(parts, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }
+    let allowed = Int128(part(of: offer, freeing: freed))
+    var (trial, left, isKept) = (self, parts, false)
+    house.attempt {
+      for index in left.indices {
+        while left[index].lots > 0, let best = bestFill(left[index].of),
+          Int128(costPerLot(best)) * risk <= allowed * risks[index]
+        {
+          left[index].lots -= trial.take(min(left[index].lots, abs(best.lots)), of: best)
+        }
+      }
+      isKept = trial.spent - spent <= part(of: offer, freeing: max(0, before - firm.cover().maintenance))
+      return isKept
+    }
+    if isKept { spent = trial.spent }
+    return isKept ? left : parts
+  }
+
+  /// Just before a tear-up, since the legs before it have changed the margin and the share of equity. Returns the lots left.
+  mutating func sellLast(_ lots: Quantity, of number: InstrumentIndex) -> Quantity {
+    var left = lots
+    while left > 0, let best = bestFill(number) {
+      let terms = if case .debt = cause { self } else { ForcedSale(of: firm, cause) }
+      let (before, step) = (firm.cover().maintenance, lot(number))
+      let steps = Self.last(in: 0...min(left, abs(best.lots)) / step) {
+        let freed = before - firm.cover(after: (best.lots.signum() * $0 * step, number)).maintenance
+        return costPerLot(best) * $0 * step <= min(limit - spent, terms.part(of: terms.offer, freeing: max(0, freed)))
+      }
+      guard steps > 0 else { break }
+      left -= take(steps * step, of: best)
+    }
+    return left
+  }
+
+  private func costPerLot(_ fill: Hypothesis) -> Amount { read { $0.marks.cost(of: fill) } / max(1, abs(fill.lots)) }
 
   // MARK: Takeovers
 

@@ -186,12 +186,18 @@ struct StopRules: DefaultRules {
     announce(.backstop, of: firm, reward: sale.offer)
     sale.sellOnBook()
     sale.callBackstop()
-    // Costs and whole lots can spoil the first package.
-    for isWhole in [firm.mustClose || firm.cover().equity <= 0, true]
-    where firm.mustClose || firm.cover().isBelowMaintenance {
-      let unsold = sale.sellPackage(isWhole: isWhole)
-      if !unsold.isEmpty { announce(.tearUp, of: firm, reward: 0) }
-      for part in unsold { holders.tearUp(part, of: firm.account) }
+    // Costs and whole lots can spoil a package, so the third is everything.
+    for attempt in 1...3 {
+      let cover = firm.cover()
+      guard firm.mustClose || firm.mustStop(cover) || cause == .victim && cover.isBelowMaintenance else { break }
+      var isAnnounced = false
+      for part in sale.sellPackage(isWhole: attempt == 3 || firm.mustClose || cover.equity <= 0) {
+        guard case let lots = sale.sellLast(part.lots, of: part.of), lots > 0 else { continue }
+        if !isAnnounced { announce(.tearUp, of: firm, reward: 0) }
+        isAnnounced = true
+        holders.tearUp((lots, part.of), of: firm.account)
+      }
+      if firm.mustClose { break }
     }
     var costs = LossSharing(access: access, debts: [(firm.account, firm.cover().debt - owed)])
     costs.drawOnFunds()

@@ -11,6 +11,8 @@ public struct Cover: Sendable {
   public fileprivate(set) var initial: Amount = 0
   public fileprivate(set) var maintenance: Amount = 0
   public fileprivate(set) var stop: Amount = 0
+  /// Z3: a part of `initial`. A sale frees it without lowering any risk.
+  fileprivate var haircut: Amount = 0
   fileprivate var collateral: Collateral?
   fileprivate let isInNotice: Bool
 
@@ -49,6 +51,7 @@ public struct Cover: Sendable {
     }
     return maintenance <= before.maintenance && uncovered <= before.uncovered
       && Int128(initial) - new <= max(0, Int128(before.initial) - old)
+      && Int128(initial - haircut) - new <= max(0, Int128(before.initial - before.haircut) - old)
       && keeps(maintenance, before.maintenance) && keeps(stop, before.stop)
   }
 }
@@ -114,6 +117,7 @@ extension Portfolios {
     }
     cover.initial = cover.initial.saturatingAdding(Amount(clamping: margin.initial))
     cover.maintenance = cover.maintenance.saturatingAdding(max(maintenance, stop))
+    cover.haircut = cover.haircut.saturatingAdding(Amount(clamping: margin.haircut))
     cover.stop = cover.stop.saturatingAdding(stop)
     return true
   }
