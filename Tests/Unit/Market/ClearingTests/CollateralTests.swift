@@ -55,7 +55,17 @@ import Testing
     trade(.buy, call, 100, at: 2_000)
     #expect(market.order(Market.alice, .sell, high, 200, at: 500)?.error == .insufficientMargin)
     #expect(market.order(Market.alice, .sell, high, 100, at: 500)?.state == .open)
-    // The call that covers the offer cannot be sold as well.
+    // COVER-3: the call that covers the offer can be sold, and then the offer cannot fill.
+    #expect(trade(.sell, call, 100, at: 2_000)?.state == .filled)
+    #expect(
+      market.order(Market.bob, .buy, high, 100, at: 500)?.filled == 0 && market.account(Market.alice)?.orders == [])
+  }
+
+  @Test func `W2: before version 4, the call that covers an offer cannot be offered as well`() {
+    let market = Market(Market.genesis(), version: 3)
+    market.act(Market.alice, .setMarginMode(collateralised: true))
+    market.open(100, call, at: 2_000)
+    #expect(market.order(Market.alice, .sell, high, 100, at: 500)?.state == .open)
     #expect(market.order(Market.alice, .sell, call, 100, at: 2_000)?.error == .insufficientMargin)
   }
 

@@ -122,7 +122,7 @@ import Testing
     market.act(Market.carol, .backstop(limit: usd(1_000_000)))
     let before = try #require(margin(market, Market.carol)?.equity)
     for _ in 0..<3 { market.price(160_000) }
-    #expect((margin(market)?.equity ?? 0) < 0 || insurance > 0)
+    #expect(margin(market)?.equity.signum() == (version == 3 ? -1 : 0) || insurance > 0)
     #expect((market.position(Market.carol, call) < 0) == (insurance > 0))
     let gained = try #require(margin(market, Market.carol)?.equity) - before
     #expect((gained > 0) == (insurance > 0))

@@ -73,8 +73,11 @@ private struct Venue {
 struct MarginFloorTests {
   @Test func `MARGIN-1: a strike between two scenarios hides no loss`() throws {
     #expect(try Venue(hidden.keys, version: 2).margin(hidden).initial < usd(1))
-    let margin = try Venue(hidden.keys).margin(hidden)
+    let margin = try Venue(hidden.keys, version: 3).margin(hidden)
     #expect(margin.initial / usd(1) == 2_250 && margin.maintenance / usd(1) == 1_800)
+    // STOP-1: that strike is within a quarter of the price range.
+    let newest = try Venue(hidden.keys).margin(hidden)
+    #expect([newest.initial, newest.maintenance, newest.stopLevel ?? 0].allSatisfy { $0 / usd(1) == 2_250 })
   }
 
   @Test func `MARGIN-1: an order is refused if its fill could lose the equity between scenarios`() throws {

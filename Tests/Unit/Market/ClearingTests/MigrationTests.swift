@@ -144,7 +144,7 @@ import Wire
   @Test(arguments: Parameter.allCases)
   func `VER-8: only validators propose, and only values in range`(parameter: Parameter) {
     let market = Market()
-    let range = parameter.terms.range
+    let range = parameter.range(under: .newest)
     #expect(range.contains(parameter.terms.initial) && Parameter(name: parameter.name) == parameter)
     for value in [range.lowerBound - 1, .min] + (range.upperBound < .max ? [range.upperBound + 1] : []) {
       #expect(propose(parameter, value, in: market) == .badTerms)

@@ -97,7 +97,7 @@ import Testing
 
   @Test func `POOL-4, STOP-5: a pool above its stop level waits for a buyer and a fresh price`() throws {
     let market = market(share: usd(20_000), version: newestProtocolVersion)
-    #expect(run(market, rounds: 9).allSatisfy { $0 == .auction } && market.pool.isInLiquidation)
+    #expect(run(market, rounds: 9) == [.book] + repeatElement(.auction, count: 8) && market.pool.isInLiquidation)
     try ask(market, above: 100)
     market.time += 5 * second
     market.block([])

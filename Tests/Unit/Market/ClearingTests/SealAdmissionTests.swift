@@ -131,7 +131,8 @@ import Wire
   @Test func `SEAL-5: with sealing off an envelope is refused, and the queue's tables stay empty`() {
     let off = SealedMarket(parameters: [.sealing: 0])
     #expect(off.refusal(off.envelope(alice, [buy])) == .sealingUnavailable && off.cash(alice) == funds)
-    #expect(!off.market.state().contains { $0[0] >= SealQueueTable.envelopes.rawValue })
+    #expect(
+      !off.market.state().contains { [SealQueueTable.envelopes, SealQueueTable.status].contains(TableID($0[0])) })
     #expect(off.house.tables.accounts[AccountKey(.sealFees)] == nil)
   }
 

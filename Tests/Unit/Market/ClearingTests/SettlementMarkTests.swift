@@ -166,7 +166,7 @@ import Testing
   }
 
   @Test func `MARK-1, LIQ-4, LIQ-5: a late slice costs the open share of its limit and its fee`() {
-    let market: Market = market(left: 91)
+    let market: Market = market(version: 3, left: 91)
     let spare: Amount = market.account(Market.alice)?.margin.excess ?? 0
     #expect(market.act(Market.alice, .transfer(to: AccountID(Market.bob), amount: spare)).rejection == nil)
     // Of 950 the fall takes 400, which leaves less than the maintenance margin.

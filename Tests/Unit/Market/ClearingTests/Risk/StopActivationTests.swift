@@ -63,6 +63,17 @@ struct StopActivationTests: RiskSuite {
     #expect(venue.layers == (index < 80_000 ? [4: usd(10_000)] : [:]))
   }
 
+  @Test func `STOP-9: a debt beyond the funds stays with the other side, and does not reach later winners`() {
+    let venue = RiskMarket(version: 3)
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(carol, 25_000, eth)
+    venue.price(70_000, rounds: 2)
+    upgrade(venue)
+    venue.price(70_000, eth: 4_400, rounds: 5)
+    #expect([bob, carol].map(venue.paid) == [usd(10_000), 0] && venue.equity(alice) == 0)
+    #expect(venue.market.account(bob)?.margin.stopLevel != nil)
+  }
+
   @Test func `STOP-9: claims are still paid`() {
     let venue = RiskMarket(version: 3)
     venue.trade(alice, 1_000, btc, with: bob)
@@ -82,9 +93,10 @@ struct StopActivationTests: RiskSuite {
     let hedge = Action.place(
       PlaceOrder(instrument: Market.option(100_000, .put), side: .buy, quantity: 100, price: usd(7_000)))
     sealed.market.open(1_000, btc, at: 100_000)
-    sealed.market.price(93_000)
     let from = sealed.market.scheduleUpgrade()
-    sealed.block([sealed.envelope(alice, [hedge])])
+    sealed.queue(sealed.envelope(alice, [hedge]))
+    sealed.market.time += second
+    sealed.block(sealed.prices(93_000))
     while sealed.market.height <= from { sealed.block() }
     sealed.restart()
     #expect(sealed.house.protocolVersion == 4 && sealed.house.gapExposures().isEmpty)

@@ -113,8 +113,11 @@ struct StopTests: RiskSuite {
   }
 
   @Test func `STOP-6: a tear-up spares a hedge while others hold the position outright`() {
-    let venue = RiskMarket(insurance: 50_000, listing: [laterBTC])
-    venue.hedgeBobAgainstAlice()
+    let (call, put) = (Market.option(100_000), Market.option(100_000, .put))
+    let venue = RiskMarket(insurance: 50_000, listing: [call, put])
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(bob, 1_000, call)
+    venue.trade(bob, -1_000, put)
     venue.trade(carol, -1_000, btc)
     venue.price(79_000)
     #expect(venue.held(bob, btc) == -1_000 && venue.held(carol, btc) == 0 && venue.equity(carol) == usd(1_021_000))
@@ -133,7 +136,7 @@ struct StopTests: RiskSuite {
     #expect(margin.equity >= margin.maintenance && margin.equity == usd(6_000) - sold * discount * 1_000)
   }
 
-  @Test(arguments: [(.call, 110_000), (.put, 90_000)] as [(InstrumentKind, Int64)])
+  @Test(arguments: [(.call, 100_010), (.put, 99_990)] as [(InstrumentKind, Int64)])
   func `STOP-1, STOP-6: a fully collateralised spread loses only the matching lots`(kind: InstrumentKind, strike: Int64)
   {
     let (near, far) = (Market.option(100_000, kind), Market.option(strike, kind))
@@ -142,6 +145,7 @@ struct StopTests: RiskSuite {
     venue.trade(bob, 10, near, with: alice)
     venue.trade(bob, 990, near)
     venue.trade(bob, -1_000, far)
+    #expect(venue.withdraw(bob, 1_680) == nil)
     venue.trade(alice, 25_000, eth)
     venue.price(100_000, eth: 3_000)
     #expect(venue.held(bob, near) == 990 && venue.held(bob, far) == -990 && venue.stage(bob) == nil)
