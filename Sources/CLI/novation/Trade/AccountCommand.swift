@@ -128,8 +128,9 @@ struct AccountCommand: AsyncParsableCommand {
       abstract: "Choose portfolio margin or full collateral for an account with no positions or orders.",
       discussion: """
         standard is scenario-based portfolio margin: positions offset each other, and the account can be \
-        liquidated. fullyCollateralised reserves cash for the maximum loss at settlement: there are no margin \
-        calls or liquidations, and positions with unlimited loss are rejected.
+        liquidated. fullyCollateralised reserves cash for the maximum loss at settlement: prices cause no margin \
+        call, and positions with unlimited loss are rejected. If another's default closes one of its hedges, the \
+        contracts that this leaves uncovered can be closed too.
 
           novation account mode fullyCollateralised --subaccount 1 --key alice
         """)
