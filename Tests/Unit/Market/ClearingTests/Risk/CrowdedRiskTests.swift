@@ -17,7 +17,8 @@ struct CrowdedRiskTests: RiskSuite {
 
   @Test func `GAP-1: the exposure of 600 accounts follows a price within two rounds`() {
     let (venue, _) = crowd(funds: Array(repeating: 600, count: 600))
-    var exposure: Int64 { (venue.market.house.gapExposures()[0].fall + usd(1) / 2) / usd(1) }
+    // Rounded up, because a third is 333,333 ppm.
+    var exposure: Int64 { (venue.market.house.gapExposures()[0].fall + usd(1) - 1) / usd(1) }
     #expect(exposure == 600 * 400)
     venue.isReplayed = true
     venue.price(97_000)
