@@ -88,6 +88,7 @@ enum Arena: Sendable {
   case statement(StatementScenario)
   case book(BookScenario)
   case excuse(ExcuseScenario)
+  case profit(ProfitScenario)
   /// Any other fixed script; the seed is not used.
   case script(@Sendable () -> String?)
 
@@ -99,7 +100,7 @@ enum Arena: Sendable {
     case .defaults, .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
       self
     case .stateSync: .stateSync(.none)
-    case .excuse: self
+    case .excuse, .profit: self
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
   }
@@ -136,6 +137,7 @@ enum Arena: Sendable {
     case .statement(let scenario): return scenario.violation()
     case .book(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
     case .excuse(let scenario): return scenario.violation(seed: seed, isMutated: mutant != nil)
+    case .profit(let scenario): return scenario.violation(seed: seed, with: mutant)
     case .surfaces:
       var scenario = SurfaceScenario(seed: seed)
       return scenario.run().violations.first?.description
@@ -166,6 +168,7 @@ extension Mutant {
     case .unsafeTermsAccepted: .script(unsafeMaintenance)
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)
+    case .stopNoticeSkipped: .script(stopLevelWithoutNotice)
     case .floorIgnoresDecay, .floorIgnoresOrders: .margin(.initial)
     case .longOptionsUncapped: .margin(.longOptions)
     case .sheetIgnoresStrikes: .margin(.seat)
@@ -258,12 +261,13 @@ extension Mutant {
     case .clockJumpFollowed: .script(sharedClockJump)
     default:
       InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)
-        ?? ExcuseScenario.killers[self].map(Arena.excuse) ?? .network(.none)
+        ?? ExcuseScenario.killers[self].map(Arena.excuse) ?? ProfitScenario.killers[self].map(Arena.profit)
+        ?? .network(.none)
     }
   }
 
-  /// The seed that kills it; 1 where none is named.
-  var seed: UInt64 { Self.seeds[self] ?? 1 }
+  /// The seed that kills it. Where none is named it is 1, or 2 for the profit search.
+  var seed: UInt64 { Self.seeds[self] ?? (ProfitScenario.killers[self] == nil ? 1 : 2) }
 
   private static let seeds: [Mutant: UInt64] = [
     .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 24, .finalizeAfterFallback: 16,

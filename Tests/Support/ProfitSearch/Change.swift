@@ -11,13 +11,15 @@ struct Change {
   var after: [Holdings]
   /// The account that is being liquidated.
   var forced: Party?
-  var isTearUp: Bool = false
+  /// The tear-up of each contract is a change of its own.
+  var torn: InstrumentID?
   var means: Means = .payment
   /// The gap loss that closing fills have removed.
   private var removed: Amount = 0
 
   init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
 
+  var isTearUp: Bool { torn != nil }
   var parties: [Party] { Party.all.filter { before[$0] != after[$0] && $0 != forced } }
 
   mutating func buy(_ party: Party, _ lots: Quantity, of contract: Int, at price: Price, fee: Amount, _ prices: Prices)

@@ -49,7 +49,7 @@ struct Referee {
   mutating func follow(_ events: [Event], auctioned: [AccountID], in venue: Venue) {
     let published = Self.allowances(venue)
     allowances = zip(allowances, published).map(max)
-    var hasPrices = false
+    var (hasPrices, isTearingUp) = (false, false)
     for (index, event) in events.enumerated() {
       func begin(_ forced: AccountID? = nil) {
         endChange(next: forced.flatMap(Party.init), later: events[index...], venue)
@@ -62,10 +62,14 @@ struct Referee {
         hasPrices = true
       case .liquidation(let turn):
         begin(turn.account)
-        change.isTearUp = turn.stage == .tearUp
+        isTearingUp = turn.stage == .tearUp
       case .positionMoved(let from, _, _, _, _, _) where from != change.forced?.id:
+        isTearingUp = false
         if auctioned.contains(from) { begin(from) } else if change.forced != nil { begin() }
-      case .trade(let trade) where trade.taker == change.forced?.id: break
+      case .positionMoved(let from, _, let contract, _, _, _) where isTearingUp && change.torn != contract:
+        begin(from)
+        change.torn = contract
+      case .trade(let trade) where trade.taker == change.forced?.id: if change.isTearUp { begin(trade.taker) }
       case .transfer(let from, let to, _) where from == change.forced?.id || to == change.forced?.id: break
       case .trade, .transfer, .comboTrade, .negotiatedTrade, .triggerFired: if change.forced != nil { begin() }
       default: break
