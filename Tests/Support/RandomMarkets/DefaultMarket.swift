@@ -104,11 +104,21 @@ public final class DefaultMarket {
     expect(act(trader, .transfer(to: Self.id(Self.bank), amount: amount)) == nil, "a transfer of free cash")
   }
 
+  /// The market's first change. It takes three blocks.
+  private func decide(_ change: ValidatorChange) {
+    apply(Self.validators.map { ($0, $0 == Self.validators.first ? .proposeChange(change) : .approveChange(1)) })
+    for _ in 0..<2 { apply([]) }
+  }
+
+  /// GAP-2: lets accounts take as much leverage as earlier versions did.
+  public func liftGapAllowance() {
+    guard engine.rules.boundsGapLosses else { return }
+    decide(.market(.settings([MarketSetting(code: 128, value: .number(1_000_000_000 * Self.usd))])))
+  }
+
   func upgrade() {
     let upgrade = Upgrade(version: engine.protocolVersion + 1, from: engine.height + 3)
-    apply(
-      Self.validators.map { ($0, $0 == Self.validators.first ? .proposeChange(.upgrade(upgrade)) : .approveChange(1)) })
-    for _ in 0..<2 { apply([]) }
+    decide(.upgrade(upgrade))
     expect(engine.protocolVersion == upgrade.version, "an upgrade")
   }
 

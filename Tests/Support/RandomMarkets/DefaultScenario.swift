@@ -11,7 +11,7 @@ public enum DefaultScenario: Sendable {
   case hedgeWithSecondKey, emptyFunds, riskAfterRelief
 
   /// The first expectation that fails.
-  public func violation(version: ProtocolVersion = newestProtocolVersion) -> String? {
+  public func violation(version: ProtocolVersion = 3) -> String? {
     let market = DefaultMarket(version: self == .upgradeBeforeTearUp ? 2 : version) {
       ($0.auctionTurns, $0.lastTurns) = (4, 10)
       if [.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions, .hedgeWithSecondKey, .emptyFunds].contains(self) {

@@ -3,7 +3,7 @@
 public import Reference
 public import Clearing
 import Ledger
-import Primitives
+public import Primitives
 import Wire
 
 /// One seed's run. The engine also applies blocks that are abandoned, and is restarted from its records.
@@ -50,6 +50,7 @@ public struct Differential {
     /// Cancels without being asked by reason.
     public var cancels: [CancelReason: Int] = [:]
     public var outages: [OutageCase: Int] = [:]
+    public var solvency: [SolvencyCase: Int] = [:]
     public var sealing: [SealingCase: Int] = [:]
     /// By kind and state, such as "payment refused".
     public var marketChanges: [String: Int] = [:]
@@ -82,6 +83,7 @@ public struct Differential {
       refusals.merge(other.refusals) { $0 + $1 }
       cancels.merge(other.cancels) { $0 + $1 }
       outages.merge(other.outages) { $0 + $1 }
+      solvency.merge(other.solvency) { $0 + $1 }
       sealing.merge(other.sealing) { $0 + $1 }
       marketChanges.merge(other.marketChanges) { $0 + $1 }
     }
@@ -90,15 +92,16 @@ public struct Differential {
   /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
   public init(
     seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
-    listingRules: [ListingRule] = []
+    listingRules: [ListingRule] = [], lastVersion: ProtocolVersion = newestProtocolVersion
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     genesis.listingRules = listingRules
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if isSealing { generator.sealer = Sealer(seed: seed) }
     generator.isGoverned = isGoverned
+    generator.lastVersion = lastVersion
     detours = SeededRandom(seed: seed).stream(2)
-    let version = Generator.Era(seed: seed).firstVersion
+    let version = Generator.Era(seed: seed).firstVersion(upTo: lastVersion)
     model = Model(genesis: genesis, chain: chain, version: version)
     engine = ClearingHouse(genesis: genesis, chain: chain, version: version)
     var changes: [RecordChange] = []
@@ -119,14 +122,15 @@ public struct Differential {
     if let difference = takeDetour(block) { return difference }
     engine.apply(block, into: &result)
     engine.releaseBlock()
-    let before: State = model.state
+    let before = model
     let outcomes = model.apply(block)
     count(block, outcomes)
     report.outages = model.outageCases
-    countVersionRules(isActivation: model.state.version != before.version)
-    for found in SealingCase.all(in: block, outcomes, before: before, model: model) {
+    countVersionRules(isActivation: model.state.version != before.state.version)
+    for found in SealingCase.all(in: block, outcomes, before: before.state, model: model) {
       report.sealing[found, default: 0] += 1
     }
+    for found in SolvencyCase.all(from: before, to: model) { report.solvency[found, default: 0] += 1 }
     return model.difference(outcomes, from: result) ?? model.difference(from: &engine)
   }
 

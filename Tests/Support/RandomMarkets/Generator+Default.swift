@@ -35,6 +35,21 @@ extension Generator {
     }
   }
 
+  /// CHARGE-1: now and then the validators' prices lie 1 % apart for some seconds, so that steps stay open.
+  mutating func disagree(in wishes: inout [Wish]) {
+    if chance(25) { dispute = (pick([0, 1]), chance(500), time + between(1, 6) * Model.second) }
+    for index in wishes.indices where time < dispute.until {
+      guard case .observe(var seen) = wishes[index].actions[0] else { continue }
+      let price = prices[Int(dispute.underlying)] / 100 * Int64(98 + index)
+      if dispute.isOfIndex, let quote = seen.prices.firstIndex(where: { $0.underlying == dispute.underlying }) {
+        seen.prices[quote].price = price
+      } else if let quote = seen.surfaces.firstIndex(where: { $0.underlying == dispute.underlying }) {
+        seen.surfaces[quote].forward = price
+      }
+      wishes[index].actions = [.observe(seen)]
+    }
+  }
+
   /// Somebody sells or buys nearly as much as the margin allows, to or from whoever has most.
   mutating func gamble(on model: Model) -> [Wish] {
     let instruments = model.state.instruments.filter { $0.value.state == .open && model.hasFreshPrice($0.key) }
@@ -62,15 +77,19 @@ extension Generator {
     }
   }
 
-  /// DEFAULT-2, DEFAULT-7: accomplices rest orders just beyond the marks of what debtors hold, and accounts with relief try to
-  /// open positions.
+  /// DEFAULT-2, DEFAULT-7, COVER-3, CHARGE-2: accomplices rest orders just beyond the marks of what debtors hold, and accounts
+  /// with relief, an open step or too little margin try to trade.
   mutating func exploitDefaults(on model: Model) -> [Wish] {
     guard model.protocolRules.boundsDefaultCosts else { return [] }
     return cast.traders.flatMap { trader -> [Wish] in
       let account = AccountID(trader)
-      let (held, hasRelief) = (model.state.positions[account] ?? [:], model.state.reliefs[account] != nil)
-      guard hasRelief || model.state.liquidations[account] != nil, !held.isEmpty, chance(300) else { return [] }
-      let id = hasRelief && chance(500) ? instrument(model) : pick(held.keys.sorted())
+      let held = model.state.positions[account] ?? [:]
+      let isJudged =
+        model.checksSolvency && chance(400)
+        && (model.openGain(account) != 0 || model.requirement(model.portfolio(account)).excess < 0)
+      let trades = isJudged || model.state.reliefs[account] != nil
+      guard trades || model.state.liquidations[account] != nil, !held.isEmpty, chance(300) else { return [] }
+      let id = trades && chance(500) ? instrument(model) : pick(held.keys.sorted())
       guard let terms = model.state.instruments[id], let mark = model.state.values[id]?.mark else { return [] }
       let lots = held[id]?.quantity ?? terms.lot * between(-20, 20)
       let price = mark * (1_000 - lots.signum() * between(0, pick([1, 30]))) / terms.tick * terms.tick
@@ -78,7 +97,8 @@ extension Generator {
         let order = PlaceOrder(instrument: id, side: buys ? .buy : .sell, quantity: abs(lots), price: price)
         return Wish(signer: signer, actions: [.place(order)], mode: .bestEffort)
       }
-      return [order(pick(cast.traders), buys: lots > 0)] + (hasRelief ? [order(trader, buys: lots < 0)] : [])
+      return [order(pick(cast.traders), buys: lots > 0)]
+        + (trades && (!isJudged || chance(500)) ? [order(trader, buys: lots < 0)] : [])
     }
   }
 

@@ -8,15 +8,18 @@ import Primitives
 extension Generator {
   /// How a seed's market relates to protocol versions.
   enum Era: Sendable {
-    case newest, upgraded, released
+    case newest, upgraded, recent, released
 
     /// Half of the seeds start at the newest version, a third upgrade on the way, and a sixth stay at version 1.
     init(seed: UInt64) {
-      let eras: [Era] = [.released, .newest, .upgraded, .newest, .upgraded, .newest]
+      let eras: [Era] = [.released, .newest, .upgraded, .newest, .recent, .newest]
       self = eras[Int(seed % 6)]
     }
 
-    var firstVersion: ProtocolVersion { self == .newest ? newestProtocolVersion : 1 }
+    /// A short run seldom gets through three upgrades, so a recent market needs only the last.
+    func firstVersion(upTo last: ProtocolVersion) -> ProtocolVersion {
+      self == .newest ? last : self == .recent && last > 3 ? last - 1 : 1
+    }
   }
 
   /// Now and then the validators propose and approve the upgrade or, after it, another value of a clearing parameter.
@@ -25,11 +28,15 @@ extension Generator {
     let change: ValidatorChange
     // Sealing comes on first, so that the next activation can meet a locked batch.
     let awaitsSealing = sealer != nil && model.protocolRules.allowsSealedOrders && model.parameter(.sealing) == 0
-    if model.state.version < newestProtocolVersion, !awaitsSealing {
+    if model.state.version < lastVersion, !awaitsSealing {
       guard chance(regime == .ordinary && sealer == nil ? 20 : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
-    } else if model.isUnderMarginNotice, chance(30) {
+    } else if model.isUnderMarginNotice || model.isUnderStopNotice, chance(30) {
       change = .parameter(ParameterValue(.marginNoticeSeconds, between(0, 60)))
+    } else if model.checksSolvency, regime == .ordinary, chance(15) {
+      // GAP-2: allowances that these traders can use up.
+      let value = pick([MarketParameter.funds, 0, between(1, 200_000) * 1_000_000, 1_000_000_000_000_000])
+      change = .market(.settings([MarketSetting(code: pick([128, 129]), value: .number(value))]))
     } else if sealer != nil, chance(model.parameter(.sealing) == 1 ? 80 : 300), let value = sealer?.parameter(on: model)
     {
       change = .parameter(value)

@@ -63,6 +63,10 @@ public struct Generator: Sendable {
   var sealer: Sealer?
   /// Whether quorums change the market.
   var isGoverned: Bool = false
+  /// The validators upgrade no further.
+  var lastVersion: ProtocolVersion = newestProtocolVersion
+  /// Until this time they disagree about one underlying, or only about its nearest expiry.
+  var dispute: (underlying: UnderlyingID, isOfIndex: Bool, until: Timestamp) = (0, false, 0)
 
   /// 2026-01-05 08:00 UTC.
   public static let start: Timestamp = 1_767_600_000 * Model.second
@@ -177,6 +181,7 @@ public struct Generator: Sendable {
     default: time += Int64(random.below(isReckless ? 1_600 : 800)) * Duration64.millisecond
     }
     var wishes = oracle(model)
+    if model.checksSolvency { disagree(in: &wishes) }
     wishes += listings(model)
     for _ in 0..<random.below(isReckless ? 8 : 24) { wishes.append(wish(on: model)) }
     if isReckless || regime == .halts { wishes += gamble(on: model) }

@@ -20,14 +20,17 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     let commands = campaign ?? TestVolume.choose(quick: 25_000, full: 150_000)
     let first = getenv("NOVATION_SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
     var report = Differential.Report()
+    var (earlier, newest) = (report, report)
     var seed = first
     while report.commands < commands {
-      var run = Differential(seed: seed)
+      // A third of the markets go no further than version 3, whose default rules version 4 replaces.
+      var run = Differential(seed: seed, lastVersion: seed / 6 % 3 == 1 ? 3 : newestProtocolVersion)
       if let difference = run.run(commands: Self.perSeed) {
         Issue.record("seed \(seed), \(difference)")
         return
       }
       report.add(run.report)
+      if run.engine.rules.curesAtStopLevel { newest.add(run.report) } else { earlier.add(run.report) }
       seed += 1
     }
     print("\(seed - first) seeds: \(report)")
@@ -42,12 +45,14 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     #expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)
     // Every stage of a liquidation, whoever takes positions over, and whoever pays.
     for stage in [LiquidationStage.book, .auction, .backstop, .insolvent, .tearUp, .debt] {
-      #expect(report.turns[stage] ?? 0 > 10, "\(stage)")
+      #expect(earlier.turns[stage] ?? 0 > 10, "\(stage)")
     }
     for stage in [LiquidationStage.auction, .backstop, .insolvent, .tearUp] {
-      #expect(report.takenPositions[stage] ?? 0 > 5, "\(stage)")
+      #expect(earlier.takenPositions[stage] ?? 0 > 5, "\(stage)")
     }
-    for layer in 2...8 as ClosedRange<UInt8> { #expect(report.payments[layer] ?? 0 > 0, "layer \(layer)") }
+    for layer in 2...8 as ClosedRange<UInt8> { #expect(earlier.payments[layer] ?? 0 > 0, "layer \(layer)") }
+    for layer in 2...7 as ClosedRange<UInt8> { #expect(newest.payments[layer] ?? 0 > 0, "layer \(layer)") }
+    for reached in SolvencyCase.allCases { #expect(newest.solvency[reached] ?? 0 > 0, "\(reached)") }
     #expect(report.endedLiquidations > 50)
     let reasons: [CancelReason] = [
       .requested, .timeInForce, .selfTrade, .margin, .expiry, .protection, .lease, .band, .linked,

@@ -33,6 +33,7 @@ private struct Coalition {
     }
     debtors = Array(1...1 + Int(random.below(3)))
     self.random = random
+    market.liftGapAllowance()
     open(shape: seed % 8)
     let inRange = legs.map { $0.id.strike / Self.usd }.filter { $0 > 0 } + [82_000, 118_000, 82_000 + below(36_000)]
     let beyond = 18_000 + below(pick([3_000, 40_000]))
@@ -109,7 +110,9 @@ private struct Coalition {
 @Suite struct CoalitionTests {
   private func firstTheft(version: ProtocolVersion, isInRange: Bool, allowing allowed: (Coalition) -> Amount) -> String?
   {
-    for seed in 0..<UInt64(TestVolume.choose(quick: 100, full: 1_000)) {
+    // The sound versions share the seeds, each with all eight shapes.
+    for seed in 0..<UInt64(TestVolume.choose(quick: 100, full: 1_000)) where version == 2 || seed / 8 % 2 == version % 2
+    {
       let run = Coalition(seed: seed, version: version, isInRange: isInRange)
       #expect(run.market.fault == nil, "seed \(seed)")
       if run.gain > allowed(run) {
@@ -119,16 +122,16 @@ private struct Coalition {
     return nil
   }
 
-  @Test(arguments: [2, newestProtocolVersion])
+  @Test(arguments: [2, 3, newestProtocolVersion])
   func `After a move within the price range, a coalition gains at most 1 % of its loss`(version: ProtocolVersion) {
     let theft = firstTheft(version: version, isInRange: true) { $0.loss / 100 }
     #expect((theft != nil) == (version == 2), "\(theft ?? "no theft")")
   }
 
-  @Test(arguments: [2, newestProtocolVersion])
+  @Test(arguments: [2, 3, newestProtocolVersion])
   func `After a larger move, it gains at most its debt and the stated close-out cost`(version: ProtocolVersion) {
     let theft = firstTheft(version: version, isInRange: false) {
-      $0.debt + min(max($0.debt, $0.margin / 100), $0.margin / 10)
+      $0.debt + min(max($0.debt, version < 4 ? $0.margin / 100 : 0), $0.margin / 10)
     }
     #expect((theft != nil) == (version == 2), "\(theft ?? "no theft")")
   }

@@ -9,15 +9,26 @@ import Testing
 
 @Suite struct MarketCrashTests {
   private static let folder: String = PackageRoot.shared + "/data/crash-minutes"
+  private static let sudden: [Price] = (0..<100 as Range<Int64>).map { (7_000 - 400 * min($0, 4)) * DefaultMarket.usd }
+
+  private struct Outcome {
+    var sold: Quantity
+    var tornUp: Quantity
+    var defaults: Int
+    /// The least that a hedged account has kept of its equity, in percent.
+    var kept: Int64
+    /// What the insolvent accounts owed when they were found, and what the insurance fund and the winners have paid.
+    var debt: Amount
+    var cost: Amount
+  }
 
   /// The maker bids 0.05 % under the mark, for `depth` lots a second. Each leveraged account holds 100 contracts.
-  private func run(_ path: [Price], depth: Quantity, version: ProtocolVersion = newestProtocolVersion)
-    -> (sold: Quantity, tornUp: Quantity, defaults: Int)
-  {
+  private func run(_ path: [Price], depth: Quantity, version: ProtocolVersion) -> Outcome {
     let (maker, hedged, leveraged) = (1, [2, 3], 4..<10)
     let market = DefaultMarket(version: version, traders: 10, index: path[0], hasModel: false) {
       $0.insurance = 200 * path[0]
     }
+    market.liftGapAllowance()
     let (future, strike) = (market.instrument(.future), path[0] / DefaultMarket.usd * DefaultMarket.usd)
     for trader in leveraged {
       market.trade(trader, 100_000, future, with: hedged[trader % 2])
@@ -28,6 +39,7 @@ import Testing
       market.trade(trader, -300_000, market.instrument(.put, strike: strike), with: DefaultMarket.bank)
       market.withdraw(trader, leaving: 5 * market.maintenance(trader))
     }
+    let equities = hedged.map(market.equity)
     for price in path {
       market.run(1, at: price)
       let bid = (price - price / 2_000) / 1_000 * 1_000
@@ -35,16 +47,34 @@ import Testing
         maker, .quote([Quote(instrument: future, bidPrice: bid, bidQuantity: depth, askPrice: 0, askQuantity: 0)]))
     }
     #expect(market.fault == nil)
-    var insolvent: Set<AccountID> = []
-    for case .liquidation(let turn) in market.events where turn.equity < 0 { insolvent.insert(turn.account) }
-    return (market.lots(maker, future), hedged.reduce(600_000) { $0 + market.lots($1, future) }, insolvent.count)
+    var (debts, cost) = ([AccountID: Amount](), market.cost)
+    for case .liquidation(let turn) in market.events.reversed() where turn.equity < 0 {
+      debts[turn.account] = -turn.equity
+    }
+    for case .waterfall(_, 7..., _, let amount) in market.events { cost += amount }
+    let sold = market.lots(maker, future)
+    return Outcome(
+      sold: sold, tornUp: leveraged.reduce(600_000 - sold) { $0 - market.lots($1, future) }, defaults: debts.count,
+      kept: zip(hedged, equities).map { 100 * market.equity($0) / $1 }.min() ?? 0, debt: debts.values.reduce(0, +),
+      cost: cost)
   }
 
-  @Test(arguments: [2, newestProtocolVersion])
+  @Test(arguments: [2, 3])
   func `A sudden crash tears up no hedged account`(version: ProtocolVersion) {
-    let path = (0..<100 as Range<Int64>).map { (7_000 - 400 * min($0, 4)) * DefaultMarket.usd }
-    let result = run(path, depth: 10_000, version: version)
+    let result = run(Self.sudden, depth: 10_000, version: version)
     #expect(result.defaults > 2 && (result.tornUp > 0) == (version == 2), "\(result)")
+  }
+
+  /// From version 4 a debtor is closed at once, so only the depth of that block prevents a tear-up.
+  private func expectCheapClosing(_ path: [Price]) {
+    let thin = run(path, depth: 10_000, version: newestProtocolVersion)
+    #expect(thin.defaults > 0 && thin.sold >= 10_000 && thin.cost <= 2 * thin.debt && thin.kept > 0, "\(thin)")
+    let deep = run(Array(path.prefix(10)), depth: 600_000, version: newestProtocolVersion)
+    #expect(deep.sold > 0 && deep.tornUp == 0 && deep.cost <= 2 * deep.debt, "\(deep)")
+  }
+
+  @Test func `STOP-4, STOP-5: a sudden crash costs at most twice its debts, and takes the bids first`() {
+    expectCheapClosing(Self.sudden)
   }
 
   /// Each bar goes from its open to its high, its low and its close. The accounts open at the first price, and again at one
@@ -52,14 +82,21 @@ import Testing
   @Test(
     .enabled(if: FileManager.default.fileExists(atPath: folder), "no recorded crashes: set NOVATION_SHARED"),
     arguments: ["btc-1m-2020-03-12.csv", "btc-1m-2025-10-10.csv"])
-  func recordedCrashTearsUpNoHedgedAccount(file: String) throws {
+  func recordedCrashRuinsNoHedgedAccount(file: String) throws {
     var path: [Price] = []
     for line in try String(contentsOfFile: "\(Self.folder)/\(file)", encoding: .utf8).split(separator: "\n").dropFirst()
     {
       let bar = try line.split(separator: ",").dropFirst().map { Price(try #require(Double($0)) * 1e6) }
       for (from, to) in zip(bar, bar.dropFirst()) { path += (0..<20).map { from + (to - from) * $0 / 20 } }
     }
-    let (plain, afterGap) = (run(path, depth: 10_000), run([path[0] / 100 * 145] + path.prefix(180), depth: 10_000))
-    #expect(plain.tornUp == 0 && afterGap.tornUp == 0 && afterGap.defaults > 0 && afterGap.sold == 600_000)
+    for depth in TestVolume.first(1, of: [10_000, 100] as [Quantity]) {
+      let (old, new) = (run(path, depth: depth, version: 3), run(path, depth: depth, version: newestProtocolVersion))
+      #expect(old.tornUp == 0 || depth < 10_000, "\(old)")
+      #expect(new.tornUp <= old.tornUp && new.defaults == 0 && new.kept >= 100, "\(new) against \(old)")
+    }
+    let gap = [path[0] / 100 * 145] + path.prefix(180)
+    let old = run(gap, depth: 10_000, version: 3)
+    #expect(old.tornUp == 0 && old.defaults > 0 && old.sold == 600_000)
+    expectCheapClosing(gap)
   }
 }

@@ -1,0 +1,36 @@
+// What a block has reached of version 4's risk rules.
+
+import Clearing
+import Primitives
+import Reference
+
+public enum SolvencyCase: CaseIterable, Sendable {
+  case activationDuringLiquidation, turnInNotice, endOfNotice
+  case tradeInOpenStep, turnInOpenStep, feeOrRecovery, cure, tearUp, charge, orderBeyondAllowance
+
+  static func all(from before: Model, to model: Model) -> [SolvencyCase] {
+    guard model.checksSolvency else { return [] }
+    var found: [SolvencyCase] = []
+    if !before.checksSolvency, !before.state.liquidations.isEmpty { found.append(.activationDuringLiquidation) }
+    if before.isUnderStopNotice, !model.isUnderStopNotice { found.append(.endOfNotice) }
+    if model.gapRefusals > before.gapRefusals { found.append(.orderBeyondAllowance) }
+    var seller: AccountID?
+    for event in model.events {
+      switch event.kind {
+      case .liquidation(let turn):
+        seller = turn.account
+        if model.isUnderStopNotice { found.append(.turnInNotice) }
+        if model.openGain(turn.account) != 0 { found.append(.turnInOpenStep) }
+        if turn.stage == .backstop { found.append(.cure) }
+        if turn.stage == .tearUp { found.append(.tearUp) }
+      case .trade(let trade):
+        if !model.hasFreshPrice(trade.instrument), model.openGain(trade.taker) != 0 { found.append(.tradeInOpenStep) }
+      case .transfer(let from, let to, _):
+        if from == seller, to == SystemAccount.insurance.id { found.append(.feeOrRecovery) }
+      case .waterfall(_, 7, _, _): found.append(.charge)
+      default: break
+      }
+    }
+    return found
+  }
+}
