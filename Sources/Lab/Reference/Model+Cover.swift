@@ -8,6 +8,8 @@ struct Cover {
   var initial: Int128 = 0
   var maintenance: Int128 = 0
   var stop: Int128 = 0
+  /// Z3, part of `initial`.
+  var haircut: Int128 = 0
   /// Of a fully collateralised account: its cash beyond W2 at the strikes, and the lots whose loss has no limit.
   var collateral: (spare: Int128, naked: Int128)?
   let isInNotice: Bool
@@ -34,6 +36,7 @@ struct Cover {
   /// COVER-2
   func isNoWorse(than old: Cover) -> Bool {
     maintenance <= old.maintenance && uncovered <= old.uncovered && initial - equity <= max(0, old.initial - old.equity)
+      && initial - haircut - equity <= max(0, old.initial - old.haircut - old.equity)
       && [(maintenance, old.maintenance), (stop, old.stop)].allSatisfy { level, former in
         if equity >= level || equity >= old.equity && level <= former { return true }
         return equity > 0 && former > 0 && equity * former >= old.equity * level
@@ -85,6 +88,7 @@ extension Model {
       if !cover.isInNotice { stop = nearbyLoss(held, underlying, atLeast: stop) }
       cover.initial += part.initial
       cover.maintenance += max(part.maintenance, stop)
+      cover.haircut += part.haircut
       cover.stop += stop
     }
     guard held.isCollateralised else { return cover }

@@ -77,20 +77,23 @@ extension Model {
     return (shortfall(sale.firm, after.paying(cost + fee)), fee)
   }
 
-  /// By bisection, the most lots of which the last still lowers the shortfall.
+  /// The most lots of which the last still lowers the shortfall.
   private func usefulLots(of id: InstrumentID, upTo most: Quantity, at price: Price?, _ sale: Sale) -> Quantity {
     let now = cover(sale.firm)
     func left(_ steps: Int64) -> Int128 {
       outcome(steps * lot(id), of: id, at: price, sale, from: now)?.shortfall ?? .max
     }
     func isUseful(_ steps: Int64) -> Bool { left(steps) < left(steps - 1) }
-    var (low, high) = (Int64(1), most / lot(id))
-    guard high > 0, isUseful(1) else { return 0 }
-    if isUseful(high) { low = high }
+    return most >= lot(id) && isUseful(1) ? Self.last(from: 1, to: most / lot(id), where: isUseful) * lot(id) : 0
+  }
+
+  /// The end if it holds there, and otherwise by bisection.
+  private static func last(from start: Int64, to end: Int64, where holds: (Int64) -> Bool) -> Int64 {
+    var (low, high) = (holds(end) ? end : start, end)
     while case let middle = (low + high) / 2, middle > low {
-      if isUseful(middle) { low = middle } else { high = middle }
+      if holds(middle) { low = middle } else { high = middle }
     }
-    return low * lot(id)
+    return low
   }
 
   /// Those whose first lot lowers the shortfall, the most effective first.
@@ -153,12 +156,14 @@ extension Model {
 
   // MARK: Packages
 
-  /// Offers the book a package that ends the shortfall. Returns what is left to tear up.
+  /// Offers the book a package that ends the shortfall. Its fills stand if they are affordable together. Returns what is left.
   mutating func sellPackage(_ sale: inout Sale, isWhole: Bool) -> [(id: InstrumentID, lots: Quantity)] {
     let (firm, nobody) = (sale.firm, SystemAccount.rounding.id)
     var trial = self
-    for id in isWhole ? [] : usefulLegs(sale, onBook: false) {
-      _ = trial.give(trial.usefulLots(of: id, upTo: size(id, sale), at: nil, sale), of: id, sale, to: nobody)
+    for _ in 0..<4 where !isWhole {
+      for id in trial.usefulLegs(sale, onBook: false) {
+        _ = trial.give(trial.usefulLots(of: id, upTo: trial.size(id, sale), at: nil, sale), of: id, sale, to: nobody)
+      }
     }
     let share = isWhole ? Self.million : trial.shortfall(firm) > 0 ? trial.curingShare(sale, paying: 0) : 0
     for id in firm.usable { _ = trial.give(trial.lots(share, of: id, sale), of: id, sale, to: nobody) }
@@ -166,13 +171,35 @@ extension Model {
     let allowed = sale.part(of: sale.offer, freeing: max(0, cover(firm).maintenance - trial.cover(firm).maintenance))
     let risks = firm.usable.map { Int128((state.values[$0]?.changes ?? []).map(abs).reduce(1, max)) }
     let risk: Int128 = zip(package, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }
+    let before = (state: state, sale: sale, package: package, margin: cover(firm).maintenance)
     for (index, id) in firm.usable.enumerated() {
       while package[index].lots > 0, let best = bestFill(id, sale), cost(best.part(1)) * risk <= allowed * risks[index]
       {
         package[index].lots -= force(best.part(min(package[index].lots, best.remaining)), &sale)
       }
     }
-    return package.filter { $0.lots > 0 }
+    let affordable = before.sale.part(of: sale.offer, freeing: max(0, before.margin - cover(firm).maintenance))
+    if sale.spent - before.sale.spent > affordable {
+      (state, sale, package) = (before.state, before.sale, before.package)
+    }
+    return package
+  }
+
+  /// Just before a tear-up, at the account's present share of equity. Returns the lots that are left.
+  mutating func sellLast(_ lots: Quantity, of id: InstrumentID, _ sale: inout Sale) -> Quantity {
+    var left = lots
+    while left > 0, let best = bestFill(id, sale) {
+      let terms = if case .debt = sale.cause { sale } else { self.sale(sale.firm, sale.cause) }
+      let (margin, unspent) = (cover(sale.firm).maintenance, sale.limit - sale.spent)
+      let steps = Self.last(from: 0, to: min(left, best.remaining) / lot(id)) {
+        let fill = best.part($0 * lot(id))
+        let freed = max(0, margin - cover(terms.firm, after: fill).maintenance)
+        return cost(fill) <= min(unspent, terms.part(of: terms.offer, freeing: freed))
+      }
+      guard steps > 0 else { break }
+      left -= force(best.part(steps * lot(id)), &sale)
+    }
+    return left
   }
 
   // MARK: STOP-7

@@ -126,10 +126,14 @@ extension Model {
     announce(.backstop, firm, reward: sale.offer)
     sellOnBook(&sale)
     callBackstop(&sale)
-    for isWhole in [isDebtor || cover(firm).equity <= 0, true] where isDebtor || cover(firm).isBelowMaintenance {
-      let unsold = sellPackage(&sale, isWhole: isWhole)
-      if !unsold.isEmpty { announce(.tearUp, firm) }
-      for (id, lots) in unsold {
+    for attempt in isDebtor ? [3] : [1, 2, 3] {
+      let now = cover(firm)
+      guard isDebtor || now.isBelowStop || cause == .victim && now.isBelowMaintenance else { break }
+      var isAnnounced = false
+      for (id, unsold) in sellPackage(&sale, isWhole: attempt == 3 || now.equity <= 0) {
+        guard case let lots = sellLast(unsold, of: id, &sale), lots > 0 else { continue }
+        if !isAnnounced { announce(.tearUp, firm) }
+        isAnnounced = true
         guard case let left = tearUp(lots, of: id, firm.id, &queues), left > 0 else { continue }
         (queues.positions, queues.asked) = (state.positions, [:])
         _ = tearUp(left, of: id, firm.id, &queues)
