@@ -120,6 +120,12 @@ struct Referee {
     case .transfer(let from, let to, let amount):
       credit(from, -amount)
       credit(to, amount)
+      if to == SystemAccount.insurance.id, let debtor = Party(from), debtor != change.forced,
+        amount <= defaults[debtor].paidByOthers
+      {
+        // The house takes back what others paid. That is no payout.
+        change.before[debtor].cash -= amount
+      }
       if from == SystemAccount.insurance.id, let debtor = change.forced {
         defaults[debtor].paidByOthers += amount
         defaults[debtor].closingCost += amount
