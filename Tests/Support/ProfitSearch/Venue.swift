@@ -139,6 +139,10 @@ final class Venue {
     var result = BlockResult()
     house.apply(block, into: &result) { step, port throws(Rejection) in
       if case .request(_, let sender) = step { try commands.last?.call?.perform(for: sender.account, through: port) }
+      // As a private book does, here one without clients.
+      if case .end = step, port.state(ofPool: Party.pool.id).isInLiquidation {
+        port.sell(pool: Party.pool.id, reserving: 0)
+      }
     }
     house.releaseBlock()
     return result
