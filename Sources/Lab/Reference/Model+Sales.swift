@@ -189,12 +189,15 @@ extension Model {
   mutating func sellLast(_ lots: Quantity, of id: InstrumentID, _ sale: inout Sale) -> Quantity {
     var left = lots
     while left > 0, let best = bestFill(id, sale) {
-      let terms = if case .debt = sale.cause { sale } else { self.sale(sale.firm, sale.cause) }
-      let (margin, unspent) = (cover(sale.firm).maintenance, sale.limit - sale.spent)
+      let own = self.sale(sale.firm, sale.cause == .victim ? .victim : .stop)
+      let funded: Sale? = if case .debt = sale.cause { sale } else { nil }
+      let rate = sale.cause == .victim ? 10_000 : min(300_000, rules.discountEnd)
+      let (margin, unspent) = (own.margin, sale.margin * Int128(rate) / Self.million - sale.spent)
       let steps = Self.last(from: 0, to: min(left, best.remaining) / lot(id)) {
         let fill = best.part($0 * lot(id))
-        let freed = max(0, margin - cover(terms.firm, after: fill).maintenance)
-        return cost(fill) <= min(unspent, terms.part(of: terms.offer, freeing: freed))
+        let freed = max(0, margin - cover(own.firm, after: fill).maintenance)
+        let budget = funded.map { $0.part(of: $0.offer, freeing: freed) } ?? 0
+        return cost(fill) <= max(budget, min(unspent, own.part(of: own.offer, freeing: freed)))
       }
       guard steps > 0 else { break }
       left -= force(best.part(steps * lot(id)), &sale)

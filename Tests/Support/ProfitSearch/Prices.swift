@@ -56,12 +56,19 @@ final class Prices {
   /// At most 4 % at unchanged volatility, between rounds up to 3 s apart. A forward that lags its index may jump by more.
   func isOrdinaryStep(of contract: Int, to next: Prices) -> Bool {
     let id = contracts[contract]
+    // A jump in volatility reaches the marks with its second round (Y3).
+    guard volatilities(of: id) == next.volatilities(of: id) || next.feeds[FeedKey(id.underlying, id.expiry)] == nil
+    else { return false }
     return [FeedKey(id.underlying), FeedKey(id.underlying, id.expiry)].allSatisfy { key in
       guard let old = feeds[key] else { return false }
       let new = next.feeds[key] ?? old
       return new.round <= old.round + 3 && new.volatilities == old.volatilities
         && [new.price, next.index(under: id)].allSatisfy { abs($0 - old.price) <= old.price / 25 }
     }
+  }
+
+  private func volatilities(of id: InstrumentID) -> [Int64]? {
+    scratch.marks.group(FeedKey(id.underlying, id.expiry))?.source?.market(expiry: id.expiry).pillars
   }
 
   /// Of the positions alone, by the engine's formula, which `MarginSearch` checks.

@@ -24,7 +24,7 @@ struct Referee {
   private var allowances: [Amount]
   /// Whether all of an account's prices were usable in the last round.
   private var wasPriced: [Bool] = Array(forEachParty: true)
-  /// Accounts that another's tear-up has reached in this block, and those of them that were sound before it.
+  /// Accounts that another's tear-up or debt has reached in this block, and those of them that were sound before it.
   private var torn: Set<Party> = []
   private var victims: Set<Party> = []
   /// Accounts that a tear-up has ever taken from sound to below their maintenance margin.
@@ -63,6 +63,8 @@ struct Referee {
       case .liquidation(let turn):
         begin(turn.account)
         isTearingUp = turn.stage == .tearUp
+        // A closed book's pool is sold whether or not it has lost a hedge.
+        if turn.account == Party.pool.id, turn.stage == .book || turn.stage == .auction { victims.remove(.pool) }
       case .positionMoved(let from, _, _, _, _, _) where from != change.forced?.id:
         isTearingUp = false
         if auctioned.contains(from) { begin(from) } else if change.forced != nil { begin() }
@@ -161,6 +163,7 @@ struct Referee {
     guard let payer else { return }
     change.before[payer].cash -= amount
     change.after[payer].cash -= amount
+    if layer >= 7 { torn.insert(payer) }
     if layer >= 7 { steps.charge(payer, amount, for: debtor, leaving: prices.equity(holdings[payer])) }
   }
 

@@ -24,18 +24,22 @@ struct FirmAccount: DefaultRules {
     for held in rules.positions(of: account) {
       if rules.house.isUsable(held.instrument) { usable.append(held.instrument) } else { others.append(held) }
     }
-    let gain = rules.isFlat(account) ? 0 : rules.portfolios.openGain(account)
+    // A flat account is sure of its gain, but its loss waits for the winners' step to end.
+    let gain = min(rules.isFlat(account) ? 0 : .max, rules.portfolios.openGain(account))
     let sale = rules.tables.poolSales[rules[account].key]
     (isComplete, isOnSale) = (others.isEmpty && gain == 0, sale != nil && !rules.isFlat(account))
     usable = read { $0.marks.sorted(usable) }
     for number in usable { underlyings |= 1 << self[number].underlying }
     others.removeAll { house.record(of: $0.instrument).state.hasExpired }
-    var credit: Int128 = 0
+    var (credit, gained): (Int128, Int128) = (0, 0)
     for (underlying, positions) in Dictionary(grouping: others, by: { self[$0.instrument].underlying })
     where underlyings & 1 << underlying != 0 {
-      credit += self.credit(for: positions, in: underlying)
+      let part = self.credit(for: positions, in: underlying)
+      (credit, gained) = (credit + max(part.margin, part.gain), gained + part.gain)
     }
     let firm = Int128(portfolios.equity(account)) - Int128(gain)
+    // A debt must be paid while its winners are known.
+    if firm + gained < 0 || owesWaterfall(key) { credit = gained }
     let reserved = isOnSale && !Mutant.has(.poolSaleUnbounded) ? min(max(0, firm), Int128(sale?.reserved ?? 0)) : 0
     adjustment = Amount(clamping: credit - Int128(gain) - reserved)
     unsure = Amount(clamping: credit - min(0, Int128(gain)))
@@ -66,8 +70,8 @@ struct FirmAccount: DefaultRules {
     return cover.isBelowStop || isOnSale && (cover.equity <= 0 || Mutant.has(.poolTornUpEarly))
   }
 
-  /// Positions without a usable price may hedge the others, and their marks may overstate the margin.
-  private func credit(for positions: [Holding], in underlying: Int) -> Int128 {
+  /// Positions without a usable price may have gained with the index. They may also hedge the others better than their marks show.
+  private func credit(for positions: [Holding], in underlying: Int) -> (gain: Int128, margin: Int128) {
     func sum(_ perLot: (InstrumentIndex) -> Amount) -> Int128 {
       positions.reduce(0) { $0 + Int128($1.quantity) * Int128(perLot($1.instrument)) }
     }
@@ -77,6 +81,9 @@ struct FirmAccount: DefaultRules {
       sum { self[$0].kind.payoff(strike: self[$0].id.strike, price: index + index * move / 1_000_000) }
     }
     let loss = (0..<Marks.scenarios).map { slot in -sum { change(of: $0, in: slot) } }
-    return payoffs.reduce(firm, max) - firm + loss.reduce(0, max)
+    let premiums = sum { number in
+      self[number].kind.isOption && heldLots(account, number) > 0 ? read { $0.firmMark(of: number) } : 0
+    }
+    return (max(0, payoffs[1] + premiums - firm), payoffs.reduce(firm, max) - firm + loss.reduce(0, max))
   }
 }

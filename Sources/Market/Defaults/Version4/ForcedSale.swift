@@ -20,6 +20,8 @@ struct ForcedSale: DefaultRules {
   /// What freeing all of `margin` may cost: without the liquidation fee, and with it.
   private(set) var offer: Amount = 0
   private var limit: Amount = 0
+  /// The limit if equity were plentiful. A leg that is torn up can raise the margin, and must not raise this.
+  private var ceiling: Amount = 0
   private let margin: Amount
   private var spent: Amount = 0
 
@@ -33,10 +35,10 @@ struct ForcedSale: DefaultRules {
     guard firm.isOnSale || !firm.key.id.isPool else { return }
     let (rules, margin) = (terms.liquidation, Int128(margin))
     func share(_ rate: Int64) -> Amount { Amount(margin * Int128(rate) / Self.million) }
-    switch cause {
-    case .gradual, .stop: limit = min(firm.means, share(min(300_000, rules.discountEnd)))
-    case .victim: limit = min(firm.means, share(10_000))
-    case .debt(let debt): limit = min(debt, share(100_000), cash(.houseCapital).saturatingAdding(cash(.insurance)))
+    ceiling = share(cause == .victim ? 10_000 : min(300_000, rules.discountEnd))
+    limit = min(firm.means, ceiling)
+    if case .debt(let debt) = cause {
+      limit = min(debt, share(100_000), cash(.houseCapital).saturatingAdding(cash(.insurance)))
     }
     if Mutant.has(.salePriceUnlimited) { limit = self.margin }
     offer = limit
@@ -206,11 +208,13 @@ struct ForcedSale: DefaultRules {
   mutating func sellLast(_ lots: Quantity, of number: InstrumentIndex) -> Quantity {
     var left = lots
     while left > 0, let best = bestFill(number) {
-      let terms = if case .debt = cause { self } else { ForcedSale(of: firm, cause) }
+      let own = ForcedSale(of: firm, cause == .victim ? .victim : .stop)
       let (before, step) = (firm.cover().maintenance, lot(number))
       let steps = Self.last(in: 0...min(left, abs(best.lots)) / step) {
-        let freed = before - firm.cover(after: (best.lots.signum() * $0 * step, number)).maintenance
-        return costPerLot(best) * $0 * step <= min(limit - spent, terms.part(of: terms.offer, freeing: max(0, freed)))
+        let freed = max(0, before - firm.cover(after: (best.lots.signum() * $0 * step, number)).maintenance)
+        let funded = if case .debt = cause { part(of: offer, freeing: freed) } else { Amount(0) }
+        return costPerLot(best) * $0 * step
+          <= max(funded, min(ceiling - spent, own.part(of: own.offer, freeing: freed)))
       }
       guard steps > 0 else { break }
       left -= take(steps * step, of: best)
