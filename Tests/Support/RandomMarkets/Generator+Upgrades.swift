@@ -29,7 +29,9 @@ extension Generator {
     // Sealing comes on first, so that the next activation can meet a locked batch.
     let awaitsSealing = sealer != nil && model.protocolRules.allowsSealedOrders && model.parameter(.sealing) == 0
     if model.state.version < lastVersion, !awaitsSealing {
-      guard chance(regime == .ordinary && sealer == nil ? 20 : 200) else { return [] }
+      // STOP-9: version 4 should often find a liquidation under way.
+      let usual: UInt64 = model.state.version != 3 ? 20 : model.state.liquidations.isEmpty ? 8 : 500
+      guard chance(regime == .ordinary && sealer == nil ? usual : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
     } else if model.isUnderMarginNotice || model.isUnderStopNotice, chance(30) {
       change = .parameter(ParameterValue(.marginNoticeSeconds, between(0, 60)))
@@ -69,9 +71,9 @@ extension Generator {
     }
   }
 
-  /// OUTFLOW-1: several owners each withdraw less than a large amount.
+  /// OUTFLOW-1: several owners each withdraw less than a large amount, also before anybody else has withdrawn.
   mutating func splitWithdrawal(on model: Model) -> [Wish] {
-    guard let custody = model.genesis.custody, chance(30) else { return [] }
+    guard let custody = model.genesis.custody, chance(30) || model.state.height == 0 else { return [] }
     return cast.traders.prefix(3).map { (trader: PublicKey) -> Wish in
       let amount: Amount = custody.largeFrom / 100 * between(20, 70)
       return Wish(signer: trader, actions: [.withdraw(amount: amount, destination: [1])], mode: .bestEffort)

@@ -22,7 +22,9 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     var report = Differential.Report()
     var (earlier, newest) = (report, report)
     var seed = first
-    while report.commands < commands {
+    var missing: [String] = []
+    // Some cases are rare, so the run goes on for a while if one is missing.
+    while report.commands < (missing.isEmpty ? commands : 2 * commands) {
       // A third of the markets go no further than version 3, whose default rules version 4 replaces.
       var run = Differential(seed: seed, lastVersion: seed / 6 % 3 == 1 ? 3 : newestProtocolVersion)
       if let difference = run.run(commands: Self.perSeed) {
@@ -31,40 +33,51 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
       }
       report.add(run.report)
       if run.engine.rules.curesAtStopLevel { newest.add(run.report) } else { earlier.add(run.report) }
+      if campaign == nil, TestVolume.isFull { missing = unseen(in: report, earlier: earlier, newest: newest) }
       seed += 1
     }
     print("\(seed - first) seeds: \(report)")
     #expect(report.trades > 0 && report.rollbacks > 0)
-    guard campaign == nil, TestVolume.isFull else { return }
-    // What must have been seen on the way.
-    #expect(report.trades > 1_500 && report.marginCalls > 5 && report.settled > 200 && report.rollbacks > 200)
-    #expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)
-    #expect(report.firedTriggers > 200 && report.endedLeases > 50)
+    #expect(missing == [])
+  }
+
+  /// What must have been seen on the way and was not: in all markets, those that ended before version 4, and the others.
+  private func unseen(in report: Differential.Report, earlier: Differential.Report, newest: Differential.Report)
+    -> [String]
+  {
+    var missing: [String] = []
+    func expect(_ isSeen: Bool, _ what: String = "a count", line: Int = #line) {
+      if !isSeen { missing.append("\(what) in line \(line)") }
+    }
+    expect(report.trades > 1_500 && report.marginCalls > 5 && report.settled > 200 && report.rollbacks > 200)
+    expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)
+    expect(report.firedTriggers > 200 && report.endedLeases > 50)
     // The rules of version 2, also from the middle of a run.
-    #expect(report.upgrades > 5 && report.upgradesInWindow > 1)
-    #expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)
+    expect(report.upgrades > 5 && report.upgradesInWindow > 1)
+    expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)
     // Every stage of a liquidation, whoever takes positions over, and whoever pays.
     for stage in [LiquidationStage.book, .auction, .backstop, .insolvent, .tearUp, .debt] {
-      #expect(earlier.turns[stage] ?? 0 > 10, "\(stage)")
+      expect(earlier.turns[stage] ?? 0 > 10, "\(stage)")
     }
     for stage in [LiquidationStage.auction, .backstop, .insolvent, .tearUp] {
-      #expect(earlier.takenPositions[stage] ?? 0 > 5, "\(stage)")
+      expect(earlier.takenPositions[stage] ?? 0 > 5, "\(stage)")
     }
-    for layer in 2...8 as ClosedRange<UInt8> { #expect(earlier.payments[layer] ?? 0 > 0, "layer \(layer)") }
-    for layer in 2...7 as ClosedRange<UInt8> { #expect(newest.payments[layer] ?? 0 > 0, "layer \(layer)") }
-    for reached in SolvencyCase.allCases { #expect(newest.solvency[reached] ?? 0 > 0, "\(reached)") }
-    #expect(report.endedLiquidations > 50)
+    for layer in 2...8 as ClosedRange<UInt8> { expect(earlier.payments[layer] ?? 0 > 0, "layer \(layer)") }
+    for layer in 2...7 as ClosedRange<UInt8> { expect(newest.payments[layer] ?? 0 > 0, "layer \(layer)") }
+    for reached in SolvencyCase.allCases { expect(newest.solvency[reached] ?? 0 > 0, "\(reached)") }
+    expect(report.endedLiquidations > 50)
     let reasons: [CancelReason] = [
       .requested, .timeInForce, .selfTrade, .margin, .expiry, .protection, .lease, .band, .linked,
       .liquidation,
     ]
     for reason in reasons {
-      #expect(report.cancels[reason] ?? 0 > 0, "\(reason)")
+      expect(report.cancels[reason] ?? 0 > 0, "\(reason)")
     }
     for code in RejectionCode.allCases
     where !Self.unreachable.contains(code) && !Self.interchain.contains(code.rawValue) {
-      #expect(report.refusals[code] ?? 0 > 0, "\(code)")
+      expect(report.refusals[code] ?? 0 > 0, "\(code)")
     }
+    return missing
   }
 
   /// The model has no swaps, links, shards or private books.
