@@ -63,10 +63,9 @@ extension Model {
     guard fee > 0 else { return }
     guard fee <= state.cash(account) else { throw Rejection(.insufficientMargin) }
     guard protocolRules.paysDutiesWithoutPrices else { return try requireFree(fee, account, .cashTransfer) }
-    // DUTY-1
-    guard state.liquidations[account]?.covered ?? 0 <= 0, requirement(portfolio(account)).excess >= Int128(fee) else {
-      throw Rejection(.insufficientMargin)
-    }
+    // DUTY-1, CHARGE-2
+    guard !owesWaterfall(account) else { throw Rejection(.insufficientMargin) }
+    if let code = marginFailure(party(account, .covered, payment: fee)) { throw Rejection(code) }
   }
 
   /// The queued envelope that has this transaction's client id.

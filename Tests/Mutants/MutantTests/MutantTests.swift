@@ -278,7 +278,7 @@ extension Mutant {
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 6, .epochIgnoresTime: 2, .undoForgetsChange: 2, .stalledChainNotCut: 5, .seatWithdrawalFalls: 2,
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
-    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 7, .payoutIgnoresCover: 7, .poolSaleEndsWithFee: 3,
+    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 10, .payoutIgnoresCover: 7, .poolSaleEndsWithFee: 3,
     .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19, .parcelNeedsMainAccount: 48,
     .doubtEntersSettlement: 3, .futureCandidateAccepted: 2, .poolTornUpEarly: 2, .poolSaleUnbounded: 2,
     .callBackdated: 2, .unpaidDebtGrows: 3_258, .settlementMeanIgnored: 2, .resealedTransactionRefused: 2,
