@@ -47,6 +47,6 @@ import Testing
       """
     let debt = log.badDebt(try JSONText.read(LiquidationsDocument.self, Array(state.utf8)))
     #expect(debt.total == "5570.000000" && debt.outstanding == "70.000000")
-    #expect(debt.paid.map { "\($0.name) \($0.amount)" } == ["house capital 5000.000000", "tear-up 500.000000"])
+    #expect(debt.paid.map { "\($0.name) \($0.amount)" } == ["house capital 5000.000000", "winning traders 500.000000"])
   }
 }
