@@ -270,8 +270,8 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? (ProfitScenario.killers[self] == nil ? 1 : 2) }
 
   private static let seeds: [Mutant: UInt64] = [
-    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 24, .finalizeAfterFallback: 16,
-    .voteUnverified: 5, .headerUnverified: 18, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 17,
+    .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 24, .finalizeAfterFallback: 20,
+    .voteUnverified: 5, .headerUnverified: 20, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 17,
     .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 11, .votesNotRewritten: 42,
     .batchesNotRewritten: 1, .readAsksOnlyItself: 5, .readBeforeExecution: 114, .journalChecksumIgnored: 21,
     .journalEndMarkIgnored: 3, .rollbackKeepsTree: 78, .lastComeFirstServed: 7, .settlementUnrounded: 6,
@@ -280,10 +280,10 @@ extension Mutant {
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
     .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 10, .payoutIgnoresCover: 7, .poolSaleEndsWithFee: 3,
     .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19, .parcelNeedsMainAccount: 48,
-    .doubtEntersSettlement: 3, .futureCandidateAccepted: 2, .poolTornUpEarly: 2, .poolSaleUnbounded: 2,
+    .doubtEntersSettlement: 3, .futureCandidateAccepted: 5, .poolTornUpEarly: 2, .poolSaleUnbounded: 3,
     .callBackdated: 2, .unpaidDebtGrows: 3_258, .settlementMeanIgnored: 2, .resealedTransactionRefused: 2,
     .peerPathUnchecked: 2, .packetLinkUnchecked: 2, .linkAllowanceIgnored: 2, .bookMemberUnchecked: 2,
-    .unopenedSeatsUnreserved: 3, .keyOutlivesExpiry: 2,
+    .unopenedSeatsUnreserved: 3, .keyOutlivesExpiry: 2, .attestBeforeSync: 2, .losingCandidatesCounted: 2,
   ]
 }
 

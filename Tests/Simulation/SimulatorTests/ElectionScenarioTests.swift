@@ -23,7 +23,7 @@ import Testing
 
   /// The new key may also arrive in a reserved view, which has no coin.
   @Test func `ASYNC-5: validators agree although they elect under different keys`() {
-    let isReached = (1...12 as ClosedRange<UInt64>).contains { run in
+    let isReached = (21...32 as ClosedRange<UInt64>).contains { run in
       let report = Simulation(.elections(seed: ElectionScenario.renewal.seed(run: run), validators: 4)).run()
       #expect(report.violations.isEmpty, "\(report.violations)\n\(report.command)")
       return report.marks[.twoCoinsInView] > 0

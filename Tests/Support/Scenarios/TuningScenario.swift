@@ -62,6 +62,8 @@ public enum TuningScenario: CaseIterable, Sendable {
       options.heartbeat = 3 * Self.second
       models = [.fixed(eager), .fixed(patient)]
     case .smallBatches:
+      // The chain ID fixes the order of leaders. With most orders, up to a tenth of this burst is refused under any version.
+      options.version = 3
       options.network.latencyMin = 60 * Self.millisecond
       models = [.fixed(eager)]
     case .forgedFeatures:

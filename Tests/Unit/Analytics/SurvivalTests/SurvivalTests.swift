@@ -237,12 +237,13 @@ import Testing
     #expect(try debtor.estimate().liquidation?.failure == 1)
   }
 
-  @Test func `DSR-9 Open orders count in the maintenance margin`() throws {
-    let venue = try Venue([.future(1)])
+  @Test(arguments: [3, newestProtocolVersion])
+  func `DSR-9 Open orders count in the maintenance margin until version 3`(version: ProtocolVersion) throws {
+    let venue = try Venue([.future(1)], version: version)
     let order = PlaceOrder(instrument: Leg.future(1).id, side: .buy, quantity: 10_000, price: usd(99_000))
     venue.block([(Venue.trader, .place(order))])
     try venue.setBuffer(.hedge, to: 1_000)
-    #expect(try venue.margin().maintenance > usd(20_000))
+    #expect(try (venue.margin().maintenance > usd(20_000)) == (version == 3))
     #expect(abs(try venue.buffer(.hedge, after: #require(venue.estimate().hedge.moveDown))) < 1)
   }
 

@@ -59,7 +59,8 @@ final class Venue {
 
   init(
     _ legs: [Leg], volatility: Int64 = 800_000, clockRate: Int64 = 1, risk: RiskParameters = RiskParameters(),
-    liquidation: LiquidationParameters = LiquidationParameters(), isCollateralised: Bool = false
+    liquidation: LiquidationParameters = LiquidationParameters(), isCollateralised: Bool = false,
+    version: ProtocolVersion = newestProtocolVersion
   ) throws {
     (self.legs, self.volatility) = (legs, volatility)
     let genesis = MarketGenesis(
@@ -70,7 +71,7 @@ final class Venue {
       accounts: [Self.trader, Self.maker].map { FundedAccount(account: AccountID($0), amount: usd(1e9)) }, risk: risk,
       liquidation: liquidation)
     try #require(genesis.fault() == nil)
-    house = ClearingHouse(genesis: genesis, chain: Digest(words: (1, 2, 3, 4)))
+    house = ClearingHouse(genesis: genesis, chain: Digest(words: (1, 2, 3, 4)), version: version)
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
     publish()

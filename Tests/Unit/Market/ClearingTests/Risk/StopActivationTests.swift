@@ -63,15 +63,20 @@ struct StopActivationTests: RiskSuite {
     #expect(venue.layers == (index < 80_000 ? [4: usd(10_000)] : [:]))
   }
 
-  @Test func `STOP-9: a debt beyond the funds stays with the other side, and does not reach later winners`() {
-    let venue = RiskMarket(version: 3)
-    venue.trade(alice, 1_000, btc, with: bob)
-    venue.trade(carol, 25_000, eth)
-    venue.price(70_000, rounds: 2)
-    upgrade(venue)
-    venue.price(70_000, eth: 4_400, rounds: 5)
-    #expect([bob, carol].map(venue.paid) == [usd(10_000), 0] && venue.equity(alice) == 0)
-    #expect(venue.market.account(bob)?.margin.stopLevel != nil)
+  @Test func `STOP-9: a debt beyond the funds is shared as it would have been without the upgrade`() {
+    let shares = [false, true].map { upgrades in
+      let venue = RiskMarket(version: 3)
+      venue.trade(alice, 1_000, btc, with: bob)
+      venue.trade(carol, 25_000, eth)
+      venue.price(70_000, rounds: 2)
+      if upgrades { upgrade(venue) }
+      venue.price(70_000, rounds: 8)
+      venue.price(70_000, eth: 4_400)
+      #expect(venue.paid(by: bob) > 0 && venue.equity(alice) == 0)
+      #expect((venue.market.account(bob)?.margin.stopLevel != nil) == upgrades)
+      return [bob, carol].map(venue.paid)
+    }
+    #expect(shares[0] == shares[1])
   }
 
   @Test func `STOP-9: claims are still paid`() {
