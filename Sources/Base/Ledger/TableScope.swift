@@ -28,6 +28,14 @@ extension Table {
   }
 }
 
-@usableFromInline func distinct(_ slots: [Int32]) -> [Int32] {
-  slots.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }
+@usableFromInline func distinct(_ slots: consuming [Int32]) -> [Int32] {
+  guard slots.count > 1 else { return slots }
+  slots.sort()
+  var count = 1
+  for index in 1..<slots.count where slots[index] != slots[count - 1] {
+    slots[count] = slots[index]
+    count += 1
+  }
+  slots.removeLast(slots.count - count)
+  return slots
 }

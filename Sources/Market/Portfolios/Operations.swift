@@ -112,12 +112,18 @@ extension Portfolios {
     } else {
       tables.positions.update(slot: slot) { $0 = record }
     }
+    changeMargin(at: place, to: record)
+    outdateGapDebts(of: old.account)
+    hold(record, slot: slot, at: place)
+  }
+
+  /// Before `hold`.
+  @inline(__always) mutating func changeMargin(at place: HoldingIndex, to record: PositionRecord) {
+    let old = store[place]
     let change = CellChange(
       instrument: old.instrument, held: store.lots(at: place), filled: record.quantity &- old.quantity,
       paid: record.entry &- old.entry)
     cache.apply(change, to: old.account, &marks)
-    outdateGapDebts(of: old.account)
-    hold(record, slot: slot, at: place)
   }
 
   /// The caller sees to the table and the margin.

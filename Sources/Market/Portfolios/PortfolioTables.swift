@@ -24,15 +24,20 @@ extension Portfolios: StateTables {
   }
 
   /// The slots of records that are not in memory, between `unload` and `load`.
-  public struct Unloaded { fileprivate let accounts: [Int32], positions: [Int32], subAccounts: [Int32] }
+  public struct Unloaded {
+    fileprivate let accounts: [Int32], positions: [Int32], subAccounts: [Int32]
+    /// Marks and rates stay as they are, so margins follow the rollback as they follow a trade.
+    fileprivate let isWithinBlock: Bool
+  }
 
   public mutating func list(_ visitor: inout some TableVisitor) { tables.list(&visitor) }
 
   /// Drops the records in a scope from memory, before they are rolled back. With `everything`, the marks and orders go too.
   public mutating func unload(_ scope: TableScope) -> Unloaded {
+    let isWithinBlock = if case .since = scope { true } else { false }
     let slots = Unloaded(
       accounts: tables.accounts.slots(in: scope), positions: tables.positions.slots(in: scope),
-      subAccounts: tables.subAccounts.slots(in: scope))
+      subAccounts: tables.subAccounts.slots(in: scope), isWithinBlock: isWithinBlock)
     if case .everything = scope {
       (self, tables, touched, gapOutdated) = (Portfolios(), tables, touched, gapOutdated)
       store = HoldingStore(capacity: tables.positions.count)
@@ -69,8 +74,12 @@ extension Portfolios: StateTables {
       guard let account = find(key.account), let instrument = marks.numbers[key.instrument] else { continue }
       let record = areLoaded ? tables.positions[slot: slot] : PositionRecord(quantity: 0, entry: 0)
       let place = if let known = place(account, instrument) { known } else { makeHolding(account, instrument) }
+      if slots.isWithinBlock {
+        changeMargin(at: place, to: record)
+      } else {
+        cache.leaveCells(of: account, keepingCushions: false)
+      }
       hold(record, slot: areLoaded ? slot : -1, at: place)
-      cache.leaveCells(of: account, keepingCushions: false)
     }
   }
 

@@ -94,7 +94,9 @@ extension ClearingHouse {
   }
 
   private func orders(at slots: Slots) -> [(key: OrderKey, record: OrderRecord)] {
-    tables.orders.records(at: slots.orders).sorted { $0.record.priority < $1.record.priority }
+    var orders = tables.orders.records(at: slots.orders)
+    orders.sort { $0.record.priority < $1.record.priority }
+    return orders
   }
 
   /// Filled orders return to the front of their queue, where the newest has to go first or each would move all others.

@@ -37,8 +37,7 @@ extension ClearingHouse {
       var work = Limits.eventWork * (block.events.count - point.events)
       // Each was compared with all others.
       work += (transaction.outcome.combos.count - point.combos) * marks.combos.count
-      var known: Set<AccountIndex> = []
-      var parties = [account] + others
+      var parties = others
       for fill in transaction.outcome.fills[point.fills...] {
         if let maker = portfolios.find(fill.maker) { parties.append(maker) }
       }
@@ -46,7 +45,9 @@ extension ClearingHouse {
         guard case .orderCancelled(_, let id, _, _, _) = event.kind, let party = portfolios.find(id) else { continue }
         parties.append(party)
       }
-      for party in parties where known.insert(party).inserted {
+      work += portfolios[account].openOrders + portfolios[account].holdingCount
+      if parties.count > 1 { parties = Array(Set(parties)) }
+      for party in parties where party != account {
         work += portfolios[party].openOrders + portfolios[party].holdingCount
       }
       block.chargeRollback(work, to: portfolios[account].owner)
