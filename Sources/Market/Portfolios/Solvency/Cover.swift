@@ -60,9 +60,11 @@ extension Portfolios {
   /// Signed lots of a contract, which change hands at the mark and without a fee.
   public typealias Lots = (lots: Quantity, of: InstrumentIndex)
 
-  /// `underlyings` has a bit for each underlying whose margin counts.
+  /// `underlyings` has a bit for each underlying whose margin counts. Unless `findsStop`, the stop level is taken to be the
+  /// maintenance margin, which seldom needs prices between the scenarios.
   public mutating func cover(
-    _ account: AccountIndex, after trade: Lots? = nil, in underlyings: UInt64 = .max, _ precision: Precision = .exact
+    _ account: AccountIndex, after trade: Lots? = nil, in underlyings: UInt64 = .max, _ precision: Precision = .exact,
+    findsStop: Bool = true
   ) -> Cover {
     var cover = Cover(equity: equity(account), isInNotice: marks.stopStage != .inForce && precision != .announced)
     for underlying in marks.rates.indices where underlyings & 1 << underlying != 0 {
@@ -73,7 +75,7 @@ extension Portfolios {
       guard change != nil || cache.entry(account, underlying) != nil else { continue }
       let entry = builtPositions(account, underlying)
       var lines: [MarginLine]?
-      while !add(entry, after: change, precision, lines: lines, to: &cover) {
+      while !add(entry, after: change, precision, findsStop, lines: lines, to: &cover) {
         lines = marginLines(account, in: underlying, withOrders: false)
       }
     }
@@ -104,11 +106,12 @@ extension Portfolios {
 
   /// False if it needs the lines and was given none.
   private mutating func add(
-    _ entry: Int, after change: CellChange?, _ precision: Precision, lines: [MarginLine]?, to cover: inout Cover
+    _ entry: Int, after change: CellChange?, _ precision: Precision, _ findsStop: Bool, lines: [MarginLine]?,
+    to cover: inout Cover
   ) -> Bool {
     guard let margin = cache.margin(of: entry, after: change, precision, lines: lines, &marks) else { return false }
     let maintenance = Amount(clamping: margin.maintenance)
-    var stop = Amount(clamping: (margin.maintenance + 2) / 3)
+    var stop = findsStop ? Amount(clamping: (margin.maintenance + 2) / 3) : maintenance
     if !cover.isInNotice {
       guard let loss = cache.nearbyLoss(of: entry, after: change, least: stop, lines: lines, &marks) else {
         return false

@@ -35,7 +35,7 @@ public struct SolvencyCheck {
     let payment: Amount
     /// Nil where the change is only supposed, so that the account still shows it.
     var risk: GapRisk?
-    /// Nil where only the initial margin will do.
+    /// Nil there too, and where only the initial margin will do.
     var cover: Cover?
   }
 
@@ -52,11 +52,7 @@ public struct SolvencyCheck {
     guard all.marks.stopStage != .scenarios, !parties.contains(where: { $0.account == account }) else { return }
     var party = Party(account: account, role: role, fills: fills, payment: payment)
     if fills.isEmpty, all.marks.countsGaps { party.risk = risk(of: account, &all) }
-    let gain = all.openGain(account)
-    let isSingle = fills.count == 1 && !all.marks.lots[fills[0].instrument].isCombo
-    if fills.isEmpty ? role == .uncovered : isSingle && (role == .uncovered || gain > 0) {
-      party.cover = all.cover(account).reserving(gain)
-    }
+    if fills.isEmpty, role == .uncovered { party.cover = all.cover(account).reserving(all.openGain(account)) }
     parties.append(party)
   }
 
@@ -65,20 +61,27 @@ public struct SolvencyCheck {
 
   public func marginFailure(in all: inout Portfolios) -> Failure? {
     for party in parties where party.role != .forced {
-      var gain = all.openGain(party.account)
-      if coversInitial(party, and: max(0, gain), &all) { continue }
-      let code: RejectionCode = gain > 0 && coversInitial(party, and: 0, &all) ? .stalePrice : .insufficientMargin
-      guard let before = party.cover else { return (party.account, code) }
-      var after = all.cover(party.account, after: party.fills.first.map { ($0.lots, $0.instrument) })
-      if let fill = party.fills.first {
-        after = after.paying(all.marks.cost(of: fill))
-        if countsPrice {
-          gain = gain.saturatingAdding(fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price))
-        }
-      }
-      guard after.reserving(gain).isNoWorse(than: before) else { return (party.account, code) }
+      let gain = all.openGain(party.account)
+      if coversInitial(party, and: max(0, gain), &all) || isNoWorse(party, reserving: gain, &all) { continue }
+      return (party.account, gain > 0 && coversInitial(party, and: 0, &all) ? .stalePrice : .insufficientMargin)
     }
     return nil
+  }
+
+  private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
+    if let before = party.cover { return all.cover(party.account).reserving(gain).isNoWorse(than: before) }
+    guard party.fills.count == 1, let fill = party.fills.first, !all.marks.lots[fill.instrument].isCombo else {
+      return false
+    }
+    let edge = countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
+    func outcome(findsStop: Bool) -> Cover? {
+      let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
+      let after = all.cover(party.account, after: (fill.lots, fill.instrument), findsStop: findsStop)
+        .paying(all.marks.cost(of: fill)).reserving(gain.saturatingAdding(edge))
+      return after.isNoWorse(than: before) ? after : nil
+    }
+    guard let after = outcome(findsStop: false) else { return false }
+    return after.equity >= after.maintenance || outcome(findsStop: true) != nil
   }
 
   private func coversInitial(_ party: Party, and gain: Amount, _ all: inout Portfolios) -> Bool {
