@@ -32,7 +32,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   // Solvency, the stop level, the charge and the gap allowance.
   case takerFillUnchecked, makerFillUnchecked, negotiationUnchecked, positionTransferUnchecked, payoutUnchecked
   case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
-  case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, gapAllowanceIgnored
+  case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, hiddenDebtForgotten, gapAllowanceIgnored
   case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted
   // Surface repair.
   case repairedSurfaceUnchecked, surfaceFrozenInCrash

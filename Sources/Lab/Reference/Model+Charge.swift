@@ -1,4 +1,4 @@
-// Steps, and who pays the debts that they leave: CHARGE-1, CHARGE-3 and CHARGE-4.
+// Steps, and who pays the debts that they leave: CHARGE-1, CHARGE-3, CHARGE-4 and CHARGE-6.
 
 import Clearing
 package import Primitives
@@ -36,9 +36,22 @@ extension Model {
 
   package func openGain(_ id: AccountID) -> Int128 {
     guard countsGaps else { return 0 }
-    return state.firmMarks.reduce(state.tradingGains[id]?.values.reduce(0, +) ?? 0) {
+    let traded = state.tradingGains[id]?.values.reduce(0, +) ?? 0
+    return state.firmMarks.reduce(traded + max(0, deferred(id))) {
       $0 + Int128(state.position(id, $1.key).quantity) * (mark($1.key) - $1.value)
     }
+  }
+
+  package func deferred(_ id: AccountID) -> Int128 { state.deferred[id]?.values.reduce(0, +) ?? 0 }
+
+  private func stepEquity(_ id: AccountID) -> Int128 { equity(held(by: id)) - openGain(id) - min(0, deferred(id)) }
+
+  private func awaitedStep(_ id: AccountID) -> Series? {
+    let positions = (state.positions[id] ?? [:]).filter { isStepOpen($0.key) }
+    let largest = positions.values.map { abs($0.quantity) }.max()
+    let others = Array(state.tradingGains[id] ?? [:]) + Array(state.deferred[id] ?? [:])
+    let steps = positions.filter { abs($0.value.quantity) == largest }.keys.map(\.series)
+    return steps.min() ?? others.filter { $0.value != 0 }.map(\.key).min()
   }
 
   mutating func countInStep(
@@ -67,6 +80,7 @@ extension Model {
       }
       for series in ended {
         gains[account]?[Int(series.underlying)] += state.tradingGains[account]?.removeValue(forKey: series) ?? 0
+        gains[account]?[Int(series.underlying)] += state.deferred[account]?.removeValue(forKey: series) ?? 0
       }
     }
     state.firmMarks = state.firmMarks.filter { !ended.contains($0.key.series) }
@@ -76,15 +90,17 @@ extension Model {
   // MARK: CHARGE-3, CHARGE-4
 
   mutating func payDebts(from gains: [AccountID: [Int128]]) {
-    var debts: [Due] = []
-    for id in inOrder(state.liquidations.filter(\.value.isUrgent).keys) {
-      let most = firm(id).isComplete ? .max : gains[id]?.reduce(0, -) ?? 0
-      guard case let debt = min(cover(firm(id)).debt, most), debt > 0 else { continue }
+    var (debts, hidden): ([Due], [Due]) = ([], [])
+    for id in inOrder(state.positions.keys) where stepEquity(id) < 0 {
+      let missing = min(-stepEquity(id), firm(id).isComplete ? .max : gains[id]?.reduce(0, -) ?? 0)
+      let debt = state.liquidations[id]?.isUrgent == true ? min(cover(firm(id)).debt, missing) : 0
+      if missing > debt, awaitedStep(id) != nil { hidden.append((id, missing - debt)) }
+      guard debt > 0 else { continue }
       announce(isFlat(id) ? .debt : .insolvent, firm(id))
       debts.append((id, debt))
       newDebts[id] = debt
     }
-    charge(drawOnFunds(debts), gains)
+    charge(drawOnFunds(debts).map { ($0, max(0, min($1, gains[$0]?.reduce(0, -) ?? 0))) }, deferring: hidden, gains)
     for id in inOrder(state.liquidations.keys) where isFlat(id) { _ = finish(firm(id)) }
   }
 
@@ -104,37 +120,57 @@ extension Model {
     return collect(left, from: assessed, layer: 6)
   }
 
-  /// Layer 7.
-  private mutating func charge(_ debts: [Due], _ gains: [AccountID: [Int128]]) {
-    guard !debts.isEmpty else { return }
-    let limits: [Due] = inOrder(gains.keys).filter(hasRoom).map {
-      ($0, min(gains[$0]?.reduce(0, +) ?? 0, equity(held(by: $0)) - openGain($0)))
+  /// Layer 7, and CHARGE-6.
+  private mutating func charge(_ debts: [Due], deferring hidden: [Due], _ gains: [AccountID: [Int128]]) {
+    guard !debts.isEmpty || !hidden.isEmpty else { return }
+    let (accounts, before) = (inOrder(gains.keys).filter(hasRoom), self)
+    var (left, limits) = (gains, [AccountID: Int128]())
+    for id in accounts { limits[id] = min(gains[id]?.reduce(0, +) ?? 0, stepEquity(id)) }
+    for (debts, isDeferred) in [(debts, false), (hidden, true)] {
+      func take(_ debts: [Due], in underlying: Int?) -> [Due] {
+        let payers: [Due] = accounts.map { id in
+          (id, min(limits[id] ?? 0, underlying.flatMap { left[id]?[$0] } ?? .max))
+        }
+        return Self.match(debts, payers) { amount, payer, debtor in
+          limits[payer]? -= amount
+          if let underlying { left[payer]?[underlying] -= amount }
+          guard isDeferred, let step = before.awaitedStep(debtor) else { return pay(amount, payer, debtor, layer: 7) }
+          state.deferred[debtor, default: [:]][step, default: 0] -= amount
+          state.deferred[payer, default: [:]][step, default: 0] += amount
+        }
+      }
+      let parts = debts.map { Self.divide($0.amount, over: (gains[$0.id] ?? []).map { max(0, -$0) }) }
+      let rest = before.inForce.underlyings.indices.flatMap { underlying in
+        take(zip(debts, parts).map { ($0.id, $1[underlying]) }, in: underlying)
+      }
+      _ = take(rest + zip(debts, parts).map { ($0.id, $1.reduce($0.amount, -)) }, in: nil)
     }
-    let (winners, before) = (limits.filter { $0.amount > 0 }, state)
-    func paid(_ id: AccountID) -> Int128 { Int128(before.cash(id) - state.cash(id)) }
-    let parts = debts.map { Self.divide($0.amount, over: (gains[$0.id] ?? []).map { max(0, -$0) }) }
-    var rest: [Due] = []
-    for underlying in inForce.underlyings.indices {
-      let payers: [Due] = winners.map { ($0, min($1 - paid($0), gains[$0]?[underlying] ?? 0)) }
-      rest += collect(zip(debts, parts).map { ($0.id, $1[underlying]) }, from: payers, layer: 7)
-    }
-    rest += zip(debts, parts).map { ($0.id, $1.reduce($0.amount, -)) }
-    _ = collect(rest, from: winners.map { ($0, $1 - paid($0)) }, layer: 7)
-    for (id, _) in winners where paid(id) > 0 { _ = isHit(id) }
+    for id in accounts where state.cash(id) < before.state.cash(id) { _ = isHit(id) }
   }
 
-  /// Pays the debts in their order, pro-rata to the payers' limits. Returns what is still unpaid.
   private mutating func collect(_ debts: [Due], from payers: [Due], layer: UInt8) -> [Due] {
+    Self.match(debts, payers) { pay($0, $1, $2, layer: layer) }
+  }
+
+  private mutating func pay(_ amount: Int128, _ payer: AccountID, _ debtor: AccountID, layer: UInt8) {
+    let source = layer == 2 || layer == 5 ? SystemAccount.defaultFund.id : payer
+    var due = amount
+    payFor(debtor, amount, &due, layer, from: source)
+    if source != payer { changeShare(payer, by: -Int64(amount), isDefault: true) }
+  }
+
+  /// Settles the debts in their order, pro-rata to the payers' limits. Returns what is still unpaid.
+  private static func match(_ debts: [Due], _ payers: [Due], _ settle: (Int128, AccountID, AccountID) -> Void) -> [Due]
+  {
     var left = debts
-    let parts = Self.divide(debts.reduce(0) { $0 + $1.amount }, over: payers.map { max(0, $0.amount) })
-    for (payer, part) in zip(payers.map(\.id), parts) where part > 0 {
-      let source = layer == 2 || layer == 5 ? SystemAccount.defaultFund.id : payer
-      var due = part
+    let parts = divide(debts.reduce(0) { $0 + $1.amount }, over: payers.map { max(0, $0.amount) })
+    for (payer, var due) in zip(payers.map(\.id), parts) {
       for (index, debt) in left.enumerated() {
-        left[index].amount -= min(due, debt.amount)
-        payFor(debt.id, min(due, debt.amount), &due, layer, from: source)
+        guard case let amount = min(due, debt.amount), amount > 0 else { continue }
+        settle(amount, payer, debt.id)
+        left[index].amount -= amount
+        due -= amount
       }
-      if source != payer { changeShare(payer, by: -Int64(part), isDefault: true) }
     }
     return left.filter { $0.amount > 0 }
   }

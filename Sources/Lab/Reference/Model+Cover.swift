@@ -115,10 +115,13 @@ extension Model {
   // MARK: STOP-2
 
   func firm(_ id: AccountID) -> Firm {
-    let (positions, gain) = (state.positions[id] ?? [:], min(isFlat(id) ? 0 : .max, openGain(id)))
+    let (positions, gain) = (
+      state.positions[id] ?? [:], min(isFlat(id) ? 0 : .max, openGain(id) - max(0, deferred(id)))
+    )
     let usable = positions.keys.filter { !isStepOpen($0) }.sorted()
-    var firm = Firm(id: id, usable: usable, openGain: gain, isComplete: usable.count == positions.count && gain == 0)
-    var gained: Int128 = 0
+    var firm = Firm(
+      id: id, usable: usable, openGain: gain,
+      isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0)
     for underlying in Set(usable.map(\.underlying)) {
       let others = positions.filter {
         $0.key.underlying == underlying && !usable.contains($0.key) && state.instruments[$0.key]?.state.isOver == false
@@ -127,12 +130,8 @@ extension Model {
         let price = index(underlying) + sign * index(underlying) * priceRange(underlying) / 1_000_000
         return others.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
       }
-      let bought = others.filter { $0.key.kind != .future && $0.value.quantity > 0 }
-      let atIndex = max(0, bought.reduce(gains[1]) { $0 + Int128($1.value.quantity) * firmMark($1.key) })
-      firm.credit += max(atIndex, gains.reduce(0, max) - scenarios(others).reduce(0, min))
-      gained += atIndex
+      firm.credit += gains.reduce(0, max) - scenarios(others).reduce(0, min)
     }
-    if firm.credit > gained, equity(held(by: id)) - gain + gained < 0 || owesWaterfall(id) { firm.credit = gained }
     return firm
   }
 
@@ -143,7 +142,9 @@ extension Model {
   }
 
   /// The equity that it has at both the firm and the present marks.
-  func means(_ firm: Firm) -> Int128 { max(0, equity(held(by: firm.id)) - max(0, firm.openGain)) }
+  func means(_ firm: Firm) -> Int128 {
+    max(0, equity(held(by: firm.id)) - max(0, firm.openGain + max(0, deferred(firm.id))))
+  }
 
   func owesWaterfall(_ id: AccountID) -> Bool { state.liquidations[id]?.covered ?? 0 > 0 }
 

@@ -91,7 +91,7 @@ extension Model {
 
   /// STOP-9: recent debts beyond the funds are shared under the rules under which they arose.
   private var isSharingLoss: Bool {
-    let recent = state.liquidations.filter { $0.value.found + 900 >= currentRound && !isFlat($0.key) }
+    let recent = state.liquidations.filter { $0.value.found + 900 >= currentRound }
     return recent.keys.reduce(Int128(0)) { $0 + max(0, -requirement(portfolio($1)).equity) } > funds
   }
 

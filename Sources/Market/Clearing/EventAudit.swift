@@ -89,8 +89,9 @@ extension ClearingHouse {
     // STOP-1, STOP-5: the event shows neither W2, nor the legs of a package that have just been sold, nor a sale that has ended.
     let isCure = decision.stage.rawValue >= LiquidationStage.backstop.rawValue
     let isCollateralised = tables.accounts[AccountKey(decision.account)]?.isCollateralised == true
+    let wasOnSale = decision.account.isPool && portfolios.find(decision.account).map { portfolios.isFlat($0) } != false
     let isHidden =
-      checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || decision.account.isPool)
+      checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || wasOnSale)
     if !isOnSale, !isHidden, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
       return "\(decision.account) was liquidated with enough equity"
     }

@@ -16,6 +16,8 @@ struct Change {
   var means: Means = .payment
   /// The gap loss that closing fills have removed.
   private var removed: Amount = 0
+  /// The margin that the forced account's free fills have added. A tear-up of those lots would have added it too.
+  private var added: Amount = 0
 
   init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
 
@@ -25,8 +27,11 @@ struct Change {
   mutating func buy(_ party: Party, _ lots: Quantity, of contract: Int, at price: Price, fee: Amount, _ prices: Prices)
   {
     let fall = 2 * Int(prices.contracts[contract].underlying)
-    let was = prices.gapLosses(after[party])
+    let (old, was) = (after[party], prices.gapLosses(after[party]))
     after[party].buy(lots, of: contract, at: price, fee: fee)
+    if party == forced, means == .fill, prices.equity(after[party]) >= prices.equity(old) {
+      added += max(0, prices.margin(after[party]).maintenance - prices.margin(old).maintenance)
+    }
     let now = prices.gapLosses(after[party])
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
   }
@@ -84,7 +89,7 @@ struct Change {
   func checkSaleCost(of party: Party, percent: Int64, _ prices: Prices, _ card: Scorecard) {
     let cost = prices.equity(before[party]) - prices.equity(after[party])
     guard prices.equity(before[party]) >= 0, before[party].lots != after[party].lots, cost > 0 else { return }
-    let freed = prices.margin(before[party]).maintenance - prices.margin(after[party]).maintenance
+    let freed = prices.margin(before[party]).maintenance - prices.margin(after[party]).maintenance + added
     card.note(
       .saleCost, about: party, means.rawValue, percent == 1, before[party].held.count > 1, value: cost,
       of: freed * percent / 100)
@@ -95,12 +100,13 @@ struct Change {
   }
 
   /// Promise 5. `venue` is the state after the block, and `isUnchanged` says whether an order stood there at the tear-up.
+  /// `unsure` is the account's gain in steps that have not ended, which pays for nothing.
   func checkBook(
-    of party: Party, percent: Int64, in venue: Venue, isUnchanged: (OrderID) -> Bool, _ prices: Prices,
+    of party: Party, percent: Int64, unsure: Amount, in venue: Venue, isUnchanged: (OrderID) -> Bool, _ prices: Prices,
     _ card: Scorecard
   ) {
     let (equity, margin) = (prices.equity(before[party]), prices.margin(before[party]).maintenance)
-    for contract in before[party].held where equity > 0 {
+    for contract in before[party].held where equity > unsure {
       let (id, torn) = (prices.contracts[contract], after[party].lots[contract] - before[party].lots[contract])
       guard torn != 0, let book = venue.house.book(id, depth: 1),
         let best = (torn > 0 ? book.asks : book.bids).first?.orders.first, isUnchanged(best.id),
@@ -112,7 +118,7 @@ struct Change {
       seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: fee)
       buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
-      let limit = min(freed * percent / 100, scaled(equity, by: freed, over: margin))
+      let limit = min(freed * percent / 100, scaled(equity - unsure, by: freed, over: margin))
       let isReduceOnly = venue.house.tables.instruments[id]?.state == .reduceOnly
       card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
       guard freed > before[party].grossLots, cost + lots <= limit, prices.equity(buyer) >= prices.margin(buyer).initial,

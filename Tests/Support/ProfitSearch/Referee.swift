@@ -103,9 +103,9 @@ struct Referee {
   private mutating func book(_ event: EventKind) {
     for fill in event.fills {
       let lots = fill.takerSide.sign * fill.quantity
+      change.means = fill.makerOrder == 0 ? .negotiation : .fill
       buy(fill.taker, lots, fill.instrument, at: fill.price, fee: fill.takerFee)
       buy(fill.maker, -lots, fill.instrument, at: fill.price, fee: fill.makerFee)
-      change.means = fill.makerOrder == 0 ? .negotiation : .fill
     }
     if let (account, amount) = event.funding, let party = Party(account) {
       funding[party] += amount
@@ -113,9 +113,9 @@ struct Referee {
     }
     switch event {
     case .positionMoved(let from, let to, let contract, let lots, let price, _):
+      change.means = change.forced == nil ? .transfer : .takeover
       buy(from, -lots, contract, at: price)
       buy(to, lots, contract, at: price)
-      change.means = change.forced == nil ? .transfer : .takeover
     case .positionsTransferred(let moved):
       credit(moved.from, -moved.cash - moved.fromFee)
       credit(moved.to, moved.cash - moved.toFee)
@@ -201,7 +201,8 @@ struct Referee {
       !later.contains { if case .book(let entry) = $0.kind { entry.order == order } else { false } }
     }
     change.checkBook(
-      of: party, percent: torn.contains(party) ? 1 : 30, in: venue, isUnchanged: isUnchanged, prices, card)
+      of: party, percent: torn.contains(party) ? 1 : 30, unsure: steps.unsureGain(of: party, holdings[party], prices),
+      in: venue, isUnchanged: isUnchanged, prices, card)
   }
 
   /// Promise 2.
@@ -230,6 +231,7 @@ struct Referee {
   private mutating func endBlock(_ venue: Venue, hasPrices: Bool) {
     let equities = holdings.map(prices.equity)
     steps.checkCharges(equities: equities, card)
+    if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
     (torn, victims) = ([], [])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {

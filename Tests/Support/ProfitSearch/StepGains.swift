@@ -9,12 +9,16 @@ struct StepGains {
     var traded: [Amount]
     /// By underlying, in the steps that the latest prices ended.
     var gains: [Amount] = [0, 0]
+    /// While a debtor lacks a price, its step goes on. These are the unpaid debts so far, and the gains that they may claim.
+    var hiddenDebt: Amount = 0
+    var liable: Amount = 0
     var paid: Amount = 0
     var hasTraded: [Bool] = [false, false]
     var hasTradedInStep: Bool = false
     var isExhausted: Bool = false
 
     var net: Amount { max(0, gains[0] + gains[1]) }
+    var limit: Amount { max(0, gains[0] + gains[1] + liable) }
   }
 
   private var usableMarks: [Amount]
@@ -57,6 +61,28 @@ struct StepGains {
     accounts[party].traded.reduce(holdings.equity(at: usableMarks), -)
   }
 
+  func unsureGain(of party: Party, _ holdings: Holdings, _ prices: Prices) -> Amount {
+    max(0, prices.equity(holdings) - equity(of: party, holdings) + accounts[party].liable)
+  }
+
+  /// After a block with prices.
+  mutating func lengthen(forDebtsOf holdings: [Holdings], _ prices: Prices, _ card: Scorecard) {
+    let debts = Party.all.map { party in
+      let account = accounts[party]
+      return max(
+        0, min(account.liable - equity(of: party, holdings[party]), account.liable - account.gains.reduce(0, +)))
+    }
+    for party in Party.all {
+      let gain = max(0, accounts[party].net - accounts[party].paid)
+      accounts[party].liable += min(gain, debts.reduce(0, +))
+      accounts[party].hiddenDebt += debts[party]
+      if debts[party] > 0 {
+        card.note(.hiddenDebt, about: party, 1, accounts[party].liable > 0, value: debts[party], of: usd(500_000))
+      }
+      if !prices.isUsable.contains(false) { (accounts[party].liable, accounts[party].hiddenDebt) = (0, 0) }
+    }
+  }
+
   mutating func charge(_ payer: Party, _ amount: Amount, for debtor: Party, leaving equity: Amount) {
     accounts[payer].paid += amount
     if equity <= 0 { accounts[payer].isExhausted = true }
@@ -69,17 +95,21 @@ struct StepGains {
       let (owing, paying) = (accounts[debtor], accounts[payer])
       let lost = (0..<2).filter { owing.gains[$0] < 0 }
       let isOutsider = !zip(owing.hasTraded, paying.hasTraded).contains { $0 && $1 }
-      func share(_ account: Account) -> Amount { min(account.net, lost.reduce(0) { $0 + account.gains[$1] }) }
+      func share(_ account: Account) -> Amount {
+        min(account.net, lost.reduce(0) { $0 + account.gains[$1] }) - account.hiddenDebt
+      }
       card.note(
         .charge, about: debtor, min(3, charges.count), isOutsider, paying.hasTradedInStep,
         paying.gains.contains { $0 < 0 },
         accounts.contains { $0.net > max(0, share($0)) }, value: paying.paid, of: paying.net)
-      if paying.paid > paying.net {
+      if paying.paid > paying.limit {
         card.breach(
           "3: a charge exceeds the step's gain" + (isOutsider ? ", in another underlying" : ""),
-          "\(payer) paid \(dollars(paying.paid)) for \(debtor), and had gained \(dollars(paying.net))")
+          "\(payer) paid \(dollars(paying.paid)) for \(debtor), and had gained \(dollars(paying.limit))")
       }
-      guard amount > (0..<2).reduce(0, { $0 + (owing.hasTraded[$1] ? max(0, paying.gains[$1]) : 0) }) else { continue }
+      guard amount > (0..<2).reduce(paying.liable, { $0 + (owing.hasTraded[$1] ? max(0, paying.gains[$1]) : 0) }) else {
+        continue
+      }
       for winner in Party.all where equities[winner] > 0 && !accounts[winner].isExhausted {
         guard accounts[winner].paid < share(accounts[winner]) else { continue }
         card.breach(

@@ -5,8 +5,9 @@ import Ledger
 import Primitives
 
 extension ClearingHouse {
-  mutating func checkMargins() {
-    for account in portfolios.mayBeInBreach(withDebtors: terms.liquidation.isOn) { checkMargin(account) }
+  /// Returns the accounts that are not clearly covered.
+  @discardableResult mutating func checkMargins() -> [AccountIndex] {
+    portfolios.mayBeInBreach(withDebtors: terms.liquidation.isOn).filter { !checkMargin($0) }
   }
 
   /// The caller has made sure that the account covers its initial margin.
@@ -16,7 +17,7 @@ extension ClearingHouse {
     emit(.marginRestored(account: portfolios[account].id))
   }
 
-  private mutating func checkMargin(_ account: AccountIndex) {
+  private mutating func checkMargin(_ account: AccountIndex) -> Bool {
     let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
     let isWatched = tables.defaults.watches(key) || Mutant.has(.liquidationSpreadsToPools)
     defer { portfolios.leaveCells(of: account) }
@@ -36,6 +37,7 @@ extension ClearingHouse {
     let mayDiffer =
       checksSolvency && !isClear && (portfolios.isCollateralised(account) || portfolios.openGain(account) > 0)
     if isWatched || state.equity < state.maintenance || mayDiffer { try? perform(.review(account, state)) }
+    return isClear
   }
 
   /// Rule 24: whether an account that its equity does not cover may make a fill that only reduces: its excess at the marks gets

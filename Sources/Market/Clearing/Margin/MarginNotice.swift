@@ -88,7 +88,7 @@ extension ClearingHouse {
     let now = round(at: totals.timestamp)
     for key in tables.liquidations.sortedKeys()
     where (tables.liquidations[key]?.found ?? 0).saturatingAdding(900) >= now {
-      guard let account = portfolios.find(key.id), !portfolios.isFlat(account) else { continue }
+      guard let account = portfolios.find(key.id) else { continue }
       left -= Int128(portfolios.requirement(account).debt)
     }
     return left < 0

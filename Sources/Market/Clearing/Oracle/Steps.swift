@@ -49,8 +49,9 @@ extension ClearingHouse {
     }
     let (open, held) = stepScope
     portfolios.endSteps(but: open, held: held, into: &gains)
-    checkMargins()
-    if !tables.defaults.isIdle { try? perform(.payDebts(gains)) }
+    let uncovered = checkMargins()
+    let debtors = portfolios.debtors(among: uncovered, after: gains)
+    if !tables.defaults.isIdle || !debtors.isEmpty { try? perform(.payDebts(of: debtors, gains)) }
     portfolios.revalueGapDebts()
   }
 }

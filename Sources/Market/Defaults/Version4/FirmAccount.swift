@@ -25,24 +25,22 @@ struct FirmAccount: DefaultRules {
       if rules.house.isUsable(held.instrument) { usable.append(held.instrument) } else { others.append(held) }
     }
     // A flat account is sure of its gain, but its loss waits for the winners' step to end.
-    let gain = min(rules.isFlat(account) ? 0 : .max, rules.portfolios.openGain(account))
+    let deferred = rules.portfolios.tables.steps.deferred(of: rules[account].key)
+    let gain = min(rules.isFlat(account) ? 0 : .max, rules.portfolios.openGain(account) &- max(0, deferred))
     let sale = rules.tables.poolSales[rules[account].key]
-    (isComplete, isOnSale) = (others.isEmpty && gain == 0, sale != nil && !rules.isFlat(account))
+    (isComplete, isOnSale) = (others.isEmpty && gain | deferred == 0, sale != nil && !rules.isFlat(account))
     usable = read { $0.marks.sorted(usable) }
     for number in usable { underlyings |= 1 << self[number].underlying }
     others.removeAll { house.record(of: $0.instrument).state.hasExpired }
-    var (credit, gained): (Int128, Int128) = (0, 0)
+    var credit: Int128 = 0
     for (underlying, positions) in Dictionary(grouping: others, by: { self[$0.instrument].underlying })
     where underlyings & 1 << underlying != 0 {
-      let part = self.credit(for: positions, in: underlying)
-      (credit, gained) = (credit + max(part.margin, part.gain), gained + part.gain)
+      credit += self.credit(for: positions, in: underlying)
     }
     let firm = Int128(portfolios.equity(account)) - Int128(gain)
-    // A debt must be paid while its winners are known.
-    if firm + gained < 0 || owesWaterfall(key) { credit = gained }
     let reserved = isOnSale && !Mutant.has(.poolSaleUnbounded) ? min(max(0, firm), Int128(sale?.reserved ?? 0)) : 0
     adjustment = Amount(clamping: credit - Int128(gain) - reserved)
-    unsure = Amount(clamping: credit - min(0, Int128(gain)))
+    unsure = Amount(clamping: credit - Int128(gain) + max(0, Int128(gain) + Int128(max(0, deferred))))
   }
 
   var key: AccountKey { self[account].key }
@@ -71,7 +69,7 @@ struct FirmAccount: DefaultRules {
   }
 
   /// Positions without a usable price may have gained with the index. They may also hedge the others better than their marks show.
-  private func credit(for positions: [Holding], in underlying: Int) -> (gain: Int128, margin: Int128) {
+  private func credit(for positions: [Holding], in underlying: Int) -> Int128 {
     func sum(_ perLot: (InstrumentIndex) -> Amount) -> Int128 {
       positions.reduce(0) { $0 + Int128($1.quantity) * Int128(perLot($1.instrument)) }
     }
@@ -81,9 +79,6 @@ struct FirmAccount: DefaultRules {
       sum { self[$0].kind.payoff(strike: self[$0].id.strike, price: index + index * move / 1_000_000) }
     }
     let loss = (0..<Marks.scenarios).map { slot in -sum { change(of: $0, in: slot) } }
-    let premiums = sum { number in
-      self[number].kind.isOption && heldLots(account, number) > 0 ? read { $0.firmMark(of: number) } : 0
-    }
-    return (max(0, payoffs[1] + premiums - firm), payoffs.reduce(firm, max) - firm + loss.reduce(0, max))
+    return payoffs.reduce(firm, max) - firm + loss.reduce(0, max)
   }
 }

@@ -1,10 +1,13 @@
-// CHARGE-3, CHARGE-4: who pays a block's debts. All of them go through each layer together, so the work does not multiply.
+// CHARGE-3, CHARGE-4, CHARGE-6: who pays a block's debts. All of them go through each layer together, so the work does not multiply.
 
 import Ledger
 import Primitives
 
 struct LossSharing: DefaultRules {
   typealias Part = (account: AccountIndex, amount: Amount)
+  /// With what is left of its gains by underlying, and of what it can pay.
+  private typealias Winner = (account: AccountIndex, gains: [Amount], limit: Amount)
+  private typealias Settlement = (_ amount: Amount, _ payer: AccountIndex, _ debtor: AccountIndex) -> Void
 
   let access: HouseAccess
   /// What is still unpaid, oldest account first.
@@ -31,25 +34,47 @@ struct LossSharing: DefaultRules {
     debts = collect(debts, from: assessments, layer: 6).left
   }
 
-  /// Layer 7. Returns who has paid, oldest account first.
-  mutating func charge(_ steps: StepGains) -> [AccountIndex] {
-    guard !debts.isEmpty else { return [] }
-    var winners: [(account: AccountIndex, gains: [Amount], limit: Amount, paid: Amount)] = []
-    for account in read({ $0.traders }) {
+  /// Layer 7, and then the `hidden` debts, which an open step may yet make good. Returns who has paid, oldest account first.
+  func charge(_ steps: StepGains, deferring hidden: [Part]) -> [AccountIndex] {
+    let new = debts.map { debt in (debt.account, min(debt.amount, read { $0.loss(of: debt.account, in: steps) })) }
+    var awaited: [AccountIndex: FeedKey] = [:]
+    for debt in hidden { awaited[debt.account] = read { $0.awaitedStep(of: debt.account, after: steps) } }
+    guard new.contains(where: { $0.1 > 0 }) || !awaited.isEmpty else { return [] }
+
+    var (winners, payers) = (winners(of: steps), Set<AccountIndex>())
+    share(new.filter { $0.1 > 0 }, among: &winners, steps) { amount, payer, debtor in
+      pay(amount, from: payer, for: debtor, layer: 7)
+      payers.insert(payer)
+    }
+    share(hidden.filter { awaited[$0.account] != nil }, among: &winners, steps) { amount, winner, debtor in
+      guard let step = awaited[debtor], !Mutant.has(.hiddenDebtForgotten) else { return }
+      portfolios.deferLoss(amount, of: debtor, to: winner, until: step)
+    }
+    return payers.sorted()
+  }
+
+  private func winners(of steps: StepGains) -> [Winner] {
+    read { $0.traders }.compactMap { account in
       var gains = read { $0.gains(of: account, in: steps) }
       if Mutant.has(.chargeIgnoresGain) { gains = gains.map(abs) }
-      guard case let net = gains.reduce(Amount(0), { $0.saturatingAdding($1) }), net > 0 else { continue }
-      let firm = portfolios.equity(account).saturatingAdding(0 &- portfolios.openGain(account))
-      if firm > 0, hasRoom(account) { winners.append((account, gains, min(net, firm), 0)) }
-    }
-    func take(_ debts: [Part], in underlying: Int?) -> [Part] {
-      let limits = winners.map { one in
-        (one.account, min(one.limit - one.paid, underlying.map { one.gains[$0] } ?? .max))
+      guard case let net = gains.reduce(Amount(0), { $0.saturatingAdding($1) }), net > 0, hasRoom(account) else {
+        return nil
       }
-      let (paid, left) = collect(debts, from: limits, layer: 7)
-      for index in winners.indices { winners[index].paid += paid[index] }
+      return (account, gains, min(net, portfolios.stepEquity(account)))
+    }
+  }
+
+  private func share(_ debts: [Part], among winners: inout [Winner], _ steps: StepGains, _ settle: Settlement) {
+    func take(_ debts: [Part], in underlying: Int?) -> [Part] {
+      let limits = winners.map { one in (one.account, min(one.limit, underlying.map { one.gains[$0] } ?? .max)) }
+      let (paid, left) = Self.match(debts, with: limits, settle)
+      for index in winners.indices where paid[index] > 0 {
+        winners[index].limit -= paid[index]
+        if let underlying { winners[index].gains[underlying] -= paid[index] }
+      }
       return left
     }
+    guard !debts.isEmpty else { return }
     // A debt belongs to the underlyings in proportion to the losses in them, and never beyond those.
     let parts = debts.map { debt in
       Self.split(
@@ -60,26 +85,34 @@ struct LossSharing: DefaultRules {
     for underlying in rates.indices {
       rest += take(zip(debts, parts).map { ($0.account, $1[underlying]) }, in: underlying)
     }
-    debts = take(rest + zip(debts, parts).map { ($0.account, $0.amount - $1.reduce(0, +)) }, in: nil)
-    return winners.filter { $0.paid > 0 }.map(\.account)
+    _ = take(rest + zip(debts, parts).map { ($0.account, $0.amount - $1.reduce(0, +)) }, in: nil)
   }
 
-  /// Pays the debts in their order, pro-rata to the payers' limits and within them.
   private func collect(_ debts: [Part], from payers: [Part], layer: UInt8) -> (paid: [Amount], left: [Part]) {
-    let paid = Self.split(debts.reduce(0) { $0.saturatingAdding($1.amount) }, over: payers.map(\.amount))
+    Self.match(debts, with: payers) { pay($0, from: $1, for: $2, layer: layer) }
+  }
+
+  private func pay(_ amount: Amount, from payer: AccountIndex, for debtor: AccountIndex, layer: UInt8) {
+    let (source, key) = (layer == 2 || layer == 5 ? .defaultFund : payer, self[debtor].key)
+    portfolios.move(amount, from: source, to: debtor)
+    if layer != 2 { tables.liquidations.update(key) { $0.covered = $0.covered.saturatingAdding(amount) } }
+    house.emit(.waterfall(debtor: key.id, layer: layer, payer: self[source].id, amount: amount))
+    if source == .defaultFund { changeShare(self[payer].key, by: -amount, since: nil, isPaid: false) }
+  }
+
+  /// Settles the debts in their order, pro-rata to the payers' limits and within them.
+  private static func match(_ debts: [Part], with payers: [Part], _ settle: Settlement) -> (
+    paid: [Amount], left: [Part]
+  ) {
+    let paid = split(debts.reduce(0) { $0.saturatingAdding($1.amount) }, over: payers.map(\.amount))
     var left = debts.filter { $0.amount > 0 }[...]
-    for (payer, whole) in zip(payers.map(\.account), paid) where whole > 0 {
-      let source = layer == 2 || layer == 5 ? .defaultFund : payer
-      var due = whole
+    for (payer, var due) in zip(payers.map(\.account), paid) {
       while due > 0, let (debtor, owed) = left.first {
-        let (amount, key) = (min(due, owed), self[debtor].key)
-        portfolios.move(amount, from: source, to: debtor)
-        if layer != 2 { tables.liquidations.update(key) { $0.covered = $0.covered.saturatingAdding(amount) } }
-        house.emit(.waterfall(debtor: key.id, layer: layer, payer: self[source].id, amount: amount))
+        let amount = min(due, owed)
+        settle(amount, payer, debtor)
         due -= amount
         if amount == owed { left.removeFirst() } else { left[left.startIndex].amount -= amount }
       }
-      if source == .defaultFund { changeShare(self[payer].key, by: -whole, since: nil, isPaid: false) }
     }
     return (paid, Array(left))
   }

@@ -21,7 +21,7 @@ struct StopRules: DefaultRules {
         tables.reliefs.remove(key)
       }
     case .review(let account, _): if terms.liquidation.isOn { review(FirmAccount(account, self)) }
-    case .payDebts(let gains): payDebts(from: gains)
+    case .payDebts(let debtors, let gains): payDebts(of: debtors, from: gains)
     case .takeTurns(let ofPools): takeTurns(ofPools: ofPools)
     case .bid(let offer, let account): try bid(offer, by: account)
     default: try performShared(step)
@@ -99,22 +99,23 @@ struct StopRules: DefaultRules {
     return found.sorted()
   }
 
-  private func payDebts(from gains: StepGains) {
-    var debts: [LossSharing.Part] = []
-    for account in accounts(where: { $1.isUrgent }) {
+  private func payDebts(of debtors: [AccountIndex], from gains: StepGains) {
+    var (debts, hidden): ([LossSharing.Part], [LossSharing.Part]) = ([], [])
+    for account in debtors {
       let firm = FirmAccount(account, self)
       // Marks that were in doubt at the activation count as firm, so beside an open step only a new loss is certain.
-      let loss =
-        firm.isComplete
-        ? .max : read { $0.gains(of: account, in: gains) }.reduce(Amount(0)) { $0.saturatingAdding(0 &- $1) }
-      guard case let debt = min(firm.cover().debt, loss), debt > 0 else { continue }
+      let most = firm.isComplete ? .max : read { $0.loss(of: account, in: gains) }
+      let missing = min(most, 0 &- portfolios.stepEquity(account))
+      let debt = tables.liquidations[firm.key]?.isUrgent == true ? min(firm.cover().debt, missing) : 0
+      if missing > debt { hidden.append((account, missing - debt)) }
+      guard debt > 0 else { continue }
       announce(isFlat(firm.account) ? .debt : .insolvent, of: firm, reward: 0)
       debts.append((firm.account, debt))
       budget.debts[firm.account] = debt
     }
     var loss = LossSharing(access: access, debts: debts)
     loss.drawOnFunds()
-    for payer in loss.charge(gains) { _ = isHit(payer) }
+    for payer in loss.charge(gains, deferring: hidden) { _ = isHit(payer) }
     for account in accounts(where: { _, _ in true }) where isFlat(account) { _ = finish(FirmAccount(account, self)) }
   }
 

@@ -18,7 +18,9 @@ private struct FirmMark: TableRecord {
 private struct TradingGains: TableRecord {
   struct Gain: Equatable, Sendable {
     let expiry: FeedKey
-    var amount: Amount
+    var amount: Amount = 0
+    /// CHARGE-6: the gain or loss of earlier steps that waits for this one.
+    var deferred: Amount = 0
   }
 
   var gains: [Gain] = []
@@ -30,12 +32,13 @@ private struct TradingGains: TableRecord {
     for gain in gains {
       writer.write(gain.expiry)
       writer.write(gain.amount)
+      writer.write(gain.deferred)
     }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     for _ in 0..<(try reader.read(UInt16.self)) {
-      gains.append(Gain(expiry: try FeedKey(from: &reader), amount: try reader.read()))
+      gains.append(Gain(expiry: try FeedKey(from: &reader), amount: try reader.read(), deferred: try reader.read()))
     }
   }
 }
@@ -56,8 +59,24 @@ public struct OpenSteps: StateTables {
   var traders: Int { trades.count }
   func changesMarks(in scope: TableScope) -> Bool { !marks.slots(in: scope).isEmpty }
 
+  /// With a deferred gain, but without a deferred loss.
   public func tradingGain(of key: AccountKey) -> Amount? {
-    trades[key]?.gains.reduce(0) { $0.saturatingAdding($1.amount) }
+    trades[key]?.gains.reduce(max(0, deferred(of: key))) { $0.saturatingAdding($1.amount) }
+  }
+
+  public func deferred(of key: AccountKey) -> Amount {
+    trades[key]?.gains.reduce(0) { $0.saturatingAdding($1.deferred) } ?? 0
+  }
+
+  fileprivate mutating func add(_ gain: TradingGains.Gain, to key: AccountKey) {
+    var record = trades[key] ?? TradingGains()
+    if let index = record.gains.firstIndex(where: { $0.expiry == gain.expiry }) {
+      record.gains[index].amount = record.gains[index].amount.saturatingAdding(gain.amount)
+      record.gains[index].deferred = record.gains[index].deferred.saturatingAdding(gain.deferred)
+    } else {
+      record.gains.append(gain)
+    }
+    trades.put(record, for: key)
   }
 }
 
@@ -65,6 +84,7 @@ public struct OpenSteps: StateTables {
 public struct StepGains: Sendable {
   private let numbers: [InstrumentID: InstrumentIndex]
   private let instruments: [LiveInstrument]
+  fileprivate var open: Set<FeedKey> = []
   fileprivate var perLot: [InstrumentID: Amount] = [:]
   /// By trades and settlements.
   fileprivate var realised: [AccountID: [TradingGains.Gain]] = [:]
@@ -89,13 +109,35 @@ extension Portfolios {
   public mutating func countInOpenStep(_ trade: Lots, at perLot: Amount, buyer: AccountIndex, seller: AccountIndex) {
     let (gain, expiry) = (trade.lots &* (firmMark(of: trade.of) &- perLot), marks[trade.of].id.series)
     guard gain != 0, !Mutant.has(.stepForgetsTrades) else { return }
-    for (key, amount) in [(self[buyer].key, gain), (self[seller].key, 0 &- gain)] {
-      var record = tables.steps.trades[key] ?? TradingGains()
-      let index = record.gains.firstIndex { $0.expiry == expiry } ?? record.gains.count
-      if index == record.gains.count { record.gains.append(TradingGains.Gain(expiry: expiry, amount: 0)) }
-      record.gains[index].amount = record.gains[index].amount.saturatingAdding(amount)
-      tables.steps.trades.put(record, for: key)
-    }
+    tables.steps.add(TradingGains.Gain(expiry: expiry, amount: gain), to: self[buyer].key)
+    tables.steps.add(TradingGains.Gain(expiry: expiry, amount: 0 &- gain), to: self[seller].key)
+  }
+
+  /// What an account begins its next step with. Once a block's debts are paid or deferred, it is never negative.
+  public mutating func stepEquity(_ account: AccountIndex) -> Amount {
+    let open = Int128(openGain(account)) + Int128(min(0, tables.steps.deferred(of: self[account].key)))
+    return Amount(clamping: Int128(equity(account)) - open)
+  }
+
+  /// Those with negative `stepEquity`, oldest first. `uncovered` need not have the accounts without positions.
+  public mutating func debtors(among uncovered: [AccountIndex], after steps: StepGains) -> [AccountIndex] {
+    Set((uncovered + steps.realised.keys.compactMap { find($0) }).filter { stepEquity($0) < 0 }).sorted()
+  }
+
+  /// CHARGE-6: the open step of an account's largest position, or else the first in which it has a gain or loss.
+  public func awaitedStep(of account: AccountIndex, after steps: StepGains) -> FeedKey? {
+    let held = positions(of: account).map { (lots: abs($0.quantity), step: marks[$0.instrument].id.series) }
+    let traded = (tables.steps.trades[self[account].key]?.gains ?? []).filter { $0.amount | $0.deferred != 0 }
+    return (held.filter { steps.open.contains($0.step) } + traded.map { (0, $0.expiry) })
+      .min { ($1.lots, $0.step.underlying, $0.step.expiry) < ($0.lots, $1.step.underlying, $1.step.expiry) }?.step
+  }
+
+  /// CHARGE-6
+  public mutating func deferLoss(
+    _ amount: Amount, of debtor: AccountIndex, to winner: AccountIndex, until step: FeedKey
+  ) {
+    tables.steps.add(TradingGains.Gain(expiry: step, deferred: 0 &- amount), to: self[debtor].key)
+    tables.steps.add(TradingGains.Gain(expiry: step, deferred: amount), to: self[winner].key)
   }
 
   /// Before `endSteps`, for each position that the block has settled.
@@ -107,6 +149,7 @@ extension Portfolios {
 
   /// After the block's prices: ends the steps of all expiries but the `open` ones. `held`: the contracts with open interest.
   public mutating func endSteps(but open: Set<FeedKey>, held: [InstrumentIndex], into gains: inout StepGains) {
+    gains.open = open
     for number in held {
       let (id, mark) = (marks[number].id, marks.lots[number].mark)
       guard let firm = tables.steps.marks[id]?.perLot ?? gains.earlierMark(of: id), firm != mark else { continue }
@@ -130,6 +173,11 @@ extension Portfolios {
     }
   }
 
+  /// Over all underlyings. Negative for a winner.
+  public func loss(of account: AccountIndex, in steps: StepGains) -> Amount {
+    gains(of: account, in: steps).reduce(0) { $0.saturatingAdding(0 &- $1) }
+  }
+
   /// By underlying. The positions must still be those that the steps ended with.
   public func gains(of account: AccountIndex, in steps: StepGains) -> [Amount] {
     var gains = [Int128](repeating: 0, count: marks.rates.count)
@@ -138,7 +186,7 @@ extension Portfolios {
       gains[Int(id.underlying)] += Int128(held.quantity) * Int128(steps.perLot[id] ?? 0)
     }
     for gain in steps.realised[self[account].id] ?? [] where Int(gain.expiry.underlying) < gains.count {
-      gains[Int(gain.expiry.underlying)] += Int128(gain.amount)
+      gains[Int(gain.expiry.underlying)] += Int128(gain.amount) + Int128(gain.deferred)
     }
     return gains.map { Amount(clamping: $0) }
   }

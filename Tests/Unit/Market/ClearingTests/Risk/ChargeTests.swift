@@ -82,4 +82,31 @@ struct ChargeTests: RiskSuite {
     venue.price(79_000)
     #expect(venue.layers == [4: usd(1_000)] && venue.insurance == usd(5_000 - cost) && venue.equity(alice) == usd(kept))
   }
+
+  @Test func `CHARGE-6: a debt that a missing price hides is paid by the winners of its own step`() {
+    let venue = RiskMarket(funds: [20_000, 30_000, 100_000], listing: [laterBTC])
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(alice, -250, laterBTC)
+    venue.trade(carol, 1_000, eth)
+    (venue.isReplayed, venue.dead) = (true, [FeedKey(0, laterBTC.expiry)])
+    venue.price(60_000)
+    // Her hedge has gained 10,000, but she is credited with more.
+    #expect(venue.held(alice, btc) == 0 && (1..<usd(10_000)).contains(venue.paid(by: bob)))
+    #expect(venue.withdraw(bob, 50_001) == .stalePrice && venue.withdraw(bob, 50_000) == nil)
+    venue.dead = []
+    venue.price(60_000, eth: 4_100)
+    #expect([bob, carol, maker].map(venue.paid) == [10_000, 0, 0].map(usd) && venue.equity(alice) == 0)
+    #expect(venue.withdraw(bob, 10_000) == nil)
+  }
+
+  @Test func `CHARGE-6: a hedge whose price is late costs nobody anything`() {
+    let venue = RiskMarket(funds: [100_000, 1_000_000], insurance: 50_000, listing: [laterBTC])
+    venue.hedgeBobAgainstAlice()
+    venue.dead = [FeedKey(0, laterBTC.expiry)]
+    venue.price(130_000, rounds: 2)
+    #expect(venue.equity(bob) == usd(-24_000) && venue.withdraw(alice, 100_000) == .stalePrice)
+    venue.dead = []
+    venue.price(130_000)
+    #expect(venue.turns.isEmpty && venue.equity(bob) == usd(6_000) && venue.withdraw(alice, 100_000) == nil)
+  }
 }

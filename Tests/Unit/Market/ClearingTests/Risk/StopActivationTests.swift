@@ -79,6 +79,22 @@ struct StopActivationTests: RiskSuite {
     #expect(shares[0] == shares[1])
   }
 
+  @Test func `STOP-9, CHARGE-4: a debt that version 3 left unpaid falls on the funds, and on no later winner`() {
+    let venue = RiskMarket(version: 3)
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.price(40_000, rounds: 10)
+    let debt = -venue.equity(alice)
+    upgrade(venue)
+    venue.price(40_000, every: 901)
+    venue.price(40_000, rounds: 3)
+    venue.trade(carol, 25_000, eth)
+    venue.price(40_000, eth: 4_400)
+    #expect(debt > 0 && venue.equity(alice) == -debt && venue.paid(by: carol) == 0)
+    #expect(venue.act(maker, .transfer(to: SystemAccount.insurance.id, amount: debt)) == nil)
+    venue.price(40_000, eth: 4_400)
+    #expect(venue.equity(alice) == 0 && venue.stage(alice) == nil)
+  }
+
   @Test func `STOP-9: claims are still paid`() {
     let venue = RiskMarket(version: 3)
     venue.trade(alice, 1_000, btc, with: bob)
