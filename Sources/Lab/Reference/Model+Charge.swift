@@ -42,16 +42,19 @@ extension Model {
     }
   }
 
-  package func deferred(_ id: AccountID) -> Int128 { state.deferred[id]?.values.reduce(0, +) ?? 0 }
+  package func deferred(_ id: AccountID) -> Int128 {
+    state.deferred.values.reduce(0) { $1[id]?.values.reduce($0, +) ?? $0 }
+  }
 
   private func stepEquity(_ id: AccountID) -> Int128 { equity(held(by: id)) - openGain(id) - min(0, deferred(id)) }
 
   private func awaitedStep(_ id: AccountID) -> Series? {
     let positions = (state.positions[id] ?? [:]).filter { isStepOpen($0.key) }
     let largest = positions.values.map { abs($0.quantity) }.max()
-    let others = Array(state.tradingGains[id] ?? [:]) + Array(state.deferred[id] ?? [:])
+    let traded = state.tradingGains[id, default: [:]].filter { $0.value != 0 }.keys
+    let deferred = state.deferred.filter { $0.value[id]?.values.contains { $0 != 0 } == true }.keys
     let steps = positions.filter { abs($0.value.quantity) == largest }.keys.map(\.series)
-    return steps.min() ?? others.filter { $0.value != 0 }.map(\.key).min()
+    return steps.min() ?? Set(traded).union(deferred).min()
   }
 
   mutating func countInStep(
@@ -80,7 +83,9 @@ extension Model {
       }
       for series in ended {
         gains[account]?[Int(series.underlying)] += state.tradingGains[account]?.removeValue(forKey: series) ?? 0
-        gains[account]?[Int(series.underlying)] += state.deferred[account]?.removeValue(forKey: series) ?? 0
+        for (underlying, amount) in state.deferred[series]?.removeValue(forKey: account) ?? [:] {
+          gains[account]?[underlying] += amount
+        }
       }
     }
     state.firmMarks = state.firmMarks.filter { !ended.contains($0.key.series) }
@@ -89,7 +94,27 @@ extension Model {
 
   // MARK: CHARGE-3, CHARGE-4
 
-  mutating func payDebts(from gains: [AccountID: [Int128]]) {
+  private mutating func releaseDeferrals(into gains: inout [AccountID: [Int128]]) {
+    for (step, accounts) in state.deferred.sorted(by: { $0.key < $1.key }) {
+      let all = inOrder(accounts.keys).flatMap { id in
+        accounts[id, default: [:]].sorted { $0.key < $1.key }.map { (id: id, underlying: $0.key, amount: $0.value) }
+      }
+      var sum: Int128 = 0
+      func end(_ amount: Int128, _ id: AccountID, _ underlying: Int) {
+        state.deferred[step]?[id]?[underlying]? -= amount
+        gains[id]?[underlying] += amount
+        sum += amount
+      }
+      for (id, underlying, amount) in all { end(min(0, max(amount, -stepEquity(id))), id, underlying) }
+      for (one, part) in zip(all, Self.divide(-sum, over: all.map { max(0, $0.amount) })) {
+        end(part, one.id, one.underlying)
+      }
+    }
+  }
+
+  mutating func payDebts(from steps: [AccountID: [Int128]]) {
+    var gains = steps
+    releaseDeferrals(into: &gains)
     var (debts, hidden): ([Due], [Due]) = ([], [])
     for id in inOrder(state.positions.keys) where stepEquity(id) < 0 {
       let missing = min(-stepEquity(id), firm(id).isComplete ? .max : gains[id]?.reduce(0, -) ?? 0)
@@ -135,8 +160,11 @@ extension Model {
           limits[payer]? -= amount
           if let underlying { left[payer]?[underlying] -= amount }
           guard isDeferred, let step = before.awaitedStep(debtor) else { return pay(amount, payer, debtor, layer: 7) }
-          state.deferred[debtor, default: [:]][step, default: 0] -= amount
-          state.deferred[payer, default: [:]][step, default: 0] += amount
+          for (id, signed) in [(debtor, -amount), (payer, amount)] {
+            let own = gains[id, default: []].map { $0 * signed.signum() }
+            let origin = underlying ?? own.firstIndex { $0 == own.max() } ?? 0
+            state.deferred[step, default: [:]][id, default: [:]][origin, default: 0] += signed
+          }
         }
       }
       let parts = debts.map { Self.divide($0.amount, over: (gains[$0.id] ?? []).map { max(0, -$0) }) }

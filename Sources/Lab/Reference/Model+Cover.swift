@@ -122,13 +122,19 @@ extension Model {
     var firm = Firm(
       id: id, usable: usable, openGain: gain,
       isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0)
+    func excess(_ held: [InstrumentID: Position], _ price: Price) -> Int128 {
+      held.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
+    }
     for underlying in Set(usable.map(\.underlying)) {
       let others = positions.filter {
         $0.key.underlying == underlying && !usable.contains($0.key) && state.instruments[$0.key]?.state.isOver == false
       }
       let gains = [-1, 0, 1].map { (sign: Int64) -> Int128 in
         let price = index(underlying) + sign * index(underlying) * priceRange(underlying) / 1_000_000
-        return others.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
+        let hedged = positions.filter { $0.key.underlying == underlying && usable.contains($0.key) }
+        return min(
+          excess(others, price),
+          excess(others, index(underlying)) + excess(hedged, index(underlying)) - excess(hedged, price))
       }
       firm.credit += gains.reduce(0, max) - scenarios(others).reduce(0, min)
     }

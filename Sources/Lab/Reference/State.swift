@@ -177,8 +177,8 @@ package struct State: Sendable {
   /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.
   var firmMarks: [InstrumentID: Int128] = [:]
   var tradingGains: [AccountID: [Series: Int128]] = [:]
-  /// CHARGE-6
-  var deferred: [AccountID: [Series: Int128]] = [:]
+  /// CHARGE-6: by the step that they wait for, the account, and the underlying in which they arose.
+  var deferred: [Series: [AccountID: [Int: Int128]]] = [:]
   package var parameters: [Parameter: Int64] = [:]
   package var motions: [ChangeID: Motion] = [:]
   package var nextMotion: ChangeID = 1

@@ -13,7 +13,7 @@ public enum DefaultStep {
   /// After new prices, for each account that is below its maintenance margin or watched.
   case review(AccountIndex, Requirement)
   /// From version 4, after the reviews.
-  case payDebts(of: [AccountIndex], StepGains)
+  case payDebts(among: [AccountIndex], StepGains)
   /// From version 4: before a block's takers, and for pools once more after their books could close.
   case takeTurns(ofPools: Bool)
   /// After the prices of a block in which a member wants to leave the default fund.

@@ -79,7 +79,7 @@ final class Prices {
       scratch.marks.numbers[contracts[index]].map { ($0, holdings.lots[index]) }
     }
     for (number, lots) in positions { scratch.setPosition(account, number, lots: lots, entry: 0) }
-    let requirement = scratch.requirement(account)
+    let requirement = scratch.statement(account)
     for (number, _) in positions { scratch.setPosition(account, number, lots: 0, entry: 0) }
     margins[holdings.lots] = (requirement.initial, requirement.maintenance)
     return (requirement.initial, requirement.maintenance)

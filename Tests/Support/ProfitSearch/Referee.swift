@@ -220,7 +220,7 @@ struct Referee {
       card.note(
         .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
         value: was - now, of: was)
-      guard now < -own.grossLots else { continue }
+      guard now < -own.grossLots, steps.equity(of: party, own) < 0 else { continue }
       card.breach(
         "2: an ordinary step leaves a debt" + (lostHedge.contains(party) ? ", after a hedge was torn up" : ""),
         "the equity of \(party) went from \(dollars(was)) to \(dollars(now))")
@@ -235,7 +235,7 @@ struct Referee {
     (torn, victims) = ([], [])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {
-      if hasPrices, equities[party] < 0, wasPriced[party] {
+      if hasPrices, equities[party] < 0, wasPriced[party], !steps.awaitsStep(party, holdings[party]) {
         card.breach("3: a debt outlives its block", "\(party) owes \(dollars(-equities[party]))")
       }
       let (paid, debt) = (defaults[party].paidByOthers, defaults[party].debt)

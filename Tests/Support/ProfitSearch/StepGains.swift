@@ -61,6 +61,11 @@ struct StepGains {
     accounts[party].traded.reduce(holdings.equity(at: usableMarks), -)
   }
 
+  /// Whether all of its debt comes from a step that has yet to end.
+  func awaitsStep(_ party: Party, _ holdings: Holdings) -> Bool {
+    equity(of: party, holdings) + accounts[party].hiddenDebt >= 0
+  }
+
   func unsureGain(of party: Party, _ holdings: Holdings, _ prices: Prices) -> Amount {
     max(0, prices.equity(holdings) - equity(of: party, holdings) + accounts[party].liable)
   }
@@ -75,7 +80,11 @@ struct StepGains {
     for party in Party.all {
       let gain = max(0, accounts[party].net - accounts[party].paid)
       accounts[party].liable += min(gain, debts.reduce(0, +))
-      accounts[party].hiddenDebt += debts[party]
+      if !prices.areUsable(for: holdings[party]) || accounts[party].liable > 0
+        || accounts[party].traded.contains(where: { $0 != 0 })
+      {
+        accounts[party].hiddenDebt += debts[party]
+      }
       if debts[party] > 0 {
         card.note(.hiddenDebt, about: party, 1, accounts[party].liable > 0, value: debts[party], of: usd(500_000))
       }

@@ -50,8 +50,7 @@ extension ClearingHouse {
     let (open, held) = stepScope
     portfolios.endSteps(but: open, held: held, into: &gains)
     let uncovered = checkMargins()
-    let debtors = portfolios.debtors(among: uncovered, after: gains)
-    if !tables.defaults.isIdle || !debtors.isEmpty { try? perform(.payDebts(of: debtors, gains)) }
+    try? perform(.payDebts(among: uncovered, gains))
     portfolios.revalueGapDebts()
   }
 }

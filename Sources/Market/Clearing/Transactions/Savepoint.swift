@@ -38,16 +38,18 @@ extension ClearingHouse {
       // Each was compared with all others.
       work += (transaction.outcome.combos.count - point.combos) * marks.combos.count
       var parties = others
+      parties.reserveCapacity(8)
+      parties.append(account)
       for fill in transaction.outcome.fills[point.fills...] {
         if let maker = portfolios.find(fill.maker) { parties.append(maker) }
       }
-      for event in block.events[point.events...] {
-        guard case .orderCancelled(_, let id, _, _, _) = event.kind, let party = portfolios.find(id) else { continue }
+      for place in point.events..<block.events.count {
+        guard case .orderCancelled(_, let id, _, _, _) = block.events[place].kind, let party = portfolios.find(id)
+        else { continue }
         parties.append(party)
       }
-      work += portfolios[account].openOrders + portfolios[account].holdingCount
-      if parties.count > 1 { parties = Array(Set(parties)) }
-      for party in parties where party != account {
+      parties.sort()
+      for (index, party) in parties.enumerated() where index == 0 || party != parties[index - 1] {
         work += portfolios[party].openOrders + portfolios[party].holdingCount
       }
       block.chargeRollback(work, to: portfolios[account].owner)

@@ -75,8 +75,15 @@ struct FirmAccount: DefaultRules {
     }
     let firm = sum { number in read { $0.firmMark(of: number) } }
     let (index, range) = (rates[underlying].price, house.priceRange(UnderlyingID(underlying)))
+    func payoff(_ number: InstrumentIndex, after move: Int64 = 0) -> Amount {
+      self[number].kind.payoff(strike: self[number].id.strike, price: index + index * move / 1_000_000)
+    }
     let payoffs = [-range, 0, range].map { move in
-      sum { self[$0].kind.payoff(strike: self[$0].id.strike, price: index + index * move / 1_000_000) }
+      var hedged = sum { payoff($0) }
+      for number in usable where self[number].underlying == underlying {
+        hedged += Int128(heldLots(account, number)) * Int128(payoff(number) - payoff(number, after: move))
+      }
+      return min(hedged, sum { payoff($0, after: move) })
     }
     let loss = (0..<Marks.scenarios).map { slot in -sum { change(of: $0, in: slot) } }
     return payoffs.reduce(firm, max) - firm + loss.reduce(0, max)

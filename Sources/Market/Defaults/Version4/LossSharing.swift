@@ -13,7 +13,7 @@ struct LossSharing: DefaultRules {
   /// What is still unpaid, oldest account first.
   private var debts: [Part]
 
-  init(access: HouseAccess, debts: [Part]) { (self.access, self.debts) = (access, debts.filter { $0.amount > 0 }) }
+  init(access: HouseAccess, debts: [Part] = []) { (self.access, self.debts) = (access, debts.filter { $0.amount > 0 }) }
 
   /// Layers 2 to 6.
   mutating func drawOnFunds() {
@@ -34,6 +34,21 @@ struct LossSharing: DefaultRules {
     debts = collect(debts, from: assessments, layer: 6).left
   }
 
+  /// Ends as much of each deferred loss as its account can bear by now, and as much of that step's deferred gains.
+  func releaseDeferrals(into steps: inout StepGains) {
+    for deferrals in read({ $0.deferrals }) {
+      var released: Amount = 0
+      for loss in deferrals where loss.amount < 0 {
+        let part = max(0, min(0 &- loss.amount, portfolios.stepEquity(loss.account)))
+        portfolios.end(-part, of: loss, into: &steps)
+        released = released.saturatingAdding(part)
+      }
+      for (gain, part) in zip(deferrals, Self.split(released, over: deferrals.map(\.amount))) {
+        portfolios.end(part, of: gain, into: &steps)
+      }
+    }
+  }
+
   /// Layer 7, and then the `hidden` debts, which an open step may yet make good. Returns who has paid, oldest account first.
   func charge(_ steps: StepGains, deferring hidden: [Part]) -> [AccountIndex] {
     let new = debts.map { debt in (debt.account, min(debt.amount, read { $0.loss(of: debt.account, in: steps) })) }
@@ -42,13 +57,17 @@ struct LossSharing: DefaultRules {
     guard new.contains(where: { $0.1 > 0 }) || !awaited.isEmpty else { return [] }
 
     var (winners, payers) = (winners(of: steps), Set<AccountIndex>())
-    share(new.filter { $0.1 > 0 }, among: &winners, steps) { amount, payer, debtor in
+    share(new.filter { $0.1 > 0 }, among: &winners, steps) { amount, payer, debtor, _ in
       pay(amount, from: payer, for: debtor, layer: 7)
       payers.insert(payer)
     }
-    share(hidden.filter { awaited[$0.account] != nil }, among: &winners, steps) { amount, winner, debtor in
+    share(hidden.filter { awaited[$0.account] != nil }, among: &winners, steps) { amount, winner, debtor, underlying in
       guard let step = awaited[debtor], !Mutant.has(.hiddenDebtForgotten) else { return }
-      portfolios.deferLoss(amount, of: debtor, to: winner, until: step)
+      for (account, sign) in [(debtor, Amount(-1)), (winner, 1)] {
+        lazy var gains = read { $0.gains(of: account, in: steps) }.map { sign &* $0 }
+        let origin = underlying ?? gains.max().flatMap(gains.firstIndex) ?? 0
+        portfolios.add(Deferral(sign * amount, of: account, in: UnderlyingID(origin), until: step))
+      }
     }
     return payers.sorted()
   }
@@ -64,10 +83,13 @@ struct LossSharing: DefaultRules {
     }
   }
 
-  private func share(_ debts: [Part], among winners: inout [Winner], _ steps: StepGains, _ settle: Settlement) {
+  private func share(
+    _ debts: [Part], among winners: inout [Winner], _ steps: StepGains,
+    _ settle: (Amount, _ winner: AccountIndex, _ debtor: AccountIndex, _ underlying: Int?) -> Void
+  ) {
     func take(_ debts: [Part], in underlying: Int?) -> [Part] {
       let limits = winners.map { one in (one.account, min(one.limit, underlying.map { one.gains[$0] } ?? .max)) }
-      let (paid, left) = Self.match(debts, with: limits, settle)
+      let (paid, left) = Self.match(debts, with: limits) { settle($0, $1, $2, underlying) }
       for index in winners.indices where paid[index] > 0 {
         winners[index].limit -= paid[index]
         if let underlying { winners[index].gains[underlying] -= paid[index] }

@@ -21,7 +21,7 @@ struct StopRules: DefaultRules {
         tables.reliefs.remove(key)
       }
     case .review(let account, _): if terms.liquidation.isOn { review(FirmAccount(account, self)) }
-    case .payDebts(let debtors, let gains): payDebts(of: debtors, from: gains)
+    case .payDebts(let uncovered, let gains): payDebts(among: uncovered, from: gains)
     case .takeTurns(let ofPools): takeTurns(ofPools: ofPools)
     case .bid(let offer, let account): try bid(offer, by: account)
     default: try performShared(step)
@@ -99,9 +99,11 @@ struct StopRules: DefaultRules {
     return found.sorted()
   }
 
-  private func payDebts(of debtors: [AccountIndex], from gains: StepGains) {
+  private func payDebts(among uncovered: [AccountIndex], from steps: StepGains) {
+    var gains = steps
+    LossSharing(access: access).releaseDeferrals(into: &gains)
     var (debts, hidden): ([LossSharing.Part], [LossSharing.Part]) = ([], [])
-    for account in debtors {
+    for account in portfolios.debtors(among: uncovered, after: gains) {
       let firm = FirmAccount(account, self)
       // Marks that were in doubt at the activation count as firm, so beside an open step only a new loss is certain.
       let most = firm.isComplete ? .max : read { $0.loss(of: account, in: gains) }

@@ -14,31 +14,34 @@ private struct FirmMark: TableRecord {
   init(from reader: inout WireReader) throws(WireError) { perLot = try reader.read() }
 }
 
-/// What an account's trades have gained against the firm marks, by expiry in the order of the first trade.
-private struct TradingGains: TableRecord {
-  struct Gain: Equatable, Sendable {
-    let expiry: FeedKey
-    var amount: Amount = 0
-    /// CHARGE-6: the gain or loss of earlier steps that waits for this one.
-    var deferred: Amount = 0
-  }
+/// What an account has gained, or lost if negative, apart from the value of its positions.
+struct StepGain: Equatable, Sendable {
+  /// The expiry with whose step it ends.
+  let step: FeedKey
+  /// CHARGE-6: the underlying in which an earlier step made it. Nil for what trades have gained against the firm marks.
+  var deferredFrom: UnderlyingID?
+  var amount: Amount
+}
 
-  var gains: [Gain] = []
+/// In the order in which they began.
+struct OpenGains: TableRecord {
+  var gains: [StepGain] = []
 
   init() {}
 
   func encode(to writer: inout WireWriter) {
     writer.write(UInt16(truncatingIfNeeded: gains.count))
     for gain in gains {
-      writer.write(gain.expiry)
+      writer.write(gain.step)
+      writer.write(gain.deferredFrom ?? .max)
       writer.write(gain.amount)
-      writer.write(gain.deferred)
     }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     for _ in 0..<(try reader.read(UInt16.self)) {
-      gains.append(Gain(expiry: try FeedKey(from: &reader), amount: try reader.read(), deferred: try reader.read()))
+      let (step, origin) = (try FeedKey(from: &reader), try reader.read(UnderlyingID.self))
+      gains.append(StepGain(step: step, deferredFrom: origin == .max ? nil : origin, amount: try reader.read()))
     }
   }
 }
@@ -46,7 +49,7 @@ private struct TradingGains: TableRecord {
 public struct OpenSteps: StateTables {
   /// The last usable mark of each held contract whose mark has moved since.
   fileprivate var marks: Table<InstrumentID, FirmMark> = Table(id: TableID(78), since: 4)
-  fileprivate var trades: Table<AccountKey, TradingGains> = Table(id: TableID(79), since: 4)
+  fileprivate(set) var trades: Table<AccountKey, OpenGains> = Table(id: TableID(79), since: 4)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (visitor.list(&marks), visitor.list(&trades))
@@ -61,22 +64,22 @@ public struct OpenSteps: StateTables {
 
   /// With a deferred gain, but without a deferred loss.
   public func tradingGain(of key: AccountKey) -> Amount? {
-    trades[key]?.gains.reduce(max(0, deferred(of: key))) { $0.saturatingAdding($1.amount) }
+    trades[key]?.gains.reduce(0 &- min(0, deferred(of: key))) { $0.saturatingAdding($1.amount) }
   }
 
   public func deferred(of key: AccountKey) -> Amount {
-    trades[key]?.gains.reduce(0) { $0.saturatingAdding($1.deferred) } ?? 0
+    trades[key]?.gains.reduce(0) { $1.deferredFrom == nil ? $0 : $0.saturatingAdding($1.amount) } ?? 0
   }
 
-  fileprivate mutating func add(_ gain: TradingGains.Gain, to key: AccountKey) {
-    var record = trades[key] ?? TradingGains()
-    if let index = record.gains.firstIndex(where: { $0.expiry == gain.expiry }) {
+  mutating func add(_ gain: StepGain, to key: AccountKey) {
+    var record = trades[key] ?? OpenGains()
+    if let index = record.gains.firstIndex(where: { $0.step == gain.step && $0.deferredFrom == gain.deferredFrom }) {
       record.gains[index].amount = record.gains[index].amount.saturatingAdding(gain.amount)
-      record.gains[index].deferred = record.gains[index].deferred.saturatingAdding(gain.deferred)
     } else {
       record.gains.append(gain)
     }
-    trades.put(record, for: key)
+    record.gains.removeAll { $0.amount == 0 }
+    if record.gains.isEmpty { trades.remove(key) } else { trades.put(record, for: key) }
   }
 }
 
@@ -84,10 +87,10 @@ public struct OpenSteps: StateTables {
 public struct StepGains: Sendable {
   private let numbers: [InstrumentID: InstrumentIndex]
   private let instruments: [LiveInstrument]
-  fileprivate var open: Set<FeedKey> = []
+  fileprivate(set) var open: Set<FeedKey> = []
   fileprivate var perLot: [InstrumentID: Amount] = [:]
-  /// By trades and settlements.
-  fileprivate var realised: [AccountID: [TradingGains.Gain]] = [:]
+  /// By trades, settlements and deferrals.
+  var realised: [AccountID: [StepGain]] = [:]
 
   /// Before the block's prices.
   public init(since marks: inout Marks) { (numbers, instruments) = (marks.numbers, marks.instruments) }
@@ -96,7 +99,7 @@ public struct StepGains: Sendable {
 }
 
 extension InstrumentID {
-  fileprivate var series: FeedKey { FeedKey(underlying, expiry) }
+  var series: FeedKey { FeedKey(underlying, expiry) }
 }
 
 extension Portfolios {
@@ -109,41 +112,14 @@ extension Portfolios {
   public mutating func countInOpenStep(_ trade: Lots, at perLot: Amount, buyer: AccountIndex, seller: AccountIndex) {
     let (gain, expiry) = (trade.lots &* (firmMark(of: trade.of) &- perLot), marks[trade.of].id.series)
     guard gain != 0, !Mutant.has(.stepForgetsTrades) else { return }
-    tables.steps.add(TradingGains.Gain(expiry: expiry, amount: gain), to: self[buyer].key)
-    tables.steps.add(TradingGains.Gain(expiry: expiry, amount: 0 &- gain), to: self[seller].key)
-  }
-
-  /// What an account begins its next step with. Once a block's debts are paid or deferred, it is never negative.
-  public mutating func stepEquity(_ account: AccountIndex) -> Amount {
-    let open = Int128(openGain(account)) + Int128(min(0, tables.steps.deferred(of: self[account].key)))
-    return Amount(clamping: Int128(equity(account)) - open)
-  }
-
-  /// Those with negative `stepEquity`, oldest first. `uncovered` need not have the accounts without positions.
-  public mutating func debtors(among uncovered: [AccountIndex], after steps: StepGains) -> [AccountIndex] {
-    Set((uncovered + steps.realised.keys.compactMap { find($0) }).filter { stepEquity($0) < 0 }).sorted()
-  }
-
-  /// CHARGE-6: the open step of an account's largest position, or else the first in which it has a gain or loss.
-  public func awaitedStep(of account: AccountIndex, after steps: StepGains) -> FeedKey? {
-    let held = positions(of: account).map { (lots: abs($0.quantity), step: marks[$0.instrument].id.series) }
-    let traded = (tables.steps.trades[self[account].key]?.gains ?? []).filter { $0.amount | $0.deferred != 0 }
-    return (held.filter { steps.open.contains($0.step) } + traded.map { (0, $0.expiry) })
-      .min { ($1.lots, $0.step.underlying, $0.step.expiry) < ($0.lots, $1.step.underlying, $1.step.expiry) }?.step
-  }
-
-  /// CHARGE-6
-  public mutating func deferLoss(
-    _ amount: Amount, of debtor: AccountIndex, to winner: AccountIndex, until step: FeedKey
-  ) {
-    tables.steps.add(TradingGains.Gain(expiry: step, deferred: 0 &- amount), to: self[debtor].key)
-    tables.steps.add(TradingGains.Gain(expiry: step, deferred: amount), to: self[winner].key)
+    tables.steps.add(StepGain(step: expiry, amount: gain), to: self[buyer].key)
+    tables.steps.add(StepGain(step: expiry, amount: 0 &- gain), to: self[seller].key)
   }
 
   /// Before `endSteps`, for each position that the block has settled.
   public func count(settled lots: Quantity, of key: PositionKey, at payoff: Amount, in gains: inout StepGains) {
     guard let firm = tables.steps.marks[key.instrument]?.perLot ?? gains.earlierMark(of: key.instrument) else { return }
-    let gain = TradingGains.Gain(expiry: key.instrument.series, amount: lots &* (payoff &- firm))
+    let gain = StepGain(step: key.instrument.series, amount: lots &* (payoff &- firm))
     gains.realised[key.account, default: []].append(gain)
   }
 
@@ -162,13 +138,13 @@ extension Portfolios {
     guard !tables.steps.isEmpty else { return }
     marks.beginEpoch()
     for id in tables.steps.marks.sortedKeys() where !open.contains(id.series) { tables.steps.marks.remove(id) }
-    var ended: [(key: AccountKey, record: TradingGains)] = []
+    var ended: [(key: AccountKey, record: OpenGains)] = []
     tables.steps.trades.forEach { key, _, record in
-      if !record.gains.allSatisfy({ open.contains($0.expiry) }) { ended.append((key, record)) }
+      if !record.gains.allSatisfy({ open.contains($0.step) }) { ended.append((key, record)) }
     }
     for (key, var record) in ended.sorted(by: { $0.key.id < $1.key.id }) {
-      gains.realised[key.id, default: []] += record.gains.filter { !open.contains($0.expiry) }
-      record.gains.removeAll { !open.contains($0.expiry) }
+      gains.realised[key.id, default: []] += record.gains.filter { !open.contains($0.step) }
+      record.gains.removeAll { !open.contains($0.step) }
       if record.gains.isEmpty { tables.steps.trades.remove(key) } else { tables.steps.trades.put(record, for: key) }
     }
   }
@@ -185,8 +161,9 @@ extension Portfolios {
       let id = marks[held.instrument].id
       gains[Int(id.underlying)] += Int128(held.quantity) * Int128(steps.perLot[id] ?? 0)
     }
-    for gain in steps.realised[self[account].id] ?? [] where Int(gain.expiry.underlying) < gains.count {
-      gains[Int(gain.expiry.underlying)] += Int128(gain.amount) + Int128(gain.deferred)
+    for gain in steps.realised[self[account].id] ?? [] {
+      let underlying = Int(gain.deferredFrom ?? gain.step.underlying)
+      if underlying < gains.count { gains[underlying] += Int128(gain.amount) }
     }
     return gains.map { Amount(clamping: $0) }
   }

@@ -109,4 +109,27 @@ struct ChargeTests: RiskSuite {
     venue.price(130_000)
     #expect(venue.turns.isEmpty && venue.equity(bob) == usd(6_000) && venue.withdraw(alice, 100_000) == nil)
   }
+
+  @Test func `CHARGE-6: gains are free again once the hidden debt has gone`() {
+    let venue = RiskMarket(funds: [100_000, 1_000_000], listing: [laterBTC])
+    venue.hedgeBobAgainstAlice()
+    (venue.isReplayed, venue.dead) = (true, [FeedKey(0, laterBTC.expiry)])
+    venue.price(130_000)
+    venue.price(100_000)
+    #expect(venue.withdraw(alice, 75_000) == nil && venue.market.house.tables.portfolios.tables.steps.isEmpty)
+  }
+
+  @Test func `CHARGE-6: a deferred debt stays in its underlying`() {
+    let venue = RiskMarket(funds: [30_000, 100_000, 1_000_000], listing: [laterBTC])
+    venue.trade(alice, 25_000, eth, with: bob)
+    venue.trade(alice, 1_000, btc)
+    venue.trade(alice, -1_000, laterBTC)
+    venue.trade(carol, -10_000, laterBTC)
+    venue.dead = [FeedKey(0, laterBTC.expiry)]
+    venue.price(97_000, eth: 2_000)
+    #expect(venue.layers.isEmpty)
+    venue.dead = []
+    venue.price(97_000, eth: 2_000)
+    #expect([bob, carol].map(venue.paid) == [20_000, 0].map(usd))
+  }
 }

@@ -59,6 +59,17 @@ struct StopTests: RiskSuite {
     #expect(venue.equity(alice) >= 0)
   }
 
+  @Test func `STOP-2: options without a price get no credit for a move that they do not hedge`() {
+    let call = Market.option(110_000, expiry: soon)
+    let venue = RiskMarket(listing: [call])
+    venue.trade(alice, 25_000, eth)
+    venue.trade(alice, 1, btc)
+    venue.trade(alice, 3_000, call)
+    venue.dead = [FeedKey(0, soon)]
+    for price in stride(from: Int64(3_900), through: 3_000, by: -100) { venue.price(100_000, eth: price) }
+    #expect(venue.held(alice, eth) < 25_000 && venue.equity(alice) >= 0 && venue.layers.isEmpty)
+  }
+
   @Test func `STOP-3, STOP-5: liquidation needs two rounds, has no deadline, and sells only what restores the buffer`()
     throws
   {
