@@ -109,6 +109,11 @@ extension Model {
     }
     if let fill, countsPrice(fill.instrument) { gain += edge(fill) }
     var (old, new) = (cover(party.before), cover(held(by: party.id), after: fill).paying(fill.map(cost) ?? 0))
+    if let fill, new.collateral != nil {
+      var after = filled(held(by: party.id), fill, fill.remaining)
+      after.cash += Int128(fill.remaining) * feePerLot(fill.instrument.underlying) - cost(fill) - edge(fill)
+      new.collateral = cover(after).collateral
+    }
     old.equity -= max(0, party.openGain)
     new.equity -= max(0, gain)
     return new.isNoWorse(than: old) ? nil : code

@@ -60,8 +60,9 @@ public struct DefaultManagement: StateTables {
   /// Whether an account's shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6).
   public static func isShortfallCertain(of account: AccountIndex, in house: any DefaultHost) -> Bool {
     let rules = StopRules(access: HouseAccess(house))
-    if rules.areInForce { return rules.tables.isInLiquidation(rules[account].key) && rules.isFresh(account) }
-    return ReleasedRules(access: rules.access).isShortfallCertain(account)
+    guard rules.areInForce else { return ReleasedRules(access: rules.access).isShortfallCertain(account) }
+    return rules.tables.isInLiquidation(rules[account].key)
+      && (rules.isFresh(account) || !FirmAccount(account, rules).usable.isEmpty)
   }
 
   /// Whether `liquidate` and `beforePrices` have nothing to do.

@@ -85,6 +85,18 @@ extension Portfolios {
     return cover
   }
 
+  /// After a fill at its own price, with the taker's fee. A good price for a future adds to equity, but brings in no cash.
+  mutating func cover(_ account: AccountIndex, filling fill: Hypothesis, findsStop: Bool) -> Cover {
+    let cost = marks.cost(of: fill)
+    var cover = cover(account, after: (fill.lots, fill.instrument), findsStop: findsStop).paying(cost)
+    guard cover.collateral != nil else { return cover }
+    let (spare, naked) = collateral(
+      of: account, after: Hypothesis(instrument: fill.instrument, lots: fill.lots, price: fill.price, fills: true))
+    let fee = cost &+ fill.lots &* marks.lots[fill.instrument].edge(over: fill.price)
+    cover.collateral = (spare.saturatingAdding(0 &- fee), naked)
+    return cover
+  }
+
   /// The requirement as margin calls and readers see it: from version 4, orders are no part of the maintenance margin.
   public mutating func statement(_ account: AccountIndex, _ precision: Precision = .exact) -> Requirement {
     var state = requirement(account, precision)

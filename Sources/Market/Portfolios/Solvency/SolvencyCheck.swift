@@ -76,8 +76,7 @@ public struct SolvencyCheck {
     let edge = countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
     func outcome(findsStop: Bool) -> Cover? {
       let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
-      let after = all.cover(party.account, after: (fill.lots, fill.instrument), findsStop: findsStop)
-        .paying(all.marks.cost(of: fill)).reserving(gain.saturatingAdding(edge))
+      let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(gain.saturatingAdding(edge))
       return after.isNoWorse(than: before) ? after : nil
     }
     guard let after = outcome(findsStop: false) else { return false }

@@ -52,6 +52,17 @@ struct CoverTests: RiskSuite {
     #expect(venue.held(alice, put) == 1_000)
   }
 
+  @Test func `COVER-2: a good price for a future does not pay a fully collateralised account's fee`() {
+    let call = Market.option(95_000)
+    let venue = RiskMarket(listing: [call]) { $0.fees = FeeSchedule(taker: 300, maker: 100) }
+    venue.act(alice, .setMarginMode(collateralised: true))
+    venue.trade(alice, 1_000, call)
+    #expect(venue.withdraw(alice, (venue.market.account(alice)?.cash ?? 0) / usd(1)) == nil)
+    #expect(venue.order(alice, -1_000, btc, at: 101_500) == .insufficientMargin)
+    venue.act(bob, .transfer(to: AccountID(alice), amount: usd(30)))
+    #expect(venue.order(alice, -1_000, btc, at: 101_500) == nil)
+  }
+
   @Test func `COVER-4: margin follows the open share of an expiry below a twentieth`() throws {
     let future = Market.future(expiry: soon)
     let venue = RiskMarket(listing: [future]) { $0.clockRate = 18 }
