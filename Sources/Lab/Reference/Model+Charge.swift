@@ -46,7 +46,7 @@ extension Model {
     state.deferred.values.reduce(0) { $1[id]?.values.reduce($0, +) ?? $0 }
   }
 
-  private func stepEquity(_ id: AccountID) -> Int128 { equity(held(by: id)) - openGain(id) - min(0, deferred(id)) }
+  func stepEquity(_ id: AccountID) -> Int128 { equity(held(by: id)) - openGain(id) - min(0, deferred(id)) }
 
   private func awaitedStep(_ id: AccountID) -> Series? {
     let positions = (state.positions[id] ?? [:]).filter { isStepOpen($0.key) }

@@ -17,6 +17,7 @@ struct Sale {
   let offer: Int128
   let limit: Int128
   var spent: Int128 = 0
+  var gained: Int128 = 0
 
   func part(of whole: Int128, freeing freed: Int128) -> Int128 {
     min(max(0, limit - spent), whole * freed / max(1, margin))
@@ -133,6 +134,7 @@ extension Model {
     }
     let lots = meet(&taker, maker, upTo: fill.remaining, at: fill.price, as: .forced)
     sale.spent += max(0, cost(fill.part(lots)))
+    sale.gained -= min(0, cost(fill.part(lots)))
     return lots
   }
 
@@ -192,7 +194,7 @@ extension Model {
       let own = self.sale(sale.firm, sale.cause == .victim ? .victim : .stop)
       let funded: Sale? = if case .debt = sale.cause { sale } else { nil }
       let rate = sale.cause == .victim ? 10_000 : min(300_000, rules.discountEnd)
-      let (margin, unspent) = (own.margin, sale.margin * Int128(rate) / Self.million - sale.spent)
+      let (margin, unspent) = (own.margin, sale.margin * Int128(rate) / Self.million - sale.spent + sale.gained)
       let steps = Self.last(from: 0, to: min(left, best.remaining) / lot(id)) {
         let fill = best.part($0 * lot(id))
         let freed = max(0, margin - cover(own.firm, after: fill).maintenance)

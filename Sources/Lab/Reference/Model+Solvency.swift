@@ -107,7 +107,10 @@ extension Model {
     guard fill.map({ party.fills.count == 1 && !isCombo($0.instrument) }) ?? (party.role == .uncovered) else {
       return code
     }
-    if let fill, countsPrice(fill.instrument) { gain += edge(fill) }
+    if let fill, countsPrice(fill.instrument) {
+      guard cost(fill) + edge(fill) <= max(0, stepEquity(party.id)) else { return code }
+      gain += edge(fill)
+    }
     var (old, new) = (cover(party.before), cover(held(by: party.id), after: fill).paying(fill.map(cost) ?? 0))
     if let fill, new.collateral != nil {
       var after = filled(held(by: party.id), fill, fill.remaining)

@@ -21,5 +21,19 @@ import Testing
     #expect(search.niches > 50)
   }
 
+  @Test(arguments: [
+    // A hedged winner's firm equity is negative while one expiry is in doubt.
+    "0.1f218heyo0.jsfrivrfcctm38.ehogx6vwajyzup.cs2oq0plzpd",
+    // A debtor tries to pay a fee out of an open step.
+    "0.aym6n6yo.dbgzwpw5szk.4o3o1ndg0pe3up.b13f5zt2hhtkap.34894havwzbwg.e9",
+    // One leg sells above its mark, and so pays for the other.
+    "0.742mfc9se80.bgnw2r5f8rj9c1.2ux7huxrbim80.2h8hslz17x2ww.g.fbu7zjxanl6p",
+    // A pool is cured while one of its prices is in doubt.
+    "0.hty752m2ku8.36fsj7cw.1du.jh89qf662krup",
+  ])
+  func rareSequencesKeepThePromises(text: String) throws {
+    #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
+  }
+
   @Test(arguments: ["", "0.!", "zzzzzz.1"]) func textThatIsNoPlanIsRefused(text: String) { #expect(Plan(text) == nil) }
 }

@@ -100,9 +100,11 @@ struct Change {
   }
 
   /// Promise 5. `venue` is the state after the block, and `isUnchanged` says whether an order stood there at the tear-up.
-  /// `unsure` is the account's gain in steps that have not ended, which pays for nothing.
+  /// `unsure` is the account's gain in steps that have not ended, which pays for nothing. The price limit also holds for the whole cure,
+  /// which began with the `first` holdings.
   func checkBook(
-    of party: Party, percent: Int64, unsure: Amount, in venue: Venue, isUnchanged: (OrderID) -> Bool, _ prices: Prices,
+    of party: Party, percent: Int64, unsure: Amount, since first: Holdings, in venue: Venue,
+    isUnchanged: (OrderID) -> Bool, _ prices: Prices,
     _ card: Scorecard
   ) {
     let (equity, margin) = (prices.equity(before[party]), prices.margin(before[party]).maintenance)
@@ -118,7 +120,8 @@ struct Change {
       seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: fee)
       buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
-      let limit = min(freed * percent / 100, scaled(equity - unsure, by: freed, over: margin))
+      let unspent = prices.margin(first).maintenance * percent / 100 - prices.equity(first) + equity
+      let limit = min(unspent, freed * percent / 100, scaled(equity - unsure, by: freed, over: margin))
       let isReduceOnly = venue.house.tables.instruments[id]?.state == .reduceOnly
       card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
       guard freed > before[party].grossLots, cost + lots <= limit, prices.equity(buyer) >= prices.margin(buyer).initial,

@@ -67,6 +67,20 @@ final class Prices {
     }
   }
 
+  /// MARK-1: what hedges in a settlement window fail to gain, because the step itself fixes a part of their average.
+  func fadedHedge(of holdings: Holdings, to next: Prices) -> Amount {
+    holdings.held.reduce(0) { sum, contract in
+      let (id, lots) = (contracts[contract], holdings.lots[contract])
+      let gain = (id.kind == .put ? -lots : lots) * (next.index(under: id) - index(under: id)) / Limits.pricePerLot
+      guard gain > 0, holdings.held.contains(where: { contracts[$0].expiry > id.expiry }) else { return sum }
+      return sum + scaled(gain, by: max(0, openShare(of: id) - next.openShare(of: id)))
+    }
+  }
+
+  private func openShare(of id: InstrumentID) -> Int64 {
+    scratch.marks.group(FeedKey(id.underlying, id.expiry))?.source?.movingShare ?? 0
+  }
+
   private func volatilities(of id: InstrumentID) -> [Int64]? {
     scratch.marks.group(FeedKey(id.underlying, id.expiry))?.source?.market(expiry: id.expiry).pillars
   }

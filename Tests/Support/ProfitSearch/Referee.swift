@@ -29,6 +29,8 @@ struct Referee {
   private var victims: Set<Party> = []
   /// Accounts that a tear-up has ever taken from sound to below their maintenance margin.
   private var lostHedge: Set<Party> = []
+  /// What each account held when this block's latest cure of it began.
+  private var cured: [Party: Holdings] = [:]
   private var funding: [Amount] = Party.all.map(\.capital)
   private var othersPaid: Amount = 0
 
@@ -63,6 +65,7 @@ struct Referee {
       case .liquidation(let turn):
         begin(turn.account)
         isTearingUp = turn.stage == .tearUp
+        if turn.stage == .backstop, let party = Party(turn.account) { cured[party] = holdings[party] }
         // A closed book's pool is sold whether or not it has lost a hedge.
         if turn.account == Party.pool.id, turn.stage == .book || turn.stage == .auction { victims.remove(.pool) }
       case .positionMoved(let from, _, _, _, _, _) where from != change.forced?.id:
@@ -202,6 +205,7 @@ struct Referee {
     }
     change.checkBook(
       of: party, percent: torn.contains(party) ? 1 : 30, unsure: steps.unsureGain(of: party, holdings[party], prices),
+      since: cured[party] ?? change.before[party],
       in: venue, isUnchanged: isUnchanged, prices, card)
   }
 
@@ -220,7 +224,9 @@ struct Referee {
       card.note(
         .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
         value: was - now, of: was)
-      guard now < -own.grossLots, steps.equity(of: party, own) < 0 else { continue }
+      guard now < -own.grossLots - prices.fadedHedge(of: own, to: next), steps.equity(of: party, own) < 0 else {
+        continue
+      }
       card.breach(
         "2: an ordinary step leaves a debt" + (lostHedge.contains(party) ? ", after a hedge was torn up" : ""),
         "the equity of \(party) went from \(dollars(was)) to \(dollars(now))")
@@ -232,7 +238,7 @@ struct Referee {
     let equities = holdings.map(prices.equity)
     steps.checkCharges(equities: equities, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
-    (torn, victims) = ([], [])
+    (torn, victims, cured) = ([], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {
       if hasPrices, equities[party] < 0, wasPriced[party], !steps.awaitsStep(party, holdings[party]) {

@@ -20,7 +20,7 @@ struct ForcedSale: DefaultRules {
   /// What freeing all of `margin` may cost: without the liquidation fee, and with it.
   private(set) var offer: Amount = 0
   private var limit: Amount = 0
-  /// The limit if equity were plentiful. A leg that is torn up can raise the margin, and must not raise this.
+  /// The limit if equity were plentiful, plus what sales have gained. A leg that is torn up can raise the margin, and must not raise this.
   private var ceiling: Amount = 0
   private let margin: Amount
   private var spent: Amount = 0
@@ -130,7 +130,8 @@ struct ForcedSale: DefaultRules {
     var fill = best
     fill.lots = best.lots.signum() * lots
     fill.lots = best.lots.signum() * house.force(fill, on: account)
-    spent += max(0, read { $0.marks.cost(of: fill) })
+    let cost = read { $0.marks.cost(of: fill) }
+    if cost > 0 { spent += cost } else { ceiling = ceiling.saturatingAdding(-cost) }
     budget.fills -= 1
     return abs(fill.lots)
   }
@@ -200,7 +201,7 @@ struct ForcedSale: DefaultRules {
       isKept = trial.spent - spent <= part(of: offer, freeing: max(0, before - firm.cover().maintenance))
       return isKept
     }
-    if isKept { spent = trial.spent }
+    if isKept { self = trial }
     return isKept ? left : parts
   }
 

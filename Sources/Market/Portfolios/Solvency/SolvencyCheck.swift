@@ -74,6 +74,10 @@ public struct SolvencyCheck {
       return false
     }
     let edge = countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
+    // CHARGE-2: a good price in an open step cannot pay the fee.
+    guard !countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
+      return false
+    }
     func outcome(findsStop: Bool) -> Cover? {
       let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
       let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(gain.saturatingAdding(edge))
