@@ -180,7 +180,9 @@ struct Referee {
     guard change.before != change.after else { return }
     for party in change.parties {
       guard change.isTearUp else {
-        change.checkCover(of: party, isCollateralised: venue.isCollateralised(party), prices, card)
+        // A charge can take the cash that W2 needs. Until its cure, such an account is judged by its margin.
+        change.checkCover(
+          of: party, isCollateralised: venue.isCollateralised(party) && !steps.hasPaid(party), prices, card)
         continue
       }
       let (was, now) = (prices.margin(change.before[party]), prices.margin(holdings[party]))

@@ -66,6 +66,8 @@ struct StepGains {
     equity(of: party, holdings) + accounts[party].hiddenDebt >= 0
   }
 
+  func hasPaid(_ party: Party) -> Bool { accounts[party].paid > 0 }
+
   func unsureGain(of party: Party, _ holdings: Holdings, _ prices: Prices) -> Amount {
     max(0, prices.equity(holdings) - equity(of: party, holdings) + accounts[party].liable)
   }
