@@ -121,9 +121,9 @@ struct ChargeTests: RiskSuite {
 
   @Test func `CHARGE-6: a deferred debt stays in its underlying`() {
     let venue = RiskMarket(funds: [30_000, 100_000, 1_000_000], listing: [laterBTC])
-    venue.trade(alice, 25_000, eth, with: bob)
     venue.trade(alice, 1_000, btc)
     venue.trade(alice, -1_000, laterBTC)
+    venue.trade(alice, 25_000, eth, with: bob)
     venue.trade(carol, -10_000, laterBTC)
     venue.dead = [FeedKey(0, laterBTC.expiry)]
     venue.price(97_000, eth: 2_000)
