@@ -99,15 +99,19 @@ extension Model {
       let all = inOrder(accounts.keys).flatMap { id in
         accounts[id, default: [:]].sorted { $0.key < $1.key }.map { (id: id, underlying: $0.key, amount: $0.value) }
       }
-      var sum: Int128 = 0
+      var sums = inForce.underlyings.map { _ in Int128(0) }
       func end(_ amount: Int128, _ id: AccountID, _ underlying: Int) {
         state.deferred[step]?[id]?[underlying]? -= amount
         gains[id]?[underlying] += amount
-        sum += amount
+        sums[underlying] += amount
       }
       for (id, underlying, amount) in all { end(min(0, max(amount, -stepEquity(id))), id, underlying) }
-      for (one, part) in zip(all, Self.divide(-sum, over: all.map { max(0, $0.amount) })) {
-        end(part, one.id, one.underlying)
+      for scope in sums.indices.map({ $0..<$0 + 1 }) + [sums.indices] {
+        let own = all.filter { scope.contains($0.underlying) }
+        let weights = own.map { max(0, state.deferred[step]?[$0.id]?[$0.underlying] ?? 0) }
+        for (one, part) in zip(own, Self.divide(sums[scope].reduce(0, -), over: weights)) {
+          end(part, one.id, one.underlying)
+        }
       }
     }
   }

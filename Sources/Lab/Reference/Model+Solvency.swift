@@ -117,6 +117,8 @@ extension Model {
       after.cash += Int128(fill.remaining) * feePerLot(fill.instrument.underlying) - cost(fill) - edge(fill)
       new.collateral = cover(after).collateral
     }
+    let former = old.equity - party.openGain - min(0, deferred(party.id))
+    guard stepEquity(party.id) >= min(0, former) else { return code }
     old.equity -= max(0, party.openGain)
     new.equity -= max(0, gain)
     return new.isNoWorse(than: old) ? nil : code

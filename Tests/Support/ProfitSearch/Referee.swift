@@ -181,8 +181,11 @@ struct Referee {
     for party in change.parties {
       guard change.isTearUp else {
         // A charge can take the cash that W2 needs. Until its cure, such an account is judged by its margin.
+        let awaitsCure =
+          steps.hasPaid(party)
+          && later.contains { if case .liquidation(let turn) = $0.kind { turn.account == party.id } else { false } }
         change.checkCover(
-          of: party, isCollateralised: venue.isCollateralised(party) && !steps.hasPaid(party), prices, card)
+          of: party, isCollateralised: venue.isCollateralised(party) && !awaitsCure, prices, card)
         continue
       }
       let (was, now) = (prices.margin(change.before[party]), prices.margin(holdings[party]))

@@ -9,7 +9,7 @@ struct StepGains {
     var traded: [Amount]
     /// By underlying, in the steps that the latest prices ended.
     var gains: [Amount] = [0, 0]
-    /// While a debtor lacks a price, its step goes on. These are the unpaid debts so far, and the gains that they may claim.
+    /// While a debtor lacks a price, its step goes on. These are its unpaid debt, and the gains that such debts may claim.
     var hiddenDebt: Amount = 0
     var liable: Amount = 0
     var paid: Amount = 0
@@ -74,23 +74,23 @@ struct StepGains {
 
   /// After a block with prices.
   mutating func lengthen(forDebtsOf holdings: [Holdings], _ prices: Prices, _ card: Scorecard) {
-    let debts = Party.all.map { party in
+    var total: Amount = 0
+    for party in Party.all {
+      accounts[party].liable = max(0, accounts[party].liable - max(0, accounts[party].paid - accounts[party].net))
       let account = accounts[party]
-      return max(
-        0, min(account.liable - equity(of: party, holdings[party]), account.liable - account.gains.reduce(0, +)))
+      let isOpen =
+        !prices.areUsable(for: holdings[party]) || account.hiddenDebt + account.liable > 0
+        || account.traded.contains { $0 != 0 }
+      let debt = isOpen ? max(0, account.liable - equity(of: party, holdings[party])) : 0
+      accounts[party].hiddenDebt = debt
+      total += debt
+      if debt > 0 { card.note(.hiddenDebt, about: party, 1, account.liable > 0, value: debt, of: usd(500_000)) }
     }
     for party in Party.all {
-      let gain = max(0, accounts[party].net - accounts[party].paid)
-      accounts[party].liable += min(gain, debts.reduce(0, +))
-      if !prices.areUsable(for: holdings[party]) || accounts[party].liable > 0
-        || accounts[party].traded.contains(where: { $0 != 0 })
-      {
-        accounts[party].hiddenDebt += debts[party]
+      accounts[party].liable += min(max(0, accounts[party].net - accounts[party].paid), total)
+      if total == 0 || !prices.isUsable.contains(false) {
+        (accounts[party].liable, accounts[party].hiddenDebt) = (0, 0)
       }
-      if debts[party] > 0 {
-        card.note(.hiddenDebt, about: party, 1, accounts[party].liable > 0, value: debts[party], of: usd(500_000))
-      }
-      if !prices.isUsable.contains(false) { (accounts[party].liable, accounts[party].hiddenDebt) = (0, 0) }
     }
   }
 

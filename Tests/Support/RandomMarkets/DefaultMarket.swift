@@ -1,4 +1,4 @@
-// A scripted market for defaults: one expiry, numbered traders, and a round a second. Amounts are in 1e-6 USD.
+// A scripted market for defaults: one underlying, numbered traders, and a round a second. Amounts are in 1e-6 USD.
 
 public import Clearing
 import Governance
@@ -23,6 +23,9 @@ public final class DefaultMarket {
   private var time: Timestamp = DefaultMarket.start
   private var nonces: UInt64 = 0
   private let expiry: Timestamp
+  private var days: Set<Int64> = [0]
+  /// The expiries that nobody reports, in days after the first.
+  public var silentDays: Set<Int64> = []
 
   /// Each trader has 100 million USD, and the insurance fund 105,000. With `hasModel`, the engine also rolls every block back
   /// once, and is compared with the model.
@@ -69,8 +72,11 @@ public final class DefaultMarket {
   // MARK: Acting
 
   /// Lists and prices the instrument if it is new.
-  public func instrument(_ kind: InstrumentKind, strike: Price = 0) -> InstrumentID {
-    let id = InstrumentID(underlying: 0, kind: kind, expiry: expiry, strike: strike) ?? InstrumentID(raw: 0)
+  public func instrument(_ kind: InstrumentKind, strike: Price = 0, day: Int64 = 0) -> InstrumentID {
+    days.insert(day)
+    let id =
+      InstrumentID(underlying: 0, kind: kind, expiry: expiry + day * Duration64.day, strike: strike)
+      ?? InstrumentID(raw: 0)
     if !engine.tables.instruments.contains(id) {
       act(Self.authority, .list([Listing(instrument: id, tick: 1_000, lot: 1)]))
       run(1)
@@ -133,10 +139,13 @@ public final class DefaultMarket {
   /// This second's round, at a volatility of 40 %.
   public func publish(_ price: Price) {
     index = price
-    let surface = SurfaceQuote(
-      underlying: 0, expiry: expiry, forward: price, volatilities: Array(repeating: 400_000, count: 9))
+    let surfaces = days.subtracting(silentDays).sorted().map {
+      SurfaceQuote(
+        underlying: 0, expiry: expiry + $0 * Duration64.day, forward: price,
+        volatilities: Array(repeating: 400_000, count: 9))
+    }
     let observation = Observation(
-      round: engine.round(at: time), prices: [IndexQuote(underlying: 0, price: price)], surfaces: [surface])
+      round: engine.round(at: time), prices: [IndexQuote(underlying: 0, price: price)], surfaces: surfaces)
     apply(Self.validators.map { ($0, .observe(observation)) })
   }
 

@@ -201,7 +201,7 @@ extension ClearingHouse {
     guard !isClear else { return nil }
     var check = SolvencyCheck()
     for maker in picks.map(\.order.account) {
-      check.include(maker, as: .covered, fills: picks.filter { $0.order.account == maker }.map(\.fill), in: &portfolios)
+      include((maker, .covered), filling: picks.filter { $0.order.account == maker }.map(\.fill), in: &check)
     }
     check.include(taker.account, as: .covered, fills: [whole], in: &portfolios)
     return check.failure(in: &portfolios)

@@ -22,9 +22,9 @@ extension ClearingHouse {
     {
       return nil
     }
-    var check = SolvencyCheck(countsPrice: countsPrice(of: fill.instrument))
-    check.include(maker, as: role, fills: [opposite], in: &portfolios)
-    check.include(taker.account, as: taker.role, fills: [fill], in: &portfolios)
+    var check = SolvencyCheck()
+    include((maker, role), filling: [opposite], in: &check)
+    include(taker, filling: [fill], in: &check)
     return check.failure(in: &portfolios)
   }
 
@@ -41,8 +41,8 @@ extension ClearingHouse {
 
   /// For an order that the initial margin does not cover.
   mutating func isNoWorse(_ account: AccountIndex, after fill: Hypothesis) -> Bool {
-    var check = SolvencyCheck(countsPrice: countsPrice(of: fill.instrument))
-    check.include(account, as: .uncovered, fills: [fill], in: &portfolios)
+    var check = SolvencyCheck()
+    include((account, .uncovered), filling: [fill], in: &check)
     return check.marginFailure(in: &portfolios) == nil
   }
 
@@ -68,6 +68,11 @@ extension ClearingHouse {
   /// Before an action that is judged by its result.
   mutating func include(_ account: AccountIndex, in check: inout SolvencyCheck) {
     if checksSolvency { check.include(account, as: trader(account).role, in: &portfolios) }
+  }
+
+  mutating func include(_ trader: Trader, filling fills: [Hypothesis], in check: inout SolvencyCheck) {
+    let isUntrusted = fills.contains { countsPrice(of: $0.instrument) }
+    check.include(trader.account, as: trader.role, fills: fills, countsPrice: isUntrusted, in: &portfolios)
   }
 
   mutating func require(_ check: SolvencyCheck) throws(Rejection) {

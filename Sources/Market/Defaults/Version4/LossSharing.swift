@@ -34,18 +34,28 @@ struct LossSharing: DefaultRules {
     debts = collect(debts, from: assessments, layer: 6).left
   }
 
-  /// Ends as much of each deferred loss as its account can bear by now, and as much of that step's deferred gains.
+  /// Ends as much of each deferred loss as its account can bear by now, and as much of that step's deferred gains, first in the
+  /// same underlying.
   func releaseDeferrals(into steps: inout StepGains) {
     for deferrals in read({ $0.deferrals }) {
-      var released: Amount = 0
+      var (gains, rest) = (deferrals.map(\.amount), Amount(0))
+      func release(_ amount: Amount, in underlying: UnderlyingID?) -> Amount {
+        let parts = Self.split(
+          amount, over: zip(deferrals, gains).map { underlying ?? $0.underlying == $0.underlying ? $1 : 0 })
+        for (index, part) in parts.enumerated() {
+          portfolios.end(part, of: deferrals[index], into: &steps)
+          gains[index] -= part
+        }
+        return parts.reduce(amount, -)
+      }
+      var borne: [UnderlyingID: Amount] = [:]
       for loss in deferrals where loss.amount < 0 {
-        let part = max(0, min(0 &- loss.amount, portfolios.stepEquity(loss.account)))
+        guard case let part = min(0 &- loss.amount, portfolios.stepEquity(loss.account)), part > 0 else { continue }
         portfolios.end(-part, of: loss, into: &steps)
-        released = released.saturatingAdding(part)
+        borne[loss.underlying] = part.saturatingAdding(borne[loss.underlying] ?? 0)
       }
-      for (gain, part) in zip(deferrals, Self.split(released, over: deferrals.map(\.amount))) {
-        portfolios.end(part, of: gain, into: &steps)
-      }
+      for (underlying, amount) in borne.sorted(by: <) { rest = rest.saturatingAdding(release(amount, in: underlying)) }
+      _ = release(rest, in: nil)
     }
   }
 

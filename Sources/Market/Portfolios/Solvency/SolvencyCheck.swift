@@ -33,26 +33,29 @@ public struct SolvencyCheck {
     let role: Role
     let fills: [Hypothesis]
     let payment: Amount
+    let countsPrice: Bool
     /// Nil where the change is only supposed, so that the account still shows it.
     var risk: GapRisk?
     /// Nil there too, and where only the initial margin will do.
-    var cover: Cover?
+    var before: (cover: Cover, stepEquity: Amount)?
   }
 
   private var parties: [Party] = []
-  private let countsPrice: Bool
   private var isForced: Bool { parties.contains { $0.role == .forced } }
 
-  /// `countsPrice`: what is filled has no trusted mark, so the fill's price is part of the step (CHARGE-1).
-  public init(countsPrice: Bool = false) { self.countsPrice = countsPrice }
+  public init() {}
 
+  /// `countsPrice`: what is filled has no trusted mark, so the fill's price is part of the step (CHARGE-1).
   public mutating func include(
-    _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], payment: Amount = 0, in all: inout Portfolios
+    _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], countsPrice: Bool = false, payment: Amount = 0,
+    in all: inout Portfolios
   ) {
     guard all.marks.stopStage != .scenarios, !parties.contains(where: { $0.account == account }) else { return }
-    var party = Party(account: account, role: role, fills: fills, payment: payment)
+    var party = Party(account: account, role: role, fills: fills, payment: payment, countsPrice: countsPrice)
     if fills.isEmpty, all.marks.countsGaps { party.risk = risk(of: account, &all) }
-    if fills.isEmpty, role == .uncovered { party.cover = all.cover(account).reserving(all.openGain(account)) }
+    if fills.isEmpty, role == .uncovered {
+      party.before = (all.cover(account).reserving(all.openGain(account)), all.stepEquity(account))
+    }
     parties.append(party)
   }
 
@@ -68,14 +71,17 @@ public struct SolvencyCheck {
     return nil
   }
 
+  /// CHARGE-2: a good price in an open step cannot pay the fee.
   private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
-    if let before = party.cover { return all.cover(party.account).reserving(gain).isNoWorse(than: before) }
+    if let (cover, stepEquity) = party.before {
+      return all.cover(party.account).reserving(gain).isNoWorse(than: cover)
+        && all.stepEquity(party.account) >= min(0, stepEquity)
+    }
     guard party.fills.count == 1, let fill = party.fills.first, !all.marks.lots[fill.instrument].isCombo else {
       return false
     }
-    let edge = countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
-    // CHARGE-2: a good price in an open step cannot pay the fee.
-    guard !countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
+    let edge = party.countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
+    guard !party.countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
       return false
     }
     func outcome(findsStop: Bool) -> Cover? {

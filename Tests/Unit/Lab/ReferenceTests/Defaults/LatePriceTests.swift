@@ -1,0 +1,37 @@
+// Gaps during which some expiries have no price, on the engine and the model together.
+
+import Clearing
+import Primitives
+import RandomMarkets
+import Testing
+
+struct LatePriceTests {
+  @Test(arguments: 1...12 as ClosedRange<UInt64>)
+  func `CHARGE-6: every debt is paid once the prices are back, whatever the winners take out`(seed: UInt64) {
+    var random = SeededRandom(seed: seed)
+    func below(_ bound: Int64) -> Int64 { Int64(random.below(UInt64(bound))) }
+    let market = DefaultMarket(version: newestProtocolVersion) { ($0.insurance, $0.grace) = (0, 2 * Duration64.second) }
+    let futures = (0..<3).map { market.instrument(.future, day: $0) }
+    for trader in 1..<6 {
+      market.trade(trader, 1_000, futures[trader % 3], with: DefaultMarket.bank)
+      market.trade(
+        trader, -600 - below(800), futures[(trader + 1) % 3], with: trader > 3 ? trader - 3 : DefaultMarket.bank)
+    }
+    for trader in 1..<6 { market.withdraw(trader) }
+
+    var hasDeferred = false
+    for round in 0..<12 {
+      if round % 3 == 0 { market.silentDays = [below(3), below(3)] }
+      market.run(1, at: (60_000 + below(80_000)) * DefaultMarket.usd)
+      hasDeferred = hasDeferred || !market.engine.tables.portfolios.deferrals.isEmpty
+      for trader in 1..<6 {
+        market.order(trader, below(1_000) - 500, futures[Int(below(3))])
+        market.act(trader, .transfer(to: DefaultMarket.id(DefaultMarket.bank), amount: market.equity(trader) / 2))
+      }
+    }
+    market.silentDays = []
+    market.run(4)
+    #expect(hasDeferred && market.fault == nil)
+    #expect((0..<6).allSatisfy { market.equity($0) >= 0 } && market.engine.tables.portfolios.tables.steps.isEmpty)
+  }
+}
