@@ -92,7 +92,9 @@ extension ClearingHouse {
     let wasOnSale = decision.account.isPool && portfolios.find(decision.account).map { portfolios.isFlat($0) } != false
     let isHidden =
       checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || wasOnSale)
-    if !isOnSale, !isHidden, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
+    // STOP-5: a debtor keeps no position, whatever credit its unpriced ones get.
+    let isDebtor = checksSolvency && tables.defaults.owesWaterfall(AccountKey(decision.account))
+    if !isOnSale, !isHidden, !isDebtor, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
       return "\(decision.account) was liquidated with enough equity"
     }
     let isFresh = decision.prices.contains { $0.expiry == 0 && totals.timestamp - $0.time <= Limits.freshFor }

@@ -31,7 +31,8 @@ struct LatePriceTests {
     }
     market.silentDays = []
     market.run(4)
-    #expect(hasDeferred && market.fault == nil)
+    #expect(hasDeferred)
+    #expect(market.fault == nil)
     #expect((0..<6).allSatisfy { market.equity($0) >= 0 } && market.engine.tables.portfolios.tables.steps.isEmpty)
   }
 }
