@@ -8,6 +8,7 @@ import Scenarios
 import RandomMarkets
 import Primitives
 import Simulator
+import Synchronization
 import Testing
 
 #if canImport(Glibc)
@@ -289,6 +290,7 @@ extension Mutant {
 
 @Suite(.serialized) struct MutantTests {
   private static let patience: UInt64 = 60
+  private static let soundRuns = Mutex<Set<String>>([])
   private static let campaign = number("NOVATION_CAMPAIGN")
 
   private static func number(_ name: String) -> UInt64? { getenv(name).flatMap { UInt64(String(cString: $0)) } }
@@ -317,6 +319,9 @@ extension Mutant {
       return
     }
     if seed != mutant.seed { print("\(mutant): the seed is now \(seed), no longer \(mutant.seed): \(rule)") }
+    // Many mutants share a run. Closures have no description that tells them apart.
+    let run = "\(mutant.arena) \(seed)"
+    guard run.contains("(Function)") || Self.soundRuns.withLock({ $0.insert(run).inserted }) else { return }
     let sound = mutant.arena.violation(seed: seed, with: nil)
     #expect(sound == nil, "without a mutant, seed \(seed): \(sound ?? "")")
   }
