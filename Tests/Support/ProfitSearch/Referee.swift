@@ -27,6 +27,8 @@ struct Referee {
   /// Accounts that another's tear-up or debt has reached in this block, and those of them that were sound before it.
   private var torn: Set<Party> = []
   private var victims: Set<Party> = []
+  /// Those that were not sound, even if the first leg of a tear-up made them so.
+  private var unsound: Set<Party> = []
   /// Accounts that a tear-up has ever taken from sound to below their maintenance margin.
   private var lostHedge: Set<Party> = []
   /// What each account held when this block's latest cure of it began.
@@ -194,7 +196,8 @@ struct Referee {
         .tearUp, about: party, min(2, torn.count), venue.isCollateralised(party), now.initial > was.initial,
         value: now.maintenance / 8, of: equity)
       torn.insert(party)
-      guard equity >= was.initial else { continue }
+      if equity < was.initial, !victims.contains(party) { unsound.insert(party) }
+      guard equity >= was.initial, !unsound.contains(party) else { continue }
       victims.insert(party)
       if equity < now.maintenance { lostHedge.insert(party) }
     }
@@ -243,7 +246,7 @@ struct Referee {
     let equities = holdings.map(prices.equity)
     steps.checkCharges(equities: equities, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
-    (torn, victims, cured) = ([], [], [:])
+    (torn, victims, unsound, cured) = ([], [], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {
       if hasPrices, equities[party] < 0, wasPriced[party], !steps.awaitsStep(party, holdings[party]) {
