@@ -148,13 +148,16 @@ struct Referee {
   }
 
   private mutating func credit(_ account: AccountID, _ amount: Amount) {
-    if let party = Party(account) { change.after[party].cash += amount }
+    guard let party = Party(account) else { return }
+    if amount > 0 { steps.noteFirstEquity(of: party, holdings[party]) }
+    change.after[party].cash += amount
   }
 
   private mutating func buy(
     _ account: AccountID, _ lots: Quantity, _ id: InstrumentID, at price: Price, fee: Amount = 0
   ) {
     guard let party = Party(account), let contract = prices.contracts.firstIndex(of: id) else { return }
+    steps.noteFirstEquity(of: party, holdings[party])
     change.buy(party, lots, of: contract, at: price, fee: fee, prices)
     steps.trade(party, lots, of: contract, at: price, prices)
   }

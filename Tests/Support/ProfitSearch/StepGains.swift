@@ -12,6 +12,8 @@ struct StepGains {
     /// While a debtor lacks a price, its step goes on. These are its unpaid debt, and the gains that such debts may claim.
     var hiddenDebt: Amount = 0
     var liable: Amount = 0
+    /// At the last usable marks, when the latest prices' debts had been paid and nothing was sold yet.
+    var firstEquity: Amount?
     var paid: Amount = 0
     var hasTraded: [Bool] = [false, false]
     var hasTradedInStep: Bool = false
@@ -39,7 +41,7 @@ struct StepGains {
 
   mutating func endSteps(at prices: Prices, _ holdings: [Holdings], _ card: Scorecard) {
     for party in Party.all {
-      (accounts[party].gains, accounts[party].paid) = ([0, 0], 0)
+      (accounts[party].gains, accounts[party].paid, accounts[party].firstEquity) = ([0, 0], 0, nil)
       (accounts[party].hasTradedInStep, accounts[party].isExhausted) = (false, false)
     }
     let debt = holdings.reduce(0) { $0 + max(0, -prices.equity($1)) }
@@ -66,6 +68,11 @@ struct StepGains {
     equity(of: party, holdings) + accounts[party].hiddenDebt >= 0
   }
 
+  /// Before a trade or a transfer can raise it.
+  mutating func noteFirstEquity(of party: Party, _ holdings: Holdings) {
+    if accounts[party].firstEquity == nil { accounts[party].firstEquity = equity(of: party, holdings) }
+  }
+
   func hasPaid(_ party: Party) -> Bool { accounts[party].paid > 0 }
 
   func unsureGain(of party: Party, _ holdings: Holdings, _ prices: Prices) -> Amount {
@@ -81,7 +88,8 @@ struct StepGains {
       let isOpen =
         !prices.areUsable(for: holdings[party]) || account.hiddenDebt + account.liable > 0
         || account.traded.contains { $0 != 0 }
-      let debt = isOpen ? max(0, account.liable - equity(of: party, holdings[party])) : 0
+      let debt =
+        isOpen ? max(0, account.liable - min(account.firstEquity ?? .max, equity(of: party, holdings[party]))) : 0
       accounts[party].hiddenDebt = debt
       total += debt
       if debt > 0 { card.note(.hiddenDebt, about: party, 1, account.liable > 0, value: debt, of: usd(500_000)) }
