@@ -18,8 +18,8 @@ enum ProfitScenario: Sendable {
     .makerFillUnchecked: .plan("0.8bbnggzthc.8bbnggzthf.2rrvthnxtz.5jjrmzbvnl.13ydq8"),
     // A bidder takes over more than its initial margin carries.
     .bidderUnchecked: .plan("1t.acwud728.a31oubr4.2gqwsn4d8g.6xfl9beo.ll.2rrvthny99.9xgj6br4.c5wdnfj2h35.ld.lp"),
-    // One expiry is in doubt during a gap.
-    .hiddenDebtForgotten: .plan("0.7uq8jr36io0.9qtou3gn4.20vrbk9reo.ndwj8z3pn6gox"),
+    // A hedged winner's firm equity is negative while one expiry is in doubt.
+    .hiddenDebtForgotten: .plan("0.1f218heyo0.jsfrivrfcctm38.ehogx6vwajyzup.cs2oq0plzpd"),
     // A gap's winner closes its position in the grace.
     .stepForgetsTrades: .plan("0.0.2rrvthnxtz.z1d9z0dq3rldt.a2fi8.13f0kjf8h3i9"),
   ]

@@ -22,8 +22,8 @@ import Testing
   }
 
   @Test(arguments: [
-    // A hedged winner's firm equity is negative while one expiry is in doubt.
-    "0.1f218heyo0.jsfrivrfcctm38.ehogx6vwajyzup.cs2oq0plzpd",
+    // One expiry is in doubt during a gap.
+    "0.7uq8jr36io0.9qtou3gn4.20vrbk9reo.ndwj8z3pn6gox",
     // A debtor tries to pay a fee out of an open step.
     "0.aym6n6yo.dbgzwpw5szk.4o3o1ndg0pe3up.b13f5zt2hhtkap.34894havwzbwg.e9",
     // One leg sells above its mark, and so pays for the other.
