@@ -71,7 +71,9 @@ extension ClearingHouse {
   }
 
   mutating func include(_ trader: Trader, filling fills: [Hypothesis], in check: inout SolvencyCheck) {
-    let isUntrusted = fills.contains { countsPrice(of: $0.instrument) }
+    // A closure would copy the house.
+    var isUntrusted = false
+    for fill in fills where countsPrice(of: fill.instrument) { isUntrusted = true }
     check.include(trader.account, as: trader.role, fills: fills, countsPrice: isUntrusted, in: &portfolios)
   }
 

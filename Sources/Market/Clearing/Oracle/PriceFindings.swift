@@ -26,7 +26,9 @@ struct PriceFindings: Sendable {
 
   mutating func rollBack(_ touched: [Portfolios.Touch], to count: Int) {
     follow(touched)
-    for touch in touched[count...] { found[touch.account] = found[touch.account].map { Finding(stale: $0.stale) } }
+    for touch in touched[count...] where !found.isEmpty {
+      found[touch.account] = found[touch.account].map { Finding(stale: $0.stale) }
+    }
     seen = count
   }
 
@@ -34,7 +36,7 @@ struct PriceFindings: Sendable {
 
   /// The price of a new holding is only known to permit a trade.
   private mutating func follow(_ touched: [Portfolios.Touch]) {
-    for (account, isNew) in touched[seen...] where isNew {
+    for (account, isNew) in touched[seen...] where isNew && !found.isEmpty {
       found[account] = found[account].map { Finding(permitted: $0.permitted == nil ? nil : .trade, stale: $0.stale) }
     }
     seen = touched.count

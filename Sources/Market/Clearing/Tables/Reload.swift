@@ -129,7 +129,8 @@ extension ClearingHouse {
   }
 
   private mutating func loadEnds(_ slots: Slots) {
-    for (key, order) in tables.orders.records(at: slots.orders) {
+    for slot in slots.orders where tables.orders.isLive(slot: slot) {
+      let (key, order) = (tables.orders.key(at: slot), tables.orders[slot: slot])
       live.ends.insert(key.id, order.timeInForce, order.goodTill)
     }
     for (key, trigger) in tables.triggers.records(at: slots.triggers) {
