@@ -76,12 +76,14 @@ struct ExcuseScenario: Sendable {
     $0.incidents = [40, 43, 46].map { ($0, .outage(hours: 3)) }
   }
 
-  /// Unless it is about shards, it ends at version 3, which has the losses that the other bounds excuse.
+  /// Unless it is about shards alone, it ends at version 3, which has the losses that the other bounds excuse.
   private static func world(_ symptom: String, _ shape: @escaping @Sendable (inout WorldOptions) -> Void) -> Self {
     Self(symptom: symptom) { seed in
       var options = WorldOptions(seed: seed, networks: 1)
       shape(&options)
-      if options.shards.isEmpty || options.incidents.contains(where: { $0.incident == .priceGap }) {
+      if options.shards.isEmpty
+        || options.incidents.contains(where: { [.priceGap, .upgrade(network: 0)].contains($0.incident) })
+      {
         options.lastVersion = 3
       }
       return WorldSimulation.run(options).violations.map(\.description)
