@@ -34,6 +34,13 @@ extension Holdings {
 }
 
 extension EventKind {
+  var isPrice: Bool {
+    switch self {
+    case .price, .settled, .expirySettled: true
+    default: false
+    }
+  }
+
   var fills: [TradeEvent] {
     switch self {
     case .trade(let trade): [trade]

@@ -9,6 +9,7 @@ final class Prices {
   typealias Margin = (initial: Amount, maintenance: Amount)
 
   let contracts: [InstrumentID]
+  let time: Timestamp
   /// Of a lot. A settled contract has its payoff.
   private(set) var marks: [Amount] = []
   /// Fresh, not in doubt, past the grace and within 0.5 % of the index, or settled.
@@ -25,7 +26,7 @@ final class Prices {
   private var margins: [[Quantity]: Margin] = [:]
 
   init(_ venue: Venue) {
-    (contracts, feeds) = (venue.contracts, venue.house.tables.feeds)
+    (contracts, time, feeds) = (venue.contracts, venue.time, venue.house.tables.feeds)
     scratch = venue.house.tables.portfolios
     let house = venue.house
     var (isFresh, isTraded) = (false, false)

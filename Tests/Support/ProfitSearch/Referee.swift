@@ -53,13 +53,15 @@ struct Referee {
   mutating func follow(_ events: [Event], auctioned: [AccountID], in venue: Venue) {
     let published = Self.allowances(venue)
     allowances = zip(allowances, published).map(max)
+    // Prices also grow stale in a block that brings none.
+    if venue.time > prices.time, !events.contains(where: \.kind.isPrice) { prices = Prices(venue) }
     var (hasPrices, isTearingUp) = (false, false)
     for (index, event) in events.enumerated() {
       func begin(_ forced: AccountID? = nil) {
         endChange(next: forced.flatMap(Party.init), later: events[index...], venue)
       }
       switch event.kind {
-      case .price, .settled, .expirySettled:
+      case _ where event.kind.isPrice:
         if hasPrices { break }
         begin()
         step(to: Prices(venue))
