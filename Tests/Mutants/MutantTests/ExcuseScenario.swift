@@ -76,13 +76,13 @@ struct ExcuseScenario: Sendable {
     $0.incidents = [40, 43, 46].map { ($0, .outage(hours: 3)) }
   }
 
-  /// Unless it is about shards alone, it ends at version 3, which has the losses that the other bounds excuse.
+  /// A run without shards, or with a scripted upgrade, ends at version 3. Later versions have no haircuts.
   private static func world(_ symptom: String, _ shape: @escaping @Sendable (inout WorldOptions) -> Void) -> Self {
     Self(symptom: symptom) { seed in
       var options = WorldOptions(seed: seed, networks: 1)
       shape(&options)
       if options.shards.isEmpty
-        || options.incidents.contains(where: { [.priceGap, .upgrade(network: 0)].contains($0.incident) })
+        || options.incidents.contains(where: { $0.incident == .upgrade(network: 0) })
       {
         options.lastVersion = 3
       }

@@ -1,4 +1,4 @@
-// Follows every account through a block's events, and checks the five promises. It knows no rule of default management.
+// Follows every account through a block's events, and checks the five promises.
 
 import Clearing
 import Primitives
