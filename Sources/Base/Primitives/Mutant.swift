@@ -34,6 +34,10 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
   case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, hiddenDebtForgotten, gapAllowanceIgnored
   case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted
+  // A large house.
+  case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
+  // Gateways and stored runs.
+  case gatewayAllowanceIgnored, gatewaySignatureTrusted, runMisplacesHash, runPrunedEarly
   // Surface repair.
   case repairedSurfaceUnchecked, surfaceFrozenInCrash
   // Outage add-on.

@@ -112,6 +112,8 @@ public let newestProtocolVersion: ProtocolVersion = 4
   @inlinable public var pricesCheapCoins: Bool { includes(4) }
   /// SAFE-1, SAFE-2: parameters stay within the ranges that the risk rules need.
   @inlinable public var requiresSafeTerms: Bool { includes(4) }
+  /// SETTLE-2: an expiry's price is fixed at once, and its payments are spread over blocks.
+  @inlinable public var spreadsSettlement: Bool { includes(4) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }
