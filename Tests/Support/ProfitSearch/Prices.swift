@@ -70,12 +70,16 @@ final class Prices {
 
   /// MARK-1: what hedges in a settlement window fail to gain, because the step itself fixes a part of their average.
   func fadedHedge(of holdings: Holdings, to next: Prices) -> Amount {
-    holdings.held.reduce(0) { sum, contract in
-      let (id, lots) = (contracts[contract], holdings.lots[contract])
-      let gain = (id.kind == .put ? -lots : lots) * (next.index(under: id) - index(under: id)) / Limits.pricePerLot
-      guard gain > 0, holdings.held.contains(where: { contracts[$0].expiry > id.expiry }) else { return sum }
-      return sum + scaled(gain, by: max(0, openShare(of: id) - next.openShare(of: id)))
+    let missed: Amount = holdings.held.reduce(0) { sum, contract in
+      let id = contracts[contract]
+      guard case let fixed = openShare(of: id) - next.openShare(of: id), fixed > 0,
+        holdings.held.contains(where: { contracts[$0].underlying == id.underlying && contracts[$0].expiry > id.expiry })
+      else { return sum }
+      let forward = next.marks[contract - contract % Venue.series.count] * Limits.pricePerLot
+      let moved = forward + scaled(next.index(under: id) - index(under: id), by: fixed)
+      return sum + holdings.lots[contract] * (Self.value(of: id, at: moved) - Self.value(of: id, at: forward))
     }
+    return max(0, missed)
   }
 
   private func openShare(of id: InstrumentID) -> Int64 {

@@ -26,6 +26,9 @@ struct StepGains {
   private var usableMarks: [Amount]
   private var accounts: [Account]
   private var charges: [(debtor: Party, payer: Party, amount: Amount)] = []
+  /// The contracts whose prices the hidden debts await, and the most that those debts have come to.
+  private var awaited: Set<Int> = []
+  private var mostHidden: Amount = 0
 
   init(_ prices: Prices) {
     usableMarks = prices.marks
@@ -92,13 +95,16 @@ struct StepGains {
         isOpen ? max(0, account.liable - min(account.firstEquity ?? .max, equity(of: party, holdings[party]))) : 0
       accounts[party].hiddenDebt = debt
       total += debt
-      if debt > 0 { card.note(.hiddenDebt, about: party, 1, account.liable > 0, value: debt, of: usd(500_000)) }
+      guard debt > 0 else { continue }
+      awaited.formUnion(account.traded.indices.filter { holdings[party].lots[$0] | account.traded[$0] != 0 })
+      card.note(.hiddenDebt, about: party, 1, account.liable > 0, value: debt, of: usd(500_000))
     }
+    awaited = awaited.filter { total > 0 && !prices.isUsable[$0] }
+    mostHidden = awaited.isEmpty ? 0 : max(mostHidden, total)
     for party in Party.all {
-      accounts[party].liable += min(max(0, accounts[party].net - accounts[party].paid), total)
-      if total == 0 || !prices.isUsable.contains(false) {
-        (accounts[party].liable, accounts[party].hiddenDebt) = (0, 0)
-      }
+      let gained = min(max(0, accounts[party].net - accounts[party].paid), total)
+      accounts[party].liable = min(accounts[party].liable + gained, mostHidden)
+      if awaited.isEmpty { accounts[party].hiddenDebt = 0 }
     }
   }
 
