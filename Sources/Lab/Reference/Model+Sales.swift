@@ -110,7 +110,7 @@ extension Model {
     return legs.sorted { $0 < $1 }.map(\.id)
   }
 
-  /// What the best order would close, within the band and in an auction at no more than the mark.
+  /// What the best order would close, within the band and in an auction at no more than the mark and the fee.
   private func bestFill(_ id: InstrumentID, _ sale: Sale) -> Order? {
     let order = closing(size(id, sale), of: id, sale.firm.id)
     guard order.remaining > 0, let phase = state.instruments[id]?.state, hasRoom(order.account), houseHasRoom,
@@ -118,7 +118,8 @@ extension Model {
       let best = state.best(id, against: order.side)
     else { return nil }
     let (sign, width) = (best.lots.signum(), bandWidth(id) ?? Self.maxPrice)
-    let gain = min(sign * (best.price - order.price), phase == .auction ? 0 : width / 1_000 * 1_000)
+    var gain = min(sign * (best.price - order.price), width / 1_000 * 1_000)
+    if phase == .auction { gain = min(gain, Price(feePerLot(id.underlying)) * 1_000) }
     return gain < -width ? nil : order.part(min(order.remaining, best.shown), at: order.price + sign * gain)
   }
 

@@ -30,6 +30,8 @@ import Testing
     "0.742mfc9se80.bgnw2r5f8rj9c1.2ux7huxrbim80.2h8hslz17x2ww.g.fbu7zjxanl6p",
     // A pool is cured while one of its prices is in doubt.
     "0.hty752m2ku8.36fsj7cw.1du.jh89qf662krup",
+    // During an auction, a victim can afford a bid only if its price pays the fee.
+    "eq.58guijzebk0.4npmuj9c.cmj3d5uadxc.9vd5.nsgxqah9hjy77l.a9gqo.ce7paw02bk1.52n546brp0hmgx",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

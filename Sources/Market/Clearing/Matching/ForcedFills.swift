@@ -5,7 +5,7 @@ import Primitives
 
 extension ClearingHouse {
   /// The most of a position that the best order closes, and at what price. An order from before a gap may offer far more than the
-  /// mark: it trades at the edge of the band, or in an auction at the mark.
+  /// mark: it trades at the edge of the band, or in an auction where it just pays the fee.
   func forcedFill(closing number: InstrumentIndex, of account: AccountIndex, isUrgent: Bool) -> Hypothesis? {
     let (held, state) = (portfolios.held(account, number), record(of: number).state)
     guard held != 0, state == .open || state == .reduceOnly || isUrgent && state.takesOrders,
@@ -13,7 +13,8 @@ extension ClearingHouse {
     else { return nil }
     let mark = marks[number].price ?? 0
     let width = terms.trading.hasBand ? tradeBand(number).upperBound - mark : Limits.maxPrice
-    let gain = min(held.signum() * (price - mark), state == .auction ? 0 : width - width % Limits.pricePerLot)
+    let most = state == .auction ? marks.rates[marks[number].underlying].takerFee * Limits.pricePerLot : width
+    let gain = min(held.signum() * (price - mark), most, width - width % Limits.pricePerLot)
     guard gain >= -width else { return nil }
     let lots = -held.signum() * min(abs(held), order.shown)
     return Hypothesis(instrument: number, lots: lots, price: mark + held.signum() * gain, fills: true)
