@@ -19,8 +19,9 @@ public struct BlockExecutor: Sendable {
   public private(set) var clearing: ClearingHouse
   public private(set) var system: SystemState
   public private(set) var tree: StateTree
-  /// Blocks that are applied and can still be rolled back.
-  public private(set) var undoableBlocks: Int = 0
+  /// Blocks that are applied and can still be rolled back, oldest first.
+  private var undoable: [OrderedBlock] = []
+  public var undoableBlocks: Int { undoable.count }
   /// The version that the next block follows. It is stored because every step of a replica asks, and asking the clearing
   /// house from another module makes the compiler copy all of it.
   public private(set) var nextProtocolVersion: ProtocolVersion
@@ -64,7 +65,7 @@ public struct BlockExecutor: Sendable {
       height: height, timestamp: timestamp, receipts: receipts, events: result.events,
       underlyings: clearing.terms.underlyings, into: &result.changes)
     tree.update(result.changes)
-    undoableBlocks += 1
+    undoable.append(block)
     nextProtocolVersion = clearing.nextProtocolVersion
     let wasSealing: Bool = sealing != nil
     sealing = SealingStatus(of: clearing, system)
@@ -131,9 +132,16 @@ public struct BlockExecutor: Sendable {
     clearing.rollbackBlock(into: &changes)
     system.rollbackBlock(into: &changes)
     if !Mutant.has(.rollbackKeepsTree) { tree.update(changes) }
-    undoableBlocks -= 1
+    undoable.removeLast()
     nextProtocolVersion = clearing.nextProtocolVersion
     sealing = SealingStatus(of: clearing, system)
+  }
+
+  /// Takes back every block that is not final, and returns them, oldest first.
+  public mutating func rollBackAll() -> [OrderedBlock] {
+    let blocks = undoable
+    for _ in blocks { rollBack() }
+    return blocks
   }
 
   /// The oldest applied block is final: frees its undo log.
@@ -141,7 +149,7 @@ public struct BlockExecutor: Sendable {
     invariant(undoableBlocks > 0, "only an applied block can be released")
     clearing.releaseBlock()
     system.releaseBlock()
-    undoableBlocks -= 1
+    undoable.removeFirst()
   }
 
   /// Why the node must stop instead of voting for the state after the block at `height`; nil if that state is sound.

@@ -7,7 +7,7 @@ public import Primitives
 import Threshold
 
 /// A block whose batches are available and whose transactions have been checked.
-public struct OrderedBlock {
+public struct OrderedBlock: Sendable {
   let header: Header
   let cut: LaneCut
   let parentView: View

@@ -23,7 +23,7 @@ extension Replica {
   }
   /// The last executed block, which may still be undone.
   public var executedTip: (height: Height, root: Digest) {
-    (blocks[blocks.executedTip]?.header.height ?? 0, tree.root)
+    (finalHeight + Height(executor.undoableBlocks), tree.root)
   }
   public var committedHeight: Height { committed }
   /// Blocks held in memory above the ledger, with abandoned ones.
@@ -145,8 +145,7 @@ extension Replica {
     }
   }
 
-  /// Brings the state back to the last final block, for a read that must not see speculation. Execution resumes with
-  /// the next step.
+  /// Brings the state back to the last final block. Execution resumes with the next step.
   public mutating func discardSpeculation() { undo(downTo: 0) }
 
   /// Makes executed blocks final in order: receipts, pruning, undo logs released.
@@ -176,6 +175,7 @@ extension Replica {
       var traffic: BlockTraffic = BlockTraffic(
         of: block, own: role.index, under: committee.protocolRules, mempool: &mempool)
       sealing.deferProbes(in: &traffic)
+      noteFinality(of: executed, at: now)
       deliver(
         executed, height: block.header.height, isFast: certificate.kind == .fastFinal, into: &effects)
       // SEAL-8, ANSWER-2: only batches that this node has forgotten can have filled its share.

@@ -117,10 +117,21 @@ extension Simulation {
     if height < waiting.after {
       violate("reads are linearizable", "node \(host.number) at \(height), told of \(waiting.after)")
     }
-    // As the host does before it reads: nothing is shown that may never be final.
+    if ticket % 4 == 1, let process = host.process { checkRewind(of: &process.replica, on: host) }
+    // Execution must also resume after a plain rollback.
     if host.process?.replica.hasSpeculation == true, ticket % 4 == 0 {
       host.process?.replica.discardSpeculation()
       schedule(.tick, for: host, after: 0)
+    }
+  }
+
+  /// As the node's host does around a read.
+  private func checkRewind(of replica: inout Replica, on host: SimulatedHost) {
+    guard replica.hasSpeculation else { return }
+    let rewound = replica.rewind()
+    let showedFinal = replica.executedTip.root == replica.finalRoot
+    if !replica.replay(rewound) || !showedFinal {
+      violate("a rewind shows the final state and leaves no trace", "node \(host.number)")
     }
   }
 

@@ -1,38 +1,41 @@
-// Reads of final state that wait while the replica holds speculative blocks.
+// Reads of final state that arrive while the replica holds speculative blocks. They share one rewind of the state.
 
-import NIOCore
+package import NIOCore
 import Platform
-import Primitives
+package import Primitives
 
 /// Confined to its loop.
-final class ParkedReads {
-  /// After this wait the host rolls the speculative blocks back. Executing them again costs as much as the first time, so readers
-  /// must not be able to cause it often.
-  private static let waitMax: Instant = 250 * Duration64.millisecond
+package final class ParkedReads {
+  /// Lets reads gather. On short links the blocks often become final meanwhile, which saves the rewind.
+  private static let gathering: Instant = Duration64.millisecond
+  /// The pause after a rewind, in multiples of its cost. Rewinds thus take at most an eighth of a core.
+  private static let pauseFactor: Instant = 7
 
   private var reads: [() -> Void] = []
-  private var overdueAt: Instant = 0
+  private var gatheredAt: Instant = 0
+  private var pausedUntil: Instant = .min
   private let timer: LoopTimer
-  /// Called when the oldest read has waited for `waitMax`.
-  var onOverdue: () -> Void = {}
+  /// Must rewind the state and call `serve`. Returns the processor time that this took, without the reads' own.
+  package var onDue: () -> Instant = { 0 }
 
-  init(loop: any EventLoop) {
+  package init(loop: any EventLoop) {
     timer = LoopTimer(loop: loop)
     timer.action = { [weak self] in self?.checkDeadline() }
   }
 
   var isEmpty: Bool { reads.isEmpty }
+  private var dueAt: Instant { max(gatheredAt, pausedUntil) }
 
-  func park(_ read: @escaping () -> Void) {
+  package func park(_ read: @escaping () -> Void) {
     if reads.isEmpty {
-      overdueAt = Clock.monotonic + Self.waitMax
-      timer.fire(by: overdueAt)
+      gatheredAt = Clock.monotonic + Self.gathering
+      timer.fire(by: dueAt)
     }
     reads.append(read)
   }
 
   /// Runs the reads in the order of their arrival.
-  func serve() {
+  package func serve() {
     let ready: [() -> Void] = reads
     reads = []
     for read in ready { read() }
@@ -40,6 +43,8 @@ final class ParkedReads {
 
   private func checkDeadline() {
     guard !reads.isEmpty else { return }
-    if Clock.monotonic >= overdueAt { onOverdue() } else { timer.fire(by: overdueAt) }
+    guard Clock.monotonic >= dueAt else { return timer.fire(by: dueAt) }
+    let cost = onDue()
+    pausedUntil = Clock.monotonic + Self.pauseFactor * cost
   }
 }

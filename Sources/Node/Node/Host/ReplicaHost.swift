@@ -102,7 +102,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var faultLines = LogLimit()
   private var knownUpgrade: Upgrade?
   private var removals: RemovalLog = RemovalLog()
-  private var stress: (at: Instant, loss: Amount)?
+  private var cover: CoverGauge = CoverGauge()
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
   /// CKPT-5: called once when everything is there for another start of the node.
@@ -163,7 +163,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
     checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
     probes.onResult = metrics.probed
-    parked.onOverdue = { [weak self] in self?.discardSpeculation() }
+    parked.onDue = { [weak self] in self?.serveParkedByRewinding() ?? 0 }
   }
 
   /// Starts the network, which starts the replica when this node may speak for its key; on the loop. The future fails if
@@ -183,14 +183,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     guard replica.index != nil else { return connectedPeers > 0 || replica.followsObserver }
     return connectedPeers + 1 >= replica.committee.quorum
   }
-  /// LIQ-12, at most a second old: it goes through all positions, and anybody may ask. On the loop.
-  public func stressLoss(_ replica: Replica) -> Amount {
-    let now = Clock.monotonic
-    if let stress, now - stress.at < Duration64.second { return stress.loss }
-    let loss = replica.clearing.stressLoss()
-    stress = (now, loss)
-    return loss
-  }
+  /// LIQ-12, on the loop.
+  public func stressLoss(_ replica: Replica) -> Amount { cover.loss(of: replica.clearing, at: Clock.monotonic) }
   /// Nanoseconds since a block became final here, or since this node began to work.
   public var sinceLastBlock: Int64 { isStarted ? Clock.monotonic - finalizedAt : 0 }
   /// The newest version of the protocol that this node runs.
@@ -476,7 +470,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     probes.stop()
     forecaster.stop()
     judge.prepare([])
-    discardSpeculation()
+    replica.discardSpeculation()
+    serveParked()
   }
 
   // MARK: Work that leaves the loop
@@ -484,6 +479,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// What observers handed in: whether it is worth a place in the lane.
   private func checkForwarded() {
     forwarded.check(under: rules, at: clock.wall, on: loop)?.whenSuccess { [self, numbering] inputs in
+      if withReplica({ $0.index == nil }) {
+        for case .checked(let bytes, let input?, _, _) in inputs { checker.remember(input, bytes: bytes.count) }
+      }
       // Another committee gives the numbers to somebody else.
       if numbering == self.numbering { for input in inputs { feed(input) } }
     }
@@ -535,11 +533,17 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if submissions.envelopes.hasAnswers { restingSides.note(block.executed.result.events, at: block.header.height) }
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
-    tellUpgrade()
     for event in block.executed.result.events { if case .marketChange(let change) = event.kind { tell(change) } }
-    removals.update(from: replica.clearing, to: log)
+    withReplica { follow($0.clearing) }
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
+  }
+
+  /// One call for all who look at the house after a block, because each access through `replica` copies it.
+  private func follow(_ clearing: borrowing ClearingHouse) {
+    tellUpgrade(clearing.upgrade)
+    removals.update(from: clearing, to: log)
+    cover.follow(clearing, at: finalizedAt)
   }
 
   private func tell(_ event: MarketChangeEvent) {
@@ -559,8 +563,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// Once for each upgrade that is decided.
-  private func tellUpgrade() {
-    let upgrade = replica.clearing.upgrade
+  private func tellUpgrade(_ upgrade: Upgrade?) {
     guard upgrade != knownUpgrade else { return }
     knownUpgrade = upgrade
     guard let upgrade else { return }
@@ -597,6 +600,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       // ANSWER-1: the journal may hold it from before.
       return answer(withReplica { $0.mayExecute(input.hash) } ? .unknown : .refused(.noLane))
     }
+    if withReplica({ $0.index == nil }) { checker.remember(input, bytes: bytes.count) }
     nextTicket += 1
     if input.transaction?.envelope == nil {
       submissions.add(nextTicket, arrivedAt: arrivedAt, timeout: timeout, answer: answer)
@@ -644,7 +648,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// Whether everything executed is final, so that nothing read now can be undone.
   public var isStateFinal: Bool { !replica.hasSpeculation }
 
-  /// Calls `read` as soon as the state is final, which takes at most one message delay on a healthy network.
+  /// Calls `read` on final state. If execution is ahead, it waits for the next rewind at most, and never for a peer.
   public func whenFinal(then read: @escaping () -> Void) {
     if isStateFinal { read() } else { parked.park(read) }
   }
@@ -684,9 +688,19 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     return true
   }
 
-  private func discardSpeculation() {
-    replica.discardSpeculation()
-    if serveParked(), isStarted, !isHalted { settleSoon() }
+  /// Returns the processor time of the rewind and the replay.
+  private func serveParkedByRewinding() -> Instant {
+    let began = Clock.threadTime
+    let rewound = replica.rewind()
+    let readsBegan = Clock.threadTime
+    parked.serve()
+    let readTime = Clock.threadTime - readsBegan
+    if !replica.replay(rewound) {
+      halt("executing the blocks above height \(replica.finalHeight) again gave another state root")
+    }
+    // Execution may have paused for the readers' sake.
+    if replica.hasReaders, !isHalted { settleSoon() }
+    return Clock.threadTime - began - readTime
   }
 
   // MARK: Clients on any thread

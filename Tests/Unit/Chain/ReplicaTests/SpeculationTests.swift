@@ -3,6 +3,7 @@
 import Clearing
 import Consensus
 import Execution
+import Ledger
 import Primitives
 import Replica
 import Testing
@@ -51,6 +52,33 @@ import Testing
     }
   }
 
+  @Test func aRewindShowsFinalStateWithoutConsensusAndLeavesNoTrace() throws {
+    // With two of seven away, a block is executed a round before it is final.
+    let cluster = Cluster(validators: 7)
+    for node in [5, 6] { cluster.crash(node) }
+    let (node, listener, payee) = (cluster.nodes[0], Listener(cluster), AccountID(Cluster.key(101)))
+    func cash() -> Amount { node.replica?.clearing.tables.accounts[AccountKey(payee)]?.cash ?? 0 }
+    var rewinds = 0
+    for _ in 0..<8 {
+      let before = cash()
+      let ticket = cluster.submit(cluster.transaction(100, [.transfer(to: payee, amount: 5)]), to: 0)
+      try #require(cluster.run(for: 5 * Duration64.second) { cash() != before })
+      guard node.receipts[ticket] == nil else { continue }
+      listener.look()
+      let undone = listener.undone
+      guard let rewound = node.replica?.rewind() else { continue }
+      rewinds += 1
+      #expect(cash() == before)
+      #expect(node.replica?.executedTip.height == node.height)
+      #expect(node.replica?.executedTip.root == node.replica?.finalRoot)
+      let isSame = node.replica?.replay(rewound)
+      listener.look()
+      #expect(isSame == true && cash() == before + 5 && listener.undone == undone)
+      try #require(cluster.run(for: 5 * Duration64.second) { node.receipts[ticket] != nil })
+    }
+    #expect(rewinds > 0 && node.halted == nil)
+  }
+
   @Test func aBlockIsToldBeforeItIsFinalAndTakenBackWhenItIsUndone() {
     // Of seven, five votes let a block be executed, and six make it final (CONS-7): with two away it takes another
     // round.
@@ -66,7 +94,7 @@ import Testing
           return !listener.open.isEmpty
         }
         #expect(isExecuted)
-        // As a read of final state does it that has waited too long. The block is executed again.
+        // The block is executed again.
         let (undone, open) = (listener.undone, listener.open.count)
         cluster.nodes[0].replica?.discardSpeculation()
         listener.look()
