@@ -172,7 +172,7 @@ extension Replica {
   ) -> Bool {
     observerService.finishCheck(for: observer)
     guard let input else { return false }
-    guard input.signatureValid else {
+    guard input.signatureValid || Mutant.has(.gatewaySignatureTrusted) && observerService.isGateway(observer) else {
       counters.observerTransactionsRefused &+= 1
       strike(observer, Audience.strikesOfForbidden, "submits transactions with invalid signatures", into: &effects)
       return false
@@ -190,6 +190,7 @@ extension Replica {
     }
     counters.observerTransactions &+= 1
     mempool.keepCheck(input)
+    timeFinality(of: bytes, hash: input.hash, at: now)
     ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
     return true
   }

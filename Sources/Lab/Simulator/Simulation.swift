@@ -118,6 +118,8 @@ public final class Simulation {
     settings.reportsLate = options.joiners > 0
     settings.reportsEvidence = false
     settings.measuresLinks = options.measuresLinks
+    settings.gateways = Set(options.strangers.compactMap(\.gatewayKey))
+    settings.gatewayAllowance = GatewayAllowance(transactionsPerSecond: GatewayAllowance.rates.lowerBound)
     self.settings = settings
     if options.joiners > 0 { turnover.members = genesis.members }
     report = SimulationReport(options: options)

@@ -76,7 +76,7 @@ struct BlockRun: Sendable {
     block.transactions = []
     for receipt in block.receipts.indices {
       guard let place = (try? reader.read(UInt32.self)).map({ Int($0) }), place <= ordered.count,
-        let hash = place == 0 ? others.popFirst() : ordered[place - 1]
+        let hash = place == 0 ? others.popFirst() : ordered[Mutant.has(.runMisplacesHash) ? 0 : place - 1]
       else { return nil }
       if place > 0 { block.receipts[receipt].insert(contentsOf: hash.bytes, at: 0) }
       block.transactions.append(hash)

@@ -108,7 +108,7 @@ struct RunTable {
 
   /// Removes the run that ends at this height, if there is one.
   func remove(endingAt height: Height) throws(StoreError) {
-    guard let span = try span(covering: height), span.last == height else { return }
+    guard let span = try span(covering: height), span.last == height || Mutant.has(.runPrunedEarly) else { return }
     var piece = 0
     while try transaction.remove(.blocks, span.key(piece: piece)) { piece += 1 }
   }

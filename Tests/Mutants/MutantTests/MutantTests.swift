@@ -259,6 +259,9 @@ extension Mutant {
     case .missedCommitteeRefused: .script { PortScenario.missedCommittee.violation() }
     case .portWorkUncharged: .script { PortScenario.refusedRequests.violation() }
     case .blockedBookClockRuns: .script { PortScenario.settledBookWithoutPrices.violation() }
+    case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
+    case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
+    case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)
     case .clockJumpFollowed: .script(sharedClockJump)
     default:
       InterchainScenario.killers[self].map(Arena.interchain) ?? BookScenario.killers[self].map(Arena.book)
@@ -332,6 +335,13 @@ extension Mutant {
     let arena = Arena.excuse(scenario)
     let kill = hunt(mutant, in: arena, from: first, patience: Self.patience)
     let seed = try #require(kill?.seed)
+    #expect(arena.violation(seed: seed, with: nil) == nil)
+  }
+
+  @Test(arguments: chosen.filter { [.profileSwitchedAtOnce, .nullifiedViewsKeepProfile].contains($0) })
+  func `TUNE-7: the learner needs the guards`(mutant: Mutant) throws {
+    let arena = Arena.tuning(mutant == .profileSwitchedAtOnce ? .forgedContexts : .badChallenger)
+    let seed = try #require(hunt(mutant, in: arena, from: 1, patience: Self.patience)?.seed)
     #expect(arena.violation(seed: seed, with: nil) == nil)
   }
 

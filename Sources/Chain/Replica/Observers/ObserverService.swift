@@ -44,6 +44,8 @@ struct ObserverService {
 
   func isConnected(_ observer: ValidatorIndex) -> Bool { audience[observer] != nil }
 
+  func isGateway(_ observer: ValidatorIndex) -> Bool { audience[observer]?.isGateway == true }
+
   /// The last block that an observer has, if it has asked for more.
   func progress(of observer: ValidatorIndex) -> Height? { audience[observer]?.next.map { $0 > 0 ? $0 - 1 : 0 } }
 
@@ -59,7 +61,7 @@ struct ObserverService {
   /// A gateway forgets its allowances when it reaches a new committee, which may be after this node did.
   func remindGateways(into effects: inout [Effect]) {
     guard !gateways.isEmpty else { return }
-    for observer in audience.numbers where audience[observer]?.isGateway == true {
+    for observer in audience.numbers where isGateway(observer) {
       effects.append(.send(to: observer, .allowance(allowance)))
     }
   }
@@ -94,7 +96,8 @@ struct ObserverService {
 
   /// OBS-1: charges one message; false if the observer has sent too many.
   mutating func admitMessage(from observer: ValidatorIndex, at now: Instant) -> Bool {
-    audience[observer]?.messages.take(1, at: now) == true
+    if Mutant.has(.gatewayAllowanceIgnored), isGateway(observer) { return true }
+    return audience[observer]?.messages.take(1, at: now) == true
   }
 
   mutating func admitKeyMessage(from observer: ValidatorIndex, at now: Instant) -> Bool {

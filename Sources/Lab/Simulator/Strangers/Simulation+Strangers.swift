@@ -3,17 +3,20 @@
 import Clearing
 import Consensus
 import Execution
+import Gossip
 import Primitives
 import Replica
 
 /// One stranger, by its place behind all machines.
 final class Visitor {
   let stranger: any Stranger
+  let gatewayKey: NodeKey?
   /// By host: the life that it has a session with, and when it may come again.
   var sessions: [(life: UInt32?, notBefore: Instant)]
 
-  init(_ stranger: any Stranger, hosts: Int) {
+  init(_ stranger: any Stranger, gatewayKey: NodeKey?, hosts: Int) {
     self.stranger = stranger
+    self.gatewayKey = gatewayKey
     sessions = Array(repeating: (nil, 0), count: hosts)
   }
 }
@@ -29,7 +32,7 @@ extension Simulation {
         let tools = StrangerTools(
           chain: identities.genesis.chain, random: random,
           poor: (0..<8).map { Identities.signer(UInt64(5000 + $0), options.signatures) }, paying: identities.traders[0])
-        return Visitor(kind.make(tools), hosts: hosts)
+        return Visitor(kind.make(tools), gatewayKey: kind.gatewayKey, hosts: hosts)
       }
     }
   }
@@ -49,6 +52,10 @@ extension Simulation {
         if session.life != host.life {
           visitor.sessions[host.number].life = host.life
           schedule(.connected(number), for: host, after: 0)
+          if let key = visitor.gatewayKey {
+            let address = NodeAddress(high: 0, low: 0, port: 0)
+            schedule(.overlay(.connected(number, key, address, isDialled: false)), for: host, after: 1)
+          }
         }
         for message in messages {
           schedule(.message(from: number, message), for: host, after: options.network.latencyMin)

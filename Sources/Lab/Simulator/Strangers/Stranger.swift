@@ -2,6 +2,7 @@
 // says what it likes. Those who harm observers and their overlay are in `Tests/Unit/Ordering/GossipTests`.
 
 import Clearing
+import Gossip
 import Primitives
 import Sodium
 import Wire
@@ -9,6 +10,16 @@ import Wire
 /// The named strangers, one file each.
 public enum StrangerKind: String, CaseIterable, Sendable {
   case invalidFlood, duplicateFlood, unpaidFlood, flashCrowd
+  case greedyGateway, forgingGateway
+
+  /// OBS-11: the key under which every validator knows it as a gateway, with the smallest allowance.
+  var gatewayKey: NodeKey? {
+    switch self {
+    case .greedyGateway: NodeKey(words: (1, 0, 0, 0))
+    case .forgingGateway: NodeKey(words: (2, 0, 0, 0))
+    case .invalidFlood, .duplicateFlood, .unpaidFlood, .flashCrowd: nil
+    }
+  }
 
   func make(_ tools: StrangerTools) -> any Stranger {
     switch self {
@@ -16,6 +27,8 @@ public enum StrangerKind: String, CaseIterable, Sendable {
     case .duplicateFlood: DuplicateFlood(tools)
     case .unpaidFlood: UnpaidFlood(tools)
     case .flashCrowd: FlashCrowd()
+    case .greedyGateway: GreedyGateway(tools)
+    case .forgingGateway: ForgingGateway(tools)
     }
   }
 }
