@@ -3153,7 +3153,7 @@ components:
       properties:
         mode:
           type: string
-          enum: [heuristic, learned]
+          enum: [heuristic, learned, online]
           description: "What is in force. A node whose model cannot be used reports heuristic."
         warning:
           type: [string, "null"]

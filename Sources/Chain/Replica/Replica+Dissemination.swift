@@ -40,9 +40,11 @@ extension Replica {
         mempool.wait(for: input.hash, ticket: ticket)
         mempool.keepCheck(input)
         ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
+        timeFinality(of: bytes, hash: input.hash, at: now)
         return expediteIfObservation(bytes, at: now)
       } else {
         tuner.meter.noteRefusal(bytes: bytes.count)
+        tuner.finality?.noteRefusal(at: now.monotonic)
         effects.append(decline(input.hash, ticket: ticket, .backPressure))
       }
     }

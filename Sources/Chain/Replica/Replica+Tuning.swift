@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Gossip
 public import Primitives
 import Tuning
@@ -16,7 +17,8 @@ extension Replica {
   }
 
   /// TUNE-1: measures and chooses once a second.
-  mutating func tune(at now: Instant) {
+  mutating func tune(at moment: Moment) {
+    let now = moment.monotonic
     guard tuner.isDue(at: now) else { return }
     let indices: [IndexReading] = clearing.oracle().feeds.filter { $0.expiry == 0 }.map {
       IndexReading(
@@ -25,7 +27,21 @@ extension Replica {
     let conditions: Conditions = Conditions(
       roundTrip: quorumRoundTrip(at: now), reached: 1 + peers.connectedValidators.count { $0 != index },
       validators: committee.n, delay: consensus.measuredDelay, indices: indices)
-    if tuner.measure(conditions, at: now) { ordering.apply(tuner.profile) }
+    if tuner.measure(conditions, wall: moment.wall, at: now) { ordering.apply(tuner.profile) }
+  }
+
+  /// TUNE-7: `transaction` enters the own lane. In a calm market an observation waits for its round on purpose, so it is not timed.
+  mutating func timeFinality(of transaction: [UInt8], hash: Digest, at now: Moment) {
+    guard tuner.finality != nil, Transaction.soleActionTag(of: transaction) != .observe || tuner.isVolatile else {
+      return
+    }
+    tuner.finality?.noteSubmission(of: hash, at: now.monotonic)
+  }
+
+  /// TUNE-7: the receipts of `executed` are due.
+  mutating func noteFinality(of executed: ExecutedBlock, at now: Moment) {
+    guard tuner.finality != nil else { return }
+    for outcome in executed.result.outcomes { tuner.finality?.noteFinal(outcome.hash, at: now.monotonic) }
   }
 
   /// TUNE-3: `transaction` has just entered the own lane.

@@ -261,7 +261,7 @@ public struct Replica {
     stopIfOutdated(into: &effects)
     if let nonce = reads.retry(at: now.monotonic) { ask(nonce, into: &effects) }
     guard role.isValidator else { return attendToNeighbours(at: now.monotonic, into: &effects) }
-    tune(at: now.monotonic)
+    tune(at: now)
     if peers.beginTipRound(at: now.monotonic) {
       effects.append(.broadcast(.tip(committed)))
       tellCertificate(into: &effects)

@@ -55,11 +55,10 @@ private struct ModelReader {
   }
 
   private mutating func readTree(depth: Int) throws(ModelError) -> DecisionTree {
+    if let leaf = take("learn") { return .learn(try leaf.profileNumbers()) }
     guard let line = take("if") else {
-      guard lines.first?.keyword == "use" else { throw unexpected("'if' or 'use'") }
-      let leaf: ModelLine = try require("use", arguments: 1)
-      let numbers: ClosedRange<Int64> = 0...Int64(TuningModel.profilesMax - 1)
-      return .leaf(Int(try leaf.integer(leaf.arguments[0], named: "the profile", within: numbers)))
+      guard lines.first?.keyword == "use" else { throw unexpected("'if', 'use' or 'learn'") }
+      return .leaf(try require("use", arguments: 1).profileNumbers()[0])
     }
     guard depth < TuningModel.depthMax else { throw line.error("the tree is deeper than \(TuningModel.depthMax)") }
     guard line.arguments.count == 3, line.arguments[1] == "<=" else {
@@ -111,6 +110,15 @@ private struct ModelLine {
       throw error("unknown feature; expected one of \(Feature.allCases.map(\.rawValue).joined(separator: ", "))")
     }
     return feature
+  }
+
+  /// One for each argument.
+  func profileNumbers() throws(ModelError) -> [Int] {
+    var numbers: [Int] = []
+    for word in arguments {
+      numbers.append(Int(try integer(word, named: "the profile", within: 0...Int64(TuningModel.profilesMax - 1))))
+    }
+    return numbers
   }
 
   func range() throws(ModelError) -> FeatureRange {

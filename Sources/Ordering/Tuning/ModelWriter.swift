@@ -23,6 +23,7 @@ extension TuningModel {
   private static func write(_ tree: DecisionTree, indent: String, into lines: inout [String]) {
     switch tree {
     case .leaf(let profile): lines.append("\(indent)use \(profile)")
+    case .learn(let profiles): lines.append("\(indent)learn" + profiles.map { " \($0)" }.joined())
     case .split(let feature, let threshold, let low, let high):
       lines.append("\(indent)if \(feature.rawValue) <= \(threshold)")
       write(low, indent: indent + "  ", into: &lines)

@@ -35,22 +35,25 @@ public struct ProfileSelector: Sendable {
   public private(set) var switches: UInt64 = 0
   public private(set) var guardTrips: UInt64 = 0
   private var streak: (choice: Int, length: Int) = (0, 0)
+  private var learner: Learner
 
   public init(model: TuningModel) {
     self.model = model
+    learner = Learner(profiles: model.profiles.count)
     current = model.isGuarded ? 0 : model.tree.choice(for: Features())
     guardState = model.isGuarded ? .warmingUp : nil
   }
 
-  /// Takes one second's features.
-  public mutating func choose(by features: Features, at now: Instant) {
+  /// Takes one second's features. Only a `learn` leaf uses that second's `finality` and the `wall` clock (TUNE-7).
+  public mutating func choose(by features: Features, finality: Instant? = nil, wall: Timestamp = 0, at now: Instant) {
     guard model.isGuarded else { return }
     if let feature = model.featureOutOfRange(in: features) {
       return trip(.outOfRange(feature, until: now.saturatingAdding(Self.guardTime)))
     }
     if let until = guardState?.until, now < until { return }
     guardState = nil
-    let choice: Int = model.tree.choice(for: features)
+    let context = model.tree.context(for: features)
+    let choice = learner.choice(in: context, after: current, cost: finality, wall: wall, at: now)
     streak = (choice, choice == streak.choice ? min(streak.length + 1, Self.choicesToSwitch) : 1)
     if streak.length == Self.choicesToSwitch || Mutant.has(.profileSwitchedAtOnce) { use(choice) }
   }
@@ -65,6 +68,7 @@ public struct ProfileSelector: Sendable {
   private mutating func trip(_ state: GuardState) {
     if guardState?.until == nil { guardTrips &+= 1 }
     guardState = state
+    learner.noteGuard(replacing: current)
     streak = (0, 0)
     use(0)
   }

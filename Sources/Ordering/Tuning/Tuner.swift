@@ -1,4 +1,4 @@
-// Chooses a validator's profile from what it measures: rules TUNE-1 to TUNE-3 and TUNE-5 of docs/spec/protocol/tuning.md.
+// Chooses a validator's profile from what it measures: rules TUNE-1 to TUNE-3, TUNE-5 and TUNE-7 of docs/spec/protocol/tuning.md.
 //
 // The module is pure and uses only integers, so a node and the simulator make the same choices from the same measurements. It
 // knows nothing of consensus: the replica reports events to it, and applies `profile`.
@@ -14,6 +14,8 @@ public struct Tuner: Sendable {
   private static let warmUp: Int = 2
 
   public var meter: FeatureMeter = FeatureMeter()
+  /// Nil unless the model learns.
+  public var finality: FinalityMeter?
   /// The latest measurement; nil during the first second.
   public private(set) var features: Features?
   /// Nil without a model. Features are measured all the same.
@@ -27,6 +29,7 @@ public struct Tuner: Sendable {
 
   public init(model: TuningModel?) {
     selector = model.map(ProfileSelector.init)
+    if model?.tree.learningLeaves.isEmpty == false { finality = FinalityMeter() }
     adoptSelection()
   }
 
@@ -38,7 +41,7 @@ public struct Tuner: Sendable {
   public func isDue(at now: Instant) -> Bool { measuredAt.map { now >= $0.saturatingAdding(Self.interval) } ?? true }
 
   /// Ends a second, lets the model choose, and returns whether the profile changed. The first call only starts the clock.
-  public mutating func measure(_ conditions: Conditions, at now: Instant) -> Bool {
+  public mutating func measure(_ conditions: Conditions, wall: Timestamp = 0, at now: Instant) -> Bool {
     defer { measuredAt = now }
     guard let elapsed = measuredAt.flatMap(now.subtracting) else {
       // The batches that a start replays from the journal are not load.
@@ -47,7 +50,10 @@ public struct Tuner: Sendable {
     }
     let measured: Features = meter.measure(conditions, after: elapsed)
     (features, measurements) = (measured, min(measurements + 1, Self.warmUp))
-    if measurements == Self.warmUp, conditions.roundTrip != nil { selector?.choose(by: measured, at: now) }
+    let cost = finality?.measure(at: now)
+    if measurements == Self.warmUp, conditions.roundTrip != nil {
+      selector?.choose(by: measured, finality: cost, wall: wall, at: now)
+    }
     return adoptSelection()
   }
 
@@ -67,13 +73,14 @@ public struct Tuner: Sendable {
 
   // MARK: Price observations
 
+  public var isVolatile: Bool { (features?[.volatility] ?? 0) >= Self.volatileFrom }
+
   /// Whether an observation seals its batch. A held batch would miss its round's block, and cost a second one.
   public var sealsObservations: Bool { profile.expeditesPrices || profile.holdsBatches }
 
   /// Whether a leader proposes observations without waiting for the rest of their round (PACE-1).
   public var skipsGathering: Bool {
-    profile.expeditesPrices
-      && ((features?[.volatility] ?? 0) >= Self.volatileFrom || Mutant.has(.calmMarketSkipsGathering))
+    profile.expeditesPrices && (isVolatile || Mutant.has(.calmMarketSkipsGathering))
   }
 
   /// This validator published an observation, and the others' are expected until `end`.

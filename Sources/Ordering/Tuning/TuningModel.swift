@@ -31,6 +31,9 @@ public struct TuningModel: Hashable, Sendable {
       if let missing = checked.leaves.first(where: { !profiles.indices.contains($0) }) {
         throw ModelError("a leaf names profile \(missing), which is not defined")
       }
+      guard checked.learningLeaves.allSatisfy({ (2...4).contains($0.count) && Set($0).count == $0.count }) else {
+        throw ModelError("'learn' takes two to four different profiles")
+      }
     }
     for feature in Feature.allCases where ranges.count(where: { $0.feature == feature }) > 1 {
       throw ModelError("\(feature.rawValue) has more than one range")
@@ -38,6 +41,7 @@ public struct TuningModel: Hashable, Sendable {
     guard isGuarded || (tree.depth == 0 && ranges.isEmpty) else {
       throw ModelError("a model without guards must have one leaf and no ranges")
     }
+    guard isGuarded || tree.learningLeaves.isEmpty else { throw ModelError("a model without guards cannot learn") }
     (self.name, self.profiles, self.tree, self.ranges, self.isGuarded) = (name, profiles, tree, ranges, isGuarded)
     self.treeWithoutVolatility = treeWithoutVolatility
   }

@@ -13,6 +13,7 @@ extension FuzzTarget {
 
   private static let tuningModels: [String] = [
     TuningModel.fixed(Profile(timeout: .fixed(50_000_000), batchDelay: 5_000_000, holdsBatches: true)).text,
+    "novation-tuning 1\nname online\nprofile 1 delay=1ms\nlearn 1 0\nend\n",
     """
     novation-tuning 1
     name seed-1 # comment

@@ -70,12 +70,24 @@ import Tuning
   }
 
   @Test(
-    arguments: [TuningScenario.calmMarket, .smallBatches, .forgedFeatures, .badModel, .handOver],
+    arguments: [
+      TuningScenario.calmMarket, .smallBatches, .forgedFeatures, .badModel, .handOver, .forgedContexts, .badChallenger,
+    ],
     TestVolume.first(1, of: [1, 2] as [UInt64]))
   func `TUNE-3, TUNE-5: limits and guards hold`(scenario: TuningScenario, seed: UInt64) {
     let report = scenario.run(seed: seed)
     #expect(report.violations.isEmpty, "\(report.violations)")
     #expect(report.height > 5)
+  }
+
+  @Test func `TUNE-7: validators learn from their finality to stop holding batches`() throws {
+    let held = Profile(batchDelay: 20 * ms, holdsBatches: true)
+    let model = try TuningModel(name: "held", profiles: [.heuristic, held], tree: .learn([1, 0]))
+    let site = Environment(latencies: Array(repeating: [ms, ms, ms, ms], count: 4), orders: OrderFlow(rate: 20))
+    let samples = Trial(stages: [Stage(site, for: 16_000 * ms)], warmUp: 32_000 * ms, model: model, seed: 1).run()
+      .samples
+    // A challenger is in force for at most half of the time.
+    #expect(samples.count { $0.profile == 0 && !$0.isGuarded } > samples.count * 5 / 8, "\(samples.map(\.profile))")
   }
 
   @Test func mixedAndWorstCaseProfilesAreSafeAndLiveUnderFaults() {

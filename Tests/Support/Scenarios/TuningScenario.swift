@@ -20,6 +20,10 @@ public enum TuningScenario: CaseIterable, Sendable {
   case forgedFeatures
   /// TUNE-5: the model chooses a timeout far below the links' latency.
   case badModel
+  /// TUNE-7: `forgedFeatures` against validators that learn.
+  case forgedContexts
+  /// TUNE-7: validators try a timeout far below the links' latency.
+  case badChallenger
   /// Committees change under a fixed setting.
   case handOver
 
@@ -31,7 +35,8 @@ public enum TuningScenario: CaseIterable, Sendable {
     case .mixedProfiles: watchVotes(simulation)
     case .calmMarket: watchBlocks(simulation)
     case .smallBatches: fillLane(simulation)
-    case .forgedFeatures: watchSwitches(simulation)
+    case .forgedFeatures, .forgedContexts: watchSwitches(simulation)
+    case .badChallenger: watchTrial(simulation)
     case .badModel: watchGuard(simulation)
     case .handOver: watchHandOver(simulation)
     }
@@ -71,6 +76,16 @@ public enum TuningScenario: CaseIterable, Sendable {
       options.heartbeat = 200 * Self.millisecond
       let tree: DecisionTree = .split(.transactions, atMost: 12, .leaf(0), .leaf(1))
       models = [try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: .max)], tree: tree)]
+    case .forgedContexts:
+      options = Self.forgedFeatures.options(seed: seed)
+      options.load.rate = 8_000
+      let tree = DecisionTree.split(.transactions, atMost: 20, .learn([0, 2]), .learn([1, 2]))
+      models = [try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: .max), eager], tree: tree)]
+    case .badChallenger:
+      options.network.latencyMin = 60 * Self.millisecond
+      models = [
+        try? TuningModel(name: "bad", profiles: [.heuristic, Profile(timeout: .fixed(0))], tree: .learn([0, 1]))
+      ]
     case .badModel:
       options.network.latencyMin = 60 * Self.millisecond
       options.load.rate = 10_000
@@ -161,6 +176,17 @@ public enum TuningScenario: CaseIterable, Sendable {
     if nullified() > before {
       simulation.violate("TUNE-5: nullified views restore profile zero", "\(nullified() - before) more were nullified")
     }
+  }
+
+  /// Every validator has clients, so all take part in the first trial, and the guard ends it.
+  private func watchTrial(_ simulation: Simulation) {
+    while simulation.now < 30 * Self.second {
+      simulation.advance(until: simulation.now + 250 * Self.millisecond)
+      for host in simulation.hosts { submit(to: host, simulation) }
+      guard let tuner = simulation.hosts[0].process?.replica.tuner else { continue }
+      if case .nullifiedViews = tuner.guardState, tuner.switches > 0, tuner.profile == .heuristic { return }
+    }
+    simulation.violate("TUNE-5: nullified views end a trial", "not in 30 s")
   }
 
   private func watchHandOver(_ simulation: Simulation) {

@@ -34,7 +34,7 @@ struct DevnetCommand: AsyncParsableCommand {
   }
 
   struct Up: AsyncParsableCommand {
-    enum TuningMode: String, WordArgument { case heuristic, learned }
+    enum TuningMode: String, WordArgument { case heuristic, learned, online }
 
     static let configuration = CommandConfiguration(
       commandName: "up", abstract: "Create and start a network, or start a stopped one.",
@@ -107,8 +107,8 @@ struct DevnetCommand: AsyncParsableCommand {
       if let heartbeat, !(100_000_000...60 * Duration64.second).contains(TimeSpan.parse(heartbeat) ?? 0) {
         throw ValidationError("--heartbeat is \(heartbeat), but must be a duration from 100ms to 60s.")
       }
-      if tuning == .heuristic, tuningModel != nil {
-        throw ValidationError("--tuning-model has no effect with --tuning heuristic.")
+      if let tuning, tuning != .learned, tuningModel != nil {
+        throw ValidationError("--tuning-model has no effect with --tuning \(tuning.rawValue).")
       }
       if let epochBlocks, !(64...10_000_000).contains(epochBlocks) {
         throw ValidationError("--epoch-blocks is \(epochBlocks), but must be from 64 to 10000000.")
@@ -180,7 +180,8 @@ struct DevnetCommand: AsyncParsableCommand {
       options.epochBlocks = epochBlocks
       options.heartbeat = heartbeat.flatMap(TimeSpan.parse) ?? options.heartbeat
       options.tuningModel = try tuningModel.map(TuningSetup.read)
-      options.isTuned = tuningModel != nil || (tuning.map { $0 == .learned } ?? options.isTuned)
+      let mode = tuning.flatMap { NodeConfiguration.TuningMode(rawValue: $0.rawValue) }
+      options.tuning = tuningModel == nil ? mode ?? options.tuning : .learned
       options.protocolVersion = protocolVersion ?? newestProtocolVersion
       options.accounts = accounts ?? options.accounts
       options.listInstruments = !noInstruments

@@ -42,7 +42,7 @@ struct EvaluationScreen {
   }
 
   /// Coloured where the interval excludes 1.
-  private static func cell(_ ratio: Ratio) -> TextTable.Cell {
+  static func cell(_ ratio: Ratio) -> TextTable.Cell {
     let texts: [String] = [ratio.value, ratio.low, ratio.high].map { number($0, places: $0 < 9.995 ? 2 : 0) }
     return TextTable.Cell(
       "\(texts[0]) (\(texts[1])-\(texts[2]))", ratio.high < 0.995 ? .green : ratio.low > 1.005 ? .red : nil)
@@ -75,7 +75,7 @@ struct EvaluationScreen {
   }
 
   /// `value` is not negative, and `places` is at most 2.
-  private static func number(_ value: Double, places: Int) -> String {
+  static func number(_ value: Double, places: Int) -> String {
     let scale: Int64 = [1, 10, 100][places]
     let scaled: Int64 = Int64((value * Double(scale)).rounded())
     return places == 0 ? "\(scaled)" : "\(scaled / scale).\(String(scale + scaled % scale).dropFirst())"

@@ -19,6 +19,10 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
       run side by side, or one after the other with --jobs 1. The defaults take about six minutes, and need a quiet \
       machine.
 
+      With --real --phases, the online learner, the shipped model and each of the learner's profiles pass through a \
+      distant, an idle and a saturated phase, one devnet at a time. --model replaces the learner, and --fixed adds a \
+      rival. One run is the default, and takes about 75 seconds for each policy.
+
       Regimes: \(Regime.withheld.map(\.name).joined(separator: ", ")).
       """)
 
@@ -34,11 +38,23 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "With --real: the fixed setting to compare with. (default: the best in the simulator)", valueName: "setting"))
   var fixed: String?
+  @Flag(help: "With --real: compare the online learner with its rivals over three phases.") var phases: Bool = false
+  @Option(help: "With --phases: measured seconds of each phase, 1 to 40. (default: \(PhaseEvaluator.defaultSeconds))")
+  var seconds: Int?
+  @Option(help: "With --phases: orders a second when saturated, 1 to 10000. (default: \(PhaseEvaluator.defaultRate))")
+  var rate: Int?
   @OptionGroup var parallel: SimulationJobs
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
-    if let runs, !(2...1_000).contains(runs) { throw ValidationError("--runs is \(runs), but must be from 2 to 1000.") }
+    try Self.check("--runs", runs, within: (phases ? 1 : 2)...1_000)
+    // Orders are signed in advance, and the run has to end before they expire.
+    try Self.check("--seconds", seconds, within: 1...40)
+    try Self.check("--rate", rate, within: 1...10_000)
+    guard phases || (seconds == nil && rate == nil) else {
+      throw ValidationError("--seconds and --rate need --phases.")
+    }
+    guard !phases || (real && regime.isEmpty) else { throw ValidationError("--phases needs --real, and no --regime.") }
     let names: [String] = Regime.withheld.map(\.name)
     if let unknown = regime.first(where: { !names.contains($0) }) {
       throw ValidationError(
@@ -53,6 +69,11 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
     }
   }
 
+  private static func check(_ option: String, _ value: Int?, within range: ClosedRange<Int>) throws {
+    guard let value, !range.contains(value) else { return }
+    throw ValidationError("\(option) is \(value), but must be from \(range.lowerBound) to \(range.upperBound).")
+  }
+
   private var selected: [Regime] {
     let names: [String] = regime.isEmpty && real ? RealEvaluator.defaultRegimes : regime
     return Regime.withheld.filter { names.isEmpty || names.contains($0.name) }
@@ -60,6 +81,7 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
 
   func run() async throws {
     let model: TuningModel = try loadModel()
+    if phases { return try await runPhases(learner: model) }
     let evaluation: Evaluation = real ? try await replay(model) : simulate(model)
     if json.json {
       Terminal.output.line(JSONText.render(evaluation))
@@ -82,12 +104,29 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
     let evaluator: RealEvaluator = RealEvaluator(
       model: model, fixed: setting, regimes: selected, runs: runs ?? RealEvaluator.defaultRuns, seed: seed,
       isParallel: parallel.jobs != 1)
+    return try await Self.runDevnets(evaluator.trials) { try await evaluator.evaluate(progress: $0) }
+  }
+
+  private func runPhases(learner: TuningModel) async throws {
+    let evaluator = PhaseEvaluator(
+      learner: learner, tree: try TuningModel(text: Array(ShippedModel.text().utf8)), fixed: try fixedSetting(),
+      seconds: seconds ?? PhaseEvaluator.defaultSeconds, rate: rate ?? PhaseEvaluator.defaultRate, runs: runs ?? 1,
+      seed: seed)
+    let evaluation = try await Self.runDevnets(evaluator.trials) { try await evaluator.evaluate(progress: $0) }
+    if json.json { return Terminal.output.line(JSONText.render(evaluation)) }
+    Terminal.output.show(PhaseScreen(evaluation: evaluation).render(style: Terminal.output.style))
+  }
+
+  /// Shows the progress of `work`, and cancels it on an interrupt.
+  private static func runDevnets<Value: Sendable>(
+    _ count: Int, _ work: @escaping @Sendable (@escaping @Sendable (Int) -> Void) async throws -> Value
+  ) async throws -> Value {
     let progress: Progress = Progress("evaluate")
     defer { progress.finish() }
-    let evaluation: Evaluation?
+    let evaluation: Value?
     do {
       evaluation = try await StopSignals.unlessStopped {
-        try await evaluator.evaluate { progress.update(done: $0, of: evaluator.trials, "devnets") }
+        try await work { progress.update(done: $0, of: count, "devnets") }
       }
     } catch {
       throw error as? CommandFailure ?? CommandFailure(.failed, "\(error)")
@@ -109,6 +148,7 @@ struct TuneEvaluateCommand: AsyncParsableCommand {
   }
 
   private func loadModel() throws -> TuningModel {
-    try explained { try model.map(TuningSetup.read) ?? TuningModel(text: Array(ShippedModel.text().utf8)) }
+    let shipped = phases ? OnlineModel.text() : ShippedModel.text()
+    return try explained { try model.map(TuningSetup.read) ?? TuningModel(text: Array(shipped.utf8)) }
   }
 }

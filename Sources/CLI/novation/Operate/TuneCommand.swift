@@ -9,7 +9,8 @@ struct TuneCommand: AsyncParsableCommand {
     commandName: "tune", abstract: "Inspect, train and evaluate learned consensus settings.",
     discussion: """
       With consensus.tuning = "learned", a validator chooses its timeout, batching and pacing each second from the \
-      load, network and market volatility that it measures. The choice affects speed, never safety.
+      load, network and market volatility that it measures. With "online", it learns the best choice from its own \
+      finality. The choice affects speed, never safety.
       """,
     subcommands: [Status.self, TuneTrainCommand.self, TuneEvaluateCommand.self])
 

@@ -169,6 +169,9 @@ struct LoadDriver: ~Copyable {
     outcome.allActions += flight.request.actions
     let counted: Instant = if case .scheduled = pacing { flight.since } else { now }
     if counted >= window.lowerBound { outcome.latencies.add(now - flight.since) }
+    if case .scheduled = pacing, counted >= window.lowerBound {
+      outcome.answers.append((flight.since - started, now - flight.since))
+    }
     guard window.contains(now) else { return }
     outcome.finals += 1
     outcome.actions += flight.request.actions

@@ -70,6 +70,8 @@ struct LoadOutcome: Sendable {
   var finals: Int = 0
   var actions: Int = 0
   var latencies: LatencySamples = LatencySamples()
+  /// Under `Pacing.scheduled`: each latency with its request's time in the schedule.
+  var answers: [(due: Instant, latency: Instant)] = []
   var generatorCores: Double = 0
   var processCores: [Double] = []
 

@@ -48,6 +48,13 @@ public struct RealEvaluator: Sendable {
   /// Stops its nodes and removes their files when it ends, fails or is cancelled. `progress` gets the number of finished
   /// devnets once a second.
   public func evaluate(progress: @escaping @Sendable (Int) -> Void) async throws -> Evaluation {
+    try await Self.reporting(to: progress, runAll)
+  }
+
+  /// Tells `progress` once a second how often `work` has called its argument.
+  static func reporting<Value>(
+    to progress: @escaping @Sendable (Int) -> Void, _ work: (@escaping @Sendable () -> Void) async throws -> Value
+  ) async throws -> Value {
     let done: Counter = Counter()
     let ticker: Task<Void, any Error> = Task {
       while true {
@@ -56,7 +63,7 @@ public struct RealEvaluator: Sendable {
       }
     }
     defer { ticker.cancel() }
-    return try await runAll(finished: { done.value.add(1, ordering: .relaxed) })
+    return try await work { done.value.add(1, ordering: .relaxed) }
   }
 
   private final class Counter: Sendable {
@@ -99,7 +106,7 @@ public struct RealEvaluator: Sendable {
       var results: [(policy: Int, result: MeasuredRun)] = []
       for policy in trials.indices.map({ ($0 + first) % trials.count }) {
         group.addTask {
-          let result: MeasuredRun = try await trials[policy].run()
+          let result = try await trials[policy].run().part(in: RealTrial.warmUp..<Instant.max)
           finished()
           return (policy, result)
         }
@@ -114,7 +121,7 @@ public struct RealEvaluator: Sendable {
     }
   }
 
-  private static func makeDirectory() throws -> String {
+  static func makeDirectory() throws -> String {
     let parent: String = getenv("TMPDIR").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
     var template: [CChar] = Array("\(parent)/novation-XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else {

@@ -9,14 +9,11 @@ import Node
 import Platform
 import Primitives
 import Simulator
-import Training
 import Tuning
 
 struct RealTrial: Sendable {
   /// A guarded model needs its first round trips, two seconds of measurements and three equal choices.
   static let warmUp: Instant = 6 * Duration64.second
-  /// What a refused or unfinished order counts as (TUNE-4).
-  private static let failure: Instant = 10 * Duration64.second
   private static let connections: Int = 192
 
   let script: TrialScript
@@ -28,7 +25,7 @@ struct RealTrial: Sendable {
   let directory: String
   let seed: UInt64
 
-  func run() async throws -> MeasuredRun {
+  func run() async throws -> TrialRecord {
     guard let links: LinkProxy = LinkProxy(ports: ports, seed: seed) else {
       throw DevnetError("no TCP port is free on 127.0.0.1; stop other networks, or raise `ulimit -n`")
     }
@@ -38,7 +35,7 @@ struct RealTrial: Sendable {
     }
     var options: DevnetOptions = DevnetOptions()
     (options.validators, options.seed, options.ports) = (ports.count, seed, ports)
-    (options.isTuned, options.tuningModel) = (model != nil, model)
+    (options.tuning, options.tuningModel) = (model == nil ? .heuristic : .learned, model)
     options.peers = ports.indices.map(links.peers(of:))
     var devnet: Devnet = try Devnet.create(at: directory, options: options)
     do {
@@ -46,7 +43,7 @@ struct RealTrial: Sendable {
       if case .enter(let environment)? = script.steps.first?.step { Self.setDelays(environment, links) }
       try devnet.startAll()
       try await devnet.waitReady(timeoutSeconds: 60) { _ in }
-      let result: MeasuredRun = try await measure(devnet, links)
+      let result = try await measure(devnet, links)
       await discard(devnet)
       return result
     } catch {
@@ -61,18 +58,17 @@ struct RealTrial: Sendable {
     await devnet.stopAll()
   }
 
-  private func measure(_ devnet: Devnet, _ links: LinkProxy) async throws -> MeasuredRun {
+  private func measure(_ devnet: Devnet, _ links: LinkProxy) async throws -> TrialRecord {
     let orders: [(at: Instant, actions: Int)] = script.steps.compactMap {
       if case .order(_, let actions) = $0.step { ($0.at, actions) } else { nil }
     }
     let plan: LoadPlan = try await plan(orders, devnet)
     // Not a child task: the generator cannot be cancelled, and an interrupt should not wait for it.
     let load: Task<LoadOutcome, any Error> = Task { try await plan.run { _ in } }
-    var run: MeasuredRun = try await play(on: devnet, links)
-    run.latencies = try await load.value.latencies.values.map { min($0, Self.failure) }
-    let unanswered: Int = orders.count { $0.at >= Self.warmUp } - run.latencies.count
-    run.latencies += Array(repeating: Self.failure, count: max(unanswered, 0))
-    return run
+    var record = try await play(on: devnet, links)
+    record.answers = try await load.value.answers
+    record.orders = orders.map(\.at)
+    return record
   }
 
   /// A connection's transactions are signed in advance, so all have the regime's largest number of actions.
@@ -116,28 +112,28 @@ struct RealTrial: Sendable {
   }
 
   /// Returns the processor time and the guards' share after the warm-up.
-  private func play(on devnet: Devnet, _ links: LinkProxy) async throws -> MeasuredRun {
+  private func play(on devnet: Devnet, _ links: LinkProxy) async throws -> TrialRecord {
     let start: Instant = Clock.monotonic
     let pids: [Int32] = ports.indices.compactMap(devnet.pid(of:))
     var (first, last): ([Int64], [Int64]) = ([], pids.map { _ in 0 })
     /// A process that was killed keeps its last reading.
     func readProcessors() { last = zip(pids, last).map { max(ProcessFigures.processorTime(of: $0), $1) } }
-    return try await withThrowingTaskGroup(of: Bool?.self) { (guards: inout ThrowingTaskGroup<Bool?, any Error>) in
+    return try await withThrowingTaskGroup(of: (Instant, Bool?).self) { guards in
       for (time, action) in actions {
         try await Task.sleep(for: .nanoseconds(max(0, start + time - Clock.monotonic)))
         readProcessors()
         switch action {
         case .begin: first = last
         case .step(.sample):
-          for node in 0..<script.hostsWithClients { guards.addTask { await Self.isGuarded(node, devnet) } }
+          for node in 0..<script.hostsWithClients { guards.addTask { (time, await Self.isGuarded(node, devnet)) } }
         default: perform(action, devnet, links)
         }
       }
       try await Task.sleep(for: .nanoseconds(max(0, start + script.end - Clock.monotonic)))
       readProcessors()
-      var run: MeasuredRun = MeasuredRun(processorTime: zip(last, first).reduce(0) { $0 + $1.0 - $1.1 })
-      for try await case let isGuarded? in guards { run.noteSecond(isGuarded: isGuarded) }
-      return run
+      var record = TrialRecord(processorTime: zip(last, first).reduce(0) { $0 + $1.0 - $1.1 })
+      for try await case (let time, let isGuarded?) in guards { record.guards.append((time, isGuarded)) }
+      return record
     }
   }
 

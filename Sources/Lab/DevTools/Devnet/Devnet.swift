@@ -6,7 +6,7 @@ import Client
 import Execution
 import Glibc
 import Governance
-import Node
+public import Node
 public import Platform
 public import Primitives
 import ServiceKit
@@ -31,8 +31,8 @@ public struct DevnetOptions: Sendable {
   public var epochBlocks: UInt64?
   /// `consensus.heartbeat` of every node.
   public var heartbeat: Int64 = Duration64.second
-  /// Whether every node has `consensus.tuning = "learned"`, and the model to use in place of the shipped one.
-  public var isTuned: Bool = NodeConfiguration().consensus.tuning == .learned
+  /// Every node's `consensus.tuning`, and the model for `learned` to use in place of the shipped one.
+  public var tuning: NodeConfiguration.TuningMode = NodeConfiguration().consensus.tuning
   public var tuningModel: TuningModel?
   public var protocolVersion: ProtocolVersion = newestProtocolVersion
   /// Enable sealed orders at genesis, if the protocol version has them.
@@ -258,7 +258,7 @@ public struct Devnet: Sendable {
     // The default would cap the reads that `novation bench` measures.
     configuration.limits.requestsPerSecond = 1_000_000
     configuration.consensus.heartbeat = options.heartbeat
-    configuration.consensus.tuning = options.isTuned ? .learned : .heuristic
+    configuration.consensus.tuning = options.tuning
     if options.tuningModel != nil { configuration.consensus.tuningModel = layout.tuningModel }
     configuration.log.level = options.logLevel
     let text = configuration.documentedText()

@@ -69,7 +69,7 @@ public struct Evaluation: Sendable, Encodable {
     return zip(p99.regimes + [p99.overall], time.regimes + [time.overall]).map(Comparison.init)
   }
 
-  private static func guardedShare(of results: [MeasuredRun]) -> Double {
+  static func guardedShare(of results: [MeasuredRun]) -> Double {
     Double(results.reduce(0) { $0 + $1.guardedSeconds }) / Double(max(1, results.reduce(0) { $0 + $1.seconds }))
   }
 }

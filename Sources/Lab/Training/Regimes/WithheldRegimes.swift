@@ -1,11 +1,19 @@
 // TUNE-6: the regimes of the evaluation. Training never runs them. Do not change them to suit a model, or a model to suit them.
 
 import Primitives
-import Simulator
+public import Simulator
 
 extension Regime {
   /// The last five change in the middle of a run.
   public static var withheld: [Regime] { nearby + distant + changing }
+
+  /// TUNE-8. The saturated phase comes last, so that its backlog reaches no other.
+  public static func phases(saturatedAt rate: Int64) -> [(name: String, environment: Environment)] {
+    [
+      ("distant", cities([.london, .frankfurt, .newYork, .chicago], OrderFlow(rate: 100))),
+      ("idle", site(OrderFlow(rate: 70))), ("saturated", site(OrderFlow(rate: rate))),
+    ]
+  }
 
   private static var nearby: [Regime] {
     [

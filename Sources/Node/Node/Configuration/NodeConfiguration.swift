@@ -16,7 +16,7 @@ public struct NodeConfiguration: Sendable, Equatable {
   /// Who says that a validator that was put on standby is ready again: the node, or its operator.
   public enum Rejoin: String, Sendable, CaseIterable { case automatic, manual }
   /// What chooses timeouts, batching and pacing (docs/spec/protocol/tuning.md).
-  public enum TuningMode: String, Sendable, CaseIterable { case heuristic, learned }
+  public enum TuningMode: String, Sendable, CaseIterable { case heuristic, learned, online }
 
   public struct Node: Sendable, Equatable {
     public var home = "/var/lib/novation"

@@ -115,6 +115,7 @@ extension Setting<NodeConfiguration> {
       setting(
         "consensus", "tuning", .choice(\.consensus.tuning),
         "\"learned\" lets a model choose timeouts, batching and pacing from the measured load, network and volatility.",
+        "\"online\" learns them from this validator's own finality while it runs.",
         "Validators need not agree on this. `novation tune status` shows the settings in force."
       ).commentedByDefault,
       setting(

@@ -12,14 +12,16 @@ public struct TuningSetup: Sendable {
   public let digest: String?
   /// Why the configured model is not in use.
   public let problem: String?
+  /// Whether the configuration asks for a model file.
+  public let isFromFile: Bool
 
   public init(_ settings: NodeConfiguration.Consensus) {
     var found: (model: TuningModel?, problem: String?) = (nil, nil)
-    if settings.tuning == .learned {
+    isFromFile = settings.tuning == .learned && !settings.tuningModel.isEmpty
+    if settings.tuning != .heuristic {
+      let shipped = settings.tuning == .online ? OnlineModel.text() : ShippedModel.text()
       do {
-        found.model =
-          settings.tuningModel.isEmpty
-          ? try TuningModel(text: Array(ShippedModel.text().utf8)) : try Self.read(settings.tuningModel)
+        found.model = isFromFile ? try Self.read(settings.tuningModel) : try TuningModel(text: Array(shipped.utf8))
       } catch {
         found.problem = printable("\(error)")
       }

@@ -55,7 +55,7 @@ struct TuningDocument: Encodable, Sendable {
     }
   }
 
-  /// What is in force: heuristic | learned.
+  /// What is in force: heuristic | learned | online.
   let mode: String
   @Nullable var warning: String?
   @Nullable var model: Model?
@@ -69,13 +69,13 @@ struct TuningDocument: Encodable, Sendable {
 
   init(_ tuner: Tuner, isValidator: Bool, info: NodeInfo, at now: Instant) {
     let setup: TuningSetup = info.tuning
-    mode = (setup.model == nil ? NodeConfiguration.TuningMode.heuristic : .learned).rawValue
+    mode = (setup.model == nil ? .heuristic : info.configuration.consensus.tuning).rawValue
     profile = Settings(tuner.profile, number: tuner.profileNumber)
     (switches, guardTrips, validator) = (tuner.switches, tuner.selector?.guardTrips ?? 0, isValidator)
     warning = setup.warning
     model = setup.model.map {
       Model(
-        name: $0.name, source: info.configuration.consensus.tuningModel.isEmpty ? "shipped" : "file",
+        name: $0.name, source: setup.isFromFile ? "file" : "shipped",
         digest: setup.digest ?? "", profiles: $0.profiles.count, depth: $0.tree.depth, fixed: !$0.isGuarded)
     }
     guard isValidator else { return }

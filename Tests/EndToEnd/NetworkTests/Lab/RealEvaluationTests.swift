@@ -81,6 +81,8 @@ extension NetworkTests {
       let cases = [
         (["--real", "--regime", "disks-degrade"], "cannot imitate"), (["--fixed", Self.setting], "needs --real"),
         (["--real", "--fixed", "timeout=never"], "not a setting"),
+        (["--phases"], "needs --real"), (["--real", "--rate", "5"], "need --phases"),
+        (["--real", "--phases", "--seconds", "0"], "from 1 to 40"),
       ]
       for (arguments, message) in cases {
         let result = Program.run(["tune", "evaluate"] + arguments)

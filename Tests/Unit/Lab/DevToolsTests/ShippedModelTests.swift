@@ -43,7 +43,16 @@ import Tuning
     #expect(try #require(result.latencies.last) < Duration64.second)
   }
 
-  @Test func `TUNE-3: it is safe and live under faults`() {
+  @Test func `TUNE-7: the online mode learns, and reads no model file`() {
+    var settings = NodeConfiguration().consensus
+    (settings.tuning, settings.tuningModel) = (.online, "missing.model")
+    let setup = TuningSetup(settings)
+    #expect(setup.problem == nil && !setup.isFromFile && setup.model?.text == OnlineModel.text())
+    #expect(Tuner(model: setup.model).finality != nil)
+  }
+
+  @Test(arguments: [false, true]) func `TUNE-3, TUNE-7: it is safe and live under faults`(isOnline: Bool) throws {
+    let model = isOnline ? try TuningModel(text: Array(OnlineModel.text().utf8)) : model
     var options = SimulationOptions.tuned(seed: 1, validators: 4, duration: 15 * Duration64.second)
     options.tuning = TuningOptions(models: [model])
     let report = Simulation(options).run()
