@@ -1,7 +1,9 @@
 """The arithmetic and the guards of `make bench`. Nothing here starts a node."""
 
+import asyncio
 import subprocess
 import sys
+import time
 import unittest
 from collections import defaultdict
 from pathlib import Path
@@ -11,6 +13,8 @@ FOLDER: Path = Path(__file__).resolve().parents[3] / "deploy/dev/bench"
 sys.path.insert(0, str(FOLDER))
 
 import measure  # noqa: E402
+import pacing  # noqa: E402
+import systems  # noqa: E402
 import table  # noqa: E402
 
 
@@ -99,6 +103,7 @@ class TableTests(unittest.TestCase):
             mock.patch("measure.say"),
             mock.patch("systems.devnet"),
             mock.patch("systems.etcd"),
+            mock.patch("systems.large_house"),
             mock.patch.object(session, "bench") as bench,
             mock.patch("systems.ledger_bytes"),
             mock.patch("time.sleep"),
@@ -122,6 +127,7 @@ class TableTests(unittest.TestCase):
         networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
         measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
+        measured |= {f"{house.name}.{figure}" for house in measure.HOUSES for figure in house.figures}
         self.assertEqual(measured | {"puts", "stored"}, {figure for figure, _ in table.needed(table.TARGETS)})
 
     def test_the_table_fits_80_columns(self) -> None:
@@ -129,6 +135,23 @@ class TableTests(unittest.TestCase):
         lines = table.render([table.judge(target, samples) for target in table.TARGETS]).splitlines()
         self.assertLessEqual(max(map(len, lines)), 80)
         self.assertEqual(lines[1].split()[-6:], ["1,234,567", "1,234,567", "1.000", ">=", "3", "MISSED"])
+
+
+class PacingTests(unittest.TestCase):
+    def test_a_stall_counts_for_every_request_that_fell_due_in_it(self) -> None:
+        async def request(number: int) -> None:
+            if number == 0:
+                time.sleep(0.1)
+
+        latencies = asyncio.run(pacing.paced(1000, request, lambda number: number < 50))
+        self.assertEqual(len(latencies), 50)
+        self.assertGreater(min(latencies), 50)
+
+    def test_a_p99_needs_a_thousand_samples(self) -> None:
+        figures = pacing.percentiles("read", range(1000, 0, -1))
+        self.assertEqual(figures, {"readP50": 500, "readP99": 990, "readMax": 1000, "readSamples": 1000})
+        with self.assertRaises(systems.BenchError):
+            pacing.percentiles("read", range(999))
 
 
 class GuardTests(unittest.TestCase):
@@ -162,6 +185,7 @@ class GuardTests(unittest.TestCase):
             ("--dir=/dev/shm", 1, "is on tmpfs"),
             ("--rows=single,x", 2, "unknown row 'x'"),
             ("--baselines=0.9.0", 2, "unknown baseline '0.9.0'"),
+            ("--accounts=999", 2, "must be from 1000"),
             ("--baselines=etcd", 2, "none of these rows"),
         ):
             command = [sys.executable, "-B", str(FOLDER / "compare.py"), "--new=/bin/false", "--rows=memory", option]

@@ -32,6 +32,7 @@ def parse_options() -> argparse.Namespace:
         metavar="NAMES",
         help="what to compare with; limits are the targets that need no other system (default: %(default)s)",
     )
+    systems.add_accounts_option(parser)
     parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
     for system, release in table.RELEASES.items():
         meaning = f"use this executable instead of building {release}"
@@ -93,7 +94,7 @@ def compare(options: argparse.Namespace) -> None:
     targets = table.select(options.rows, options.baselines)
     wanted = table.needed(targets)
     executables = find_executables(options, {system for _, system in wanted})
-    session = Session(executables, options.dir.resolve(), options.seconds, wanted)
+    session = Session(executables, options.dir.resolve(), options.seconds, wanted, options.accounts)
     began = time.monotonic()
     for index in range(options.rounds):
         say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
@@ -105,14 +106,16 @@ def compare(options: argparse.Namespace) -> None:
     cores = len(os.sched_getaffinity(0))
     summary = (
         f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
-        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk and private books are "
-        "from one run. The baseline is release 0.1.0 unless the row or column names another."
+        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk, private books, "
+        f"continents and the houses of {options.accounts:,} accounts are from one run. "
+        "The baseline is release 0.1.0 unless the row or column names another."
     )
     print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
     document = {
         "rounds": options.rounds,
         "seconds": options.seconds,
         "cores": cores,
+        "accounts": options.accounts,
         "executables": {system: str(path) for system, path in executables.items()},
         "table": [result.document() for result in results],
         "samples": {f"{figure}/{system}": values for (figure, system), values in session.samples.items()},

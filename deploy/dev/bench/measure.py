@@ -1,4 +1,4 @@
-"""Turns runs of `novation bench` into samples. The new executable generates every load, whatever it is aimed at."""
+"""Turns runs of `novation bench` and house.sh into samples. The checkout generates the loads of every system."""
 
 import json
 import time
@@ -207,6 +207,34 @@ BATCHES: Phase = Phase(
 )
 
 
+@dataclass(frozen=True)
+class House:
+    """One run of house.sh. The table calls its figures NAME.FIGURE."""
+
+    name: str
+    options: str
+    figures: tuple[str, ...]
+    # None for as many as --accounts says.
+    accounts: int | None = None
+
+
+LARGE_FIGURES: tuple[str, ...] = (
+    "steadyP99",
+    "expiryP99",
+    "fallP99",
+    "fallSeconds",
+    "steadyMegabytes",
+    "restartSeconds",
+)
+HOUSES: tuple[House, ...] = (
+    House("houseSmall", "--phases=steady", ("steadyP99",), 2000),
+    House("house", "", LARGE_FIGURES),
+    House("protectedSmall", "--protected --scrape --phases=steady", ("steadyP99",), 2000),
+    House("protected", "--protected --scrape", LARGE_FIGURES),
+    House("distant", "--phases=continents", ("roundTripsP99", "finalityP99", "readP99"), 20_000),
+)
+
+
 def load_faults(load: Report) -> list[str]:
     faults = [f"{load[kind]} requests were {kind}" for kind in ("failed", "unknown", "unsent") if load[kind]]
     # At saturation a refusal only costs throughput. At a held rate it would shed the slowest requests.
@@ -242,6 +270,7 @@ class Session:
     directory: Path
     seconds: float
     wanted: set[Key]
+    accounts: int = systems.HOUSE_ACCOUNTS
     samples: dict[Key, list[float]] = field(default_factory=lambda: defaultdict(list))
     reports: list[Report] = field(default_factory=list)
 
@@ -274,6 +303,20 @@ class Session:
             self.measure_network(FILLED, system)
             self.measure_disk(system)
             self.measure_private_books(system)
+        for house in HOUSES:
+            for system in CURRENT:
+                self.measure_house(house, system)
+
+    def measure_house(self, house: House, system: str) -> None:
+        if not any((f"{house.name}.{figure}", system) in self.wanted for figure in house.figures):
+            return
+        words = [f"--accounts={house.accounts or self.accounts}", *house.options.split()]
+        name = f"{system}, house.sh {' '.join(words)}"
+        say(f"  {name}")
+        report = systems.large_house(self.executables[system], self.directory, *words)
+        self.reports.append({"run": name, "report": report})
+        for figure in house.figures:
+            self.samples[f"{house.name}.{figure}", system].append(report[figure])
 
     def measure_network(self, network: Network, system: str) -> None:
         phases = [phase for phase in network.phases if any((name, system) in self.wanted for name in phase.figures)]

@@ -1,5 +1,6 @@
 """Starts and stops the systems under test: devnets of either executable, and an etcd cluster."""
 
+import argparse
 import contextlib
 import http.client
 import json
@@ -15,6 +16,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 STOP_SIGNALS: tuple[signal.Signals, ...] = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+HOUSE_ACCOUNTS: int = 100_000
 
 
 class BenchError(Exception):
@@ -44,6 +46,30 @@ def run(command: Sequence[str | Path], seconds: float) -> str:
     if process.returncode != 0:
         raise BenchError(f"exit code {process.returncode} from: {name}\n" + "\n".join(errors.splitlines()[-3:]))
     return output
+
+
+def add_accounts_option(parser: argparse.ArgumentParser) -> None:
+    def accounts(text: str) -> int:
+        # With more, the maker's quotes would exceed the largest order (rule 31).
+        if not 1000 <= int(text) <= 1_000_000:
+            raise argparse.ArgumentTypeError("must be from 1000 to 1000000")
+        return int(text)
+
+    meaning = "accounts of the large house, 1000 to 1000000 (default: %(default)s)"
+    parser.add_argument("--accounts", type=accounts, default=HOUSE_ACCOUNTS, metavar="N", help=meaning)
+
+
+def large_house(executable: Path, parent: Path, *options: str) -> dict[str, float]:
+    """The figures of house.sh, which has its own deadlines and progress. It is not killed, as it stops its devnet."""
+    command = [str(Path(__file__).with_name("house.sh")), str(executable), f"--dir={parent}", *options]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, start_new_session=True) as process:
+        try:
+            output = process.communicate()[0]
+        finally:
+            process.terminate()
+    if process.returncode != 0:
+        raise BenchError(f"exit code {process.returncode} from: {' '.join(command)}")
+    return dict(json.loads(output))
 
 
 @contextlib.contextmanager

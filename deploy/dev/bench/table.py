@@ -62,6 +62,24 @@ def at_most(row: str, title: str, figure: str, limit: int) -> Target:
     return Target(row, title, (figure, "new"), None, "<=", Fraction(limit))
 
 
+def large_house(row: str) -> list[Target]:
+    """Cancels against those of a small house with steady prices, and the rest against the previous release."""
+    cancels = (
+        (f"{row}: cancel p99, large/small", "steady", 3),
+        ("  during an expiry", "expiry", 10),
+        ("  during a fall of 16 %", "fall", 20),
+    )
+    costs = (
+        (f"{row}: liquidating a tenth, s", f"{row}.fallSeconds"),
+        ("  memory, MB", f"{row}.steadyMegabytes"),
+        ("  restart, s", f"{row}.restartSeconds"),
+    )
+    return [
+        against_own(row, title, f"{row}.{phase}P99", f"{row}Small.steadyP99", "<=", Fraction(limit))
+        for title, phase, limit in cancels
+    ] + [Target(row, title, (figure, "new"), (figure, "previous"), "<=", Fraction(1)) for title, figure in costs]
+
+
 THIRD: Fraction = Fraction(1, 3)
 TARGETS: tuple[Target, ...] = (
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
@@ -147,6 +165,15 @@ TARGETS: tuple[Target, ...] = (
     no_slower("expiries", "  its memory, MB", "memory500"),
     no_slower("gateway", "tx/s through a gateway", "gateway", "higher"),
     no_slower("disk", "stored bytes/order at 1,000 tx/s", "stored"),
+    *large_house("house"),
+    *large_house("protected"),
+    Target(
+        "continents", "continents: p99 in round trips", ("distant.roundTripsP99", "new"), None, "<=", Fraction(5, 2)
+    ),
+    # The shortest link's delay: a read that waited for another validator could take longer.
+    at_most("continents", "  local read p99, ms", "distant.readP99", 35),
+    no_slower("continents", "continents: finality p99, ms", "distant.finalityP99"),
+    no_slower("continents", "  local read p99, ms", "distant.readP99"),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
 

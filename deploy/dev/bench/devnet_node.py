@@ -1,0 +1,94 @@
+"""One node of a devnet: its API socket and its process.
+
+The Python package's client needs a thread for each request under way, and would take processor time from the nodes.
+"""
+
+import asyncio
+import contextlib
+import json
+import os
+import re
+import time
+from collections.abc import AsyncGenerator
+from pathlib import Path
+from typing import Any
+
+from systems import BenchError
+
+# Within the listen backlog, so that a stalled node refuses none.
+CONNECTIONS: int = 128
+# Half of `limits.idle_timeout`.
+IDLE_SECONDS: int = 30
+REPLY_SECONDS: int = 150
+
+
+class DevnetNode:
+    def __init__(self, home: Path) -> None:
+        self.home: Path = home
+        self.socket: Path = home / "novation.sock"
+        self._idle: list[tuple[asyncio.StreamReader, asyncio.StreamWriter, float]] = []
+        self._slots: asyncio.Semaphore = asyncio.Semaphore(CONNECTIONS)
+
+    async def request(self, path: str, body: bytes = b"", kind: str = "octet-stream") -> tuple[int, bytes]:
+        """The status and body of a GET, or of a POST of `body`."""
+        head = f"{'POST' if body else 'GET'} {path} HTTP/1.1\r\nHost: node\r\n"
+        if body:
+            head += f"Content-Type: application/{kind}\r\nContent-Length: {len(body)}\r\n"
+        async with self._slots, asyncio.timeout(REPLY_SECONDS):
+            reader, writer = await self._connection()
+            writer.write(f"{head}\r\n".encode() + body)
+            headers = await reader.readuntil(b"\r\n\r\n")
+            length = headers.lower().partition(b"content-length:")[2].partition(b"\r")[0]
+            reply = await reader.readexactly(int(length))
+            self._idle.append((reader, writer, time.monotonic()))
+        return int(headers.split()[1]), reply
+
+    async def fetch(self, path: str, body: bytes = b"", kind: str = "octet-stream") -> bytes:
+        """The body of a request that has to succeed."""
+        status, reply = await self.request(path, body, kind)
+        if status != 200:
+            raise BenchError(f"{self.home.name} answered {path} with {status}: {reply[:400].decode()}")
+        return reply
+
+    async def read(self, path: str) -> Any:
+        return json.loads(await self.fetch(f"{path}?consistency=local"))
+
+    async def events(self, topic: str, name: str, after: int) -> AsyncGenerator[Any, None]:
+        """The events of one name after a height. Resumes a stream that the node ends for being behind."""
+        cursor, wanted, is_wanted = str(after), f"event: {name}\n".encode(), False
+        while True:
+            reader, writer = await asyncio.open_unix_connection(self.socket)
+            with contextlib.closing(writer):
+                writer.write(f"GET /v1/stream?topics={topic} HTTP/1.0\r\nLast-Event-ID: {cursor}\r\n\r\n".encode())
+                if b" 200 " not in (status := await reader.readline()):
+                    raise BenchError(f"{self.home.name} refused the stream of {topic}: {status.decode()}")
+                async for line in reader:
+                    if line.startswith(b"id:"):
+                        cursor = line[3:].strip().decode()
+                    elif line.startswith(b"event:"):
+                        is_wanted = line == wanted
+                    elif is_wanted and line.startswith(b"data:"):
+                        yield json.loads(line[5:])
+
+    async def _connection(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        while self._idle:
+            reader, writer, since = self._idle.pop()
+            if time.monotonic() - since < IDLE_SECONDS and not reader.at_eof():
+                return reader, writer
+            writer.close()
+        return await asyncio.open_unix_connection(self.socket)
+
+    @property
+    def pid(self) -> int:
+        return int((self.home / "pid").read_text().split()[0])
+
+    def processor_seconds(self) -> float:
+        user, system = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+    def anonymous_megabytes(self) -> float:
+        return int(re.findall(r"RssAnon:\s*(\d+)", Path(f"/proc/{self.pid}/status").read_text())[0]) * 1024 / 1e6
+
+    def disk_megabytes(self) -> float:
+        """Of the ledger and the history index."""
+        return sum(file.stat().st_blocks for file in (self.home / "ledger").rglob("*.mdb")) * 512 / 1e6

@@ -1,0 +1,201 @@
+"""Fills a devnet with accounts of ten positions through its API, and moves their prices."""
+
+import asyncio
+import itertools
+import json
+import random
+import time
+from collections.abc import Iterator, Sequence
+from decimal import Decimal
+from pathlib import Path
+
+import systems
+from devnet_node import CONNECTIONS, DevnetNode
+from novation import Action, Cancel, Key, Place
+from novation._actions import Side, encode_actions
+from novation._names import Names
+from novation._transaction import Header
+from novation._wire import money
+from pacing import wait_for
+from systems import BenchError, say
+
+CLOCK_START: str = "2026-03-25T09:00:00Z"
+INDEX: int = 100_000
+FUTURE: str = "BTC-22APR26"
+OPTIONS: tuple[str, ...] = tuple(
+    f"BTC-{expiry}-{terms}"
+    for expiry in ("26MAR26", "1APR26", "22APR26")
+    for terms in ("95000-P", "100000-C", "105000-C")
+)
+HELD: tuple[str, ...] = (FUTURE, *OPTIONS)
+LEVERAGED_EVERY: int = 10
+LEVERAGED_CONTRACTS: Decimal = Decimal("0.5")
+SIDES: tuple[Side, ...] = ("buy", "sell")
+BATCH: int = 1000
+SUBMIT: str = "/v1/transactions?wait=final&timeout=120"
+
+
+def key_of(account: int) -> Key:
+    return Key(account.to_bytes(32, "little"))
+
+
+def encode(*actions: Action) -> list[bytes]:
+    return encode_actions(actions, Names(["BTC", "ETH"]))
+
+
+def deposit(key: Key, dollars: int) -> bytes:
+    """The custodian's action. The account's ID is also the deposit's reference."""
+    account = bytes.fromhex(key.public)
+    return b"\3" + account + money(dollars, "amount") + account
+
+
+class Population:
+    """Every run has the same accounts, cash and positions."""
+
+    def __init__(self, executable: Path, directory: Path, accounts: int, has_history: bool) -> None:
+        document = json.loads((directory / "devnet.json").read_text())
+        self.nodes: list[DevnetNode] = [DevnetNode(Path(node["home"])) for node in document["nodes"]]
+        self.keys: dict[str, Key] = {key["name"]: Key.load(key["path"]) for key in document["keys"]}
+        self.accounts: int = accounts
+        self.index: int = INDEX
+        # For any one step, on a slow machine.
+        self.patience_seconds: float = 120 + accounts / 100
+        self._has_history: bool = has_history
+        self._executable: Path = executable
+        self._directory: Path = directory
+        self._chain: bytes = bytes.fromhex(document["chainId"])
+        self._nonces: Iterator[int] = itertools.count()
+        self._ahead_seconds: int = 0
+        self._running: asyncio.Lock = asyncio.Lock()
+        self._quotes: dict[tuple[str, Side], int] = {}
+
+    async def devnet(self, *arguments: str) -> None:
+        await self._command("devnet", *arguments, "--dir", self._directory)
+
+    async def restart(self, ahead_seconds: int = 0) -> None:
+        """Restarts the first node, with its clock so far ahead."""
+        async with self._running:
+            await self.devnet("restart", "--node=0", f"--clock-ahead={ahead_seconds}")
+        self._ahead_seconds = ahead_seconds
+
+    async def send(self, key: Key, actions: Sequence[bytes], node: int = 0) -> bytes:
+        """The receipt of a transaction that has to execute. A stall makes prices stale, so that is tried again."""
+        deadline = time.monotonic() + 60
+        while True:
+            now = time.time_ns() + self._ahead_seconds * 10**9
+            nonce = now // 10**6 << 20 | next(self._nonces) % 2**20
+            header = Header(self._chain, key, bytes.fromhex(key.public), nonce, now + 120 * 10**9, None, False)
+            status, receipt = await self.nodes[node].request(SUBMIT, header.sign(actions).data)
+            if status == 200:
+                return receipt
+            if b'"stalePrice"' not in receipt or time.monotonic() > deadline:
+                raise BenchError(f"a transaction got status {status}: {receipt[:400].decode()}")
+            await asyncio.sleep(0.25)
+
+    async def move_prices(self) -> None:
+        """Twice a second, within 0.05 % of `index`, until it is cancelled."""
+        listed = (await self.nodes[0].read("/v1/instruments"))["instruments"]
+        feeds = sorted({(instrument["underlying"], instrument["expiry"]) for instrument in listed})
+        generator = random.Random(1)
+        while True:
+            factor = generator.uniform(0.9995, 1.0005)
+            prices = {"BTC": f"{self.index * factor:.2f}", "ETH": f"{3500 * factor:.2f}"}
+            observation = {
+                "prices": [{"underlying": name, "price": price} for name, price in prices.items()],
+                "surfaces": [
+                    {"underlying": name, "expiry": expiry, "forward": prices[name], "volatilities": ["0.6"] * 9}
+                    for name, expiry in feeds
+                ],
+            }
+            async with self._running:
+                for node in self.nodes:
+                    await node.fetch("/v1/test/observations", json.dumps(observation).encode(), "json")
+            await asyncio.sleep(0.5)
+
+    def take(self, name: str, side: Side, contracts: Decimal | str) -> bytes:
+        """An order that trades with the maker's quote."""
+        price = self._quotes[name, "sell" if side == "buy" else "buy"]
+        return encode(Place(name, side, contracts, price, time_in_force="ioc"))[0]
+
+    async def withdraw_quotes(self) -> None:
+        await self.send(self.keys["maker1"], encode(Cancel(all=True)))
+
+    async def build(self) -> None:
+        await self._allow_gaps()
+        await self._quote()
+        await self._open_accounts()
+        trades = (await self.nodes[0].read("/v1/status"))["totals"]["trades"]
+        if trades != len(HELD) * self.accounts or any(held != set(HELD) for held in await self.sample_holdings()):
+            raise BenchError(f"{trades:,} trades did not give {self.accounts:,} accounts {len(HELD)} positions each")
+        await self.await_history()
+
+    async def sample_holdings(self) -> list[set[str]]:
+        """The instruments of 200 random accounts."""
+        keys = map(key_of, random.Random(1).sample(range(self.accounts), 200))
+        accounts = [await self.nodes[0].read(f"/v1/accounts/{key.public}") for key in keys]
+        return [{position["instrument"] for position in account["positions"]} for account in accounts]
+
+    async def await_history(self) -> None:
+        """Starts the history index if it is wanted, and waits, so that no phase pays for the one before it."""
+
+        async def missing() -> str:
+            path = f"/v1/accounts/{key_of(0).public}/pnl?timeout=5"
+            statuses = {(await node.request(path))[0] for node in self.nodes}
+            return "" if statuses == {200} else "the history index is behind"
+
+        if self._has_history:
+            await wait_for(missing, self.patience_seconds)
+
+    async def _command(self, *arguments: str | Path) -> None:
+        await asyncio.to_thread(systems.run, [self._executable, *arguments], self.patience_seconds)
+
+    async def _allow_gaps(self) -> None:
+        """GAP-2: the leveraged accounts would exceed a devnet's allowance. Their notional bounds their gap debt."""
+        first = self.nodes[0]
+        status = await first.read("/v1/status")
+        if status["protocolVersion"] < 4:
+            return
+        notional = self.accounts // LEVERAGED_EVERY * int(LEVERAGED_CONTRACTS * INDEX)
+        signers = [(f"--key={node.home}/identity.key", f"--socket={first.socket}") for node in self.nodes]
+        await self._command("validator", "propose", "parameter", "risk.gapAllowance.BTC", str(notional), *signers[0])
+        for signer in signers[1 : status["quorum"]]:
+            change = max(change["id"] for change in (await first.read("/v1/validators"))["changes"])
+            await self._command("validator", "approve", str(change), *signer)
+
+    async def _quote(self) -> None:
+        maker = self.keys["maker1"]
+        await self.send(self.keys["custodian"], [deposit(maker, self.accounts * INDEX)])
+        # The marks follow `move_prices` after a round, and a fitted surface after another.
+        await asyncio.sleep(3)
+        for name in HELD:
+            mark = float((await self.nodes[0].read(f"/v1/instruments/{name}"))["instrument"]["markPrice"])
+            contracts = self.accounts // (10 if name == FUTURE else 100)
+            for side, spread in zip(SIDES, (-5, 5), strict=True):
+                self._quotes[name, side] = round(mark / 5) * 5 + spread
+                await self.send(maker, encode(Place(name, side, contracts, self._quotes[name, side])))
+
+    def _portfolios(self) -> Iterator[tuple[Key, int, list[bytes]]]:
+        """Each account's key, cash and orders."""
+        generator = random.Random(1)
+        choices = [[self.take(name, side, "0.05" if name == FUTURE else "0.01") for side in SIDES] for name in HELD]
+        leveraged = [self.take(FUTURE, "buy", LEVERAGED_CONTRACTS), *(buy for buy, _ in choices[1:])]
+        for account in range(self.accounts):
+            if account % LEVERAGED_EVERY == 0:
+                yield key_of(account), generator.randrange(12_000, 12_500), leveraged
+            else:
+                yield key_of(account), generator.randrange(10_000, 50_000), list(map(generator.choice, choices))
+
+    async def _open_accounts(self) -> None:
+        async def trade(waiting: list[tuple[Key, int, list[bytes]]]) -> None:
+            while waiting:
+                key, _, orders = waiting.pop()
+                await self.send(key, orders)
+
+        portfolios, opened, shown = self._portfolios(), 0, time.monotonic()
+        while batch := list(itertools.islice(portfolios, BATCH)):
+            opened += len(batch)
+            await self.send(self.keys["custodian"], [deposit(key, cash) for key, cash, _ in batch])
+            await asyncio.gather(*(trade(batch) for _ in range(CONNECTIONS)))
+            if time.monotonic() - shown > 10:
+                say(f"    {opened:,} of {self.accounts:,} accounts hold their positions")
+                shown = time.monotonic()
