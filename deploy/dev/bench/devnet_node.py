@@ -8,6 +8,7 @@ import contextlib
 import json
 import os
 import re
+import socket
 import time
 from collections.abc import AsyncGenerator
 from pathlib import Path
@@ -15,8 +16,8 @@ from typing import Any
 
 from systems import BenchError
 
-# Within the listen backlog, so that a stalled node refuses none.
-CONNECTIONS: int = 128
+# Half of `limits.connections`. With few, requests would queue here when the node is slow.
+CONNECTIONS: int = 2048
 # Half of `limits.idle_timeout`.
 IDLE_SECONDS: int = 30
 REPLY_SECONDS: int = 150
@@ -57,7 +58,7 @@ class DevnetNode:
         """The events of one name after a height. Resumes a stream that the node ends for being behind."""
         cursor, wanted, is_wanted = str(after), f"event: {name}\n".encode(), False
         while True:
-            reader, writer = await asyncio.open_unix_connection(self.socket)
+            reader, writer = await self._connection()
             with contextlib.closing(writer):
                 writer.write(f"GET /v1/stream?topics={topic} HTTP/1.0\r\nLast-Event-ID: {cursor}\r\n\r\n".encode())
                 if b" 200 " not in (status := await reader.readline()):
@@ -76,7 +77,14 @@ class DevnetNode:
             if time.monotonic() - since < IDLE_SECONDS and not reader.at_eof():
                 return reader, writer
             writer.close()
-        return await asyncio.open_unix_connection(self.socket)
+        connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+        while True:
+            try:
+                connection.connect(str(self.socket))
+                return await asyncio.open_unix_connection(sock=connection)
+            except BlockingIOError:
+                # A stalled node's backlog is full, which asyncio would mistake for a connection in progress.
+                await asyncio.sleep(0.05)
 
     @property
     def pid(self) -> int:

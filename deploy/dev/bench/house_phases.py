@@ -65,6 +65,8 @@ class HousePhases:
         """Nobody knows at genesis how long the accounts take to open, so a restart moves the clock near the expiry."""
         house = self._house
         await self._prepare()
+        # The jump is a price outage, whose grace would cover the expiry. It also ends this change's notice.
+        await house.decide("liquidation.graceSeconds", 0)
         await self._restart(int(await self._seconds_to_expiry()) - 15 - house.accounts // 4000)
         holders = sum(held.issuperset(EXPIRING) for held in await house.sample_holdings())
         seconds = await self._seconds_to_expiry()
@@ -72,6 +74,8 @@ class HousePhases:
             raise BenchError("no account holds the options that are to expire")
         if seconds < 3:
             raise BenchError("the restart took until the expiry")
+        if (await self._node.read("/v1/genesis"))["liquidation"]["graceSeconds"]:
+            raise BenchError("the expiry would fall into a grace")
         say(f"    {seconds:.0f} s to the expiry")
         await asyncio.sleep(seconds - 2)
         figures = await self._cancel_during("expiry", wait_for(self._unsettled, house.patience_seconds))

@@ -5,6 +5,7 @@ import argparse
 import asyncio
 import contextlib
 import json
+import resource
 import signal
 import sys
 import time
@@ -75,6 +76,8 @@ def main() -> None:
     options = parse_options()
     for number in systems.STOP_SIGNALS:
         signal.signal(number, lambda received, _: sys.exit(128 + received))
+    descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
     words = [f"--validators={4 if options.is_distant else 1}", f"--clock-start={CLOCK_START}"]
     if options.protected:
         words.append("--protected")

@@ -10,7 +10,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import systems
-from devnet_node import CONNECTIONS, DevnetNode
+from devnet_node import DevnetNode
 from novation import Action, Cancel, Key, Place
 from novation._actions import Side, encode_actions
 from novation._names import Names
@@ -32,6 +32,7 @@ LEVERAGED_EVERY: int = 10
 LEVERAGED_CONTRACTS: Decimal = Decimal("0.5")
 SIDES: tuple[Side, ...] = ("buy", "sell")
 BATCH: int = 1000
+OPENING_AT_ONCE: int = 128
 SUBMIT: str = "/v1/transactions?wait=final&timeout=120"
 
 
@@ -77,6 +78,15 @@ class Population:
         async with self._running:
             await self.devnet("restart", "--node=0", f"--clock-ahead={ahead_seconds}")
         self._ahead_seconds = ahead_seconds
+
+    async def decide(self, parameter: str, value: int) -> None:
+        """Has a quorum approve a market parameter."""
+        first = self.nodes[0]
+        signers = [(f"--key={node.home}/identity.key", f"--socket={first.socket}") for node in self.nodes]
+        await self._command("validator", "propose", "parameter", parameter, str(value), *signers[0])
+        for signer in signers[1 : (await first.read("/v1/status"))["quorum"]]:
+            change = max(change["id"] for change in (await first.read("/v1/validators"))["changes"])
+            await self._command("validator", "approve", str(change), *signer)
 
     async def send(self, key: Key, actions: Sequence[bytes], node: int = 0) -> bytes:
         """The receipt of a transaction that has to execute. A stall makes prices stale, so that is tried again."""
@@ -151,16 +161,9 @@ class Population:
 
     async def _allow_gaps(self) -> None:
         """GAP-2: the leveraged accounts would exceed a devnet's allowance. Their notional bounds their gap debt."""
-        first = self.nodes[0]
-        status = await first.read("/v1/status")
-        if status["protocolVersion"] < 4:
-            return
-        notional = self.accounts // LEVERAGED_EVERY * int(LEVERAGED_CONTRACTS * INDEX)
-        signers = [(f"--key={node.home}/identity.key", f"--socket={first.socket}") for node in self.nodes]
-        await self._command("validator", "propose", "parameter", "risk.gapAllowance.BTC", str(notional), *signers[0])
-        for signer in signers[1 : status["quorum"]]:
-            change = max(change["id"] for change in (await first.read("/v1/validators"))["changes"])
-            await self._command("validator", "approve", str(change), *signer)
+        if (await self.nodes[0].read("/v1/status"))["protocolVersion"] >= 4:
+            notional = self.accounts // LEVERAGED_EVERY * int(LEVERAGED_CONTRACTS * INDEX)
+            await self.decide("risk.gapAllowance.BTC", notional)
 
     async def _quote(self) -> None:
         maker = self.keys["maker1"]
@@ -195,7 +198,7 @@ class Population:
         while batch := list(itertools.islice(portfolios, BATCH)):
             opened += len(batch)
             await self.send(self.keys["custodian"], [deposit(key, cash) for key, cash, _ in batch])
-            await asyncio.gather(*(trade(batch) for _ in range(CONNECTIONS)))
+            await asyncio.gather(*(trade(batch) for _ in range(OPENING_AT_ONCE)))
             if time.monotonic() - shown > 10:
                 say(f"    {opened:,} of {self.accounts:,} accounts hold their positions")
                 shown = time.monotonic()
