@@ -35,7 +35,8 @@ area("Market") {
   module("Defaults", uses: ["Portfolios"])
   module("Clearing", uses: ["Defaults", "Outage"])
   module("History", uses: ["ClearingModel"])
-  tests("Pricing", "Outage", "Clearing", "History", uses: ["AllocationCounter"])
+  tests("Pricing", "Outage", "History", uses: ["AllocationCounter"])
+  tests("Clearing", uses: ["AllocationCounter", "LargeHouses"])
 }
 area("Ordering") {
   module("Consensus", uses: ["Sodium", "Wire"])
@@ -126,6 +127,7 @@ testFolder("Support") {
   module("DiskRecorder", as: .c)
   module("CrashProbe", uses: ["DiskRecorder", "Storage"], as: .executable)
   module("RandomMarkets", uses: ["Reference"])
+  module("LargeHouses", uses: ["Clearing"], .unoptimised)
   module("ProfitSearch", uses: ["Clearing"])
   module("FindProfit", uses: ["ProfitSearch"], .unoptimised, as: .executable)
   module("Scenarios", uses: ["Simulator"], .unoptimised)
@@ -145,7 +147,9 @@ testFolder("Simulation") {
   tests("QuickSimulator", uses: ["BlockSimulator", "ProfitSearch", "Simulator"])
   tests("InterchainSimulator", "BookSimulator", uses: ["BlockSimulator"])
 }
-testFolder("Mutants") { tests("Mutant", uses: ["BlockSimulator", "ProfitSearch", "RandomMarkets", "Scenarios"]) }
+testFolder("Mutants") {
+  tests("Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "Scenarios"])
+}
 testFolder("EndToEnd") { tests("Network", uses: ["Benchmarks", "NovationClient", "NovationVerifier"]) }
 testFolder("Architecture") { tests("Architecture") }
 

@@ -19,7 +19,8 @@ public struct ClearingHouse: Sendable {
   public internal(set) var tables = ClearingTables()
   /// V8: whoever owns the engine knows whether new shares can be made.
   public var canChangeValidators = true
-  /// An audit of all caches: derives everything from the tables again before each transaction. No result may differ.
+  /// An audit of all caches: derives everything from the tables again before each transaction, and checks every account in each
+  /// round. No result may differ.
   public var rebuildsBeforeTransactions: Bool = false
 
   /// Never read. An existential makes the compiler pass the whole struct by address instead of copying it for calls that only read.

@@ -23,7 +23,7 @@ extension ClearingHouse {
   /// Those of them that are sums over accounts and positions (INV-1 to 3, 5, 15 to 17 and 26): cheap enough for every node to look at
   /// now and then.
   public func checkSums() -> [Violation] {
-    checkMoney() + checkPositions() + checkWithdrawals() + checkFunds() + checkSeals()
+    checkMoney() + checkPositionTotals() + checkWithdrawals() + checkFunds() + checkSeals()
   }
 
   /// INV-1: all cash, the outside included, is zero; what is inside is what came in less what went out.
@@ -35,22 +35,45 @@ extension ClearingHouse {
     let inside = -Int128(portfolios.cash(.external))
     let expected = Int128(totals.deposits) - Int128(totals.withdrawals)
     if inside != expected { found.append(Violation(invariant: 1, detail: "\(inside) inside, \(expected) came in")) }
-    var entries: Int128 = 0
+    return found
+  }
+
+  /// INV-3, and INV-2 for all instruments together, each with a weight of its own. Only a failure needs the sums by instrument.
+  private func checkPositionTotals() -> [Violation] {
+    func weight(_ id: InstrumentID) -> Int64 { Int64(truncatingIfNeeded: WordHash.hash(id.raw) | 1) }
+    var (entries, net, long, unpaid, isSound): (Int128, Int64, Int64, Int, Bool) = (0, 0, 0, 0, true)
+    let spread = marks.groups.filter { $0.instruments.contains(where: portfolios.isUnpaid) }.map(\.key)
     tables.positions.forEach { key, _, record in
+      guard spread.isEmpty || !spread.contains(FeedKey(key.instrument.underlying, key.instrument.expiry)) else {
+        return unpaid += 1
+      }
       if key.instrument.kind == .future { entries += Int128(record.entry) }
+      net &+= weight(key.instrument) &* record.quantity
+      long &+= weight(key.instrument) &* max(0, record.quantity)
+      if record.quantity == 0 { isSound = false }
     }
+    tables.instruments.forEach { id, _, record in
+      long &-= weight(id) &* record.openInterest
+      if record.state == .settled, record.openInterest != 0 { isSound = false }
+    }
+    var found: [Violation] = []
     if Int128(portfolios.cash(.variation)) != -entries {
       found.append(
         Violation(invariant: 3, detail: "variation \(portfolios.cash(.variation)) against entries \(entries)"))
     }
-    return found
+    if unpaid != portfolios.unpaidCount {
+      found.append(
+        Violation(invariant: 16, detail: "\(unpaid) expired positions, and \(portfolios.unpaidCount) to pay"))
+    }
+    return isSound && net | long == 0 ? found : found + checkPositions(but: spread)
   }
 
   /// INV-2: positions of an instrument sum to zero, longs are the open interest.
-  private func checkPositions() -> [Violation] {
+  private func checkPositions(but spread: [FeedKey]) -> [Violation] {
     var sums: [InstrumentID: (net: Int128, long: Int128)] = [:]
     var found: [Violation] = []
     tables.positions.forEach { key, _, record in
+      guard !spread.contains(FeedKey(key.instrument.underlying, key.instrument.expiry)) else { return }
       sums[key.instrument, default: (0, 0)].net += Int128(record.quantity)
       sums[key.instrument, default: (0, 0)].long += Int128(max(0, record.quantity))
       if record.quantity == 0 { found.append(Violation(invariant: 2, detail: "an empty position is kept")) }

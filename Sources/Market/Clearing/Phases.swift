@@ -34,6 +34,7 @@ extension ClearingHouse {
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
     // 6. New prices, with their settlements, margin calls and debts.
     applyPrices()
+    bookPayoffs(before: input.transactions)
     judgeFund(before: input.transactions)
     if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     // 7. Makers first, then forced sales, then triggers, then everything that may take.

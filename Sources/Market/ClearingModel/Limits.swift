@@ -21,6 +21,9 @@ public enum Limits {
   public static let maxDeposits: Amount = 1_000_000_000_000_000_000
   /// No cash balance goes beyond this in either direction.
   public static let maxCash: Amount = 4_000_000_000_000_000_000
+  /// SETTLE-2: a block books one expired position for each such time since its parent, within this range.
+  public static let timePerPayoff: Int64 = 50_000
+  public static let payoffsPerBlock: ClosedRange<Int> = 64...4_096
 
   /// Work of one block that one owner may have taken back, by orders, transactions and transfers that want all or nothing, and
   /// by positions in liquidation that its margin does not carry, since nobody pays for it: orders and positions whose margin has

@@ -67,7 +67,25 @@ public struct DefaultManagement: StateTables {
 
   /// Whether `liquidate` and `beforePrices` have nothing to do.
   public var isIdle: Bool { liquidations.count + poolSales.count + claims.count + reliefs.count == 0 }
+  /// Of the accounts that have a `view`.
+  public var count: Int { liquidations.count + poolSales.sortedKeys().count { !liquidations.contains($0) } }
   public func watches(_ key: AccountKey) -> Bool { liquidations.contains(key) || reliefs.contains(key) }
+
+  /// Their order differs between nodes.
+  public var watched: [AccountKey] {
+    var keys: [AccountKey] = []
+    liquidations.forEach { key, _, _ in keys.append(key) }
+    reliefs.forEach { key, _, _ in keys.append(key) }
+    return keys
+  }
+
+  /// STOP-3: whether a liquidation surely neither ends nor becomes urgent, so that a review would change nothing.
+  public func goesOn(_ key: AccountKey, within bounds: MarginBounds, buffer: Int64) -> Bool {
+    guard let record = liquidations[key], record.stage != .warned, record.covered == 0 else { return false }
+    return bounds.sureEquity >= bounds.stopMax
+      && bounds.equity < MarginRates.share(bounds.maintenanceMin, record.hasBegun ? buffer : 1_000_000)
+  }
+
   /// A warning is not enough.
   public func isInLiquidation(_ key: AccountKey) -> Bool { liquidations[key].map { $0.stage != .warned } ?? false }
   /// LIQ-9: whether others have paid for the account, and not had it back.

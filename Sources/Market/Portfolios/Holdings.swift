@@ -40,6 +40,10 @@ struct HoldingStore: Sendable {
     return HeldLots(quantity: self[place].quantity, buys: lists[list].buys, sells: lists[list].sells)
   }
 
+  func places(where isWanted: (Holding) -> Bool) -> [HoldingIndex] {
+    all.indices.compactMap { isWanted(all[$0]) ? HoldingIndex(raw: Int32(truncatingIfNeeded: $0)) : nil }
+  }
+
   mutating func add(_ holding: Holding) -> HoldingIndex {
     let place = free.popLast() ?? HoldingIndex(raw: Int32(truncatingIfNeeded: all.count))
     if place.raw == all.count { all.append(holding) } else { self[place] = holding }

@@ -34,6 +34,7 @@ extension Portfolios {
 
   public mutating func setMarginCall(_ isCalled: Bool, of account: AccountIndex) {
     tables.accounts.update(slot: self[account].slot) { $0.marginCall = isCalled }
+    watch.markDue(account)
   }
 
   public mutating func setTurnover(_ amount: Amount, on day: DayNumber, tier: UInt8, of owner: AccountIndex) {
@@ -55,6 +56,7 @@ extension Portfolios {
 
   private mutating func uncover(_ who: AccountIndex) {
     if self[who].coveredEpoch != 0 { accounts[who.offset].coveredEpoch = 0 }
+    if !Mutant.has(.watchIgnoresTrades) { watch.markDue(who) }
   }
 
   /// `first` gets the signed lots from `second`, and pays it the signed `cash`. They enter both positions at `premium`.
@@ -179,7 +181,7 @@ extension Portfolios {
     return place
   }
 
-  private mutating func dropIfEmpty(_ place: HoldingIndex) {
+  mutating func dropIfEmpty(_ place: HoldingIndex) {
     guard store[place].quantity == 0, !store[place].hasOrders else { return }
     accounts[store[place].account.offset].holdings.remove(in: store[place].instrument)
     store.remove(place)

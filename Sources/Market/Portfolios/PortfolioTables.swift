@@ -27,7 +27,7 @@ extension Portfolios: StateTables {
   public struct Unloaded {
     fileprivate let accounts: [Int32], positions: [Int32], subAccounts: [Int32]
     /// Marks and rates stay as they are, so margins follow the rollback as they follow a trade.
-    fileprivate let isWithinBlock: Bool
+    public let isWithinBlock: Bool
   }
 
   public mutating func list(_ visitor: inout some TableVisitor) { tables.list(&visitor) }
@@ -50,8 +50,8 @@ extension Portfolios: StateTables {
     return slots
   }
 
-  /// After the instruments are in `marks`. `count`: the number of accounts.
-  public mutating func load(_ slots: Unloaded, accounts count: Int) {
+  /// After the instruments are in `marks`. `count`: the number of accounts. `settled` is empty where no position can be unpaid.
+  public mutating func load(_ slots: Unloaded, accounts count: Int, settled: Payoffs) {
     accounts.removeLast(max(0, accounts.count - count))
     accounts += (accounts.count..<count).lazy.map { LiveAccount(id: .zero, slot: -1, owner: AccountIndex($0)) }
     for slot in slots.accounts where tables.accounts.isLive(slot: slot) {
@@ -60,11 +60,13 @@ extension Portfolios: StateTables {
       guard number < count else { continue }
       if accounts[number].slot < 0 { accounts[number] = LiveAccount(id: id, slot: slot, owner: AccountIndex(number)) }
       accounts[number].coveredEpoch = 0
+      watch.markDue(AccountIndex(number))
     }
-    follow(slots, areLoaded: true)
+    reopenPositions(but: settled)
+    follow(slots, areLoaded: true, settled: settled)
   }
 
-  private mutating func follow(_ slots: Unloaded, areLoaded: Bool) {
+  private mutating func follow(_ slots: Unloaded, areLoaded: Bool, settled: Payoffs = []) {
     for (key, record) in tables.subAccounts.records(at: slots.subAccounts) {
       guard let account = find(key.id), let owner = find(record.owner) else { continue }
       accounts[account.offset].owner = areLoaded ? owner : account
@@ -73,6 +75,17 @@ extension Portfolios: StateTables {
       let key = tables.positions.key(at: slot)
       guard let account = find(key.account), let instrument = marks.numbers[key.instrument] else { continue }
       let record = areLoaded ? tables.positions[slot: slot] : PositionRecord(quantity: 0, entry: 0)
+      if !areLoaded, isUnpaid(instrument) {
+        _ = takeUnpaid(of: account) { $0.slot == slot }
+        continue
+      }
+      if !settled.isEmpty, settled[instrument.offset] != nil, accounts.count > AccountIndex.variation.offset {
+        owe(
+          for: Holding(
+            account: account, instrument: instrument, quantity: record.quantity, entry: record.entry, slot: slot),
+          settled)
+        continue
+      }
       let place = if let known = place(account, instrument) { known } else { makeHolding(account, instrument) }
       if slots.isWithinBlock {
         changeMargin(at: place, to: record)
@@ -95,7 +108,7 @@ extension Portfolios: StateTables {
     for (number, account) in (SystemAccount.allCases.map { AccountIndex($0) } + [account]).enumerated() {
       var (copy, owner) = (record(account), record(self[account].owner))
       (copy.tradingDay, copy.turnover, copy.feeTier) = (owner.tradingDay, owner.turnover, owner.feeTier)
-      copy.number = UInt32(number)
+      (copy.number, copy.cash) = (UInt32(number), cash(account))
       part.tables.accounts.load(copy, for: self[account].key)
     }
     for held in positions(of: account) {
@@ -120,7 +133,7 @@ extension Portfolios: StateTables {
   /// An empty tree gets all balances.
   public func update(_ tree: inout SumTree, changed: [Int] = []) {
     tree.update(tree.isEmpty ? Array(accounts.indices) : changed) {
-      SumTree.Node(name: Digest(words: accounts[$0].id.words), sum: max(0, cash(AccountIndex($0))))
+      SumTree.Node(name: Digest(words: accounts[$0].id.words), sum: max(0, record(AccountIndex($0)).cash))
     }
   }
 }

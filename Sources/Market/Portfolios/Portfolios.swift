@@ -16,6 +16,8 @@ public struct LiveAccount: Sendable {
   public var openOrders: Int = 0
   /// Lots held and lots in open orders, over all instruments.
   public var grossLots: Quantity = 0
+  /// SETTLE-2: the cash that its record has yet to show.
+  var unpaid: Amount = 0
   var holdings: HoldingPlaces = HoldingPlaces()
   /// The epoch in which equity is known to cover the initial margin; 0: none.
   var coveredEpoch: UInt64 = 0
@@ -53,6 +55,8 @@ public struct Portfolios: Sendable {
   var labels: [AccountWord: Set<OrderID>] = [:]
   var cache: PortfolioMargin = PortfolioMargin()
   var positionCache: PositionCache = PositionCache()
+  var watch: MarginWatch = MarginWatch()
+  var unpaid: UnpaidPositions = UnpaidPositions()
   /// Accounts that have changed since their gap debts were recorded. Empty between blocks.
   var gapOutdated: [AccountIndex] = []
   /// Empty until somebody asks. It has yet to learn of the accounts that were rolled back.
@@ -84,7 +88,12 @@ public struct Portfolios: Sendable {
     return slot >= 0 ? tables.accounts[slot: slot] : AccountRecord(number: 0)
   }
 
-  public func cash(_ account: AccountIndex) -> Amount { record(account).cash }
+  /// With the payoffs that are fixed and not yet booked (SETTLE-2).
+  public func cash(_ account: AccountIndex) -> Amount {
+    account.offset < accounts.count ? record(account).cash &+ self[account].unpaid : 0
+  }
+
+  public func cash(of id: AccountID) -> Amount { find(id).map(cash) ?? 0 }
 
   /// Whether a balance is so far from the limit that any one fill leaves it within: a fill moves at most 1e17 of premium
   /// and realises at most 2e18 of a future.
@@ -116,6 +125,11 @@ public struct Portfolios: Sendable {
   public func held(_ account: AccountIndex, _ number: InstrumentIndex) -> Quantity { lots(account, number).quantity }
   public func isFlat(_ account: AccountIndex) -> Bool { !self[account].holdings.contains { store[$0].quantity != 0 } }
 
+  /// `isWanted` is by instrument.
+  public func holdsAny(_ account: AccountIndex, of isWanted: [Bool]) -> Bool {
+    self[account].holdings.contains { store[$0].quantity != 0 && isWanted[store[$0].instrument.offset] }
+  }
+
   public func holdsDegraded(_ account: AccountIndex) -> Bool {
     self[account].holdings.contains { marks[store[$0].instrument].isDegraded }
   }
@@ -134,6 +148,15 @@ public struct Portfolios: Sendable {
     var isWanted = [Bool](repeating: false, count: marks.instruments.count)
     for number in instruments { isWanted[number.offset] = true }
     return store.all.filter { $0.quantity != 0 && isWanted[$0.instrument.offset] }
+  }
+
+  /// By instrument: the short and then the long holders, with their lots.
+  public var holders: [[(lots: Quantity, account: AccountIndex)]] {
+    var lists = [[(lots: Quantity, account: AccountIndex)]](repeating: [], count: 2 * marks.instruments.count)
+    for held in store.all where held.quantity != 0 {
+      lists[2 * held.instrument.offset + (held.quantity > 0 ? 1 : 0)].append((abs(held.quantity), held.account))
+    }
+    return lists
   }
 
   public func orders(of account: AccountIndex, where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [OpenOrders] {

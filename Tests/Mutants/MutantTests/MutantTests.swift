@@ -4,6 +4,7 @@
 // it has to die within `patience` seeds after it. So that it does, a mutant that few storms show gets storms that are apt
 // to. The campaign gives no such help.
 
+import LargeHouses
 import Scenarios
 import RandomMarkets
 import Primitives
@@ -259,6 +260,8 @@ extension Mutant {
     case .missedCommitteeRefused: .script { PortScenario.missedCommittee.violation() }
     case .portWorkUncharged: .script { PortScenario.refusedRequests.violation() }
     case .blockedBookClockRuns: .script { PortScenario.settledBookWithoutPrices.violation() }
+    case .watchIgnoresTrades, .watchIgnoresOptions: .script { CreepingMarket(seed: 1).fault }
+    case .sweepSkipsAccount, .touchLeavesPayoff: .script { crowdedExpiry(gap: false) }
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)

@@ -100,6 +100,10 @@ class HousePhases:
             option = (await self._node.read(f"/v1/instruments/{name}"))["instrument"]
             if option["settlementPrice"] is None or float(option["openInterest"]):
                 return f"{name} is {option['state']}, with {option['openInterest']} contracts open"
+        # Payments go from the oldest account to the newest.
+        newest = await self._node.read(f"/v1/accounts/{key_of(self._house.accounts - 1).public}")
+        if any(position["instrument"] in EXPIRING for position in newest["positions"]):
+            return "the newest account is not paid yet"
         return ""
 
     async def _liquidate(self, leveraged: set[str], height: int) -> None:

@@ -30,8 +30,8 @@ extension ClearingHouse {
     return MarketChangeFault(.fundLocked, "nothing is paid out while claims of \(Self.usd(totals.claims)) are open")
   }
 
-  /// GOV-7: what the default fund lacks for LIQ-12. It goes through all holdings, and trusts no cache.
-  var missingCover: Amount { max(0, stressLoss(usingCushions: false) - max(0, portfolios.cash(.defaultFund))) }
+  /// GOV-7: what the default fund lacks for LIQ-12. It goes through all holdings.
+  var missingCover: Amount { max(0, stressLoss() - max(0, portfolios.cash(.defaultFund))) }
 
   func faultInCover(of change: MarketChange) -> MarketChangeFault? {
     guard change.leavesHouse, case let missing = missingCover, missing > 0 else { return nil }
@@ -44,10 +44,16 @@ extension ClearingHouse {
     marks.numbers.allSatisfy { record(of: $1).openInterest == 0 || pricesPermit(.irreversible, for: $0) }
   }
 
-  /// LIQ-12: see `Portfolios.stressLoss`.
-  public func stressLoss(usingCushions: Bool = true) -> Amount {
-    portfolios.stressLoss(
-      ranges: marks.rates.indices.map { priceRange(UnderlyingID($0)) }, usingCushions: usingCushions)
+  /// LIQ-12, by one pass over all accounts.
+  public func stressLoss() -> Amount {
+    var pass = StressPass()
+    _ = advance(&pass, by: .max)
+    return pass.loss
+  }
+
+  /// See `StressPass.add`.
+  public func advance(_ pass: inout StressPass, by count: Int) -> Bool {
+    pass.add(count, of: portfolios, ranges: marks.rates.indices.map { priceRange(UnderlyingID($0)) })
   }
 
   mutating func payFees(_ amount: Amount, to payee: AccountID) {

@@ -1,4 +1,4 @@
-// Margin calls (rule 25): after new prices every account with positions is looked at. Below the maintenance margin an
+// Margin calls (rule 25): after new prices every account that may be in breach is checked. Below the maintenance margin an
 // account may only reduce (STAGE-1), and liquidation begins to watch it.
 
 import Ledger
@@ -7,7 +7,35 @@ import Primitives
 extension ClearingHouse {
   /// Returns the accounts that are not clearly covered.
   @discardableResult mutating func checkMargins() -> [AccountIndex] {
-    portfolios.mayBeInBreach(withDebtors: terms.liquidation.isOn).filter { !checkMargin($0) }
+    let (held, watched) = (heldContracts, tables.defaults.watched)
+    var uncovered: [AccountIndex] = []
+    for account in portfolios.mayBeInBreach(held: held, watched: watched, withDebtors: terms.liquidation.isOn) {
+      if !isUnchanged(account), !checkMargin(account) { uncovered.append(account) }
+      portfolios.leaveCells(of: account)
+    }
+    return uncovered
+  }
+
+  /// Those with open interest.
+  var heldContracts: [InstrumentIndex] {
+    marks.groups.flatMap { $0.instruments.filter { record(of: $0).openInterest > 0 } }
+  }
+
+  /// WATCH-1: whether bounds show that `checkMargin` would find no debt and change nothing.
+  private mutating func isUnchanged(_ account: AccountIndex) -> Bool {
+    let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
+    guard !rebuildsBeforeTransactions, !Mutant.has(.marginCallTooEarly),
+      let bounds = portfolios.bounds(of: account, isClose: isCalled)
+    else { return false }
+    if tables.defaults.watches(key) {
+      guard isCalled, tables.defaults.goesOn(key, within: bounds, buffer: terms.liquidation.buffer) else {
+        return false
+      }
+    } else if bounds.headroom < 0 {
+      return false
+    }
+    if !isCalled { portfolios.excuse(account, within: bounds) }
+    return !isCalled || portfolios.sufficientRequirement(account).excess < 0
   }
 
   /// The caller has made sure that the account covers its initial margin.
@@ -20,17 +48,17 @@ extension ClearingHouse {
   private mutating func checkMargin(_ account: AccountIndex) -> Bool {
     let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
     let isWatched = tables.defaults.watches(key) || Mutant.has(.liquidationSpreadsToPools)
-    defer { portfolios.leaveCells(of: account) }
     var state = portfolios.requirement(account, .bounded)
     // Both levels are at most the initial margin, and the bounds of MARGIN-2 are upper bounds.
     let isClear =
       checksSolvency ? state.excess >= max(0, portfolios.openGain(account)) : state.equity >= state.maintenance
-    if isCalled || isWatched || !isClear { state = portfolios.statement(account) }
+    let precision: Precision = checksSolvency ? .maintenance : .exact
+    if isCalled || isWatched || !isClear { state = portfolios.statement(account, precision) }
     if !isCalled, state.equity < (Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance) {
       portfolios.setMarginCall(true, of: account)
       totals.marginCalls &+= 1
       emit(.marginCall(account: key.id, equity: state.equity, maintenance: state.maintenance))
-    } else if isCalled, state.excess >= 0 {
+    } else if isCalled, state.excess >= 0, portfolios.sufficientRequirement(account).excess >= 0 {
       endMarginCall(of: account)
     }
     // STOP-1, STOP-2: W2 and open steps can put an account in breach that its statement shows as covered.

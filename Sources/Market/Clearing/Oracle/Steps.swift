@@ -34,7 +34,7 @@ extension ClearingHouse {
   /// The expiries whose steps stay open, and the contracts that somebody holds. A settlement price is always usable.
   private var stepScope: (open: Set<FeedKey>, held: [InstrumentIndex]) {
     let open = marks.groups.filter { !$0.instruments.contains { mayEndStep($0) || record(of: $0).state == .settled } }
-    let held = marks.groups.flatMap { $0.instruments.filter { record(of: $0).openInterest > 0 } }
+    let held = heldContracts
     return (Set(open.map(\.key)), open.isEmpty ? held : marks.sorted(held))
   }
 
@@ -43,6 +43,9 @@ extension ClearingHouse {
     var (gains, price) = (steps, Price(0))
     for event in block.events[firstEvent...].reversed() {
       if case .expirySettled(_, _, let mean, _, _) = event.kind { price = mean }
+      if case .settlementSpread(let underlying, let expiry, let mean, _) = event.kind {
+        portfolios.count(spread: FeedKey(underlying, expiry), at: mean, in: &gains)
+      }
       guard case .settled(let account, let id, let lots, _) = event.kind, let kind = id.kind else { continue }
       portfolios.count(
         settled: lots, of: PositionKey(account, id), at: kind.payoff(strike: id.strike, price: price), in: &gains)

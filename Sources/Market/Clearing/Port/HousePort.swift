@@ -58,7 +58,7 @@ public struct HousePort {
   /// The main account of whoever controls `id`.
   public func owner(of id: AccountID) -> AccountID { house.ownerID(of: id) }
 
-  public func cash(of id: AccountID) -> Amount { house.tables.accounts[AccountKey(id)]?.cash ?? 0 }
+  public func cash(of id: AccountID) -> Amount { house.portfolios.cash(of: id) }
 
   /// Does nothing if the account exists.
   public func openAccount(_ id: AccountID) throws(Rejection) {

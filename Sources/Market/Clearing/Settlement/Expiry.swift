@@ -1,4 +1,4 @@
-// Expiry: trading ends, the settlement price is found, every series of the expiry is exercised and paid in one event.
+// Expiry: trading ends, the settlement price is found, every series of the expiry is exercised at that price.
 
 import Governance
 import Ledger
@@ -142,10 +142,10 @@ extension ClearingHouse {
   }
 
   /// Rule 28, INV-16: what the longs receive the shorts pay, to the unit, because the price is a whole number for each lot.
-  private mutating func settle(_ key: FeedKey, _ instruments: [InstrumentIndex], _ mean: Mean) {
-    let payments = self.payments(instruments, mean.price)
+  private mutating func payAtOnce(_ instruments: [InstrumentIndex], at price: Price) -> Int? {
+    let payments = self.payments(instruments, price)
     // A sum that does not fit can only come from prices beyond all reason: the expiry waits for the rulebook's people.
-    guard fits(payments) else { return }
+    guard fits(payments) else { return nil }
     for payment in payments {
       let account = portfolios[payment.account].id
       portfolios.move(payment.amount, from: .variation, to: payment.account)
@@ -155,6 +155,12 @@ extension ClearingHouse {
           account: account, instrument: marks[payment.instrument].id, quantity: payment.quantity,
           amount: payment.amount))
     }
+    return payments.count
+  }
+
+  private mutating func settle(_ key: FeedKey, _ instruments: [InstrumentIndex], _ mean: Mean) {
+    guard let positions = spreadPayments(key, instruments, at: mean.price) ?? payAtOnce(instruments, at: mean.price)
+    else { return }
     for number in instruments {
       tables.instruments.update(slot: marks[number].slot) {
         $0.state = .settled
@@ -168,7 +174,7 @@ extension ClearingHouse {
       .expirySettled(
         underlying: key.underlying, expiry: key.expiry, price: mean.price,
         observations: UInt32(truncatingIfNeeded: mean.observations),
-        positions: UInt32(truncatingIfNeeded: payments.count)))
+        positions: UInt32(truncatingIfNeeded: positions)))
   }
 
   /// Everybody's payoff, in order of account and instrument.
@@ -223,7 +229,9 @@ extension ClearingHouse {
     for group in marks.groups where group.key.expiry <= limit {
       let isPriced = tables.feeds.contains(FeedKey(group.key.underlying))
       if !isPriced { dropFeed(group.key) }
-      for number in group.instruments where !isPriced || record(of: number).state == .settled { delist(number) }
+      for number in group.instruments where !isPriced || record(of: number).state == .settled {
+        if !portfolios.isUnpaid(number) { delist(number) }
+      }
     }
   }
 }

@@ -78,7 +78,8 @@ extension ClearingHouse {
     for id in listed.sorted(by: { $0.isCombo == $1.isCombo ? $0 < $1 : $1.isCombo }) {
       if let number = marks.numbers[id] { orderBooks.dropTrades(of: number, from: totals.nextTrade) } else { index(id) }
     }
-    portfolios.load(accounts, accounts: Int(totals.nextAccount))
+    let settled = accounts.isWithinBlock ? [] : settledPayoffs
+    portfolios.load(accounts, accounts: Int(totals.nextAccount), settled: settled)
     countPlaces(slots, by: 1)
     live.commands.load(slots.commands, of: &tables)
     for (key, _) in tables.history.records(at: slots.history) {

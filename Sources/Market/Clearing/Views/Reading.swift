@@ -55,7 +55,9 @@ extension ClearingHouse {
 
   private func account(_ id: AccountID, _ number: AccountIndex, _ requirement: Requirement) -> AccountView? {
     guard let record = tables.accounts[AccountKey(id)] else { return nil }
-    let positions = portfolios.positions(of: number).map { view(of: $0) }.sorted { $0.instrument < $1.instrument }
+    // As the records and events have it, so that a client that follows them counts no payoff twice.
+    let held = portfolios.positions(of: number) + portfolios.unpaidPositions(of: number)
+    let positions = held.map { view(of: $0) }.sorted { $0.instrument < $1.instrument }
     let orders = portfolios.orders(of: number).flatMap(\.ids)
     let own = subAccount(id)
     return AccountView(
@@ -74,10 +76,11 @@ extension ClearingHouse {
   private func view(of holding: Holding) -> PositionView {
     let (instrument, quantity, entry) = (holding.instrument, holding.quantity, holding.entry)
     let average = Int128(entry) * Int128(Limits.pricePerLot) / Int128(max(1, quantity.magnitude))
+    let paid = payoff(of: instrument, at: record(of: instrument).settlementPrice) &* Limits.pricePerLot
     return PositionView(
       instrument: marks[instrument].id, quantity: quantity,
       averagePrice: Int64(clamping: Int128(quantity.signum()) * average),
-      markPrice: marks[instrument].price)
+      markPrice: portfolios.isUnpaid(instrument) ? paid : marks[instrument].price)
   }
 
   public func order(_ id: OrderID) -> OrderView? {

@@ -160,6 +160,9 @@ extension EventKind: WireCodable {
       writer.write(price)
       writer.write(observations)
       writer.write(positions)
+    case .settlementSpread(let underlying, let expiry, let price, let won):
+      writer.write(underlying)
+      for number in [expiry, price, won] { writer.write(number) }
     case .settled(let account, let instrument, let quantity, let amount):
       writer.write(account)
       writer.write(instrument)
@@ -294,6 +297,9 @@ extension EventKind: WireCodable {
       self = .expirySettled(
         underlying: try reader.read(), expiry: try reader.read(), price: try reader.read(),
         observations: try reader.read(), positions: try reader.read())
+    case .settlementSpread:
+      self = .settlementSpread(
+        underlying: try reader.read(), expiry: try reader.read(), price: try reader.read(), won: try reader.read())
     case .settled:
       self = .settled(
         account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader), quantity: try reader.read(),

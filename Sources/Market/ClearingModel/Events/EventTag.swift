@@ -53,6 +53,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case interchain = 52
   case privateBook = 53
   case marketChange = 54
+  case settlementSpread = 55
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -66,6 +67,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
     case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved, .interchain, .privateBook:
       2
     case .marketChange: 3
+    case .settlementSpread: 4
     }
   }
 }
@@ -119,6 +121,7 @@ extension EventKind {
     case .interchain: .interchain
     case .privateBook: .privateBook
     case .marketChange: .marketChange
+    case .settlementSpread: .settlementSpread
     }
   }
 }

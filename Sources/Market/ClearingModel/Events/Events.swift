@@ -172,6 +172,9 @@ public enum EventKind: Hashable, Sendable {
   case expirySettled(underlying: UnderlyingID, expiry: Timestamp, price: Price, observations: UInt32, positions: UInt32)
   /// One position paid out; `amount` is what the account received (negative: paid).
   case settled(account: AccountID, instrument: InstrumentID, quantity: Quantity, amount: Amount)
+  /// SETTLE-2: an expiry's positions are paid over several blocks. It comes once with what all winners get, and then with
+  /// zero before each block's first payment.
+  case settlementSpread(underlying: UnderlyingID, expiry: Timestamp, price: Price, won: Amount)
   case marginCall(account: AccountID, equity: Amount, maintenance: Amount)
   case marginRestored(account: AccountID)
   case liquidation(LiquidationEvent)

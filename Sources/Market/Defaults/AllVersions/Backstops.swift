@@ -20,10 +20,10 @@ extension DefaultRules {
   private func makeRoom(for key: AccountKey) throws(Rejection) {
     var least: (cash: Amount, id: AccountID)?
     tables.backstops.forEach { other, _, _ in
-      let offer = (cash: portfolios.tables.accounts[other]?.cash ?? 0, id: other.id)
+      let offer = (cash: read { $0.cash(of: other.id) }, id: other.id)
       if least.map({ offer < $0 }) ?? true { least = offer }
     }
-    guard let least, least.cash < portfolios.tables.accounts[key]?.cash ?? 0 else { throw Rejection(.limitReached) }
+    guard let least, least.cash < read({ $0.cash(of: key.id) }) else { throw Rejection(.limitReached) }
     tables.backstops.remove(AccountKey(least.id))
   }
 

@@ -45,9 +45,11 @@ struct FirmAccount: DefaultRules {
 
   var key: AccountKey { self[account].key }
 
-  /// As it is, or after some lots have changed hands at the mark.
-  func cover(after trade: Portfolios.Lots? = nil) -> Cover {
-    var cover = portfolios.cover(account, after: trade, in: underlyings)
+  /// As it is, or after some lots have changed hands at the mark. See `Portfolios.cover`.
+  func cover(after trade: Portfolios.Lots? = nil, _ precision: Precision = .maintenance, findsStop: Bool = true)
+    -> Cover
+  {
+    var cover = portfolios.cover(account, after: trade, in: underlyings, precision, findsStop: findsStop)
     cover.equity = cover.equity.saturatingAdding(adjustment)
     return cover
   }

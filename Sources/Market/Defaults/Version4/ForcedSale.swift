@@ -30,7 +30,7 @@ struct ForcedSale: DefaultRules {
   private var isUrgent: Bool { if case .gradual = cause { false } else { true } }
 
   init(of firm: FirmAccount, _ cause: Cause) {
-    (self.firm, self.cause, margin) = (firm, cause, firm.cover().maintenance)
+    (self.firm, self.cause, margin) = (firm, cause, firm.cover(findsStop: false).maintenance)
     // POOL-5: until its book has closed, nobody knows how much of a pool's equity is the member's.
     guard firm.isOnSale || !firm.key.id.isPool else { return }
     let (rules, margin) = (terms.liquidation, Int128(margin))
@@ -48,6 +48,9 @@ struct ForcedSale: DefaultRules {
       limit, share(rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns))
   }
 
+  /// A sale is judged by the maintenance margin alone.
+  private func cover(after trade: Portfolios.Lots? = nil) -> Cover { firm.cover(after: trade, findsStop: false) }
+
   private func part(of whole: Amount, freeing freed: Amount) -> Amount {
     min(limit - min(limit, spent), Amount(clamping: Int128(whole) * Int128(freed) / Int128(max(1, margin))))
   }
@@ -56,7 +59,7 @@ struct ForcedSale: DefaultRules {
   var curingShare: Int128 { curingShare(paying: offer) }
 
   private func curingShare(paying whole: Amount) -> Int128 {
-    let cover = firm.cover()
+    let cover = cover()
     let missing = Int128(firm.shortfall(cover))
     let gained = missing + Int128(cover.equity) - Int128(part(of: whole, freeing: cover.maintenance))
     return firm.mustClose || gained <= missing ? Self.million : (missing * Self.million + gained - 1) / gained
@@ -74,7 +77,7 @@ struct ForcedSale: DefaultRules {
     -> (shortfall: Amount, fee: Amount)?
   {
     let signed = -heldLots(account, number).signum() * lots
-    let after = firm.cover(after: (signed, number))
+    let after = cover(after: (signed, number))
     guard let price else { return (firm.shortfall(after), 0) }
     let freed = now.maintenance - after.maintenance
     let cost = read { $0.marks.cost(of: Hypothesis(instrument: number, lots: signed, price: price, fills: true)) }
@@ -89,7 +92,7 @@ struct ForcedSale: DefaultRules {
 
   /// The most lots that are affordable, and of which the last still lowers the shortfall. Margin is convex, so bisection finds them.
   private func usefulLots(of number: InstrumentIndex, upTo most: Quantity, at price: Price?) -> Quantity {
-    let (now, step) = (firm.cover(), lot(number))
+    let (now, step) = (cover(), lot(number))
     func shortfall(_ steps: Int64) -> Amount? {
       steps == 0 ? firm.shortfall(now) : outcome(closing: steps * step, of: number, at: price, from: now)?.shortfall
     }
@@ -108,7 +111,7 @@ struct ForcedSale: DefaultRules {
 
   /// The legs whose first lot lowers the shortfall, the most effective first.
   private func usefulLegs(onBook: Bool) -> [InstrumentIndex] {
-    let now = firm.cover()
+    let now = cover()
     var legs: [(gain: Amount, number: InstrumentIndex)] = []
     for number in firm.usable where heldLots(account, number) != 0 && firm.shortfall(now) > 0 {
       let price = onBook ? bestFill(number)?.price : nil
@@ -149,7 +152,7 @@ struct ForcedSale: DefaultRules {
     var left = most
     while let best = bestFill(number),
       case let lots = usefulLots(of: number, upTo: min(left, abs(best.lots)), at: best.price),
-      lots > 0, let whole = outcome(closing: lots, of: number, at: best.price, from: firm.cover())?.fee
+      lots > 0, let whole = outcome(closing: lots, of: number, at: best.price, from: cover())?.fee
     {
       let sold = take(lots, of: best)
       let fee = Amount(Int128(whole) * Int128(sold) / Int128(lots))
@@ -162,7 +165,7 @@ struct ForcedSale: DefaultRules {
 
   /// The lots whose closing at the mark ends the shortfall, and the margin that they free.
   private func package(isWhole: Bool) -> (parts: [Portfolios.Lots], freed: Amount) {
-    var (parts, freed) = (firm.usable.map { (lots: abs(heldLots(account, $0)), of: $0) }, firm.cover().maintenance)
+    var (parts, freed) = (firm.usable.map { (lots: abs(heldLots(account, $0)), of: $0) }, cover().maintenance)
     house.attempt {
       func close(_ lots: Quantity, _ number: InstrumentIndex) {
         _ = house.exchange(number, lots: lots, from: account, to: AccountIndex(SystemAccount.rounding))
@@ -172,10 +175,10 @@ struct ForcedSale: DefaultRules {
           close(usefulLots(of: number, upTo: abs(heldLots(account, number)), at: nil), number)
         }
       }
-      let share = isWhole ? Self.million : firm.shortfall(firm.cover()) > 0 ? curingShare(paying: 0) : 0
+      let share = isWhole ? Self.million : firm.shortfall(cover()) > 0 ? curingShare(paying: 0) : 0
       for number in firm.usable { close(lots(share, of: number), number) }
       for index in parts.indices { parts[index].lots -= abs(heldLots(account, parts[index].of)) }
-      freed = max(0, freed - firm.cover().maintenance)
+      freed = max(0, freed - cover().maintenance)
       return false
     }
     return (parts.filter { $0.lots > 0 }, freed)
@@ -184,7 +187,7 @@ struct ForcedSale: DefaultRules {
   /// Offers a package to the book, because legs can free margin together that none frees alone. Each lot may cost a part of the
   /// limit, by its largest change in a scenario. The fills stand if they are affordable together. Returns what is left.
   mutating func sellPackage(isWhole: Bool) -> [Portfolios.Lots] {
-    let ((parts, freed), before) = (package(isWhole: isWhole), firm.cover().maintenance)
+    let ((parts, freed), before) = (package(isWhole: isWhole), cover().maintenance)
     let risks = parts.map { leg in Int128((0..<Marks.scenarios).reduce(1) { max($0, abs(change(of: leg.of, in: $1))) })
     }
     let risk: Int128 = zip(parts, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }
@@ -198,7 +201,7 @@ struct ForcedSale: DefaultRules {
           left[index].lots -= trial.take(min(left[index].lots, abs(best.lots)), of: best)
         }
       }
-      isKept = trial.spent - spent <= part(of: offer, freeing: max(0, before - firm.cover().maintenance))
+      isKept = trial.spent - spent <= part(of: offer, freeing: max(0, before - cover().maintenance))
       return isKept
     }
     if isKept { self = trial }
@@ -210,9 +213,9 @@ struct ForcedSale: DefaultRules {
     var left = lots
     while left > 0, let best = bestFill(number) {
       let own = ForcedSale(of: firm, cause == .victim ? .victim : .stop)
-      let (before, step) = (firm.cover().maintenance, lot(number))
+      let (before, step) = (cover().maintenance, lot(number))
       let steps = Self.last(in: 0...min(left, abs(best.lots)) / step) {
-        let freed = max(0, before - firm.cover(after: (best.lots.signum() * $0 * step, number)).maintenance)
+        let freed = max(0, before - cover(after: (best.lots.signum() * $0 * step, number)).maintenance)
         let funded = if case .debt = cause { part(of: offer, freeing: freed) } else { Amount(0) }
         return costPerLot(best) * $0 * step
           <= max(funded, min(ceiling - spent, own.part(of: own.offer, freeing: freed)))
@@ -229,13 +232,13 @@ struct ForcedSale: DefaultRules {
 
   /// Each provider in turn takes its part of what is still needed, for the whole offer.
   mutating func callBackstop() {
-    guard offer > 0, tables.backstops.count > 0, budget.moves > 0, firm.shortfall(firm.cover()) > 0 else { return }
+    guard offer > 0, tables.backstops.count > 0, budget.moves > 0, firm.shortfall(cover()) > 0 else { return }
     let providers = capacities(of: backstop().filter { $0.account != account })
     var left: Int128 = providers.reduce(0) { $0 + Int128($1.capacity) }
     budget.moves -= providers.count
-    for (provider, capacity) in providers where firm.shortfall(firm.cover()) > 0 {
+    for (provider, capacity) in providers where firm.shortfall(cover()) > 0 {
       let wanted = (curingShare * Int128(capacity) + left - 1) / left
-      let most = Int128(capacity) * Self.million / Int128(max(1, firm.cover().maintenance))
+      let most = Int128(capacity) * Self.million / Int128(max(1, cover().maintenance))
       try? transfer(wanted, atMost: most, to: provider, leastReward: 0)
       left -= Int128(capacity)
     }
@@ -249,7 +252,7 @@ struct ForcedSale: DefaultRules {
   {
     guard budget.moves > 0, let takeBack = house.savepoint(for: taker) else { throw Rejection(.limitReached) }
     budget.moves -= firm.usable.count
-    let before = firm.cover()
+    let before = firm.cover(.exact)
     var check = SolvencyCheck()
     check.include(account, as: .forced, in: &portfolios)
     if !Mutant.has(.bidderUnchecked) { check.include(taker, as: .covered, in: &portfolios) }
@@ -262,7 +265,7 @@ struct ForcedSale: DefaultRules {
           house.exchange(number, lots: lots, from: account, to: taker)
         else { throw Rejection(.tooLarge) }
       }
-      let after = firm.cover()
+      let after = firm.cover(.exact)
       let reward = part(of: offer, freeing: before.maintenance - after.maintenance)
       // Whole lots can be all of a hedge and little of what it hedges.
       guard after.maintenance < before.maintenance, isUrgent || after.paying(reward).isNoWorse(than: before) else {

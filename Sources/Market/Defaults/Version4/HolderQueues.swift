@@ -7,15 +7,11 @@ struct HolderQueues: DefaultRules {
   /// What a holder gives up the first, second and third time that it is asked.
   private enum Pass: Int, CaseIterable { case unhedged, affordable, any }
 
-  private struct Side: Hashable {
-    let instrument: Int
-    let isLong: Bool
-  }
-
   let access: HouseAccess
-  private var holders: [Side: [(lots: Quantity, account: AccountIndex)]] = [:]
+  /// As in `Portfolios.holders`.
+  private var holders: [[(lots: Quantity, account: AccountIndex)]] = []
   /// Of each sorted list: how many requests were not met in full, over all passes.
-  private var asked: [Side: Int] = [:]
+  private var asked: [Int: Int] = [:]
   private var closed: Set<AccountIndex> = []
 
   init(access: HouseAccess) { self.access = access }
@@ -30,22 +26,18 @@ struct HolderQueues: DefaultRules {
     let left = close(part.lots, of: part.of, for: debtor)
     guard left > 0 else { return }
     // There is no list yet, or sales have made new holders since.
-    (holders, asked) = ([:], [:])
-    let all = read { $0.positions(in: $0.marks.instruments.indices.map { InstrumentIndex($0) }) }
-    for held in all {
-      let side = Side(instrument: held.instrument.offset, isLong: held.quantity > 0)
-      holders[side, default: []].append((abs(held.quantity), held.account))
-    }
-    budget.cures -= min(4_096, all.count / 64)
+    (holders, asked) = (read { $0.holders }, [:])
+    budget.cures -= min(4_096, holders.reduce(0) { $0 + $1.count } / 64)
     _ = close(left, of: part.of, for: debtor)
   }
 
   /// Returns the lots for which the list had no holder.
   private mutating func close(_ lots: Quantity, of number: InstrumentIndex, for debtor: AccountIndex) -> Quantity {
     let sign = -heldLots(debtor, number).signum()
-    let side = Side(instrument: number.offset, isLong: sign > 0)
-    if asked[side] == nil { holders[side]?.sort { ($1.lots, $0.account) < ($0.lots, $1.account) } }
-    guard let list = holders[side] else { return lots }
+    let side = 2 * number.offset + (sign > 0 ? 1 : 0)
+    guard side < holders.count, !holders[side].isEmpty else { return lots }
+    if asked[side] == nil { holders[side].sort { ($1.lots, $0.account) < ($0.lots, $1.account) } }
+    let list = holders[side]
     var (left, index) = (lots, asked[side] ?? 0)
     while left > 0, let pass = Pass(rawValue: index / list.count) {
       let holder = list[index % list.count].account

@@ -68,7 +68,7 @@ struct StopRules: DefaultRules {
       tables.liquidations.update(firm.key) { $0.stage = .debt }
     }
     let share = record?.hasBegun == true ? terms.liquidation.buffer : 1_000_000
-    guard !firm.isOnSale, firm.cover().shortfall(to: share) == 0,
+    guard !firm.isOnSale, firm.cover(findsStop: false).shortfall(to: share) == 0,
       firm.isComplete || portfolios.cover(firm.account).shortfall(to: share) == 0
     else { return false }
     if tables.isInLiquidation(firm.key) { house.emit(.liquidationEnded(account: firm.key.id)) }
@@ -90,11 +90,10 @@ struct StopRules: DefaultRules {
     return true
   }
 
-  /// Oldest account first.
-  private func accounts(where isWanted: (AccountKey, LiquidationRecord) -> Bool) -> [AccountIndex] {
+  /// Those in liquidation, oldest first.
+  private var flatAccounts: [AccountIndex] {
     var found: [AccountIndex] = []
-    tables.liquidations.forEach { key, _, record in
-      if isWanted(key, record), let account = find(key.id) { found.append(account) }
+    tables.liquidations.forEach { key, _, _ in if let account = find(key.id), isFlat(account) { found.append(account) }
     }
     return found.sorted()
   }
@@ -118,7 +117,7 @@ struct StopRules: DefaultRules {
     var loss = LossSharing(access: access, debts: debts)
     loss.drawOnFunds()
     for payer in loss.charge(gains, deferring: hidden) { _ = isHit(payer) }
-    for account in accounts(where: { _, _ in true }) where isFlat(account) { _ = finish(FirmAccount(account, self)) }
+    for account in flatAccounts { _ = finish(FirmAccount(account, self)) }
   }
 
   // MARK: Turns (STOP-5, STOP-8)
@@ -127,30 +126,44 @@ struct StopRules: DefaultRules {
     for key in tables.poolSales.sortedKeys() where !tables.isInLiquidation(key) {
       if let sale = tables.poolSales[key] { tables.liquidations.put(sale.progress, for: key) }
     }
-    let now = house.round
-    var due: [(rank: (Int, Int128), account: AccountIndex)] = []
-    for account in accounts(where: {
-      $0.id.isPool == ofPools && $1.stage != .warned && ($1.isUrgent || $1.acted < now || ofPools)
-    }) {
-      let firm = FirmAccount(account, self)
-      guard let record = tables.liquidations[firm.key], !firm.usable.isEmpty else { continue }
-      if record.isUrgent || ofPools && firm.mustStop(firm.cover()) {
-        let cover = firm.cover()
-        due.append(((0, Int128(cover.equity) - Int128(cover.stop)), firm.account))
-      } else if record.acted < now {
-        due.append(((1, Int128(record.acted)), firm.account))
-      }
-    }
-    var queue = due.sorted { $0.rank == $1.rank ? $0.account < $1.account : $0.rank < $1.rank }[...]
+    var queue = dueTurns(ofPools: ofPools)[...]
     var holders = HolderQueues(access: access)
-    while min(budget.cures, budget.fills, budget.cancels) > 0, let (rank, account) = queue.popFirst() {
-      guard rank.0 == 0 || budget.slices > 0 else { continue }
+    while min(budget.cures, budget.fills, budget.cancels) > 0, let (isUrgent, account) = queue.popFirst() {
+      guard isUrgent || budget.slices > 0 else { continue }
       turn(of: FirmAccount(account, self), &holders)
       portfolios.leaveCells(of: account)
       for holder in holders.takeClosed() where isHit(holder) && (ofPools || !self[holder].id.isPool) {
-        queue.append(((0, 0), holder))
+        queue.append((true, holder))
       }
     }
+  }
+
+  /// Cures by what is missing to the stop level, and then those who have waited longest.
+  private func dueTurns(ofPools: Bool) -> [(isUrgent: Bool, account: AccountIndex)] {
+    let now = house.round
+    var records: [(AccountIndex, LiquidationRecord)] = []
+    tables.liquidations.forEach { key, _, record in
+      guard key.id.isPool == ofPools, record.stage != .warned, record.isUrgent || record.acted < now || ofPools,
+        let account = find(key.id)
+      else { return }
+      records.append((account, record))
+    }
+    guard !records.isEmpty else { return [] }
+    var isUsable = [Bool](repeating: false, count: read { $0.marks.instruments.count })
+    for number in read({ $0.marks.groups.flatMap(\.instruments) }) where house.record(of: number).openInterest > 0 {
+      isUsable[number.offset] = house.isUsable(number)
+    }
+    var (cures, slices): ([(Int128, AccountIndex)], [(Round, AccountIndex)]) = ([], [])
+    for (account, record) in records where read({ $0.holdsAny(account, of: isUsable) }) {
+      if record.isUrgent || ofPools, case let firm = FirmAccount(account, self), case let cover = firm.cover(),
+        record.isUrgent || firm.mustStop(cover)
+      {
+        cures.append((Int128(cover.equity) - Int128(cover.stop), account))
+      } else if record.acted < now {
+        slices.append((record.acted, account))
+      }
+    }
+    return cures.sorted { $0 < $1 }.map { (true, $1) } + slices.sorted { $0 < $1 }.map { (false, $1) }
   }
 
   private func turn(of firm: FirmAccount, _ holders: inout HolderQueues) {
@@ -173,6 +186,8 @@ struct StopRules: DefaultRules {
       budget.slices -= 8 + firm.usable.count
       var sale = ForcedSale(of: firm, .gradual(turns: record.turns))
       announce(record.stage, of: firm, reward: sale.offer)
+      // The sums for the stop level would be kept up through every trial of the sale.
+      portfolios.leaveCells(of: firm.account)
       sale.sellOnBook()
       if turns >= rules.bookTurns + rules.auctionTurns { sale.callBackstop() }
     }
@@ -242,5 +257,5 @@ struct StopRules: DefaultRules {
 
 extension LiquidationRecord {
   public var isUrgent: Bool { stage.rawValue >= LiquidationStage.backstop.rawValue }
-  fileprivate var hasBegun: Bool { turns | insolventTurns != 0 }
+  var hasBegun: Bool { turns | insolventTurns != 0 }
 }

@@ -31,8 +31,8 @@ struct PortfolioMargin: Sendable {
   private var entryNumbers: [Int32] = []
   private var width: Int = 1
   private var cells: RiskCells = RiskCells()
-  /// By cell: the epoch that it was built in, and what its open orders need by themselves.
-  private var builds: [(epoch: UInt64, orderNeeds: Int128)] = []
+  /// By cell: the entry and epoch that it was built for, and what its open orders need by themselves.
+  private var builds: [(entry: Int, epoch: UInt64, orderNeeds: Int128)] = []
   /// As in `Portfolios`.
   private let byAddress: any Sendable = 0
 
@@ -70,6 +70,8 @@ struct PortfolioMargin: Sendable {
       if entries[entry].twin >= 0 { leaveCell(Int(entries[entry].twin)) }
     }
   }
+
+  mutating func leaveAllCells() { while let build = builds.popLast() { leaveCell(build.entry) } }
 
   /// COVER-1: only accounts that have orders and lack margin, or that somebody looks at, ever get one.
   mutating func makeTwin(of entry: Int) -> Int {
@@ -123,8 +125,8 @@ struct PortfolioMargin: Sendable {
     entries[entry].epoch = 0
     if entries[entry].cell < 0 { entries[entry].cell = Int32(truncatingIfNeeded: cells.take()) }
     let cell = Int(entries[entry].cell)
-    while builds.count <= cell { builds.append((0, 0)) }
-    builds[cell] = (marks.epoch, 0)
+    while builds.count <= cell { builds.append((entry, 0, 0)) }
+    builds[cell] = (entry, marks.epoch, 0)
     cells.build(cell, underlying: Int(entries[entry].underlying), places, of: holdings, withOrders: withOrders, &marks)
     for place in places where withOrders && holdings[place].hasOrders {
       let instrument = holdings[place].instrument
@@ -168,7 +170,8 @@ struct PortfolioMargin: Sendable {
     guard marks.stage != .scenarios else { return margin }
     let (scanned, raisesMaintenance) = (margin, marks.stage == .inForce || precision == .announced)
     func matters(_ loss: WorstLoss) -> Bool {
-      Int128(loss.withOrders) > scanned.risk || raisesMaintenance && rates.maintenance(for: loss) > scanned.maintenance
+      precision != .maintenance && Int128(loss.withOrders) > scanned.risk
+        || raisesMaintenance && rates.maintenance(for: loss) > scanned.maintenance
     }
     var floor = worst.adding(sums.charges.sag)
     if matters(floor) {
@@ -199,6 +202,22 @@ struct PortfolioMargin: Sendable {
     // MARGIN-4
     let most = sums.charges.short | sums.charges.futures == 0 ? sums.optionValue : .max
     return loss.map { max(least, min($0.positions, most)) }
+  }
+
+  /// WATCH-1, for a built cell without orders. Between the scenarios, positions lose at most their sag more (MARGIN-2).
+  mutating func add(_ entry: Int, to bounds: inout MarginBounds, _ marks: inout Marks) {
+    let (cell, rates) = (Int(entries[entry].cell), marks.rates[Int(entries[entry].underlying)])
+    let sums = cells.sums(of: cell, after: nil, &marks)
+    let worst = cells.worstLoss(of: cell, after: nil, &marks).raised(to: sums.term.worst)
+    var low = rates.margin(of: sums, losing: worst)
+    var high = low
+    let nearby = Int128(cells.nearbyScenarioLoss(of: cell)) + Int128(sums.charges.sag)
+    high.maintenance = max(low.maintenance, max(nearby, rates.maintenance(for: worst.adding(sums.charges.sag))))
+    low.limitToPremiums(of: sums)
+    high.limitToPremiums(of: sums)
+    bounds.maintenanceMin += low.maintenance
+    bounds.maintenanceMax += high.maintenance
+    bounds.stopMax += min(high.maintenance, max(nearby, (high.maintenance + 2) / 3))
   }
 
   /// MARGIN-7: the most that an account's positions lose in the scenarios or between them. No entry changes.

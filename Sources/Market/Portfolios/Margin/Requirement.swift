@@ -48,6 +48,8 @@ public enum Precision {
   /// MARGIN-2: upper bounds will do where the exact margins would need the nodes between scenarios.
   case bounded
   case exact
+  /// Exact but for the initial margin, which may lack the losses between scenarios.
+  case maintenance
   /// MARGIN-5: exact, as if the notice were over.
   case announced
 }
@@ -152,7 +154,7 @@ extension Portfolios {
   public mutating func isClearlyCovered(_ account: AccountIndex, with order: Hypothesis? = nil) -> Bool {
     let record = record(account)
     guard !record.isCollateralised else { return false }
-    var left = Int128(record.cash)
+    var left = Int128(record.cash &+ self[account].unpaid)
     for underlying in marks.rates.indices {
       guard let entry = cache.entry(account, underlying) else { continue }
       if cache.cushion(of: entry, marks) == nil { _ = margin(account, in: underlying, .bounded) }
@@ -173,13 +175,6 @@ extension Portfolios {
   }
 
   // MARK: All accounts
-
-  /// Ascending: every account that may be below its maintenance margin, or is in a margin call. `withDebtors` adds traders who hold
-  /// nothing and owe, as an expiry can leave them.
-  public func mayBeInBreach(withDebtors: Bool) -> [AccountIndex] {
-    let firstDebtor = withDebtors ? SystemAccount.allCases.count : .max
-    return all.filter { self[$0].holdingCount > 0 || record($0).marginCall || $0.offset >= firstDebtor && cash($0) < 0 }
-  }
 
   /// Frees an account's risk arrays until they are needed again, for a pass over many accounts.
   public mutating func leaveCells(of account: AccountIndex) { cache.leaveCells(of: account, keepingCushions: true) }

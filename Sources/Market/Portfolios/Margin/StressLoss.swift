@@ -2,51 +2,61 @@
 
 public import Primitives
 
-extension Portfolios {
-  /// LIQ-12: what the two owners who are hit hardest would leave unpaid in the worst tail, or within the price range
-  /// (MARGIN-7). It goes through all holdings. Cushions differ between nodes, so a rule must do without them.
-  public func stressLoss(ranges: [Int64], usingCushions: Bool) -> Amount {
-    let none = [Int128](repeating: 0, count: ExpiryMarket.tails.count + 1)
-    var (first, second) = (none, none)
-    for unpaid in unpaidAfterStress(ranges, usingCushions: usingCushions).values {
-      for (tail, amount) in unpaid.enumerated() {
-        second[tail] = max(second[tail], min(first[tail], amount))
-        first[tail] = max(first[tail], amount)
-      }
-    }
-    return Int64(clamping: zip(first, second).map { $0 + $1 }.max() ?? 0)
+/// LIQ-12: what the two owners who are hit hardest would leave unpaid in the worst tail, or within the price range (MARGIN-7).
+/// The accounts can be added a few at a time.
+public struct StressPass: Sendable {
+  private typealias Debtor = (owner: AccountIndex?, amount: Int128)
+
+  /// By owner, what its accounts would owe in each case: none of them pays for another (U3).
+  private var unpaid: [AccountIndex: InlineArray<9, Int128>] = [:]
+  private var worst: InlineArray<9, (first: Debtor, second: Debtor)> = InlineArray(repeating: ((nil, 0), (nil, 0)))
+  private var next: Int = SystemAccount.allCases.count
+
+  public init() {}
+
+  /// Of the accounts so far.
+  public var loss: Amount {
+    Amount(clamping: worst.indices.map { worst[$0].first.amount + worst[$0].second.amount }.max() ?? 0)
   }
 
-  /// By owner, what its accounts would owe after each tail and within the range: none of them pays for another (U3).
-  private func unpaidAfterStress(_ ranges: [Int64], usingCushions: Bool) -> [AccountIndex: [Int128]] {
-    var unpaid: [AccountIndex: [Int128]] = [:]
+  /// Adds the next accounts, and returns whether that was all. `ranges` are the price ranges by underlying.
+  public mutating func add(_ count: Int, of portfolios: Portfolios, ranges: [Int64]) -> Bool {
     var equity = [Int128](repeating: 0, count: ExpiryMarket.tails.count + 1)
-    var (margin, marks) = (PortfolioMargin(), marks)
-    let shares = ranges.map(ExpiryMarket.stressShares)
-    for account in traders where self[account].holdingCount > 0 || cash(account) < 0 {
-      let present = stress(account, by: shares, &equity)
-      if marks.stage != .scenarios, !isCollateralised(account), !(usingCushions && hasCushion(account)) {
-        equity[ExpiryMarket.tails.count] = present - worstLoss(account, &margin, &marks)
+    var (margin, marks) = (PortfolioMargin(), portfolios.marks)
+    let (shares, end) = (ranges.map(ExpiryMarket.stressShares), next + min(count, portfolios.accounts.count - next))
+    while next < end {
+      let account = AccountIndex(next)
+      next += 1
+      guard portfolios[account].holdingCount > 0 || portfolios.cash(account) < 0 else { continue }
+      let present = portfolios.stress(account, by: shares, &equity)
+      if marks.stage != .scenarios, !portfolios.isCollateralised(account),
+        present < Portfolios.grossMargin(of: portfolios[account].holdings, in: portfolios.store, &marks)
+      {
+        equity[ExpiryMarket.tails.count] = present - portfolios.worstLoss(account, &margin, &marks)
       }
-      guard equity.contains(where: { $0 < 0 }) else { continue }
-      let sums = unpaid[self[account].owner] ?? equity.map { _ in 0 }
-      unpaid[self[account].owner] = zip(sums, equity).map { $0 - min(0, $1) }
+      if equity.contains(where: { $0 < 0 }) { add(equity, to: portfolios[account].owner) }
     }
-    return unpaid
+    return next >= portfolios.accounts.count
   }
 
-  /// Whether the account is known to cover its initial margin, and so its worst loss within the range.
-  private func hasCushion(_ account: AccountIndex) -> Bool {
-    var left = Int128(cash(account))
-    for underlying in marks.rates.indices {
-      guard let entry = cache.entry(account, underlying) else { continue }
-      guard let cushion = cache.cushion(of: entry, marks) else { return false }
-      left += cushion
+  private mutating func add(_ equity: [Int128], to owner: AccountIndex) {
+    var sums = unpaid[owner] ?? InlineArray(repeating: 0)
+    for tail in equity.indices where equity[tail] < 0 {
+      sums[tail] -= equity[tail]
+      if worst[tail].first.owner == owner {
+        worst[tail].first.amount = sums[tail]
+      } else if sums[tail] > worst[tail].first.amount {
+        worst[tail] = ((owner, sums[tail]), worst[tail].first)
+      } else if sums[tail] > worst[tail].second.amount {
+        worst[tail].second = (owner, sums[tail])
+      }
     }
-    return left >= 0
+    unpaid[owner] = sums
   }
+}
 
-  private func worstLoss(_ account: AccountIndex, _ margin: inout PortfolioMargin, _ marks: inout Marks) -> Int128 {
+extension Portfolios {
+  fileprivate func worstLoss(_ account: AccountIndex, _ margin: inout PortfolioMargin, _ marks: inout Marks) -> Int128 {
     var loss: Int128 = 0
     for underlying in marks.rates.indices where cache.entry(account, underlying) != nil {
       let lines = marginLines(account, in: underlying, withOrders: false)
@@ -56,7 +66,7 @@ extension Portfolios {
   }
 
   /// The account's equity after each tail. Returns its present equity.
-  private func stress(_ account: AccountIndex, by shares: [[Int64]], _ equity: inout [Int128]) -> Int128 {
+  fileprivate func stress(_ account: AccountIndex, by shares: [[Int64]], _ equity: inout [Int128]) -> Int128 {
     var now = Int128(cash(account))
     for tail in equity.indices { equity[tail] = 0 }
     for place in self[account].holdings {

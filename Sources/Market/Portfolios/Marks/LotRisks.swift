@@ -78,23 +78,18 @@ public struct LotRisks: Sendable {
     var curve: ValueCurve = ValueCurve()
     /// Of a long lot of a contract.
     var gap: GapLosses = GapLosses()
-    /// Changes from the mark, in the intervals that were needed since it was made.
-    var bands: [Amount] = []
-    /// For each interval, the end of its long and short nodes in `bands`; 0 if it has none.
-    var bandEnds: InlineArray<48, UInt16> = InlineArray(repeating: 0)
     var legs: [LiveCombo.Leg] = []
     /// What a lot of a combo does in each expiry of its legs.
     var parts: [TermPart] = []
 
-    mutating func forgetBands() {
-      guard !bands.isEmpty else { return }
-      bands.removeAll(keepingCapacity: true)
-      bandEnds = InlineArray(repeating: 0)
-    }
   }
 
   private var risks: [LotRisk] = []
   private var details: [Details] = []
+  /// Changes from the mark, in the intervals that were needed since it was made.
+  private var bands: [[Amount]] = []
+  /// For each of an instrument's intervals, the end of its long and short nodes in `bands`; 0 if it has none.
+  private var bandEnds: [UInt16] = []
   /// Weighted changes of value, `Marks.scenarios` values for each instrument.
   private var changes: [Amount] = []
 
@@ -124,10 +119,13 @@ public struct LotRisks: Sendable {
     if instrument.offset == risks.count {
       risks.append(LotRisk(id))
       details.append(Details())
+      bands.append([])
+      bandEnds.append(contentsOf: repeatElement(0, count: PriceInterval.total))
       changes.append(contentsOf: repeatElement(0, count: Marks.scenarios))
     } else {
       (risks[instrument.offset], details[instrument.offset]) = (LotRisk(id), Details())
       for slot in Self.slots(of: instrument) { changes[slot] = 0 }
+      forgetBands(of: instrument)
     }
   }
 
@@ -149,7 +147,7 @@ public struct LotRisks: Sendable {
     }
     risks[instrument.offset] = risk
     details[instrument.offset].curve = curve
-    details[instrument.offset].forgetBands()
+    forgetBands(of: instrument)
     return valuation
   }
 
@@ -179,6 +177,17 @@ public struct LotRisks: Sendable {
   mutating func copy(_ from: InstrumentIndex, of other: LotRisks, to instrument: InstrumentIndex) {
     (risks[instrument.offset], details[instrument.offset]) = (other.risks[from.offset], other.details[from.offset])
     changes.replaceSubrange(Self.slots(of: instrument), with: other.changes[Self.slots(of: from)])
+    bands[instrument.offset] = other.bands[from.offset]
+    for interval in 0..<PriceInterval.total {
+      bandEnds[instrument.offset * PriceInterval.total + interval] =
+        other.bandEnds[from.offset * PriceInterval.total + interval]
+    }
+  }
+
+  private mutating func forgetBands(of instrument: InstrumentIndex) {
+    guard !bands[instrument.offset].isEmpty else { return }
+    bands[instrument.offset].removeAll(keepingCapacity: true)
+    for interval in 0..<PriceInterval.total { bandEnds[instrument.offset * PriceInterval.total + interval] = 0 }
   }
 
   private static func slots(of instrument: InstrumentIndex) -> Range<Int> {
@@ -199,10 +208,11 @@ public struct LotRisks: Sendable {
       return
     }
     guard expiry == nil || expiry == risks[instrument.offset].term.expiry else { return }
-    if details[instrument.offset].bandEnds[interval.index] == 0 { price(instrument, in: interval) }
-    let first = Int(details[instrument.offset].bandEnds[interval.index]) - ValueBand.count * (lots > 0 ? 2 : 1)
+    if bandEnds[instrument.offset * PriceInterval.total + interval.index] == 0 { price(instrument, in: interval) }
+    let first =
+      Int(bandEnds[instrument.offset * PriceInterval.total + interval.index]) - ValueBand.count * (lots > 0 ? 2 : 1)
     let weight = details[instrument.offset].curve.basisWeight
-    details[instrument.offset].bands.withUnsafeBufferPointer { changes in
+    bands[instrument.offset].withUnsafeBufferPointer { changes in
       for node in 0..<ValueBand.count {
         sum[node] &+= lots &* (expiry == nil ? changes[first &+ node] : Valuation.weigh(changes[first &+ node], weight))
       }
@@ -212,8 +222,8 @@ public struct LotRisks: Sendable {
   @inline(never)
   private mutating func price(_ instrument: InstrumentIndex, in interval: PriceInterval) {
     let (band, mark) = (details[instrument.offset].curve.band(in: interval), risks[instrument.offset].mark)
-    details[instrument.offset].bands += (0..<ValueBand.count).lazy.map { band.long[$0] &- mark }
-    details[instrument.offset].bands += (0..<ValueBand.count).lazy.map { band.short[$0] &- mark }
-    details[instrument.offset].bandEnds[interval.index] = UInt16(details[instrument.offset].bands.count)
+    bands[instrument.offset] += (0..<ValueBand.count).lazy.map { band.long[$0] &- mark }
+    bands[instrument.offset] += (0..<ValueBand.count).lazy.map { band.short[$0] &- mark }
+    bandEnds[instrument.offset * PriceInterval.total + interval.index] = UInt16(bands[instrument.offset].count)
   }
 }

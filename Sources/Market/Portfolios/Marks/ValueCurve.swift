@@ -24,7 +24,8 @@ public struct PriceInterval: Hashable, Sendable {
   /// From 0 at the lowest prices.
   let number: UInt8
 
-  /// Among the 48 of all levels.
+  /// Of all levels, and the place among them.
+  static var total: Int { 48 }
   var index: Int { Int(level.rawValue) * Self.count + Int(number) }
 
   /// The scenarios at its ends. Those of unchanged volatility stand for tomorrow.

@@ -107,7 +107,7 @@ extension Portfolios {
     return state
   }
 
-  private mutating func builtPositions(_ account: AccountIndex, _ underlying: Int) -> Int {
+  mutating func builtPositions(_ account: AccountIndex, _ underlying: Int) -> Int {
     guard self[account].openOrders > 0 else { return builtEntry(account, underlying) }
     let twin = cache.makeTwin(of: cache.makeEntry(account, underlying))
     if !cache.isBuilt(twin, marks) {

@@ -123,6 +123,15 @@ extension Portfolios {
     gains.realised[key.account, default: []].append(gain)
   }
 
+  /// The same for an expiry whose positions are all unpaid (SETTLE-2).
+  public func count(spread key: FeedKey, at price: Price, in gains: inout StepGains) {
+    for number in marks.group(key)?.instruments ?? [] {
+      let id = marks[number].id
+      guard let firm = tables.steps.marks[id]?.perLot ?? gains.earlierMark(of: id) else { continue }
+      gains.perLot[id] = marks[number].kind.payoff(strike: id.strike, price: price) &- firm
+    }
+  }
+
   /// After the block's prices: ends the steps of all expiries but the `open` ones. `held`: the contracts with open interest.
   public mutating func endSteps(but open: Set<FeedKey>, held: [InstrumentIndex], into gains: inout StepGains) {
     gains.open = open
@@ -157,7 +166,7 @@ extension Portfolios {
   /// By underlying. The positions must still be those that the steps ended with.
   public func gains(of account: AccountIndex, in steps: StepGains) -> [Amount] {
     var gains = [Int128](repeating: 0, count: marks.rates.count)
-    for held in positions(of: account) {
+    for held in positions(of: account) + unpaidPositions(of: account) {
       let id = marks[held.instrument].id
       gains[Int(id.underlying)] += Int128(held.quantity) * Int128(steps.perLot[id] ?? 0)
     }

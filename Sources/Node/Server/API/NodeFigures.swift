@@ -61,7 +61,7 @@ struct NodeFigures: Sendable {
     feeds = replica.clearing.oracle().feeds.filter { $0.expiry == 0 }
     books = replica.clearing.booksBySides
     openInterest = replica.clearing.openInterest
-    inLiquidation = replica.liquidations().count
+    inLiquidation = replica.clearing.tables.defaults.count
     height = replica.finalHeight
     storedHeight = replica.committedHeight
     provenHeight = host.provenHeight

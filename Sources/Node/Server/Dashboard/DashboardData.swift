@@ -29,7 +29,7 @@ struct DashboardData: Sendable {
   var feeds: [FeedView]
   var marketTime: Timestamp
   var funds: FundsView
-  var inLiquidation: [LiquidationView]
+  var inLiquidation: Int
   var recent: RecentEvents
   var openInterest: Quantity
   var totals: TotalsRecord
@@ -60,7 +60,7 @@ struct DashboardData: Sendable {
     let oracle: OracleView = replica.clearing.oracle()
     (feeds, marketTime) = (oracle.feeds, oracle.marketTime)
     funds = replica.clearing.funds(required: host.stressLoss(replica))
-    inLiquidation = replica.liquidations()
+    inLiquidation = replica.clearing.tables.defaults.count
     recent = host.recent
     openInterest = replica.clearing.openInterest
     totals = replica.clearing.statistics

@@ -140,7 +140,7 @@ struct DashboardPage {
       ("Default fund required", HTML.usd(funds.required)),
       ("Outstanding claims", HTML.usd(funds.claims)), ("Deposited, all time", HTML.usd(data.totals.deposits)),
       ("Margin calls, all time", HumanText.count(Int64(data.totals.marginCalls))),
-      ("Accounts in liquidation", "\(data.inLiquidation.count)"),
+      ("Accounts in liquidation", "\(data.inLiquidation)"),
     ]
     return HTML.table(
       [.init(title: ""), .init(title: "", style: "n")], rows.map { [.init($0.0), .init($0.1)] },

@@ -78,8 +78,13 @@ struct EventDocuments {
     self.underlyings = underlyings
     time = ISO8601.format(happened.timestamp)
     // An expiry's price stands behind what it paid.
-    for case .expirySettled(let underlying, let expiry, let price, _, _) in happened.events.map(\.kind) {
-      settlementPrices[underlying, default: [:]][expiry] = price
+    for event in happened.events {
+      switch event.kind {
+      case .expirySettled(let underlying, let expiry, let price, _, _),
+        .settlementSpread(let underlying, let expiry, let price, _):
+        settlementPrices[underlying, default: [:]][expiry] = price
+      default: break
+      }
     }
     for event in happened.events { add(event) }
   }

@@ -255,7 +255,8 @@ struct StreamEvents: Sendable {
   }
 
   private static func paid(_ underlying: UnderlyingID, _ expiry: Timestamp, in block: StreamBlock) -> Amount {
-    block.events.reduce(0) { sum, event in
+    for case .settlementSpread(underlying, expiry, _, let won) in block.events.lazy.map(\.kind) { return won }
+    return block.events.reduce(0) { sum, event in
       guard case .settled(_, let instrument, _, let amount) = event.kind, amount > 0,
         instrument.underlying == underlying, instrument.expiry == expiry
       else { return sum }

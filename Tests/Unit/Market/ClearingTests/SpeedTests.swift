@@ -4,6 +4,7 @@
 import AllocationCounter
 import Clearing
 import Foundation
+import LargeHouses
 import Ledger
 import Primitives
 import Testing
@@ -285,6 +286,21 @@ struct SpeedTests {
     }
     let (few, many) = (watches[0].nanoseconds / 200_000, watches[1].nanoseconds / 200_000)
     print("a rollback of 100 orders: \(few) us among 1,000 accounts, \(many) us among 100,000, \(many * 100 / few) %")
+  }
+
+  /// Version 3 checks every account.
+  @Test(arguments: [3, 4] as [ProtocolVersion]) func `A price round with a million accounts`(version: ProtocolVersion) {
+    let (market, rounds) = (LargeHouse(accounts: 1_000_000, version: version), UInt64(version == 3 ? 5 : 500))
+    var (random, watch) = (SeededRandom(seed: 1), Stopwatch())
+    market.round()
+    for _ in 0..<rounds {
+      market.prices[0] = usd(99_950 + Int64(random.below(101)))
+      watch.start()
+      market.round()
+      watch.stop()
+    }
+    #expect(market.house.tables.positions.count == 10_000_010)
+    print("a round with a million accounts under version \(version): \(watch.nanoseconds / rounds / 1_000) us")
   }
 
   /// How much dearer trading is where there are a thousand times as many accounts, and what they take.

@@ -1,0 +1,98 @@
+// SETTLE-2: in memory a large expiry settles at once, so that margin and payouts need no special case. Only its records and events wait.
+
+import Ledger
+public import Primitives
+
+/// By instrument: what a lot pays, or nil unless it settles.
+public typealias Payoffs = [Amount?]
+
+extension Portfolios {
+  public var unpaidCount: Int { unpaid.count }
+
+  public func isUnpaid(_ number: InstrumentIndex) -> Bool {
+    number.offset < unpaid.counts.count && unpaid.counts[number.offset] > 0
+  }
+
+  public func unpaidPositions(of account: AccountIndex) -> [Holding] {
+    unpaid[account].map {
+      let record = tables.positions[slot: $0.slot]
+      return Holding(account: account, instrument: $0.instrument, quantity: record.quantity, entry: record.entry)
+    }
+  }
+
+  public mutating func oldestUnpaid() -> AccountIndex? { unpaid.oldestHolder() }
+
+  /// Turns the positions into cash, and returns their number and what their winners get. Does nothing unless there are more
+  /// than `least`, and every balance stays far from its limit in any order of payment.
+  public mutating func fix(_ payoffs: Payoffs, in underlying: Int, ifMoreThan least: Int) -> (
+    positions: Int, won: Amount
+  )? {
+    guard tables.positions.count > least, hasRoom(.variation) else { return nil }
+    let places = store.places { $0.quantity != 0 && payoffs[$0.instrument.offset] != nil }
+    var (won, lost): (Int128, Int128) = (0, 0)
+    for place in places {
+      guard hasRoom(store[place].account) else { return nil }
+      let amount = Int128(payment(for: store[place], payoffs))
+      if amount > 0 { won += amount } else { lost -= amount }
+    }
+    guard places.count > least, max(won, lost) <= Limits.maxCash / 4 else { return nil }
+    for place in places {
+      let held = store[place]
+      owe(for: held, payoffs)
+      accounts[held.account.offset].grossLots &-= abs(held.quantity)
+      (store[place].quantity, store[place].entry, store[place].slot) = (0, 0, -1)
+      dropIfEmpty(place)
+    }
+    marks.beginEpoch()
+    watch.settle(payoffs, in: underlying)
+    return (places.count, Amount(won))
+  }
+
+  /// Brings the account's records up to its cash. Returns the payments, ascending.
+  public mutating func bookPayoffs(of account: AccountIndex) -> [(id: InstrumentID, lots: Quantity, amount: Amount)] {
+    var payments: [(id: InstrumentID, lots: Quantity, amount: Amount)] = []
+    let items = takeUnpaid(of: account) { _ in true }
+    for item in items {
+      let lots = tables.positions.remove(slot: item.slot).quantity
+      payments.append((marks[item.instrument].id, lots, item.amount))
+      move(item.amount, from: .variation, to: account)
+      outdateGapDebts(of: account)
+    }
+    return payments.sorted { $0.id < $1.id }
+  }
+
+  private func payment(for held: Holding, _ payoffs: Payoffs) -> Amount {
+    held.quantity &* (payoffs[held.instrument.offset] ?? 0) &- (marks.lots[held.instrument].isOption ? 0 : held.entry)
+  }
+
+  mutating func owe(for held: Holding, _ payoffs: Payoffs) {
+    let amount = payment(for: held, payoffs)
+    unpaid.add(UnpaidPositions.Item(amount: amount, instrument: held.instrument, slot: held.slot), to: held.account)
+    credit(amount, to: held.account)
+  }
+
+  mutating func takeUnpaid(of account: AccountIndex, where isWanted: (UnpaidPositions.Item) -> Bool) -> [UnpaidPositions
+    .Item]
+  {
+    let items = unpaid.remove(of: account, where: isWanted)
+    for item in items { credit(0 &- item.amount, to: account) }
+    return items
+  }
+
+  private mutating func credit(_ amount: Amount, to account: AccountIndex) {
+    accounts[account.offset].unpaid &+= amount
+    accounts[AccountIndex.variation.offset].unpaid &-= amount
+  }
+
+  /// After a rollback: the positions in contracts that are no longer `settled` are held again.
+  mutating func reopenPositions(but settled: Payoffs) {
+    guard zip(unpaid.counts, settled).contains(where: { $0 > 0 && $1 == nil }) else { return }
+    marks.beginEpoch()
+    for account in all {
+      for item in takeUnpaid(of: account, where: { settled[$0.instrument.offset] == nil }) {
+        let place = makeHolding(account, item.instrument)
+        hold(tables.positions[slot: item.slot], slot: item.slot, at: place)
+      }
+    }
+  }
+}
