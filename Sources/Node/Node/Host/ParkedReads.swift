@@ -10,6 +10,7 @@ package final class ParkedReads {
   private static let gathering: Instant = Duration64.millisecond
   /// The pause after a rewind, in multiples of its cost. Rewinds thus take at most an eighth of a core.
   private static let pauseFactor: Instant = 7
+  private static let longTurn: Instant = 50 * Duration64.millisecond
 
   private var reads: [() -> Void] = []
   private var gatheredAt: Instant = 0
@@ -32,6 +33,14 @@ package final class ParkedReads {
       timer.fire(by: dueAt)
     }
     reads.append(read)
+  }
+
+  /// A long turn has probably executed a costly block, such as a large expiry's. Rewinding that would hold up the loop for about
+  /// three times as long, so reads give it that time to become final. Those that wait already are not put off.
+  func noteTurn(took: Instant) {
+    if took >= Self.longTurn, reads.isEmpty {
+      pausedUntil = max(pausedUntil, Clock.monotonic + 3 * min(took, Duration64.second))
+    }
   }
 
   /// Runs the reads in the order of their arrival.

@@ -298,7 +298,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
       judge.prepare(jobs)
     }
     probes.note(view: replica.consensus.view)
-    metrics.turn.recordNanoseconds(Clock.monotonic - began)
+    let took = Clock.monotonic - began
+    metrics.turn.recordNanoseconds(took)
+    parked.noteTurn(took: took)
   }
 
   private func settleSoon() {
