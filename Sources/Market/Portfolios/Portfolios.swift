@@ -93,7 +93,7 @@ public struct Portfolios: Sendable {
     account.offset < accounts.count ? record(account).cash &+ self[account].unpaid : 0
   }
 
-  public func cash(of id: AccountID) -> Amount { find(id).map(cash) ?? 0 }
+  public func cash(of id: AccountID) -> Amount { if let account = find(id) { cash(account) } else { 0 } }
 
   /// Whether a balance is so far from the limit that any one fill leaves it within: a fill moves at most 1e17 of premium
   /// and realises at most 2e18 of a future.

@@ -27,15 +27,9 @@ extension Portfolios {
   public mutating func fix(_ payoffs: Payoffs, in underlying: Int, ifMoreThan least: Int) -> (
     positions: Int, won: Amount
   )? {
-    guard tables.positions.count > least, hasRoom(.variation) else { return nil }
+    guard tables.positions.count > least else { return nil }
     let places = store.places { $0.quantity != 0 && payoffs[$0.instrument.offset] != nil }
-    var (won, lost): (Int128, Int128) = (0, 0)
-    for place in places {
-      guard hasRoom(store[place].account) else { return nil }
-      let amount = Int128(payment(for: store[place], payoffs))
-      if amount > 0 { won += amount } else { lost -= amount }
-    }
-    guard places.count > least, max(won, lost) <= Limits.maxCash / 4 else { return nil }
+    guard places.count > least, let won = safeWinnings(at: places, payoffs) else { return nil }
     for place in places {
       let held = store[place]
       owe(for: held, payoffs)
@@ -45,7 +39,18 @@ extension Portfolios {
     }
     marks.beginEpoch()
     watch.settle(payoffs, in: underlying)
-    return (places.count, Amount(won))
+    return (places.count, won)
+  }
+
+  private func safeWinnings(at places: [HoldingIndex], _ payoffs: Payoffs) -> Amount? {
+    var (won, lost): (Int128, Int128) = (0, 0)
+    for place in places {
+      let held = store[place]
+      guard hasRoom(held.account) else { return nil }
+      let amount = Int128(payment(for: held, payoffs))
+      if amount > 0 { won += amount } else { lost -= amount }
+    }
+    return hasRoom(.variation) && max(won, lost) <= Limits.maxCash / 4 ? Amount(won) : nil
   }
 
   /// Brings the account's records up to its cash. Returns the payments, ascending.

@@ -26,7 +26,9 @@ extension Portfolios {
 
   /// Those with negative `stepEquity`, oldest first. `uncovered` need not have the accounts without positions.
   public mutating func debtors(among uncovered: [AccountIndex], after steps: StepGains) -> [AccountIndex] {
-    Set((uncovered + steps.realised.keys.compactMap { find($0) }).filter { stepEquity($0) < 0 }).sorted()
+    var candidates = uncovered
+    for id in steps.realised.keys { if let account = find(id) { candidates.append(account) } }
+    return Set(candidates.filter { stepEquity($0) < 0 }).sorted()
   }
 
   /// The open step of an account's largest position, or else the first in which it has a gain or loss.
