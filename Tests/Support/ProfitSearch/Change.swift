@@ -18,6 +18,8 @@ struct Change {
   private var removed: Amount = 0
   /// The margin that the forced account's free fills have added. A tear-up of those lots would have added it too.
   private var added: Amount = 0
+  /// The same for all its fills and its loss in each gap.
+  private var unhedged: [Amount] = [0, 0, 0, 0]
 
   init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
 
@@ -33,6 +35,7 @@ struct Change {
       added += max(0, prices.margin(after[party]).maintenance - prices.margin(old).maintenance)
     }
     let now = prices.gapLosses(after[party])
+    for gap in 0..<4 where party == forced && means == .fill { unhedged[gap] += max(0, now[gap] - was[gap]) }
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
   }
 
@@ -75,7 +78,7 @@ struct Change {
       guard let party = parties.first(where: { new[$0][gap] > old[$0][gap] }) else { continue }
       let (was, now) = (old.reduce(0) { $0 + $1[gap] }, new.reduce(0) { $0 + $1[gap] })
       card.note(.exposure, about: party, means.rawValue, gap % 2 == 0, value: now, of: allowances[gap / 2])
-      guard now > max(was, allowances[gap / 2]) + slack else { continue }
+      guard now > max(was, allowances[gap / 2]) + slack + unhedged[gap] else { continue }
       card.breach(
         "4: a \(means) raises the exposure above the allowance",
         """
