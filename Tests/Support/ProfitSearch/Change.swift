@@ -39,15 +39,15 @@ struct Change {
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
   }
 
-  /// Promise 1.
-  func checkCover(of party: Party, isCollateralised: Bool, _ prices: Prices, _ card: Scorecard) {
+  /// Promise 1. `isRepaid`: a charge took the account's cash before this forced fill, and it is covered again when the block ends.
+  func checkCover(of party: Party, isCollateralised: Bool, isRepaid: Bool, _ prices: Prices, _ card: Scorecard) {
     let (old, new) = (before[party], after[party])
     guard old.lots != new.lots || new.cash < old.cash else { return }
     if isCollateralised {
       let (was, now) = (prices.uncoveredLoss(old), prices.uncoveredLoss(new))
       card.note(
         .cover, about: party, -1 - means.rawValue, was > 0, new.held.count > 1, value: new.cash + now, of: new.cash)
-      guard now > max(0, was) else { return }
+      guard now > max(0, was), !isRepaid else { return }
       return card.breach(
         "1: a \(means) uncovers a fully collateralised account",
         "the uncovered loss of \(party) went from \(dollars(was)) to \(dollars(now))")

@@ -191,8 +191,10 @@ struct Referee {
         let awaitsCure =
           steps.hasPaid(party)
           && later.contains { if case .liquidation(let turn) = $0.kind { turn.account == party.id } else { false } }
+        let isRepaid =
+          steps.hasPaid(party) && change.forced != nil && prices.uncoveredLoss(Holdings(of: party, in: venue)) <= 0
         change.checkCover(
-          of: party, isCollateralised: venue.isCollateralised(party) && !awaitsCure, prices, card)
+          of: party, isCollateralised: venue.isCollateralised(party) && !awaitsCure, isRepaid: isRepaid, prices, card)
         continue
       }
       let (was, now) = (prices.margin(change.before[party]), prices.margin(holdings[party]))
