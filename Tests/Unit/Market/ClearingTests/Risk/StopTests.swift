@@ -107,7 +107,7 @@ struct StopTests: RiskSuite {
   }
 
   @Test(arguments: [(.open, 88_200), (.reduceOnly, 88_200), (.auction, 84_000)] as [(InstrumentState, Int64)])
-  func `STOP-5: a bid from before the gap fills at the edge of the band, or at the mark and fee in a volatility auction`(
+  func `STOP-5: an earlier bid fills at the edge of the band, or at the mark plus the fee in an auction`(
     state: InstrumentState, price: Int64
   ) {
     let venue = long { ($0.trading.bandOfMark, $0.trading.volatilityAuction) = (50_000, 3 * second) }
