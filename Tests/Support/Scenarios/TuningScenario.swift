@@ -78,8 +78,7 @@ public enum TuningScenario: CaseIterable, Sendable {
       models = [try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: .max)], tree: tree)]
     case .forgedContexts:
       options = Self.forgedFeatures.options(seed: seed)
-      options.load.rate = 8_000
-      let tree = DecisionTree.split(.transactions, atMost: 20, .learn([0, 2]), .learn([1, 2]))
+      let tree = DecisionTree.split(.transactions, atMost: 12, .learn([0, 2]), .learn([1, 2]))
       models = [try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: .max), eager], tree: tree)]
     case .badChallenger:
       options.network.latencyMin = 60 * Self.millisecond
@@ -146,7 +145,9 @@ public enum TuningScenario: CaseIterable, Sendable {
     let roundTripMax: Int64 = 4 * simulation.options.network.latencyMin / Duration64.microsecond
     var latest: [(switches: UInt64, at: Instant)] = simulation.hosts.map { _ in (0, 0) }
     for (phase, seconds) in [3, 1, 1, 1, 2, 1, 2, 6, 6, 1, 3, 1, 3].enumerated() {
-      for _ in 0..<10 * seconds {
+      // A validator learns only from its own clients.
+      for tick in 0..<10 * seconds {
+        if self == .forgedContexts, tick.isMultiple(of: 10) { submit(to: simulation.hosts[2], simulation) }
         if !phase.isMultiple(of: 2) { for _ in 0..<3 { submit(to: simulation.hosts[1], simulation) } }
         simulation.advance(until: simulation.now + step)
         for host in simulation.honest {
