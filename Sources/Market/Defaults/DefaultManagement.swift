@@ -40,7 +40,7 @@ public struct DefaultManagement: StateTables {
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
-      visitor.list(&liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
+      visitor.list(busy: &liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
       visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(&poolSales)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
@@ -79,11 +79,20 @@ public struct DefaultManagement: StateTables {
     return keys
   }
 
-  /// STOP-3: whether a liquidation surely neither ends nor becomes urgent, so that a review would change nothing.
+  /// STOP-3: whether the liquidation of an account above its stop level surely goes on, so that a review would change nothing.
   public func goesOn(_ key: AccountKey, within bounds: MarginBounds, buffer: Int64) -> Bool {
-    guard let record = liquidations[key], record.stage != .warned, record.covered == 0 else { return false }
-    return bounds.sureEquity >= bounds.stopMax
-      && bounds.equity < MarginRates.share(bounds.maintenanceMin, record.hasBegun ? buffer : 1_000_000)
+    guard let record = liquidations[key], record.covered == 0 else { return false }
+    return bounds.equity < MarginRates.share(bounds.maintenanceMin, record.hasBegun ? buffer : 1_000_000)
+  }
+
+  /// STOP-3 for an account that is above its stop level at usable prices, and not in liquidation. False if it needs a review.
+  public mutating func warn(_ key: AccountKey, of cover: Cover, in round: Round, certainBelow: Int64) -> Bool {
+    let known = liquidations[key]
+    var record = known ?? LiquidationRecord(found: round)
+    guard cover.isBelowMaintenance, record.covered == 0, !record.hasBegun, !reliefs.contains(key) else { return false }
+    record.confirm(cover, in: round, certainBelow: certainBelow)
+    if record != known { liquidations.put(record, for: key) }
+    return true
   }
 
   /// A warning is not enough.

@@ -8,9 +8,11 @@ extension ClearingHouse {
   /// Returns the accounts that are not clearly covered.
   @discardableResult mutating func checkMargins() -> [AccountIndex] {
     let (held, watched) = (heldContracts, tables.defaults.watched)
+    var isUnusable = [Bool](repeating: true, count: marks.instruments.count)
+    for number in held { isUnusable[number.offset] = isStepOpen(number) }
     var uncovered: [AccountIndex] = []
     for account in portfolios.mayBeInBreach(held: held, watched: watched, withDebtors: terms.liquidation.isOn) {
-      if !isUnchanged(account), !checkMargin(account) { uncovered.append(account) }
+      if !checkBounds(account, isUnusable: isUnusable), !checkMargin(account) { uncovered.append(account) }
       portfolios.leaveCells(of: account)
     }
     return uncovered
@@ -21,21 +23,32 @@ extension ClearingHouse {
     marks.groups.flatMap { $0.instruments.filter { record(of: $0).openInterest > 0 } }
   }
 
-  /// WATCH-1: whether bounds show that `checkMargin` would find no debt and change nothing.
-  private mutating func isUnchanged(_ account: AccountIndex) -> Bool {
+  /// WATCH-1: does what `checkMargin` would, where bounds show that no debt arises and no cure falls due. Otherwise it returns false.
+  private mutating func checkBounds(_ account: AccountIndex, isUnusable: [Bool]) -> Bool {
     let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
     guard !rebuildsBeforeTransactions, !Mutant.has(.marginCallTooEarly),
-      let bounds = portfolios.bounds(of: account, isClose: isCalled)
+      let bounds = portfolios.bounds(of: account, isClose: isCalled), bounds.sureEquity >= bounds.stopMax
     else { return false }
-    if tables.defaults.watches(key) {
-      guard isCalled, tables.defaults.goesOn(key, within: bounds, buffer: terms.liquidation.buffer) else {
-        return false
-      }
+    let rules = terms.liquidation
+    if tables.defaults.isInLiquidation(key) {
+      guard isCalled, tables.defaults.goesOn(key, within: bounds, buffer: rules.buffer) else { return false }
     } else if bounds.headroom < 0 {
+      guard rules.isOn, !portfolios.holdsAny(account, of: isUnusable) else { return false }
+      let (cover, now) = (portfolios.cover(account, .maintenance, findsStop: false), round(at: totals.timestamp))
+      guard tables.defaults.warn(key, of: cover, in: now, certainBelow: rules.certainBelow) else { return false }
+      if !isCalled { callMargin(of: account, equity: cover.equity, maintenance: cover.maintenance) }
+      return true
+    } else if tables.defaults.watches(key) {
       return false
     }
     if !isCalled { portfolios.excuse(account, within: bounds) }
-    return !isCalled || portfolios.sufficientRequirement(account).excess < 0
+    return !isCalled || bounds.equity < bounds.maintenanceMin || portfolios.sufficientRequirement(account).excess < 0
+  }
+
+  private mutating func callMargin(of account: AccountIndex, equity: Amount, maintenance: Amount) {
+    portfolios.setMarginCall(true, of: account)
+    totals.marginCalls &+= 1
+    emit(.marginCall(account: portfolios[account].id, equity: equity, maintenance: maintenance))
   }
 
   /// The caller has made sure that the account covers its initial margin.
@@ -55,9 +68,7 @@ extension ClearingHouse {
     let precision: Precision = checksSolvency ? .maintenance : .exact
     if isCalled || isWatched || !isClear { state = portfolios.statement(account, precision) }
     if !isCalled, state.equity < (Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance) {
-      portfolios.setMarginCall(true, of: account)
-      totals.marginCalls &+= 1
-      emit(.marginCall(account: key.id, equity: state.equity, maintenance: state.maintenance))
+      callMargin(of: account, equity: state.equity, maintenance: state.maintenance)
     } else if isCalled, state.excess >= 0, portfolios.sufficientRequirement(account).excess >= 0 {
       endMarginCall(of: account)
     }

@@ -48,9 +48,7 @@ struct StopRules: DefaultRules {
     } else if firm.mustStop(cover) {
       if !record.isUrgent { record.stage = .backstop }
     } else if record.stage == .warned {
-      if cover.shortfall(to: house.round > record.found ? 1_000_000 : terms.liquidation.certainBelow) > 0 {
-        record.stage = .book
-      }
+      record.confirm(cover, in: house.round, certainBelow: terms.liquidation.certainBelow)
     }
     if record != known { tables.liquidations.put(record, for: firm.key) }
   }
@@ -258,4 +256,9 @@ struct StopRules: DefaultRules {
 extension LiquidationRecord {
   public var isUrgent: Bool { stage.rawValue >= LiquidationStage.backstop.rawValue }
   var hasBegun: Bool { turns | insolventTurns != 0 }
+
+  /// STOP-3: a warning becomes a liquidation in a later round, or at once if the shortfall is large.
+  mutating func confirm(_ cover: Cover, in round: Round, certainBelow: Int64) {
+    if cover.shortfall(to: round > found ? 1_000_000 : certainBelow) > 0 { stage = .book }
+  }
 }
