@@ -7,13 +7,13 @@ public enum OnlineModel {
     novation-tuning 1
     name online
     profile 1 timeout=75% delay=1000us hold=no size=65536 pause=0us expedite=yes
-    profile 2 timeout=300% delay=auto hold=no size=65536 pause=0us expedite=no
+    profile 2 timeout=100% delay=auto hold=no size=65536 pause=5000us expedite=no
     if transactions <= 600
       if roundTrip <= 10000
         if volatility <= 149
-          learn 2 1
+          learn 1 0
         else
-          learn 1 2
+          learn 1 0
       else
         if volatility <= 149
           learn 1 0
@@ -21,7 +21,7 @@ public enum OnlineModel {
           learn 1 0
     else
       if roundTrip <= 40000
-        learn 2 0
+        learn 0 2
       else
         learn 0 1
     end

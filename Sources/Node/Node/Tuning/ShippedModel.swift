@@ -1,8 +1,7 @@
-// The model that `consensus.tuning = "learned"` uses unless the configuration names a file. `make model` writes the text.
+// The model that `consensus.tuning = "learned"` uses unless the configuration names a file.
 
 public enum ShippedModel {
-  /// Never inlined, so that a new model recompiles only this module.
-  @inline(never) public static func text() -> String {
+  public static func text() -> String {
     """
     novation-tuning 1
     name seed1-15b7e9f002da
