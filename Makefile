@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once model package format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once package format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -64,9 +64,6 @@ bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 
 bench-once: build ## one run of `novation bench` on four validators, with ARGS
 	@deploy/dev/bench.sh $(ARGS)
-
-model: ## train the tuning model again and embed it; needed only when its features or profiles change
-	@deploy/dev/model.sh
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh

@@ -13,24 +13,9 @@ import Tuning
 
   init() throws { model = try TuningModel(text: Array(ShippedModel.text().utf8)) }
 
-  private func splits(_ tree: DecisionTree) -> [(feature: Feature, threshold: Int64)] {
-    guard case .split(let feature, let threshold, let low, let high) = tree else { return [] }
-    return [(feature, threshold)] + splits(low) + splits(high)
-  }
-
   @Test func `TUNE-3: reading it loses no setting and clamps none`() {
     #expect(model.text == ShippedModel.text())
     #expect(model.isGuarded)
-  }
-
-  @Test func `TUNE-1: its profiles and features are among those that training chooses from`() throws {
-    #expect(Set(model.profiles).isSubset(of: Candidates.all))
-    #expect(Set(model.ranges.map(\.feature)) == Set(Trainer.features).subtracting([.volatility]))
-    let blind = splits(try #require(model.treeWithoutVolatility))
-    #expect(!blind.contains { $0.feature == .volatility })
-    for (feature, threshold) in splits(model.tree) + blind where feature != .volatility {
-      #expect(model.ranges.contains { $0.feature == feature && $0.values.contains(threshold) }, "\(feature)")
-    }
   }
 
   /// Fails if a feature changes its unit or its meaning.
