@@ -70,7 +70,7 @@ public struct LedgerState: Sendable {
     clearing.validators.firstIndex { $0.key == key }.map { ValidatorIndex(truncatingIfNeeded: $0) }
   }
 
-  private static func inconsistent(_ message: String) -> StoreError {
+  static func inconsistent(_ message: String) -> StoreError {
     StoreError(.inconsistent, message, advice: "Run novation doctor, or restore a backup.")
   }
 
@@ -80,7 +80,7 @@ public struct LedgerState: Sendable {
   ) throws(StoreError) -> (ClearingHouse, SystemState, StateTree) {
     var (state, system) = memory?.empty ?? empty(genesis, scheme)
     guard let memory else {
-      var loading = Loading()
+      var loading = RecordLoader()
       try store.records { loading.load($0, $1, $2, into: &state, &system) }
       try loading.finish(&state, &system)
       return (state, system, try makeTree(store))
@@ -88,9 +88,9 @@ public struct LedgerState: Sendable {
     memory.empty = (state, system)
     let records = try store.allRecords()
     if let known = memory.state(of: records, root: root) { return known }
-    var loading = Loading()
-    for record in records where loading.fault == nil {
-      _ = loading.load(record.table, record.key, record.value ?? [], into: &state, &system)
+    var loading = RecordLoader()
+    for record in records {
+      guard loading.load(record.table, record.key, record.value ?? [], into: &state, &system) else { break }
     }
     try loading.finish(&state, &system)
     return memory.keep((state, system, memory.trees.tree(over: records)), of: records, root: root)
@@ -102,30 +102,6 @@ public struct LedgerState: Sendable {
       ClearingHouse(restoring: genesis.market, chain: chain, parameters: genesis.initialParameters),
       SystemState(genesis: genesis, chain: chain, scheme: scheme)
     )
-  }
-
-  /// Puts the records of a ledger into empty tables.
-  private struct Loading {
-    var fault: WireError?
-
-    /// False when there is no use in going on.
-    mutating func load(
-      _ table: TableID, _ key: [UInt8], _ value: [UInt8], into state: inout ClearingHouse, _ system: inout SystemState
-    ) -> Bool {
-      var loader = LoadRecord(table: table, key: key, value: value)
-      state.visitTables(&loader)
-      if !loader.isTaken { system.visitTables(&loader) }
-      if !loader.isTaken || loader.error != nil {
-        fault = loader.error ?? WireError(.invalid("table \(table.rawValue)"), at: 0)
-      }
-      return fault == nil
-    }
-
-    func finish(_ state: inout ClearingHouse, _ system: inout SystemState) throws(StoreError) {
-      if let fault { throw LedgerState.inconsistent("A record of the ledger does not decode: \(fault).") }
-      state.rebuildIndices()
-      system.rebuild()
-    }
   }
 
   static func blockZero(_ genesis: Genesis, _ changes: [RecordChange], root: Digest) -> LedgerCommit {
