@@ -28,4 +28,22 @@ import Testing
       try LedgerState(of: store, genesis: genesis, scheme: .standIn, memory: memory)
     }
   }
+
+  /// Table 1 is followed by sound records, and 255 does not exist.
+  @Test(arguments: [1, 255] as [UInt8]) func aRecordThatNoTableTakesIsRefused(table: UInt8) throws {
+    let (genesis, store) = (Cluster().genesis, InMemoryStore())
+    var tree = try LedgerState(of: store, genesis: genesis, scheme: .standIn).tree
+    let changes = [RecordChange(table: TableID(table), key: [7], value: [7])]
+    tree.update(changes)
+    let block = StoredBlock(
+      height: 1, hash: .zero, timestamp: genesis.market.time, stateRoot: tree.root, proposal: [], batches: [],
+      certificates: [], transactions: [], receipts: [])
+    try store.commit(LedgerCommit(blocks: [block], changes: changes))
+    for memory in [nil, LedgerMemory()] {
+      let error = #expect(throws: StoreError.self) {
+        try LedgerState(of: store, genesis: genesis, scheme: .standIn, memory: memory)
+      }
+      #expect(error?.message.contains("does not decode") == true)
+    }
+  }
 }
