@@ -18,7 +18,7 @@ struct StoredPin {
     self.path = path
     var isKeyFromFile: Bool = false
     if FileAccess.exists(path) {
-      trust = try TrustFile(try FileAccess.read(path, limit: TrustFile.bytesMax))
+      trust = try Self.read(path)
       stored = trust.text
       if let chain, chain != trust.chain {
         throw CommandFailure(
@@ -42,8 +42,18 @@ struct StoredPin {
     if isKeyFromFile { try save() }
   }
 
+  static func read(_ path: String) throws -> TrustFile {
+    let bytes = try FileAccess.read(path, limit: TrustFile.bytesMax)
+    do { return try TrustFile(bytes) } catch { throw CommandFailure(.failed, "\(path): \(error)") }
+  }
+
   mutating func verify(_ proof: [UInt8], with verifier: ProofVerifier) throws -> ProofReport {
-    let report: ProofReport = try trust.verify(proof, with: verifier, now: Clock.wall)
+    let report: ProofReport
+    do {
+      report = try trust.verify(proof, with: verifier, now: Clock.wall)
+    } catch {
+      throw CommandFailure(.failed, "\(error)", hint: stored == nil ? nil : "the pin is in \(path)")
+    }
     try save()
     if !trust.hasCommittee {
       Terminal.error.line(

@@ -40,7 +40,7 @@ struct PinOptions: ParsableArguments {
   private func pin(usesEnvironment: Bool) throws(CommandFailure) -> NetworkPin? {
     if let trust {
       do {
-        let file: TrustFile = try TrustFile(try FileAccess.read(trust, limit: TrustFile.bytesMax))
+        let file: TrustFile = try StoredPin.read(trust)
         return NetworkPin(chain: file.chain, groupKey: file.groupKey)
       } catch {
         throw CommandFailure(.failed, "\(error)", hint: "`novation verify --trust` creates a trust file")

@@ -115,7 +115,7 @@ struct SwapCommand: AsyncParsableCommand {
       let locks = try await signing.submit.api().swapLocks(of: owner, timeout: signing.duration)
       guard locks.contains(where: { $0.hash == hash }) else {
         throw CommandFailure(
-          .failed, "the payer has no open lock for this secret, whose hash is \(hash.hex)",
+          .failed, "the payer has no open lock for the secret in \(printable(secretFile)), whose hash is \(hash.hex)",
           hint: "this command sent nothing, but an earlier claim may have settled it; see `novation swap list`")
       }
     }

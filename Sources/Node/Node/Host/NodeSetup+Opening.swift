@@ -35,14 +35,19 @@ extension NodeSetup {
   public func open(
     _ ledger: String, identity: SigningKey, life: Life, _ metrics: NodeMetrics, _ log: Logger
   ) throws -> Works {
-    var opened = try LedgerOpening.open(
-      ledger: ledger, genesis: genesis, identity: identity.publicKey, settings: configuration.ledger,
-      newestVersion: newestVersion, log: log
-    ) { state in
-      let known = KnownValidators(state, genesis)
-      _ = try validatorIndex(of: identity.publicKey, known)
-      // An observer that was never a validator has promised nothing that a lost journal could make it forget.
-      return configuration.node.role == .observer && !known.keys.contains(identity.publicKey)
+    var opened: LedgerOpening
+    do {
+      opened = try LedgerOpening.open(
+        ledger: ledger, genesis: genesis, identity: identity.publicKey, settings: configuration.ledger,
+        newestVersion: newestVersion, log: log
+      ) { state in
+        let known = KnownValidators(state, genesis)
+        _ = try validatorIndex(of: identity.publicKey, known)
+        // An observer that was never a validator has promised nothing that a lost journal could make it forget.
+        return configuration.node.role == .observer && !known.keys.contains(identity.publicKey)
+      }
+    } catch let error as StoreError {
+      throw namingGenesis(in: error)
     }
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let workers = NIOThreadPool(numberOfThreads: 2)

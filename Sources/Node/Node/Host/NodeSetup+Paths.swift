@@ -2,7 +2,7 @@
 
 import Execution
 import Glibc
-import Ledger
+public import Ledger
 public import Platform
 import Primitives
 public import ServiceKit
@@ -32,9 +32,17 @@ extension NodeSetup {
     do throws(StoreError) {
       try NodeHome.openLedger(ledger, chain: genesis.chain).store.close()
     } catch {
-      if error.kind == .otherChain { throw error }
+      if error.kind == .otherChain { throw namingGenesis(in: error) }
     }
     try Journal.checkOwner(path: NodeHome.journalPath(ledger: ledger), owner: NodeHome.journalOwner(identity))
+  }
+
+  /// A damaged genesis file reads as that of another chain, so an error about the ledger's chain names both files.
+  public func namingGenesis(in error: StoreError) -> StoreError {
+    guard error.kind == .otherChain, error.message.contains(LMDBStore.fileName) else { return error }
+    return StoreError(
+      .otherChain, error.message,
+      advice: "Compare \(configuration.node.genesis) with the network's genesis, or give each chain its own directory.")
   }
 
   /// Only a unit can start this node, and this process runs outside it.

@@ -59,6 +59,19 @@ import Wire
     #expect(try await own.state(at: chain.id(3), from: nil, accepted: 0).checkpoint.number == 3)
   }
 
+  @Test func aDamagedFileIsNotServed() async throws {
+    let source = try scratch.archive("own")
+    try chain.fill(source, 1...1)
+    try source.store(segment: [UInt8](repeating: 7, count: ArchiveServer.partBytes), of: chain.states[2].checkpoint)
+    let port = try await scratch.serve(source)
+    #expect(try await get("/v1/segments/1", port: port).status == 200)
+    for number in 1...2 {
+      try scratch.damage("own/segment-\(number)")
+      #expect(try await get("/v1/segments/\(number)", port: port).status == 404)
+    }
+    #expect(source.items == [.genesis])
+  }
+
   /// Each false file has a correct checksum.
   @Test func falseFilesAreRefusedAndTheNextSourceIsAsked() async throws {
     let other = try Chain("beta", checkpoints: 3)

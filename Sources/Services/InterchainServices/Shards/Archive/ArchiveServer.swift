@@ -92,7 +92,7 @@ public struct ArchiveServer: Sendable {
 
   /// Asynchronous, so that it runs on the preferred executor.
   private static func read(_ item: ArchiveItem, from offset: Int, in archive: ShardArchive) async -> [UInt8]? {
-    archive.bytes(of: item, from: offset, count: partBytes)
+    archive.part(of: item, from: offset, count: partBytes)
   }
 
   private static func answer(_ bytes: [UInt8]) -> Response {

@@ -12,6 +12,8 @@ public final class ShardArchive: Sendable {
     let checkpoint: ShardCheckpoint
     let hash: Digest
     let size: Int
+    /// When the file was last verified for a download.
+    fileprivate var servedAt: Instant?
 
     init(_ checkpoint: ShardCheckpoint, size: Int) {
       self.checkpoint = checkpoint
@@ -19,6 +21,9 @@ public final class ShardArchive: Sendable {
       self.size = size
     }
   }
+
+  /// Anybody may download, so a file of several parts is verified for that no more often than this.
+  private static let verificationInterval: Instant = Duration64.minute
 
   public let directory: String
   /// The directory, locked; -1 for a reader.
@@ -105,8 +110,19 @@ public final class ShardArchive: Sendable {
   /// The genesis, records or segment that a file holds.
   public func payload(of item: ArchiveItem) throws -> [UInt8] { try file(item).payload }
 
+  /// Up to `count` bytes for a download. Nil if the file is absent or damaged.
+  func part(of item: ArchiveItem, from offset: Int, count: Int) -> [UInt8]? {
+    guard let entry = self[item] else { return nil }
+    if entry.size > count, let last = entry.servedAt, Clock.monotonic - last < Self.verificationInterval {
+      return bytes(of: item, from: offset, count: count)
+    }
+    guard let whole = try? file(item) else { return nil }
+    entries.withLock { $0[item]?.servedAt = Clock.monotonic }
+    return Array(whole.bytes.dropFirst(offset).prefix(count))
+  }
+
   /// Up to `count` bytes of a file, unverified. Nil if there is no such file.
-  func bytes(of item: ArchiveItem, from offset: Int, count: Int) -> [UInt8]? {
+  private func bytes(of item: ArchiveItem, from offset: Int, count: Int) -> [UInt8]? {
     let descriptor: Int32 = open(path(item), O_RDONLY | O_NONBLOCK | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }
     defer { close(descriptor) }

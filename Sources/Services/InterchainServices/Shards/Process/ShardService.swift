@@ -59,7 +59,9 @@ public struct ShardService: Sendable {
   public func run(_ settings: ServiceRuntime.Settings) async throws {
     let runtime = ServiceRuntime(role.name, using: pools, settings)
     let archive = try ShardArchive(directory: directory) { (item: ArchiveItem, reason: String) in
-      runtime.log.warning("\(item) is damaged and will be replaced", metadata: ["detail": "\(reason)"])
+      runtime.log.warning(
+        "\(item) is damaged and will be replaced",
+        metadata: ["file": "\(directory)/\(item.fileName)", "detail": "\(reason)"])
     }
     let claims = ClaimDesk(archive)
     let fields: Logger.Metadata = ["shard": "\(shard)", "dir": "\(directory)", "key": "\(anchor.publicKey.hex)"]
