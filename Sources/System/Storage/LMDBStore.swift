@@ -186,7 +186,7 @@ extension LMDBStore {
   }
 
   /// With their events. Blocks that a restore adds to a compressed ledger are compressed too.
-  private static func writeBlocks(
+  static func writeBlocks(
     of commit: LedgerCommit, after head: LedgerHead?, in transaction: Transaction
   ) throws(StoreError) {
     let format = try format(in: transaction)
