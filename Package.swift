@@ -134,7 +134,8 @@ testFolder("Support") {
   module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
 }
 testFolder("Fuzz") {
-  module("FuzzTargets", uses: ["BlockSimulator", "Channel", "Reliability", "Replica", "Storage"], .unoptimised)
+  let decoders = ["Channel", "History", "Reliability", "Replica", "Storage"]
+  module("FuzzTargets", uses: decoders + ["BlockSimulator"], .unoptimised)
   let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server"]
   module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)
   module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)

@@ -51,7 +51,7 @@ public struct MarketReader: Sendable {
 
   /// The 1,440 minutes up to the latest block as one candle, and the latest price however old it is.
   public func day(of series: PriceSeries) throws(StoreError) -> (from: Timestamp, candle: Candle?, last: Price?) {
-    let from = CandleInterval.minute.start(of: coverage.time - Duration64.day + Duration64.minute)
+    let from = CandleInterval.minute.start(of: max(0, coverage.time) - Duration64.day + Duration64.minute)
     let firstHour = CandleInterval.hour.start(of: from + Duration64.hour - 1)
     var day: Candle?
     for (interval, since, until) in [(CandleInterval.hour, firstHour, Timestamp.max), (.minute, from, firstHour - 1)] {

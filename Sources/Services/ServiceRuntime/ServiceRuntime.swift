@@ -74,7 +74,9 @@ public final class ServiceRuntime: Sendable {
       let (bound, signal) = AsyncStream.makeStream(of: Void.self)
       if let address = settings.metrics {
         let listener = StatusListener(obstacle: { self.obstacle }, metrics: { self.metrics })
-        group.addTask { try await listener.run(at: address, option: self.settings.metricsOption) { signal.finish() } }
+        group.addTask {
+          try await listener.run(at: address, option: self.settings.metricsOption) { _ in signal.finish() }
+        }
       } else {
         signal.finish()
       }

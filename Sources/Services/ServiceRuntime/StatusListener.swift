@@ -7,17 +7,23 @@ public import HummingbirdCore
 import Logging
 import NIOCore
 import Networking
-import Platform
+package import Platform
 
-struct StatusListener: Sendable {
+package struct StatusListener: Sendable {
   private static let connectionsMax: Int = 64
 
-  /// Nil while the service is ready.
-  let obstacle: @Sendable () -> String?
-  let metrics: @Sendable () -> String
+  private let obstacle: @Sendable () -> String?
+  private let metrics: @Sendable () -> String
 
-  /// Runs until the task is cancelled. Throws if the address cannot be bound.
-  func run(at address: SocketAddressText, option: String, onListening: @escaping @Sendable () -> Void) async throws {
+  /// `obstacle` gives nil while the service is ready.
+  package init(obstacle: @escaping @Sendable () -> String?, metrics: @escaping @Sendable () -> String) {
+    (self.obstacle, self.metrics) = (obstacle, metrics)
+  }
+
+  /// Runs until the task is cancelled. Throws if the address cannot be bound. `onListening` gets the port.
+  package func run(at address: SocketAddressText, option: String, onListening: @escaping @Sendable (UInt16) -> Void)
+    async throws
+  {
     let router = Router(options: .autoGenerateHeadEndpoints)
     router.get("/metrics") { _, _ in
       Response(
@@ -32,7 +38,8 @@ struct StatusListener: Sendable {
         configuration: ApplicationConfiguration(
           address: .hostname(address.host, port: Int(address.port)), serverName: "novation",
           availableConnectionsDelegate: MaximumAvailableConnections(Self.connectionsMax)),
-        onServerRunning: { _ in onListening() }, logger: Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
+        onServerRunning: { onListening(UInt16(clamping: $0.localAddress?.port ?? 0)) },
+        logger: Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
       ).run()
     } catch  where !Task.isCancelled {
       throw CommandFailure(.failed, "\(option): cannot listen on \(address): \(SocketFailure.reason(error))")

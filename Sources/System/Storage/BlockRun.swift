@@ -1,16 +1,18 @@
 // STORE-6: consecutive blocks with their events, compressed together (docs/spec/protocol/blocks.md).
 
 import CZstd
-import Ledger
+package import Ledger
 import Primitives
 import Sodium
 import Wire
 
 /// A run that was read. Its blocks are decoded when they are asked for.
-struct BlockRun: Sendable {
-  struct Member {
-    let block: StoredBlock
-    let events: [UInt8]?
+package struct BlockRun: Sendable {
+  package struct Member {
+    package let block: StoredBlock
+    package let events: [UInt8]?
+
+    package init(block: StoredBlock, events: [UInt8]?) { (self.block, self.events) = (block, events) }
 
     var plainBytes: Int { block.expectedBytes + (events?.count ?? 0) }
   }
@@ -28,7 +30,7 @@ struct BlockRun: Sendable {
   let plainBytes: Int
 
   /// Nil if the members are too large.
-  static func compress(_ members: ArraySlice<Member>) -> [UInt8]? {
+  package static func compress(_ members: ArraySlice<Member>) -> [UInt8]? {
     var writer = WireWriter(capacity: members.reduce(0) { $0 + $1.plainBytes })
     for member in members {
       writer.write(bytes: withoutHashes(member.block))
@@ -46,7 +48,7 @@ struct BlockRun: Sendable {
   }
 
   /// Nil unless the frame holds exactly `count` blocks.
-  init?(frame: [UInt8], count: Int) {
+  package init?(frame: [UInt8], count: Int) {
     guard let size = Int(exactly: ZSTD_getFrameContentSize(frame, frame.count)), size <= Self.plainBytesMax else {
       return nil
     }
@@ -65,10 +67,10 @@ struct BlockRun: Sendable {
     guard reader.remaining == 0 else { return nil }
   }
 
-  func events(at index: Int) -> [UInt8]? { events[index] }
+  package func events(at index: Int) -> [UInt8]? { events[index] }
 
   /// Nil if it cannot be decoded.
-  func block(at index: Int) -> StoredBlock? {
+  package func block(at index: Int) -> StoredBlock? {
     var reader = WireReader(blocks[index])
     guard var block = try? StoredBlock(from: &reader), reader.remaining == 4 * block.receipts.count else { return nil }
     let ordered = Self.hashes(in: block.batches)

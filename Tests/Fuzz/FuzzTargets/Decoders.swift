@@ -24,6 +24,12 @@ extension FuzzTarget {
 
   static var committee: Committee { Committee(chain: Market.chain, epoch: 0, keys: Market.validators) }
 
+  private static var listingNetwork: Genesis {
+    var market = Market.genesis
+    market.listingRules = [Market.ladder]
+    return Genesis(name: "fuzz", validators: Market.network.validators, market: market, keys: Market.network.keys)
+  }
+
   static let decoders: [FuzzTarget] = [
     decoder("peer-message", { Traffic.recorded.messages.map(\.message) + rareMessages }) { message in
       _ = message.promise
@@ -51,7 +57,7 @@ extension FuzzTarget {
         Traffic.recorded.proposals.compactMap { try? WireReader.decode(LaneCut.self, from: $0.cut) }
       }
     ) { cut in _ = LaneCut(tips: cut.tips) },
-    decoder("transaction", { Market.transactions }) { transaction in
+    decoder("transaction", { Market.transactions + rareTransactions }) { transaction in
       _ = TransactionCheck.run(transaction.wireBytes, chain: Market.chain, scheme: .standIn)
       _ = transaction.orderClass
     },
@@ -59,14 +65,14 @@ extension FuzzTarget {
     {
       (_: TransactionOutcome) in
     },
-    decoder("event", { Market.events }),
+    decoder("event", { Market.events + rareEvents }),
     decoder("history", { Traffic.recorded.histories }) { history in
       var history = history
       _ = history.root
       history.append(.zero)
       _ = history.root
     },
-    decoder("genesis", { [Market.network] }) { genesis in
+    decoder("genesis", { [Market.network, listingNetwork] }) { genesis in
       guard genesis.fault() == nil else { return }
       _ = ClearingHouse(genesis: genesis.market, chain: genesis.chain)
     },

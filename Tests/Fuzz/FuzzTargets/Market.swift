@@ -201,7 +201,7 @@ enum Market {
         ]),
   ]
 
-  private static let ladder: ListingRule = {
+  static let ladder: ListingRule = {
     var rule = ListingRule(underlying: 0)
     (rule.days, rule.strikes, rule.step, rule.tick, rule.lot) = (2, 2, 20_000, 10_000, 100)
     return rule

@@ -28,6 +28,21 @@ extension FuzzTarget {
       + settings.map { .settings([$0]) }
   }
 
+  /// Of kinds that the market's scripts do not produce.
+  static var rareEvents: [Event] {
+    let kinds = changes.prefix(4).map { EventKind.marketChange(MarketChangeEvent(1, .announced, from: 2, change: $0)) }
+    return (kinds + [.settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3)]).map {
+      Event(sequence: 1, kind: $0)
+    }
+  }
+
+  static var rareTransactions: [Transaction] {
+    let delegation = Action.delegate(Delegation(key: Market.authority, scope: .trade, until: 1), expiresAt: 2)
+    return (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [delegation]).map {
+      Transaction(chain: Market.chain, signer: Market.custodian, nonce: 1, expiry: 1, mode: .bestEffort, actions: [$0])
+    }
+  }
+
   static let marketChanges: [FuzzTarget] = [
     decoder("market-change", { changes }) { change in
       guard case .settings(let settings) = change else { return }

@@ -27,7 +27,7 @@ func sure<Value>(_ make: () throws -> Value) -> Value {
 }
 
 extension FuzzTarget {
-  public static let readers: [FuzzTarget] = words + tables + csv + documents + recordMessages + venues
+  public static let readers: [FuzzTarget] = words + tables + csv + documents + recordMessages + venues + serviceSettings
 
   /// `read` throws where it refuses. It must take every seed, or a change of a format would leave its target blind.
   static func reader(

@@ -14,7 +14,9 @@ import Wire
 
 extension FuzzTarget {
   /// These block their thread, which must not be one that tasks run on.
-  public static let replies: [FuzzTarget] = [httpReply, httpStream, accountEvents, nodeReply, libraryReply, bookReply]
+  public static let replies: [FuzzTarget] = [
+    httpClient, httpReply, httpStream, accountEvents, nodeReply, libraryReply, bookReply,
+  ]
 
   // MARK: - Framing
 

@@ -76,6 +76,7 @@ private struct LoneNode {
     let signed = terms.sign([.place(order)], key: Sample.key, lifetime: Duration64.minute)
     let writes = [
       ("transactions?wait=final&timeout=30", #"{"transaction":"\#(Hex.encode(signed.bytes))"}"#),
+      ("duties", #"{"name":"signer","keepFrom":1,"signedHeight":1,"obstacle":"a"}"#),
       ("oracle/lines", Sample.observations.joined(separator: "\n")),
       ("test/observations", #"{"prices":[{"underlying":"BTC","price":"90000"}],"surfaces":[{\#(Sample.surface)}]}"#),
       (
@@ -92,6 +93,8 @@ private struct LoneNode {
       "validators/refusal?signer=\(Sample.account)&action=\(Hex.encode(Action.approveChange(.zero).wireBytes))",
       "reliability?target=100&window=24h", "blocks/1", "transactions/\(signed.hash.hex)", "certificates/1?votes=true",
       "events?from=1&to=2", "stream?topics=blocks,trades&instruments=BTC-27MAR26&from=1", "stream\nLast-Event-ID: 1.0",
+      "candles/BTC?interval=5m&since=2026-01-05&until=2200-01-01T00:00:00Z&limit=2", "ticker/BTC", "orders/1/history",
+      "settlements/BTC-27MAR26?cursor=9-1&unknown=1", "trades/BTC-27MAR26?cursor=9-1&limit=500",
       "sealing?consistency=local&proof=0", "blocks?from=1&limit=2", "links", "shards?owner=\(Sample.account)",
       "links/\(Sample.account)?account=\(Sample.account)", "shards/east?owner=\(Sample.account)",
     ].map { "GET /v1/" + $0 }

@@ -23,11 +23,13 @@ import TextFuzzTargets
     }
   }
 
-  /// In a process of its own, which ends the node.
+  /// In a process of its own, which ends the node and the listeners.
   @Test func requestsAndTheirMutationsAreAnswered() async {
     await #expect(processExitsWith: .success) {
       await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
         Thread.detachNewThread {
+          FuzzTarget.serviceRequest.replay(
+            rounds: TestVolume.choose(quick: 40, full: 800), mutation: FuzzTarget.mutatedText)
           FuzzTarget.request.replay(rounds: TestVolume.choose(quick: 300, full: 800), mutation: FuzzTarget.mutatedText)
           done.resume()
         }
