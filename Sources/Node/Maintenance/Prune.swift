@@ -101,7 +101,9 @@ public enum Prune {
     guard let head = try store.head(), let oldest = try store.firstHeight() else { return 0 }
     var first: Height = policy.blocks.flatMap { (head.height + 1).subtracting($0) } ?? 0
     if let age = policy.age {
-      let since: Timestamp = head.timestamp.subtracting(age) ?? .min
+      progress("looking for gaps in the blocks' times")
+      var ages = BlockAges(age: age)
+      let since = try ages.cutoff(in: store, steps: .max) ?? .min
       first = max(first, try store.firstHeight(since: since, in: oldest..<head.height + 1))
     }
     if let share = policy.fittingShare(of: try store.footprint()), share < 1 {

@@ -29,11 +29,14 @@ public final class LedgerWriter: @unchecked Sendable {
   private static let stepBlocksMax: Height = 4096
   /// Each step is a durable write, so age is looked at once in this much block time unless there is a backlog.
   private static let agePause: Int64 = Duration64.second
+  /// Blocks that one commit reads in search of gaps in time.
+  private static let ageStepsMax: Int = 16
 
   public let policy: RetentionPolicy
   private let store: LMDBStore
   private var meter: GrowthMeter?
   private var addedSinceStep: Int = 0
+  private var ages: BlockAges?
   private var ageDue: Timestamp = 0
   private let heldAgeStart: Atomic<Height> = Atomic(0)
 
@@ -43,6 +46,7 @@ public final class LedgerWriter: @unchecked Sendable {
   public init(store: LMDBStore, policy: RetentionPolicy) {
     self.store = store
     self.policy = policy
+    ages = policy.age.map(BlockAges.init)
   }
 
   /// Makes `commit` durable, then prunes one bounded step. Throws `full` at the limit of the map, and after a commit that
@@ -58,7 +62,7 @@ public final class LedgerWriter: @unchecked Sendable {
       meter?.add(bytes: added, blocks: commit.blocks.count, through: time)
     }
     addedSinceStep += max(0, added)
-    if !commit.blocks.isEmpty { try prune(holds) }
+    if !commit.blocks.isEmpty { try prune(holds, ageSteps: Self.ageStepsMax) }
     if try store.usage().used > used { try checkReserve() }
   }
 
@@ -72,13 +76,13 @@ public final class LedgerWriter: @unchecked Sendable {
       } catch {
         ageDue = 0
         steps += 1
-        guard error.kind == .full, steps <= 64, try prune(holds) else { throw error }
+        guard error.kind == .full, steps <= 64, try prune(holds, ageSteps: .max) else { throw error }
       }
     }
   }
 
   /// Whether any block was removed.
-  @discardableResult private func prune(_ holds: Holds) throws(StoreError) -> Bool {
+  @discardableResult private func prune(_ holds: Holds, ageSteps: Int) throws(StoreError) -> Bool {
     guard policy != RetentionPolicy(), let head = try store.head(), let first = try store.firstHeight() else {
       return false
     }
@@ -94,8 +98,7 @@ public final class LedgerWriter: @unchecked Sendable {
       wanted = max(wanted, try store.oldestBlocks(upTo: bytes, below: min(ceiling, spared)).end)
     }
     let isDue: Bool = head.timestamp >= ageDue
-    if let age = policy.age, isDue {
-      let since: Timestamp = head.timestamp.subtracting(age) ?? .min
+    if isDue, let since = try ages?.cutoff(in: store, steps: ageSteps) {
       if holds.leased != nil {
         heldAgeStart.store(try store.firstHeight(since: since, in: first..<head.height), ordering: .relaxed)
       }

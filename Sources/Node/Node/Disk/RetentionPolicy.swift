@@ -11,7 +11,7 @@ public struct RetentionPolicy: Sendable, Equatable {
   private static let rewrittenMax: Double = Double(256 << 20)
 
   public var blocks: UInt64?
-  /// Nanoseconds before the newest block's time, so that a halted network loses nothing.
+  /// Nanoseconds before the newest block, as `BlockAges` counts them, so that a halt or a jump in time loses nothing.
   public var age: Int64?
   /// Of the ledger's file.
   public var bytes: Int64?

@@ -20,6 +20,9 @@ public final class DutyBoard: Sendable {
   private struct State {
     var holds: [String: Hold]
     var reports: [String: (duty: DutyDocument, at: Instant)] = [:]
+    /// When each hold's service last reported, on the steady clock. Those from the file count from the start.
+    var heardAt: [String: Instant] = [:]
+    let startedAt: Instant = Clock.monotonic
     var accountHistoryFrom: Height?
     /// For each validator, the height since which it was voting at every report.
     var votingSince: [Height?] = []
@@ -27,7 +30,7 @@ public final class DutyBoard: Sendable {
   }
 
   public static let dutiesMax: Int = 16
-  /// A hold outlasts its service by this long.
+  /// A hold outlasts its service by this much of the node's uptime, so that no jump of the clock ends it.
   private static let lease: Timestamp = Duration64.day
   private static let renewal: Timestamp = Duration64.minute
   private static let standstillMax: Timestamp = 10 * Duration64.minute
@@ -52,8 +55,26 @@ public final class DutyBoard: Sendable {
   public var servicesKeepFrom: Height? { liveHolds.values.map(\.from).min() }
 
   private var liveHolds: [String: Hold] {
-    let now = Clock.wall
-    return state.withLock { $0.holds.filter { $0.value.renewedAt > now - Self.lease } }
+    let now = Clock.monotonic
+    let (live, hasLapsed) = state.withLock { state in
+      let live = state.holds.filter { [state] in now - (state.heardAt[$0.key] ?? state.startedAt) < Self.lease }
+      defer { state.holds = live }
+      return (live, live.count < state.holds.count)
+    }
+    // Or the next start would renew it. The caller may be the consensus loop.
+    if hasLapsed { Task.detached { self.writing.withLock { _ in try? self.save() } } }
+    return live
+  }
+
+  private func save() throws {
+    try FileAccess.write(Array(JSONText.render(state.withLock { $0.holds }).utf8), to: path, mode: 0o600)
+  }
+
+  /// SERVICE-3: what the running signers say of the anchor. Nil if none does.
+  public var anchor: DutyDocument.Anchor? {
+    let now = Clock.monotonic
+    let reports = state.withLock { $0.reports.values.filter { now - $0.at < Self.reportLifetime } }
+    return reports.compactMap(\.duty.anchor).min { $0.protocolVersion < $1.protocolVersion }
   }
 
   public func holdForAccountHistory(from height: Height?) { state.withLock { $0.accountHistoryFrom = height } }
@@ -68,6 +89,8 @@ public final class DutyBoard: Sendable {
           return false
         }
         state.reports[duty.name] = (duty, now)
+        state.heardAt = state.heardAt.filter { before[$0.key] != nil }
+        state.heardAt[duty.name] = now
         return true
       }
       let old = before[duty.name]
@@ -79,7 +102,7 @@ public final class DutyBoard: Sendable {
         Hold(from: $0, renewedAt: Clock.wall, movedAt: old?.from == $0 ? old?.movedAt ?? 0 : Clock.wall)
       }
       state.withLock { $0.holds = holds }
-      try FileAccess.write(Array(JSONText.render(holds).utf8), to: path, mode: 0o600)
+      try save()
       return true
     }
   }

@@ -55,13 +55,13 @@ import ZeroKnowledge
     #expect(hasClosedMarket == (version >= 3))
   }
 
-  /// SERVICE-1. A hold ends a day after its last report, so the test renews it.
+  /// SERVICE-1. The hold stands although the clock has jumped since its last report.
   @Test(arguments: FrozenRelease.versionsFrom3) func aSignersHoldIsRead(version: ProtocolVersion) throws {
     let (network, file) = (try FrozenRelease(version).shard, "node0/ledger/holds.json")
     let holds = network.json(file)
     let name = try #require(holds.keys.first)
-    let renewed = network.text(file).replacing(/"renewedAt" *: *\d+/, with: "\"renewedAt\": \(Clock.wall)")
-    try FileAccess.write(Array(renewed.utf8), to: network.path(file), mode: 0o600)
+    let aged = network.text(file).replacing(/"renewedAt" *: *\d+/, with: "\"renewedAt\": 1")
+    try FileAccess.write(Array(aged.utf8), to: network.path(file), mode: 0o600)
     let kept = try #require(DutyBoard(ledger: network.path("node0/ledger")).servicesKeepFrom)
     #expect(Int(kept) == holds[name]["from"].integer)
   }

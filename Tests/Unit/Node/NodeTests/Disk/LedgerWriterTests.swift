@@ -12,6 +12,7 @@ import Testing
 @Suite final class LedgerWriterTests {
   private let directory: String = NSTemporaryDirectory() + "novation-writer-" + UUID().uuidString
   private var height: Height = 0
+  private var clockAhead: Timestamp = 0
 
   /// The contents of blocks, which compression does not shrink.
   private static let noise: [UInt8] = (0..<2_000).flatMap { Blake2b.hash(domain: "test", Array("\($0)".utf8)).bytes }
@@ -32,7 +33,7 @@ import Testing
       let blocks: [StoredBlock] = (height..<height + 5).map { height in
         let bytes: [UInt8] = Array(Self.noise.prefix((transactions + Int(height % 7)) * 320))
         return StoredBlock(
-          height: height, hash: hash("\(height)"), timestamp: Timestamp(height) * Duration64.second / 10,
+          height: height, hash: hash("\(height)"), timestamp: clockAhead + Timestamp(height) * Duration64.second / 10,
           stateRoot: .zero, proposal: [1], batches: [bytes], certificates: [2],
           transactions: (0..<transactions).map { hash("\(height)/\($0)") },
           receipts: [[UInt8]](repeating: [3], count: transactions))
@@ -58,6 +59,19 @@ import Testing
     try write(writer, commits: 3, transactions: 20)
     #expect((8...300).contains(try #require(try store.firstHeight())))
     try write(writer, commits: 60, transactions: 20)
+    #expect((200...215).contains(height - (try #require(try store.firstHeight()))))
+  }
+
+  @Test(arguments: [false, true]) func aJumpInTimeAgesNoBlock(restarts: Bool) throws {
+    let (store, policy) = (try open(), RetentionPolicy(age: 20 * Duration64.second))
+    var writer = LedgerWriter(store: store, policy: policy)
+    for jump in [Duration64.day, 40 * Duration64.day, 2 * Duration64.minute] {
+      clockAhead += jump
+      try write(writer, commits: 12, transactions: 1)
+      if restarts { writer = LedgerWriter(store: store, policy: policy) }
+    }
+    #expect(try store.firstHeight() == 0)
+    try write(writer, commits: 20, transactions: 1)
     #expect((200...215).contains(height - (try #require(try store.firstHeight()))))
   }
 
