@@ -37,7 +37,7 @@ extension Replica {
   mutating func forward(
     _ bytes: [UInt8], _ hash: Digest, ticket: UInt64, at now: Moment, into effects: inout [Effect]
   ) {
-    guard peers.isAnyConnected || !observerService.overlay.links.isEmpty else {
+    guard peers.isAnyConnected || follower.isHandingOver || !observerService.overlay.links.isEmpty else {
       return effects.append(decline(hash, ticket: ticket, .noLane))
     }
     guard mempool.hasRoom, follower.enqueue(hash, bytes, isOver: { !mempool.isAwaited($0) }) else {

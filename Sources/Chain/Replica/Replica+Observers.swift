@@ -18,7 +18,7 @@ extension Replica {
   /// Whether another observer sends this one the final blocks (OVERLAY-8).
   public var followsObserver: Bool { observerService.overlay.hasSource }
   /// OBS-11: the transactions a second that the connected validators grant this observer together.
-  public var gatewayAllowance: Int64 { follower.routes.grantedPerSecond }
+  public var gatewayAllowance: Int64 { follower.allowance }
 
   /// The last block that an observer has, as far as it asks this node for more.
   public func progress(of observer: ValidatorIndex) -> Height? { observerService.progress(of: observer) }

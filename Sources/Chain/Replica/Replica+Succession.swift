@@ -120,7 +120,7 @@ extension Replica {
     catchUp = CatchUp(validators: committee.n)
     sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
     checkpoints.changeCommittee()
-    follower.changeCommittee()
+    follower.changeCommittee(at: now)
     observerService.changeCommittee(validators: committee.n, isValidator: role.isValidator, at: now)
   }
 

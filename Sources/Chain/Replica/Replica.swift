@@ -257,6 +257,7 @@ public struct Replica {
 
   private mutating func tick(at now: Moment, into effects: inout [Effect]) {
     ordering.tick(at: now)
+    follower.tick(at: now.monotonic)
     syncState(at: now.monotonic, into: &effects)
     stopIfOutdated(into: &effects)
     if let nonce = reads.retry(at: now.monotonic) { ask(nonce, into: &effects) }

@@ -18,12 +18,17 @@ struct Follower {
     let highestClaim: Height
   }
 
+  /// OBS-11: after a change of committee, validators have this long to connect and to grant their allowances again.
+  private static let handoverTime: Instant = 5 * Duration64.second
+
   private var feed: Feed = Feed()
   private var outbox: Outbox = Outbox()
   private var passed: PassedTransactions = PassedTransactions()
   var routes: ForwardingRoutes = ForwardingRoutes()
   /// OBS-11: the queue was filled under an allowance. Sent at once after losing it, it would end every other session.
   private var isPaced: Bool = false
+  /// With what the former committee granted.
+  private var handover: (until: Instant, allowance: Int64)?
   /// ANSWER-2: all transactions that are final here and not yet in the ledger. None of them needs forwarding.
   private var uncommitted: Set<Digest> = []
 
@@ -68,10 +73,19 @@ struct Follower {
   }
 
   /// The validators have new indices.
-  mutating func changeCommittee() { (feed, routes) = (Feed(), ForwardingRoutes()) }
+  mutating func changeCommittee(at now: Instant) {
+    handover = (now + Self.handoverTime, allowance)
+    (feed, routes) = (Feed(), ForwardingRoutes())
+  }
+
+  mutating func tick(at now: Instant) { if let until = handover?.until, now >= until { handover = nil } }
 
   // MARK: Transactions
 
+  /// OBS-11: the committee has just changed, so transactions wait for its sessions and allowances.
+  var isHandingOver: Bool { handover != nil }
+  /// Transactions a second that this node takes from its clients; zero for an observer that is nobody's gateway.
+  var allowance: Int64 { max(routes.grantedPerSecond, handover?.allowance ?? 0) }
   var hasQueuedTransactions: Bool { !outbox.isEmpty }
   /// OBS-11: a transaction is due, and waits for an allowance.
   var isThrottled: Bool { outbox.isThrottled }
@@ -80,7 +94,7 @@ struct Follower {
   /// this node's time as a validator is refused too, since a validator would take it for a forgery (DSR-1).
   mutating func enqueue(_ hash: Digest, _ transaction: [UInt8], isOver: (Digest) -> Bool) -> Bool {
     // OBS-11: no more wait than the allowance lets through in a second.
-    let granted = routes.grantedPerSecond
+    let granted = allowance
     isPaced = granted > 0 || isPaced && !outbox.isEmpty
     guard !isPaced || outbox.unsentCount < max(granted, ForwardingRoutes.ungrantedPerSecond) else { return false }
     return !ProbeMarker.isOne(transaction, under: .newest) && outbox.add(hash, transaction, isOver: isOver)
@@ -92,7 +106,8 @@ struct Follower {
     to peers: [ValidatorIndex], at now: Instant, isOver: (Digest) -> Bool, isFutile: (Outbox.Entry) -> Bool,
     into effects: inout [Effect]
   ) -> [Digest] {
-    let isPaced = isPaced && !peers.isEmpty
+    // Pacing holds back what has no recipient, instead of using up its attempts.
+    let isPaced = peers.isEmpty ? isHandingOver : isPaced
     var current: ValidatorIndex?
     return outbox.sendDue(at: now, isOver: isOver, isFutile: isFutile) { entry in
       if isPaced {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Gossip
+import Governance
 import Ledger
 import Primitives
 import Replica
@@ -14,12 +15,14 @@ import Wire
   private let observer = 4
 
   /// Four validators, of which `naming` know the observer's key as a gateway's.
-  private func cluster(naming: [Int], rate: Int64 = 100) throws -> Cluster {
+  private func cluster(naming: [Int], rate: Int64 = 100, version: ProtocolVersion = newestProtocolVersion) throws
+    -> Cluster
+  {
     let gateway = try #require(Ed25519.agreementKey(of: Cluster.key(155)))
     let address = try #require(NodeAddress([127, 0, 0, 1], port: 0))
     var settings = ReplicaSettings()
     (settings.gateways, settings.gatewayAllowance) = ([gateway], GatewayAllowance(transactionsPerSecond: rate))
-    let cluster = Cluster(seed: 61, settings: settings)
+    let cluster = Cluster(seed: 61, settings: settings, version: version)
     cluster.addObserver()
     for validator in naming {
       let number = cluster.number(of: observer, at: validator)
@@ -93,6 +96,19 @@ import Wire
     cluster.run(for: second / 2)
     cluster.isCut = { _, _ in false }
     #expect(cluster.run(for: 3 * second) { cluster.nodes[observer].receipts.count == tickets.count })
+  }
+
+  /// An upgrade begins a new committee. Its validators grant nothing here, because the cluster does not name the gateway again.
+  @Test func obs11_transactionsWaitForANewCommitteeButItsAllowanceIsNotAssumedForEver() throws {
+    let cluster = try cluster(naming: [0], rate: 1_000, version: newestProtocolVersion - 1)
+    let upgrade = Upgrade(version: newestProtocolVersion, from: try #require(cluster.heights.max()) + 20)
+    try #require(SuccessionTests.propose(.upgrade(upgrade), 1, in: cluster))
+    let node = cluster.nodes[observer]
+    try #require(cluster.run(for: 60 * second) { node.replica?.committee.epoch == 1 })
+    let tickets = submit(300, to: observer, in: cluster)
+    #expect(cluster.run(for: 5 * second) { node.receipts.count == tickets.count })
+    #expect(node.refusals.isEmpty && node.dismissals.isEmpty)
+    #expect(cluster.run(for: 6 * second) { node.replica?.gatewayAllowance == 0 })
   }
 
   @Test func obs3_anObserverFollowsValidatorsWhoseCommitsDoNotEnd() throws {
