@@ -1722,7 +1722,7 @@ paths:
       operationId: reportDuty
       tags: [operation]
       summary: "Tell the node what a service on its machine needs of it (Unix socket only)"
-      description: "Shard signers and attesters send this several times a second. See SERVICE-1 and SERVICE-2 in docs/spec/networks/shards.md."
+      description: "Shard signers and attesters send this several times a second. See SERVICE-1 to SERVICE-3 in docs/spec/networks/shards.md."
       requestBody:
         required: true
         content:
@@ -1743,6 +1743,18 @@ paths:
                 obstacle:
                   type: string
                   description: "Why the node should not stop now."
+                anchor:
+                  type: object
+                  required: [protocolVersion, bonded]
+                  properties:
+                    protocolVersion:
+                      type: integer
+                      description: "The newest version that is active on the anchor and known to the signer."
+                    bonded:
+                      type: array
+                      description: "The keys with a bond for this shard."
+                      items:
+                        type: string
       responses:
         "200":
           description: "Accepted."
@@ -2155,7 +2167,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     Conflict:
-      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), the node is not a validator, or it belongs to a shard and takes no prices (notOnShard). The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
+      description: "The nonce is outside the accepted window, the transaction has expired, it needs a protocol version that is not active (notActive), it could close a shard (aheadOfAnchor, notInstalled, notBonded, anchorUnknown), the node is not a validator, or it belongs to a shard and takes no prices (notOnShard). The trading listener also refuses a missing account (unknownAccount) and a signer without rights to the account (notAuthorized)."
       content:
         application/json:
           schema:
@@ -4542,7 +4554,7 @@ components:
           $ref: "#/components/schemas/ChangeForecast"
         code:
           type: ["string", "null"]
-          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if a new validator's node is not yet following the chain; null if the action would be accepted."
+          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if a new validator's node is not yet following the chain; aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted."
         message:
           type: ["string", "null"]
         height:

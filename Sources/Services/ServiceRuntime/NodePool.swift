@@ -48,6 +48,9 @@ public final class NodePool: Sendable {
   /// Whether `now` is known to be within seconds of the chain's time.
   public var isCalibrated: Bool { state.withLock { $0.clock.isCalibrated } }
 
+  /// Nil until a node has answered. It changes when the network resumes under a new genesis.
+  public var chain: Digest? { state.withLock { $0.choice.chain } }
+
   /// False until a node has answered, and while none does. Its view may still be stale.
   public var isAnswering: Bool {
     switch condition {

@@ -126,7 +126,10 @@ extension ShardCommand {
     struct Post: AsyncParsableCommand {
       static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "post", abstract: "Lock the shard's bond, with the validator's identity key.",
-        discussion: "The key needs the cash on the anchor. The shard opens once a quorum of its validators is bonded.")
+        discussion: """
+          The key needs the cash on the anchor. The shard opens once a quorum of its validators is bonded, and its halt \
+          period runs from then, so start its nodes and services first.
+          """)
       @OptionGroup var shard: ShardOption
       @OptionGroup var signing: SigningOptions
 

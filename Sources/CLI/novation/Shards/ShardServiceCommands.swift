@@ -20,7 +20,10 @@ struct ShardServiceOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp("Serve the archive to anybody at this address, such as 0.0.0.0:7492.", valueName: "address"))
   var listen: String?
-  @Option(help: "Keep accepted segments for this long, such as 7d. (default: until a snapshot replaces them)")
+  @Option(
+    help:
+      "Keep accepted segments for this long, such as 7d. An anchor that resumes from an earlier state needs them. (default: 2d)"
+  )
   var keep: SpanArgument?
   @Option(
     help: ArgumentHelp(
@@ -57,7 +60,7 @@ struct ShardServiceOptions: ParsableArguments {
   func run(_ role: ShardService.Role, anchor: NodeAPI, socket: String?, caFile: String? = nil) async throws {
     let process = ShardService(
       role, shard: shard, anchor: try NodePool("anchor", anchor, fallbacks: fallback, caFile: caFile),
-      key: try key.open(socket: socket), directory: dir, retention: keep?.value ?? 0,
+      key: try key.open(socket: socket), directory: dir, retention: keep?.value ?? 2 * Duration64.day,
       listen: listen.flatMap { SocketAddressText($0) }, sources: try sources())
     try await service.run(json: json, check: process.check) { try await process.run($0) }
   }

@@ -14,7 +14,8 @@ import Wire
 
 /// Why a proposal, an approval or a withdrawal would be refused now.
 public struct RefusalDocument: Codable, Sendable {
-  /// As in a receipt, "notActive" before an upgrade, or "notConnected" or "notSynced" for a new validator's node; null where nothing stands in the way.
+  /// As in a receipt, "notActive" before an upgrade, "notConnected" or "notSynced" for a new validator's node, or
+  /// one of SERVICE-3 on a shard; null where nothing stands in the way.
   @Nullable public var code: String?
   @Nullable public var message: String?
   /// What is proposed or approved.
@@ -54,6 +55,11 @@ extension APIServer {
         code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
         consistency: point.consistency)
       return (document, change.map { ChangeForecast($0, in: replica, withImpact: withImpact) })
+    }
+    if document.code == nil || ["notConnected", "notSynced"].contains(document.code),
+      let obstacle = try await AnchorGuard(host, info)?.obstacle(to: [action], by: signer)
+    {
+      (document.code, document.message) = (obstacle.code, obstacle.message)
     }
     document.change = try await offLoop { [forecast] in forecast?.document }
     return APIResponse.json(document)

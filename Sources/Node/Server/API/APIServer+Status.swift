@@ -43,6 +43,7 @@ extension APIServer {
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
         outlook?.warnings ?? [], host.duties.warnings, behind ? [] : interchain.warnings,
+        behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
       ].flatMap { $0 }
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,

@@ -35,6 +35,7 @@ extension APIServer {
   func isAdmissible(_ input: TransactionInput, _ bytes: [UInt8]) -> Bool {
     do {
       try check(input, bytes)
+      if AnchorGuard(host, info)?.concerns(input.transaction?.actions ?? []) == true { return false }
       return try host.store.place(of: input.hash) == nil
     } catch {
       return false
@@ -56,6 +57,11 @@ extension APIServer {
     }
     do {
       try check(input, bytes)
+      if let anchor = AnchorGuard(host, info), let transaction = input.transaction,
+        let obstacle = try await anchor.obstacle(to: transaction.actions, by: transaction.signer)
+      {
+        throw APIError(.conflict, obstacle.code, "this change could close the shard", hint: obstacle.message)
+      }
       // Nobody hears what becomes of it, so it is not taken where nothing can.
       if wait == .accepted, try await !isInQuorum() {
         throw APIError(

@@ -1,6 +1,7 @@
 // `POST /v1/duties`: a service on this machine says what it needs of the node.
 
 import APIModel
+import HTTPTypes
 import Hummingbird
 import NIOCore
 import Node
@@ -8,7 +9,8 @@ import Platform
 import Replica
 
 struct DutiesRoute: Sendable {
-  private static let bodyBytesMax: Int = 1 << 10
+  private static let bodyBytesMax: Int = 1 << 20
+  private static let textBytesMax: Int = 1 << 10
 
   let api: APIServer
 
@@ -19,6 +21,10 @@ struct DutiesRoute: Sendable {
       duty = try JSONText.read(DutyDocument.self, Array(body.readableBytesView))
     } catch {
       throw APIError.malformed("not a duty: \(error)", hint: "See docs/openapi.yaml.")
+    }
+    guard duty.name.utf8.count + (duty.obstacle?.utf8.count ?? 0) <= Self.textBytesMax else {
+      throw APIError(
+        .contentTooLarge, "tooLarge", "the duty's texts exceed \(Self.textBytesMax) bytes", hint: "Shorten them.")
     }
     let board = api.host.duties
     try await api.host.readSpeculative { board.observe($0.readiness(at: Clock.monotonic), height: $0.finalHeight) }

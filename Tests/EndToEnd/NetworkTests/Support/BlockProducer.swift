@@ -15,6 +15,8 @@ struct BlockProducer {
   private let chain: Digest
   private let payer: SigningKey
   private let payee: AccountID
+  /// How far the nodes' clocks are ahead.
+  var clockAhead: Timestamp = 0
 
   /// `directory` is that of a devnet whose node 0 runs.
   init(directory: String) throws {
@@ -33,8 +35,8 @@ struct BlockProducer {
     }
   }
 
-  private func transfer() -> [UInt8] {
-    let now: Timestamp = Timestamp(Date().timeIntervalSince1970 * 1e9)
+  func transfer() -> [UInt8] {
+    let now: Timestamp = Timestamp(Date().timeIntervalSince1970 * 1e9) + clockAhead
     var transaction: Transaction = Transaction(
       chain: chain, signer: payer.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
       expiry: now + 60 * Duration64.second, actions: [.transfer(to: payee, amount: 1)])

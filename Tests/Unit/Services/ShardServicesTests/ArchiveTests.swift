@@ -96,13 +96,14 @@ import Testing
     #expect(FileAccess.names(in: archive.directory).count == 10)
   }
 
+  /// The blocks are many segment periods apart, as after jumps of the clock.
   @Test func retentionKeepsAcceptedSegmentsUntilTheyAreOld() throws {
     let archive = try scratch.archive("a")
     let history = try chain.history(archive)
     try chain.fill(archive, 1...40)
     for number in [16, 32, 40] {
       try history.compact(
-        chain.states[number], accepted: UInt64(number), keepingSince: chain.states[number - 10].checkpoint.time)
+        chain.states[number], accepted: UInt64(number), keeping: 10 * chain.terms.periods.segment)
     }
     #expect(archive.snapshots == [16, 32] && (17...40).allSatisfy { archive.segment(chain.id($0)) != nil })
     #expect(archive.segment(chain.id(16)) == nil)

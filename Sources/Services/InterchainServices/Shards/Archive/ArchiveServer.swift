@@ -59,11 +59,13 @@ public struct ArchiveServer: Sendable {
     router.get("/v1/snapshot") { request, _ in
       await part(of: archive.snapshots.first.map(ArchiveItem.snapshot), request)
     }
-    router.get("/v1/segments/:number") { request, context in
-      guard let number = context.parameters.get("number", as: UInt64.self) else {
-        return Response.line(.badRequest, "expected a checkpoint's number")
+    for kind in ["segments", "snapshots"] {
+      router.get("/v1/\(kind)/:number") { request, context in
+        guard let number = context.parameters.get("number", as: UInt64.self) else {
+          return Response.line(.badRequest, "expected a checkpoint's number")
+        }
+        return await part(of: kind == "segments" ? .segment(number) : .snapshot(number), request)
       }
-      return await part(of: .segment(number), request)
     }
     router.get("/v1/claims/:owner") { _, context in
       guard let owner = context.parameters.get("owner").flatMap({ AccountID(hex: $0) }) else {

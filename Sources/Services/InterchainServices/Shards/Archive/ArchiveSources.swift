@@ -42,8 +42,15 @@ public final class ArchiveSources: Sendable {
     }
   }
 
-  package func segment(_ id: CheckpointID) async throws -> ArchiveFile {
+  package func segment(_ id: CheckpointID, orItsSnapshot: Bool = false) async throws -> ArchiveFile {
     try await first("segment \(id.number)") { (client: HTTPClient) in
+      if orItsSnapshot {
+        do {
+          return try await self.snapshot(RequestPath("snapshots", String(id.number)), among: [id.hash], from: client)
+        } catch is ArchiveFault {
+          // Most checkpoints have none.
+        }
+      }
       let file: ArchiveFile = try await self.download(RequestPath("segments", String(id.number)), from: client) {
         $0.item == .segment(id.number) && $0.checkpoint.id == id
       }
@@ -54,13 +61,17 @@ public final class ArchiveSources: Sendable {
 
   /// A snapshot at any of the checkpoints that have these hashes.
   func snapshot(among checkpoints: Set<Digest>) async throws -> ArchiveFile {
-    try await first("a snapshot") { (client: HTTPClient) in
-      let file: ArchiveFile = try await self.download(RequestPath("snapshot"), from: client) {
-        $0.item == .snapshot($0.checkpoint.number) && checkpoints.contains($0.checkpoint.hash)
-      }
-      _ = try file.state()
-      return file
+    try await first("a snapshot") { try await self.snapshot(RequestPath("snapshot"), among: checkpoints, from: $0) }
+  }
+
+  private func snapshot(_ path: RequestPath, among checkpoints: Set<Digest>, from client: HTTPClient) async throws
+    -> ArchiveFile
+  {
+    let file: ArchiveFile = try await download(path, from: client) {
+      $0.item == .snapshot($0.checkpoint.number) && checkpoints.contains($0.checkpoint.hash)
     }
+    _ = try file.state()
+    return file
   }
 
   /// What `ask` gets first from any source. No checkpoint states a file's length, so a liar can trickle bytes for minutes: while

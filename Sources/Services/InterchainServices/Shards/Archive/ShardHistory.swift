@@ -60,7 +60,8 @@ package struct ShardHistory: Sendable {
       if cursor.number == 0 {
         try await fetchGenesis(until: deadline)
       } else {
-        try await fetchSegment(cursor, orSnapshotAmong: acceptedHashes, until: deadline)
+        try await fetchSegment(
+          cursor, orSnapshotAmong: acceptedHashes, hasRecords: known?.number ?? .max < cursor.number, until: deadline)
       }
       // A snapshot may have come instead, of a checkpoint that is already passed.
       if archive.segment(cursor) == nil { (cursor, acceptedHashes) = (target, []) }
@@ -80,13 +81,16 @@ package struct ShardHistory: Sendable {
     }
   }
 
-  private func fetchSegment(_ id: CheckpointID, orSnapshotAmong hashes: Set<Digest>, until deadline: Instant)
+  private func fetchSegment(
+    _ id: CheckpointID, orSnapshotAmong hashes: Set<Digest>, hasRecords: Bool, until deadline: Instant
+  )
     async throws
   {
     try await downloads.run(.segment(id.number), until: deadline) { [archive, sources, log] in
       let file: ArchiveFile
       do {
-        file = try await sources.segment(id)
+        // A process that joins late must not download all that its sources retain.
+        file = try await sources.segment(id, orItsSnapshot: !hasRecords && hashes.contains(id.hash))
       } catch {
         // The sources may have compacted this segment away.
         guard !hashes.isEmpty, let snapshot = try? await sources.snapshot(among: hashes) else { throw error }
@@ -98,9 +102,9 @@ package struct ShardHistory: Sendable {
 
   /// Writes a snapshot of `state` when one is due, and deletes what the newest accepted snapshot replaces. The snapshot may be
   /// ahead of `accepted`, so that no second copy of the records is needed. `isUrgent` writes it even if it is not due.
-  /// Segments that end after `keepingSince` stay.
+  /// The accepted segments of the last `retention` stay.
   package func compact(
-    _ state: ShardState?, accepted: UInt64, isUrgent: Bool = false, keepingSince: Timestamp = .max
+    _ state: ShardState?, accepted: UInt64, isUrgent: Bool = false, keeping retention: Timestamp = 0
   ) throws {
     let newest: UInt64 = archive.snapshots.last ?? 0
     if let state, newest <= accepted, state.checkpoint.number > newest,
@@ -110,13 +114,24 @@ package struct ShardHistory: Sendable {
       try archive.store(ArchiveFile(item, of: state.checkpoint, payload: state.records.snapshot))
       log.info("wrote \(item)", metadata: ["records": "\(state.records.count)"])
     }
-    let old = archive.snapshots.filter { $0 <= accepted && archive.checkpoint($0)?.time ?? .max <= keepingSince }
-    guard let base = old.last,
+    guard let base = newestSnapshot(olderThan: retention, at: accepted),
       archive.items.contains(where: { $0 != .genesis && ($0.number < base || $0 == .segment(base)) })
     else { return }
     // From here on this file is the only way to the accepted state.
     _ = try archive.file(.snapshot(base))
     archive.removeAll(before: base)
+  }
+
+  /// A segment counts for at most a segment period, so neither an outage nor a jump of either network's clock ages a file.
+  private func newestSnapshot(olderThan age: Timestamp, at accepted: UInt64) -> UInt64? {
+    var (left, later) = (age, Timestamp?.none)
+    for item in archive.items.reversed() where item.number <= accepted {
+      guard let time = archive[item]?.checkpoint.time else { continue }
+      left -= min(max(0, later?.subtracting(time) ?? 0), terms.periods.segment, left)
+      if left <= 0, item == .snapshot(item.number) { return item.number }
+      later = time
+    }
+    return nil
   }
 
   private func isSnapshotDue(at number: UInt64, after snapshot: UInt64) -> Bool {

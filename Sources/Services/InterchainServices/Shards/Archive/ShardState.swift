@@ -58,14 +58,22 @@ extension ShardArchive {
   public func genesis() throws -> Genesis { try file(.genesis).genesis() }
 
   /// The newest checkpoint that the stored segments lead to, from the newest snapshot or the genesis.
-  public var tip: ShardCheckpoint? {
-    var item: ArchiveItem = snapshots.last.map(ArchiveItem.snapshot) ?? .genesis
+  public var tip: ShardCheckpoint? { tip(fromAtMost: .max) }
+
+  /// The same, without the snapshots after checkpoint `base`.
+  func tip(fromAtMost base: UInt64) -> ShardCheckpoint? {
+    // No successor vouches for the last header. If its file is damaged, that is absent in the next round.
+    reach(fromAtMost: base).flatMap { (try? file($0))?.header.checkpoint ?? tip(fromAtMost: base) }
+  }
+
+  /// The file of that tip, by the headers alone.
+  func reach(fromAtMost base: UInt64) -> ArchiveItem? {
+    var item: ArchiveItem = snapshots.last { $0 <= base }.map(ArchiveItem.snapshot) ?? .genesis
     guard var tip: Entry = self[item] else { return nil }
     while let next = self[.segment(item.number &+ 1)], next.checkpoint.predecessor == tip.hash {
       (item, tip) = (.segment(next.checkpoint.number), next)
     }
-    // No successor vouches for the last header. If its file is damaged, that is absent in the next round.
-    return (try? file(item)) == nil ? self.tip : tip.checkpoint
+    return item
   }
 
   /// The records at `target`: from `known` if the stored segments lead from there, or else from the nearest snapshot.

@@ -28,6 +28,7 @@ struct Signer: Duty {
   private let genesis: Genesis
   private var silentUntil: Timestamp?
   private var builder: SegmentBuilder?
+  private var nextAnchorReport: Instant = 0
   private var lastSent: CheckpointID?
   /// The node's blocks cannot be followed, and trying again would not change that.
   private var fault: CommandFailure?
@@ -47,6 +48,7 @@ struct Signer: Duty {
   mutating func pass(_ view: AnchorView, in session: ShardSession) async {
     await idle(since: view, in: session)
     await session.attempt("signing") { try await sign(view, in: session) }
+    await session.attempt("anchor's version and bonds") { try await reportAnchor(view, in: session) }
     session.watchHaltClock(view)
     let state: ShardState? = builder.map { ShardState(checkpoint: $0.checkpoint, records: $0.records) }
     await session.keepArchive(view, state: state, upTo: state?.checkpoint.id)
@@ -56,7 +58,10 @@ struct Signer: Duty {
   /// Builds, and has the node keep the blocks of every segment that is not both stored and signed.
   mutating func idle(since view: AnchorView, in session: ShardSession) async {
     let isRunning = [.bonding, .open].contains(view.record.status)
-    await session.attempt("building") { if isRunning, nodes.isAnswering { try await build(view, in: session) } }
+    await session.attempt("building") {
+      guard nodes.isAnswering else { return }
+      if isRunning { try await build(view, in: session) } else { try await rebuild(view, in: session) }
+    }
     let (built, signed) = (builder?.checkpoint.height, view.signed?.height ?? 0)
     session.reporter.update { duty in
       duty.keepFrom = isRunning ? min(built ?? duty.keepFrom ?? 0, signed) : nil
@@ -64,13 +69,38 @@ struct Signer: Duty {
     }
   }
 
+  /// SERVICE-3
+  private mutating func reportAnchor(_ view: AnchorView, in session: ShardSession) async throws {
+    guard Clock.monotonic >= nextAnchorReport else { return }
+    let version = try await session.anchor.reader.document(RequestPath("status"))["protocolVersion"]?.integer ?? 0
+    let bonds =
+      try await session.anchor.reader.document(RequestPath("shards", view.record.id.hex))["bonds"]?.array ?? []
+    let anchor = DutyDocument.Anchor(
+      protocolVersion: min(ProtocolVersion(clamping: version), newestProtocolVersion),
+      bonded: bonds.compactMap { $0["key"]?.string })
+    session.reporter.update { $0.anchor = anchor }
+    nextAnchorReport = Clock.monotonic + Duration64.second / 2
+  }
+
   // MARK: - Building
 
-  private mutating func build(_ view: AnchorView, in session: ShardSession) async throws {
+  /// Builds what the exit of a closed shard needs and the archive lacks. An anchor that has resumed from an earlier state may
+  /// name checkpoints that every archive has compacted away.
+  private mutating func rebuild(_ view: AnchorView, in session: ShardSession) async throws {
+    let needed = view.undecided.last?.id.number ?? view.accepted
+    let reached = session.archive.reach(fromAtMost: view.accepted)?.number
+    guard reached.map({ $0 < needed }) ?? true else { return }
+    if builder?.checkpoint.number != reached { builder = nil }
+    try await build(view, fromAtMost: view.accepted, in: session)
+  }
+
+  /// Starts from no snapshot after checkpoint `base`.
+  private mutating func build(_ view: AnchorView, fromAtMost base: UInt64 = .max, in session: ShardSession) async throws
+  {
     if let fault { throw fault }
     if session.archive[.genesis] == nil { try session.archive.store(ArchiveFile(genesis, terms: view.record.terms)) }
     rewindToMissingSegment(view, in: session.archive)
-    if builder == nil { builder = try await start(view, in: session) }
+    if builder == nil { builder = try await start(view, fromAtMost: base, in: session) }
     let deadline: Instant = Clock.monotonic + Self.buildingTimeMax
     while let height = builder?.height, Clock.monotonic < deadline {
       let answer: RawBlocks
@@ -96,10 +126,12 @@ struct Signer: Duty {
   }
 
   /// Continues from the archive, after bringing it up to the node's blocks if other archives have what is missing.
-  private func start(_ view: AnchorView, in session: ShardSession) async throws -> SegmentBuilder {
+  private func start(_ view: AnchorView, fromAtMost base: UInt64, in session: ShardSession) async throws
+    -> SegmentBuilder
+  {
     let (history, node) = (session.history, node)
     let signed: CheckpointID = view.undecided.last?.id ?? view.acceptedID
-    if session.archive.tip?.number ?? 0 < signed.number, !history.sources.isEmpty {
+    if session.archive.tip(fromAtMost: base)?.number ?? 0 < signed.number, !history.sources.isEmpty {
       do {
         try await history.complete(to: signed, accepted: view.accepted)
       } catch  where !(error is StillDownloading) {
@@ -107,7 +139,7 @@ struct Signer: Duty {
         session.log.debug("cannot catch up from other archives", metadata: ["detail": "\(error)"])
       }
     }
-    let tip: ShardCheckpoint = session.archive.tip ?? view.record.terms.genesisCheckpoint
+    let tip: ShardCheckpoint = session.archive.tip(fromAtMost: base) ?? view.record.terms.genesisCheckpoint
     try await Self.requireChain(tip.chain, of: node)
     let first: RawBlock?
     do {

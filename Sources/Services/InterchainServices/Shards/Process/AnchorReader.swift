@@ -58,6 +58,9 @@ final class AnchorReader: Sendable {
 
   func saw(_ height: Height) { heightMin.max(height, ordering: .relaxed) }
 
+  /// A resumed anchor may continue from a lower height.
+  func forgetHeight() { heightMin.store(0, ordering: .relaxed) }
+
   func view(of shard: Digest) async throws -> AnchorView {
     while true {
       let asked: ClosedRange<UInt64> = lastRange.withLock { $0 }

@@ -22,13 +22,23 @@ final class DutyReporter: Sendable {
       for node in pool.nodes where node.client.endpoint.socketPath != nil {
         group.addTask {
           while !Task.isCancelled {
-            let body = Array(JSONText.render(self.duty.withLock { $0 }, pretty: false).utf8)
-            _ = try? await node.client.send(
-              .post(RequestPath("duties").description, contentType: MediaType.json, body: body), timeout: .seconds(2))
+            var duty = self.duty.withLock { $0 }
+            if await !Self.send(duty, to: node), duty.anchor != nil {
+              // Release 0.3.0 takes only 1 KiB, and must still keep the blocks.
+              duty.anchor = nil
+              _ = await Self.send(duty, to: node)
+            }
             try? await Task.sleep(for: Self.interval)
           }
         }
       }
     }
+  }
+
+  private static func send(_ duty: DutyDocument, to node: NodeAPI) async -> Bool {
+    let body = Array(JSONText.render(duty, pretty: false).utf8)
+    let reply = try? await node.client.send(
+      .post(RequestPath("duties").description, contentType: MediaType.json, body: body), timeout: .seconds(2))
+    return reply?.status == 200
   }
 }

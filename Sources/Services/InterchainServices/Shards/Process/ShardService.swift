@@ -119,12 +119,19 @@ public struct ShardService: Sendable {
     try requireOwn(archive, terms)
     let history = ShardHistory(
       archive: archive, sources: sources, terms: terms, log: runtime.log, patience: 250 * Duration64.millisecond)
-    let session = ShardSession(
-      anchor: anchor, history: history, claims: claims, health: runtime.health, reporter: reporter, retention: retention
-    )
-    var duty = try makeDuty(terms)
+    func makeSession() -> ShardSession {
+      ShardSession(
+        anchor: anchor, history: history, claims: claims, health: runtime.health, reporter: reporter,
+        retention: retention)
+    }
+    var (chain, session, duty) = (anchor.nodes.chain, makeSession(), try makeDuty(terms))
     var last: AnchorView?
     try await runtime.loop("duty", stuckAfter: Self.passTimeMax) {
+      if chain != anchor.nodes.chain {
+        // The anchor has resumed, so a valuation or a verdict may rest on dropped blocks.
+        (chain, session, duty, last) = (anchor.nodes.chain, makeSession(), try makeDuty(terms), nil)
+        anchor.reader.forgetHeight()
+      }
       var view: AnchorView?
       await session.attempt("shard's records") {
         if anchor.nodes.isAnswering { view = try await anchor.reader.view(of: terms.chain) }

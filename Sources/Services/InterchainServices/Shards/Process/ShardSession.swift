@@ -84,14 +84,14 @@ final class ShardSession {
       if compacted?.state != state?.checkpoint.number || compacted?.accepted != view.accepted
         || Clock.monotonic >= nextAudit
       {
-        // Nothing is added to the archive of a closed shard, so it shrinks to one snapshot.
+        // Nothing is added to the archive of a closed shard, so one snapshot can serve its exit.
         let isFinal = !view.record.status.isActive && state?.checkpoint.id == view.acceptedID
         try history.compact(
-          state, accepted: view.accepted, isUrgent: hasGap || isFinal, keepingSince: view.time - retention)
+          state, accepted: view.accepted, isUrgent: hasGap || isFinal, keeping: retention)
         compacted = (state?.checkpoint.number, view.accepted)
       }
       guard Clock.monotonic >= nextAudit || hasGap, let newest else { return }
-      if Clock.monotonic >= nextAudit { rereadOneFile() }
+      if Clock.monotonic >= nextAudit { reread(accepted: view.accepted) }
       hasGap = true
       if archive[.genesis] == nil { _ = try await history.genesis() }
       try await history.complete(to: newest, accepted: view.accepted)
@@ -100,12 +100,16 @@ final class ShardSession {
   }
 
   /// A damaged file drops out of the archive, and is then fetched like any other that is missing.
-  private func rereadOneFile() {
+  private func reread(accepted: UInt64) {
     archive.recover()
     let items: [ArchiveItem] = archive.items
     audits += 1
     nextAudit = Clock.monotonic + Self.auditInterval
-    if !items.isEmpty { _ = try? archive.file(items[audits % items.count]) }
+    // The many files that are only retained must not delay the turn of those in use.
+    let base = archive.snapshots.last { $0 <= accepted } ?? 0
+    for files in Dictionary(grouping: items, by: { $0 == .genesis || $0.number >= base }).values {
+      _ = try? archive.file(files[audits % files.count])
+    }
   }
 
   // MARK: - Claims

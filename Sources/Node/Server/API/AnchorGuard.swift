@@ -1,0 +1,137 @@
+// SERVICE-3: keeps a shard's validators from a change that their anchor would answer by closing the shard.
+//
+// It is no rule of consensus, so it protects a shard at any protocol version. The node knows of the anchor only what the
+// validator's signer reports.
+
+import APIModel
+import Clearing
+import Consensus
+import Execution
+import Governance
+import Node
+import Platform
+import Primitives
+import Replica
+
+struct AnchorGuard: Sendable {
+  typealias Obstacle = (code: String, message: String)
+
+  /// A step that the operator has just taken on the anchor is reported within this time.
+  private static let reportDelay: Instant = 2 * Duration64.second
+
+  private let host: ReplicaHost
+
+  /// Nil on a network that is no shard.
+  init?(_ host: ReplicaHost, _ info: NodeInfo) {
+    guard info.genesis.market.anchor != nil else { return nil }
+    self.host = host
+  }
+
+  /// Whether `obstacle` has anything to check.
+  func concerns(_ actions: [Action]) -> Bool {
+    actions.contains {
+      switch $0 {
+      case .proposeChange, .approveChange, .standby(.nominate): true
+      default: false
+      }
+    }
+  }
+
+  /// Why the actions must not be sent yet. Those of anybody but a validator are left to the engine, which rejects them.
+  func obstacle(to actions: [Action], by signer: PublicKey) async throws -> Obstacle? {
+    guard concerns(actions) else { return nil }
+    let deadline = Clock.monotonic + Self.reportDelay
+    while true {
+      let found = try await host.readSpeculative { replica -> Obstacle? in
+        guard replica.committee.keys.contains(signer) else { return nil }
+        let changes = actions.compactMap { Self.change(by: $0, in: replica) }
+        return changes.compactMap { obstacle(to: $0, beside: changes, in: replica) }.first
+      }
+      guard found != nil, Clock.monotonic < deadline else { return found }
+      try await Task.sleep(for: .milliseconds(250))
+    }
+  }
+
+  /// About changes that were approved through an earlier release, or whose bond has been released since. On the loop.
+  func warnings(_ replica: Replica) -> [String] {
+    guard host.duties.anchor != nil else { return [] }
+    return replica.clearing.changes.filter { $0.record.approvedAt != nil }.compactMap { entry in
+      obstacle(to: entry.record.change, beside: [], in: replica).map {
+        "change \(entry.id) is approved, and can close this shard unless it is withdrawn. \($0.message)"
+      }
+    }
+  }
+
+  private static func change(by action: Action, in replica: Replica) -> ValidatorChange? {
+    switch action {
+    case .proposeChange(let change): change
+    case .approveChange(let id): replica.clearing.changes.first { $0.id == id }?.record.change
+    // A standby takes a seat without another vote.
+    case .standby(.nominate(let validator)): .add(validator)
+    default: nil
+    }
+  }
+
+  private func obstacle(to change: ValidatorChange, beside others: [ValidatorChange], in replica: Replica) -> Obstacle?
+  {
+    switch change {
+    case .upgrade(let upgrade):
+      // Postponing is how a quorum saves a shard whose upgrade is scheduled already.
+      if let scheduled = replica.clearing.upgrade, scheduled.from < upgrade.from { return nil }
+      return withAnchor { obstacle(toVersion: upgrade.version, $0, in: replica) }
+    case .add(let validator): return withAnchor { Self.missingBond(of: validator.key, $0) }
+    case .replaceKey(_, let key): return withAnchor { Self.missingBond(of: key, $0) }
+    case .remove(let key):
+      let changes = others + replica.clearing.changes.filter { $0.record.approvedAt != nil }.map(\.record.change)
+      let staying = (replica.clearing.nextValidators ?? replica.members).map(\.key).filter {
+        !changes.contains(.remove($0))
+      }
+      return withAnchor { $0.bonded.contains(key.hex) ? Self.missingQuorum(among: staying, $0) : nil }
+    case .address, .data, .parameter, .market: return nil
+    }
+  }
+
+  private func withAnchor(_ check: (DutyDocument.Anchor) -> Obstacle?) -> Obstacle? {
+    if let anchor = host.duties.anchor { return check(anchor) }
+    return (
+      "anchorUnknown",
+      "No signer tells this node the anchor's version and bonds: start `novation shard sign` of this release for it, or use "
+        + "the node of a validator whose signer runs."
+    )
+  }
+
+  private func obstacle(toVersion version: ProtocolVersion, _ anchor: DutyDocument.Anchor, in replica: Replica)
+    -> Obstacle?
+  {
+    guard version <= anchor.protocolVersion else {
+      return (
+        "aheadOfAnchor",
+        "The anchor, or this node's signer, runs protocol version \(anchor.protocolVersion): activate version \(version) on "
+          + "the anchor first."
+      )
+    }
+    // Any other network would only stall.
+    let ready = replica.members.indices.count { host.newestVersion(of: $0, own: replica.index) ?? 0 >= version }
+    guard ready < replica.committee.quorum else { return nil }
+    return (
+      "notInstalled",
+      "Protocol version \(version) is known to \(ready) of the \(replica.committee.quorum) validators that the shard needs: "
+        + "install the release first."
+    )
+  }
+
+  private static func missingBond(of key: PublicKey, _ anchor: DutyDocument.Anchor) -> Obstacle? {
+    guard !anchor.bonded.contains(key.hex) else { return nil }
+    return ("notBonded", "Key \(key.hex) has no bond on the anchor: run `novation shard bond post` with it first.")
+  }
+
+  private static func missingQuorum(among keys: [PublicKey], _ anchor: DutyDocument.Anchor) -> Obstacle? {
+    let (bonded, quorum) = (keys.count { anchor.bonded.contains($0.hex) }, VoteRules(n: max(1, keys.count)).quorum)
+    guard bonded < quorum else { return nil }
+    return (
+      "notBonded",
+      "A checkpoint would need \(quorum) validators with a bond on the anchor, but \(bonded) would be left: have the others "
+        + "run `novation shard bond post` first."
+    )
+  }
+}
