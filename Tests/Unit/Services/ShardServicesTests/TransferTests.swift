@@ -33,6 +33,14 @@ import Wire
     #expect(late.archive.items == source.items)
   }
 
+  @Test func aLateJoinerSkipsWhatItsSourceOnlyRetains() async throws {
+    let (source, port) = try await honestSource(1...20)
+    try chain.history(source).compact(chain.states[18], accepted: 20, keeping: .max)
+    let late = try chain.history(scratch.archive("late"), from: [port])
+    try await late.complete(to: chain.id(20), accepted: 20)
+    #expect(source.segment(chain.id(1)) != nil && late.archive.items == [.snapshot(18), .segment(19), .segment(20)])
+  }
+
   @Test func aSnapshotAheadOfTheAcceptedCheckpointIsNotTaken() async throws {
     let (source, port) = try await honestSource(1...20)
     try chain.history(source).compact(chain.states[18], accepted: 18)

@@ -59,8 +59,9 @@ struct Signer: Duty {
   mutating func idle(since view: AnchorView, in session: ShardSession) async {
     let isRunning = [.bonding, .open].contains(view.record.status)
     await session.attempt("building") {
-      guard nodes.isAnswering else { return }
-      if isRunning { try await build(view, in: session) } else { try await rebuild(view, in: session) }
+      // A node without a quorum still gives its blocks.
+      guard isRunning else { return try await rebuild(view, in: session) }
+      if nodes.isAnswering { try await build(view, in: session) }
     }
     let (built, signed) = (builder?.checkpoint.height, view.signed?.height ?? 0)
     session.reporter.update { duty in
