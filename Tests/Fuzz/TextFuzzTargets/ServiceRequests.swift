@@ -80,5 +80,5 @@ private enum Listeners {
 }
 
 extension [UInt8] {
-  fileprivate func holds(_ text: String) -> Bool { Data(self).range(of: Data(text.utf8)) != nil }
+  fileprivate func holds(_ text: String) -> Bool { firstRange(of: Array(text.utf8)) != nil }
 }

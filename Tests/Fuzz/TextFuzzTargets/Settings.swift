@@ -6,6 +6,7 @@ import FuzzTargets
 import Glibc
 import Node
 import Platform
+import ProofFixtures
 
 extension FuzzTarget {
   static let serviceSettings: [FuzzTarget] = [
