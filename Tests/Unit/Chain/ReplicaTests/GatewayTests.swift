@@ -1,6 +1,7 @@
 // OBS-11: observers that validators name, and OBS-3: blocks that do not wait for a validator's disk.
 
 import Clearing
+import Consensus
 import Gossip
 import Governance
 import Ledger
