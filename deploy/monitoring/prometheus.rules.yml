@@ -195,6 +195,20 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "A validator signed two batches with the same sequence number; {{ $labels.instance }} holds the proof"
+      - alert: NovationDataDamaged
+        expr: novation_damaged_items > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data that it cannot repair"
+          description: "novation status names the file and the command that fixes it. Check the disk."
+      - alert: NovationPruningHeldBack
+        expr: novation_pruning_holds_stuck > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot prune its ledger"
+          description: "novation status names what holds the blocks, and how to release them."
       - alert: NovationLedgerNearlyFull
         # The maximum is ledger.map_size or, without one, what the disk has room for. Retention may keep a ledger just below.
         expr: novation_ledger_bytes / novation_ledger_map_max_bytes > 0.8 unless novation_ledger_days_left == +Inf

@@ -49,6 +49,10 @@ public struct CheckpointShelf: Sendable {
     if entries.count > Self.kept { entries.removeFirst() }
   }
 
+  public mutating func removeAll(where isUnusable: (any StateArchive) -> Bool) {
+    entries.removeAll { isUnusable($0.archive) }
+  }
+
   /// Nil where it is not here, or not any more. `store`: the ledger of the same node.
   public func answer(_ query: StateQuery, store: any LedgerStore) -> [UInt8]? {
     guard query == .newest else {

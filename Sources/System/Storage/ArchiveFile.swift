@@ -23,6 +23,8 @@ public final class ArchiveFile: StateArchive {
   private static let headBytes = 16
   private static let pieceBytesMax = 64 << 20
 
+  /// SCRUB-1
+  public let damage: DamageLog = DamageLog()
   private let file: PosixFile
   private let content = Mutex(Content())
 
@@ -39,6 +41,7 @@ public final class ArchiveFile: StateArchive {
     guard let file = try PosixFile.open(path) else { return nil }
     let archive = ArchiveFile(file)
     try archive.content.withLock { (content) throws(StoreError) in try archive.scan(&content) }
+    try file.truncate(to: archive.content.withLock { $0.end })
     return archive
   }
 
@@ -57,7 +60,6 @@ public final class ArchiveFile: StateArchive {
       if content.pieces[last]?.isEmpty == true { content.pieces[last] = nil }
       content.end = piece.offset - Self.headBytes
     }
-    try file.truncate(to: content.end)
   }
 
   private func head(at offset: Int) throws(StoreError) -> (number: UInt32, count: Int, checksum: UInt64)? {
@@ -106,11 +108,24 @@ public final class ArchiveFile: StateArchive {
     var all: [UInt8] = []
     for piece in pieces {
       guard let bytes = try bytes(of: piece, number) else {
-        throw StoreError(.damaged, "Part \(number) of \(file.path) does not match its checksum.")
+        let message = "Part \(number) of \(file.path) does not match its checksum."
+        throw damage.note(StoreError(.damaged, message), at: .file)
       }
       all += bytes
     }
     return all
+  }
+
+  /// Reads every piece of a finished file, if there is one, without changing it.
+  public static func verify(at path: String) throws(StoreError) {
+    guard let file = try PosixFile.open(path, readOnly: true) else { return }
+    let archive = ArchiveFile(file)
+    try archive.content.withLock { (content) throws(StoreError) in try archive.scan(&content) }
+    let found = archive.content.withLock { $0 }
+    guard try file.size() == found.end else {
+      throw StoreError(.damaged, "\(path) is damaged after byte \(found.end).")
+    }
+    for number in found.pieces.keys { _ = try archive.read(number) }
   }
 
   public func has(_ number: UInt32) -> Bool { content.withLock { $0.pieces[number] != nil } }

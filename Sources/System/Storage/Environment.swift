@@ -29,6 +29,7 @@ final class Environment: @unchecked Sendable {
   private static let commitsPerLook = 256
   private let commits = Atomic(0)
   private let runs: RunCache = RunCache()
+  let damage: DamageLog = DamageLog()
 
   /// Opens the file, or creates it with an empty table of each name. The file gets mode 0600. `isWhole`: see
   /// `checkWhole`.
@@ -175,8 +176,8 @@ final class Environment: @unchecked Sendable {
 
   // MARK: - Transactions
 
-  /// One consistent view; `body` must not begin another transaction.
-  func read<R>(_ body: (Transaction) throws(StoreError) -> R) throws(StoreError) -> R {
+  /// One consistent view; `body` must not begin another transaction. A check of the stored bytes brings its own `runs`.
+  func read<R>(runs own: RunCache? = nil, _ body: (Transaction) throws(StoreError) -> R) throws(StoreError) -> R {
     try followingGrowth { () throws(StoreError) -> R in
       pthread_rwlock_rdlock(lock)
       defer { pthread_rwlock_unlock(lock) }
@@ -185,7 +186,7 @@ final class Environment: @unchecked Sendable {
       let code = mdb_txn_begin(handle, nil, UInt32(MDB_RDONLY), &begun)
       guard code == 0, let begun else { throw Self.failure("read", path, code) }
       defer { mdb_txn_abort(begun) }
-      return try body(Transaction(handle: begun, tables: tables, path: path, runs: runs))
+      return try body(Transaction(handle: begun, tables: tables, path: path, log: damage, runs: own ?? runs))
     }
   }
 
@@ -229,7 +230,7 @@ final class Environment: @unchecked Sendable {
     guard code == 0, let begun else { throw Self.failure("write", path, code) }
     let result: R
     do throws(StoreError) {
-      result = try body(Transaction(handle: begun, tables: tables, path: path, runs: runs))
+      result = try body(Transaction(handle: begun, tables: tables, path: path, log: damage, runs: runs))
     } catch {
       mdb_txn_abort(begun)
       throw error

@@ -27,9 +27,25 @@ public final class IndexFile: Sendable {
     try environment.copy(to: temporary, wrote: wrote)
     try PosixFile.open(temporary)?.makePrivate()
     try PosixFile.open(temporary)?.synchronise(metadata: true)
-    try IndexFile(reading: temporary, isAtRest: true).scan(from: []) { _, _ in true }
+    try IndexFile(reading: temporary, isAtRest: true).verify()
     try PosixFile.rename(temporary, to: target)
     try PosixFile.synchroniseDirectory(of: target)
+  }
+
+  /// Throws `damaged` for the first entry that is wrong. The pages were checked when the file was opened.
+  public func verify() throws(StoreError) { try scan(from: []) { _, _ in true } }
+
+  /// SCRUB-1
+  public var damage: DamageLog { environment.damage }
+
+  /// SCRUB-2: one short step, which notes damage and goes on. Returns the next key, or nil at the end or if the file is closed.
+  public func scrub(from start: [UInt8]) -> [UInt8]? {
+    do throws(StoreError) {
+      return try environment.read { (view) throws(StoreError) in try view.check(Self.table, from: start) }
+    } catch {
+      if error.isDamage { damage.note(error, at: .file) }
+      return nil
+    }
   }
 
   /// Deletes a file that is not open.
@@ -42,14 +58,21 @@ public final class IndexFile: Sendable {
   public func close() { environment.close() }
 
   public func value(for key: [UInt8]) throws(StoreError) -> [UInt8]? {
-    try environment.read { (transaction) throws(StoreError) in try transaction.get(Self.table, key) }
+    try environment.read { (transaction) throws(StoreError) -> [UInt8]? in
+      if let value = try transaction.get(Self.table, key) { return value }
+      try transaction.checkNeighbours(Self.table, of: key)
+      return nil
+    }
   }
 
   /// The entries from `start` on, ascending, until `body` returns false. `body` must not use the file.
   public func scan(
     from start: [UInt8], _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Bool
   ) throws(StoreError) {
-    try environment.read { (transaction) throws(StoreError) in try transaction.walk(Self.table, from: start, body) }
+    try environment.read { (transaction) throws(StoreError) in
+      if !start.isEmpty { try transaction.checkNeighbours(Self.table, of: start) }
+      try transaction.walk(Self.table, from: start, body)
+    }
   }
 
   /// Atomic and durable. A nil value removes its key. No key may occur twice.
@@ -59,5 +82,7 @@ public final class IndexFile: Sendable {
       for change in changes where change.value == nil { try transaction.remove(Self.table, change.key) }
       try transaction.put(Self.table, entries, .replace)
     }
+    // A damaged entry that is overwritten is whole again.
+    if !damage.sites.isEmpty { for change in changes { damage.clear(DamageLog.Site(Self.table, change.key)) } }
   }
 }

@@ -57,8 +57,17 @@ extension LMDBStore {
     var (low, high): (Height, Height) = (heights.lowerBound, heights.upperBound)
     while low < high {
       let middle: Height = low + (high - low) / 2
-      if let block = try block(at: middle), block.timestamp < time { low = middle + 1 } else { high = middle }
+      if try latestTime(of: middle) < time { low = middle + 1 } else { high = middle }
     }
     return low
+  }
+
+  /// A damaged block is no newer than the next one that can be read.
+  private func latestTime(of height: Height) throws(StoreError) -> Timestamp {
+    for next in stride(from: height, through: try head()?.height ?? 0, by: 1) {
+      let time = try unlessDamaged { () throws(StoreError) -> Timestamp? in try block(at: next)?.timestamp ?? .max }
+      if let time { return time }
+    }
+    return .max
   }
 }

@@ -118,7 +118,7 @@ extension LMDBStore {
       return true
     }
     found.transactions += deferred.count
-    guard last.map(LedgerHead.init(of:)) == found.head, transaction.count(.heights) == found.blocks else {
+    guard last.map(LedgerHead.init(of:)) == found.head else {
       throw Schema.meta.damage(at: Key.head, in: path, "is not the newest block, or blocks are missing")
     }
   }
@@ -134,15 +134,20 @@ extension LMDBStore {
   private func verifyPlaces(
     in transaction: Transaction, _ found: inout LedgerVerification, _ step: () -> Void
   ) throws(StoreError) {
-    try transaction.walk(.heights) { (_, _) throws(StoreError) in
+    // Pruning a damaged block leaves its entries behind, which lookups ignore.
+    let first = found.firstHeight ?? 0
+    var blocks = 0
+    try transaction.walk(.heights) { (key, value) throws(StoreError) in
+      if try transaction.decode(StoredHeight.self, from: value, of: .heights, key).height >= first { blocks += 1 }
       step()
       return true
     }
+    guard blocks == found.blocks else { throw Schema.heights.damage(at: [], in: path, "points to a missing block") }
     try transaction.walk(.transactions) { (key, _) throws(StoreError) in
       guard let hash = Digest(key), let place = try place(of: hash, in: transaction),
-        let first = found.firstHeight, let head = found.head, place.height >= first, place.height <= head.height
+        let head = found.head, place.height <= head.height
       else { throw Schema.transactions.damage(at: key, in: path, "points to a missing block") }
-      found.transactions += 1
+      if place.height >= first { found.transactions += 1 }
       step()
       return true
     }

@@ -107,6 +107,9 @@ public final class LMDBStore: LedgerStore {
     return file
   }
 
+  /// SCRUB-1
+  public var damage: DamageLog { environment.damage }
+
   /// Closes the file; everything after this throws `closed`. The directory stays locked until the store is released.
   public func close() { environment.close() }
 
@@ -237,11 +240,14 @@ extension LMDBStore {
     }
   }
 
-  /// Returns the block, whose transactions are still indexed.
+  /// Returns the block, whose transactions are still indexed. The index entries of a damaged one are left to `LedgerScrub`.
   private func remove(_ height: Height, in transaction: Transaction) throws(StoreError) -> StoredBlock? {
     try transaction.remove(.certificates, height.keyBytes)
     try transaction.remove(.events, height.keyBytes)
-    guard let block = try block(at: height, in: transaction) else { return nil }
+    guard let block = try unlessDamaged({ () throws(StoreError) in try keptBlock(at: height, in: transaction) }) else {
+      for key in try transaction.keys(.blocks, at: height) { try transaction.remove(.blocks, key) }
+      return nil
+    }
     try BlockTable(transaction: transaction).remove(at: height)
     try transaction.remove(.heights, block.hash.bytes)
     return block
@@ -255,25 +261,41 @@ extension LMDBStore {
   public func firstHeight() throws(StoreError) -> Height? { try environment.read(first(in:)) }
 
   public func block(at height: Height) throws(StoreError) -> StoredBlock? {
-    try environment.read { (transaction) throws(StoreError) in try block(at: height, in: transaction) }
+    try environment.read { (transaction) throws(StoreError) in try keptBlock(at: height, in: transaction) }
   }
 
   public func height(of block: Digest) throws(StoreError) -> Height? {
-    try environment.read { (transaction) throws(StoreError) in
-      try transaction.get(StoredHeight.self, .heights, block.bytes)?.height
+    try environment.read { (transaction) throws(StoreError) -> Height? in
+      guard let height = try transaction.get(StoredHeight.self, .heights, block.bytes)?.height else {
+        try transaction.checkNeighbours(.heights, of: block.bytes)
+        return nil
+      }
+      return try keeps(height, in: transaction) ? height : nil
     }
   }
 
   public func place(of transaction: Digest) throws(StoreError) -> TransactionPlace? {
-    if isWriter { return try index.place(of: transaction) }
-    return try environment.read { (view) throws(StoreError) in try TransactionIndex.search(for: transaction, in: view) }
+    let place =
+      try isWriter
+      ? index.place(of: transaction)
+      : environment.read { (view) throws(StoreError) in try TransactionIndex.search(for: transaction, in: view) }
+    guard let place, try place.height >= firstHeight() ?? 0 else { return nil }
+    return place
+  }
+
+  /// Throws if damage may be why `place` does not find the transaction. It is separate because every new order is such a miss.
+  public func confirmAbsence(of transaction: Digest) throws(StoreError) {
+    try environment.read { (view) throws(StoreError) in
+      try view.checkNeighbours(.transactions, of: transaction.bytes)
+      let unindexed = try TransactionIndex.unindexedHeight(in: view) ?? .max
+      for height in damage.sites.keys.compactMap(\.height) where height >= unindexed {
+        _ = try keptBlock(at: height, in: view)
+      }
+    }
   }
 
   public func events(at height: Height) throws(StoreError) -> [UInt8]? {
-    try environment.read { (transaction) throws(StoreError) in
-      if let events = try transaction.get(.events, height.keyBytes) { return events }
-      return try RunTable(transaction: transaction).events(at: height)
-    }
+    try environment.read { (transaction) throws(StoreError) in try events(at: height, in: transaction) }
   }
 
   public func certificate(at height: Height) throws(StoreError) -> StoredCertificate? {
@@ -353,6 +375,30 @@ extension LMDBStore {
 
   func block(at height: Height, in transaction: Transaction) throws(StoreError) -> StoredBlock? {
     try BlockTable(transaction: transaction).block(at: height)
+  }
+
+  func keeps(_ height: Height, in transaction: Transaction) throws(StoreError) -> Bool {
+    try height >= first(in: transaction) ?? .max && height <= head(in: transaction)?.height ?? 0
+  }
+
+  /// Nil only for a height that the ledger does not keep: a block whose key is damaged must not pass for a pruned one.
+  func keptBlock(at height: Height, in transaction: Transaction) throws(StoreError) -> StoredBlock? {
+    guard try keeps(height, in: transaction) else { return nil }
+    do throws(StoreError) {
+      if let block = try block(at: height, in: transaction), block.height == height { return block }
+    } catch {
+      throw error.isDamage ? damage.note(error, at: .block(height)) : error
+    }
+    throw transaction.damage(.blocks, height.keyBytes, "is missing")
+  }
+
+  func events(at height: Height, in transaction: Transaction) throws(StoreError) -> [UInt8]? {
+    if let events = try transaction.get(.events, height.keyBytes) { return events }
+    let runs = RunTable(transaction: transaction)
+    if let events = try unlessDamaged({ () throws(StoreError) in try runs.events(at: height) }) { return events }
+    // Events that were lost with their run must not pass for none.
+    _ = try keptBlock(at: height, in: transaction)
+    return nil
   }
 
   /// As far as the table has it.

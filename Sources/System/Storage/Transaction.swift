@@ -12,7 +12,8 @@ struct Transaction {
   let handle: OpaquePointer
   let tables: [MDB_dbi]
   let path: String
-  let runs: RunCache
+  let log: DamageLog
+  var runs: RunCache
 
   /// Of a value, which is neither read nor checked.
   func length(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Int? {
@@ -129,6 +130,65 @@ struct Transaction {
   func scanLengths(
     _ table: Schema, from start: [UInt8] = [], _ body: (_ key: [UInt8], _ length: Int) -> Bool
   ) throws(StoreError) {
+    try scanUnchecked(table, from: start) { key, value in body(Array(key), max(0, value.mv_size - 8)) }
+  }
+
+  /// Of a table by height: the keys that begin with this one.
+  func keys(_ table: Schema, at height: Height) throws(StoreError) -> [[UInt8]] {
+    var keys: [[UInt8]] = []
+    try scanLengths(table, from: height.keyBytes) { key, _ in
+      guard Height(keyBytes: key) == height else { return false }
+      keys.append(key)
+      return true
+    }
+    return keys
+  }
+
+  // MARK: - Damage
+
+  private static let checkedBytes: Int = 32 << 10
+
+  /// Checks a few pages of entries, notes the damaged ones and passes on the others. Returns the next key, or nil at the end.
+  func check(
+    _ table: Schema, from start: [UInt8],
+    whole: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Void = { _, _ in }
+  ) throws(StoreError) -> [UInt8]? {
+    var (bytes, next) = (0, [UInt8]?.none)
+    try scanUnchecked(table, from: start) { key, found in
+      guard bytes < Self.checkedBytes else {
+        next = Array(key)
+        return false
+      }
+      bytes += max(256, found.mv_size)
+      if let value = Self.value(of: found, table, key) { whole(key, value) } else { _ = damage(table, Array(key)) }
+      return true
+    }
+    return next
+  }
+
+  /// Whether the entry is absent or matches its checksum.
+  func isWhole(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Bool {
+    try unlessDamaged { () throws(StoreError) -> [UInt8]? in try get(table, key) ?? [] } != nil
+  }
+
+  /// An entry whose key is damaged looks absent. It still lies beside the place of its true key, so this finds it.
+  func checkNeighbours(_ table: Schema, of key: [UInt8]) throws(StoreError) {
+    let cursor = try open(table)
+    defer { mdb_cursor_close(cursor) }
+    let next = try step(cursor, table, MDB_SET_RANGE, key)
+    _ = try step(cursor, table, next == nil ? MDB_LAST : MDB_PREV)
+  }
+
+  /// Notes it, too.
+  func damage(_ table: Schema, _ key: [UInt8], _ what: String = "does not match its checksum") -> StoreError {
+    log.note(table.damage(at: key, in: path, what), at: DamageLog.Site(table, key))
+  }
+
+  // MARK: - Parts
+
+  private func scanUnchecked(
+    _ table: Schema, from start: [UInt8], _ body: (_ key: UnsafeRawBufferPointer, _ stored: MDB_val) -> Bool
+  ) throws(StoreError) {
     let cursor: OpaquePointer = try open(table)
     defer { mdb_cursor_close(cursor) }
     var (key, value): (MDB_val, MDB_val) = (MDB_val(), MDB_val())
@@ -137,14 +197,11 @@ struct Transaction {
       return mdb_cursor_get(cursor, &place, &value, start.isEmpty ? MDB_FIRST : MDB_SET_RANGE)
     }
     while code == 0 {
-      let bytes: [UInt8] = Array(UnsafeRawBufferPointer(start: key.mv_data, count: key.mv_size))
-      guard body(bytes, max(0, value.mv_size - 8)) else { return }
+      guard body(UnsafeRawBufferPointer(start: key.mv_data, count: key.mv_size), value) else { return }
       code = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)
     }
     guard code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
   }
-
-  // MARK: - Parts
 
   private func open(_ table: Schema) throws(StoreError) -> OpaquePointer {
     var cursor: OpaquePointer?
@@ -167,10 +224,6 @@ struct Transaction {
     guard code == 0 else { throw Environment.failure("read", path, code) }
     guard let value = Self.value(of: found, table, key) else { throw damage(table, Array(key)) }
     return (key, value)
-  }
-
-  private func damage(_ table: Schema, _ key: [UInt8]) -> StoreError {
-    table.damage(at: key, in: path, "does not match its checksum")
   }
 
   /// Where it lies; nil where it does not match its checksum.
@@ -218,6 +271,10 @@ enum Schema: Int, CaseIterable {
   case notes
   /// Height to what moved money and positions in its block. A file of an earlier version gets the table when it is opened.
   case events
+
+  static let byHeight: [Schema] = [.blocks, .certificates, .events]
+  /// Each value begins with a height.
+  static let byHash: [Schema] = [.heights, .transactions]
 
   var name: String { String(describing: self) }
 

@@ -122,7 +122,9 @@ final class TransactionIndex: Sendable {
       let result: R = try environment.write { (transaction) throws(StoreError) -> R in
         try body(transaction) { (block) throws(StoreError) in
           for hash in block.transactions {
-            let stored: TransactionPlace? = try transaction.get(TransactionPlace.self, .transactions, hash.bytes)
+            let stored = try unlessDamaged { () throws(StoreError) in
+              try transaction.get(TransactionPlace.self, .transactions, hash.bytes)
+            }
             let place: TransactionPlace? = stored ?? buckets.withLock { $0[Self.bucket(of: hash)][hash] }
             guard place?.height == block.height else { continue }
             if stored != nil { try transaction.remove(.transactions, hash.bytes) }
@@ -176,7 +178,7 @@ final class TransactionIndex: Sendable {
       do throws(StoreError) {
         if let block = try BlockTable(transaction: view).block(at: height) { body(block) }
       } catch {
-        guard error.kind == .damaged || error.kind == .inconsistent else { throw error }
+        guard error.isDamage else { throw error }
       }
     }
   }

@@ -435,6 +435,34 @@ tests:
             exp_annotations:
               summary: "A validator signed two batches with the same sequence number; a holds the proof"
 
+  - name: damage is not repaired
+    interval: 1m
+    input_series:
+      - { series: 'novation_damaged_items{job="novation",instance="a"}', values: '1 1 0 1x6' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: NovationDataDamaged, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationDataDamaged
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has damaged data that it cannot repair"
+              description: "novation status names the file and the command that fixes it. Check the disk."
+
+  - name: a hold on pruning is stuck
+    interval: 1m
+    input_series:
+      - { series: 'novation_pruning_holds_stuck{job="novation",instance="a"}', values: '1 1 0 1x6' }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: NovationPruningHeldBack, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationPruningHeldBack
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a cannot prune its ledger"
+              description: "novation status names what holds the blocks, and how to release them."
+
   - name: a ledger grows
     interval: 1m
     input_series:

@@ -126,7 +126,8 @@ public struct LedgerState: Sendable {
     guard let head = try store.head() else { return [] }
     var roots: [(height: Height, root: Digest)] = []
     for height in (head.height.subtracting(ConsensusLimits.executionLag) ?? 0)...head.height {
-      if let block = try store.block(at: height) { roots.append((height, block.stateRoot)) }
+      // A node starts without the root of a damaged block, as it does after state sync.
+      if let block = try? store.block(at: height) { roots.append((height, block.stateRoot)) }
     }
     return roots
   }

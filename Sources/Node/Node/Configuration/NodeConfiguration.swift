@@ -73,6 +73,7 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var keepAge: Int64?
     public var keepSize: Int64?
     public var onDamage = OnDamage.resync
+    public var scrubPercent: Int64 = 1
     /// In hexadecimal digits; empty for none.
     public var groupKey = ""
   }

@@ -141,6 +141,10 @@ extension Setting<NodeConfiguration> {
         "ledger", "on_damage", .choice(\.ledger.onDamage),
         "If the ledger is damaged at startup, \"resync\" quarantines it and syncs from peers; \"stop\" exits."),
       setting(
+        "ledger", "scrub_percent", .integer(\.ledger.scrubPercent, 0...100),
+        "The share of one thread's time spent looking for damage in the stored data. 0 turns the scrub off."
+      ).commentedByDefault,
+      setting(
         "ledger", "group_key",
         .text(\.ledger.groupKey, accepted: "64 hexadecimal digits, or \"\" for none") {
           $0.isEmpty || PublicKey(hex: $0) != nil

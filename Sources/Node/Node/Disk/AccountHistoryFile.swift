@@ -29,6 +29,11 @@ public struct AccountHistoryFile: Sendable {
     return target
   }
 
+  /// The paths of the files that were quarantined as damaged.
+  public var damagedCopies: [String] {
+    FileAccess.names(in: ledger).filter { $0.hasPrefix("accounts-damaged-") }.map { "\(ledger)/\($0)" }
+  }
+
   private var parkedPath: String { ledger + "/" + Self.name }
 
   /// Moves the file out of the database's directory, before that is replaced.
@@ -47,6 +52,15 @@ public struct AccountHistoryFile: Sendable {
     let file = try IndexFile(reading: path, isAtRest: true)
     defer { file.close() }
     return try AccountHistory(opening: file, chain: chain)?.coverage
+  }
+
+  /// Checks the pages and every checksum, if there is a file. `isAtRest`: no node is writing it.
+  public func verify(chain: Digest, isAtRest: Bool) throws(StoreError) {
+    guard exists else { return }
+    let file = try IndexFile(reading: path, isAtRest: isAtRest)
+    defer { file.close() }
+    try file.verify()
+    _ = try AccountHistory(opening: file, chain: chain)
   }
 
   /// Copies one consistent state, reads the copy back, and returns its height. `isAtRest`: no node is writing the file.

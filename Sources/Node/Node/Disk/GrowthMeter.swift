@@ -62,7 +62,7 @@ extension GrowthMeter {
   /// all blocks and the pace of the newest. Nil for a ledger with at most one block, whose time may be that of the genesis.
   static func read(from store: LMDBStore) throws(StoreError) -> GrowthMeter? {
     guard let head = try store.head(), let first = try store.firstHeight(), first < head.height else { return nil }
-    if let bytes = try store.meta(note), let stored = try? WireReader.decode(GrowthMeter.self, from: bytes),
+    if let bytes = try? store.meta(note), let stored = try? WireReader.decode(GrowthMeter.self, from: bytes),
       abs(Double(head.timestamp) - Double(stored.time)) < Double(window)
     {
       return stored

@@ -62,7 +62,13 @@ public final class LedgerWriter: @unchecked Sendable {
       meter?.add(bytes: added, blocks: commit.blocks.count, through: time)
     }
     addedSinceStep += max(0, added)
-    if !commit.blocks.isEmpty { try prune(holds, ageSteps: Self.ageStepsMax) }
+    do throws(StoreError) {
+      if !commit.blocks.isEmpty { try prune(holds, ageSteps: Self.ageStepsMax) }
+    } catch {
+      // SCRUB-1: the commit is durable, and the next one prunes again.
+      guard error.isDamage else { throw error }
+      if store.damage.sites.isEmpty { store.damage.note(error, at: .file) }
+    }
     if try store.usage().used > used { try checkReserve() }
   }
 

@@ -36,7 +36,9 @@ public final class DutyBoard: Sendable {
   private static let standstillMax: Timestamp = 10 * Duration64.minute
   private static let reportLifetime: Instant = 3 * Duration64.second
 
-  private let path: String
+  let path: String
+  /// Whether the file was there at the start, but could not be read.
+  let wasDamaged: Bool
   private let state: Mutex<State>
   /// Taken before `state`, which the consensus loop reads and a slow disk must not hold.
   private let writing: Mutex<Void> = Mutex(())
@@ -44,13 +46,26 @@ public final class DutyBoard: Sendable {
   /// An unreadable file counts as empty: a running service reports again within a second.
   public init(ledger: String) {
     path = ledger + "/holds.json"
-    let saved = (try? FileAccess.read(path, limit: 64 << 10)).flatMap { JSONText.parse([String: Hold].self, $0) }
+    let saved = try? Self.read(path)
+    wasDamaged = saved == nil && FileAccess.exists(path)
     // Until the account history has said where it is.
     state = Mutex(State(holds: saved ?? [:], accountHistoryFrom: AccountHistoryFile(ledger: ledger).exists ? 0 : nil))
   }
 
+  /// Throws unless the file holds what a node writes.
+  public static func verify(at path: String) throws { _ = try read(path) }
+
+  private static func read(_ path: String) throws -> [String: Hold] {
+    guard let holds = JSONText.parse([String: Hold].self, try FileAccess.read(path, limit: 64 << 10)) else {
+      throw NodeError("\(path) is damaged")
+    }
+    return holds
+  }
+
   /// The oldest block that somebody still needs.
-  var keepFrom: Height? { [servicesKeepFrom, state.withLock { $0.accountHistoryFrom }].compactMap { $0 }.min() }
+  var keepFrom: Height? { [servicesKeepFrom, accountHistoryFrom].compactMap { $0 }.min() }
+
+  var accountHistoryFrom: Height? { state.withLock { $0.accountHistoryFrom } }
 
   public var servicesKeepFrom: Height? { liveHolds.values.map(\.from).min() }
 
@@ -143,7 +158,9 @@ public final class DutyBoard: Sendable {
   /// About services that have held the same block for long.
   public var warnings: [String] {
     liveHolds.filter { $0.value.movedAt < Clock.wall - Self.standstillMax }.sorted { $0.key < $1.key }.map {
-      printable("the \($0.key) makes no progress; blocks from \($0.value.from) are kept for it")
+      printable(
+        "\(PruningWatch.prefix)the \($0.key) makes no progress; blocks from \($0.value.from) are kept for it: check its "
+          + "log and restart it, or if it is gone for good, stop the node and run `rm \(path)`")
     }
   }
 }

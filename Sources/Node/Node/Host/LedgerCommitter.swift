@@ -17,6 +17,7 @@ final class LedgerCommitter: @unchecked Sendable {
   private let states: StateKeeper
   private let loop: any EventLoop
   private let metrics: NodeMetrics
+  private(set) var pruning: PruningWatch = PruningWatch()
   private var began: [Instant] = []
   private var finished: UInt64 = 0
   /// Ascending by `commits` and by `deadline`.
@@ -68,10 +69,20 @@ final class LedgerCommitter: @unchecked Sendable {
     for then in ready { then() }
   }
 
-  func commit(_ commit: LedgerCommit) {
+  private func watchHolds(head: Height, certified: Height) {
+    guard ledger.policy != RetentionPolicy() else { return }
+    let now = Clock.monotonic
+    pruning.note(.accountHistory, from: states.duties.accountHistoryFrom, head: head, at: now)
+    pruning.note(.checkpoint, from: states.oldestCheckpoint, head: head, at: now)
+    pruning.note(.certificate, from: ledger.policy.age != nil && certified > 0 ? certified : nil, head: head, at: now)
+  }
+
+  /// `certified` is the highest height with a group certificate.
+  func commit(_ commit: LedgerCommit, certified: Height) {
     let ledger: LedgerWriter = ledger
     let (last, count): (Height?, Int) = (commit.blocks.last?.height, commit.blocks.count)
     began.append(Clock.monotonic)
+    if let last { watchHolds(head: last, certified: certified) }
     let holds: LedgerWriter.Holds? = last.map {
       states.holds(last: $0, kept: ledger.policy.blocks, ageStart: ledger.ageStart)
     }

@@ -55,6 +55,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let secrets: SecretsFile
   private let states: StateKeeper
   public var duties: DutyBoard { states.duties }
+  public var scrubber: Scrubber { states.scrubber }
   private let metrics: NodeMetrics
   /// An observer's journal is made anew when it is missing, so it must never vote.
   private let mayVote: Bool
@@ -202,6 +203,10 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var streams: Int { hub.count }
   /// Highest height with a certificate.
   public var provenHeight: Height { certificates.height }
+  /// SCRUB-5, on the loop: a warning for each stuck hold on pruning.
+  public var stuckHolds: [String] {
+    committer.pruning.warnings(first: (try? store.firstHeight()) ?? 0, at: Clock.monotonic) + duties.warnings
+  }
   /// Nanoseconds since a newer certificate came, or since the start.
   var sinceLastCertificate: Int64 { Clock.monotonic - certificates.grewAt }
 
@@ -235,7 +240,16 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     feed(.overlay(.connected(peer, contact.key, contact.address, isDialled: isDialled)))
   }
   public func unreachable(_ key: AgreementPublicKey) { feed(.overlay(.unreachable(key))) }
-  public func peerMessage(_ message: [UInt8], from peer: ValidatorIndex) { feed(.message(from: peer, message)) }
+  public func peerMessage(_ message: [UInt8], from peer: ValidatorIndex) {
+    if !scrubber.fetcher.take(message, from: peer) { feed(.message(from: peer, message)) }
+  }
+
+  /// SCRUB-3, on the loop. A question promises nothing, so it passes the replica and the journal by.
+  func ask(_ validator: ValidatorIndex, for query: StateQuery) {
+    guard isStarted, !isHalted else { return }
+    network?.send(PeerMessage.getState(query).wireBytes, to: Int(validator))
+    scheduleTurn()
+  }
 
   /// Queues an input for the next turn; on the loop.
   func feed(_ input: Input) {
@@ -393,7 +407,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .verify(let batch, let transactions, let rules): checker.add(batch, transactions, rules: rules)
     case .commit(let commit):
       if states.hasFetched, replica.stateProgress == nil { states.discardFetched() }
-      committer.commit(commit)
+      committer.commit(commit, certified: provenHeight)
     case .loadBlocks(let peer, let height): load(from: height, for: peer)
     case .makeCheckpoint(let manifest): states.cut(manifest, at: replica.committedHeight, before: committer.thread)
     case .loadState(let peer, let query):

@@ -25,6 +25,7 @@ public final class StateKeeper: @unchecked Sendable {
   private static let growth = 4 << 30
 
   let duties: DutyBoard
+  let scrubber: Scrubber
   private let ledger: String
   private let store: LMDBStore
   private let loop: any EventLoop
@@ -44,6 +45,7 @@ public final class StateKeeper: @unchecked Sendable {
   init(ledger: String, store: LMDBStore, mapSizeMax: Int, loop: any EventLoop, log: Logger) {
     self.ledger = ledger
     duties = DutyBoard(ledger: ledger)
+    scrubber = Scrubber(store: store, ledger: ledger)
     self.store = store
     self.mapSizeMax = mapSizeMax
     self.loop = loop
@@ -51,10 +53,16 @@ public final class StateKeeper: @unchecked Sendable {
     for pool in [slow, quick] { pool.start() }
     for (name, height) in Self.checkpoints(in: ledger) {
       if let archive = try? ArchiveFile.open("\(ledger)/\(name)"), let checkpoint = Self.checkpoint(in: archive),
-        checkpoint.height == height
+        checkpoint.height == height, (try? ArchiveFile.verify(at: "\(ledger)/\(name)")) != nil
       {
         shelf.add(checkpoint, in: archive)
+      } else {
+        noteDiscarded("\(ledger)/\(name) cannot be read.")
       }
+    }
+    if duties.wasDamaged {
+      unlink(duties.path)
+      noteDiscarded("\(duties.path) cannot be read.")
     }
     clearAway()
     // Left by a node that was killed while it cut a state.
@@ -72,6 +80,12 @@ public final class StateKeeper: @unchecked Sendable {
   private static func checkpoint(in archive: ArchiveFile) -> Checkpoint? {
     guard let bytes = try? archive.read(Checkpoint.place) else { return nil }
     return try? WireReader.decode(Checkpoint.self, from: bytes)
+  }
+
+  /// SCRUB-1, for a file that is made again when it is needed.
+  private func noteDiscarded(_ damage: String) {
+    log.error("found damage", metadata: ["damage": "\(damage) The file is deleted, and made again when needed."])
+    scrubber.noteRepair()
   }
 
   private func clearAway() {
@@ -100,6 +114,8 @@ public final class StateKeeper: @unchecked Sendable {
       countEnd: kept.flatMap { shelf.historyEnd(last: last, kept: $0) }.map { min($0, needed) },
       leased: leased < last ? leased : nil)
   }
+
+  var oldestCheckpoint: Height? { shelf.heights.first }
 
   // MARK: Expiry (SYNC-4)
 
@@ -171,9 +187,23 @@ public final class StateKeeper: @unchecked Sendable {
 
   func answer(_ query: StateQuery) -> EventLoopFuture<[UInt8]?> {
     let (shelf, store) = (shelf, store)
+    guard BlockPoll.height(of: query) == nil else {
+      return quick.runIfActive(eventLoop: loop) { BlockPoll.answer(query, from: store) }
+    }
     let answer: EventLoopFuture<[UInt8]?> = quick.runIfActive(eventLoop: loop) { shelf.answer(query, store: store) }
-    answer.whenSuccess { [self] bytes in if bytes != nil { lease.renew(at: Clock.monotonic) } }
+    answer.whenSuccess { [self] bytes in if bytes != nil { lease.renew(at: Clock.monotonic) } else { discardDamaged() }
+    }
     return answer
+  }
+
+  private func discardDamaged() {
+    let before = shelf.heights
+    shelf.removeAll { archive in
+      guard let damage = (archive as? ArchiveFile)?.damage.sites.values.first else { return false }
+      noteDiscarded(damage)
+      return true
+    }
+    if shelf.heights != before { clearAway() }
   }
 
   // MARK: Fetching

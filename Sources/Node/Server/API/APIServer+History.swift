@@ -107,6 +107,7 @@ extension APIServer {
     try await reachLedger(options, isFound: try host.store.place(of: hash) != nil)
     let pending: PendingEnvelope? = try storedEnvelope(hash)
     guard var document = try storedReceipt(hash) ?? pending.map({ ReceiptDocument($0) }) else {
+      try host.store.confirmAbsence(of: hash)
       throw missing("transaction \(hash.hex)")
     }
     if options.wantsProof, let height = document.height, let index = document.index {

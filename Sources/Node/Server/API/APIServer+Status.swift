@@ -30,6 +30,7 @@ extension APIServer {
   private func operatorStatus() async throws -> StatusDocument {
     let outlook: LedgerOutlook? =
       isPublic ? nil : try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
+    let damage = isPublic ? [] : host.scrubber.warnings
     return try await host.readSpeculative { [host, info] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
@@ -42,7 +43,7 @@ extension APIServer {
       let market = host.market.report(replica, host)
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
-        outlook?.warnings ?? [], host.duties.warnings, behind ? [] : interchain.warnings,
+        outlook?.warnings ?? [], damage, host.stuckHolds, behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
       ].flatMap { $0 }
       return StatusDocument(
@@ -63,7 +64,7 @@ extension APIServer {
           p99Milliseconds: host.finality.percentile(990).map(milliseconds), samples: host.finality.count),
         certifiedHeight: host.provenHeight, storedHeight: replica.committedHeight,
         totals: .init(
-          transactions: replica.counters.transactions, actions: totals.actions, trades: totals.nextTrade - 1,
+          transactions: replica.counters.transactions, actions: totals.actions, trades: totals.trades,
           accounts: sizes.accounts, openOrders: sizes.openOrders, instruments: sizes.instruments,
           marginCalls: totals.marginCalls, fastFinal: statistics.fastFinals, slowFinal: statistics.slowFinals,
           viewsSkipped: statistics.viewsNullified, rollbacks: replica.counters.rollbacks),

@@ -42,6 +42,7 @@ struct NodeFigures: Sendable {
   private let gatewayAllowance: Int64
   private let streams: Int
   private let journalBytes: Int
+  private let stuckHolds: Int
   private let shares: ShareReport
   private let sealing: SealingReport
   private let fallback: FallbackReport
@@ -80,6 +81,7 @@ struct NodeFigures: Sendable {
     gatewayAllowance = replica.gatewayAllowance
     streams = host.streams
     journalBytes = host.journalBytes
+    stuckHolds = host.stuckHolds.count
     shares = ShareReport(replica, host)
     sealing = SealingReport(replica, host)
     fallback = FallbackReport(replica, host)
@@ -98,6 +100,7 @@ struct NodeFigures: Sendable {
     renderLanes(&text)
     renderEngine(&text)
     renderMoney(&text)
+    text.add(.gauge("novation_pruning_holds_stuck", "Holds on pruning that make no progress."), Double(stuckHolds))
   }
 
   private func renderConsensus(_ text: inout PrometheusText) {
@@ -216,7 +219,7 @@ struct NodeFigures: Sendable {
   private func renderEngine(_ text: inout PrometheusText) {
     text.add(.counter("novation_transactions_total", "Transactions since genesis."), Double(totals.transactions))
     text.add(.counter("novation_actions_total", "Actions since genesis."), Double(totals.actions))
-    text.add(.counter("novation_trades_total", "Trades since genesis."), Double(totals.nextTrade - 1))
+    text.add(.counter("novation_trades_total", "Trades since genesis."), Double(totals.trades))
     text.add(.counter("novation_volume_contracts_total", "Contracts traded."), Double(totals.volume) / 1000)
     text.add(.counter("novation_turnover_usd_total", "Premium turnover in whole USD."), Double(totals.turnover))
     text.add(.gauge("novation_accounts", "Accounts."), Double(sizes.accounts))
@@ -268,6 +271,7 @@ extension APIServer {
     let settings: NodeConfiguration.Ledger = info.configuration.ledger
     let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: settings)
     outlook?.render(into: &text)
+    host.scrubber.render(into: &text)
     if var usage = try? host.store.usage() {
       if settings.mapSize == NodeConfiguration.Ledger.mapSizeMax, let outlook {
         usage.maximum = Int(outlook.forecast.limitBytes)

@@ -26,6 +26,7 @@ final class HistoryIndex {
   private let duties: DutyBoard
   private var history: AccountHistory
   private var unsaved: [Height: [AccountID: AccountUpdate]] = [:]
+  private var loggedDamage: Int = 0
   private var savedHeight: Height
   /// At most `savedHeight`. A crash would lose the blocks after this one, so the ledger keeps them.
   private var savedMarketHeight: Height { didSet { duties.holdForAccountHistory(from: savedMarketHeight + 1) } }
@@ -61,9 +62,23 @@ final class HistoryIndex {
     }
     (savedHeight, savedMarketHeight) = (history.coverage.height, history.marketCoverage.height)
     duties.holdForAccountHistory(from: savedMarketHeight + 1)
+    source.scrubber.watch(accounts: file)
   }
 
-  func close() { file.close() }
+  func close() {
+    source.scrubber.watch(accounts: nil)
+    file.close()
+  }
+
+  /// Reports the damage that the scrub or a reader has met. Throws it if the ledger can rebuild the whole file; otherwise the
+  /// undamaged part is worth more than a new start.
+  func checkDamage(log: Logger) throws(StoreError) {
+    let sites = file.damage.sites
+    guard let message = sites.values.first else { return }
+    if sites.count > loggedDamage { log.error("found damage", metadata: ["damage": "\(message)"]) }
+    loggedDamage = sites.count
+    if source.isComplete, source.store.damage.sites.isEmpty { throw StoreError(.damaged, message) }
+  }
 
   var coverage: HistoryCoverage { history.coverage }
   var marketHeight: Height { history.marketCoverage.height }

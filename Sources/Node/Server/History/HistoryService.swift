@@ -55,7 +55,7 @@ final class HistoryService: @unchecked Sendable {
 
   init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
     (self.host, self.configuration, self.log) = (host, configuration, log)
-    source = HistorySource(store: host.store, genesis: genesis)
+    source = HistorySource(store: host.store, genesis: genesis, scrubber: host.scrubber)
     file = AccountHistoryFile(ledger: configuration.node.home + "/ledger")
     let mode: NodeConfiguration.AccountHistory = configuration.api.accountHistory
     guard mode != .off else {
@@ -215,6 +215,7 @@ final class HistoryService: @unchecked Sendable {
       ?? HistoryIndex(
         file, source: source, hasGap: hasGap, home: configuration.node.home, duties: host.duties, log: log)
     (self.index, failure) = (index, nil)
+    try index.checkDamage(log: log)
     // The accounts wait for the ledger's commit here, or the market would stay behind them for ever.
     guard try index.backfillMarket() else {
       try answerReads(from: index)
@@ -290,6 +291,7 @@ final class HistoryService: @unchecked Sendable {
     let isDamaged: Bool = [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
     if isDamaged, let kept = try? file.quarantine(as: "damaged") {
       log.error("the account history is damaged, and is built again", metadata: ["kept": "\(kept)"])
+      if source.isComplete { host.scrubber.noteRepair() }
     }
     // Pruning is what frees a full disk.
     if (error as? StoreError)?.kind == .full { host.duties.holdForAccountHistory(from: nil) }

@@ -5,6 +5,7 @@ import Execution
 import Gossip
 import History
 import Ledger
+import Node
 import Primitives
 import Storage
 import Wire
@@ -17,8 +18,9 @@ struct HistorySource: Sendable {
 
   enum Lookup {
     case found(HistoryBlock)
+    /// Not committed, or damaged and being fetched again.
     case notYet
-    /// Pruned, or skipped by state sync.
+    /// Pruned, skipped by state sync, or damaged beyond repair.
     case gone
   }
 
@@ -27,6 +29,7 @@ struct HistorySource: Sendable {
 
   let store: LMDBStore
   let genesis: Genesis
+  let scrubber: Scrubber
 
   /// Whether the whole history can be built from this ledger.
   var isComplete: Bool { genesis.resume == nil && ((try? store.firstHeight()) ?? 0) <= 1 }
@@ -42,6 +45,7 @@ struct HistorySource: Sendable {
           outcomes: try stored.receipts.map { try WireReader.decode(TransactionOutcome.self, from: $0) },
           events: try WireReader.decode(BlockEvents.self, from: events).events))
     } catch {
+      if (error as? StoreError)?.isDamage == true { return scrubber.isLost(height) ? .gone : .notYet }
       throw Fault(description: "block \(height) of the ledger cannot be read: \(error)")
     }
   }
@@ -51,6 +55,7 @@ struct HistorySource: Sendable {
     do {
       return try store.events(at: height).map { try WireReader.decode(BlockEvents.self, from: $0) }
     } catch {
+      if scrubber.isLost(height) { return nil }
       throw Fault(description: "the events of block \(height) cannot be read: \(error)")
     }
   }

@@ -106,6 +106,7 @@ public struct NodeProcess: Sendable {
 
     try await loop.flatSubmit { host.start(network: network) }.get()
     publisher.start()
+    host.scrubber.start(on: host, setup: setup, log: log)
     log.info(
       "node started",
       metadata: [
@@ -191,6 +192,7 @@ public struct NodeProcess: Sendable {
 
   private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ apiGroups: [MultiThreadedEventLoopGroup?]) async
   {
+    await works.host.scrubber.stop()
     await works.host.flushLedger()
     try? await works.host.loop.submit {
       network.stop()

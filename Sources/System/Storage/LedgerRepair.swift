@@ -1,0 +1,111 @@
+// Looks at a damaged place in a ledger again, and replaces what is damaged. The caller vouches for the replacement (SCRUB-3).
+
+public import Ledger
+import Primitives
+import Wire
+
+public struct LedgerRepair {
+  /// What can be read of a height.
+  struct Inspection {
+    var isKept: Bool = false
+    var block: StoredBlock?
+    var hasEvents: Bool = false
+    var isCertificateWhole: Bool = false
+
+    var isWhole: Bool { !isKept || block != nil && hasEvents && isCertificateWhole }
+  }
+
+  /// Room for the commits that come during a check of all pages.
+  private static let growth: Int = 4 << 30
+
+  private let store: LMDBStore
+
+  public init(_ store: LMDBStore) { self.store = store }
+
+  /// Whether the damage is gone: repaired, overwritten or pruned. Removes damaged entries that no block needs.
+  public func isHealed(_ site: DamageLog.Site) throws(StoreError) -> Bool {
+    if let (table, key) = site.entry {
+      if Schema.byHeight.contains(table) { try removeIfDamaged(table, key) }
+      return try store.environment.read { (view) throws(StoreError) in try view.isWhole(table, key) }
+    }
+    guard let height = site.height else { return false }
+    let found = try store.environment.read(runs: RunCache()) { (view) throws(StoreError) in
+      try inspect(height, in: view)
+    }
+    guard found.isWhole else { return false }
+    for table in Schema.byHeight {
+      let keys = try store.environment.read { (view) throws(StoreError) in try view.keys(table, at: height) }
+      for key in keys { try removeIfDamaged(table, key) }
+    }
+    return true
+  }
+
+  /// Notes the other blocks of a damaged block's run, which are lost with it.
+  public func noteNeighbours(of site: DamageLog.Site) throws(StoreError) {
+    guard let height = site.height else { return }
+    let known = store.damage.sites
+    try store.environment.read(runs: RunCache()) { (view) throws(StoreError) in
+      for step in [1, Height.max] {
+        for distance in 1..<Height(64) {
+          let next = height &+ step &* distance
+          guard known[.block(next)] == nil, try !inspect(next, in: view).isWhole else { break }
+        }
+      }
+    }
+  }
+
+  /// Writes those of the three parts that are damaged. Without a certificate, a damaged one is removed.
+  public func replace(_ block: StoredBlock, events: [UInt8]?, certificate: [UInt8]?) throws(StoreError) {
+    try checkPages()
+    // STORE-4: a start could not read this block's waiting entries.
+    let places = block.transactions.enumerated().filter { (try? store.place(of: $1)) == nil }.map {
+      (key: $1.bytes, value: TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: $0)).wireBytes)
+    }
+    try store.environment.write { (transaction) throws(StoreError) in
+      var transaction = transaction
+      transaction.runs = RunCache()
+      let (found, key) = (try inspect(block.height, in: transaction), block.height.keyBytes)
+      guard found.isKept else { return }
+      if found.block == nil {
+        for old in try transaction.keys(.blocks, at: block.height) { try transaction.remove(.blocks, old) }
+        try transaction.put(.blocks, key, block.wireBytes)
+        try transaction.put(.transactions, places, .unlessPresent)
+      }
+      if found.block == nil || !found.hasEvents { try Self.set(.events, key, events, in: transaction) }
+      if !found.isCertificateWhole { try Self.set(.certificates, key, certificate, in: transaction) }
+    }
+  }
+
+  func inspect(_ height: Height, in view: Transaction) throws(StoreError) -> Inspection {
+    guard try store.keeps(height, in: view) else { return Inspection() }
+    let block = try unlessDamaged { () throws(StoreError) in try store.keptBlock(at: height, in: view) }
+    // The block with which a ledger begins may have no events.
+    let hasEvents = try unlessDamaged { () throws(StoreError) -> Bool? in
+      try store.events(at: height, in: view) != nil || store.first(in: view) == height
+    }
+    if hasEvents == false { _ = view.damage(.events, height.keyBytes, "is missing") }
+    return Inspection(
+      isKept: true, block: block, hasEvents: hasEvents == true,
+      isCertificateWhole: try view.isWhole(.certificates, height.keyBytes))
+  }
+
+  func removeIfDamaged(_ table: Schema, _ key: [UInt8]) throws(StoreError) {
+    guard try !store.environment.read({ (view) throws(StoreError) in try view.isWhole(table, key) }) else { return }
+    if Schema.byHeight.contains(table) { try checkPages() }
+    try store.environment.write { (transaction) throws(StoreError) in
+      if try !transaction.isWhole(table, key) { try transaction.remove(table, key) }
+    }
+  }
+
+  private func checkPages() throws(StoreError) {
+    try store.reserve(Self.growth)
+    try store.environment.checkWhole()
+  }
+
+  private static func set(_ table: Schema, _ key: [UInt8], _ value: [UInt8]?, in transaction: Transaction)
+    throws(StoreError)
+  {
+    try transaction.remove(table, key)
+    if let value { try transaction.put(table, key, value) }
+  }
+}
