@@ -378,7 +378,8 @@ extension LMDBStore {
   }
 
   func keeps(_ height: Height, in transaction: Transaction) throws(StoreError) -> Bool {
-    try height >= first(in: transaction) ?? .max && height <= head(in: transaction)?.height ?? 0
+    guard let first = try first(in: transaction), let head = try head(in: transaction) else { return false }
+    return first <= height && height <= head.height
   }
 
   /// Nil only for a height that the ledger does not keep: a block whose key is damaged must not pass for a pruned one.

@@ -80,8 +80,9 @@ public struct LedgerRepair {
     guard try store.keeps(height, in: view) else { return Inspection() }
     let block = try unlessDamaged { () throws(StoreError) in try store.keptBlock(at: height, in: view) }
     // The block with which a ledger begins may have no events.
+    let isFirst = try store.first(in: view) == height
     let hasEvents = try unlessDamaged { () throws(StoreError) -> Bool? in
-      try store.events(at: height, in: view) != nil || store.first(in: view) == height
+      try store.events(at: height, in: view) != nil || isFirst
     }
     if hasEvents == false { _ = view.damage(.events, height.keyBytes, "is missing") }
     return Inspection(

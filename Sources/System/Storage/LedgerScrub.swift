@@ -77,7 +77,8 @@ public struct LedgerScrub {
       missing.append((.heights, block.hash.bytes, own))
     }
     // An entry may be absent because it waits in memory, or because the transaction repeats one of a pruned block.
-    let mustExist = try store.first(in: view) == 0 && height < TransactionIndex.unindexedHeight(in: view) ?? .max
+    let unindexed = try TransactionIndex.unindexedHeight(in: view) ?? .max
+    let mustExist = try store.first(in: view) == 0 && height < unindexed
     for (index, hash) in block.transactions.enumerated() where mustExist || isSuspect(hash.bytes) {
       guard try unlessDamaged({ () throws(StoreError) in try view.get(.transactions, hash.bytes) }) == nil else {
         continue

@@ -27,7 +27,8 @@ public struct BlockCopy: Hashable, Sendable, WireCodable {
     self.block = block
     events = try store.events(at: height) ?? []
     certificate = try store.certificate(at: height)?.bytes ?? []
-    guard try block.proposal.isEmpty || !events.isEmpty && store.firstHeight() ?? .max < height else { return nil }
+    let hasContents = try store.firstHeight() ?? .max < height && !events.isEmpty
+    guard hasContents || block.proposal.isEmpty else { return nil }
   }
 
   /// Of everything that is the same on all honest nodes: all but the certificates.
