@@ -124,6 +124,8 @@ public final class LMDBStore: LedgerStore {
 
   /// Whether the file is this chain's; false for a new one. Throws if it is another's.
   private func isClaimed(in transaction: Transaction) throws(StoreError) -> Bool {
+    // Every commit relies on these few entries, and one with a damaged key would pass for absent.
+    try transaction.walk(.meta) { (_, _) throws(StoreError) in true }
     guard let format = try transaction.get(.meta, Key.format) else {
       guard transaction.count(.blocks) == 0, transaction.count(.meta) == 0 else {
         throw StoreError(.damaged, "\(path) has no format marker.", advice: Environment.restoreAdvice)
@@ -360,7 +362,11 @@ extension LMDBStore {
 
   public func meta(_ name: String) throws(StoreError) -> [UInt8]? {
     guard !name.utf8.isEmpty, name.utf8.count <= maximumKeyBytes else { return nil }
-    return try environment.read { (transaction) throws(StoreError) in try transaction.get(.notes, Array(name.utf8)) }
+    return try environment.read { (transaction) throws(StoreError) -> [UInt8]? in
+      if let note = try transaction.get(.notes, Array(name.utf8)) { return note }
+      try transaction.checkNeighbours(.notes, of: Array(name.utf8))
+      return nil
+    }
   }
 
   // MARK: Inside a transaction

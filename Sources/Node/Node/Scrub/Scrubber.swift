@@ -150,7 +150,8 @@ public final class Scrubber: Sendable {
   private var findings: [(count: Int, text: String)] {
     let (state, sites) = (state.withLock { $0 }, store.damage.sites)
     let restore = "stop the node and run `novation restore --config \(state.configurationPath)"
-    let fromBackup = "\(restore) --from BACKUP`"
+    let fromBackup =
+      "\(restore) --from BACKUP`" + (state.isFetchable ? "" : ", which drops later blocks that no peer has")
     let fix = state.isFetchable ? "\(restore) --from-peers`" : fromBackup
     var found: [(count: Int, text: String)] = []
     func add(_ messages: some Collection<String>, _ advice: String) {
