@@ -17,7 +17,7 @@ extension FuzzTarget {
     _ = packed(members)
   }
 
-  private static func packed(_ members: [BlockRun.Member]) -> [UInt8] {
+  static func packed(_ members: [BlockRun.Member]) -> [UInt8] {
     guard let frame = BlockRun.compress(members[...]), let run = BlockRun(frame: frame, count: members.count) else {
       preconditionFailure("block-run: a new run cannot be read")
     }

@@ -30,6 +30,25 @@ extension FuzzTarget {
     return Genesis(name: "fuzz", validators: Market.network.validators, market: market, keys: Market.network.keys)
   }
 
+  private static var resumedNetwork: Genesis {
+    var genesis = Market.network
+    genesis.resume = ResumePoint(
+      chain: Market.chain, height: 9, block: .zero, timestamp: Market.start, stateRoot: .zero, groupKey: .zero,
+      committee: 1)
+    (genesis.version, genesis.resumeAttempt) = (1, 1)
+    return genesis
+  }
+
+  private static var blockCopies: [BlockCopy] {
+    Traffic.recorded.storedBlocks.prefix(3).compactMap { block in
+      var writer = WireWriter()
+      writer.write(block)
+      writer.write(bytes: [1])
+      writer.write(bytes: SigningSample.made.certificate.wireBytes)
+      return try? WireReader.decode(BlockCopy.self, from: writer.bytes)
+    }
+  }
+
   static let decoders: [FuzzTarget] = [
     decoder("peer-message", { Traffic.recorded.messages.map(\.message) + rareMessages }) { message in
       _ = message.promise
@@ -48,6 +67,12 @@ extension FuzzTarget {
     },
     decoder("final-block", { Traffic.recorded.finalBlocks }),
     decoder("stored-block", { Traffic.recorded.storedBlocks }) { block in _ = FinalBlock(block) },
+    decoder("block-copy", { blockCopies }) { copy in
+      // Nobody has signed with these keys, so only a genesis, which has no votes, can pass.
+      guard let merged = BlockCopy.merging([copy], committee: committee, groupKey: Market.authority) else { return }
+      precondition(merged.block.proposal.isEmpty && merged.certificate.isEmpty, "block-copy: a forgery was believed")
+      precondition(merged.contentHash == copy.contentHash, "block-copy: merging changed the content")
+    },
     decoder("lane-batch", { Traffic.recorded.finalBlocks.flatMap(\.batches) }) { batch in
       _ = batch.header.isSigned(chain: Market.chain, by: Market.validators[0], scheme: .standIn)
     },
@@ -72,7 +97,7 @@ extension FuzzTarget {
       history.append(.zero)
       _ = history.root
     },
-    decoder("genesis", { [Market.network, listingNetwork] }) { genesis in
+    decoder("genesis", { [Market.network, listingNetwork, resumedNetwork] }) { genesis in
       guard genesis.fault() == nil else { return }
       _ = ClearingHouse(genesis: genesis.market, chain: genesis.chain)
     },

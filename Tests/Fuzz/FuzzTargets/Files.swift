@@ -34,14 +34,20 @@ extension FuzzTarget {
         entry.write(bytes: SigningSample.made.certificate.wireBytes)
         file.write(bytes: entry.bytes)
       }
-      precondition(isHistory(file.bytes), "the seed is no history file")
-      return [file.bytes]
+      var (run, packedFile) = (WireWriter(), WireWriter())
+      run.write(UInt64.max)
+      run.write(UInt32(2))
+      run.write(bytes: packed(Traffic.recorded.storedBlocks.prefix(2).map { BlockRun.Member(block: $0, events: [1]) }))
+      for certificate: [UInt8] in [[], [1]] { run.write(bytes: certificate) }
+      packedFile.write(bytes: run.bytes)
+      precondition(isHistory(file.bytes) && isHistory(packedFile.bytes), "a seed is no history file")
+      return [file.bytes, packedFile.bytes]
     },
     run: { _ = isHistory($0) })
 
   private static func isHistory(_ bytes: [UInt8]) -> Bool {
     let part = HistoryPart(first: 1, last: 2, bytes: bytes.count, digest: .zero)
-    return withFile(bytes) { (try? HistoryFile.read(part, at: $0) { _ in }) != nil }
+    return withFile(bytes) { (try? HistoryFile.decode(part, at: $0)) != nil }
   }
 
   /// Whatever a crash left of a state that was being fetched, it can be opened.

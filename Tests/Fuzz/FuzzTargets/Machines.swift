@@ -11,7 +11,10 @@ import Sodium
 import Wire
 
 extension FuzzTarget {
-  static let machines: [FuzzTarget] = [replica, lanes, clearing]
+  static let machines: [FuzzTarget] = [
+    replica, lanes, clearing("clearing", from: { Market.house }, seeds: { Market.scripts }),
+    clearing("reconciliation", from: { Market.resumedHouse }, seeds: { [Market.reconciliation] }),
+  ]
 
   /// Messages, ticks and submissions to one of four validators, from the beginning of the chain. The stand-in signatures
   /// can be made for anybody, so the fuzzer may have what it changed signed anew.
@@ -75,11 +78,12 @@ extension FuzzTarget {
 
   /// Blocks of any actions of known traders and authorities: every invariant holds after each, and a block taken back
   /// and applied again gives the same.
-  private static let clearing = FuzzTarget(
-    "clearing", seeds: { Market.scripts },
-    run: { bytes in
+  private static func clearing(
+    _ name: String, from start: @escaping @Sendable () -> ClearingHouse, seeds: @escaping @Sendable () -> [[UInt8]]
+  ) -> FuzzTarget {
+    FuzzTarget(name, seeds: seeds) { bytes in
       var script = Script(bytes)
-      var house = Market.house
+      var house = start()
       var height = house.height
       var time = house.timestamp
       for number in 0..<64 where !script.isAtEnd {
@@ -92,7 +96,7 @@ extension FuzzTarget {
           guard let input = Market.input(&script, at: time, salt: UInt64(number * 8 + place)) else { continue }
           inputs.append(input)
         }
-        let block = BlockInput(height: height, timestamp: time, transactions: inputs)
+        let block = BlockInput(height: height, timestamp: time, transactions: inputs, detectsOutages: true)
         var (first, again) = (BlockResult(), BlockResult())
         house.apply(block, into: &first)
         if number % 4 == 1 {
@@ -104,8 +108,11 @@ extension FuzzTarget {
         house.releaseBlock()
         let violations = house.checkInvariants()
         precondition(violations.isEmpty, "\(violations)")
+        let isPayable = house.withdrawals(from: 0, limit: .max).contains { $0.record.isAuthorised(at: time) }
+        precondition(!house.holdsPayouts || !isPayable, "a payout before the reconciliation")
       }
-    })
+    }
+  }
 }
 
 /// One replica with a host that answers at once.

@@ -53,6 +53,12 @@ enum Market {
     return house
   }()
 
+  static let resumedHouse: ClearingHouse = {
+    var (house, changes) = (Self.house, [RecordChange]())
+    house.resume(with: network.members, at: 1, attempt: 1, into: &changes)
+    return house
+  }()
+
   static let state: (tree: StateTree, changes: [RecordChange]) = {
     var house = ClearingHouse(genesis: genesis, chain: chain)
     var changes: [RecordChange] = []
@@ -200,6 +206,18 @@ enum Market {
           .attest(.deposit(source: 0, number: 1, account: AccountID(traders[0]), amount: 1_000_000)),
         ]),
   ]
+
+  /// A lost payout of more than its account can spare, corrections both ways, and the end of the hold.
+  static let reconciliation: [UInt8] = {
+    let account = AccountID(traders[0])
+    let steps: [ReconciliationStep] = [
+      .payout(source: 0, withdrawal: 1, account: account, amount: 400_000_000_000),
+      .correction(number: 1, account: account, amount: 9), .correction(number: 2, account: account, amount: -5),
+      .finish,
+    ]
+    let requests = [UInt8(0), 2].flatMap { line(pause: 0x41, $0, [.withdraw(amount: 1_000_000, destination: [1])]) }
+    return prices(100_000) + trade + requests + steps.flatMap { line(pause: 0x41, 3, [.attest($0.attestation)]) }
+  }()
 
   static let ladder: ListingRule = {
     var rule = ListingRule(underlying: 0)

@@ -77,6 +77,7 @@ private struct LoneNode {
     let writes = [
       ("transactions?wait=final&timeout=30", #"{"transaction":"\#(Hex.encode(signed.bytes))"}"#),
       ("duties", #"{"name":"signer","keepFrom":1,"signedHeight":1,"obstacle":"a"}"#),
+      ("duties", #"{"name":"signer","anchor":{"protocolVersion":3,"bonded":["\#(Sample.account)"]}}"#),
       ("oracle/lines", Sample.observations.joined(separator: "\n")),
       ("test/observations", #"{"prices":[{"underlying":"BTC","price":"90000"}],"surfaces":[{\#(Sample.surface)}]}"#),
       (

@@ -101,7 +101,7 @@ enum Sample {
     "custodian":"\(account)","listingAuthority":"\(account)",
     "validators":[{"name":"a","key":"\(account)","address":"[::1]:1"}],
     "resume":{"chain":"\(account)","height":9,"block":"\(account)","timestamp":1767600000000000000,
-    "stateRoot":"\(account)","committee":1}}
+    "stateRoot":"\(account)","committee":1,"attempt":1}}
     """
 
   static let quote = sure {
@@ -132,6 +132,7 @@ enum Sample {
     {"type":"createCombo","legs":[{\(future),"ratio":"-1"},{\(call),"ratio":"2"}]}
     {"type":"negotiate","quotes":[{"bytes":"\(Hex.encode(quote.wireBytes))","quantity":"0.1"}]}
     {"type":"delegate","key":"\(account)","scope":["trade"],"until":99,"underlyings":["BTC"],"orderNotional":"5"}
+    {"type":"delegate","key":"\(account)","scope":["trade"],"expiresAt":"2027-03-26T08:00:00Z"}
     {"type":"revoke","key":"\(account)"},{"type":"setState",\(future),"state":"halted"}
     {"type":"trigger",\(trigger)},{"type":"link","kind":"oneCancelsOther","order":{\(order)},"triggers":[{\(trigger)}]}
     {"type":"openSubAccount","number":1},{"type":"setMarginMode","mode":"standard"}
@@ -161,7 +162,7 @@ enum Sample {
 
   static let backup = """
     {"format":1,"chain":"\(account)","height":9,"block":"\(account)","stateRoot":"\(account)",
-    "time":"2026-01-05T08:00:00Z","certifiedHeight":9,"records":20,
+    "time":"2026-01-05T08:00:00Z","certifiedHeight":9,"records":20,"firstHeight":1,"accountHistoryHeight":9,
     "history":[{"file":"a","firstHeight":1,"lastHeight":4,"bytes":900,"digest":"\(account)"}]}
     """
 

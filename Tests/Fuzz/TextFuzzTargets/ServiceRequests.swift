@@ -68,6 +68,7 @@ private enum Listeners {
       ("GET /v1/genesis\(host)Connection: upgrade\r\nUpgrade: h2c\r\n\r\n", "genesis"),
       ("GET /v1/snapshot?offset=9\(host)Content-Length: 1\r\n\r\na", "snapshot-1"),
       ("GET /v1/segments/1?offset=%31\(host)\r\n", "segment-1"), ("GET /v1/segments/..%2Fa\(host)\r\n", " 40"),
+      ("GET /v1/snapshots/1\(host)\r\n", "snapshot-1"),
       ("GET /v1/claims/\(Digest.zero.hex)\(host)\r\n", " 503 "), ("GET http://a/\(host)Host: b\r\n\r\n", " 400 "),
       ("POST /a\(host)Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\nA: b\r\n\r\n", " 40"),
     ]

@@ -119,6 +119,16 @@ extension Candle {
     #expect(try history.marketReader.day(of: .trades(tape.future)).candle == nil)
   }
 
+  @Test func `The ticker is answered whatever time the file has`() throws {
+    let store = PlainStore()
+    _ = try tape.history(in: store, pause: 1_000)
+    let coverage = try #require(store.value(for: [10]))
+    store.write([([10], coverage.dropLast(8) + [0, 0, 0, 0, 0, 0, 0, 0x80])])
+    let history = try #require(try AccountHistory(opening: store, chain: .zero))
+    #expect(history.marketCoverage.time == .min)
+    #expect(try history.marketReader.day(of: .trades(tape.future)).from == 0)
+  }
+
   @Test func `Trades and settlement prices are paged and filtered by time`() throws {
     let reader = try tape.history().marketReader
     var (page, numbers) = (HistoryPage(limit: 3), [UInt64]())
