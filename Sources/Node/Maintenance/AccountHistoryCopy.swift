@@ -1,4 +1,4 @@
-// The account history's part of a backup or a restore. The ledger matters more, so a failure here is only a warning.
+// The account history's part of a backup or a restore.
 
 import Execution
 import Glibc
@@ -23,17 +23,15 @@ struct AccountHistoryCopy {
     (chain, self.isAtRest) = (node.genesis.chain, isAtRest)
   }
 
-  /// The last block in the copy; nil if there is no copy.
-  @discardableResult func make(_ progress: (String) -> Void) -> Height? {
+  /// The last block in the copy; nil if there is no history to copy.
+  func make(_ progress: (String) -> Void) throws(NodeError) -> Height? {
     guard source.exists else { return nil }
     do {
       return try source.copy(to: target, chain: chain, isAtRest: isAtRest) {
         progress("copying the account history: \(DiskSpace.text($0)) written")
       }
     } catch {
-      let reason = (error as? StoreError)?.message ?? "\(error)"
-      Terminal.error.line(printable("warning: the account history is left out: \(reason)"))
-      return nil
+      throw NodeError("The account history \(source.path) is left out: \(Backup.cause(of: error))")
     }
   }
 

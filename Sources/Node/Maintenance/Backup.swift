@@ -33,6 +33,12 @@ public struct BackupManifest: Codable, Sendable, Equatable {
   public var records: Int
   /// Ascending, without gaps, up to the first block in the copy itself; null for a copy that is complete without.
   public var history: [Part]?
+  /// With `history`: the oldest of its blocks that the node still had.
+  public var firstHeight: Height?
+  /// The last block in the copy of the account history; null if there is none.
+  public var accountHistoryHeight: Height?
+  /// What the node has and the backup lacks, with the reasons; null for a complete backup.
+  public var missing: [String]?
 }
 
 public enum Backup {
@@ -56,6 +62,7 @@ public enum Backup {
     let source = try openLedger(of: node)
     defer { source.close() }
     let pace = Pace()
+    defer { remove(partial) }
     let manifest = try copy(source, to: partial, history: history, node: node) { text in
       progress(text)
       pace.rest()
@@ -72,44 +79,71 @@ public enum Backup {
     setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)
     let ledger = node.configuration.node.home + "/ledger"
     return try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
-      try LMDBStore(reading: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
+      do throws(StoreError) {
+        return try LMDBStore(reading: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
+      } catch {
+        throw node.namingGenesis(in: error)
+      }
     }
   }
 
   /// Blocks that a copy without history keeps below its newest certificate.
   private static let snapshotBlocks: Height = 100
 
-  /// Writes a copy into a new directory and reads it back.
+  /// Writes a copy into a new directory and reads it back. The ledger is copied even if the account history cannot be.
   static func copy(
     _ source: LMDBStore, to directory: String, history: Bool, node: NodeSetup, progress: (String) -> Void
   ) throws -> BackupManifest {
     progress("copying \(source.path)")
+    try FileAccess.makeDirectory(directory, mode: 0o700)
+    let database = NodeHome.databasePath(ledger: directory)
+    let accounts = AccountHistoryCopy(from: node.configuration.node.home + "/ledger", to: directory, node)
+    var (indexed, missing): (Height?, [String]) = (nil, [])
+    func copyAccounts() {
+      do { indexed = try accounts.make(progress) } catch { missing.append("\(error)") }
+    }
+    // First, so that the copy of the ledger has every block after it.
+    if node.configuration.api.accountHistory != .off { copyAccounts() }
+    if let indexed { accounts.waitForBlock(indexed, in: source) }
     do {
-      try FileAccess.makeDirectory(directory, mode: 0o700)
-      let database = NodeHome.databasePath(ledger: directory)
-      let accounts = AccountHistoryCopy(from: node.configuration.node.home + "/ledger", to: directory, node)
-      // First, so that the copy of the ledger has every block after it.
-      let indexed = node.configuration.api.accountHistory == .off ? nil : accounts.make(progress)
-      if let indexed { accounts.waitForBlock(indexed, in: source) }
       if history {
         try source.copy(to: database) { progress("copying: \(DiskSpace.text($0)) written") }
       } else {
         let certified = try source.latestCertificate()?.height ?? 0
-        let first = min(certified.subtracting(snapshotBlocks) ?? 0, indexed ?? .max)
+        var first = min(certified.subtracting(snapshotBlocks) ?? 0, indexed ?? .max)
+        if let (end, note) = damagedBlocks(in: first..<certified, of: source, progress) {
+          missing.append(note)
+          first = end
+        }
         try source.copy(to: database, blocksFrom: first) { done, total in
           progress("copying: \(done) of \(total) blocks")
         }
       }
       // If the node pruned faster, a later copy continues from blocks that a restored node fetches.
-      if let indexed, node.genesis.isFetchable, try firstHeight(of: directory, node: node) > indexed + 1 {
-        accounts.make(progress)
+      if let last = indexed, node.genesis.isFetchable, try firstHeight(of: directory, node: node) > last + 1 {
+        copyAccounts()
       }
-    } catch {
-      remove(directory)
-      throw error
+      var manifest = try examine(directory, node: node, progress: progress)
+      (manifest.accountHistoryHeight, manifest.missing) = (indexed, missing.isEmpty ? nil : missing)
+      return manifest
+    } catch let error as StoreError where error.kind == .damaged {
+      throw NodeError(
+        "no backup was made of \(source.path): \(error.message) Run `novation doctor --config \(node.configurationPath)`."
+          + (history ? " If only old blocks are damaged, `novation backup --into` copies the rest." : ""))
     }
-    return try examine(directory, node: node, progress: progress)
   }
+
+  /// Where a copy must begin to avoid the damaged ones of these blocks, and what its manifest then says.
+  static func damagedBlocks(
+    in heights: Range<Height>, of source: LMDBStore, _ progress: (String) -> Void
+  ) -> (end: Height, note: String)? {
+    source.lastDamaged(in: heights) { progress("checking blocks") }.map { last, error in
+      (last + 1, "The blocks up to \(last) are left out: \(error.message)")
+    }
+  }
+
+  /// Without a store's advice, which is meant for a node's own ledger.
+  static func cause(of error: any Error) -> String { (error as? StoreError)?.message ?? "\(error)" }
 
   static func firstHeight(of copy: String, node: NodeSetup) throws -> Height {
     let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: copy), chain: node.genesis.chain)
@@ -163,7 +197,10 @@ public enum Backup {
     }
     let certificate = try store.latestCertificate()
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
-      throw NodeError("\(directory): \(fault)")
+      throw NodeError("\(store.path): \(fault)")
+    }
+    if case .broken(let fault) = try EventAudit.run(store, genesis: node.genesis, progress: progress) {
+      throw StoreError(.damaged, "In \(store.path), \(fault).")
     }
     return BackupManifest(
       chain: node.genesis.chain.hex, height: head.height, block: head.hash.hex, stateRoot: head.stateRoot.hex,

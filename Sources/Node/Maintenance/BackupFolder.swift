@@ -26,7 +26,9 @@ public struct BackupFolder {
     /// What was written for it.
     public var newBytes: Int64
     /// Backups that went, the oldest first.
-    public var removed: [String]
+    public var removed: [String] = []
+    /// Backups that stay beyond `keep`, with what only they have.
+    public var spared: [String: String] = [:]
   }
 
   private let path: String
@@ -57,79 +59,104 @@ public struct BackupFolder {
       throw NodeError("another backup into \(folder.path) is in progress; wait for it to finish")
     }
     folder.removeUnfinished()
+    defer { folder.removeUnfinished() }
     var added = try folder.add(isFull: isFull)
-    // The new one stays whatever its name: the clock may have been ahead when earlier ones were made.
-    let name = FilePaths.name(of: added.path)
-    added.removed = Array(folder.backups.filter { $0 != name }.dropLast(max(1, keep) - 1))
+    let rotation = BackupRotation(
+      after: try StoredBackup(added.path, of: node), in: folder.path, keep: keep, node: node, progress: folder.progress)
+    (added.removed, added.spared) = (rotation.expired, rotation.spared)
     for name in added.removed { Backup.remove("\(folder.path)/\(name)") }
     folder.removeUnnamedHistory()
     return added
   }
 
   private func add(isFull: Bool) throws -> Added {
-    let time = ISO8601.format(Clock.wall / Duration64.second * Duration64.second).filter { $0 != ":" && $0 != "-" }
-    let name = "novation-" + time
+    let name = unusedName()
     let directory = path + "/" + name
-    guard !FileAccess.exists(directory) else { throw NodeError("\(directory) exists; try again in a second") }
+    defer { if !FileAccess.exists(directory) { unlink(history + "/" + name) } }
     let source = try Backup.openLedger(of: node)
     defer { source.close() }
     let partial = directory + Backup.unfinished
+    let kept = try source.firstHeight() ?? 0
     var manifest = try Backup.copy(source, to: partial, history: false, node: node, progress: progress)
     let first = try Backup.firstHeight(of: partial, node: node)
-    let oldest = try source.firstHeight() ?? first
-    let known = isFull ? (parts: [], reason: nil) : past(from: oldest, to: first)
-    var parts = known.parts
+    var (parts, reason) = isFull ? (parts: [], reason: nil) : past(of: source, before: first)
     // Reading the history again may have taken hours, in which a pruned node has forgotten more.
     var next = try parts.last.map { $0.lastHeight + 1 } ?? source.firstHeight() ?? first
-    var reason: String? = known.reason
     var lead: Height = 0
-    while next < first {
+    var written: HistoryPart?
+    while next < first, written == nil {
       do throws(StoreError) {
-        let part = try HistoryFile.write(next...first - 1, of: source, to: history + "/" + name) { height in
+        written = try HistoryFile.write(next...first - 1, of: source, to: history + "/" + name) { height in
           progress("copying blocks: \(height - next + 1) of \(first - next)")
         }
-        parts.append(.init(part, file: name))
-        break
       } catch {
-        guard error.kind == .missing, let oldest = try source.firstHeight(), oldest > next else { throw error }
-        // The node pruned a block before it was copied: begin again, further ahead of the pruning each time.
-        if !parts.isEmpty { reason = "the node has pruned the blocks after \(next - 1)" }
         unlink(history + "/" + name)
-        lead = 2 * lead + 16
-        (parts, next) = ([], oldest + lead)
+        if error.kind == .missing, let oldest = try source.firstHeight(), oldest > next {
+          // The node pruned a block before it was copied: begin again, further ahead of the pruning each time.
+          if !parts.isEmpty { reason = "the node has pruned the blocks after \(next - 1)" }
+          lead = 2 * lead + 16
+          next = oldest + lead
+        } else if error.kind == .damaged,
+          let (end, note) = Backup.damagedBlocks(in: next..<first, of: source, progress)
+        {
+          manifest.missing = (manifest.missing ?? []).filter { $0 != note } + [note]
+          next = end
+        } else {
+          throw error
+        }
+        parts = []
       }
     }
-    manifest.history = parts
+    manifest.history = parts + (written.map { [BackupManifest.Part($0, file: name)] } ?? [])
+    manifest.firstHeight = max(kept, manifest.history?.first?.firstHeight ?? first)
     try Backup.finish(partial, manifest, as: directory)
     let state =
       FileAccess.size(of: NodeHome.databasePath(ledger: directory) + "/" + LMDBStore.fileName)
       + max(0, FileAccess.size(of: AccountHistoryFile(ledger: directory).path))
     return Added(
-      backup: manifest, path: directory, isFull: known.parts.isEmpty || lead > 0, reason: reason,
-      newBytes: state + (next < first ? Int64(parts.last?.bytes ?? 0) : 0), removed: [])
+      backup: manifest, path: directory, isFull: parts.isEmpty, reason: reason,
+      newBytes: state + Int64(written?.bytes ?? 0))
   }
 
-  /// The history of the newest backup, read again, if the blocks of a ledger from `oldest` on and of a copy from `first` on
-  /// follow it; else none, and why.
-  private func past(from oldest: Height, to first: Height) -> (parts: [BackupManifest.Part], reason: String?) {
-    guard let name = backups.last else { return ([], nil) }
+  /// Backups are named after their second.
+  private static var presentName: String {
+    "novation-" + ISO8601.format(Clock.wall / Duration64.second * Duration64.second).filter { $0 != ":" && $0 != "-" }
+  }
+
+  private func unusedName() -> String {
+    while true {
+      let name = Self.presentName
+      if !FileAccess.exists(path + "/" + name), !FileAccess.exists(history + "/" + name) { return name }
+      usleep(100_000)
+    }
+  }
+
+  /// The history of the newest backup that goes back as far as the ledger, read again, if the ledger and a copy of it from
+  /// `first` on follow it; else none, and why.
+  private func past(of source: LMDBStore, before first: Height) -> (parts: [BackupManifest.Part], reason: String?) {
     do {
-      let newest = try Backup.manifest(in: path + "/" + name)
-      guard newest.chain == node.genesis.chain.hex else { return ([], "\(name) belongs to another chain") }
-      guard let parts = newest.history else { return ([], "\(name) is a self-contained backup") }
-      guard parts.count < Self.partsMax else {
-        return ([], "the history has \(parts.count) files; the limit is \(Self.partsMax)")
-      }
-      if let last = parts.last?.lastHeight {
-        guard last < first else { return ([], "\(name) is ahead of this ledger") }
-        guard last + 1 >= oldest else { return ([], "the node has pruned the blocks after \(last)") }
-      }
-      for (index, part) in parts.enumerated() {
-        try HistoryFile.verify(part.content(), at: history + "/" + part.file) { _ in
-          progress("verifying the history: file \(index + 1) of \(parts.count)")
+      let oldest = try source.firstHeight() ?? first
+      for name in backups.reversed() {
+        let backup = try StoredBackup(path + "/" + name, of: node)
+        guard backup.manifest.chain == node.genesis.chain.hex else { return ([], "\(name) belongs to another chain") }
+        guard let parts = backup.manifest.history else { return ([], "\(name) is a self-contained backup") }
+        guard let last = parts.last?.lastHeight, parts[0].firstHeight <= oldest else { continue }
+        guard parts.count < Self.partsMax else {
+          return ([], "the history has \(parts.count) files; the limit is \(Self.partsMax)")
         }
+        guard last < first else { return ([], "\(name) is ahead of this ledger") }
+        // The block at which a state sync began has no events.
+        guard try source.events(at: last + 1) != nil else {
+          return ([], "the node has pruned the blocks after \(last)")
+        }
+        _ = try backup.verifiedHistory(progress)
+        // A sole validator that was restored has made other blocks at the same heights.
+        guard try backup.hashOfBlock(at: last + 1) == source.block(at: last + 1)?.hash else {
+          return ([], "\(name) has other blocks than this ledger")
+        }
+        return (parts, nil)
       }
-      return (parts, nil)
+      return ([], nil)
     } catch {
       return ([], "\(error)")
     }
@@ -140,42 +167,39 @@ public struct BackupFolder {
   /// Names of the finished ones, the oldest first.
   private var backups: [String] { Self.backups(in: path) }
 
+  /// Those that a wrong clock dated in the future count as the oldest.
   static func backups(in path: String) -> [String] {
-    FileAccess.names(in: path).filter {
-      Self.isName($0) && FileAccess.exists("\(path)/\($0)/\(Backup.manifestName)")
+    let names = FileAccess.names(in: path).filter {
+      isName($0) && FileAccess.exists("\(path)/\($0)/\(Backup.manifestName)")
     }
+    let now = presentName
+    return names.filter { $0 > now } + names.filter { $0 <= now }
   }
 
   private static func isName(_ name: String) -> Bool { name.wholeMatch(of: /novation-[0-9]{8}T[0-9]{6}Z/) != nil }
 
-  /// What was left when a backup was interrupted.
+  /// What a failed or interrupted backup has left.
   private func removeUnfinished() {
     for name in FileAccess.names(in: path) where name.hasSuffix(Backup.unfinished) {
-      if Self.isName(String(name.dropLast(Backup.unfinished.count))) { Backup.remove("\(path)/\(name)") }
+      let finished = String(name.dropLast(Backup.unfinished.count))
+      guard Self.isName(finished) else { continue }
+      // In a copy of the folder, that backup may have been finished since.
+      if !backups.contains(where: { $0 >= finished }) { unlink(history + "/" + finished) }
+      Backup.remove("\(path)/\(name)")
     }
   }
 
   private func removeUnnamedHistory() {
-    // While one backup cannot be read, it is not known what it needs.
-    guard let manifests = try? backups.map({ try Backup.manifest(in: path + "/" + $0) }) else { return }
-    let named = Set(manifests.flatMap { $0.history ?? [] }.map(\.file))
-    for file in FileAccess.names(in: history) where Self.isName(file) && !named.contains(file) {
+    let files = FileAccess.names(in: history).filter(Self.isName)
+    var needed: Set<String> = []
+    for name in backups {
+      let named = (try? Backup.manifest(in: path + "/" + name)).map { Set(($0.history ?? []).map(\.file)) }
+      needed.formUnion(named ?? [])
+      // A damaged manifest may need any file that existed in its time.
+      if named?.isSubset(of: files) != true { needed.formUnion(files.filter { $0 <= name }) }
+    }
+    for file in files where !needed.contains(file) {
       unlink(history + "/" + file)
     }
-  }
-}
-
-extension BackupManifest.Part {
-  init(_ part: HistoryPart, file: String) {
-    self.init(
-      file: file, firstHeight: part.first, lastHeight: part.last, bytes: part.bytes, digest: part.digest.hex)
-  }
-
-  /// Throws if the manifest was not written by a backup.
-  func content() throws -> HistoryPart {
-    guard let digest = Digest(hex: digest), firstHeight <= lastHeight, lastHeight < .max, bytes >= 0,
-      !file.contains("/")
-    else { throw NodeError("the manifest's entry \"\(file)\" is not a valid history file; use another backup") }
-    return HistoryPart(first: firstHeight, last: lastHeight, bytes: bytes, digest: digest)
   }
 }

@@ -15,6 +15,12 @@ extension Diagnosis {
     if let finding = Self.clock(in: status), let place = findings.firstIndex(where: { $0.check == "clock" }) {
       findings[place] = finding
     }
+    for warning in status["warnings"]?.array?.compactMap(\.string) ?? [] {
+      for (check, prefix) in [("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix)]
+      where warning.hasPrefix(prefix) {
+        findings.append(Finding(check: check, state: .warning, detail: warning))
+      }
+    }
     marketWarnings = status["marketWarnings"]?.array?.compactMap(\.string) ?? []
     if let underlyings = status["underlyings"]?.array { findings.append(market(underlyings)) }
   }

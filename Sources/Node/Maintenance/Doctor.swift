@@ -50,14 +50,16 @@ public struct Doctor {
   private var diagnosis: Diagnosis
   /// The node runs and has its ledger open.
   private var isInUse = false
+  /// Nil if the key is damaged, or needs a password: the doctor asks for none.
+  private var identity: SigningKey?
 
   private init(_ node: NodeSetup) {
     self.node = node
     diagnosis = Diagnosis(home: node.configuration.node.home)
   }
 
-  /// Reads configuration, genesis, key, disk, ledger and journal; changes nothing but LMDB's lock file. The journal of a node
-  /// that runs is left to it. `progress` is told how far the ledger has been read. Throws what is wrong with the
+  /// Reads configuration, genesis, key, disk and every file that the node stores; changes nothing but LMDB's lock files.
+  /// `progress` is told how far the ledger has been read. Throws what is wrong with the
   /// configuration, without which there is nothing to look at; without a genesis that is the only finding.
   public static func examine(
     configurationPath: String, progress: (String) -> Void = { _ in }
@@ -85,6 +87,8 @@ public struct Doctor {
     doctor.examineTuning()
     doctor.examineDisk()
     let head = doctor.examineLedger(progress)
+    doctor.examineShareFile()
+    doctor.diagnosis.findings += FileAudit(node, isInUse: doctor.isInUse).findings(progress)
     doctor.examineVersion()
     doctor.examineJournal(head)
     doctor.examineClock(head)
@@ -105,6 +109,7 @@ public struct Doctor {
     do {
       let loaded = try node.loadIdentityFile()
       for warning in loaded.warnings { add("identity", .warning, warning, nil) }
+      examineSecret(of: loaded)
       let key = loaded.file.publicKey
       let known = node.knownValidators()
       let place = known.index(of: key)
@@ -122,7 +127,31 @@ public struct Doctor {
       }
     } catch {
       guard !node.isIdentityWithheld else { return add("identity", .warning, "not checked: \(error)", Self.withheld) }
-      add("identity", .bad, "\(error)", "Set identity.key to a readable key file.")
+      add("identity", .bad, "\(error)", "Set identity.key to a readable key file, or restore the file from your copy.")
+    }
+  }
+
+  private mutating func examineSecret(of loaded: LoadedKeyFile) {
+    let source = SecretSource(node.configuration.identity.passwordFile)?.forService(of: node.configurationPath)
+    do {
+      if !loaded.file.isEncrypted {
+        identity = try node.loadIdentity()
+      } else if let source, let password = try? Password.read(from: source) {
+        identity = try loaded.file.open { password }
+      }
+    } catch {
+      add("identity", .bad, "\(error)", "Replace \(loaded.path) with your copy of the key; no backup contains it.")
+    }
+  }
+
+  /// Unless the ledger has led to a closer look at it.
+  private mutating func examineShareFile() {
+    guard let identity, !diagnosis.findings.contains(where: { $0.check == "share" }) else { return }
+    do {
+      _ = try SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain).load()
+    } catch {
+      add(
+        "share", .warning, "\(error)", "`novation start` moves the file aside, and the other holders repair the share.")
     }
   }
 
@@ -187,7 +216,8 @@ public struct Doctor {
         guard error.kind == .damaged, let head = try? store.head(), isStateWhole(store) else { throw error }
         add(
           "ledger", .bad, "\(error.message) The state is intact: the node can run without this part of the history.",
-          repair)
+          (node.knownValidators().members.count > 1 ? "A running node fetches it from its peers. Otherwise: " : "")
+            + repair)
         return head
       }
       fine(
@@ -207,7 +237,8 @@ public struct Doctor {
           ? "Start the node: it quarantines the ledger and syncs from its peers. Then check the disk and memory."
           : repair)
     } catch let error as StoreError {
-      add("ledger", .bad, error.message, error.advice)
+      let named = node.namingGenesis(in: error)
+      add("ledger", .bad, named.message, named.advice.isEmpty ? repair : named.advice)
     } catch {
       add("ledger", .bad, "\(error)", repair)
     }
@@ -231,7 +262,7 @@ public struct Doctor {
   private mutating func examineCertificate(_ store: LMDBStore) throws {
     guard let head = try store.head(), head.height > node.genesis.base else { return }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) {
-      return add("certificate", .bad, fault, repair)
+      return add("certificate", .bad, "\(store.path): \(fault)", repair)
     }
     let signed = try store.latestCertificate().map { "; the latest certificate is at height \($0.height)" } ?? ""
     fine("certificate", "a quorum signed the state at height \(head.height)\(signed)")
@@ -243,13 +274,11 @@ public struct Doctor {
     }
     let key: PublicKey = loaded.file.publicKey
     if schedule.active != nil, schedule.holders.keys.contains(key) {
-      // The doctor asks for no password.
-      let opens: Bool = !loaded.file.isEncrypted || !node.configuration.identity.passwordFile.isEmpty
-      if opens, let identity = try? node.loadIdentity() {
+      if let identity {
         let file: SecretsFile = SecretsFile(home: diagnosis.home, identity: identity, chain: node.genesis.chain)
         if let finding = ShareAudit.share(in: file, of: key, schedule: schedule) { diagnosis.findings.append(finding) }
         diagnosis.findings += try CommitteeKeyAudit.shares(in: file, of: key, store: store)
-      } else {
+      } else if loaded.file.isEncrypted {
         add(
           "share", .warning, "not checked: the identity key cannot be opened without its password",
           "`novation status` shows whether the running node holds its share.")
@@ -266,7 +295,7 @@ public struct Doctor {
         "events",
         "the hash chain over blocks \(heights.lowerBound) to \(heights.upperBound) matches the state"
       )
-    case .broken(let fault): add("events", .bad, fault, repair)
+    case .broken(let fault): add("events", .bad, "\(store.path): \(fault)", repair)
     }
   }
 
@@ -280,14 +309,13 @@ public struct Doctor {
   }
 
   private mutating func examineJournal(_ head: LedgerHead?) {
-    // What a node writes this moment would look cut off.
-    guard !isInUse else { return fine("journal", "in use, not read") }
+    guard !isInUse else { return examineJournalInUse() }
     guard !node.isIdentityWithheld else {
       return add("journal", .warning, "not checked: this node's key cannot be read", Self.withheld)
     }
+    let path = NodeHome.journalPath(ledger: ledger)
     do {
       let key = try node.loadIdentityFile().file.publicKey
-      let path = NodeHome.journalPath(ledger: ledger)
       guard FileAccess.exists(path) else {
         return add(
           "journal", head == nil ? .bad : .warning, "not found at \(path)",
@@ -302,14 +330,32 @@ public struct Doctor {
       case .tornTailCut:
         fine("journal", "\(contents.records.count) records; an incomplete write from a crash is ignored")
       case .damaged(let why):
-        add("journal", .warning, why, hope)
-      case .missing: add("journal", .warning, "it is empty", hope)
+        add("journal", .warning, "\(path): \(why)", hope)
+      case .missing: add("journal", .warning, "\(path) is empty", hope)
       }
     } catch let error as StoreError {
-      add("journal", .bad, error.message, error.advice)
+      add("journal", .bad, "\(path): \(error.message)", error.advice)
     } catch {
       add("journal", .bad, "\(error)", "Check the file and its owner.")
     }
+  }
+
+  /// A write that is under way can look like damage, but not twice in the same place.
+  private mutating func examineJournalInUse() {
+    let path = NodeHome.journalPath(ledger: ledger)
+    guard let key = try? node.loadIdentityFile().file.publicKey, access(path, R_OK) == 0 else {
+      return fine("journal", "in use, not read")
+    }
+    func damage() -> String? {
+      guard let image = try? FileAccess.read(path, limit: 1 << 30),
+        case .damaged(let why)? = try? Journal.examine(image: image, owner: NodeHome.journalOwner(key)).condition
+      else { return nil }
+      return why
+    }
+    guard let why = damage(), damage() == why else {
+      return fine("journal", "in use, not read beyond its last whole record")
+    }
+    add("journal", .warning, "\(path): \(why)", "Keep the node running until it has rewritten the file. \(hope)")
   }
 
   private var hope: String {

@@ -12,27 +12,24 @@ import Storage
 extension Backup {
   /// Puts a copy in the place of a stopped node's ledger, after reading it whole, with the history that it names, and holding
   /// its certificate against the genesis. What was there is kept beside it, but for the journal: that stays the node's. Gives the
-  /// manifest and that path.
+  /// manifest, that path, and what could not be restored.
   ///
   /// `history: false` leaves out what the copy does not have itself: the node then begins with the newest blocks.
   public static func restore(
     configurationPath: String, from directory: String, history: Bool = true, progress: (String) -> Void = { _ in }
-  ) throws -> (manifest: BackupManifest, kept: String?) {
+  ) throws -> (manifest: BackupManifest, kept: String?, warnings: [String]) {
     let node = try NodeSetup(configurationPath: configurationPath)
     let home = node.configuration.node.home
     let ledger = home + "/ledger"
     try checkPlaces(backup: directory, home: home)
     // Asked again after the copy, which may take hours.
     try refuseIfRunning(ledger, node)
-    let written = try manifest(in: directory)
-    var found = try examine(directory, node: node, progress: progress)
-    found.history = written.history
-    guard found == written else {
-      throw NodeError(
-        "\(directory)/\(manifestName) says height \(written.height) with state root \(written.stateRoot), but the backup has height \(found.height) with \(found.stateRoot); use another backup"
-      )
-    }
-    let past = history ? try verifiedHistory(of: written, in: directory, progress) : []
+    let backup = try StoredBackup(directory, of: node)
+    try backup.verifyLedger(progress)
+    // A folder keeps the blocks that its node has pruned, and they may not fit that node's disk.
+    let first = node.configuration.ledger.history == .pruned ? backup.manifest.firstHeight ?? 0 : 0
+    let past = history ? try backup.verifiedHistory(from: first, progress) : []
+    var warnings = (backup.manifest.missing ?? []).map { "this backup is incomplete. \($0)" }
     let fresh = home + "/ledger.restoring"
     guard !FileAccess.exists(fresh) else {
       throw NodeError("\(fresh) is left over from an unfinished restore; remove it")
@@ -48,11 +45,17 @@ extension Backup {
           progress("copying: \(DiskSpace.text($0)) written")
         }
       } else {
-        try join(past, source, into: fresh, progress)
-        try examineJoined(fresh, found, node, progress)
+        try source.copy(to: NodeHome.databasePath(ledger: fresh), blocksFrom: first, after: past) { done, total in
+          progress("writing blocks: \(done) of \(total)")
+        }
       }
-      try node.checkMapSize(ledger: fresh)
-      restoreAccountHistory(from: directory, at: found.height, present: ledger, into: fresh, node, progress)
+      guard try examine(fresh, node: node, progress: progress).block == backup.manifest.block else {
+        throw NodeError("the restored ledger does not match the backup's manifest; use another backup")
+      }
+      do { try node.checkMapSize(ledger: fresh) } catch  where !past.isEmpty {
+        throw NodeError("\(error)\n--without-history restores only the state and the newest blocks")
+      }
+      warnings += restoreAccountHistory(from: backup, present: ledger, into: fresh, node, progress)
     } catch {
       remove(fresh)
       throw error
@@ -70,7 +73,7 @@ extension Backup {
     }
     FileAccess.give(fresh, toOwnerOf: home)
     try FileAccess.move(fresh, to: ledger)
-    return (found, kept)
+    return (backup.manifest, kept, warnings)
   }
 
   /// Puts a stopped node's ledger aside, so that the node fetches the chain from its peers when it starts. The journal stays,
@@ -91,18 +94,30 @@ extension Backup {
   }
 
   /// The node's own file is better if it is newer and goes back as far. A file that is ahead of the ledger serves only where
-  /// peers supply the blocks that it covers.
+  /// peers supply the blocks that it covers. The ledger matters more, so failures are returned as warnings.
   private static func restoreAccountHistory(
-    from backup: String, at height: Height, present ledger: String, into fresh: String, _ node: NodeSetup,
+    from backup: StoredBackup, present ledger: String, into fresh: String, _ node: NodeSetup,
     _ progress: (String) -> Void
-  ) {
-    let saved = try? AccountHistoryFile(ledger: backup).coverage(chain: node.genesis.chain)
+  ) -> [String] {
+    var warnings: [String] = []
+    var saved: HistoryCoverage?
+    do {
+      try backup.verifyAccountHistory()
+      saved = try AccountHistoryFile(ledger: backup.directory).coverage(chain: node.genesis.chain)
+    } catch {
+      warnings.append("the backup's account history is left out: \(cause(of: error)) Another backup may have it.")
+    }
     let own = try? AccountHistoryFile(ledger: ledger).coverage(chain: node.genesis.chain)
     let isOwnBetter = own.map { $0.height > saved?.height ?? 0 && $0.start <= saved?.start ?? .max } == true
-    for (source, last) in (isOwnBetter ? [(ledger, own?.height)] : []) + [(backup, saved?.height)]
-    where node.genesis.isFetchable || last ?? 0 <= height {
-      if AccountHistoryCopy(from: source, to: fresh, node, isAtRest: true).make(progress) != nil { return }
+    for case (let source, let coverage?) in [(ledger, isOwnBetter ? own : nil), (backup.directory, saved)]
+    where node.genesis.isFetchable || coverage.height <= backup.manifest.height {
+      do {
+        if try AccountHistoryCopy(from: source, to: fresh, node, isAtRest: true).make(progress) != nil { break }
+      } catch {
+        warnings.append("\(error)")
+      }
     }
+    return warnings
   }
 
   /// Refuses a directory that is no readable backup, and a home that cannot take one.
@@ -119,63 +134,6 @@ extension Backup {
     }
     if let problem = PathProblem.find(creating: home + "/ledger.restoring") {
       throw NodeError("cannot restore into \(home): \(problem.text)")
-    }
-  }
-
-  /// The files of the blocks before those in the copy, each read whole.
-  private static func verifiedHistory(
-    of manifest: BackupManifest, in directory: String, _ progress: (String) -> Void
-  ) throws -> [(path: String, part: HistoryPart)] {
-    let parts = manifest.history ?? []
-    let named: String = FilePaths.resolve("../\(BackupFolder.historyName)", in: FilePaths.absolute(directory))
-    // A link such as `latest` has the history beside its target.
-    let real: String = directory + "/../" + BackupFolder.historyName
-    let folder: String = parts.allSatisfy { FileAccess.exists(real + "/" + $0.file) } ? real : named
-    return try parts.enumerated().map { index, entry in
-      let (path, part) = (folder + "/" + entry.file, try entry.content())
-      try HistoryFile.verify(part, at: path) { _ in
-        progress("verifying the history: file \(index + 1) of \(parts.count)")
-      }
-      return (path, part)
-    }
-  }
-
-  /// Writes one ledger with the blocks of the files, then those of `newest`, and its records.
-  private static func join(
-    _ past: [(path: String, part: HistoryPart)], _ newest: LMDBStore, into fresh: String, _ progress: (String) -> Void
-  ) throws {
-    let store = try LMDBStore(path: NodeHome.databasePath(ledger: fresh), chain: newest.chain, opening: .new)
-    defer { store.close() }
-    guard let head = try newest.head()?.height, let first = try newest.firstHeight() else { return }
-    for (path, part) in past {
-      try HistoryFile.read(part, at: path) { (commit) throws(StoreError) in
-        try store.commit(commit)
-        progress("writing blocks: \(commit.blocks.last?.height ?? 0) of \(head)")
-      }
-    }
-    for height in first..<head { try store.commit(try newest.past(at: height)) }
-    var last = try newest.past(at: head)
-    try newest.records { table, key, value in
-      last.changes.append(RecordChange(table: table, key: key, value: value))
-      return true
-    }
-    for name in [LedgerMeta.history, LedgerMeta.earlierHistory, LedgerMeta.ballot] {
-      last.meta[name] = try newest.meta(name)
-    }
-    try store.commit(last)
-  }
-
-  private static func examineJoined(
-    _ fresh: String, _ copied: BackupManifest, _ node: NodeSetup, _ progress: (String) -> Void
-  ) throws {
-    let joined = try examine(fresh, node: node, progress: progress)
-    guard joined.stateRoot == copied.stateRoot, joined.height == copied.height else {
-      throw NodeError("the restored ledger does not match the backup's manifest; use another backup")
-    }
-    let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: fresh), chain: node.genesis.chain)
-    defer { store.close() }
-    if case .broken(let fault) = try EventAudit.run(store, genesis: node.genesis, progress: progress) {
-      throw NodeError("the backup's history does not match its state: \(fault); use another backup")
     }
   }
 

@@ -1,6 +1,6 @@
 // A range of final blocks, with their events and certificates, in a file that never changes: what a backup keeps of the past.
-// One frame a block (its length in four bytes, then the encoding), ascending and without gaps. What is in it is known by its
-// digest, which is kept elsewhere.
+// Its frames ascend without gaps, and each is a run (STORE-6) or one plain block: see docs/spec/operations/storage.md. What is in
+// it is known by its digest, which is kept elsewhere.
 
 public import Ledger
 public import Primitives
@@ -25,74 +25,91 @@ public struct HistoryPart: Hashable, Sendable {
   }
 }
 
-extension LedgerStore {
-  /// A block with its events and its certificate, without the records that it changed. Throws `missing` if it is forgotten.
-  public func past(at height: Height) throws(StoreError) -> LedgerCommit {
-    guard let block = try block(at: height) else {
-      throw StoreError(.missing, "The ledger does not have block \(height).")
+private enum HistoryFrame {
+  static let blocksMax: Int = 64
+  static let bytesEnough: Int = 1 << 20
+  /// Begins a run. No plain block begins with it: it is not a height.
+  private static let marker: [UInt8] = Array(repeating: 0xff, count: 8)
+
+  /// One frame, or one for each block if they are too large for a run.
+  static func encode(_ blocks: [PastBlock]) -> [UInt8] {
+    var file = WireWriter()
+    if let run = BlockRun.compress(blocks.map(\.member)[...]) {
+      var frame = WireWriter()
+      frame.write(raw: marker)
+      frame.write(UInt32(blocks.count))
+      frame.write(bytes: run)
+      for past in blocks { frame.write(bytes: past.certificate ?? []) }
+      file.write(bytes: frame.bytes)
+    } else {
+      for past in blocks {
+        var frame = WireWriter()
+        frame.write(past.block)
+        frame.write(bytes: past.events ?? [])
+        frame.write(bytes: past.certificate ?? [])
+        file.write(bytes: frame.bytes)
+      }
     }
-    var commit = LedgerCommit(blocks: [block])
-    if let certificate = try certificate(at: height) { commit.certificates = [certificate] }
-    if let bytes = try events(at: height) { commit.events = [StoredEvents(height: height, bytes: bytes)] }
-    return commit
-  }
-}
-
-/// One block in such a file.
-private struct HistoryEntry: WireCodable {
-  var block: StoredBlock
-  /// Empty for none; neither events nor a certificate ever are.
-  var events: [UInt8]
-  var certificate: [UInt8]
-
-  init(_ commit: LedgerCommit) {
-    block = commit.blocks[0]
-    events = commit.events.first?.bytes ?? []
-    certificate = commit.certificates.first?.bytes ?? []
+    return file.bytes
   }
 
-  func encode(to writer: inout WireWriter) {
-    writer.write(block)
-    writer.write(bytes: events)
-    writer.write(bytes: certificate)
-  }
-
-  init(from reader: inout WireReader) throws(WireError) {
-    block = try StoredBlock(from: &reader)
-    // One expiry can settle a million positions; the frame has the file's bounds.
-    events = try reader.readBytes(limit: reader.remaining)
-    certificate = try reader.readBytes(limit: StoredBlock.Limits.bytes)
+  /// `bytes`: a frame without its length.
+  static func decode(_ bytes: [UInt8]) throws(WireError) -> [PastBlock] {
+    var reader = WireReader(bytes)
+    func field() throws(WireError) -> [UInt8]? {
+      let value = try reader.readBytes(limit: bytes.count)
+      return value.isEmpty ? nil : value
+    }
+    var blocks: [PastBlock] = []
+    if bytes.starts(with: marker) {
+      _ = try reader.read(raw: marker.count)
+      let count = try reader.readCount(limit: blocksMax)
+      guard let frame = try field(), let run = BlockRun(frame: frame, count: count) else { throw reader.invalid("run") }
+      for index in 0..<count {
+        guard let block = run.block(at: index) else { throw reader.invalid("block") }
+        blocks.append(PastBlock(block: block, events: run.events(at: index), certificate: try field()))
+      }
+    } else {
+      blocks = [PastBlock(block: try StoredBlock(from: &reader), events: try field(), certificate: try field())]
+    }
+    try reader.finish()
+    return blocks
   }
 }
 
 public enum HistoryFile {
-  /// Bytes between two syncs of a file that is written, of a read, and of the blocks of one commit.
-  private static let stepBytes = 8 << 20
+  private static let stepBytes: Int = BlockCopier.stepBytes
 
   /// Writes the blocks of a store into a new file, and reads it back from the disk. `progress` is told the last height that
   /// is done. Throws `missing` if the store has forgotten one of them.
   public static func write(
-    _ heights: ClosedRange<Height>, of store: any LedgerStore, to path: String, progress: (Height) -> Void = { _ in }
+    _ heights: ClosedRange<Height>, of store: LMDBStore, to path: String, progress: (Height) -> Void = { _ in }
   ) throws(StoreError) -> HistoryPart {
     let file = try PosixFile.create(path)
-    var (end, synced) = (0, 0)
+    var (end, runBytes, unsynced) = (0, 0, 0)
+    var run: [PastBlock] = []
     var digest = Blake2bStream()
     for height in heights {
-      var frame = WireWriter(capacity: 1 << 16)
-      frame.write(bytes: HistoryEntry(try store.past(at: height)).wireBytes)
-      try file.write(frame.bytes, at: end)
-      digest.update(frame.bytes)
-      end += frame.bytes.count
-      guard end - synced >= stepBytes || height == heights.upperBound else { continue }
+      let past = try store.wholePast(at: height)
+      run.append(past)
+      runBytes += past.member.plainBytes
+      let isLast = height == heights.upperBound
+      guard run.count == HistoryFrame.blocksMax || runBytes >= HistoryFrame.bytesEnough || isLast else { continue }
+      let frame = HistoryFrame.encode(run)
+      try file.write(frame, at: end)
+      digest.update(frame)
+      (end, unsynced, run, runBytes) = (end + frame.count, unsynced + runBytes, [], 0)
+      guard unsynced >= stepBytes || isLast else { continue }
       // Little at a time, so that a node on the same disk does not wait for much.
-      try file.synchronise(metadata: height == heights.upperBound)
+      try file.synchronise(metadata: isLast)
       file.dropFromCache()
-      synced = end
+      unsynced = 0
       progress(height)
     }
     try PosixFile.synchroniseDirectory(of: path)
     let part = HistoryPart(first: heights.lowerBound, last: heights.upperBound, bytes: end, digest: digest.finish())
     try verify(part, at: path) { _ in progress(part.last) }
+    try decode(part, at: path) { progress(part.last) }
     return part
   }
 
@@ -111,47 +128,52 @@ public enum HistoryFile {
     }
     file.dropFromCache()
     guard digest.finish() == part.digest else { throw damage(path, "does not match its checksum") }
+    var offset = 0
+    guard try frame(of: file, at: &offset, end: size).first?.block.height == part.first else {
+      throw damage(path, "does not begin with block \(part.first)")
+    }
   }
 
-  /// Gives the blocks of a verified file in commits that follow each other.
-  public static func read(
-    _ part: HistoryPart, at path: String, _ body: (LedgerCommit) throws(StoreError) -> Void
+  /// Throws `damaged` unless the file decodes to the part's heights. `step` is called every few megabytes.
+  public static func decode(_ part: HistoryPart, at path: String, step: () -> Void = {}) throws(StoreError) {
+    var bytes = 0
+    try read(part, at: path) { past in
+      bytes += past.member.plainBytes
+      guard bytes >= stepBytes else { return }
+      bytes = 0
+      step()
+    }
+  }
+
+  static func read(
+    _ part: HistoryPart, at path: String, _ body: (PastBlock) throws(StoreError) -> Void
   ) throws(StoreError) {
     let file = try open(path)
-    var commit = LedgerCommit()
-    var (offset, begun) = (0, 0)
-    var next = part.first
+    defer { file.dropFromCache() }
+    var (offset, next) = (0, part.first)
     while offset < part.bytes {
-      let entry = try Self.entry(of: file, at: &offset, end: part.bytes)
-      guard entry.block.height == next else {
-        throw damage(path, "has block \(entry.block.height) in place of \(next)")
-      }
-      commit.blocks.append(entry.block)
-      if !entry.events.isEmpty { commit.events.append(StoredEvents(height: next, bytes: entry.events)) }
-      if !entry.certificate.isEmpty {
-        commit.certificates.append(StoredCertificate(height: next, bytes: entry.certificate))
-      }
-      next = next &+ 1
-      if offset - begun >= stepBytes || offset == part.bytes {
-        try body(commit)
-        commit = LedgerCommit()
-        begun = offset
+      for past in try frame(of: file, at: &offset, end: part.bytes) {
+        guard past.block.height == next else {
+          throw damage(path, "has block \(past.block.height) in place of \(next)")
+        }
+        try body(past)
+        next = next &+ 1
       }
     }
-    guard next == part.last &+ 1 else { throw damage(path, "ends before block \(part.last)") }
+    guard next == part.last &+ 1 else { throw damage(path, "does not end with block \(part.last)") }
   }
 
-  /// The entry in a file that has bytes up to `end`; moves `offset` behind it.
-  private static func entry(of file: PosixFile, at offset: inout Int, end: Int) throws(StoreError) -> HistoryEntry {
+  /// The frame in a file that has bytes up to `end`; moves `offset` behind it.
+  private static func frame(of file: PosixFile, at offset: inout Int, end: Int) throws(StoreError) -> [PastBlock] {
     let begin = offset
     var head = WireReader(try file.read(4, at: begin))
     let length = try? head.readCount(limit: end - begin)
     let bytes = try file.read(length ?? 0, at: begin + 4)
-    guard let length, let entry = try? WireReader.decode(HistoryEntry.self, from: bytes) else {
+    guard let length, let blocks = try? HistoryFrame.decode(bytes) else {
       throw damage(file.path, "cannot be decoded from byte \(begin) on")
     }
     offset = begin + 4 + length
-    return entry
+    return blocks
   }
 
   private static func open(_ path: String) throws(StoreError) -> PosixFile {

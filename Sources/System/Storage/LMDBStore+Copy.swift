@@ -34,41 +34,45 @@ extension LMDBStore {
   }
 
   /// Writes a consistent copy that has all records, and of the blocks only those from `first` on: what `prune` would leave of
-  /// a whole copy, at the cost of what is kept. `progress` is told the blocks that are done and all. After an error the
-  /// directory holds no ledger that can be used.
+  /// a whole copy, at the cost of what is kept. `history` has the verified files of the blocks before this ledger's.
+  /// `progress` is told the blocks that are done and all. After an error the directory holds no ledger that can be used.
   public func copy(
-    to directory: String, blocksFrom first: Height, progress: (_ done: Height, _ total: Height) -> Void = { _, _ in }
+    to directory: String, blocksFrom first: Height, after history: [(path: String, part: HistoryPart)] = [],
+    progress: (_ done: Height, _ total: Height) -> Void = { _, _ in }
   ) throws(StoreError) {
     _ = try Self.place(in: directory)
     let copy = try LMDBStore(path: directory, chain: chain, opening: .new)
     defer { copy.close() }
     try environment.read { (view) throws(StoreError) in
       guard let head = try head(in: view), let oldest = try self.first(in: view) else { return }
-      let first = min(max(first, oldest), head.height)
-      var next = first
-      while next <= head.height {
-        next = try copy.environment.write { (target) throws(StoreError) in
-          var (height, bytes) = (next, 0)
-          while height <= head.height, bytes < Self.copyBytes {
-            bytes += try copyBlock(at: height, notBelow: first, from: view, to: target)
-            height += 1
-          }
-          return height
+      let first = min(max(first, history.first?.part.first ?? oldest), head.height)
+      let total = head.height - first + 1
+      // The format decides how blocks are compressed, and index entries that wait (STORE-4) take no room in the copy either.
+      try copy.environment.write { (target) throws(StoreError) in
+        for key in [Key.format, Key.unindexed] {
+          if let value = try view.get(.meta, key) { try target.put(.meta, key, value) }
         }
-        progress(next - first, head.height - first + 1)
       }
+      let unindexed = try TransactionIndex.unindexedHeight(in: view) ?? .max
+      var copier = try BlockCopier(into: copy.environment)
+      func add(_ past: PastBlock) throws(StoreError) {
+        let height = past.block.height
+        guard height >= first else { return }
+        for (index, hash) in past.block.transactions.enumerated() where height < unindexed {
+          if history.isEmpty, first > 0, isRepetition(hash, at: height, in: view) { continue }
+          try copier.index(hash, at: TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index)))
+        }
+        if try copier.add(past) { progress(height - first + 1, total) }
+      }
+      for (path, part) in history where part.last >= first { try HistoryFile.read(part, at: path, add) }
+      for height in stride(from: max(first, oldest), through: head.height, by: 1) {
+        try add(past(at: height, in: view))
+      }
+      try copier.finish { progress(total, total) }
       try copyTable(.records, from: view, to: copy)
       try copyTable(.notes, from: view, to: copy)
-      try copy.environment.write { (target) throws(StoreError) in
-        if let format = try view.get(.meta, Key.format) { try target.put(.meta, Key.format, format) }
-        try target.put(.meta, Key.head, head.wireBytes)
-        try target.put(.meta, Key.first, StoredHeight(first).wireBytes)
-      }
     }
   }
-
-  /// Bytes of one durable transaction: little enough for the writes of a node on the same disk to pass between.
-  private static let copyBytes = 8 << 20
 
   /// Roughly the size of the file that such a copy would have.
   public func copySize(blocksFrom first: Height) throws(StoreError) -> Int {
@@ -90,29 +94,9 @@ extension LMDBStore {
     }
   }
 
-  /// Gives the bytes of the block.
-  private func copyBlock(
-    at height: Height, notBelow first: Height, from view: Transaction, to target: Transaction
-  ) throws(StoreError) -> Int {
-    let key = height.keyBytes
-    guard let block = try block(at: height, in: view) else {
-      throw Schema.blocks.damage(at: key, in: path, "is missing")
-    }
-    let entries: [(key: [UInt8], value: [UInt8])] = try BlockTable(transaction: view).entries(at: height)
-    for entry in entries { try target.put(.blocks, entry.key, entry.value) }
-    try target.put(.heights, block.hash.bytes, StoredHeight(height).wireBytes)
-    let isDeferred: Bool = try height >= TransactionIndex.unindexedHeight(in: view) ?? .max
-    for (index, hash) in block.transactions.enumerated() {
-      let own: TransactionPlace = TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index))
-      guard let place = try place(of: hash, in: view) ?? (isDeferred ? own : nil), place.height >= first else {
-        continue
-      }
-      try target.put(.transactions, hash.bytes, place.wireBytes, .unlessPresent)
-    }
-    for table in [Schema.certificates, .events] {
-      if let value = try view.get(table, key) { try target.put(table, key, value) }
-    }
-    return entries.reduce(0) { $0 + $1.value.count }
+  /// A repetition does not take the place of a transaction whose block is gone. A damaged entry is derived again.
+  private func isRepetition(_ hash: Digest, at height: Height, in view: Transaction) -> Bool {
+    do { return try place(of: hash, in: view)?.height != height } catch { return false }
   }
 
   private func copyTable(_ table: Schema, from view: Transaction, to copy: LMDBStore) throws(StoreError) {
@@ -121,11 +105,11 @@ extension LMDBStore {
       next = try copy.environment.write { (target) throws(StoreError) in
         var (rest, bytes): ([UInt8]?, Int) = (nil, 0)
         try view.walk(table, from: start) { (key, value) throws(StoreError) in
-          guard bytes < Self.copyBytes else {
+          guard bytes < BlockCopier.stepBytes else {
             rest = key
             return false
           }
-          try target.put(table, key, value)
+          try target.put(table, key, value, .append)
           bytes += key.count + value.count
           return true
         }

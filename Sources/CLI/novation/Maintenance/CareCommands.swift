@@ -10,9 +10,9 @@ struct DoctorCommand: AsyncParsableCommand {
     commandName: "doctor", abstract: "Diagnose why a node cannot start or vote, and check for corruption.",
     discussion: """
       Checks the configuration, genesis, key file, disk, every ledger checksum and root, the latest certificate, \
-      the group key share, the journal and the clock. It changes nothing. On a running node it skips the journal, \
-      and warns first of any underlying that cannot be traded. Fails if the node could not start or vote, or if the \
-      ledger is corrupt.
+      the account history, the key shares, the journal, the node's other files and the clock. It changes nothing. \
+      On a running node it warns first of any underlying that cannot be traded. Fails if \
+      the node could not start or vote, or if the ledger or the account history is corrupt.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
@@ -62,8 +62,9 @@ struct BackupCommand: ParsableCommand {
     discussion: """
       --to creates one self-contained backup. --into adds a timestamped incremental backup to a directory: it \
       writes the state and the new blocks, verifies and shares older block files with the previous backup, and \
-      removes the oldest backups beyond --keep. A backup contains no keys and no journal, so a restored node \
-      cannot vote twice. Back up the identity key separately.
+      removes the oldest backups beyond --keep. If part of the node's data is damaged, the rest is copied where \
+      possible, no complete backup is removed, and the command fails. A backup contains no keys and no journal, \
+      so a restored node cannot vote twice. Back up the identity key separately.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
@@ -89,25 +90,33 @@ struct BackupCommand: ParsableCommand {
       let manifest = try cared(progress) {
         try Backup.make(configurationPath: config, to: target) { progress.update($0) }
       }
-      return json.json ? Terminal.output.line(JSONText.render(manifest)) : report(manifest, target)
+      if json.json { Terminal.output.line(JSONText.render(manifest)) } else { report(manifest, target) }
+      return try requireComplete(manifest, at: target, config: config)
     }
     let added = try cared(progress) {
       try BackupFolder.add(configurationPath: config, to: folder ?? "", isFull: full, keep: keep ?? 7) {
         progress.update($0)
       }
     }
-    if json.json { return Terminal.output.line(JSONText.render(added)) }
+    if json.json { Terminal.output.line(JSONText.render(added)) } else { report(added) }
+    try requireComplete(added.backup, at: added.path, config: config)
+  }
+
+  private func report(_ added: BackupFolder.Added) {
     report(added.backup, added.path)
     let size = "\(HumanText.count((added.newBytes + 999_999) / 1_000_000)) MB"
     let kind = added.isFull ? "a full backup" : "older history is shared with earlier backups"
     Terminal.output.line("written: \(size), \(kind)" + (added.reason.map { " (\(printable($0)))" } ?? ""))
     if !added.removed.isEmpty { Terminal.output.line("removed: \(added.removed.joined(separator: " "))") }
+    for (name, what) in added.spared.sorted(by: <) {
+      Terminal.output.line("kept beyond --keep: \(name), which has \(what) than the new backup")
+    }
   }
 
   private func report(_ manifest: BackupManifest, _ path: String) {
     Terminal.output.line(
-      "\(printable(path)): height \(manifest.height), \(manifest.records) records, verified, certified at height "
-        + "\(manifest.certifiedHeight)")
+      "\(printable(path)): height \(manifest.height), \(manifest.records) records, \(manifest.verdict), "
+        + "certified at height \(manifest.certifiedHeight)")
   }
 }
 
@@ -129,10 +138,11 @@ struct SnapshotCommand: ParsableCommand {
     let manifest = try cared(progress) {
       try Backup.make(configurationPath: config, to: target, history: false) { progress.update($0) }
     }
-    if json.json { return Terminal.output.line(JSONText.render(manifest)) }
-    Terminal.output.line(
+    let summary =
       "\(printable(target)): height \(manifest.height), state root \(manifest.stateRoot), \(manifest.records) records, "
-        + "verified, certified at height \(manifest.certifiedHeight)")
+      + "\(manifest.verdict), certified at height \(manifest.certifiedHeight)"
+    Terminal.output.line(json.json ? JSONText.render(manifest) : summary)
+    try requireComplete(manifest, at: target, config: config)
   }
 }
 
@@ -163,6 +173,8 @@ struct RestoreCommand: ParsableCommand {
   private struct Result: Encodable {
     var restored: BackupManifest
     var kept: String?
+    var resumption: ResumptionReport?
+    var warnings: [String]
   }
 
   private struct Emptied: Encodable {
@@ -174,6 +186,7 @@ struct RestoreCommand: ParsableCommand {
     var stateRoot: String
     var kept: String?
     var mayHaveVoted: Bool
+    var resumption: ResumptionReport
   }
 
   func validate() throws {
@@ -193,12 +206,13 @@ struct RestoreCommand: ParsableCommand {
         "start the node: it fetches the chain from its peers. The old ledger is kept at \(printable(kept))")
     }
     if let state {
-      let (height, root, kept, mayHaveVoted) = try cared(progress) {
+      let (height, root, kept, mayHaveVoted, report) = try cared(progress) {
         try StateFile.restore(configurationPath: config, from: state, isNew: newChain)
       }
       if json.json {
         return Terminal.output.line(
-          JSONText.render(Resumed(height: height, stateRoot: root.hex, kept: kept, mayHaveVoted: mayHaveVoted)))
+          JSONText.render(
+            Resumed(height: height, stateRoot: root.hex, kept: kept, mayHaveVoted: mayHaveVoted, resumption: report)))
       }
       Terminal.output.line("resumes at height \(height), state root \(root.hex)")
       if let kept { Terminal.output.line("the previous data is kept at \(printable(kept))") }
@@ -210,18 +224,26 @@ struct RestoreCommand: ParsableCommand {
           """
         )
       }
-      return
+      return Terminal.output.write(report.render(style: Terminal.output.style))
     }
-    let (manifest, kept) = try cared(progress) {
+    let (manifest, kept, warnings) = try cared(progress) {
       try Backup.restore(configurationPath: config, from: source ?? "", history: !withoutHistory) {
         progress.update($0)
       }
     }
-    if json.json { return Terminal.output.line(JSONText.render(Result(restored: manifest, kept: kept))) }
+    for warning in warnings { Terminal.error.line(printable("warning: \(warning)")) }
+    let report = try stated { try StateFile.resumption(configurationPath: config, kept: kept) }
+    if json.json {
+      return Terminal.output.line(
+        JSONText.render(Result(restored: manifest, kept: kept, resumption: report, warnings: warnings)))
+    }
     Terminal.output.line("restored height \(manifest.height) of \(manifest.time), state root \(manifest.stateRoot)")
     if let kept {
       Terminal.output.line("the old ledger is kept at \(printable(kept)); remove it once the node is healthy")
     }
+    guard let report else { return }
+    Terminal.output.line("if no other node has the later blocks, follow \"Halt and resume\" in docs/recovery.md")
+    Terminal.output.write(report.render(style: Terminal.output.style))
   }
 }
 
@@ -268,6 +290,18 @@ struct PruneCommand: ParsableCommand {
         ? "ledger file: \(size(report.bytesBefore)), \(dryRun ? "then about" : "now") \(size(report.bytesAfter))"
         : "ledger file: \(size(report.bytesBefore)), unchanged; new blocks reuse the space, or --compact releases it")
   }
+}
+
+extension BackupManifest {
+  fileprivate var verdict: String { missing == nil ? "verified" : "incomplete" }
+}
+
+/// After the result is printed, which stays the only document on standard output.
+private func requireComplete(_ manifest: BackupManifest, at path: String, config: String) throws {
+  guard let missing = manifest.missing else { return }
+  let advice = "The rest is verified, and no complete backup was removed. Run `novation doctor --config \(config)`."
+  for line in ["error: the backup \(path) is incomplete."] + missing + [advice] { Terminal.error.line(printable(line)) }
+  throw ExitCode(CommandFailure.Code.failed.rawValue)
 }
 
 private func cared<R>(_ progress: Progress, _ body: () throws -> R) throws -> R {

@@ -114,20 +114,47 @@ import Wire
     let path = scratch.path + "/history"
     let old = try HistoryFile.write(0...149, of: store, to: path)
     #expect(old.first == 0 && old.last == 149 && Scratch.mode(path) == 0o600)
-    let new = try HistoryFile.write(150...199, of: store, to: path + "2")
+    let new = try HistoryFile.write(150...179, of: store, to: path + "2")
+    try store.copy(to: scratch.path + "/newest", blocksFrom: 180)
+    try open("newest").copy(to: scratch.path + "/copy", blocksFrom: 0, after: [(path, old), (path + "2", new)])
     let copy = try open("copy")
-    for (part, path) in [(old, path), (new, path + "2")] {
-      try HistoryFile.verify(part, at: path)
-      try HistoryFile.read(part, at: path) { (commit) throws(StoreError) in try copy.commit(commit) }
-    }
+    #expect(try copy.verify() == store.verify() && copy.meta("height") == [199])
     for height in 0..<200 as Range<Height> {
-      #expect(try copy.past(at: height).blocks == store.past(at: height).blocks)
+      #expect(try copy.block(at: height) == store.block(at: height))
       #expect(try copy.certificate(at: height) == store.certificate(at: height))
       #expect(try copy.events(at: height) == store.events(at: height))
     }
     for number in 1000..<1060 { #expect(try copy.place(of: digest(number)) == store.place(of: digest(number))) }
     #expect(
       kind { () throws(StoreError) in _ = try HistoryFile.write(199...200, of: store, to: path + "3") } == .missing)
+  }
+
+  @Test(arguments: 1...3) func store6_noCopyIsLargerThanItsSource(format: Int) throws {
+    let store = try open("ledger")
+    for start in stride(from: 0, to: 300 as Height, by: 10) {
+      var commit = LedgerCommit(
+        blocks: (start..<start + 10).map { height in
+          var block = storedBlock(
+            height, transactions: (0..<3).map { digest(1000 + 3 * Int(height) + $0) }, stateRoot: StateTree().root)
+          block.timestamp = Timestamp(height) * Duration64.second
+          block.batches = [[UInt8](repeating: 5, count: 3000)]
+          return block
+        })
+      commit.events = commit.blocks.map { StoredEvents(height: $0.height, bytes: [1]) }
+      (commit.allowsCompression, commit.allowsRuns) = (format >= 2, format >= 3)
+      try store.commit(commit)
+    }
+    let path = scratch.path + "/history"
+    let part = try HistoryFile.write(0...249, of: store, to: path)
+    #expect(try part.bytes < store.footprint().history)
+    try store.copy(to: scratch.path + "/newest", blocksFrom: 250)
+    try store.copy(to: scratch.path + "/compact", blocksFrom: 0)
+    try open("newest").copy(to: scratch.path + "/joined", blocksFrom: 0, after: [(path, part)])
+    let (compact, joined) = (try open("compact"), try open("joined"))
+    #expect(try compact.usage().used <= store.usage().used)
+    #expect(try joined.usage().used <= compact.usage().used)
+    #expect(try joined.verify() == store.verify())
+    #expect(try joined.place(of: digest(1031)) == TransactionPlace(height: 10, index: 1))
   }
 
   @Test func aDamagedHistoryFileIsFound() throws {
@@ -147,7 +174,7 @@ import Wire
       Scratch.write(rotten, to: path)
       #expect(kind { () throws(StoreError) in try HistoryFile.verify(part, at: path) } == .damaged)
       // Read without being verified, it may give something else, and never traps.
-      _ = kind { () throws(StoreError) in try HistoryFile.read(part, at: path) { _ in } }
+      _ = kind { () throws(StoreError) in try HistoryFile.decode(part, at: path) }
     }
     #expect(kind { () throws(StoreError) in try HistoryFile.verify(part, at: path + "2") } == .missing)
   }

@@ -1,0 +1,92 @@
+// The checks of `novation doctor` on the files that a node keeps beside its ledger, journal and keys.
+
+import Execution
+import Ledger
+import Node
+import Platform
+import Primitives
+import Reliability
+import Storage
+
+struct FileAudit {
+  private let node: NodeSetup
+  private let isInUse: Bool
+  private let ledger: String
+
+  init(_ node: NodeSetup, isInUse: Bool) {
+    (self.node, self.isInUse) = (node, isInUse)
+    ledger = node.configuration.node.home + "/ledger"
+  }
+
+  /// One for each file that exists.
+  func findings(_ progress: (String) -> Void) -> [Finding] {
+    progress("reading the account history")
+    var found: [Finding?] = [accountHistory(), probes(), holds()]
+    for name in FileAccess.names(in: ledger) {
+      let path = ledger + "/" + name
+      if name.hasPrefix("checkpoint-") {
+        progress("reading \(name)")
+        found.append(
+          check("checkpoint", path, advice: "`rm \(path)`: the node writes another when a peer needs one.") {
+            try ArchiveFile.verify(at: path)
+          })
+      } else if name.hasPrefix("accounts-damaged-") {
+        found.append(
+          Finding(
+            check: "quarantine", state: .warning, detail: "\(path) is a quarantined damaged account history",
+            advice: "If `novation pnl` lacks earlier trades, stop the node and run \(restore). Then delete the file."))
+      }
+    }
+    return found.compactMap { $0 }
+  }
+
+  private var restore: String { "`novation restore --config \(node.configurationPath) --from BACKUP`" }
+
+  private func accountHistory() -> Finding? {
+    let file = AccountHistoryFile(ledger: ledger)
+    let advice =
+      (isInUse ? "Stop the node. " : "") + "After `rm \(file.path)` the node builds it again"
+      + (node.configuration.ledger.history == .full ? " if it has every block" : ", but without the P&L so far")
+      + ". \(restore) brings back a backup's copy, with that backup's ledger."
+    let state: Finding.State = node.configuration.api.accountHistory == .off ? .warning : .bad
+    return check("history", file.path, failing: state, advice: advice) {
+      try FileAccess.asOwner(of: ledger) { try file.verify(chain: node.genesis.chain, isAtRest: !isInUse) }
+    }
+  }
+
+  private func probes() -> Finding? {
+    guard let key = try? node.loadIdentityFile().file.publicKey else { return nil }
+    let path = node.configuration.node.home + "/probes"
+    return check("probes", path, advice: "`rm \(path)`: it holds only the last day's reliability figures.") {
+      let bytes = try FileAccess.read(path, limit: ProbeFileFormat.bytesMax)
+      _ = try ProbeFileFormat(chain: node.genesis.chain, validator: key).decode(bytes)
+    }
+  }
+
+  private func holds() -> Finding? {
+    let path = ledger + "/holds.json"
+    return check("holds", path, advice: "`rm \(path)`, and start the node's services before it prunes their blocks.") {
+      try DutyBoard.verify(at: path)
+    }
+  }
+
+  /// Nil without the file, which a running node may remove at any time.
+  private func check(
+    _ name: String, _ path: String, failing state: Finding.State = .warning, advice: String, _ read: () throws -> Void
+  ) -> Finding? {
+    guard FileAccess.exists(path) else { return nil }
+    do {
+      try read()
+      return Finding(check: name, state: .fine, detail: path)
+    } catch {
+      guard FileAccess.exists(path) else { return nil }
+      let cause = Backup.cause(of: error)
+      let detail = cause.contains(path) ? cause : "\(path): \(cause)"
+      // Never advise deleting a file that may be intact.
+      guard error is FileError || [.inputOutput, .inUse].contains((error as? StoreError)?.kind) else {
+        return Finding(check: name, state: state, detail: detail, advice: advice)
+      }
+      return Finding(check: name, state: .warning, detail: detail, advice: "Check the file's owner and the disk.")
+    }
+  }
+}

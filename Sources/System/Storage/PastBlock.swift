@@ -1,0 +1,57 @@
+// What a copy takes of each block.
+
+public import Ledger
+public import Primitives
+
+/// A block with its events and its certificate, without the records that it changed.
+struct PastBlock {
+  let block: StoredBlock
+  let events: [UInt8]?
+  let certificate: [UInt8]?
+
+  var member: BlockRun.Member { BlockRun.Member(block: block, events: events) }
+}
+
+extension LMDBStore {
+  /// Throws `missing` for a height outside the ledger.
+  func past(at height: Height, in view: Transaction) throws(StoreError) -> PastBlock {
+    guard let first = try first(in: view), let head = try head(in: view), height >= first, height <= head.height else {
+      throw StoreError(.missing, "The ledger does not have block \(height).")
+    }
+    let key = height.keyBytes
+    guard let block = try block(at: height, in: view) else {
+      throw Schema.blocks.damage(at: key, in: path, "is missing")
+    }
+    var certificate: [UInt8]?
+    // A lookup would take a certificate whose key is damaged for none.
+    try view.walk(.certificates, from: key) { (found, value) throws(StoreError) in
+      if found == key { certificate = value }
+      return false
+    }
+    var events = try view.get(.events, key)
+    if events == nil { events = try RunTable(transaction: view).events(at: height) }
+    return PastBlock(block: block, events: events, certificate: certificate)
+  }
+
+  /// The same, and requires events, which only a ledger's first block may lack.
+  func wholePast(at height: Height) throws(StoreError) -> PastBlock {
+    try environment.read { (view) throws(StoreError) in
+      let found = try past(at: height, in: view)
+      if found.events == nil, try first(in: view) != height {
+        throw Schema.events.damage(at: height.keyBytes, in: path, "is missing")
+      }
+      return found
+    }
+  }
+
+  /// The highest of these blocks that is too damaged to be copied. `step` is called every thousand blocks.
+  public func lastDamaged(in heights: Range<Height>, step: () -> Void) -> (height: Height, error: StoreError)? {
+    for height in heights.reversed() {
+      if height % 1000 == 0 { step() }
+      do throws(StoreError) { _ = try wholePast(at: height) } catch {
+        return error.kind == .damaged ? (height, error) : nil
+      }
+    }
+    return nil
+  }
+}
