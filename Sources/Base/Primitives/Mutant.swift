@@ -33,7 +33,7 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case takerFillUnchecked, makerFillUnchecked, negotiationUnchecked, positionTransferUnchecked, payoutUnchecked
   case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
   case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, hiddenDebtForgotten, gapAllowanceIgnored
-  case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted
+  case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted, periodsRunInOutage
   // A large house.
   case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
   // Gateways and stored runs.
@@ -105,6 +105,8 @@ public enum Mutant: UInt8, CaseIterable, Sendable {
   case withdrawalIgnoresHeaderTime, dutyNeedsPrices, doubtCountsAsAge, outageGraceIgnored, shardKeepsOwnHistory
   case missedCommitteeRefused, clockJumpFollowed, expiryInGapSettlesAtOnce, periodCountsBlocksOnly
   case portWorkUncharged, blockedBookClockRuns
+  // Resumption.
+  case resumedPayoutNotHeld, lostPayoutRepeatable
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   // Beyond the bounds of the checkers' excuses.

@@ -63,7 +63,7 @@ struct Novation: AsyncParsableCommand {
         name: "Maintenance",
         subcommands: [
           DoctorCommand.self, BackupCommand.self, SnapshotCommand.self, RestoreCommand.self, PruneCommand.self,
-          ExportStateCommand.self, ManualCommand.self,
+          ExportStateCommand.self, ReconcileCommand.self, ManualCommand.self,
         ]),
       CommandGroup(
         name: "Develop",

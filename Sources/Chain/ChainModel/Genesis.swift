@@ -62,6 +62,9 @@ public struct Genesis: Hashable, Sendable, WireCodable {
   public var keys: KeyScheduleSettings
   /// RESUME-3: the chain whose state this one begins with; nil for a market that is founded.
   public var resume: ResumePoint?
+  /// RESUME-5: counts the resumptions from that state. Nil in a genesis from release 0.3.0 or earlier, which neither skips numbers
+  /// nor holds payouts.
+  public var resumeAttempt: UInt8?
   /// V10: of the protocol; what goes on from another chain has that chain's, and says 1 here.
   public var version: ProtocolVersion
   /// VER-8: parameters that start at another value than their initial one, ascending. Only from version 2 on.
@@ -117,6 +120,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     writer.write(keys)
     // At the end and only where there is one: whatever was founded keeps its name.
     if let resume { writer.write(resume) } else if version != 1 { writer.write(version) }
+    if resume != nil, let resumeAttempt { writer.write(resumeAttempt) }
     if !parameters.isEmpty { writer.write(parameters) }
   }
 
@@ -127,7 +131,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     keys = try KeyScheduleSettings(from: &reader)
     parameters = []
     // One of the two, told apart by its length: no version with parameters is as long as a resume point.
-    if reader.remaining > 0, reader.remaining != ResumePoint.encodedBytes {
+    if reader.remaining > 0, !(0...1).contains(reader.remaining - ResumePoint.encodedBytes) {
       (resume, version) = (nil, try reader.read())
       guard version != 1 else { throw reader.invalid("explicit default version") }
       guard reader.remaining > 0 else { return }
@@ -135,6 +139,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
       guard !parameters.isEmpty else { throw reader.invalid("empty parameter list") }
     } else {
       (resume, version) = (reader.remaining > 0 ? try ResumePoint(from: &reader) : nil, 1)
+      if reader.remaining > 0 { resumeAttempt = try reader.read(UInt8.self) }
     }
   }
 
@@ -159,6 +164,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
     if let resume, resume.height == 0 || resume.committee == 0 {
       return "resume.height and resume.committee must be above zero"
     }
+    if resumeAttempt == 0 { return "resume.attempt must be from 1 to 255" }
     if version == 0 || (resume != nil && version != 1) {
       return "the protocol version is \(version), but must be at least 1, and omitted when resuming a chain"
     }

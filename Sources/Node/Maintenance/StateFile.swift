@@ -1,9 +1,11 @@
 // The state of a chain that stands still, as a file: made from a stopped node's ledger, checked by anybody, and put in the
 // place of a ledger under a genesis that goes on from it (RESUME-1 to RESUME-4).
 
+import Clearing
 import Consensus
 public import Execution
 import Glibc
+import Governance
 import Ledger
 import Node
 import Platform
@@ -32,6 +34,8 @@ public struct StateReport: Codable, Sendable {
   /// CLOCK-4: as in `EarlierState`; only in the export of one.
   public var droppedBlocks: UInt64?
   public var droppedPayments: [Payment]?
+  /// RESUME-8: only in an export.
+  public var resumption: ResumptionReport?
 
   public struct Payment: Codable, Sendable {
     public let height: Height
@@ -117,7 +121,30 @@ public enum StateFile {
     var report = StateReport(state, checkedBy: "the ledger")
     report.droppedBlocks = earlier?.droppedBlocks
     report.droppedPayments = earlier?.droppedPayments.map(StateReport.Payment.init)
+    report.resumption = ResumptionReport(state.records, later: store, underlyings: node.genesis.market.underlyings)
     return report
+  }
+
+  /// RESUME-8: after a backup has replaced the ledger that is now at `kept`. Nil with four validators or more, whose peers supply
+  /// the later blocks.
+  public static func resumption(configurationPath: String, kept: String?) throws -> ResumptionReport? {
+    let node = try NodeSetup(configurationPath: configurationPath)
+    let store = try openLedger(of: node)
+    defer { store.close() }
+    var validators = 0
+    try store.scan { table, _, _ in
+      if table == GovernanceTable.members { validators += 1 }
+      return validators < 4
+    }
+    return validators < 4 ? report(try store.allRecords(), of: node.genesis.chain, kept: kept, node) : nil
+  }
+
+  private static func report(
+    _ records: [RecordChange], of chain: Digest, kept: String?, _ node: NodeSetup
+  ) -> ResumptionReport {
+    let former = kept.flatMap { try? LMDBStore(atRest: NodeHome.databasePath(ledger: $0), chain: chain) }
+    defer { former?.close() }
+    return ResumptionReport(records, later: former, underlyings: node.genesis.market.underlyings)
   }
 
   private static func earlierState(of store: LMDBStore, before time: Timestamp, base: String?, genesis: Genesis) throws
@@ -158,7 +185,7 @@ public enum StateFile {
     let state = try decode(bytes, name)
     guard state.chain == chain else {
       throw NodeError(
-        "the state belongs to chain \(state.chain.hex), not \(chain.hex); check the file and the chain ID")
+        "\(name): the state belongs to chain \(state.chain.hex), not \(chain.hex); check the file and the chain ID")
     }
     var checks: [(String, ExportedState.Anchor)] = []
     if let genesis { checks.append(("the genesis's validators", .genesis(genesis))) }
@@ -168,7 +195,8 @@ public enum StateFile {
       let store = try openLedger(of: node)
       defer { store.close() }
       guard node.genesis.chain == chain, let own = try store.block(at: state.height) else {
-        throw NodeError("the ledger of \(configurationPath) has no block \(state.height) of this chain")
+        throw NodeError(
+          "the ledger of \(configurationPath) has no block \(state.height) of this chain, which \(name) names")
       }
       checks.append(("the ledger", .ledger(block: own.hash, stateRoot: own.stateRoot)))
     }
@@ -176,7 +204,7 @@ public enum StateFile {
       throw NodeError("give --genesis, --group-key or --config to verify the state against")
     }
     for (_, anchor) in checks {
-      if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError(fault) }
+      if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError("\(name): \(fault)") }
     }
     return StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
   }
@@ -189,12 +217,18 @@ public enum StateFile {
   /// `isNew`: the operator knows that the new chain has made no block yet.
   public static func restore(
     configurationPath: String, from path: String, isNew: Bool = false
-  ) throws -> (height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool) {
+  ) throws -> (height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool, report: ResumptionReport) {
     let node = try NodeSetup(configurationPath: configurationPath)
     let identity = try node.loadIdentityFile().file.publicKey
     let state = try load(path)
+    if let point = node.genesis.resume, state.resumePoint != point {
+      throw NodeError(
+        "\(path) is damaged or another state: the genesis resumes block \(point.height) with root \(point.stateRoot.hex)"
+      )
+    }
     return try FileAccess.asOwner(of: node.configuration.node.home) {
-      try resume(node, identity, state, isNew: isNew)
+      let (height, root, kept, mayHaveVoted) = try resume(node, identity, state, isNew: isNew)
+      return (height, root, kept, mayHaveVoted, report(state.records, of: state.chain, kept: kept, node))
     }
   }
 

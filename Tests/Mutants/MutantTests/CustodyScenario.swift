@@ -7,13 +7,14 @@ import Primitives
 import SealQueue
 
 enum CustodyScenario: CaseIterable, Sendable {
-  case withdrawalInWaitingBlock, evidenceAfterFastBlocks
+  case withdrawalInWaitingBlock, evidenceAfterFastBlocks, resumption
 
   /// The first expectation that does not hold.
   func violation() -> String? {
     do throws(ScenarioFailure) {
       switch self {
       case .withdrawalInWaitingBlock: try whatVerifiesIsNeverRefunded()
+      case .resumption: try aResumedChainPaysAndDebitsOnce()
       case .evidenceAfterFastBlocks: try aBondOutlastsFastBlocks()
       }
       return nil
@@ -57,6 +58,17 @@ private func aBondOutlastsFastBlocks() throws(ScenarioFailure) {
   try require(chain.house.bonded == usd(1_000), "its bond is still there an hour later")
 }
 
+private func aResumedChainPaysAndDebitsOnce() throws(ScenarioFailure) {
+  let chain = ScriptedChain()
+  chain.block([chain.input(ScriptedMarket.alice, .withdraw(amount: usd(50), destination: [1]))])
+  chain.resume()
+  try require(chain.house.withdrawal(1)?.isAuthorised(at: chain.time) == false, "RESUME-6: an open withdrawal waits")
+  let step = ReconciliationStep.payout(
+    source: 0, withdrawal: 2, account: AccountID(ScriptedMarket.bob), amount: usd(20))
+  for _ in 0..<2 { chain.block(ScriptedChain.validators.map { chain.input($0, .attest(step.attestation)) }) }
+  try require(chain.house.statistics.withdrawals == usd(20), "RESUME-7: a payout is booked once")
+}
+
 /// Five validators, sealing, and custody terms under which a day takes one delayed withdrawal of 500 USD.
 private final class ScriptedChain {
   static let validators: [PublicKey] = (1...5).map { PublicKey(words: (0xabcd, 1, 0, $0)) }
@@ -82,6 +94,13 @@ private final class ScriptedChain {
       parameters: [ParameterValue(.sealing, 1)])
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
+  }
+
+  func resume() {
+    let members = house.validators
+    var changes: [RecordChange] = []
+    height += 1
+    house.resume(with: members, at: height, attempt: 1, into: &changes)
   }
 
   func input(_ signer: PublicKey, _ action: Action) -> TransactionInput {

@@ -167,6 +167,7 @@ extension Mutant {
     case .noticeSkipped, .formerRoleKeyAccepted, .payoutIgnoresCover, .keyOutlivesExpiry: .governedMarket
     case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
     case .confidenceAfterRounding: .script(doubtFromRounding)
+    case .periodsRunInOutage: .script(noticeInOutage)
     case .unsafeTermsAccepted: .script(unsafeMaintenance)
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)
@@ -251,6 +252,7 @@ extension Mutant {
     case .bookLotTotalUnchecked: .statement(.falseLots)
     case .bookStatementUnbound: .statement(.replayOnAnotherChain)
     case .withdrawalIgnoresHeaderTime: .script { CustodyScenario.withdrawalInWaitingBlock.violation() }
+    case .resumedPayoutNotHeld, .lostPayoutRepeatable: .script { CustodyScenario.resumption.violation() }
     case .periodCountsBlocksOnly: .script { CustodyScenario.evidenceAfterFastBlocks.violation() }
     case .doubtCountsAsAge: .script { PriceScenario.forcedInDoubt.violation() }
     case .outageGraceIgnored: .script { PriceScenario.withdrawalInGrace.violation() }

@@ -48,7 +48,7 @@ struct ExportStateCommand: ParsableCommand {
     guard !dropPayments, report.droppedPayments?.isEmpty == false else { return }
     throw CommandFailure(
       .failed, "nothing was written, because others may have acted on the payments in the later blocks",
-      hint: "reconcile them as docs/recovery.md describes, then add --drop-payments")
+      hint: "keep this list to reconcile them as docs/recovery.md describes, and add --drop-payments")
   }
 }
 
@@ -69,17 +69,23 @@ struct GenesisResume: ParsableCommand {
   @Option(help: "Public key of a new custodian. (default: unchanged)") var custodian: String?
   @Option(help: "Public key of a new listing authority. (default: unchanged)") var listingAuthority: String?
   @Flag(help: "Replace an existing file.") var force = false
+  @Option(help: "Raise this by one for each resumed chain that has run since the state and is lost too.")
+  var attempt: UInt8 = 1
+  @OptionGroup var json: JSONFlag
 
   func run() throws {
-    try stated {
-      let point = try StateFile.load(from).resumePoint
+    let report = try stated {
+      let state = try StateFile.load(from)
       let made = try GenesisFile.resume(
-        point, former: try GenesisFile.load(former), name: name, custodian: custodian,
-        listingAuthority: listingAuthority)
+        state.resumePoint, former: try GenesisFile.load(former), name: name, custodian: custodian,
+        listingAuthority: listingAuthority, attempt: attempt)
       try made.save(to: file, replacing: force)
+      return ResumptionReport(state)
     }
     Terminal.error.line(
       "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
+    if json.json { return Terminal.output.line(JSONText.render(["resumption": report])) }
+    Terminal.error.write(report.render(style: Terminal.error.style))
   }
 }
 
@@ -104,10 +110,48 @@ extension StateReport {
     if let groupKey { facts.add("group key", groupKey) }
     if let checkedBy { facts.add("checked by", checkedBy) }
     if let droppedBlocks { facts.add("later blocks", "\(droppedBlocks), which a resumed chain drops") }
-    for payment in droppedPayments ?? [] {
-      let amount = HumanText.decimal(payment.amount) + " USD"
-      facts.add("block \(payment.height)", "\(payment.kind) \(payment.subject): \(amount), account \(payment.account)")
+    for payment in droppedPayments ?? [] where payment.kind == "withdrawalPayable" {
+      facts.add("became payable", "withdrawal \(payment.subject)")
     }
-    return facts.render(style: style)
+    return facts.render(style: style) + (resumption?.render(style: style) ?? "")
+  }
+}
+
+extension ResumptionReport {
+  /// Of one kind, except withdrawals.
+  private static let linesMax: Int = 20
+
+  func render(style: Style) -> String {
+    var facts = Facts()
+    if openWithdrawals.isEmpty { facts.add("open", "no withdrawals") }
+    Self.add(openWithdrawals + openSwaps + delegatedKeys, to: &facts) { _ in "open" }
+    Self.add(dropped, to: &facts) { $0.height.map { "block \($0)" } ?? "dropped" }
+    let counts = droppedEvents.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
+    if !counts.isEmpty { facts.add("all events", counts.joined(separator: ", ")) }
+    facts.add("unknown", unknown)
+    facts.add(
+      "to do",
+      """
+      Stop all payouts. The custodian must reconcile the open withdrawals, those from number \(nextWithdrawal) on, and all \
+      later deposits with its own records: see `novation reconcile --help`.
+      """)
+    return "\nIf the network resumes from this state:\n" + facts.render(style: style)
+  }
+
+  private static func add(_ entries: [Entry], to facts: inout Facts, label: (Entry) -> String) {
+    var counts: [String: Int] = [:]
+    for entry in entries {
+      if !entry.kind.hasPrefix("withdrawal") { counts[entry.kind, default: 0] += 1 }
+      guard counts[entry.kind, default: 0] <= linesMax else { continue }
+      let name = [entry.kind, entry.subject].compactMap { $0 }.joined(separator: " ")
+      let parts = [
+        entry.amount.map { HumanText.decimal($0) + " USD" }, entry.account.map { "account \($0)" }, entry.detail,
+      ]
+      let rest = parts.compactMap { $0 }.joined(separator: ", ")
+      facts.add(label(entry), printable(rest.isEmpty ? name : "\(name): \(rest)"))
+    }
+    for (kind, count) in counts.sorted(by: { $0.key < $1.key }) where count > linesMax {
+      facts.add("and", "\(count - linesMax) more \(kind), which --json lists")
+    }
   }
 }

@@ -13,10 +13,11 @@ extension MarketView {
     ])
     for entry in withdrawals {
       let isAuthorised = entry["authorised"]?.bool == true
+      let isHeld = !isAuthorised && entry["payableUntil"]?.string == nil
       table.add([
         .init(entry.text("withdrawal")), .init(HumanText.decimal(entry.text("amount"))), .init(destination(entry)),
         .init(entry["sourceName"]?.string ?? "custodian"),
-        .init(HumanText.time(entry.text("payableFrom")), isAuthorised ? .green : .yellow),
+        .init(isHeld ? "once reconciled" : HumanText.time(entry.text("payableFrom")), isAuthorised ? .green : .yellow),
         .init(entry["payableUntil"]?.string.map(HumanText.time) ?? ""), .init(entry.text("account")),
       ])
     }

@@ -1,6 +1,6 @@
 // CLOCK-4: what a dropped block did that somebody outside the chain may have acted on.
 
-import Clearing
+public import Clearing
 public import Primitives
 
 public struct DroppedPayment: Hashable, Sendable {
@@ -16,7 +16,7 @@ public struct DroppedPayment: Hashable, Sendable {
 
 extension DroppedPayment {
   /// Nil for an event that concerns this chain alone.
-  init?(_ event: EventKind, at height: Height) {
+  public init?(_ event: EventKind, at height: Height) {
     self.height = height
     switch event {
     case .deposit(let id, let sum, let reference):

@@ -46,7 +46,7 @@ extension LedgerState {
         advice: "Keep the former genesis's values, and change them by a proposal once the network runs.")
     }
     state.rebuildIndices()
-    state.resume(with: genesis.members, at: genesis.base, into: &kept)
+    state.resume(with: genesis.members, at: genesis.base, attempt: genesis.resumeAttempt, into: &kept)
     var fresh = SystemState(genesis: genesis, chain: genesis.chain, scheme: scheme)
     fresh.sealGenesis(into: &kept)
     var tree = StateTree()

@@ -55,6 +55,8 @@ public struct SwapLocks: StateTables {
     case .refund(let owner, let hash):
       let lock: SwapLock = try remove(hash, of: owner)
       guard context.runningTime >= lock.deadline || Mutant.has(.swapRefundedEarly) else { throw Rejection(.tooEarly) }
+      // RESUME-6: a dropped block may have held the claim.
+      guard !house.holdsPayouts else { throw Rejection(.tooEarly) }
       invariant(house.time >= lock.earliestRefund, "a lock is refunded before the time that its recipient was shown")
       house.release(lock.amount, to: lock.payer)
       house.emit(InterchainEvent(.swapRefunded, subject: hash, account: lock.payer, amount: lock.amount))

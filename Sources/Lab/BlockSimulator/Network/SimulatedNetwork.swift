@@ -235,18 +235,29 @@ public final class SimulatedNetwork {
       signers: validators)
     for held in batches { ordered.append(held, checked: check(held.batch), validators: committee.n) }
     if executor.undoableBlocks == Self.undoableBlocksMax { executor.release() }
+    let step = runningStep(to: proposal.header.timestamp)
     let executed: ExecutedBlock = executor.apply(ordered, orderedBy: committee)
     history.append(block: executed.result.changes)
     tips.append(next)
     blocks.append(
       SimulatedBlock(
         proposal: proposal, hash: next.hash, batches: batches.map(\.batch), inputs: ordered.transactions,
-        executed: executed))
+        executed: executed, step: step))
     (queue, unchecked) = ([], [])
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
     audit(executed.result.events)
     if let before { witness?(lastBlock, before) }
     return lastBlock
+  }
+
+  private func runningStep(to time: Timestamp) -> Timestamp {
+    let last = executor.clearing.timestamp
+    guard time - last > VirtualClock.stride else { return max(0, time - last) }
+    var isIdle = executor.clearing.rules.pausesPeriods && time - last <= 70 * Duration64.second
+    executor.clearing.tables.feeds.forEach { key, _, feed in
+      if key.expiry == 0, last - feed.time <= 10 * Duration64.second { isIdle = false }
+    }
+    return isIdle ? time - last : VirtualClock.stride
   }
 
   private func check(_ batch: LaneBatch) -> [TransactionInput] {
@@ -390,10 +401,12 @@ public final class SimulatedNetwork {
     for validator in validators[1..<committee.quorum] { submit([.approveChange(change)], by: validator) }
   }
 
-  /// RESUME-3: goes on under a new genesis, chain id and group key, and makes the first block.
-  public func resume(adjust: (inout Genesis) -> Void = { _ in }) {
+  /// RESUME-3: goes on under a new genesis, chain id and group key, and makes the first block. With `height`, the blocks after it are
+  /// dropped.
+  public func resume(after height: Height? = nil, adjust: (inout Genesis) -> Void = { _ in }) {
     let exported: ExportedState = ExportedState(
-      chain: chain, proposal: lastBlock.proposal, votes: Self.noVotes, group: nil, records: history.all)
+      chain: chain, proposal: (height.map(block(at:)) ?? lastBlock).proposal, votes: Self.noVotes, group: nil,
+      records: records(at: height))
     genesis.resume = exported.resumePoint
     (genesis.version, genesis.parameters, genesis.market.accounts, genesis.market.listings) = (1, [], [], [])
     for (seat, key) in committee.keys.enumerated() { genesis.validators[seat].key = key }

@@ -20,8 +20,26 @@ import Primitives
 extension ClearingHouse {
   /// The word that completes a quorum is the one that is refused if the house cannot follow it, and may be said again.
   mutating func attest(_ word: Attestation, signer: PublicKey, account: AccountIndex) throws(Rejection) {
-    _ = try placeOfMember(signer, account)
-    try judge(word)
+    if let step = ReconciliationStep(word), let hold = payoutHold {
+      if terms.custody == nil {
+        guard signer == terms.custodian else { throw Rejection(.notAuthorized) }
+      } else {
+        _ = try placeOfMember(signer, account)
+      }
+      try hold.check(step, from: signer, in: &self)
+      guard terms.custody == nil || completesQuorum(word, signer: signer) else { return }
+      try hold.execute(step, in: &self)
+    } else {
+      _ = try placeOfMember(signer, account)
+      try judge(word)
+      guard completesQuorum(word, signer: signer) else { return }
+      try execute(word)
+    }
+    tables.attestations.remove(word.key)
+  }
+
+  /// Stores the word if it does not.
+  private mutating func completesQuorum(_ word: Attestation, signer: PublicKey) -> Bool {
     let oldest = totals.timestamp - Limits.attestationLifetime
     var entries = (tables.attestations[word.key]?.entries ?? []).filter {
       $0.validator != signer && $0.time > oldest && committee.place(of: $0.validator) != nil
@@ -29,10 +47,9 @@ extension ClearingHouse {
     entries.append(AttestationsRecord.Entry(validator: signer, time: totals.timestamp, attestation: word))
     guard entries.count(where: { $0.attestation == word }) >= quorum else {
       tables.attestations.put(AttestationsRecord(entries: entries), for: word.key)
-      return
+      return false
     }
-    try execute(word)
-    tables.attestations.remove(word.key)
+    return true
   }
 
   /// Whether it can be true and is still open.
@@ -47,6 +64,7 @@ extension ClearingHouse {
       guard amount >= 0 else { throw Rejection(.badAmount) }
     case .payment(let number, let paid):
       guard let record = tables.withdrawals[WithdrawalKey(number)] else { throw Rejection(.unknownWithdrawal) }
+      if paid, payoutHold?.isInherited(number) == true { return }
       // Whoever pays may do so until the end: only then is it certain that nothing was paid.
       guard paid ? record.isAuthorised(at: totals.timestamp) : totals.timestamp > record.payableUntil else {
         throw Rejection(.notDue)

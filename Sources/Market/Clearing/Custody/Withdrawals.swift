@@ -33,7 +33,8 @@ extension ClearingHouse {
     guard tables.withdrawals.count < Limits.maxPendingWithdrawals,
       outflow(owner).open < Limits.maxWithdrawalsOfOwner
     else { throw Rejection(.limitReached) }
-    let (from, until) = try payable(amount, of: owner)
+    var (from, until) = try payable(amount, of: owner)
+    if holdsPayouts { (from, until) = PayoutHold.window(after: from - totals.timestamp) }
     countOut(amount, of: owner)
     countOut(from > totals.timestamp ? 0 : amount, of: SystemAccount.withdrawals.id)
     let number = totals.nextWithdrawal
@@ -86,6 +87,22 @@ extension ClearingHouse {
     }
   }
 
+  /// PERIOD-3. A short stall moves none: rewriting 100,000 records could otherwise cause the next one.
+  mutating func prolongWithdrawalDelays(by outage: Timestamp) {
+    guard outage > Limits.cancelOnlyAfter, let custody = terms.custody else { return }
+    // A waiting block may have moved them through the outage already (CUSTODY-9).
+    let latest = totals.timestamp + custody.delay
+    for (number, var record) in takeWithdrawals(until: latest - 1) {
+      let isDeferred = record.payableFrom % Duration64.day == 0 && record.payableFrom - custody.delay > record.requested
+      if !isDeferred {
+        record.payableFrom = min(record.payableFrom.saturatingAdding(outage), latest)
+        record.payableUntil = record.payableFrom + custody.lifetime
+        tables.withdrawals.put(record, for: WithdrawalKey(number))
+      }
+      live.ends.withdrawals.insert(number, at: record.payableFrom)
+    }
+  }
+
   /// All are compared with their records before any changes, or a rolled-back entry could match a withdrawal a second time.
   private mutating func takeWithdrawals(until time: Timestamp) -> [(UInt64, WithdrawalRecord)] {
     var due: [(UInt64, WithdrawalRecord)] = []
@@ -100,12 +117,14 @@ extension ClearingHouse {
     guard let record = tables.withdrawals[WithdrawalKey(number)], record.account == portfolios[account].id
     else { throw Rejection(.unknownWithdrawal) }
     guard !record.isAuthorised(at: totals.timestamp) else { throw Rejection(.notDue) }
+    if payoutHold?.isInherited(number) == true { throw Rejection(.notDue) }
     close(number, record, paid: false)
   }
 
   /// Of a market without sources: the custodian paid, or refuses and it comes back.
   mutating func closeWithdrawal(_ number: UInt64, paid: Bool) throws(Rejection) {
     guard let record = tables.withdrawals[WithdrawalKey(number)] else { throw Rejection(.unknownWithdrawal) }
+    if paid, payoutHold?.isInherited(number) == false { throw Rejection(.notDue) }
     close(number, record, paid: paid)
   }
 
@@ -175,6 +194,11 @@ extension ClearingHouse {
   }
 
   // MARK: Reading
+
+  var payoutHold: PayoutHold? { PayoutHold(tables.sources) }
+
+  /// RESUME-6: from a resumption until the custodian has reconciled.
+  public var holdsPayouts: Bool { payoutHold != nil }
 
   /// Nil if there is no such withdrawal, or it is closed.
   public func withdrawal(_ number: UInt64) -> WithdrawalRecord? { tables.withdrawals[WithdrawalKey(number)] }

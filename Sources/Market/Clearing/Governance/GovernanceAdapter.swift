@@ -39,8 +39,11 @@ extension ClearingHouse {
   /// their health, and what they said of prices in the round under way, is void, and sealed envelopes are refunded (SEAL-11).
   /// Everything else stays as it is. Appends what changed.
   ///
-  /// `height`: of the block that stands for the new genesis.
-  public mutating func resume(with validators: [Validator], at height: Height, into changes: inout [RecordChange]) {
+  /// `height`: of the block that stands for the new genesis. `attempt`: as the genesis has it (RESUME-5).
+  public mutating func resume(
+    with validators: [Validator], at height: Height, attempt: UInt8? = nil, into changes: inout [RecordChange]
+  ) {
+    if let attempt { PayoutHold.begin(attempt: attempt, in: &self) }
     let nextEvent: UInt64 = totals.nextEvent
     apply(tables.governance.resume(with: validators, at: height, time: totals.timestamp))
     refundSealQueue()
@@ -138,7 +141,8 @@ extension ClearingHouse {
 
   private var governanceContext: GovernanceContext {
     GovernanceContext(
-      height: totals.height, time: block.time, canChangeValidators: canChangeValidators, custodian: terms.custodian,
+      height: totals.height, time: block.time, outage: block.outage, canChangeValidators: canChangeValidators,
+      custodian: terms.custodian,
       listingAuthority: terms.listingAuthority, nextChange: totals.nextChange)
   }
 

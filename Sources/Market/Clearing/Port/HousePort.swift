@@ -21,6 +21,8 @@ public struct HousePort {
   public var time: Timestamp { house.totals.timestamp }
   /// The time of the block before.
   public var previousTime: Timestamp { house.block.timeBefore }
+  /// PERIOD-2: how much of the time since then is not running time.
+  public var outage: Timestamp { house.block.outage }
   /// The house's own method would copy the house.
   public var marketTime: Timestamp { genesis.marketTime(atRealTime: time) }
   public var chain: Digest { house.chain }
@@ -28,6 +30,7 @@ public struct HousePort {
   public var terms: MarketTerms { house.terms }
   public var rules: ProtocolRules { house.rules }
   public var isShard: Bool { house.isShard }
+  public var holdsPayouts: Bool { PayoutHold(house.tables.sources) != nil }
   /// The identity keys of the current validators.
   public var validators: [PublicKey] { house.validators.map(\.key) }
   public var quorum: Int { house.quorum }

@@ -291,6 +291,12 @@ public struct TotalsRecord: TableRecord {
   public var nextCombo: UInt32 = 1
   public var nextChange: ChangeID = 1
 
+  /// RESUME-5: a resumption skips a multiple of so many numbers.
+  public static let numberGap: UInt64 = 1_000_000_000_000
+
+  /// How many there have been.
+  public var trades: UInt64 { (nextTrade &- 1) % Self.numberGap }
+
   package init() {}
 
   public func encode(to writer: inout WireWriter) {

@@ -18,6 +18,11 @@ public struct WithdrawalRecord: TableRecord {
   public var payableFrom: Timestamp
   public var payableUntil: Timestamp
 
+  /// RESUME-6: a held withdrawal is payable from this time, which no block reaches, plus the rest of its delay.
+  public static let heldFrom: Timestamp = 9_000_000_000 * Duration64.second
+
+  public var isHeld: Bool { payableFrom >= Self.heldFrom }
+
   /// CUSTODY-6: from then on nobody can take it back, so whoever sees it in a state of this time or later may pay.
   public func isAuthorised(at time: Timestamp) -> Bool { time >= payableFrom }
 

@@ -29,6 +29,8 @@ public enum NodeWarnings {
       judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
       disk(free: DiskSpace.left(home: home)), info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
+      replica.clearing.holdsPayouts
+        ? "payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`" : nil,
       slowBuild(network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in

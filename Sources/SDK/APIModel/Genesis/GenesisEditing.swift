@@ -60,7 +60,8 @@ extension GenesisFile {
 
   /// A genesis without validators that goes on from a state of the chain of `former`, under the same terms.
   public static func resume(
-    _ point: ResumePoint, former: GenesisFile, name: String?, custodian: String? = nil, listingAuthority: String? = nil
+    _ point: ResumePoint, former: GenesisFile, name: String?, custodian: String? = nil, listingAuthority: String? = nil,
+    attempt: UInt8 = 1
   ) throws(GenesisError)
     -> GenesisFile
   {
@@ -82,7 +83,7 @@ extension GenesisFile {
     file.resume = Resume(
       chain: point.chain.hex, height: point.height, block: point.block.hex, timestamp: point.timestamp,
       stateRoot: point.stateRoot.hex, groupKey: point.groupKey == .zero ? nil : point.groupKey.hex,
-      committee: point.committee)
+      committee: point.committee, attempt: attempt)
     try file.checkUnfinished()
     return file
   }
@@ -123,6 +124,7 @@ extension GenesisFile {
       facts.add("resumes from chain", resume.chain)
       facts.add("after block", String(resume.height))
       facts.add("with state root", resume.stateRoot)
+      facts.add("payouts", resume.attempt.map { "wait until the custodian has reconciled (attempt \($0))" })
     }
     var nodes = TextTable([
       .init("#", .right), .init("validator"), .init("address"), .init("key"), .init("operator"),

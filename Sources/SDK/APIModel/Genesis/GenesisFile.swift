@@ -225,6 +225,8 @@ public struct GenesisFile: Codable, Sendable {
     public var stateRoot: String
     public var groupKey: String?
     public var committee: UInt64
+    /// RESUME-5
+    public var attempt: UInt8?
   }
 
   /// SHARD-1: the network that holds a shard's money.
@@ -362,9 +364,10 @@ public struct GenesisFile: Codable, Sendable {
     let schedule = KeyScheduleSettings(
       epochBlocks: keys?.epochBlocks ?? 200,
       windows: CeremonyWindows(keys: window, dealing: window, complaints: window, life: window))
-    let genesis = Genesis(
+    var genesis = Genesis(
       name: name, validators: nodes, market: market, keys: schedule, resume: try resume.map(resumePoint),
       version: protocolVersion ?? 1, parameters: try parameterValues())
+    genesis.resumeAttempt = resume?.attempt
     if let text = genesis.fault() ?? unsafeValue(in: genesis) { throw GenesisError(text) }
     return genesis
   }

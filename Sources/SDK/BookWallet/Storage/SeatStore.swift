@@ -44,10 +44,21 @@ struct SeatStore: Sendable {
   /// A resumed chain has a new ID but the same commitments, so their openings may be in an earlier chain's folder.
   private func inherit(into history: inout SeatHistory) {
     for earlier in folder.siblings {
-      let content: Content? = try? earlier.read(Content.self, named: name(of: history.record.number))
-      for offer in content?.offers ?? [] {
-        if history.restore(offer) { return }
+      let seat: SeatRecord = history.record
+      for file in [name(of: seat.number), archive(of: seat.number, holding: seat.sequence)] {
+        for offer in (try? earlier.read(Content.self, named: file))?.offers ?? [] {
+          if history.restore(offer) { return }
+        }
       }
+    }
+  }
+
+  /// RESUME-9: any state that was once committed can be the committed one of a resumed chain.
+  private func keep(superseded offers: [Offer], of seat: SeatNumber) throws(CommandFailure) {
+    for (file, added) in Dictionary(grouping: offers, by: { archive(of: seat, holding: $0.sequence) }) {
+      let known: [Offer] = try folder.read(Content.self, named: file)?.offers ?? []
+      let all: [Offer] = known + added.filter { !known.contains($0) }
+      try folder.write(Content(offers: all.suffix(Self.statesMax)), named: file)
     }
   }
 
@@ -59,7 +70,10 @@ struct SeatStore: Sendable {
     var history: SeatHistory = try history(of: seat, in: state)
     let wasEmpty: Bool = history.offers.isEmpty
     let result: Result = try change(&history)
+    let earlier: [Offer] = history.offers.filter { $0.sequence < seat.sequence }
+    let count: Int = history.offers.count
     history.discardObsolete()
+    if history.offers.count < count { try keep(superseded: earlier, of: seat.number) }
     guard history.offers.count <= Self.statesMax else {
       throw CommandFailure(
         .failed, "the wallet holds \(HumanText.count(Int64(Self.statesMax))) states of seat \(seat.number)",
@@ -71,6 +85,10 @@ struct SeatStore: Sendable {
     }
     lock.release()
     return result
+  }
+
+  private func archive(of seat: SeatNumber, holding sequence: UInt64) -> String {
+    "\(name(of: seat)).past-\(sequence / 256)"
   }
 
   private func name(of seat: SeatNumber) -> String { "seat-\(seat).\(party == .client ? "client" : "member")" }

@@ -160,6 +160,20 @@ import ZeroKnowledge
     try desk.send(.open(0, seat: 1, desk.client.openings(of: 1, state: desk.state()).published(), .none))
   }
 
+  @Test func `RESUME-9 Wallets open a state that a dropped batch had replaced`() async throws {
+    let desk = try Desk()
+    let first = try desk.trade(desk.buying(1_000))
+    try await desk.commit()
+    let height = desk.network.height
+    try desk.trade(desk.buying(500))
+    try await desk.commit()
+    // Both parties write their files, without the first state.
+    try desk.trade(desk.buying(1))
+    desk.network.resume(after: height)
+    #expect(try desk.check().position == first.position)
+    #expect(try desk.trade(desk.buying(1)).position.net.max() == 1_001)
+  }
+
   /// Wallets and offers store seeds, so a change in the derivation of blindings would make their openings useless.
   @Test func aSeedAlwaysGivesTheSameCommitments() throws {
     let desk = try Desk()

@@ -1,0 +1,183 @@
+// RESUME-5 to RESUME-7: a resumed chain pays nothing out until the custodian has booked what the dropped blocks did outside.
+//
+// Only a genesis begins a hold. Its state is two records of sources that no genesis can name, so it needs no table of its own
+// and works under every protocol version.
+
+import Ledger
+import Primitives
+
+struct PayoutHold {
+  private static var lostKey: SourceKey { SourceKey(255) }
+  private static var newKey: SourceKey { SourceKey(254) }
+  /// Steps of one validator that wait for a quorum.
+  private static let waitingMax: Int = 1_024
+
+  /// The withdrawal numbers that dropped blocks may have used. Those of this chain follow.
+  private let firstLost: UInt64
+  private let firstNew: UInt64
+
+  /// Nil unless payouts are held.
+  init?(_ sources: borrowing Table<SourceKey, SourceRecord>) {
+    guard let lost = sources[Self.lostKey], let new = sources[Self.newKey] else { return nil }
+    (firstLost, firstNew) = (lost.next, new.next)
+  }
+
+  /// Whether the withdrawal is from a former chain, and so may have been paid.
+  func isInherited(_ withdrawal: UInt64) -> Bool { withdrawal < firstNew }
+
+  /// RESUME-5, RESUME-6: in the block that stands for the genesis.
+  static func begin(attempt: UInt8, in house: inout ClearingHouse) {
+    let gap = UInt64(attempt) * TotalsRecord.numberGap
+    var mark = SourceRecord()
+    mark.next = house.totals.nextWithdrawal
+    // The former chain may have been lost during a hold of its own.
+    if !house.tables.sources.contains(lostKey) { house.tables.sources.put(mark, for: lostKey) }
+    mark.next += gap
+    house.tables.sources.put(mark, for: newKey)
+    house.totals.nextWithdrawal += gap
+    house.totals.nextOrder += gap
+    house.totals.nextTrade += gap
+    house.totals.nextChange += gap
+    forgetWaitingSteps(in: &house)
+    if Mutant.has(.resumedPayoutNotHeld) { return }
+    for (number, var record) in house.withdrawals(from: 0, limit: .max) where !record.isHeld {
+      (record.payableFrom, record.payableUntil) = window(after: record.payableFrom - house.totals.timestamp)
+      house.tables.withdrawals.put(record, for: WithdrawalKey(number))
+    }
+  }
+
+  /// The times of a held withdrawal that has `delay` left to wait.
+  static func window(after delay: Timestamp) -> (from: Timestamp, until: Timestamp) {
+    (WithdrawalRecord.heldFrom + min(max(0, delay), CustodyTerms.maxSpan), .max)
+  }
+
+  // MARK: Steps
+
+  /// RESUME-7: whether the step can be true and is still open.
+  func check(_ step: ReconciliationStep, from signer: PublicKey, in house: inout ClearingHouse) throws(Rejection) {
+    let held = -Int128(house.portfolios.cash(.external))
+    switch step {
+    case .finish: return
+    case .payout(let source, let number, _, let amount):
+      guard Int(source) < house.terms.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
+      guard number >= firstLost, number < firstNew, house.withdrawal(number) == nil else {
+        throw Rejection(.unknownWithdrawal)
+      }
+      guard amount > 0, amount <= Limits.maxTransfer else { throw Rejection(.badAmount) }
+      guard !house.tables.deposits.contains(reference(of: step)) else { throw Rejection(.duplicateReference) }
+      guard Int128(amount) <= held else { throw Rejection(.notHeld) }
+    case .correction(let number, _, let amount):
+      guard number > 0, amount != 0, amount.magnitude <= Limits.maxTransfer else { throw Rejection(.badAmount) }
+      guard !house.tables.deposits.contains(reference(of: step)) else { throw Rejection(.duplicateReference) }
+      guard amount < 0 || Int128(amount) - Int128(house.portfolios.cash(.fees)) <= held else {
+        throw Rejection(.notHeld)
+      }
+    }
+    if house.tables.attestations.contains(step.attestation.key) { return }
+    var waiting = 0
+    house.tables.attestations.forEach { _, _, record in
+      waiting += record.entries.count { $0.validator == signer && ReconciliationStep($0.attestation) != nil }
+    }
+    guard waiting < Self.waitingMax else { throw Rejection(.limitReached) }
+  }
+
+  /// After `check`. Nothing has changed when this throws.
+  func execute(_ step: ReconciliationStep, in house: inout ClearingHouse) throws(Rejection) {
+    switch step {
+    case .finish: Self.end(in: &house)
+    case .correction(_, let id, let amount):
+      let account = try book(step, amount, for: id, in: &house)
+      let moved = amount > 0 ? amount : -free(upTo: -amount, of: account, in: &house)
+      Self.payFromFees(moved, to: account, in: &house)
+    case .payout(let source, let number, let id, let amount):
+      let account = try book(step, -amount, for: id, in: &house)
+      let missing = amount - free(upTo: amount, of: account, in: &house)
+      Self.payFromFees(missing, to: account, in: &house)
+      house.portfolios.move(amount, from: account, to: .external)
+      house.totals.withdrawals &+= amount
+      if house.terms.custody != nil {
+        var record = house.source(source)
+        record.paid &+= amount
+        house.tables.sources.put(record, for: SourceKey(source))
+      }
+      house.emit(.withdrawalRequested(number: number, account: id, amount: amount))
+      house.emit(.withdrawalClosed(number: number, account: id, amount: amount, paid: true))
+    }
+  }
+
+  /// A payout's number counts once for ever, and a correction's once in each hold.
+  private func reference(of step: ReconciliationStep) -> DepositKey {
+    let scope: UInt64 = if case .correction = step { firstNew } else { 0 }
+    return DepositKey(Digest(words: (.max, .max, scope, step.attestation.key.number)))
+  }
+
+  private func book(
+    _ step: ReconciliationStep, _ amount: Amount, for id: AccountID, in house: inout ClearingHouse
+  ) throws(Rejection) -> AccountIndex {
+    guard !id.isReserved, let account = house.portfolios.find(id) else { throw Rejection(.unknownAccount) }
+    guard amount < 0 || house.portfolios.hasRoom(account) else { throw Rejection(.badAmount) }
+    let record = DepositRecord(account: id, amount: amount, height: house.totals.height)
+    if !Mutant.has(.lostPayoutRepeatable) { house.tables.deposits.put(record, for: reference(of: step)) }
+    return account
+  }
+
+  /// What the account can pay of `amount`, if necessary without its new withdrawals and its orders. Its positions keep their
+  /// margin, so that no other trader bears the loss.
+  private func free(upTo amount: Amount, of account: AccountIndex, in house: inout ClearingHouse) -> Amount {
+    if Self.spareCash(of: account, in: &house) < amount {
+      let id = house.portfolios[account].id
+      for (number, record) in house.withdrawals(from: firstNew, limit: .max) where record.account == id {
+        house.close(number, record, paid: false)
+      }
+    }
+    if Self.spareCash(of: account, in: &house) < min(amount, house.portfolios.cash(account)) {
+      let orders = house.portfolios.orders(of: account).flatMap(\.ids)
+      house.cancelOrders(orders, .margin)
+    }
+    var part = min(amount, Self.spareCash(of: account, in: &house))
+    while part > 0, (try? house.requireSolvency(of: account, paying: part)) == nil { part /= 2 }
+    return part
+  }
+
+  private static func spareCash(of account: AccountIndex, in house: inout ClearingHouse) -> Amount {
+    guard !house.tables.defaults.owesWaterfall(house.portfolios[account].key) else { return 0 }
+    let excess = house.portfolios.requirement(account).excess
+    return max(0, min(house.portfolios.cash(account), excess))
+  }
+
+  private static func payFromFees(_ amount: Amount, to account: AccountIndex, in house: inout ClearingHouse) {
+    guard amount != 0 else { return }
+    let (from, to): (AccountIndex, AccountIndex) = amount > 0 ? (.fees, account) : (account, .fees)
+    let (payer, payee) = (house.portfolios[from].id, house.portfolios[to].id)
+    house.portfolios.move(abs(amount), from: from, to: to)
+    house.emit(.transfer(from: payer, to: payee, amount: abs(amount)))
+  }
+
+  // MARK: The end
+
+  private static func end(in house: inout ClearingHouse) {
+    house.tables.sources.remove(lostKey)
+    house.tables.sources.remove(newKey)
+    forgetWaitingSteps(in: &house)
+    for (number, var record) in house.withdrawals(from: 0, limit: .max) where record.isHeld {
+      let delay = record.payableFrom - WithdrawalRecord.heldFrom
+      record.payableFrom = house.totals.timestamp
+      // CUSTODY-6: all go through the queue, which keeps them within the daily limit.
+      if let custody = house.terms.custody {
+        record.payableFrom += max(1, delay)
+        record.payableUntil = record.payableFrom + custody.lifetime
+        house.live.ends.withdrawals.insert(number, at: record.payableFrom)
+        house.tables.attestations.remove(Attestation.payment(withdrawal: number, paid: true).key)
+      }
+      house.tables.withdrawals.put(record, for: WithdrawalKey(number))
+    }
+  }
+
+  private static func forgetWaitingSteps(in house: inout ClearingHouse) {
+    var keys: [AttestationKey] = []
+    house.tables.attestations.forEach { key, _, record in
+      if record.entries.contains(where: { ReconciliationStep($0.attestation) != nil }) { keys.append(key) }
+    }
+    for key in keys { house.tables.attestations.remove(key) }
+  }
+}

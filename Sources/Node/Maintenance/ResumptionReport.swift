@@ -1,0 +1,75 @@
+// RESUME-8: what a network gives up, and must reconcile, if it goes on from a given state.
+
+import Clearing
+public import Execution
+import Interchain
+import Ledger
+import Platform
+public import Primitives
+import Wire
+
+public struct ResumptionReport: Codable, Sendable {
+  public struct Entry: Codable, Sendable {
+    /// Of the block; absent where only the outcome of all dropped blocks is known.
+    public var height: Height?
+    public var kind: String
+    public var subject: String?
+    public var account: String?
+    /// In USD.
+    public var amount: String?
+    public var detail: String?
+
+    init(
+      _ kind: String, _ subject: String? = nil, account: AccountID? = nil, amount: Amount? = nil, detail: String? = nil
+    ) {
+      (self.kind, self.subject, self.account, self.detail) = (kind, subject, account?.hex, detail)
+      self.amount = amount.map { Decimal.format($0, scale: Decimal.moneyScale) }
+    }
+  }
+
+  /// The last block that was read, and a sentence on what that leaves unknown.
+  public let knownThrough: Height
+  public let unknown: String
+  /// The first withdrawal number that the state has not used.
+  public let nextWithdrawal: UInt64
+  /// What is open in the state, and may have been paid, claimed or revoked since.
+  public let openWithdrawals: [Entry]
+  public let openSwaps: [Entry]
+  public let delegatedKeys: [Entry]
+  /// What the known later blocks decided.
+  public let dropped: [Entry]
+  /// All their events, counted by kind.
+  public let droppedEvents: [String: Int]
+
+  /// Of a state whose later blocks are not at hand.
+  public init(_ state: ExportedState) { self.init(state.records, later: nil, underlyings: []) }
+
+  /// `later`: a ledger of the same chain, which may go on after `records`. What it cannot give is reported as unknown.
+  init(_ records: [RecordChange], later: (any LedgerStore)?, underlyings: [UnderlyingTerms]) {
+    let state = StateRecords(records)
+    let blocks = DroppedBlocks(after: state, in: later, underlyings: underlyings)
+    (knownThrough, dropped, droppedEvents) = (blocks.last, blocks.decisions, blocks.eventCounts)
+    nextWithdrawal = state.totals?.nextWithdrawal ?? 1
+    unknown =
+      blocks.gaps.map { "\($0) cannot be read. " }.joined() + """
+        Whatever the chain decided after block \(blocks.last) is unknown here: payouts, deposits, swap claims, link \
+        transfers, trades, cancels, key revocations, and changes of validators or the market.
+        """
+    let withdrawals: [(WithdrawalKey, WithdrawalRecord)] = state.rows(ClearingTable.withdrawals)
+    openWithdrawals = withdrawals.sorted { $0.0.number < $1.0.number }.map { key, record in
+      let destination = String(validating: record.destination, as: UTF8.self) ?? Hex.encode(record.destination)
+      var entry = Entry(
+        "withdrawal", "\(key.number)", account: record.account, amount: record.amount, detail: "to \(destination)")
+      entry.height = record.height
+      return entry
+    }
+    let swaps: [(AccountKey, SwapLocksRecord)] = state.rows(SwapLocksRecord.table)
+    openSwaps = swaps.flatMap(\.1.locks).map {
+      Entry("swap", $0.hash.hex, account: $0.payer, amount: $0.amount, detail: "to \($0.recipient.hex)")
+    }
+    let keys: [(AccountKey, DelegationsRecord)] = state.rows(ClearingTables().delegations.id)
+    delegatedKeys = keys.flatMap { owner, record in
+      record.delegations.map { Entry("delegatedKey", $0.key.hex, account: owner.id) }
+    }
+  }
+}

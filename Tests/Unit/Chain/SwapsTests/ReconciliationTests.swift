@@ -1,0 +1,128 @@
+// RESUME-5 to RESUME-7 on the real engine, with one custodian and with funding sources.
+
+import BlockSimulator
+import Clearing
+import Execution
+import Interchain
+import Primitives
+import Sodium
+import Testing
+import Wire
+
+/// Alice's withdrawal 1 is open in the resumed state, and Bob's withdrawal 2 is dropped.
+private struct Resumed {
+  static let next: UInt64 = TotalsRecord.numberGap + 2
+
+  let network: SimulatedNetwork
+  let hasSources: Bool
+  var alice: Signer { network.traders[0] }
+  var bob: Signer { network.traders[1] }
+
+  init(hasSources: Bool = false, version: ProtocolVersion = newestProtocolVersion, attempt: UInt8? = 1) {
+    self.hasSources = hasSources
+    network = SimulatedNetwork("a", clock: VirtualClock()) {
+      $0.version = version
+      $0.market.custody = hasSources ? CustodyTerms(sources: ["bank"]) : nil
+    }
+    #expect(withdraw(100, by: alice) == nil)
+    let height = network.height
+    #expect(withdraw(200, by: bob) == nil)
+    network.resume(after: height) { $0.resumeAttempt = attempt }
+  }
+
+  func withdraw(_ usd: Int64, by trader: Signer) -> RejectionCode? {
+    network.send(.withdraw(amount: dollars(usd), destination: [1]), by: trader)
+  }
+
+  func send(_ step: ReconciliationStep) -> RejectionCode? { decide(.attest(step.attestation)) }
+
+  func payout(_ number: UInt64, _ usd: Int64 = 200) -> RejectionCode? {
+    send(.payout(source: 0, withdrawal: number, account: bob.account, amount: dollars(usd)))
+  }
+
+  func pay(_ number: UInt64) -> RejectionCode? {
+    decide(
+      hasSources ? .attest(.payment(withdrawal: number, paid: true)) : .closeWithdrawal(number: number, paid: true))
+  }
+
+  func isPayable(_ number: UInt64) -> Bool? {
+    network.house.withdrawal(number)?.isAuthorised(at: network.house.timestamp)
+  }
+
+  private func decide(_ action: Action) -> RejectionCode? {
+    let signers = hasSources ? Array(network.validators.prefix(3)) : [network.custodian]
+    let hashes = signers.map { network.submit(action, by: $0) }
+    let block = network.makeBlock()
+    return hashes.compactMap { block.rejection(of: $0) }.first
+  }
+}
+
+@Suite struct ReconciliationTests {
+  @Test(arguments: [false, true], [1, newestProtocolVersion])
+  func `RESUME-6 Payouts wait until the custodian has reconciled`(hasSources: Bool, version: ProtocolVersion) {
+    let chain = Resumed(hasSources: hasSources, version: version)
+    let network = chain.network
+    #expect(chain.withdraw(50, by: chain.alice) == nil)
+    #expect([1, 2, Resumed.next].map(chain.isPayable) == [false, nil, false])
+    #expect(network.send(.cancelWithdrawal(number: 1), by: chain.alice) == .notDue)
+    #expect(chain.pay(Resumed.next) == .notDue)
+    let finish = Action.attest(ReconciliationStep.finish.attestation)
+    #expect(network.send(finish, by: chain.bob) == .notAuthorized)
+    network.send(finish, by: network.validators[0])
+    #expect(network.house.holdsPayouts && network.violations() == [])
+    network.restart()
+    #expect(chain.pay(1) == nil)
+    #expect(
+      [1, 2, 2, Resumed.next].map { chain.payout($0) } == [
+        .unknownWithdrawal, nil, .duplicateReference, .unknownWithdrawal,
+      ])
+    #expect(chain.send(.finish) == nil)
+    network.rollBack()
+    network.makeBlock()
+    #expect(chain.isPayable(Resumed.next) == false)
+    #expect(chain.send(.finish) == nil)
+    #expect(chain.payout(3) != nil)
+    #expect(chain.isPayable(Resumed.next) == true && chain.pay(Resumed.next) == nil)
+    #expect(network.cash(chain.bob.account) == dollars(999_800))
+    #expect(network.house.statistics.withdrawals == dollars(350) && network.violations() == [])
+  }
+
+  @Test func `RESUME-7 A payout is booked even if the trader has moved the money`() {
+    let chain = Resumed()
+    let (network, friend) = (chain.network, chain.network.traders[2].account)
+    #expect(network.send(.transfer(to: friend, amount: dollars(999_950)), by: chain.bob) == nil)
+    #expect(chain.withdraw(50, by: chain.bob) == nil)
+    #expect(chain.payout(2, 100_000_000) == .notHeld && chain.payout(2, -1) == .badAmount)
+    #expect(chain.payout(2) == nil && chain.isPayable(Resumed.next) == nil)
+    #expect(network.cash(chain.bob.account) == 0 && network.cash(SystemAccount.fees.id) == -dollars(150))
+    #expect(network.violations() == [])
+    let results = [.min, -dollars(150), -dollars(150)].map {
+      chain.send(.correction(number: 1, account: friend, amount: $0))
+    }
+    #expect(results == [.badAmount, nil, .duplicateReference])
+    #expect(network.cash(SystemAccount.fees.id) == 0 && network.violations() == [])
+  }
+
+  @Test func `RESUME-6 A swap is not refunded, and a delay does not run, during the hold`() {
+    let chain = Resumed(hasSources: true)
+    let (network, alice) = (chain.network, chain.alice)
+    let lock = SwapAction.lock(recipient: chain.bob.account, hash: .zero, amount: 1, duration: Duration64.second)
+    let refund = SwapAction.refund(owner: alice.account, hash: .zero).request
+    #expect(network.send(lock.request, by: alice) == nil && chain.withdraw(200_000, by: alice) == nil)
+    network.advance(by: 3 * Duration64.second)
+    #expect(network.send(refund, by: alice) == .tooEarly)
+    #expect(chain.send(.finish) == nil)
+    #expect(network.house.withdrawal(Resumed.next)?.payableFrom == network.house.timestamp + Duration64.day)
+    #expect(network.send(refund, by: alice) == nil && chain.isPayable(1) == true)
+  }
+
+  @Test(arguments: [nil, 2] as [UInt8?])
+  func `RESUME-5 Each attempt has its own numbers, and an older genesis keeps its meaning`(attempt: UInt8?) throws {
+    let chain = Resumed(attempt: attempt)
+    let (totals, gap) = (chain.network.house.statistics, UInt64(attempt ?? 0) * TotalsRecord.numberGap)
+    #expect(
+      [totals.nextWithdrawal, totals.nextOrder, totals.nextTrade, totals.nextChange].map { $0 - gap } == [2, 1, 1, 1])
+    #expect(totals.trades == 0 && chain.isPayable(1) == (attempt == nil))
+    #expect(try WireReader.decode(Genesis.self, from: chain.network.genesis.wireBytes) == chain.network.genesis)
+  }
+}
