@@ -126,7 +126,7 @@ public enum Backup {
       var manifest = try examine(directory, node: node, progress: progress)
       (manifest.accountHistoryHeight, manifest.missing) = (indexed, missing.isEmpty ? nil : missing)
       return manifest
-    } catch let error as StoreError where error.kind == .damaged {
+    } catch let error as StoreError where error.isDamage {
       throw NodeError(
         "no backup was made of \(source.path): \(error.message) Run `novation doctor --config \(node.configurationPath)`."
           + (history ? " If only old blocks are damaged, `novation backup --into` copies the rest." : ""))

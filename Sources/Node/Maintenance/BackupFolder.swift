@@ -96,7 +96,7 @@ public struct BackupFolder {
           if !parts.isEmpty { reason = "the node has pruned the blocks after \(next - 1)" }
           lead = 2 * lead + 16
           next = oldest + lead
-        } else if error.kind == .damaged,
+        } else if error.isDamage,
           let (end, note) = Backup.damagedBlocks(in: next..<first, of: source, progress)
         {
           manifest.missing = (manifest.missing ?? []).filter { $0 != note } + [note]

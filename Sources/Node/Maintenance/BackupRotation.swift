@@ -25,6 +25,9 @@ struct BackupRotation {
     let kept = Set(new.manifest.missing == nil ? Array(complete.suffix(max(1, keep) - 1)) : complete)
     expired = names.filter { !kept.contains($0) }
 
+    // After a resumption, no later backup has the former chain's blocks.
+    let former = readable.filter { $0.manifest.chain != new.manifest.chain }
+    spare(former.last { $0.manifest.missing == nil } ?? former.last, for: "another chain")
     // A node that has lost data makes complete backups of what is left.
     spare("newer blocks", loss: { Height.max - $0.manifest.height }, verify: { try $0.verifyLedger(progress) })
     if node.configuration.api.accountHistory != .off {
@@ -41,7 +44,11 @@ struct BackupRotation {
     guard older.contains(where: { expired.contains($0.name) && loss($0) ?? .max < limit }) else { return }
     let better = older.reversed().map { (backup: $0, loss: loss($0) ?? .max) }.filter { $0.loss < limit }
     let best = better.sorted { $0.loss < $1.loss }.first { (try? verify($0.backup)) != nil }
-    guard let name = best?.backup.name, let index = expired.firstIndex(of: name) else { return }
+    spare(best?.backup, for: what)
+  }
+
+  private mutating func spare(_ backup: StoredBackup?, for what: String) {
+    guard let name = backup?.name, let index = expired.firstIndex(of: name) else { return }
     expired.remove(at: index)
     spared[name] = what
   }

@@ -254,7 +254,10 @@ public struct Doctor {
   private var repair: String {
     let restore = "novation restore --config \(node.configurationPath)"
     let stop = isInUse ? "Stop the node. " : ""
-    guard node.genesis.isFetchable else { return stop + "`\(restore) --from BACKUP` replaces it with a backup." }
+    guard node.genesis.isFetchable else {
+      return stop
+        + "`\(restore) --from BACKUP` replaces it with a backup, and drops every later block that no peer has."
+    }
     return stop
       + "`\(restore) --from-peers` moves this ledger aside so that the node syncs from its peers at startup; `--from BACKUP` leaves less to sync. Then check the disk and memory."
   }

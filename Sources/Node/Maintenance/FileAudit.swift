@@ -40,14 +40,18 @@ struct FileAudit {
     return found.compactMap { $0 }
   }
 
-  private var restore: String { "`novation restore --config \(node.configurationPath) --from BACKUP`" }
+  private var restore: String {
+    let copy = "`cp BACKUP/state/\(AccountHistoryFile.name) \(AccountHistoryFile(ledger: ledger).path)`"
+    return "\(copy) if the ledger has all blocks since that backup, or else "
+      + "`novation restore --config \(node.configurationPath) --from BACKUP`"
+      + (node.genesis.isFetchable ? "" : ", which drops every later block that no peer has")
+  }
 
   private func accountHistory() -> Finding? {
     let file = AccountHistoryFile(ledger: ledger)
     let advice =
-      (isInUse ? "Stop the node. " : "") + "After `rm \(file.path)` the node builds it again"
-      + (node.configuration.ledger.history == .full ? " if it has every block" : ", but without the P&L so far")
-      + ". \(restore) brings back a backup's copy, with that backup's ledger."
+      (isInUse ? "Stop the node. " : "") + "Run \(restore). Or `rm \(file.path)`, and the node builds it again"
+      + (node.configuration.ledger.history == .full ? " if it has every block." : " without the P&L so far.")
     let state: Finding.State = node.configuration.api.accountHistory == .off ? .warning : .bad
     return check("history", file.path, failing: state, advice: advice) {
       try FileAccess.asOwner(of: ledger) { try file.verify(chain: node.genesis.chain, isAtRest: !isInUse) }

@@ -66,6 +66,8 @@ extension Backup {
       let old = home + "/ledger.before-" + String(Clock.wall / Duration64.second)
       try FileAccess.move(ledger, to: old)
       kept = old
+      // SERVICE-1: or the node could prune a service's blocks before that reports again.
+      if isOfThisChain { try? FileAccess.move(old + "/holds.json", to: fresh + "/holds.json") }
       let journal = NodeHome.journalPath(ledger: old)
       if isOfThisChain, FileAccess.exists(journal) {
         try FileAccess.move(journal, to: NodeHome.journalPath(ledger: fresh))

@@ -37,7 +37,7 @@ struct StoredBackup {
     var found: BackupManifest
     do {
       found = try Backup.examine(directory, node: node, progress: progress)
-    } catch let error as StoreError where error.kind == .damaged {
+    } catch let error as StoreError where error.isDamage {
       throw NodeError("\(error.message) Use another backup.")
     } catch let error as StoreError {
       throw node.namingGenesis(in: error)

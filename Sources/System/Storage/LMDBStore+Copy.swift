@@ -96,7 +96,13 @@ extension LMDBStore {
 
   /// A repetition does not take the place of a transaction whose block is gone. A damaged entry is derived again.
   private func isRepetition(_ hash: Digest, at height: Height, in view: Transaction) -> Bool {
-    do { return try place(of: hash, in: view)?.height != height } catch { return false }
+    do {
+      if let place = try place(of: hash, in: view) { return place.height != height }
+      try view.checkNeighbours(.transactions, of: hash.bytes)
+      return true
+    } catch {
+      return false
+    }
   }
 
   private func copyTable(_ table: Schema, from view: Transaction, to copy: LMDBStore) throws(StoreError) {

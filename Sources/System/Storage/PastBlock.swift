@@ -15,22 +15,17 @@ struct PastBlock {
 extension LMDBStore {
   /// Throws `missing` for a height outside the ledger.
   func past(at height: Height, in view: Transaction) throws(StoreError) -> PastBlock {
-    guard let first = try first(in: view), let head = try head(in: view), height >= first, height <= head.height else {
+    guard let block = try keptBlock(at: height, in: view) else {
       throw StoreError(.missing, "The ledger does not have block \(height).")
     }
     let key = height.keyBytes
-    guard let block = try block(at: height, in: view) else {
-      throw Schema.blocks.damage(at: key, in: path, "is missing")
-    }
     var certificate: [UInt8]?
     // A lookup would take a certificate whose key is damaged for none.
     try view.walk(.certificates, from: key) { (found, value) throws(StoreError) in
       if found == key { certificate = value }
       return false
     }
-    var events = try view.get(.events, key)
-    if events == nil { events = try RunTable(transaction: view).events(at: height) }
-    return PastBlock(block: block, events: events, certificate: certificate)
+    return PastBlock(block: block, events: try events(at: height, in: view), certificate: certificate)
   }
 
   /// The same, and requires events, which only a ledger's first block may lack.
@@ -49,7 +44,7 @@ extension LMDBStore {
     for height in heights.reversed() {
       if height % 1000 == 0 { step() }
       do throws(StoreError) { _ = try wholePast(at: height) } catch {
-        return error.kind == .damaged ? (height, error) : nil
+        return error.isDamage ? (height, error) : nil
       }
     }
     return nil

@@ -109,7 +109,7 @@ struct BackupCommand: ParsableCommand {
     Terminal.output.line("written: \(size), \(kind)" + (added.reason.map { " (\(printable($0)))" } ?? ""))
     if !added.removed.isEmpty { Terminal.output.line("removed: \(added.removed.joined(separator: " "))") }
     for (name, what) in added.spared.sorted(by: <) {
-      Terminal.output.line("kept beyond --keep: \(name), which has \(what) than the new backup")
+      Terminal.output.line("kept beyond --keep: \(name), which has \(what)")
     }
   }
 
