@@ -2428,7 +2428,7 @@ components:
           description: "The newest protocol version that this node supports."
         marginNoticeEnd:
           type: string
-          description: "Only while a margin notice runs: the real time from which the new maintenance margin applies."
+          description: "Only while a margin notice runs: the real time from which the new maintenance margin applies. From protocol version 4, an outage moves it later."
         notices:
           description: "Only while changes of the market are announced."
           type: array

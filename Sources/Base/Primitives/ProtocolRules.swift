@@ -136,6 +136,8 @@ public let newestProtocolVersion: ProtocolVersion = 4
   @inlinable public var expiriesAwaitGrace: Bool { includes(3) }
   /// PERIOD-1: a safety period that is counted in blocks also has a minimum in time.
   @inlinable public var safetyPeriodsHaveMinimumTime: Bool { includes(3) }
+  /// PERIOD-2 to PERIOD-4: an outage prolongs the time to react, and an idle network's heartbeat is no outage.
+  @inlinable public var pausesPeriods: Bool { includes(4) }
   /// WORK-1: what a request makes the house do through its port is charged or bounded.
   @inlinable public var chargesPortWork: Bool { includes(3) }
   /// ZK-15: a book's deadlines run only while its member can meet them.

@@ -50,7 +50,8 @@ public struct BlockExecutor: Sendable {
       terms: KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing))
     var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
-      conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))])
+      conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))],
+      detectsOutages: true)
     for purpose: KeyPurpose in KeyPurpose.allCases {
       system.advanceCommitteeKeys(
         for: purpose, block, orderedBy: committee, isOn: isOn(purpose),

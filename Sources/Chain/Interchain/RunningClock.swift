@@ -1,4 +1,4 @@
-// Running time: block time that advances by at most two seconds a block.
+// The sum of all outages (PERIOD-2), for records that hold their deadlines in running time.
 
 public import Ledger
 public import Primitives
@@ -7,7 +7,6 @@ public import Wire
 /// The one record of its table. It exists from the first swap, link or shard action on.
 public struct RunningClock: TableRecord {
   public static let table: TableID = TableID(80)
-  public static let stepMax: Timestamp = 2 * Duration64.second
 
   /// The chain that last wrote the record. It differs from the network's after a resumption.
   public var chain: Digest
@@ -21,10 +20,7 @@ public struct RunningClock: TableRecord {
 
   public func runningTime(at blockTime: Timestamp) -> Timestamp { blockTime &- paused }
 
-  /// Counts the time between two consecutive blocks.
-  public mutating func advance(by elapsed: Timestamp) {
-    paused = paused.saturatingAdding(max(0, elapsed - Self.stepMax))
-  }
+  public mutating func pause(for outage: Timestamp) { paused = paused.saturatingAdding(outage) }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(chain)

@@ -18,7 +18,9 @@ extension Model {
   mutating func holdExpiries(since before: Timestamp) {
     let gap = state.timestamp - before
     guard protocolRules.expiriesAwaitGrace, gap > 60 * Self.second else { return }
-    state.holds = state.holds.mapValues { $0.saturatingAdding(gap) }
+    if gap > 70 * Self.second || !protocolRules.pausesPeriods {
+      state.holds = state.holds.mapValues { $0.saturatingAdding(gap) }
+    }
     for series in expired() where series.expiry > marketTime(before) {
       state.holds[series] = state.timestamp + min(gap, 900 * Self.second)
     }

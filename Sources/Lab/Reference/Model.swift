@@ -88,12 +88,13 @@ public struct Model: Sendable {
   /// A block on a state that is not locked.
   private mutating func advance(_ block: BlockInput) -> [TransactionOutcome] {
     state.height = block.height
-    let before = state.timestamp
+    let (before, lost) = (state.timestamp, outage(before: block))
     state.timestamp = time(of: block)
     state.delegationsBefore = state.delegations.reduce(into: [:]) { valid, lent in
       valid[lent.key] = lent.value.filter { delegation(lent.key, $0.key) != nil }
     }
     let isActivation = enactMotions()
+    prolongPeriods(by: lost, since: before)
     let stop = state.stop
     advanceNotice()
     let hasNewMargins = amendMarket() || state.stop != stop

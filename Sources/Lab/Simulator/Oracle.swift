@@ -77,7 +77,8 @@ struct Oracle {
     }
     transactions += UInt64(inputs.count)
     let input = BlockInput(
-      height: block.height, timestamp: block.timestamp, transactions: inputs, leader: leader, sealing: executed.sealing)
+      height: block.height, timestamp: block.timestamp, transactions: inputs, leader: leader, sealing: executed.sealing,
+      detectsOutages: true)
     let outcomes = model.apply(input)
     return model.difference(outcomes, from: executed.result)
   }

@@ -45,12 +45,15 @@ public struct BlockInput: Sendable {
   public var leader: PublicKey?
   /// SEAL-8: a waiting block may bring only inputs that are malformed or have a bad signature.
   public var sealing: SealingInput
+  /// PERIOD-2: true on a network. A backtest leaves out blocks, and its gaps are time in which the market ran.
+  public var detectsOutages: Bool
 
   public init(
     height: Height, timestamp: Timestamp, transactions: [TransactionInput],
     membership: [MembershipStep] = [], conduct: BlockConduct? = nil, leader: PublicKey? = nil,
-    sealing: SealingInput = SealingInput()
+    sealing: SealingInput = SealingInput(), detectsOutages: Bool = false
   ) {
+    self.detectsOutages = detectsOutages
     self.sealing = sealing
     self.leader = leader
     self.conduct = conduct

@@ -13,6 +13,7 @@ extension ClearingHouse {
     if let lock, !Mutant.has(.pricesBeforeBatch) { endBatch(lock, input.sealing.verdict, into: &outcomes) }
     // 2. New rules and terms.
     beginGovernance(input)
+    prolongPeriods()
     advanceMarginNotice()
     enactMarketChanges()
     if block.hasNewMargins { portfolios.revalueGapDebts() }
@@ -98,6 +99,7 @@ extension ClearingHouse {
     let time: Timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
     block.open(height: input.height, time: time, parent: totals.height, sealingKey: input.sealing.key)
     (block.timeBefore, block.roundsBefore) = (totals.timestamp, totals.rounds)
+    if input.detectsOutages { measureOutage() }
     result.outcomes.reserveCapacity(input.transactions.count)
     portfolios.beginBlock()
     totals.height = input.height

@@ -100,6 +100,13 @@ public struct DefaultManagement: StateTables {
   /// LIQ-9: whether others have paid for the account, and not had it back.
   public func owesWaterfall(_ key: AccountKey) -> Bool { liquidations[key]?.covered ?? 0 > 0 }
 
+  /// PERIOD-3
+  public mutating func prolongReliefs(by outage: Timestamp, runningAt time: Timestamp) {
+    for key in reliefs.sortedKeys() where reliefs[key]?.until ?? 0 > time {
+      reliefs.update(key) { $0.pause(for: outage) }
+    }
+  }
+
   /// LINK-7: ends the warning or liquidation of an emptied parcel.
   public mutating func dismiss(_ key: AccountKey) { liquidations.remove(key) }
 

@@ -7,6 +7,8 @@ public struct GovernanceContext: Sendable {
   let height: Height
   /// The block's own time, which also advances in a waiting block (SEAL-8).
   let time: Timestamp
+  /// PERIOD-2: since the last block that did not wait.
+  let outage: Timestamp
   /// V8: false on a network without a group key.
   let canChangeValidators: Bool
   private let custodian: PublicKey
@@ -15,11 +17,13 @@ public struct GovernanceContext: Sendable {
   public private(set) var nextChange: ChangeID
 
   public init(
-    height: Height, time: Timestamp, canChangeValidators: Bool, custodian: PublicKey, listingAuthority: PublicKey,
+    height: Height, time: Timestamp, outage: Timestamp, canChangeValidators: Bool, custodian: PublicKey,
+    listingAuthority: PublicKey,
     nextChange: ChangeID
   ) {
     self.height = height
     self.time = time
+    self.outage = outage
     self.canChangeValidators = canChangeValidators
     self.custodian = custodian
     self.listingAuthority = listingAuthority

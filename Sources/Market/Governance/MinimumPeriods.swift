@@ -34,7 +34,13 @@ struct MinimumPeriods<Key: TableKey>: StateTables {
     if let end = ends[key] { ends.put(end, for: heir) }
   }
 
-  /// First of a block, with that block's time.
+  /// PERIOD-3. One that began after the outage gains nothing.
+  mutating func prolong(by outage: Timestamp, at time: Timestamp) {
+    let latest = time.saturatingAdding(length)
+    for key in ends.sortedKeys() { ends.update(key) { $0 = End(time: min($0.time.saturatingAdding(outage), latest)) } }
+  }
+
+  /// First of a block.
   mutating func expire(at time: Timestamp) {
     guard ends.count > 0 else { return }
     var over: [Key] = []

@@ -151,14 +151,21 @@ public struct ValidatorGovernance: StateTables {
 
   /// PERIOD-1
   private mutating func stepPeriods(isActivation: Bool, in context: GovernanceContext) {
-    validatorSet.expireEvidencePeriods(at: context.time)
-    offences.expireJailPeriods(at: context.time)
+    let reached = protocolState.rules.pausesPeriods ? context.time - context.outage : context.time
+    validatorSet.expireEvidencePeriods(at: reached)
+    offences.expireJailPeriods(at: reached)
     if isActivation {
       validatorSet.restartEvidencePeriods(at: context.height, time: context.time)
       offences.restartJailPeriods(at: context.height, time: context.time)
     } else if validatorSet.isInstalled(at: context.height) {
       validatorSet.startEvidencePeriod(at: context.time)
     }
+  }
+
+  /// PERIOD-3: after `beginBlock`, once for each outage.
+  public mutating func prolongPeriods(by outage: Timestamp, at time: Timestamp) {
+    validatorSet.prolongEvidencePeriods(by: outage, at: time)
+    offences.prolongJailPeriods(by: outage, at: time)
   }
 
   public mutating func finishMarketChange(_ id: ChangeID) { changes.drop(id) }

@@ -52,6 +52,9 @@ public struct AddOnRecord: TableRecord, Hashable {
     ranges = Array((ranges + [rangePpm]).suffix(OutageLimits.rangeReviews))
   }
 
+  /// PERIOD-3
+  mutating func pause(for span: Timestamp) { schedule.nextAt = schedule.nextAt.saturatingAdding(span) }
+
   /// Cuts both rates to the maximum.
   mutating func limit(toPpm most: Int64) {
     schedule.addOnPpm = min(schedule.addOnPpm, most)

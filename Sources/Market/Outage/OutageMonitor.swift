@@ -108,6 +108,14 @@ public struct OutageMonitor: StateTables {
     return isCounted ? review(key, rangePpm: rangePpm, in: context) : nil
   }
 
+  /// PERIOD-3: the notice of a higher rate does not run in an outage.
+  public mutating func postponeRises(by outage: Timestamp) {
+    for key in tables.addOns.sortedKeys() {
+      guard let schedule = tables.addOns[key]?.schedule, schedule.nextAddOnPpm > schedule.addOnPpm else { continue }
+      tables.addOns.update(key) { $0.pause(for: outage) }
+    }
+  }
+
   /// Returns whether the round has ended a gap.
   private mutating func record(
     _ round: RoundNumber, of key: UnderlyingKey, after lastRound: RoundNumber?, rangePpm: Int64,

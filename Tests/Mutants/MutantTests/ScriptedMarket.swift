@@ -43,6 +43,7 @@ final class ScriptedMarket {
   private var time: Timestamp = ScriptedMarket.start
   private var height: Height = 0
   private var nonces: UInt64 = 0
+  var detectsOutages: Bool = false
 
   /// A market with fresh prices, in which each trader holds `funds` USD.
   init(
@@ -129,7 +130,10 @@ final class ScriptedMarket {
   func applyBlock(_ transactions: [TransactionInput] = []) {
     height += 1
     let leader: PublicKey = Self.validators[Int(height) % Self.validators.count]
-    house.apply(BlockInput(height: height, timestamp: time, transactions: transactions, leader: leader), into: &result)
+    house.apply(
+      BlockInput(
+        height: height, timestamp: time, transactions: transactions, leader: leader, detectsOutages: detectsOutages),
+      into: &result)
     house.releaseBlock()
   }
 

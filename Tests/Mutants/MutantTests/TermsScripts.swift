@@ -1,4 +1,4 @@
-// Scripts for cheap coins and safe parameters. Each returns what went wrong.
+// Scripts for cheap coins, safe parameters and notices. Each returns what went wrong.
 
 import Clearing
 import Governance
@@ -10,6 +10,15 @@ func doubtFromRounding() -> String? {
   market.publishIndex(80_900)
   return market.house.tables.feeds[FeedKey(0)]?.confidence == 1_000_000
     ? nil : "COIN-1: an undisputed price is in doubt"
+}
+
+func noticeInOutage() -> String? {
+  guard let parameter = MarketParameter(name: "risk.priceRangePpm") else { return "the parameter is missing" }
+  let market = ScriptedMarket()
+  market.detectsOutages = true
+  market.decide(.market(.settings([MarketSetting(parameter, .number(250_000))])))
+  market.halt(for: Duration64.hour)
+  return market.house.marginNoticeEnd == nil ? "PERIOD-3: a notice ran out in an outage" : nil
 }
 
 func unsafeMaintenance() -> String? {

@@ -15,6 +15,8 @@ public struct Differential {
   private var detours: SeededRandom
   private var result = BlockResult()
   public private(set) var report = Report()
+  /// PERIOD-2. Otherwise the generator's jumps stand for time in which the market ran.
+  public var detectsOutages: Bool = false
 
   /// What was reached.
   public struct Report: Sendable {
@@ -118,7 +120,8 @@ public struct Differential {
 
   /// One block.
   public mutating func step() -> String? {
-    let block = generator.block(on: model)
+    var block = generator.block(on: model)
+    block.detectsOutages = detectsOutages
     if let difference = takeDetour(block) { return difference }
     engine.apply(block, into: &result)
     engine.releaseBlock()

@@ -57,6 +57,8 @@ public enum OutageScenario: Sendable {
       options.validators = validators
       options.hasOracle = true
     case .haltedDays:
+      // From version 4 the second halt would postpone the rise (PERIOD-3).
+      options.version = 3
       options.load.rate = 500
       options.stateSync = StateSyncOptions()
     }

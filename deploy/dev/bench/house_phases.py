@@ -65,8 +65,10 @@ class HousePhases:
         """Nobody knows at genesis how long the accounts take to open, so a restart moves the clock near the expiry."""
         house = self._house
         await self._prepare()
-        # The jump is a price outage, whose grace would cover the expiry. It also ends this change's notice.
+        # The jump is a price outage, whose grace would cover the expiry.
+        await house.decide("governance.noticeSeconds", 1)
         await house.decide("liquidation.graceSeconds", 0)
+        await wait_for(self._grace, house.patience_seconds)
         await self._restart(int(await self._seconds_to_expiry()) - 15 - house.accounts // 4000)
         holders = sum(held.issuperset(EXPIRING) for held in await house.sample_holdings())
         seconds = await self._seconds_to_expiry()
@@ -74,8 +76,6 @@ class HousePhases:
             raise BenchError("no account holds the options that are to expire")
         if seconds < 3:
             raise BenchError("the restart took until the expiry")
-        if (await self._node.read("/v1/genesis"))["liquidation"]["graceSeconds"]:
-            raise BenchError("the expiry would fall into a grace")
         say(f"    {seconds:.0f} s to the expiry")
         await asyncio.sleep(seconds - 2)
         figures = await self._cancel_during("expiry", wait_for(self._unsettled, house.patience_seconds))
@@ -94,6 +94,10 @@ class HousePhases:
         await self._house.withdraw_quotes()
         now = (await self._node.read("/v1/oracle"))["marketTime"]
         return (datetime.fromisoformat(expiry) - datetime.fromisoformat(now)).total_seconds()
+
+    async def _grace(self) -> str:
+        seconds = (await self._node.read("/v1/genesis"))["liquidation"]["graceSeconds"]
+        return f"the grace is still {seconds} s" if seconds else ""
 
     async def _unsettled(self) -> str:
         for name in EXPIRING:

@@ -1,7 +1,6 @@
 // ZK-13 and ZK-15: the time that does not count towards a book's periods of silence and notice.
 
 import Clearing
-import Interchain
 import Primitives
 import ZeroKnowledge
 
@@ -10,7 +9,7 @@ extension BookRecord {
   mutating func pauseIfBlocked(_ pool: PoolState, at prices: TermPrices?, isQueued: Bool, house: HousePort) {
     // `forgiveWait` decides about the time in the queue, so that none counts twice.
     guard !(isQueued && Self.protectsMembers(house)), isBlocked(pool, at: prices, house: house) else { return }
-    paused = paused.saturatingAdding(min(house.time - house.previousTime, RunningClock.stepMax))
+    paused = paused.saturatingAdding(house.time - house.previousTime - house.outage)
   }
 
   /// ZK-15: other members decide how long a batch waits, and the market what happens meanwhile.

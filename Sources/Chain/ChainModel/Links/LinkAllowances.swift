@@ -41,7 +41,7 @@ public struct LinkAllowances: Hashable, Sendable, WireCodable {
   public struct Raise: Hashable, Sendable, WireCodable {
     public let outbound: Amount
     public let inbound: Amount
-    public let dueAt: Timestamp
+    public fileprivate(set) var dueAt: Timestamp
 
     init(_ terms: LinkTerms, dueAt: Timestamp) {
       outbound = terms.outbound
@@ -82,6 +82,10 @@ public struct LinkAllowances: Hashable, Sendable, WireCodable {
     raise = isRaised(by: terms) ? Raise(terms, dueAt: dueAt) : nil
     outbound.resize(to: min(outbound.perDay, terms.outbound), at: now)
     inbound.resize(to: min(inbound.perDay, terms.inbound), at: now)
+  }
+
+  package mutating func postponeRaise(by outage: Timestamp) {
+    if let dueAt = raise?.dueAt { raise?.dueAt = dueAt.saturatingAdding(outage) }
   }
 
   package mutating func applyRaise(dueBy now: Timestamp) {

@@ -49,7 +49,8 @@ public struct InterchainSystem: StateTables {
       guard var record = clock[SingletonKey()] else { return }
       let hasResumed: Bool = record.chain != house.chain
       record.chain = house.chain
-      record.advance(by: house.time - house.previousTime)
+      record.pause(for: house.outage)
+      links.postponeRaises(house: house)
       if record != clock[SingletonKey()] { clock.put(record, for: SingletonKey()) }
       // Links stop, shards close and pending batches are voided before the new chain's first transaction.
       if hasResumed { endBlock(in: context(house, groupKey, scheme, hasResumed: true), judge: judge, house: house) }

@@ -61,6 +61,16 @@ public struct LinkRegistry: StateTables, LinkReader {
     }
   }
 
+  /// PERIOD-3: at the start of a block.
+  public mutating func postponeRaises(house: HousePort) {
+    guard house.outage > 0, house.rules.pausesPeriods else { return }
+    for id in linkIDs {
+      guard var link = link(id), let raise = link.limits.raise, raise.dueAt > house.previousTime else { continue }
+      link.limits.postponeRaise(by: house.outage)
+      store(link, as: id)
+    }
+  }
+
   /// The link with any raise that is due. The caller stores it.
   private func current(_ id: LinkID, house: HousePort) throws(Rejection) -> Link {
     guard var link = link(id) else { throw Rejection(.unknownLink) }

@@ -100,7 +100,7 @@ final class BookVenue {
     }
     if chain != network.chain { model.resume() }
     chain = network.chain
-    refusal = model.run(on: market, sent)
+    refusal = model.run(on: market, after: block.isWaiting ? 0 : block.step, sent)
     if let hash, let sent {
       same(block.rejection(of: hash), refusal, "the refusal of \(sent.request) in book \(sent.book)")
       if let refusal { count("refusedAs", refusal) }

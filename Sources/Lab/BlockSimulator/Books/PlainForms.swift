@@ -85,7 +85,8 @@ extension PlainMarket {
     let input = BlockInput(
       height: block.header.height, timestamp: block.header.timestamp,
       transactions: executor.system.tables.barrier.heldTransactions + block.inputs,
-      leader: executor.system.keys.holders.keys[Int(block.header.leader)], sealing: block.executed.sealing)
+      leader: executor.system.keys.holders.keys[Int(block.header.leader)], sealing: block.executed.sealing,
+      detectsOutages: true)
     var limits: [AccountID: PlainLimits] = [:]
     var pools: [AccountID: PoolState] = [:]
     var unsold: [AccountID: (portfolio: NetPortfolio, cash: Amount)] = [:]

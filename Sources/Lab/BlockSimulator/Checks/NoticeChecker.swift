@@ -18,6 +18,10 @@ final class NoticeChecker {
 
   private func witness(_ block: SimulatedBlock, before: BlockExecutor) {
     let (old, house) = (before.clearing, site.network.house)
+    if house.rules.pausesPeriods, !block.isWaiting {
+      let outage = house.timestamp - old.timestamp - block.step
+      told = told.mapValues { ($0.value, $0.from + outage) }
+    }
     let events = block.events.compactMap { if case .marketChange(let event) = $0.kind { event } else { nil } }
     guard !events.isEmpty || old.terms != house.terms else { return }
     run.require(!block.isWaiting, .notice, on: site, "the terms changed while a sealed batch was locked")

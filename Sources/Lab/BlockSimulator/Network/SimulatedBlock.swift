@@ -17,6 +17,8 @@ public struct SimulatedBlock: Sendable {
   /// The transactions among them, as the executor got them.
   let inputs: [TransactionInput]
   public let executed: ExecutedBlock
+  /// PERIOD-2: the running time since the last block that did not wait, counted apart from the engine.
+  let step: Timestamp
 
   public var header: Header { proposal.header }
   public var events: [Event] { executed.result.events }

@@ -5,7 +5,7 @@ public import Primitives
 public final class VirtualClock {
   /// 2026-01-05 08:00 UTC, a whole hour.
   public static let start: Timestamp = 1_767_600_000 * Duration64.second
-  /// The longest gap between two blocks that counts fully as running time.
+  /// The longest gap between two blocks that always counts fully as running time.
   public static let stride: Timestamp = 2 * Duration64.second
 
   /// A network that makes no block while this advances is halted.

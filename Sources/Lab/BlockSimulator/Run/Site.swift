@@ -41,13 +41,13 @@ final class Site {
   private var attacks: [Digest: Attack] = [:]
   /// For so many more steps, the locked batch gets too few shares.
   private var waitingSteps: Int = 0
-  private var seen: (height: Height, time: Timestamp)
+  private var seenHeight: Height
 
   init(_ network: SimulatedNetwork, run: Run) {
     self.network = network
     self.run = run
     books = Books(network)
-    seen = (network.height, network.clock.now)
+    seenHeight = network.height
   }
 
   var isHalted: Bool { run.step < haltedUntil }
@@ -213,10 +213,9 @@ final class Site {
 
   /// Passes on each block that has become final since the last call.
   func forEachNewBlock(_ body: (SimulatedBlock) -> Void) {
-    for block in network.blocks.suffix(Int(network.height - max(seen.height, network.genesis.base))) {
-      let time = block.isWaiting ? seen.time : block.header.timestamp
-      runningTime += min(time - seen.time, VirtualClock.stride)
-      seen = (block.header.height, time)
+    for block in network.blocks.suffix(Int(network.height - max(seenHeight, network.genesis.base))) {
+      if !block.isWaiting { runningTime += block.step }
+      seenHeight = block.header.height
       run.count(.blocks)
       if block.isWaiting { run.count(.waitingBlocks) }
       for outcome in block.executed.result.outcomes {

@@ -21,7 +21,7 @@ public struct BookModel: Sendable {
   public internal(set) var queue: [Pending] = []
   /// After the latest block, with all that the books have moved.
   public internal(set) var market: PlainMarket
-  /// Counts at most two seconds a block.
+  /// PERIOD-2
   public private(set) var runningTime: Timestamp = 0
   var lastDue: Timestamp = 0
   private let authority: AccountID
@@ -30,9 +30,8 @@ public struct BookModel: Sendable {
 
   /// Runs a block with at most one request, and returns why that was refused. Books are created in the order of their numbers.
   public mutating func run(
-    on market: PlainMarket, _ sent: (request: PlainRequest, book: UInt8, sender: AccountID)?
+    on market: PlainMarket, after elapsed: Timestamp, _ sent: (request: PlainRequest, book: UInt8, sender: AccountID)?
   ) -> RejectionCode? {
-    let elapsed: Timestamp = min(market.time - self.market.time, 2 * Duration64.second)
     self.market = market
     runningTime += elapsed
     for number in books.indices { books[number].clock += elapsed }

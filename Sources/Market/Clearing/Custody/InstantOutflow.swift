@@ -25,6 +25,9 @@ public struct InstantOutflowRecord: TableRecord, Hashable {
     return Int64(max(0, Int128(min(amount, capacity)) - drained))
   }
 
+  /// PERIOD-3
+  mutating func pause(for span: Timestamp) { time = time.saturatingAdding(span) }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(amount)
     writer.write(time)

@@ -10,11 +10,14 @@ public import Primitives
 public import Wire
 
 public struct MarginNoticeRecord: TableRecord, Hashable {
-  /// In real time.
-  public let began: Timestamp
+  /// In real time, plus the outages since.
+  public private(set) var began: Timestamp
   public let isOver: Bool
 
   fileprivate init(began: Timestamp, isOver: Bool) { (self.began, self.isOver) = (began, isOver) }
+
+  /// PERIOD-3
+  mutating func pause(for span: Timestamp) { began = began.saturatingAdding(span) }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(began)

@@ -8,7 +8,7 @@ public import Wire
 
 /// Where the range of an underlying stands. Ranges are in 1e-6.
 public struct RangeRecord: TableRecord, Hashable {
-  /// The last index that counted, and its market time.
+  /// The last index that counted, and its market time plus any outage since a rise was announced.
   public private(set) var time: Timestamp
   public private(set) var price: Price
   /// Weighted mean square of what the index moves in a day, in 1e-12.
@@ -58,6 +58,9 @@ public struct RangeRecord: TableRecord, Hashable {
     next = min(max(wanted, limits.lowerBound), limits.upperBound)
     (self.price, self.time) = (price, time)
   }
+
+  /// PERIOD-3
+  mutating func pause(for span: Timestamp) { time = time.saturatingAdding(span) }
 
   public func encode(to writer: inout WireWriter) {
     for value in [time, price, variance, range, next] { writer.write(value) }

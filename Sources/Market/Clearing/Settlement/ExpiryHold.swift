@@ -45,7 +45,10 @@ extension ClearingHouse {
     guard gap > Limits.haltAfter, rules.expiriesAwaitGrace, !isShard, !Mutant.has(.expiryInGapSettlesAtOnce) else {
       return
     }
-    for key in tables.expiryHolds.sortedKeys() { tables.expiryHolds.update(key) { $0.postpone(by: gap) } }
+    // PERIOD-2: at the longest heartbeat, the wait would otherwise never end.
+    if gap > RunningTime.idleStepMax || !rules.pausesPeriods {
+      for key in tables.expiryHolds.sortedKeys() { tables.expiryHolds.update(key) { $0.postpone(by: gap) } }
+    }
     let (before, now) = (marketTime(at: block.timeBefore), marketTime(at: totals.timestamp))
     let hold = ExpiryHoldRecord(after: gap, at: totals.timestamp)
     for key in marks.groups.map(\.key) where before < key.expiry && key.expiry <= now {

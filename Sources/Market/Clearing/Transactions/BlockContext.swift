@@ -12,6 +12,8 @@ struct BlockContext: Sendable {
   /// The engine's time and its count of rounds before this block.
   var timeBefore: Timestamp = 0
   var roundsBefore: UInt64 = 0
+  /// PERIOD-2: how much of the time since `timeBefore` is not running time.
+  var outage: Timestamp = 0
   /// The block's own height and time. While a sealed batch executes, the engine's are those of the closing block.
   private(set) var height: Height = 0
   private(set) var time: Timestamp = 0
@@ -48,6 +50,7 @@ struct BlockContext: Sendable {
     self.parent = parent
     self.sealingKey = sealingKey
     firstOfCommands = 0
+    outage = 0
     if !forcedEvents.isEmpty { forcedEvents = [] }
     events.removeAll(keepingCapacity: true)
     // `touchedFeeds` was drained by the previous block; `close` checks that.

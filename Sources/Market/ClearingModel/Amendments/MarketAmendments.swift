@@ -127,6 +127,13 @@ public struct MarketAmendments: TableRecord, Hashable {
     return now + terms.notice + (isTestNetwork ? 0 : new.map(terms.timeToLeave).max() ?? 0)
   }
 
+  /// PERIOD-3: all notices move together, so the terms stay valid at every moment.
+  public mutating func postpone(by span: Timestamp) {
+    announced = announced.map {
+      Announcement(change: $0.change, from: $0.from.saturatingAdding(span), setting: $0.setting)
+    }
+  }
+
   /// Puts in force what is due, and returns it.
   public mutating func enact(at now: Timestamp) -> [Announcement] {
     let due = Array(announced.prefix { $0.from <= now })

@@ -26,6 +26,9 @@ public struct ReliefRecord: TableRecord {
   /// Whether the account is solvent, and would cover its maintenance margin but for the defaults.
   func excuses(_ state: Requirement) -> Bool { state.equity >= max(0, state.maintenance - amount) }
 
+  /// PERIOD-3
+  mutating func pause(for span: Timestamp) { until = until.saturatingAdding(span) }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(amount)
     writer.write(until)

@@ -120,6 +120,10 @@ public struct OffenceRegister: StateTables {
     }
   }
 
+  mutating func prolongJailPeriods(by outage: Timestamp, at time: Timestamp) {
+    jailPeriods.prolong(by: outage, at: time)
+  }
+
   mutating func expireJailPeriods(at time: Timestamp) { jailPeriods.expire(at: time) }
 
   func jailedThrough(_ key: PublicKey) -> Height? { offenders[AccountKey(AccountID(key))]?.jailedThrough }

@@ -95,6 +95,10 @@ public struct ValidatorSet: StateTables {
     }
   }
 
+  mutating func prolongEvidencePeriods(by outage: Timestamp, at time: Timestamp) {
+    tables.evidencePeriods.prolong(by: outage, at: time)
+  }
+
   mutating func expireEvidencePeriods(at time: Timestamp) { tables.evidencePeriods.expire(at: time) }
 
   /// G3: whether evidence about the last committee that included this key still counts.

@@ -18,7 +18,7 @@ extension Devnet {
   }
 
   /// Founds a network of one validator again, so many seconds in the past, with the same traders and instruments.
-  fileprivate func refound(secondsAgo: Int) throws {
+  func refound(secondsAgo: Int, adding sections: [String: JSON] = [:]) throws {
     run(["devnet", "down", "--dir", directory])
     let fresh = run(["init", "--home", folder.path("fresh"), "--unencrypted", "--json"]).json
     let files = FileManager.default
@@ -32,7 +32,7 @@ extension Devnet {
     let changes: [String: JSON] = [
       "risk": .object(["priceRangeMostPpm": .number(180_000)]), "liquidation": .object(["graceSeconds": .number(0)]),
     ]
-    let calm = JSON.object(genesis.members.merging(changes) { $1 })
+    let calm = JSON.object(genesis.members.merging(changes) { $1 }.merging(sections) { $1 })
     folder.write(
       "d/genesis.json",
       calm.rendered.replacingOccurrences(of: genesis["validators"][0]["key"].text, with: fresh["publicKey"].text)
@@ -125,8 +125,9 @@ extension NetworkTests {
     }
 
     /// The validator is down for a day, twice: the first review announces 0.1 %, and the second puts it into force.
+    /// Version 4 would need a day of blocks for that (PERIOD-3).
     @Test func daysOfDowntimeRaiseAnAddOnThatRefusalsExplain() throws {
-      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      let devnet = try Devnet(["--validators", "1", "--protocol-version", "3"], nodes: 1)
       defer { devnet.tearDown() }
       try devnet.refound(secondsAgo: 180_000)
       try devnet.resume(secondsAgo: 180_000) { $0["status"].text == "recording" }

@@ -91,7 +91,9 @@ extension NetworkTests {
           let end = api(0).status["marginNoticeEnd"].text
           for command in ["status", "query account alice", "query margin alice"] {
             let shown = try run("novation \(command) --socket $D/node0/novation.sock")
-            #expect(!end.isEmpty && shown.output.contains(end), shown.summary)
+            // PERIOD-3: a stall can move the end meanwhile.
+            let ends = [end, api(0).status["marginNoticeEnd"].text]
+            #expect(ends.contains { !$0.isEmpty && shown.output.contains($0) }, shown.summary)
           }
         case 5:
           let isSet = Moment.wait {

@@ -104,7 +104,7 @@ import Wire
   }
 
   @Test func `LINK-9: the sponsor lowers at once and raises after a day`() {
-    let pair = LinkedPair()
+    let pair = LinkedPair(version: 3)
     func limit(_ outbound: Int64, by signer: Signer) -> RejectionCode? {
       pair.a.run(
         .limit(pair.id, terms: LinkTerms(outbound: dollars(outbound), inbound: 0), peerKey: pair.b.groupKey), by: signer
@@ -121,6 +121,17 @@ import Wire
     #expect(limit(4_000, by: pair.sponsor) == nil)
     pair.skip(Duration64.hour)
     #expect([4_001, 4_000].map { pair.send(dollars($0)) } == [.overAllowance, nil])
+  }
+
+  @Test func `PERIOD-3: an outage leaves the sponsor its day to take back a raise`() throws {
+    let pair = LinkedPair(terms: LinkTerms(outbound: dollars(10), inbound: 0))
+    #expect(pair.a.run(.limit(pair.id, terms: LinkedPair.terms, peerKey: pair.b.groupKey), by: pair.sponsor) == nil)
+    pair.skip(25 * Duration64.hour)
+    pair.relayAll()
+    try pair.ageRaise(by: Duration64.day - Duration64.minute)
+    #expect(pair.send(dollars(11)) == .overAllowance)
+    try pair.ageRaise(by: Duration64.minute)
+    #expect(pair.send(dollars(11)) == nil)
   }
 
   @Test func `links survive a restart and a rolled-back block`() throws {

@@ -116,6 +116,14 @@ final class LinkedPair {
     clock.advance(by: 2 * VirtualClock.stride, [a, b])
   }
 
+  /// As if `a` had run for so long since its sponsor asked for a raise.
+  func ageRaise(by span: Timestamp) throws {
+    var link = try link(on: a)
+    link.limits.postponeRaise(by: -span)
+    a.overwrite([RecordChange(.link(id), link.wireBytes)])
+    a.makeBlock()
+  }
+
   /// Writes a link's counters, as if so many packets had passed.
   func setCounters(on network: SimulatedNetwork, sent: UInt64 = 0, settled: UInt64 = 0, received: UInt64 = 0) throws {
     var writer = WireWriter()

@@ -102,7 +102,7 @@ import Wire
     #expect(pair.send(1) == .overAllowance)
     #expect(pair.a.run(.limit(pair.id, terms: LinkedPair.terms, peerKey: oldKey), by: pair.sponsor) == .wrongPeer)
     #expect(pair.a.run(.limit(pair.id, terms: LinkedPair.terms, peerKey: pair.b.groupKey), by: pair.sponsor) == nil)
-    pair.skip(Duration64.day)
+    try pair.ageRaise(by: Duration64.day)
     pair.relayAll()
     #expect(pair.send(dollars(200_000)) == nil)
     pair.expectSound()

@@ -141,8 +141,11 @@ import Testing
       world.anchor.advance(by: seconds(3))
     }
     world.deliver()
-    let ranges = [world.anchor, world.shard].map { $0.house.tables.ranges[FeedKey(0)]?.range ?? 0 }
-    let addOns = [world.anchor, world.shard].map { $0.house.outageReport(of: 0)?.schedule.addOnPpm ?? 0 }
+    // PERIOD-3: after these halts, version 4 has only announced them.
+    let houses = [world.anchor.house, world.shard.house]
+    let ranges = houses.map { $0.tables.ranges[FeedKey(0)].map { version < 4 ? $0.range : $0.next } ?? 0 }
+    let schedules = houses.map { $0.outageReport(of: 0)?.schedule }
+    let addOns = schedules.map { (version < 4 ? $0?.addOnPpm : $0?.nextAddOnPpm) ?? 0 }
     #expect(ranges[0] > 180_000 && addOns[0] > 0)
     expect([ranges[0] == ranges[1], addOns[0] == addOns[1]], is: [version >= 3, version >= 3])
     world.audit()

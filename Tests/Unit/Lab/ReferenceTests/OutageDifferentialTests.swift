@@ -34,6 +34,16 @@ import Testing
     expect(cases, in: report)
   }
 
+  @Test func `PERIOD-3: outages prolong the same periods`() throws {
+    for seed in firstSeed..<firstSeed + TestVolume.choose(quick: 6, full: 60) {
+      var run = Differential(
+        seed: seed, regime: seed % 3 == 0 ? .halts : .ordinary, isSealing: seed % 2 == 0, isGoverned: true)
+      run.detectsOutages = true
+      let difference = run.run(commands: 1_000)
+      try #require(difference == nil, "seed \(seed)")
+    }
+  }
+
   @Test func `DSR-6, DSR-8: over weeks, the horizon and the rate rise and fall alike`() throws {
     var report = Differential.Report()
     // The seed chooses the usual gap: 1,024 s for the long run, and 512, 256 and 128 s for the others.

@@ -34,6 +34,8 @@ final class Market {
   var checks = true
   /// They lead the blocks in turn. Without any, blocks have no leader.
   var leaders: [PublicKey] = []
+  /// Otherwise a gap between two blocks stands for time in which the market ran.
+  var detectsOutages = false
 
   static func option(
     _ strike: Int64, _ kind: InstrumentKind = .call, underlying: UnderlyingID = 0, expiry: Timestamp = friday
@@ -102,7 +104,9 @@ final class Market {
     height += 1
     var reducing = checks ? reduceOnly() : []
     let leader = leaders.isEmpty ? nil : leaders[Int(height) % leaders.count]
-    house.apply(BlockInput(height: height, timestamp: time, transactions: inputs, leader: leader), into: &result)
+    house.apply(
+      BlockInput(height: height, timestamp: time, transactions: inputs, leader: leader, detectsOutages: detectsOutages),
+      into: &result)
     if checks {
       reducing.formUnion(reduceOnly())
       let violations = house.checkInvariants() + house.checkEvents(result.events, reducing: reducing)

@@ -33,6 +33,19 @@ import Testing
     #expect(chamber.release(rogue, 750) == nil)
   }
 
+  @Test func `PERIOD-3: an outage does not use up the day for evidence`() {
+    let chamber = Chamber(5)
+    let rogue = leave(chamber)
+    chamber.market.detectsOutages = true
+    chamber.market.height += window
+    chamber.market.price(after: 2 * day)
+    chamber.market.detectsOutages = false
+    chamber.market.time += day - 2 * second - 1
+    #expect(chamber.release(rogue, 100) == .bondLocked)
+    chamber.market.time += 1
+    #expect(chamber.release(rogue, 100) == nil)
+  }
+
   @Test func `PERIOD-1: an offence is remembered for as long as its evidence counts`() {
     let chamber = Chamber(6)
     let rogue = leave(chamber)

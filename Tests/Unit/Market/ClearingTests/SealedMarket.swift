@@ -63,7 +63,9 @@ final class SealedMarket {
     market.height += 1
     let sealing = SealingInput(key: activeKey, mayClose: mayClose, verdict: verdict)
     market.house.apply(
-      BlockInput(height: market.height, timestamp: market.time, transactions: inputs, sealing: sealing),
+      BlockInput(
+        height: market.height, timestamp: market.time, transactions: inputs, sealing: sealing,
+        detectsOutages: market.detectsOutages),
       into: &market.result)
     let violations = market.house.checkInvariants() + market.house.checkEvents(market.result.events)
     #expect(violations.isEmpty, "\(violations)")
