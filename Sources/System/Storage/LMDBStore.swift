@@ -182,7 +182,7 @@ extension LMDBStore {
   /// Reads now what the first commit or lookup of a transaction would otherwise have to read.
   public func prepareIndex() throws(StoreError) { try index.prepare() }
 
-  private static func format(in transaction: Transaction) throws(StoreError) -> Height {
+  static func format(in transaction: Transaction) throws(StoreError) -> Height {
     try transaction.get(StoredHeight.self, .meta, Key.format)?.height ?? format
   }
 

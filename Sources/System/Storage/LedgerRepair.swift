@@ -68,7 +68,8 @@ public struct LedgerRepair {
       guard found.isKept else { return }
       if found.block == nil {
         for old in try transaction.keys(.blocks, at: block.height) { try transaction.remove(.blocks, old) }
-        try transaction.put(.blocks, key, block.wireBytes)
+        let mayPack = try LMDBStore.format(in: transaction) >= LMDBStore.packedFormat
+        _ = try BlockTable(transaction: transaction).put([(block, mayPack)])
         try transaction.put(.transactions, places, .unlessPresent)
       }
       if found.block == nil || !found.hasEvents { try Self.set(.events, key, events, in: transaction) }

@@ -167,7 +167,8 @@ public final class Scrubber: Sendable {
     add(sites.filter { $0.key.height == nil && !$0.key.isIndex }.values, "To replace the ledger, \(fix)")
     add(
       (state.accounts?.damage.sites ?? [:]).values,
-      "To keep the older account history, \(fromBackup); to start it afresh, stop the node and delete the file")
+      "Stop the node, and replace the file: `cp BACKUP/state/accounts.mdb \(AccountHistoryFile(ledger: ledger).path)`. "
+        + "If this ledger lacks the blocks since that backup, see `novation doctor`")
     guard (try? store.firstHeight()) ?? 0 > 1 else { return found }
     add(
       AccountHistoryFile(ledger: ledger).damagedCopies,

@@ -17,7 +17,7 @@ import Replica
 import Storage
 import Synchronization
 
-/// `index`, `failure`, `hasGap` and `isStopped` are confined to `queue`.
+/// `index`, `failure`, `hasGap`, `hasSkippedDamage` and `isStopped` are confined to `queue`.
 final class HistoryService: @unchecked Sendable {
   typealias Read = @Sendable (Result<(HistoryReader, HistoryCoverage), APIError>) -> Void
 
@@ -51,6 +51,7 @@ final class HistoryService: @unchecked Sendable {
   private var failure: (reason: String, at: Instant)?
   /// The ledger lacked a block, so a new index cannot start at the genesis.
   private var hasGap: Bool = false
+  private var hasSkippedDamage: Bool = false
   private var isStopped: Bool = false
 
   init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
@@ -210,6 +211,15 @@ final class HistoryService: @unchecked Sendable {
 
   /// Returns false if there is nothing more to do yet.
   private func applyNext(readingLedger: Bool) throws -> Bool {
+    if hasSkippedDamage, host.store.damage.sites.isEmpty {
+      hasSkippedDamage = false
+      if source.isComplete {
+        // The block is back, so the whole history can be built again.
+        hasGap = false
+        self.index.take()?.close()
+        _ = try file.quarantine(as: "ended")
+      }
+    }
     let index: HistoryIndex =
       try self.index
       ?? HistoryIndex(
@@ -232,7 +242,7 @@ final class HistoryService: @unchecked Sendable {
       if !index.hasLookups { try index.backfillLookups() }
       return !index.hasLookups || index.marketHeight < index.coverage.height
     case .gone:
-      hasGap = true
+      (hasGap, hasSkippedDamage) = (true, host.scrubber.isLost(next))
       self.index.take()?.close()
       let kept = try file.quarantine(as: "ended")
       log.notice(
