@@ -242,7 +242,8 @@ struct RestoreCommand: ParsableCommand {
       Terminal.output.line("the old ledger is kept at \(printable(kept)); remove it once the node is healthy")
     }
     guard let report else { return }
-    Terminal.output.line("if no other node has the later blocks, follow \"Halt and resume\" in docs/recovery.md")
+    Terminal.output.line(
+      "unless the journal or a peer has the later blocks, follow \"Halt and resume\" in docs/recovery.md")
     Terminal.output.write(report.render(style: Terminal.output.style))
   }
 }

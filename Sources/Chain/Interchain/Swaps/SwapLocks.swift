@@ -39,6 +39,7 @@ public struct SwapLocks: StateTables {
   ) throws(Rejection) {
     switch try request.decode(SwapAction.self) {
     case .lock(let recipient, let hash, let amount, let duration):
+      guard !house.holdsPayouts else { throw Rejection(.tooEarly) }
       guard Self.durations.contains(duration) else { throw Rejection(.badTime) }
       let lock: SwapLock = SwapLock(
         hash: hash, payer: sender.account, recipient: recipient, amount: amount,

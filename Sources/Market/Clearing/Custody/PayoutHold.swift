@@ -159,17 +159,8 @@ struct PayoutHold {
     house.tables.sources.remove(lostKey)
     house.tables.sources.remove(newKey)
     forgetWaitingSteps(in: &house)
-    for (number, var record) in house.withdrawals(from: 0, limit: .max) where record.isHeld {
-      let delay = record.payableFrom - WithdrawalRecord.heldFrom
-      record.payableFrom = house.totals.timestamp
-      // CUSTODY-6: all go through the queue, which keeps them within the daily limit.
-      if let custody = house.terms.custody {
-        record.payableFrom += max(1, delay)
-        record.payableUntil = record.payableFrom + custody.lifetime
-        house.live.ends.withdrawals.insert(number, at: record.payableFrom)
-        house.tables.attestations.remove(Attestation.payment(withdrawal: number, paid: true).key)
-      }
-      house.tables.withdrawals.put(record, for: WithdrawalKey(number))
+    for (number, record) in house.withdrawals(from: 0, limit: .max) where record.isHeld {
+      house.release(number, record)
     }
   }
 

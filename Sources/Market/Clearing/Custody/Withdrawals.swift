@@ -34,9 +34,9 @@ extension ClearingHouse {
       outflow(owner).open < Limits.maxWithdrawalsOfOwner
     else { throw Rejection(.limitReached) }
     var (from, until) = try payable(amount, of: owner)
-    if holdsPayouts { (from, until) = PayoutHold.window(after: from - totals.timestamp) }
     countOut(amount, of: owner)
     countOut(from > totals.timestamp ? 0 : amount, of: SystemAccount.withdrawals.id)
+    if holdsPayouts { (from, until) = PayoutHold.window(after: from - totals.timestamp) }
     let number = totals.nextWithdrawal
     totals.nextWithdrawal &+= 1
     let id = portfolios[account].id
@@ -110,6 +110,25 @@ extension ClearingHouse {
       if let record = withdrawal(number), record.payableFrom == from { due.append((number, record)) }
     }
     return due
+  }
+
+  /// RESUME-6: gives a held withdrawal its times.
+  mutating func release(_ number: UInt64, _ held: WithdrawalRecord) {
+    var record = held
+    record.payableFrom = totals.timestamp + (held.payableFrom - WithdrawalRecord.heldFrom)
+    if let custody = terms.custody {
+      record.payableUntil = record.payableFrom + custody.lifetime
+      if record.isAuthorised(at: totals.timestamp) {
+        // It has passed the limits before, but counts today like every authorisation.
+        var all = outflow(SystemAccount.withdrawals.id)
+        (all.amount, all.day) = (all.amount(on: today) + record.amount, today)
+        tables.outflows.put(all, for: AccountKey(SystemAccount.withdrawals.id))
+      } else {
+        live.ends.withdrawals.insert(number, at: record.payableFrom)
+        tables.attestations.remove(Attestation.payment(withdrawal: number, paid: true).key)
+      }
+    }
+    tables.withdrawals.put(record, for: WithdrawalKey(number))
   }
 
   /// CUSTODY-6: by the account that asked for it.

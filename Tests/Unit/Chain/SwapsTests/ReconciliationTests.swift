@@ -104,11 +104,13 @@ private struct Resumed {
   }
 
   @Test func `RESUME-6 A swap is not refunded, and a delay does not run, during the hold`() {
-    let chain = Resumed(hasSources: true)
+    let chain = Resumed(hasSources: true, attempt: nil)
     let (network, alice) = (chain.network, chain.alice)
     let lock = SwapAction.lock(recipient: chain.bob.account, hash: .zero, amount: 1, duration: Duration64.second)
     let refund = SwapAction.refund(owner: alice.account, hash: .zero).request
-    #expect(network.send(lock.request, by: alice) == nil && chain.withdraw(200_000, by: alice) == nil)
+    #expect(network.send(lock.request, by: alice) == nil)
+    network.resume { $0.resumeAttempt = 1 }
+    #expect(network.send(lock.request, by: alice) == .tooEarly && chain.withdraw(200_000, by: alice) == nil)
     network.advance(by: 3 * Duration64.second)
     #expect(network.send(refund, by: alice) == .tooEarly)
     #expect(chain.send(.finish) == nil)
