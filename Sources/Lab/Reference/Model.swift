@@ -72,8 +72,9 @@ public struct Model: Sendable {
   public mutating func apply(_ block: BlockInput) -> [TransactionOutcome] {
     state.events = []
     defer { postponeWithdrawals(past: block.timestamp) }
-    guard let lock = state.seals.lock else { return advance(block) }
-    guard block.sealing.verdict == .waiting else { return unlock(lock, in: block) + advance(block) }
+    let lost = outage(before: block)
+    guard let lock = state.seals.lock else { return advance(block, after: lost) }
+    guard block.sealing.verdict == .waiting else { return unlock(lock, in: block) + advance(block, after: lost) }
     // SEAL-8
     state.height = block.height
     _ = enactMotions()
@@ -86,15 +87,18 @@ public struct Model: Sendable {
   var clientIDTime: Timestamp { openingTime ?? state.timestamp }
 
   /// A block on a state that is not locked.
-  private mutating func advance(_ block: BlockInput) -> [TransactionOutcome] {
+  private mutating func advance(_ block: BlockInput, after lost: (periods: Timestamp, notices: Timestamp))
+    -> [TransactionOutcome]
+  {
     state.height = block.height
-    let (before, lost) = (state.timestamp, outage(before: block))
+    let before = state.timestamp
     state.timestamp = time(of: block)
     state.delegationsBefore = state.delegations.reduce(into: [:]) { valid, lent in
       valid[lent.key] = lent.value.filter { delegation(lent.key, $0.key) != nil }
     }
     let isActivation = enactMotions()
-    prolongPeriods(by: lost, since: before)
+    prolongNotices(by: lost.notices)
+    prolongPeriods(by: lost.periods, since: before)
     let stop = state.stop
     advanceNotice()
     let hasNewMargins = amendMarket() || state.stop != stop

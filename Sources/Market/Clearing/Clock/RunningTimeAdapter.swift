@@ -8,19 +8,19 @@ import Outage
 import Primitives
 
 extension ClearingHouse {
-  /// PERIOD-2: on the parent's state.
+  /// PERIOD-2, PERIOD-4: on the parent's state.
   mutating func measureOutage() {
     let gap = block.time - block.timeBefore
-    guard gap > RunningTime.stepMax else { return }
-    block.outage = RunningTime.outage(inGap: gap, wasIdle: rules.pausesPeriods && !hadPrices())
+    let wasIdle = rules.pausesPeriods && !hadPrices()
+    block.outage = RunningTime.outage(inGap: gap, wasIdle: wasIdle)
+    block.wasMarketStopped = wasIdle && portfolios.tables.positions.count > 0
   }
 
   /// In a block that is not waiting, before any period can end or begin.
   mutating func prolongPeriods() {
     guard rules.pausesPeriods, !Mutant.has(.periodsRunInOutage) else { return }
     let (outage, before) = (block.outage, block.timeBefore)
-    // PERIOD-4: cut off from its anchor, a shard takes neither orders nor deposits.
-    prolongNotices(by: isShard && !hadPrices() ? block.time - before : outage)
+    prolongNotices(by: block.wasMarketStopped ? block.time - before : outage)
     guard outage > 0 else { return }
     prolongWithdrawalDelays(by: outage)
     tables.instantOutflow.update(SingletonKey()) { $0.pause(for: outage) }
@@ -34,15 +34,6 @@ extension ClearingHouse {
       guard let until = tables.cooldowns[id]?.until, until > before else { continue }
       tables.cooldowns.update(id) { $0.until = until.saturatingAdding(outage) }
     }
-    // SHARD-12: a shard's add-ons and ranges are its anchor's.
-    guard !isShard else { return }
-    tables.outages.postponeRises(by: outage)
-    let marketOutage = marketTime(at: block.time) - marketTime(at: block.time - outage)
-    for key in tables.ranges.sortedKeys() {
-      guard var record = tables.ranges[key], record.next > record.range else { continue }
-      record.pause(for: marketOutage)
-      tables.ranges.put(record, for: key)
-    }
   }
 
   private mutating func prolongNotices(by span: Timestamp) {
@@ -51,6 +42,15 @@ extension ClearingHouse {
     if tables.amendments[key]?.announced.isEmpty == false { tables.amendments.update(key) { $0.postpone(by: span) } }
     if tables.marginNotice[key]?.isOver == false { tables.marginNotice.update(key) { $0.pause(for: span) } }
     if tables.stopNotice[key]?.isOver == false { tables.stopNotice.update(key) { $0.pause(for: span) } }
+    // SHARD-12: a shard's add-ons and ranges are its anchor's.
+    guard !isShard else { return }
+    tables.outages.postponeRises(by: span)
+    let marketSpan = marketTime(at: block.time) - marketTime(at: block.time - span)
+    for key in tables.ranges.sortedKeys() {
+      guard var record = tables.ranges[key], record.next > record.range else { continue }
+      record.pause(for: marketSpan)
+      tables.ranges.put(record, for: key)
+    }
   }
 
   /// Whether any index still allowed orders in the parent block (rule 19). Mutating, so that the house is not copied.

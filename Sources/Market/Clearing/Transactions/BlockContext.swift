@@ -14,6 +14,8 @@ struct BlockContext: Sendable {
   var roundsBefore: UInt64 = 0
   /// PERIOD-2: how much of the time since `timeBefore` is not running time.
   var outage: Timestamp = 0
+  /// PERIOD-4: in all that time positions were open, and no price let anybody close one.
+  var wasMarketStopped: Bool = false
   /// The block's own height and time. While a sealed batch executes, the engine's are those of the closing block.
   private(set) var height: Height = 0
   private(set) var time: Timestamp = 0
@@ -50,7 +52,7 @@ struct BlockContext: Sendable {
     self.parent = parent
     self.sealingKey = sealingKey
     firstOfCommands = 0
-    outage = 0
+    (outage, wasMarketStopped) = (0, false)
     if !forcedEvents.isEmpty { forcedEvents = [] }
     events.removeAll(keepingCapacity: true)
     // `touchedFeeds` was drained by the previous block; `close` checks that.

@@ -40,17 +40,6 @@ extension SimulatedNetwork {
     #expect(world.shard.house.terms.risk == world.anchor.house.terms.risk && world.shard.violations() == [])
   }
 
-  @Test func `PERIOD-4: a shard's notice does not run while its anchor is down`() throws {
-    let world = World()
-    world.fund(world.alice, dollars(1_000))
-    world.anchor.decide(setting("risk.priceRangePpm", 300_000))
-    world.anchor.advance(by: seconds(1))
-    world.deliver()
-    world.shard.advance(by: seconds(62))
-    let left = try #require(world.shard.house.marginNoticeEnd) - world.shard.house.timestamp
-    #expect((seconds(47)...seconds(52)).contains(left))
-  }
-
   @Test func `GOV-8: a shard without money takes the terms at once, and never sets its own`() {
     let world = World()
     world.anchor.decide(setting("fees.takerPpm", 900))
@@ -69,11 +58,7 @@ extension SimulatedNetwork {
     world.anchor.advance(by: seconds(61))
     world.anchor.decide(setting("fees.takerPpm", 1_200))
     world.deliver()
-    for _ in 0..<8 {
-      world.shard.advance(by: seconds(8))
-      world.anchor.advance(by: seconds(1))
-      world.deliver()
-    }
+    world.shard.advance(by: seconds(61))
     #expect(world.shard.house.terms.fees.taker == 1_200 && world.shard.house.terms.fees.maker == 800)
   }
 

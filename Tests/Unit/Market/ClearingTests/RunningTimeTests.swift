@@ -1,4 +1,4 @@
-// PERIOD-2 and PERIOD-3: what an outage is, and the periods that it prolongs.
+// PERIOD-2 to PERIOD-4: what an outage is, and the periods that it prolongs.
 
 import Clearing
 import Governance
@@ -48,6 +48,18 @@ import Testing
     #expect(market.house.terms.risk.priceRange == (version == 3 ? 250_000 : 180_000))
     market.price()
     #expect(market.house.terms.risk.priceRange == 250_000)
+  }
+
+  @Test(arguments: [false, true])
+  func `PERIOD-4: without prices a notice waits for those who hold positions`(isHeld: Bool) throws {
+    let market = try announcing()
+    if isHeld { market.open(1_000, Market.future(), at: 100_000) }
+    market.detectsOutages = true
+    for gap in [2, 2, 2, 2, 2, 2, 60] as [Timestamp] {
+      market.time += gap * second
+      market.block([])
+    }
+    #expect(market.house.marginNoticeEnd == (isHeld ? market.time + 48 * second : nil))
   }
 
   @Test func `PERIOD-3: notices from before and from the upgrade are prolonged`() throws {
