@@ -84,6 +84,7 @@ struct GenesisResume: ParsableCommand {
     }
     Terminal.error.line(
       "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
+    Terminal.error.line("if a lost chain has already resumed from this state or a later one, raise --attempt")
     if json.json { return Terminal.output.line(JSONText.render(["resumption": report])) }
     Terminal.error.write(report.render(style: Terminal.error.style))
   }
@@ -135,7 +136,7 @@ extension ResumptionReport {
       Stop all payouts. The custodian must reconcile the open withdrawals, those from number \(nextWithdrawal) on, and all \
       later deposits with its own records: see `novation reconcile --help`.
       """)
-    return "\nIf the network resumes from this state:\n" + facts.render(style: style)
+    return "\nIf a new genesis resumes from this state:\n" + facts.render(style: style)
   }
 
   private static func add(_ entries: [Entry], to facts: inout Facts, label: (Entry) -> String) {
