@@ -3,6 +3,7 @@
 #
 #   deploy/dev/soak.sh             four validators with retention
 #   deploy/dev/soak.sh services    an anchor, a shard, a link, a private book and feeders
+#   deploy/dev/soak.sh damage      instead, one flipped bit in each of 200 copies of a network
 #
 # Without --executable it builds this checkout. Paths are relative to the repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -17,8 +18,8 @@ done
 command -v setpriv >/dev/null || refuse "needs setpriv: apt-get install util-linux"
 
 script=soak.py
-if [ "${1:-}" = services ]; then
-  script=services.py
+if [ "${1:-}" = services ] || [ "${1:-}" = damage ]; then
+  script=$1.py
   shift
 fi
 case " $* " in

@@ -15,7 +15,7 @@ class Child:
         self.process: subprocess.Popen[bytes] | None = None
 
     def start(self, *more: str) -> None:
-        """Call this on the main thread: the kernel kills the child when the calling thread ends, however it ends."""
+        """The kernel kills the child when the calling thread ends, however it ends."""
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", str(self.program.path), *self.arguments, *more],

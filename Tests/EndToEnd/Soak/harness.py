@@ -1,4 +1,4 @@
-"""What both soaks share: their options, their scratch directory and their final report."""
+"""What the soaks share: their options, their scratch directory and their final report."""
 
 import argparse
 import secrets
@@ -16,15 +16,16 @@ from network import Failure, say
 
 
 class Harness:
-    def __init__(self, command: str, description: str) -> None:
+    def __init__(self, command: str, description: str, is_timed: bool = True) -> None:
         self.parser = argparse.ArgumentParser(prog=command, description=description.splitlines()[0])
         self._ranges: list[tuple[str, float, float]] = [("--seed", 0, 2**63)]
         add = self.parser.add_argument
         add("--executable", type=Path, default=Path(".build/novation"), help="default: build this checkout")
         add("--seed", type=int, default=secrets.randbelow(10**6), help="of faults, load and prices (default: random)")
         add("--keep-files", action="store_true", help="keep logs, ledgers and samples of a run that passes, too")
-        self.add_number("--minutes", 30.0, 1, 10_000, "length of the run")
-        self.add_number("--interval", 60.0, 10, 600_000, "seconds from one fault to the next")
+        if is_timed:
+            self.add_number("--minutes", 30.0, 1, 10_000, "length of the run")
+            self.add_number("--interval", 60.0, 10, 600_000, "seconds from one fault to the next")
 
     def add_number(self, flag: str, default: float, least: float, most: float, meaning: str) -> None:
         self.parser.add_argument(flag, type=type(default), default=default, help=f"{meaning} (default: {default:g})")
@@ -32,7 +33,9 @@ class Harness:
 
     def _parse(self) -> argparse.Namespace:
         options = self.parser.parse_args()
-        for flag, least, most in [*self._ranges, ("--interval", 10, options.minutes * 60)]:
+        if "minutes" in options:
+            self._ranges.append(("--interval", 10, options.minutes * 60))
+        for flag, least, most in self._ranges:
             if not least <= (value := getattr(options, flag[2:].replace("-", "_"))) <= most:
                 self.parser.error(f"{flag} is {value:g}, but must be from {least:g} to {most:g}")
         if shutil.which(options.executable.resolve()) is None:
@@ -45,7 +48,8 @@ class Harness:
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, signal.default_int_handler)
         scratch = Path(tempfile.mkdtemp(prefix="novation-soak-"))
-        say(f"{options.minutes:g} minutes, seed {options.seed}, in {scratch}")
+        length = f"{options.minutes:g} minutes, " if "minutes" in options else ""
+        say(f"{length}seed {options.seed}, in {scratch}")
         verdicts: list[Verdict] = []
         failure = ""
         try:
