@@ -14,6 +14,7 @@ sys.path.insert(0, str(FOLDER))
 
 import measure  # noqa: E402
 import pacing  # noqa: E402
+import scrub  # noqa: E402
 import systems  # noqa: E402
 import table  # noqa: E402
 
@@ -84,7 +85,7 @@ class TableTests(unittest.TestCase):
 
     def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
         targets = table.select(table.ROWS, ["0.3.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd"})
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "scrub"})
         self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
@@ -103,6 +104,7 @@ class TableTests(unittest.TestCase):
             mock.patch("measure.say"),
             mock.patch("systems.devnet"),
             mock.patch("systems.etcd"),
+            mock.patch("scrub.switched"),
             mock.patch("systems.large_house"),
             mock.patch.object(session, "bench") as bench,
             mock.patch("systems.ledger_bytes"),
@@ -171,6 +173,14 @@ class GuardTests(unittest.TestCase):
         self.assertEqual(measure.report_faults(report), [])
         self.assertEqual(measure.report_faults(report | {"warnings": ["ran out"]}), ["ran out"])
         self.assertEqual(len(measure.report_faults(report | {"check": {}})), 1)
+
+    def test_the_scrub_must_read_throughout_its_phase_and_in_no_other(self) -> None:
+        idle, early, late = (scrub.Progress(entries, passes=0) for entries in (0, 10, 20))
+        self.assertIsNone(scrub.fault(early, late, is_on=True))
+        self.assertIsNone(scrub.fault(idle, idle, is_on=False))
+        self.assertIsNotNone(scrub.fault(early, early, is_on=True))
+        self.assertIsNotNone(scrub.fault(early, scrub.Progress(20, passes=1), is_on=True))
+        self.assertIsNotNone(scrub.fault(idle, early, is_on=False))
 
     def test_a_venue_may_be_slow_but_not_wrong(self) -> None:
         streams = {"subscribers": 50, "behind": 20, "wrong": 0}

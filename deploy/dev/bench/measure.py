@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import scrub
 import systems
 from systems import BenchError, say
 from table import Key, number
@@ -140,6 +141,15 @@ def plain_orders(title: str, suffix: str, options: str, *percentiles: str) -> Ne
 ALL_ON: Network = plain_orders("sealing and fallback on", "On", "", "p50", "p99")
 SEALING_OFF: Network = plain_orders("sealing off", "Off", "--no-sealing", "p50")
 FALLBACK_OFF: Network = plain_orders("fallback off", "NoFallback", "--no-fallback", "p50", "p99")
+
+SCRUB: Network = Network(
+    "scrub",
+    "",
+    tuple(
+        Phase(title, "--only held --rate 1000", {name + suffix: latency(name) for name in ("p50", "p99")})
+        for title, suffix in (("on", "Scrub"), ("off", "NoScrub"))
+    ),
+)
 
 
 def venue(title: str, phases: str, figures: dict[str, Callable[[Report], float]]) -> Network:
@@ -289,6 +299,7 @@ class Session:
             *on(FALLBACK_OFF, "previous", "new"),
             *on(ALL_ON, "new"),
             *on(SEALING_OFF, *CURRENT),
+            partial(self.measure_scrub, index),
             *on(VENUE, "second", *CURRENT),
             *on(EXPIRIES, *CURRENT),
             *on(GATEWAY, *CURRENT),
@@ -325,10 +336,27 @@ class Session:
         say(f"  {system}, {network.title}")
         with systems.devnet(self.executables[system], self.directory, *network.options.split()) as directory:
             for phase in phases:
-                name = f"{system}, {network.title}, {phase.title}"
-                words = ["--dir", str(directory), *phase.arguments.split()]
-                report = self.bench(name, phase.runner(system), phase.faults, *words)
-                self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
+                self.measure_phase(phase, network, system, directory)
+
+    def measure_phase(self, phase: Phase, network: Network, system: str, directory: Path) -> None:
+        name = f"{system}, {network.title}, {phase.title}"
+        words = ["--dir", str(directory), *phase.arguments.split()]
+        report = self.bench(name, phase.runner(system), phase.faults, *words)
+        self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
+
+    def measure_scrub(self, index: int) -> None:
+        """Both on one ledger, in an order that cancels its growth and the machine's drift."""
+        if ("p99Scrub", "new") not in self.wanted:
+            return
+        say("  new, scrub")
+        on, off = SCRUB.phases
+        with systems.devnet(self.executables["new"], self.directory) as directory:
+            # Enough for a pass to outlast a phase.
+            words = ["--dir", str(directory), "--only=single", f"--seconds={self.seconds + 2}"]
+            self.bench("new, scrub, filling the ledger", "new", lambda _: [], *words)
+            for phase in (off, on, on, off) if index % 2 else (on, off, off, on):
+                with scrub.switched(self.executables["new"], directory, is_on=phase is on):
+                    self.measure_phase(phase, SCRUB, "new", directory)
 
     def measure_etcd(self) -> None:
         if ("puts", "etcd") not in self.wanted:

@@ -112,6 +112,8 @@ TARGETS: tuple[Target, ...] = (
     against_no_fallback("tx/s, fallback on against off", "single", ">=", Fraction(95, 100)),
     against_no_fallback("  p50 at 1,000 tx/s, ms", "p50", "<=", Fraction(105, 100)),
     against_no_fallback("  p99 at 1,000 tx/s, ms", "p99", "<=", Fraction(105, 100)),
+    against_own("scrub", "p99 with the scrub or none, ms", "p99Scrub", "p99NoScrub", "<=", Fraction(105, 100)),
+    against_own("scrub", "  p50, ms", "p50Scrub", "p50NoScrub", "<=", Fraction(105, 100)),
     at_most("proofs", "verify 64 bits, in signatures", "verifyUnits", 25),
     at_most("proofs", "prove 64 bits, in signatures", "proveUnits", 500),
     at_most("proofs", "verify a book of 32 clients, s", "bookVerify", 1),
