@@ -48,7 +48,7 @@ extension NetworkTests {
       try devnet.configure(0, "keep_blocks = 1000000", "keep_blocks = 100")
     }
 
-    @Test func scrub3_blocksComeBackFromThePeers() throws {
+    @Test func scrub3_blocksAndRecordsComeBackFromThePeers() throws {
       let devnet = try Devnet(Devnet.lively)
       defer { devnet.tearDown() }
       try damageBlocks(of: devnet)
@@ -59,6 +59,12 @@ extension NetworkTests {
       #expect(own.status == 200 && own.json["stateRoot"] == other.json["stateRoot"])
       let doctor = devnet.run(["doctor", "--config", devnet.home(0) + "/novation.toml"])
       #expect(doctor.code == 0 && !devnet.log(0).contains("quarantining"), doctor.summary)
+
+      try #require(devnet.signal(SIGTERM, 0))
+      let account = try #require(Hex.decode(devnet.account("bob")))
+      try flip(account, offset: 31, in: devnet.home(0) + "/ledger/state/ledger.mdb")
+      #expect(devnet.restart(0).code == 0 && devnet.log(0).contains("quarantining"), devnet.logs())
+      #expect(devnet.advances([0, 1]) && devnet.agrees(), devnet.logs())
     }
 
     @Test func scrub4_aLostBlockIsReportedSkippedAndPruned() throws {
