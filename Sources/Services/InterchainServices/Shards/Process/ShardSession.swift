@@ -91,7 +91,7 @@ final class ShardSession {
         compacted = (state?.checkpoint.number, view.accepted)
       }
       guard Clock.monotonic >= nextAudit || hasGap, let newest else { return }
-      if Clock.monotonic >= nextAudit { reread(accepted: view.accepted) }
+      if Clock.monotonic >= nextAudit { await reread(accepted: view.accepted) }
       hasGap = true
       if archive[.genesis] == nil { _ = try await history.genesis() }
       try await history.complete(to: newest, accepted: view.accepted)
@@ -100,7 +100,7 @@ final class ShardSession {
   }
 
   /// A damaged file drops out of the archive, and is then fetched like any other that is missing.
-  private func reread(accepted: UInt64) {
+  private func reread(accepted: UInt64) async {
     archive.recover()
     let items: [ArchiveItem] = archive.items
     audits += 1
@@ -108,7 +108,14 @@ final class ShardSession {
     // The many files that are only retained must not delay the turn of those in use.
     let base = archive.snapshots.last { $0 <= accepted } ?? 0
     for files in Dictionary(grouping: items, by: { $0 == .genesis || $0.number >= base }).values {
-      _ = try? archive.file(files[audits % files.count])
+      let item = files[audits % files.count]
+      guard (try? archive.file(item)) == nil, item.number < base, item != .genesis,
+        let id = archive[.segment(item.number + 1)]?.checkpoint.predecessorID
+      else { continue }
+      // No other step misses a retained file.
+      try? await history.download(item) { [sources = history.sources] in
+        [try await sources.segment(id, orItsSnapshot: item == .snapshot(id.number))]
+      }
     }
   }
 
