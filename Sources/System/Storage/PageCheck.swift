@@ -164,7 +164,8 @@ struct PageCheck {
   ) throws(StoreError) {
     let page = try take(number)
     let isLeaf = level == 1
-    guard try page.flags & Page.kinds == (isLeaf ? Page.isLeaf : Page.isBranch) else {
+    // No other flag reaches the disk. LMDB would write into the map for "dirty", and skip a write for "loose" or "keep".
+    guard try page.flags == (isLeaf ? Page.isLeaf : Page.isBranch) else {
       throw damage(page, isLeaf ? "is not a leaf" : "is not a branch")
     }
     let nodes = try self.nodes(of: page, isLeaf: isLeaf)
@@ -266,7 +267,7 @@ struct PageCheck {
   private func pagesOfLarge(_ number: UInt64, expectedBy page: Page) throws(StoreError) -> Int {
     let index = Int(number)
     let head = Page(file: file, number: index, bytes: try file.read(Page.headerLength, at: index * pageSize))
-    guard try head.integer(0, UInt64.self) == number, try head.flags & Page.kinds == Page.isLarge else {
+    guard try head.integer(0, UInt64.self) == number, try head.flags == Page.isLarge else {
       throw damage(head, "does not hold the value that page \(page.number) expects there")
     }
     return Int(try head.integer(12, UInt32.self))
@@ -305,8 +306,6 @@ struct PageCheck {
     static let isLeaf: UInt16 = 0x02
     static let isLarge: UInt16 = 0x04
     static let isMeta: UInt16 = 0x08
-    /// The flags that say what a page is; others are of the moment it was written.
-    static let kinds: UInt16 = 0x6f
     let file: PosixFile
     let number: Int
     let bytes: [UInt8]

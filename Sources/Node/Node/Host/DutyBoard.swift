@@ -5,6 +5,7 @@ public import APIModel
 import Platform
 public import Primitives
 public import Replica
+import Sodium
 import Synchronization
 
 public final class DutyBoard: Sendable {
@@ -15,6 +16,13 @@ public final class DutyBoard: Sendable {
     let renewedAt: Timestamp
     /// When `from` last changed.
     let movedAt: Timestamp
+    /// Release 0.3.0 wrote none.
+    var checksum: String?
+
+    func sealed(as name: String) -> Hold {
+      let digest = Blake2b.hash(Array("\(from) \(renewedAt) \(movedAt) \(name)".utf8))
+      return Hold(from: from, renewedAt: renewedAt, movedAt: movedAt, checksum: digest.hex)
+    }
   }
 
   private struct State {
@@ -56,7 +64,10 @@ public final class DutyBoard: Sendable {
   public static func verify(at path: String) throws { _ = try read(path) }
 
   private static func read(_ path: String) throws -> [String: Hold] {
-    guard let holds = JSONText.parse([String: Hold].self, try FileAccess.read(path, limit: 64 << 10)) else {
+    let bytes = try FileAccess.read(path, limit: 64 << 10)
+    guard let holds = try? JSONText.read([String: Hold].self, strictly: bytes),
+      holds.allSatisfy({ $0.value.checksum == nil || $0.value == $0.value.sealed(as: $0.key) })
+    else {
       throw NodeError("\(path) is damaged")
     }
     return holds
@@ -115,6 +126,7 @@ public final class DutyBoard: Sendable {
       var holds = before
       holds[duty.name] = duty.keepFrom.map {
         Hold(from: $0, renewedAt: Clock.wall, movedAt: old?.from == $0 ? old?.movedAt ?? 0 : Clock.wall)
+          .sealed(as: duty.name)
       }
       state.withLock { $0.holds = holds }
       try save()

@@ -95,6 +95,20 @@ import Testing
     try store.commit(LedgerCommit(blocks: [storedBlock(height)]))
   }
 
+  /// LMDB's flags for a dirty, a loose and a kept page.
+  @Test(arguments: [4, 14, 15]) func refusesAPageWithAFlagThatIsNeverWritten(bit: Int) throws {
+    do {
+      let store = try open()
+      _ = try fill(store, 1)
+      store.close()
+    }
+    var bytes = Scratch.read(file)
+    let page = try #require(Scratch.find(Array("record number 0".utf8), in: bytes)) / 4096 * 4096
+    bytes[page + 10 + bit / 8] ^= 1 << (bit % 8)
+    Scratch.write(bytes, to: file)
+    #expect(kind { () throws(StoreError) in _ = try open() } == .damaged)
+  }
+
   @Test func everyRottenValueIsFoundAndNamed() throws {
     do {
       let store = try open()
