@@ -35,11 +35,9 @@ def build(executable: Path, folder: Path) -> None:
         for node in site.validators:
             node.configure(account_history="always" if node in (full, pruned) else "off")
             node.start()
-        grow(site, BLOCKS_KEPT + 10)
+        before_backups = grow(site, BLOCKS_KEPT + 10)
         pruned.terminate()
-        pruned.configure(history="pruned", keep_blocks=BLOCKS_KEPT)
-        program.run("prune", "--config", pruned.config)
-        pruned.configure(keep_blocks=10**6)
+        prune_once(pruned, BLOCKS_KEPT)
         pruned.start()
         for _ in range(2):
             head = grow(site, 25)
@@ -51,9 +49,10 @@ def build(executable: Path, folder: Path) -> None:
         require(not unanswered(pruned, answers), "node1 lacks answers without any damage")
         for node in (full, pruned):
             node.request("/v1/duties", json.dumps({"name": "campaign", "keepFrom": head}).encode())
+        recent = max(BLOCKS_KEPT, full.height() - before_backups)
         for node in site.validators:
             node.terminate()
-    (folder / "expected.json").write_text(json.dumps({"head": head, "answers": answers}))
+    (folder / "expected.json").write_text(json.dumps({"head": head, "recent": recent, "answers": answers}))
 
 
 def grow(site: Site, blocks: int) -> int:
@@ -63,6 +62,12 @@ def grow(site: Site, blocks: int) -> int:
     head = site.validators[-1].height()
     site.until("the ledgers", lambda: all(node.has_stored(head) for node in site.validators))
     return head
+
+
+def prune_once(node: Validator, kept: int) -> None:
+    node.configure(history="pruned", keep_blocks=kept)
+    node.program.run("prune", "--config", node.config)
+    node.configure(keep_blocks=10**6)
 
 
 def backup_command(node: Validator, keep: int) -> list[object]:
@@ -94,6 +99,8 @@ class NodeTrial:
         self.witness = Witness(self.damage.file, site.program, site.folder / "commands")
         expected = json.loads((site.folder / "expected.json").read_text())
         self._head: int = expected["head"]
+        # Peers always keep these, without which a restored account history could not continue.
+        self._blocks_since_backups: int = expected["recent"]
         self._answers = [Answer(*answer) for answer in expected["answers"]]
         self._sample = [answer for answer in self._answers if "/accounts/" in answer.path or generator.random() < 0.05]
         self._backups = self._node.home / "backups"
@@ -137,8 +144,7 @@ class NodeTrial:
             self.witness.run("prune", "--config", node.config, "--compact")
         for peer in (peer for peer in self._site.validators if peer is not node):
             if self._finder == "scrub without copies":
-                peer.configure(history="pruned", keep_blocks=BLOCKS_KEPT)
-                self._site.program.run("prune", "--config", peer.config)
+                prune_once(peer, self._blocks_since_backups)
             peer.start()
 
     def _start(self, scrub_percent: int = 0) -> None:
