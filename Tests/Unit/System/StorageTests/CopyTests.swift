@@ -157,6 +157,18 @@ import Wire
     #expect(try joined.place(of: digest(1031)) == TransactionPlace(height: 10, index: 1))
   }
 
+  /// Hashes with one first byte overflow their bucket into the scratch file.
+  @Test func aCopySortsAnIndexThatItDoesNotHoldInMemory() throws {
+    let store = try open("ledger")
+    let hashes = (0..<1000).map { Digest(words: (0, digest($0).words.0, 0, 0)) }
+    let blocks = [0, 1].map { storedBlock($0, transactions: hashes, stateRoot: StateTree().root) }
+    try store.commit(LedgerCommit(blocks: blocks))
+    try store.copy(to: scratch.path + "/copy", blocksFrom: 0)
+    let copy = try open("copy")
+    #expect(try hashes.allSatisfy { try copy.place(of: $0) == store.place(of: $0) })
+    #expect(try copy.verify() == store.verify())
+  }
+
   @Test func aDamagedHistoryFileIsFound() throws {
     let store = try open("ledger")
     try fill(store, 0..<50)
