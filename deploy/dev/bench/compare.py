@@ -15,7 +15,7 @@ from pathlib import Path
 
 import systems
 import table
-from measure import Session
+from measure import SCRUB_PAIRS, Session
 from systems import BenchError, say
 
 ROOT: Path = Path(__file__).resolve().parents[3]
@@ -107,7 +107,8 @@ def compare(options: argparse.Namespace) -> None:
     summary = (
         f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
         f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk, private books, "
-        f"continents and the houses of {options.accounts:,} accounts are from one run. "
+        f"continents and the houses of {options.accounts:,} accounts are from one run, "
+        f"and the scrub from {SCRUB_PAIRS} pairs. "
         "The baseline is release 0.1.0 unless the row or column names another."
     )
     print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")

@@ -20,6 +20,7 @@ Report = dict[str, Any]
 # before its cancellation arrives.
 REJECTED_SHARE_MAX: float = 0.05
 DISK_SECONDS: int = 60
+SCRUB_PAIRS: int = 10
 # Within which a node has committed what is final.
 COMMIT_SECONDS: float = 2
 # The systems that have every feature.
@@ -299,7 +300,6 @@ class Session:
             *on(FALLBACK_OFF, "previous", "new"),
             *on(ALL_ON, "new"),
             *on(SEALING_OFF, *CURRENT),
-            partial(self.measure_scrub, index),
             *on(VENUE, "second", *CURRENT),
             *on(EXPIRIES, *CURRENT),
             *on(GATEWAY, *CURRENT),
@@ -309,6 +309,7 @@ class Session:
 
     def measure_once(self) -> None:
         """The figures that are not repeated in each round."""
+        self.measure_scrub()
         self.measure_disk("second")
         for system in CURRENT:
             self.measure_network(FILLED, system)
@@ -344,7 +345,7 @@ class Session:
         report = self.bench(name, phase.runner(system), phase.faults, *words)
         self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
 
-    def measure_scrub(self, index: int) -> None:
+    def measure_scrub(self) -> None:
         """Both on one ledger, in an order that cancels its growth and the machine's drift."""
         if ("p99Scrub", "new") not in self.wanted:
             return
@@ -352,9 +353,9 @@ class Session:
         on, off = SCRUB.phases
         with systems.devnet(self.executables["new"], self.directory) as directory:
             # Enough for a pass to outlast a phase.
-            words = ["--dir", str(directory), "--only=single", f"--seconds={self.seconds + 2}"]
+            words = ["--dir", str(directory), "--only=single", f"--seconds={min(120, 5 * (self.seconds + 1))}"]
             self.bench("new, scrub, filling the ledger", "new", lambda _: [], *words)
-            for phase in (off, on, on, off) if index % 2 else (on, off, off, on):
+            for phase in (on, off, off, on) * (SCRUB_PAIRS // 2):
                 with scrub.switched(self.executables["new"], directory, is_on=phase is on):
                     self.measure_phase(phase, SCRUB, "new", directory)
 
