@@ -21,6 +21,24 @@ struct ReconcileCommand: AsyncParsableCommand {
       """,
     subcommands: [Payout.self, Correction.self, Finish.self])
 
+  /// The steps share their rejection codes with deposits and withdrawals, whose hints would mislead.
+  private static let hints: [RejectionCode: String] = [
+    .unknownWithdrawal: "this books only numbers from dropped blocks; for an open one, use `novation attest payment`",
+    .duplicateReference: "this number is already reconciled, and nothing was booked again",
+    .notAuthorized: "either no payouts are held, or the key is not the custodian's or, with sources, a validator's",
+    .unknownSource: "no payouts are held, so there is nothing to reconcile",
+    .notHeld: "check the amount, and attest the missing deposits first",
+  ]
+
+  private static func send(_ signing: SigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws {
+    do {
+      try await signing.send { try actions($0) }
+    } catch var failure as CommandFailure {
+      for (code, hint) in hints where failure.message.hasSuffix(code.message) { failure.hint = hint }
+      throw failure
+    }
+  }
+
   struct Booking: ParsableArguments {
     @Argument(help: "Its number; each is booked once, so a retry is safe.") var number: UInt64
     @Option(help: "A key name, a sub-account such as alice/1, or an account ID.") var account: String
@@ -47,7 +65,7 @@ struct ReconcileCommand: AsyncParsableCommand {
 
     func run() async throws {
       let account = try KeyLocator(socket: signing.submit.socket.socket).account(booking.account)
-      try await signing.send { terms in
+      try await ReconcileCommand.send(signing) { terms in
         let step = ReconciliationStep.payout(
           source: try terms.source(source), withdrawal: booking.number, account: account, amount: booking.amount.value)
         return [.attest(step.attestation)]
@@ -68,7 +86,7 @@ struct ReconcileCommand: AsyncParsableCommand {
     func run() async throws {
       let account = try KeyLocator(socket: signing.submit.socket.socket).account(booking.account)
       let step = ReconciliationStep.correction(number: booking.number, account: account, amount: booking.amount.value)
-      try await signing.send { _ in [.attest(step.attestation)] }
+      try await ReconcileCommand.send(signing) { _ in [.attest(step.attestation)] }
     }
   }
 
@@ -77,6 +95,8 @@ struct ReconcileCommand: AsyncParsableCommand {
       commandName: "finish", abstract: "Release the payouts; nothing can be reconciled afterwards.")
     @OptionGroup var signing: SigningOptions
 
-    func run() async throws { try await signing.send { _ in [.attest(ReconciliationStep.finish.attestation)] } }
+    func run() async throws {
+      try await ReconcileCommand.send(signing) { _ in [.attest(ReconciliationStep.finish.attestation)] }
+    }
   }
 }
