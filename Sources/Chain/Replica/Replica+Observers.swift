@@ -19,6 +19,8 @@ extension Replica {
   public var followsObserver: Bool { observerService.overlay.hasSource }
   /// OBS-11: the transactions a second that the connected validators grant this observer together.
   public var gatewayAllowance: Int64 { follower.allowance }
+  /// OBS-11: the committee has just changed, and this observer queues transactions until it is connected again.
+  public var isHandingOver: Bool { follower.isHandingOver }
 
   /// The last block that an observer has, as far as it asks this node for more.
   public func progress(of observer: ValidatorIndex) -> Height? { observerService.progress(of: observer) }

@@ -181,7 +181,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// On the loop. An observer needs somebody to follow.
   public func isInQuorum(_ replica: Replica) -> Bool {
     guard isStarted else { return false }
-    guard replica.index != nil else { return connectedPeers > 0 || replica.followsObserver }
+    guard replica.index != nil else { return connectedPeers > 0 || replica.followsObserver || replica.isHandingOver }
     return connectedPeers + 1 >= replica.committee.quorum
   }
   /// LIQ-12, on the loop.

@@ -191,7 +191,8 @@ public final class StateKeeper: @unchecked Sendable {
       return quick.runIfActive(eventLoop: loop) { BlockPoll.answer(query, from: store) }
     }
     let answer: EventLoopFuture<[UInt8]?> = quick.runIfActive(eventLoop: loop) { shelf.answer(query, store: store) }
-    answer.whenSuccess { [self] bytes in if bytes != nil { lease.renew(at: Clock.monotonic) } else { discardDamaged() }
+    answer.whenSuccess { [self] bytes in
+      if bytes != nil { lease.renew(at: Clock.monotonic) } else { discardDamaged() }
     }
     return answer
   }
