@@ -64,8 +64,9 @@ struct Signer: Duty {
       if nodes.isAnswering { try await build(view, in: session) }
     }
     let (built, signed) = (builder?.checkpoint.height, view.signed?.height ?? 0)
+    let needsBlocks = isRunning || Self.lacksExit(view, in: session.archive)
     session.reporter.update { duty in
-      duty.keepFrom = isRunning ? min(built ?? duty.keepFrom ?? 0, signed) : nil
+      duty.keepFrom = needsBlocks ? min(built ?? duty.keepFrom ?? 0, signed) : nil
       duty.signedHeight = view.record.status == .open ? signed : nil
     }
   }
@@ -88,11 +89,14 @@ struct Signer: Duty {
   /// Builds what the exit of a closed shard needs and the archive lacks. An anchor that has resumed from an earlier state may
   /// name checkpoints that every archive has compacted away.
   private mutating func rebuild(_ view: AnchorView, in session: ShardSession) async throws {
-    let needed = view.undecided.last?.id.number ?? view.accepted
-    let reached = session.archive.reach(fromAtMost: view.accepted)?.number
-    guard reached.map({ $0 < needed }) ?? true else { return }
-    if builder?.checkpoint.number != reached { builder = nil }
+    guard Self.lacksExit(view, in: session.archive) else { return }
+    if builder?.checkpoint.number != session.archive.reach(fromAtMost: view.accepted)?.number { builder = nil }
     try await build(view, fromAtMost: view.accepted, in: session)
+  }
+
+  private static func lacksExit(_ view: AnchorView, in archive: ShardArchive) -> Bool {
+    guard let reached = archive.reach(fromAtMost: view.accepted) else { return true }
+    return reached.number < view.undecided.last?.id.number ?? view.accepted
   }
 
   /// Starts from no snapshot after checkpoint `base`.
