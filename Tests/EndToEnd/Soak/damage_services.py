@@ -57,7 +57,7 @@ def download(address: str, name: str) -> tuple[int, bytes]:
     kind, _, number = name.partition("-")
     with contextlib.closing(http.client.HTTPConnection(address, timeout=30)) as connection:
         try:
-            connection.request("GET", f"/v1/segments/{number}" if kind == "segment" else f"/v1/{kind}")
+            connection.request("GET", f"/v1/{kind}s/{number}" if number else f"/v1/{kind}")
             reply = connection.getresponse()
             return reply.status, reply.read()
         except ConnectionError:
@@ -117,9 +117,9 @@ class ServiceTrial:
         good = {file.name: file.read_bytes() for file in (site.folder / "source").iterdir()}
         _, source = self._attester("source", site.reserve_address())
         damaged, address = self._attester("archive", source)
-        for name in good:
+        for name, content in good.items():
             status, body = download(address, name)
-            require(status == 404 or body in good.values(), f"WRONG DATA: the archive serves another {name}")
+            require(status == 404 or body == content, f"WRONG DATA: the archive serves another {name}")
         _, peer = self._attester("peer", address)
         claim = f"claims/{site.key('alice').public.hex()}"
         site.until(
