@@ -70,10 +70,10 @@ struct ExcuseScenario: Sendable {
     $0.incidents = [(22, .upgrade(network: 0)), (22, .missedCommittees(network: 0, count: 1))]
   }
 
-  /// The range moves once an hour, so outages let it follow the anchor's new parameters.
+  /// The first outage lets a move announce a wider range, and the others postpone it on the anchor (PERIOD-3).
   private static let amendedRange: Self = world("the shard's parameters allow only") {
     ($0.shards, $0.systems) = ([ShardOptions(.honest)], [.marketChanges])
-    $0.incidents = [40, 43, 46].map { ($0, .outage(hours: 3)) }
+    $0.incidents = [(36, .priceMove(percent: 15))] + [40, 43, 46].map { ($0, .outage(hours: 3)) }
   }
 
   /// A run without shards, or with a scripted upgrade, ends at version 3. Later versions have no haircuts.
