@@ -152,7 +152,7 @@ def main() -> int:
     # Swift's metadata, and the tagged pointers of its indirect enumerations, look like leaks at exit.
     os.environ.update(SWIFT_BACKTRACE="enable=no", ASAN_OPTIONS="detect_leaks=0")
     known = subprocess.check_output([fuzzer, "list"], text=True).split()
-    if unknown := {name for joined in options.targets for name in joined.split("+")} - set(known):
+    if unknown := set(options.targets) - set(known):
         parser.error(f"unknown targets: {', '.join(sorted(unknown))}")
     options.folder.mkdir(parents=True, exist_ok=True)
     os.chdir(options.folder)

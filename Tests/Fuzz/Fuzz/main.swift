@@ -3,8 +3,6 @@
 //   Fuzz list [texts]              the names of the targets, or of those in TextFuzzTargets
 //   Fuzz seeds NAME DIRECTORY      writes the seeds there
 //   Fuzz NAME [libFuzzer options]
-//
-// A NAME may join several targets with "+".
 
 import FuzzTargets
 import Glibc
@@ -40,21 +38,14 @@ func write(seeds: [[UInt8]], to directory: String) {
   }
 }
 
-@MainActor func target(named text: String) -> FuzzTarget? {
-  let names = text.split(separator: "+")
-  let found = names.compactMap { name in targets.first { $0.name == name } }
-  guard found.count == names.count else { return nil }
-  return found.count > 1 ? FuzzTarget(joining: found) : found.first
-}
-
 let words = CommandLine.arguments.dropFirst()
 switch words.first {
 case "list": for target in words.last == "texts" ? texts : targets { print(target.name) }
 case "seeds" where words.count == 3:
-  guard let target = target(named: CommandLine.arguments[2]) else { exit(64) }
+  guard let target = targets.first(where: { $0.name == CommandLine.arguments[2] }) else { exit(64) }
   write(seeds: target.seeds(), to: CommandLine.arguments[3])
 default:
-  chosen = target(named: words.first ?? "")
+  chosen = targets.first { $0.name == words.first }
   guard chosen != nil else {
     print("usage: Fuzz list [texts] | seeds NAME DIRECTORY | NAME [options of libFuzzer]")
     exit(64)

@@ -23,14 +23,6 @@ public struct FuzzTarget: Sendable {
   private static let singles: [FuzzTarget] = [rangeProof, blockRun, tableValue, marketHistory]
 
   public static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }
-
-  /// Several targets that share one run. The first byte of an input chooses among them.
-  public init(joining targets: [FuzzTarget]) {
-    self.init(
-      targets.map(\.name).joined(separator: "+"),
-      seeds: { targets.enumerated().flatMap { index, target in target.seeds().map { [UInt8(index)] + $0 } } },
-      run: { bytes in targets[Int(bytes.first ?? 0) % targets.count].run(Array(bytes.dropFirst())) })
-  }
 }
 
 /// Reads an input as a program for a target: short numbers and byte strings, until it is used up.
