@@ -3,7 +3,7 @@
 // They exist only in the checked build, which has no executable. In every other build
 // `has` is the constant `false`, and the compiler drops the mutated branch.
 
-public enum Mutant: UInt8, CaseIterable, Sendable {
+public enum Mutant: UInt16, CaseIterable, Sendable {
   // Agreement.
   case quorumOneSmaller, fastQuorumOneSmaller
   case fallbackToNullifyTooSoon, fallbackToBlockTooSoon, fallbackAfterFinalize, finalizeAfterFallback
