@@ -250,6 +250,19 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The index price of {{ $labels.underlying }} is {{ $value }} s old: trading is suspended"
+      - alert: NovationUnderlyingNotOpen
+        # An old index has alerts of its own, or belongs to a lagging node.
+        expr: |
+          max by (underlying) (
+            novation_underlying_condition{condition="open"} == 0
+            unless ignoring (condition) novation_underlying_condition{condition="unknown"} == 1
+            unless ignoring (condition) novation_oracle_age_seconds > 10
+          )
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.underlying }} is not open for trading"
+          description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
       - alert: NovationDefaultFundUsed
         # Without a liquidation, the fund shrank because a member withdrew.
         expr: |

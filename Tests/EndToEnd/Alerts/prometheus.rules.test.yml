@@ -573,6 +573,33 @@ tests:
             exp_annotations:
               summary: "The index price of BTC is 120 s old: trading is suspended"
 
+  - name: ETH gets its first price late, then BTC is disputed, while one node catches up and one lags
+    interval: 1m
+    input_series:
+      - { series: 'novation_underlying_condition{job="novation",instance="a",underlying="ETH",condition="open"}', values: '0x3 1x6' }
+      - { series: 'novation_underlying_condition{job="novation",instance="a",underlying="BTC",condition="open"}', values: '1x6 0x3' }
+      - { series: 'novation_underlying_condition{job="novation",instance="b",underlying="BTC",condition="open"}', values: '0x10' }
+      - { series: 'novation_underlying_condition{job="novation",instance="b",underlying="BTC",condition="unknown"}', values: '1x10' }
+      - { series: 'novation_underlying_condition{job="novation",instance="c",underlying="BTC",condition="open"}', values: '0x10' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="a",underlying="BTC"}', values: '1x10' }
+      - { series: 'novation_oracle_age_seconds{job="novation",instance="c",underlying="BTC"}', values: '60+60x10' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: NovationUnderlyingNotOpen
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: ETH }
+            exp_annotations:
+              summary: "ETH is not open for trading"
+              description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
+      - { eval_time: 5m, alertname: NovationUnderlyingNotOpen, exp_alerts: [] }
+      - eval_time: 9m
+        alertname: NovationUnderlyingNotOpen
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: BTC }
+            exp_annotations:
+              summary: "BTC is not open for trading"
+              description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
+
   - name: a member withdraws from the default fund
     interval: 1m
     input_series:

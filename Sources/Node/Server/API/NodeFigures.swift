@@ -21,6 +21,7 @@ struct NodeFigures: Sendable {
   private let sizes: (accounts: UInt64, openOrders: UInt64, instruments: UInt64)
   private let funds: FundsView
   private let feeds: [FeedView]
+  private let underlyings: [UnderlyingStatus]
   private let books: [Int]
   private let openInterest: Quantity
   private let inLiquidation: Int
@@ -60,6 +61,7 @@ struct NodeFigures: Sendable {
     sizes = replica.clearing.sizes
     funds = replica.clearing.funds(required: host.stressLoss(replica))
     feeds = replica.clearing.oracle().feeds.filter { $0.expiry == 0 }
+    underlyings = host.market.report(replica, host).underlyings
     books = replica.clearing.booksBySides
     openInterest = replica.clearing.openInterest
     inLiquidation = replica.clearing.tables.defaults.count
@@ -99,6 +101,7 @@ struct NodeFigures: Sendable {
     renderNetwork(&text)
     renderLanes(&text)
     renderEngine(&text)
+    renderUnderlyings(&text)
     renderMoney(&text)
     text.add(.gauge("novation_pruning_holds_stuck", "Holds on pruning that make no progress."), Double(stuckHolds))
   }
@@ -241,6 +244,18 @@ struct NodeFigures: Sendable {
     text.add(
       .gauge("novation_index_usd", "Index prices."),
       feeds.map { ([("underlying", $0.underlying)], Double($0.price) / 1e6) })
+  }
+
+  private func renderUnderlyings(_ text: inout PrometheusText) {
+    let family = MetricFamily.gauge(
+      "novation_underlying_condition", "1 for an underlying's condition, 0 for the others.")
+    text.begin(family)
+    for underlying in underlyings {
+      for condition in UnderlyingStatus.Condition.allCases {
+        let labels = MetricLabels([("underlying", underlying.name), ("condition", condition.rawValue)])
+        text.sample(family.name, labels.text, condition == underlying.condition ? 1 : 0)
+      }
+    }
   }
 
   private func renderMoney(_ text: inout PrometheusText) {

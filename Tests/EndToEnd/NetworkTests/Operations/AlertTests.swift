@@ -113,7 +113,8 @@ extension NetworkTests {
         }
       }
       let samples: [String] = expected.map { "{labels: '{alertname=\"\($0)\",instance=\"\($1)\"}', value: 1}" }
-      let leftOut: String = "Novation(SlowFinality|SlowDisk|ViewsSkipped|Stale.*|NoSpare.*|Disk.*|Ledger.*|Behind)"
+      let leftOut: String =
+        "Novation(SlowFinality|SlowDisk|ViewsSkipped|Stale.*|Underlying.*|NoSpare.*|Disk.*|Ledger.*|Behind)"
       devnet.folder.write(
         "real.yml",
         """

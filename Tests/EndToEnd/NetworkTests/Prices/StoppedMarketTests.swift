@@ -45,6 +45,8 @@ extension NetworkTests {
 
     private func expectNoPricesYet() throws {
       try expect("BTC is not trading: no price yet; 0 of 4 validators are fed", feeding: [])
+      #expect(try gauge("unpriced") == 1)
+      #expect(try gauge("open") == 0)
       let oracle = show("query oracle").output
       #expect(oracle.contains("0 of 4 validators are fed") && oracle.contains("No prices yet."), "\(oracle)")
       let chain = show("chain BTC")
@@ -54,6 +56,12 @@ extension NetworkTests {
     private func expectOpen() throws {
       try #require(Moment.wait { feed(Self.agreed) && api.status["marketWarnings"] == .array([]) }, "\(warning)")
       #expect(api.status["underlyings"][0]["condition"].text == "open")
+      #expect(try gauge("open") == 1)
+    }
+
+    private func gauge(_ condition: String) throws -> Double? {
+      try Exposition(api.get("/metrics").body)
+        .value("novation_underlying_condition", ["underlying": "BTC", "condition": condition])
     }
 
     /// Only one feeder goes on.
