@@ -112,6 +112,8 @@ public let newestProtocolVersion: ProtocolVersion = 4
   @inlinable public var pricesCheapCoins: Bool { includes(4) }
   /// SAFE-1, SAFE-2: parameters stay within the ranges that the risk rules need.
   @inlinable public var requiresSafeTerms: Bool { includes(4) }
+  /// HALT-1 and the rules after it: measures for an underlying, and halts that also bind takeovers, shards and private books.
+  @inlinable public var hasRiskControls: Bool { includes(4) }
   /// SETTLE-2: an expiry's price is fixed at once, and its payments are spread over blocks.
   @inlinable public var spreadsSettlement: Bool { includes(4) }
 

@@ -17,6 +17,8 @@ public struct MarketTerms: Hashable, Sendable {
   public var notice: Timestamp
   /// GAP-2: as proposals state them, for every possible underlying.
   package var allowances: [Amount]
+  /// From their own record, which only the engine adds.
+  public var controls: RiskControls = RiskControls()
 
   private static let testAllowance: Amount = 10_000_000_000_000
 
@@ -42,8 +44,20 @@ public struct MarketTerms: Hashable, Sendable {
   }
 
   public subscript(role: MarketRole) -> PublicKey {
-    get { role == .custodian ? custodian : listingAuthority }
-    set { if role == .custodian { custodian = newValue } else { listingAuthority = newValue } }
+    get {
+      switch role {
+      case .custodian: custodian
+      case .listingAuthority: listingAuthority
+      case .riskManager: controls.manager ?? .zero
+      }
+    }
+    set {
+      switch role {
+      case .custodian: custodian = newValue
+      case .listingAuthority: listingAuthority = newValue
+      case .riskManager: controls.appoint(newValue)
+      }
+    }
   }
 
   /// Which values contradict each other, as a sentence; nil if none do.

@@ -262,6 +262,7 @@ extension EventKind: WireCodable {
       writer.write(refund)
     case .interchain(let event): writer.write(event)
     case .privateBook(let event): writer.write(event)
+    case .measure(let event): writer.write(event)
     case .marketChange(let event): writer.write(event)
     }
   }
@@ -363,6 +364,7 @@ extension EventKind: WireCodable {
         fee: try reader.read(), refund: try reader.read())
     case .interchain: self = .interchain(try InterchainEvent(from: &reader))
     case .privateBook: self = .privateBook(try PrivateBookEvent(from: &reader))
+    case .measure: self = .measure(try MeasureEvent(from: &reader))
     case .marketChange: self = .marketChange(try MarketChangeEvent(from: &reader))
     case .subAccountOpened:
       self = .subAccountOpened(

@@ -54,6 +54,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case privateBook = 53
   case marketChange = 54
   case settlementSpread = 55
+  case measure = 60
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
   public var since: ProtocolVersion {
@@ -67,7 +68,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
     case .outageAddOn, .sealQueued, .sealClosed, .sealOpened, .sealAbandoned, .sealResolved, .interchain, .privateBook:
       2
     case .marketChange: 3
-    case .settlementSpread: 4
+    case .settlementSpread, .measure: 4
     }
   }
 }
@@ -121,6 +122,7 @@ extension EventKind {
     case .interchain: .interchain
     case .privateBook: .privateBook
     case .marketChange: .marketChange
+    case .measure: .measure
     case .settlementSpread: .settlementSpread
     }
   }

@@ -232,4 +232,5 @@ public enum EventKind: Hashable, Sendable {
   indirect case interchain(InterchainEvent)
   indirect case privateBook(PrivateBookEvent)
   indirect case marketChange(MarketChangeEvent)
+  indirect case measure(MeasureEvent)
 }

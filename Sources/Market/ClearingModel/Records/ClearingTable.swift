@@ -27,4 +27,6 @@ public enum ClearingTable {
   public static var amendments: TableID { TableID(33) }
   /// One `SolvencyRecord`.
   public static var solvency: TableID { TableID(41) }
+  /// At most one `RiskControls`.
+  public static var controls: TableID { TableID(95) }
 }

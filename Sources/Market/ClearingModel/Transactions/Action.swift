@@ -282,6 +282,8 @@ public enum Action: Hashable, Sendable {
   case attest(Attestation)
   /// Listing authority only (LIST-1).
   case setListingRule(ListingRule)
+  /// Risk manager or listing authority; alone in its transaction (HALT-2).
+  case measure(MeasureChange)
   /// Encrypted orders and cancels; alone in its transaction (SEAL-3).
   case sealed(Envelope)
   /// For swaps, links or shards; alone in its transaction.
@@ -300,7 +302,7 @@ public enum Action: Hashable, Sendable {
       .setMarginMode, .sealed:
       .rest
     case .cancel, .deposit, .closeWithdrawal, .observe, .list, .setState, .protect, .lease, .revoke, .cancelWithdrawal,
-      .attest, .setListingRule:
+      .attest, .setListingRule, .measure:
       .cancels
     }
   }

@@ -266,6 +266,7 @@ extension Action: WireCodable {
     case .cancelWithdrawal(let number): writer.write(number)
     case .attest(let word): writer.write(word)
     case .setListingRule(let rule): writer.write(rule)
+    case .measure(let change): writer.write(change)
     case .sealed(let envelope): writer.write(envelope)
     case .port(let request): writer.write(bytes: request.body)
     }
@@ -320,6 +321,7 @@ extension Action: WireCodable {
       self = .withdraw(amount: amount, destination: destination, source: source)
     case .cancelWithdrawal: self = .cancelWithdrawal(number: try reader.read())
     case .attest: self = .attest(try Attestation(from: &reader))
+    case .measure: self = .measure(try MeasureChange(from: &reader))
     case .setListingRule: self = .setListingRule(try ListingRule(from: &reader))
     case .sealed: self = .sealed(try Envelope(from: &reader))
     case .swap: self = .port(try PortRequest(.swap, from: &reader))

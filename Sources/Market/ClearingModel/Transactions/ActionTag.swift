@@ -53,6 +53,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case delivery = 218
   case book = 219
   case delegateUntilTime = 220
+  case measure = 230
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -66,6 +67,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       1
     case .sealed, .swap, .link, .shard, .delivery, .book: 2
     case .delegateUntilTime: 3
+    case .measure: 4
     }
   }
 }
@@ -111,6 +113,7 @@ extension Action {
     case .cancelWithdrawal: .cancelWithdrawal
     case .attest: .attest
     case .setListingRule: .setListingRule
+    case .measure: .measure
     case .sealed: .sealed
     case .port(let request):
       switch request.system {

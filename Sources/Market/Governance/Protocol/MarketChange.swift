@@ -57,6 +57,8 @@ public struct MarketSetting: Hashable, Sendable, WireCodable {
 public enum MarketRole: UInt8, CaseIterable, Sendable, WireByte {
   case custodian = 0
   case listingAuthority = 1
+  /// HALT-1: the zero key means that nobody has this role.
+  case riskManager = 2
 }
 
 public enum MarketChange: Hashable, Sendable, WireCodable {
@@ -68,6 +70,8 @@ public enum MarketChange: Hashable, Sendable, WireCodable {
   case role(MarketRole, PublicKey)
   /// GOV-7: earned fees go to a fund of the house, or to an account.
   case payment(Amount, to: AccountID)
+  /// HALT-4
+  case measure(MeasureChange)
 
   public static let settingsMax: Int = 64
 
@@ -87,6 +91,9 @@ public enum MarketChange: Hashable, Sendable, WireCodable {
       writer.write(UInt8(3))
       writer.write(amount)
       writer.write(payee)
+    case .measure(let change):
+      writer.write(UInt8(8))
+      writer.write(change)
     }
   }
 
@@ -95,8 +102,12 @@ public enum MarketChange: Hashable, Sendable, WireCodable {
     switch try reader.read(UInt8.self) {
     case 0: self = .settings(try reader.readArray(limit: Self.settingsMax))
     case 1: self = .underlying(try reader.readString(limit: 8))
-    case 2: self = .role(try MarketRole(from: &reader), try reader.readBytes32())
+    case 2:
+      let role = try MarketRole(from: &reader)
+      if role == .riskManager { try reader.require(version: 4) }
+      self = .role(role, try reader.readBytes32())
     case 3: self = .payment(try reader.read(), to: try reader.readBytes32())
+    case 8: self = .measure(try MeasureChange(from: &reader))
     default: throw reader.invalid("market change")
     }
   }
