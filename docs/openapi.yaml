@@ -4762,6 +4762,9 @@ components:
         jailed:
           type: boolean
           description: "Whether its key is barred from the validator set."
+        operatorKey:
+          type: string
+          description: "The key that votes in place of the identity key; absent if there is none."
         jailedThrough:
           type: [integer, "null"]
           description: "The last block of the ban, which from version 3 also lasts at least 12 hours; null if it is not jailed, or is barred permanently."
@@ -4828,6 +4831,9 @@ components:
         failures:
           type: integer
           description: "Number of resharings with it that failed."
+        operatorKey:
+          type: string
+          description: "The key that votes in place of the identity key; absent if there is none."
         leavesSeat:
           type: boolean
           description: "Whether the seat that it left is vacant."
@@ -4839,7 +4845,7 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replaceKey, address, data, upgrade, parameter, settings, underlying, role, payment]
+          enum: [add, remove, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment]
         values:
           type: array
           items:

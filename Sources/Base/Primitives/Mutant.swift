@@ -109,6 +109,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case resumedPayoutNotHeld, lostPayoutRepeatable
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
+  case identityKeyKeepsVote, identityKeyReplacesOperator
   // Beyond the bounds of the checkers' excuses.
   case poolSaleEndsWithFee, liquidationSpreadsToPools, haircutTearsUpPool, haircutEmptiesPool, flatDebtUncovered
   case parcelNeedsMainAccount, haltPenaltyIgnoresRekey, haltTakesWholeBond, haltPeriodHalved, claimDrainsAllowance

@@ -34,7 +34,7 @@ extension Model {
   // MARK: In
 
   mutating func attest(_ word: Attestation, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
-    guard genesis.validators.contains(signer), account.words == signer.words, let custody = inForce.custody else {
+    guard voters.contains(signer), account.words == signer.words, let custody = inForce.custody else {
       throw Rejection(.notAuthorized)
     }
     switch word {
@@ -48,7 +48,9 @@ extension Model {
       guard let pending = state.withdrawals[number] else { throw Rejection(.unknownWithdrawal) }
       guard paid ? state.timestamp >= pending.from : state.timestamp > pending.until else { throw Rejection(.notDue) }
     }
-    var words = (state.words[word.key] ?? [:]).filter { state.timestamp - $0.value.time < Self.day }
+    var words = (state.words[word.key] ?? [:]).filter {
+      state.timestamp - $0.value.time < Self.day && voters.contains($0.key)
+    }
     words[signer] = Word(attestation: word, time: state.timestamp)
     let n = genesis.validators.count
     guard words.values.count(where: { $0.attestation == word }) >= (n + (n - 1) / 3) / 2 + 1 else {

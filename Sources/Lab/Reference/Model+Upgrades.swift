@@ -1,4 +1,5 @@
-// Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13 and VER-8.
+// Protocol upgrades and parameter changes by a quorum of the genesis validators: V1, V2, V4, V5, V10 to V13, VER-8
+// and OPERATOR-1 to OPERATOR-4.
 
 import Clearing
 package import Governance
@@ -10,6 +11,7 @@ package struct Motion {
     case upgrade(Upgrade)
     case parameter(ParameterValue)
     case market(MarketChange)
+    case operatorKey(PublicKey, of: PublicKey)
   }
 
   var subject: Subject
@@ -23,6 +25,8 @@ extension Model {
 
   package func parameter(_ parameter: Parameter) -> Int64 { state.parameters[parameter] ?? parameter.terms.initial }
 
+  var voters: [PublicKey] { genesis.validators.map { state.operatorKeys[$0] ?? $0 } }
+
   func isDecided(_ motion: Motion) -> Bool {
     let count: Int = genesis.validators.count
     return motion.approvals.count >= (count + (count - 1) / 3) / 2 + 1
@@ -35,7 +39,7 @@ extension Model {
       switch motion.subject {
       case .upgrade(let upgrade): if upgrade.from <= state.height { state.version = upgrade.version }
       case .parameter(let new): (state.parameters[new.parameter], state.motions[id]) = (new.value, nil)
-      case .market: break
+      case .market, .operatorKey: break
       }
     }
     for (id, motion) in state.motions {
@@ -52,6 +56,12 @@ extension Model {
     case .upgrade(let upgrade): subject = .upgrade(upgrade)
     case .parameter(let new): subject = .parameter(new)
     case .market(let change): subject = .market(change)
+    case .operatorKey(let key, let identity):
+      try check(operatorKey: key, of: identity)
+      if state.operatorKeys[identity] == nil, signer == identity, account.words == signer.words {
+        return set(operatorKey: key, of: identity)
+      }
+      subject = .operatorKey(key, of: identity)
     // Changes of the committee are not modelled.
     default: throw Rejection(.malformed)
     }
@@ -66,6 +76,9 @@ extension Model {
   }
 
   mutating func approve(_ id: ChangeID, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+    if case .operatorKey(let key, let identity)? = state.motions[id]?.subject {
+      try check(operatorKey: key, of: identity)
+    }
     try requireValidator(signer, account)
     guard var motion = state.motions[id] else { throw Rejection(.unknownChange) }
     if case .market(let change) = motion.subject, let code = refusal(of: change) { throw Rejection(code) }
@@ -78,6 +91,10 @@ extension Model {
     case .market:
       let decided = state.motions.values.count { if case .market = $0.subject { isDecided($0) } else { false } }
       guard decided < 32 else { throw Rejection(.limitReached) }
+    case .operatorKey(let key, let identity):
+      guard isDecided(motion) else { break }
+      state.motions[id] = nil
+      return set(operatorKey: key, of: identity)
     }
     if isDecided(motion) {
       state.motions = state.motions.filter { !isDecided($0.value) || !Self.isRival($0.value.subject, motion.subject) }
@@ -92,6 +109,21 @@ extension Model {
     state.motions[id] = nil
   }
 
+  private func check(operatorKey key: PublicKey, of identity: PublicKey) throws(Rejection) {
+    guard genesis.validators.contains(identity) else { throw Rejection(.unknownValidator) }
+    guard !isReserved(AccountID(key)) else { throw Rejection(.badTerms) }
+    guard !(genesis.validators + voters).contains(key) else { throw Rejection(.validatorConflict) }
+  }
+
+  private mutating func set(operatorKey key: PublicKey, of identity: PublicKey) {
+    let former = state.operatorKeys.updateValue(key, forKey: identity) ?? identity
+    for (id, motion) in state.motions where !isDecided(motion) {
+      state.motions[id]?.approvals.remove(former)
+      if motion.proposer == former { state.motions[id] = nil }
+    }
+    if state.accounts[AccountID(key)] == nil { state.open(AccountID(key)) }
+  }
+
   /// Whether deciding one replaces the other.
   private static func isRival(_ one: Motion.Subject, _ other: Motion.Subject) -> Bool {
     switch (one, other) {
@@ -102,6 +134,6 @@ extension Model {
   }
 
   private func requireValidator(_ signer: PublicKey, _ account: AccountID) throws(Rejection) {
-    guard genesis.validators.contains(signer), account.words == signer.words else { throw Rejection(.notAuthorized) }
+    guard voters.contains(signer), account.words == signer.words else { throw Rejection(.notAuthorized) }
   }
 }

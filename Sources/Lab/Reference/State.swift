@@ -181,6 +181,8 @@ package struct State: Sendable {
   var deferred: [Series: [AccountID: [Int: Int128]]] = [:]
   package var parameters: [Parameter: Int64] = [:]
   package var motions: [ChangeID: Motion] = [:]
+  /// By identity key.
+  package var operatorKeys: [PublicKey: PublicKey] = [:]
   package var nextMotion: ChangeID = 1
   /// AUCTION-1: no volatility auction begins before this time.
   package var cooldowns: [InstrumentID: Timestamp] = [:]

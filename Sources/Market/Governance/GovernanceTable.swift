@@ -15,4 +15,5 @@ public enum GovernanceTable {
   @inlinable public static var versions: TableID { TableID(48) }
   @inlinable public static var activations: TableID { TableID(55) }
   @inlinable public static var parameters: TableID { TableID(56) }
+  @inlinable public static var operatorKeys: TableID { TableID(106) }
 }

@@ -19,6 +19,7 @@ public struct ValidatorGovernance: StateTables {
   public private(set) var offences: OffenceRegister = OffenceRegister()
   public private(set) var health: HealthMonitor = HealthMonitor()
   public private(set) var standbys: StandbyPool = StandbyPool()
+  public private(set) var operatorKeys: OperatorKeys = OperatorKeys()
   public private(set) var protocolState: ProtocolState
   /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
   private let byAddress: any Sendable = 0
@@ -28,7 +29,7 @@ public struct ValidatorGovernance: StateTables {
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&validatorSet), visitor.list(&changes), visitor.list(&bonds), visitor.list(&offences),
-      visitor.list(&health), visitor.list(&standbys), visitor.list(&protocolState)
+      visitor.list(&health), visitor.list(&standbys), visitor.list(&operatorKeys), visitor.list(&protocolState)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -45,6 +46,9 @@ public struct ValidatorGovernance: StateTables {
   // MARK: Reading
 
   @inlinable public var committee: Members { validatorSet.committee }
+
+  /// OPERATOR-1: the committee with each validator's voting key in place of its identity key.
+  public var voters: Members { operatorKeys.voters(of: committee) }
 
   /// V6: the committee with everything that is scheduled or approved; nil where nothing waits to be scheduled.
   public var nextValidators: [Validator]? {
@@ -100,6 +104,9 @@ public struct ValidatorGovernance: StateTables {
     ChangeConstraints(committee: committee, version: protocolState.rules.version, offences: offences)
   }
 
+  /// Of validators, standbys and those who are decided to join.
+  private var identities: [PublicKey] { committee.validators.map(\.key) + expectedValidators }
+
   /// Those who act for the market have accounts, so that their commands have nonces.
   private var memberAccounts: [GovernanceEffect] {
     committee.validators.map { AccountID($0.key) }.filter { !$0.isReserved }.map { .ensureAccount($0) }
@@ -121,6 +128,7 @@ public struct ValidatorGovernance: StateTables {
     // Else whoever held the former keys could send somebody after the new validators (H8).
     standbys.removeAll()
     health.removeAll()
+    operatorKeys.keep(only: validators.map(\.key))
     validatorSet.install(validators, number: committee.number &+ 1, at: height)
     if hasMinimumPeriods { validatorSet.startEvidencePeriod(at: time) }
     return [.discardObservations] + memberAccounts
@@ -208,16 +216,19 @@ public struct ValidatorGovernance: StateTables {
       let removals: UInt32 = standbys.join(validator, by: records)
       health.admit(validator.key, removals: removals)
     }
-    if !left.isEmpty { standbys.forgetNominations(outside: committee) }
+    if !left.isEmpty { standbys.forgetNominations(outside: voters) }
     for (id, record) in scheduled where record.cause == .health { settleEntry(id, record) }
+    operatorKeys.keep(only: identities)
     return effects
   }
 
   /// V7
   private mutating func adopt(at height: Height) -> [GovernanceEffect] {
+    let decided = changes.decided
     let new: [Validator] = changes.takeScheduled(for: committee)
     let isNewCommittee: Bool = validatorSet.adopt(new, at: height)
-    changes.dropStale(for: committee)
+    operatorKeys.followRotations(in: decided, to: committee)
+    changes.dropStale(for: committee, voters: voters)
     return isNewCommittee ? [.discardObservations] + memberAccounts : []
   }
 
@@ -253,23 +264,57 @@ public struct ValidatorGovernance: StateTables {
 
   // MARK: Actions
 
-  /// V1 to V4, V8, V11.
+  /// V1 to V4, V8, V11, OPERATOR-2.
   public mutating func propose(
     _ change: ValidatorChange, by sender: ActionSender, in context: inout GovernanceContext
-  ) throws(GovernanceError) {
-    try changes.propose(change, by: sender, under: constraints, in: &context)
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    if case .operatorKey(let key, let identity) = change {
+      try judge(operatorKey: key, of: identity)
+      let isFirst = operatorKeys[identity] == nil || Mutant.has(.identityKeyReplacesOperator)
+      if isFirst, sender.key == identity, sender.isOwner { return install(operatorKey: key, of: identity) }
+    }
+    let id = context.nextChange
+    try changes.propose(change, by: sender, of: voters, under: constraints, in: &context)
+    return enactOperatorKey(id)
   }
 
   /// V2
   public mutating func approve(
     _ id: ChangeID, by sender: ActionSender, in context: GovernanceContext
-  ) throws(GovernanceError) {
-    try changes.approve(id, by: sender, under: constraints, in: context)
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    if case .operatorKey(let key, let identity)? = changes[id]?.change { try judge(operatorKey: key, of: identity) }
+    try changes.approve(id, by: sender, of: voters, under: constraints, in: context)
+    return enactOperatorKey(id)
+  }
+
+  /// OPERATOR-2
+  private func judge(operatorKey key: PublicKey, of identity: PublicKey) throws(GovernanceError) {
+    let known = identities
+    guard known.contains(identity) else { throw .unknownValidator }
+    guard !AccountID(key).isReserved else { throw .badTerms }
+    guard !known.contains(key), !operatorKeys.contains(key) else { throw .validatorConflict }
+  }
+
+  /// OPERATOR-3: with the last approval, because the former key may be stolen.
+  private mutating func enactOperatorKey(_ id: ChangeID) -> [GovernanceEffect] {
+    guard let record = changes[id], record.approvedAt != nil, case .operatorKey(let key, let identity) = record.change
+    else { return [] }
+    changes.drop(id)
+    return install(operatorKey: key, of: identity)
+  }
+
+  /// OPERATOR-4. The key gets an account, so that its commands have nonces.
+  private mutating func install(operatorKey key: PublicKey, of identity: PublicKey) -> [GovernanceEffect] {
+    let former = operatorKeys[identity] ?? identity
+    operatorKeys.set(key, for: identity)
+    changes.forgetVotes(of: former)
+    standbys.forgetVotes(of: former)
+    return [.ensureAccount(AccountID(key))]
   }
 
   /// V5
   public mutating func withdraw(_ id: ChangeID, by sender: ActionSender) throws(GovernanceError) {
-    try changes.withdraw(id, by: sender, in: committee)
+    try changes.withdraw(id, by: sender, of: voters)
   }
 
   /// H7 to H9.
@@ -277,8 +322,11 @@ public struct ValidatorGovernance: StateTables {
     _ step: StandbyStep, by sender: ActionSender, in context: GovernanceContext
   ) throws(GovernanceError) -> [GovernanceEffect] {
     switch step {
-    case .nominate(let validator): return try standbys.nominate(validator, by: sender, of: committee, in: context)
-    case .dismiss(let key): try standbys.dismiss(key, by: sender, of: committee)
+    case .nominate(let validator):
+      return try standbys.nominate(validator, by: sender, of: voters, for: committee, in: context)
+    case .dismiss(let key):
+      try standbys.dismiss(key, by: sender, of: voters)
+      operatorKeys.keep(only: identities)
     case .rejoin:
       try standbys.rejoin(sender, isJailed: offences.isJailed(sender.key, at: context.height), at: context.height)
     }

@@ -116,6 +116,9 @@ struct DroppedBlocks {
     state.compare(GovernanceTable.changes, with: later) { (key: ChangeKey, _, new: ChangeRecord?) in
       if let new { found.append(Entry(new.approvedAt == nil ? "changeProposed" : "changeApproved", "\(key.id)")) }
     }
+    state.compare(GovernanceTable.operatorKeys, with: later) { (owner: HealthKey, _, new: OperatorKeyRecord?) in
+      if let new { found.append(Entry("operatorKeySet", owner.key.hex, detail: new.key.hex)) }
+    }
     state.compare(GovernanceTable.versions, with: later) { (_: SingletonKey, _, new: VersionRecord?) in
       if let new { found.append(Entry("protocolVersion", "\(new.version)")) }
     }

@@ -41,13 +41,15 @@ public struct ValidatorsDocument: Codable, Sendable {
     @Nullable public var jailedThrough: UInt64?
     /// That the state remembers of its key.
     public var offences: Int
+    /// The key that votes in place of the identity key; absent if there is none.
+    public var operatorKey: String?
 
     public init(
       index: Int, name: String, publicKey: String, address: String, operatorName: String, network: String,
       country: String, version: String, protocolVersion: UInt32? = nil, state: String, connected: Bool, health: String,
       silentMilliseconds: Double? = nil, roundTripMilliseconds: Double? = nil, pathsMilliseconds: [Double?],
       leader: Bool, proposed: Int, votes: Int, share: Bool? = nil, shareState: String? = nil, record: Record,
-      bond: String, jailed: Bool, jailedThrough: UInt64? = nil, offences: Int
+      bond: String, jailed: Bool, jailedThrough: UInt64? = nil, offences: Int, operatorKey: String? = nil
     ) {
       self.index = index
       self.name = name
@@ -74,6 +76,7 @@ public struct ValidatorsDocument: Codable, Sendable {
       self.jailed = jailed
       self.jailedThrough = jailedThrough
       self.offences = offences
+      self.operatorKey = operatorKey
     }
   }
 
@@ -126,6 +129,8 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var failures: UInt32
     /// The place that it left is empty.
     public var leavesSeat: Bool
+    /// The key that votes in place of the identity key; absent if there is none.
+    public var operatorKey: String?
 
     public init(
       name: String, publicKey: String, address: String, state: String, nominations: Int, restEpochs: UInt32,

@@ -168,6 +168,7 @@ extension Mutant {
     case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
     case .confidenceAfterRounding: .script(doubtFromRounding)
     case .periodsRunInOutage: .script(noticeInOutage)
+    case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)
     case .unsafeTermsAccepted: .script(unsafeMaintenance)
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)

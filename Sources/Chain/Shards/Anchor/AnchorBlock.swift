@@ -14,6 +14,17 @@ struct AnchorBlock {
   /// Only the current validators' votes count, whenever they were cast.
   var electorate: Set<PublicKey> { Set(house.validators) }
 
+  /// OPERATOR-1: admitting a shard is a decision, and no duty of a server. Returns the voting keys.
+  func requireVoter(_ key: PublicKey) throws(Rejection) -> Set<PublicKey> {
+    let voters = Set(house.voters)
+    guard voters.contains(key) else { throw Rejection(.notAuthorized) }
+    return voters
+  }
+
+  func isApproved(_ proposal: ShardProposal) -> Bool {
+    proposal.approvals.count(for: Ballot.yes, electorate: Set(house.voters)) >= house.quorum
+  }
+
   /// Returns the electorate.
   func requireValidator(_ key: PublicKey) throws(Rejection) -> Set<PublicKey> {
     let electorate: Set<PublicKey> = electorate

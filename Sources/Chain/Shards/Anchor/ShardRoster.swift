@@ -55,7 +55,7 @@ struct ShardRoster: StateTables {
   mutating func register(_ terms: ShardTerms, by key: PublicKey, in block: AnchorBlock) throws(Rejection)
     -> ShardRecord?
   {
-    let electorate: Set<PublicKey> = try block.requireValidator(key)
+    let electorate: Set<PublicKey> = try block.requireVoter(key)
     guard terms.fault(isTestNetwork: block.house.genesis.network == "test") == nil, terms.chain != block.house.chain
     else { throw Rejection(.badTerms) }
     if let obstacle = obstacle(to: terms) { throw Rejection(obstacle) }
@@ -72,7 +72,7 @@ struct ShardRoster: StateTables {
 
   /// Returns the shard if this approval admits it.
   mutating func approve(_ terms: Digest, by key: PublicKey, in block: AnchorBlock) throws(Rejection) -> ShardRecord? {
-    let electorate: Set<PublicKey> = try block.requireValidator(key)
+    let electorate: Set<PublicKey> = try block.requireVoter(key)
     guard var proposal = proposal(terms) else {
       let isAdmitted: Bool = directory.active.contains { shard($0)?.terms.hash == terms }
       throw Rejection(isAdmitted ? .alreadyDecided : .unknownShard)
@@ -80,7 +80,7 @@ struct ShardRoster: StateTables {
     if let obstacle = obstacle(to: proposal.terms) { throw Rejection(obstacle) }
     let isRepeated: Bool = proposal.approvals.choice(of: key) != nil
     proposal.approvals.cast(Ballot.yes, by: key, electorate: electorate)
-    if block.hasQuorum(proposal.approvals, for: Ballot.yes) { return admit(proposal.terms, in: block) }
+    if block.isApproved(proposal) { return admit(proposal.terms, in: block) }
     guard !isRepeated else { throw Rejection(.alreadyVoted) }
     proposals.put(proposal, for: ShardKey(terms))
     return nil
@@ -93,7 +93,7 @@ struct ShardRoster: StateTables {
     directory.validators = validators
     var admitted: [ShardRecord] = []
     for entry in directory.proposals {
-      guard let proposal = proposal(entry.id), block.hasQuorum(proposal.approvals, for: Ballot.yes),
+      guard let proposal = proposal(entry.id), block.isApproved(proposal),
         obstacle(to: proposal.terms) == nil
       else { continue }
       admitted.append(admit(proposal.terms, in: block))

@@ -41,8 +41,9 @@ extension ClearingHouse {
   /// Stores the word if it does not.
   private mutating func completesQuorum(_ word: Attestation, signer: PublicKey) -> Bool {
     let oldest = totals.timestamp - Limits.attestationLifetime
+    let voters = self.voters
     var entries = (tables.attestations[word.key]?.entries ?? []).filter {
-      $0.validator != signer && $0.time > oldest && committee.place(of: $0.validator) != nil
+      $0.validator != signer && $0.time > oldest && voters.place(of: $0.validator) != nil
     }
     entries.append(AttestationsRecord.Entry(validator: signer, time: totals.timestamp, attestation: word))
     guard entries.count(where: { $0.attestation == word }) >= quorum else {

@@ -62,14 +62,18 @@ extension ClearingHouse {
     try check(change, signer, account)
     let sender: ActionSender = sender(signer, account)
     var context: GovernanceContext = governanceContext
-    do { try tables.governance.propose(change, by: sender, in: &context) } catch { throw Rejection(governance: error) }
+    do { apply(try tables.governance.propose(change, by: sender, in: &context)) } catch {
+      throw Rejection(governance: error)
+    }
     totals.nextChange = context.nextChange
   }
 
   mutating func approve(_ id: ChangeID, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     try check(tables.governance.changes[id]?.change, signer, account)
     let (sender, context): (ActionSender, GovernanceContext) = (sender(signer, account), governanceContext)
-    do { try tables.governance.approve(id, by: sender, in: context) } catch { throw Rejection(governance: error) }
+    do { apply(try tables.governance.approve(id, by: sender, in: context)) } catch {
+      throw Rejection(governance: error)
+    }
   }
 
   /// Governance cannot read a market change.
@@ -132,9 +136,9 @@ extension ClearingHouse {
     apply(try tables.governance.punish(offence, canSlash: canSlash, in: context))
   }
 
-  /// A validator that speaks for itself.
+  /// A validator that speaks for itself, with its voting key.
   func placeOfMember(_ signer: PublicKey, _ account: AccountIndex) throws(Rejection) -> ValidatorIndex {
-    do { return try committee.authorize(sender(signer, account)) } catch { throw Rejection(governance: error) }
+    do { return try voters.authorize(sender(signer, account)) } catch { throw Rejection(governance: error) }
   }
 
   // MARK: Inputs and effects

@@ -12,6 +12,8 @@ extension ClearingHouse {
 
   /// The present committee, in its order.
   public var validators: [Validator] { committee.validators }
+  /// OPERATOR-1: the same with each validator's voting key in place of its identity key.
+  public var voters: Members { tables.governance.voters }
   /// Counts committees from 0.
   public var committeeNumber: Epoch { committee.number }
   /// Every committee that there was, in order.
@@ -23,6 +25,9 @@ extension ClearingHouse {
   /// Who is decided to become a validator, or stands by to take one's place.
   public var expectedValidators: [PublicKey] { tables.governance.expectedValidators }
 
+  /// Nil unless this validator or standby has one.
+  public func operatorKey(of identity: PublicKey) -> PublicKey? { tables.governance.operatorKeys[identity] }
+
   /// Identity keys of a committee, present or past.
   public func committeeKeys(_ number: Epoch) -> [PublicKey]? {
     tables.governance.validatorSet.keys(ofCommittee: number)
@@ -31,7 +36,8 @@ extension ClearingHouse {
   /// Why V1 to V8 would refuse a proposal, an approval or a withdrawal in the next block; nil where they would not, and
   /// for every other action. Judged on a copy, which shares all tables but the one of changes.
   public func refusal(of action: Action, by signer: PublicKey) -> RejectionCode? {
-    guard let account = portfolios.find(AccountID(signer)) else { return .unknownAccount }
+    // Every voting key has an account.
+    guard let account = portfolios.find(AccountID(signer)) else { return .notAuthorized }
     var copy: ClearingHouse = self
     do throws(Rejection) {
       switch action {

@@ -33,6 +33,8 @@ public struct HousePort {
   public var holdsPayouts: Bool { PayoutHold(house.tables.sources) != nil }
   /// The identity keys of the current validators.
   public var validators: [PublicKey] { house.validators.map(\.key) }
+  /// Their voting keys (OPERATOR-1).
+  public var voters: [PublicKey] { house.voters.validators.map(\.key) }
   public var quorum: Int { house.quorum }
 
   public func emit(_ event: InterchainEvent) { house.emit(.interchain(event)) }

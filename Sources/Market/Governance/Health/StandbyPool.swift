@@ -37,19 +37,19 @@ public struct StandbyPool: StateTables {
 
   /// H7
   mutating func nominate(
-    _ new: Validator, by sender: ActionSender, of committee: Members, in context: GovernanceContext
+    _ new: Validator, by sender: ActionSender, of voters: Members, for committee: Members, in context: GovernanceContext
   ) throws(GovernanceError) -> [GovernanceEffect] {
-    _ = try committee.authorize(sender)
+    _ = try voters.authorize(sender)
     guard context.canChangeValidators else { throw .fixedValidators }
     guard var record = self[new.key] else {
       try judge(nomination: new, by: sender.key, of: committee, in: context)
-      return settleNomination(StandbyRecord(new, nominators: [sender.key]), of: committee, at: context.height)
+      return settleNomination(StandbyRecord(new, nominators: [sender.key]), of: voters, at: context.height)
     }
     guard record.approvedAt == nil, record.validator == new, !record.nominators.contains(sender.key) else {
       throw .standbyDecided
     }
     record.nominators.append(sender.key)
-    return settleNomination(record, of: committee, at: context.height)
+    return settleNomination(record, of: voters, at: context.height)
   }
 
   private func judge(
@@ -71,12 +71,12 @@ public struct StandbyPool: StateTables {
   }
 
   private mutating func settleNomination(
-    _ record: StandbyRecord, of committee: Members, at height: Height
+    _ record: StandbyRecord, of voters: Members, at height: Height
   ) -> [GovernanceEffect] {
     invariant(record.approvedAt == nil, "a standby was approved twice")
     var record: StandbyRecord = record
     var effects: [GovernanceEffect] = []
-    if committee.hasQuorum(among: record.nominators) {
+    if voters.hasQuorum(among: record.nominators) {
       record.approvedAt = height
       makeRoom()
       // It speaks for itself from now on, and its commands have nonces.
@@ -86,17 +86,17 @@ public struct StandbyPool: StateTables {
     return effects
   }
 
-  mutating func dismiss(_ key: PublicKey, by sender: ActionSender, of committee: Members) throws(GovernanceError) {
-    _ = try committee.authorize(sender)
+  mutating func dismiss(_ key: PublicKey, by sender: ActionSender, of voters: Members) throws(GovernanceError) {
+    _ = try voters.authorize(sender)
     guard var record = self[key] else { throw .unknownStandby }
     if record.approvedAt == nil, record.nominators.first == sender.key {
       records.remove(HealthKey(key))
       return
     }
     guard !record.dismissers.contains(sender.key) else { throw .standbyDecided }
-    record.dismissers.removeAll { committee.place(of: $0) == nil }
+    record.dismissers.removeAll { voters.place(of: $0) == nil }
     record.dismissers.append(sender.key)
-    if record.dismissers.count >= committee.quorum {
+    if record.dismissers.count >= voters.quorum {
       records.remove(HealthKey(key))
     } else {
       records.put(record, for: HealthKey(key))
@@ -163,10 +163,21 @@ public struct StandbyPool: StateTables {
   }
 
   /// Nominations that nobody can take back any more.
-  mutating func forgetNominations(outside committee: Members) {
+  mutating func forgetNominations(outside voters: Members) {
     for record in all where record.approvedAt == nil {
-      guard let first = record.nominators.first, committee.place(of: first) == nil else { continue }
+      guard let first = record.nominators.first, voters.place(of: first) == nil else { continue }
       records.remove(HealthKey(record.validator.key))
+    }
+  }
+
+  /// OPERATOR-4. Dismissals are counted again at each vote.
+  mutating func forgetVotes(of key: PublicKey) {
+    for record in all where record.approvedAt == nil && record.nominators.contains(key) {
+      if record.nominators.first == key {
+        records.remove(HealthKey(record.validator.key))
+      } else {
+        records.update(HealthKey(record.validator.key)) { $0.nominators.removeAll { $0 == key } }
+      }
     }
   }
 

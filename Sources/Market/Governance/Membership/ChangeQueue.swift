@@ -1,6 +1,6 @@
 // How the committee changes: proposed and approved by validators, in force when its shares are made (rules V1 to V8).
 //
-// V1  Only a validator of the present committee proposes, approves and withdraws, with its identity key and in its own name.
+// V1  Only a validator of the present committee proposes, approves and withdraws, with its voting key and in its own name.
 // V2  A change is approved when Q of the present validators have approved it; to propose is to approve.
 // V3  It must fit the committee with everything before it that is decided, that is, approved or scheduled: an unknown
 //     validator, a key, name or address that another has, a second change about one validator, fewer than four left and
@@ -90,40 +90,39 @@ public struct ChangeQueue: StateTables {
 
   /// V1 to V4, V8.
   mutating func propose(
-    _ change: ValidatorChange, by sender: ActionSender, under constraints: ChangeConstraints,
+    _ change: ValidatorChange, by sender: ActionSender, of voters: Members, under constraints: ChangeConstraints,
     in context: inout GovernanceContext
   ) throws(GovernanceError) {
-    let committee: Members = constraints.committee
-    _ = try committee.authorize(sender)
+    _ = try voters.authorize(sender)
     guard context.canChangeValidators || !change.isOfCommittee else { throw .fixedValidators }
     let share: Int = max(
-      1, min(GovernanceLimits.maxChangesOfOne, GovernanceLimits.maxChanges / max(1, committee.validators.count)))
+      1, min(GovernanceLimits.maxChangesOfOne, GovernanceLimits.maxChanges / max(1, voters.validators.count)))
     let own: Int = all.count { $0.record.approvedAt == nil && $0.record.proposer == sender.key }
     guard own < share else { throw .limitReached }
     try judge(change, as: context.nextChange, under: constraints, in: context)
     let id: ChangeID = enter(ChangeRecord(change, by: sender.key, at: context.height), in: &context)
-    noteApproval(of: id, by: committee, at: context.height)
+    noteApproval(of: id, by: voters, at: context.height)
   }
 
   /// V2. Judged again: what was proposed may have been overtaken.
   mutating func approve(
-    _ id: ChangeID, by sender: ActionSender, under constraints: ChangeConstraints, in context: GovernanceContext
+    _ id: ChangeID, by sender: ActionSender, of voters: Members, under constraints: ChangeConstraints,
+    in context: GovernanceContext
   ) throws(GovernanceError) {
-    let committee: Members = constraints.committee
-    _ = try committee.authorize(sender)
+    _ = try voters.authorize(sender)
     guard var record = self[id] else { throw .unknownChange }
     guard record.scheduledAt == nil, !record.approvals.contains(sender.key) else { throw .changeClosed }
     try judge(record.change, as: id, under: constraints, in: context)
     // Whoever is no validator any more makes room.
-    record.approvals.removeAll { committee.place(of: $0) == nil }
+    record.approvals.removeAll { voters.place(of: $0) == nil }
     record.approvals.append(sender.key)
     records.put(record, for: ChangeKey(id))
-    noteApproval(of: id, by: committee, at: context.height)
+    noteApproval(of: id, by: voters, at: context.height)
   }
 
   /// V5
-  mutating func withdraw(_ id: ChangeID, by sender: ActionSender, in committee: Members) throws(GovernanceError) {
-    _ = try committee.authorize(sender)
+  mutating func withdraw(_ id: ChangeID, by sender: ActionSender, of voters: Members) throws(GovernanceError) {
+    _ = try voters.authorize(sender)
     guard let record = self[id] else { throw .unknownChange }
     guard record.cause == .proposal, record.proposer == sender.key else { throw .notAuthorized }
     guard record.scheduledAt == nil else { throw .changeClosed }
@@ -160,8 +159,8 @@ public struct ChangeQueue: StateTables {
     return id
   }
 
-  private mutating func noteApproval(of id: ChangeID, by committee: Members, at height: Height) {
-    guard let record = self[id], record.approvedAt == nil, committee.hasQuorum(among: record.approvals) else { return }
+  private mutating func noteApproval(of id: ChangeID, by voters: Members, at height: Height) {
+    guard let record = self[id], record.approvedAt == nil, voters.hasQuorum(among: record.approvals) else { return }
     decide(id, record, at: height)
   }
 
@@ -198,6 +197,8 @@ public struct ChangeQueue: StateTables {
       guard new.fault(under: ProtocolRules(version: constraints.version)) == nil else { throw .badTerms }
       return
     }
+    // `ValidatorGovernance` has checked it.
+    if case .operatorKey = change { return }
     // The engine has checked its content.
     if change.market != nil {
       guard decidedMarketChanges.count < GovernanceLimits.maxChanges else { throw .limitReached }
@@ -267,13 +268,24 @@ public struct ChangeQueue: StateTables {
   }
 
   /// V5: what nobody can take back any more, and what can never fit again.
-  mutating func dropStale(for committee: Members) {
+  mutating func dropStale(for committee: Members, voters: Members) {
     for (id, record) in all where record.scheduledAt == nil {
-      let isOrphan: Bool = record.approvedAt == nil && committee.place(of: record.proposer) == nil
+      let isOrphan: Bool = record.approvedAt == nil && voters.place(of: record.proposer) == nil
       let isVoid: Bool =
         record.change.subject.map { committee.place(of: $0) == nil }
         ?? record.change.newKey.map { committee.place(of: $0) != nil } ?? false
       if isOrphan || isVoid { drop(id) }
+    }
+  }
+
+  /// OPERATOR-4
+  mutating func forgetVotes(of key: PublicKey) {
+    for (id, record) in all where record.approvedAt == nil && record.approvals.contains(key) {
+      if record.proposer == key {
+        drop(id)
+      } else {
+        records.update(ChangeKey(id)) { $0.approvals.removeAll { $0 == key } }
+      }
     }
   }
 

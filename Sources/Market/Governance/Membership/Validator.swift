@@ -86,12 +86,14 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case parameter(ParameterValue)
   /// GOV-1 to GOV-7
   case market(MarketChange)
+  /// OPERATOR-2, OPERATOR-3: the key that votes for a validator or a standby.
+  case operatorKey(PublicKey, of: PublicKey)
 
   /// Whether it changes the validators, and so needs new shares and waits for an epoch.
   var isOfCommittee: Bool {
     switch self {
     case .add, .remove, .replaceKey, .address, .data: true
-    case .upgrade, .parameter, .market: false
+    case .upgrade, .parameter, .market, .operatorKey: false
     }
   }
 
@@ -104,7 +106,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   /// The present validator that it is about; nil for a new one.
   public var subject: PublicKey? {
     switch self {
-    case .add, .upgrade, .parameter, .market: nil
+    case .add, .upgrade, .parameter, .market, .operatorKey: nil
     case .remove(let key), .replaceKey(let key, _), .address(let key, _, _), .data(let key, _): key
     }
   }
@@ -114,7 +116,7 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     switch self {
     case .add(let validator): validator.key
     case .replaceKey(_, let key): key
-    case .remove, .address, .data, .upgrade, .parameter, .market: nil
+    case .remove, .address, .data, .upgrade, .parameter, .market, .operatorKey: nil
     }
   }
 
@@ -148,6 +150,10 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case .market(let change):
       writer.write(UInt8(7))
       writer.write(change)
+    case .operatorKey(let key, let identity):
+      writer.write(UInt8(8))
+      writer.write(key)
+      writer.write(identity)
     }
   }
 
@@ -163,6 +169,9 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case 5: self = .upgrade(try Upgrade(from: &reader))
     case 6: self = .parameter(try ParameterValue(from: &reader))
     case 7: self = .market(try MarketChange(from: &reader))
+    case 8:
+      try reader.require(version: 4)
+      self = .operatorKey(try reader.readBytes32(), of: try reader.readBytes32())
     default: throw reader.invalid("validator change")
     }
   }
@@ -186,7 +195,7 @@ public struct ChangeRecord: TableRecord, Hashable {
   public var cause: ChangeCause
   /// With another cause than a proposal, whom it is about.
   public var proposer: PublicKey
-  /// Identity keys of validators, in the order in which they came.
+  /// Voting keys of validators (OPERATOR-1), in the order in which they came.
   public var approvals: [PublicKey]
   public var proposedAt: Height
   /// V2: Q of the present validators had approved it.

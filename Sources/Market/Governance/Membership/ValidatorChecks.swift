@@ -43,7 +43,7 @@ extension [Validator] {
       guard data.isWithinBounds else { return .badTerms }
       self[place].data = data
     // It leaves them as they are.
-    case (.upgrade, _), (.parameter, _), (.market, _): break
+    case (.upgrade, _), (.parameter, _), (.market, _), (.operatorKey, _): break
     case (_, nil): return .unknownValidator
     }
     return nil

@@ -22,6 +22,12 @@ public struct Members: Sendable {
     return ValidatorIndex(truncatingIfNeeded: place)
   }
 
+  func replacingKeys(_ keys: [PublicKey]) -> Members {
+    var members = self
+    for (place, key) in zip(validators.indices, keys) { members.validators[place].key = key }
+    return members
+  }
+
   /// Whether a quorum of these keys belongs to present validators.
   func hasQuorum(among keys: [PublicKey]) -> Bool { keys.count(where: { place(of: $0) != nil }) >= quorum }
 }

@@ -49,7 +49,7 @@ extension APIServer {
         }
       let refusal =
         Self.premature(bytes, under: replica.committee.protocolRules) ?? Self.unfit(change, replica)
-        ?? replica.clearing.refusal(of: action, by: signer).map { (code: $0.name, message: $0.message) }
+        ?? replica.clearing.refusal(of: action, by: signer).map { Self.explain($0, to: signer, replica) }
         ?? Self.unready(action, replica, host)
       let document = RefusalDocument(
         code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
@@ -63,6 +63,21 @@ extension APIServer {
     }
     document.change = try await offLoop { [forecast] in forecast?.document }
     return APIResponse.json(document)
+  }
+
+  /// OPERATOR-1: says why a key has no vote.
+  private static func explain(_ code: RejectionCode, to signer: PublicKey, _ replica: Replica) -> (
+    code: String, message: String
+  ) {
+    guard code == .notAuthorized, replica.clearing.voters.place(of: signer) == nil else {
+      return (code.name, code.message)
+    }
+    let reason =
+      replica.clearing.operatorKey(of: signer).map {
+        "This validator has named an operator key, \($0.hex), which alone votes for it."
+      }
+      ?? "It is neither the identity key nor the operator key of a current validator, and a delegated key cannot vote."
+    return (code.name, "\(code.message) \(reason)")
   }
 
   /// A receipt has only the code; this names the value and its range.

@@ -62,9 +62,11 @@ extension APIServer {
               share: share == .unknown ? wasDealt : share == .held, shareState: share.rawValue,
               record: .init(of: validator.key, in: replica.clearing),
               bond: money(standing.bond), jailed: standing.isJailed, jailedThrough: standing.jailedThrough,
-              offences: standing.offences)
+              offences: standing.offences, operatorKey: replica.clearing.operatorKey(of: validator.key)?.hex)
           },
-          standbys: replica.clearing.standbys.map { .init($0) },
+          standbys: replica.clearing.standbys.map {
+            .init($0, operatorKey: replica.clearing.operatorKey(of: $0.validator.key))
+          },
           epoch: replica.committee.epoch, changes: ChangeReport.all(of: replica),
           neededProtocolVersion: replica.clearing.upgrade?.version ?? replica.clearing.protocolVersion,
           view: replica.consensus.view,
@@ -102,7 +104,7 @@ extension StandbyRecord {
 }
 
 extension ValidatorsDocument.Standby {
-  init(_ record: StandbyRecord) {
+  init(_ record: StandbyRecord, operatorKey: PublicKey?) {
     let validator = record.validator
     self.init(
       name: validator.name, publicKey: validator.key.hex,
@@ -110,6 +112,7 @@ extension ValidatorsDocument.Standby {
       state: record.stateName, nominations: record.nominators.count, restEpochs: record.restEpochs,
       removals: record.removals,
       failures: record.failures, leavesSeat: record.leavesSeat)
+    self.operatorKey = operatorKey?.hex
   }
 }
 

@@ -43,7 +43,7 @@ struct AnchorGuard: Sendable {
     let deadline = Clock.monotonic + Self.reportDelay
     while true {
       let found = try await host.readSpeculative { replica -> Obstacle? in
-        guard replica.committee.keys.contains(signer) else { return nil }
+        guard replica.clearing.voters.place(of: signer) != nil else { return nil }
         let changes = actions.compactMap { Self.change(by: $0, in: replica) }
         return changes.compactMap { obstacle(to: $0, beside: changes, in: replica) }.first
       }
@@ -87,7 +87,7 @@ struct AnchorGuard: Sendable {
         !changes.contains(.remove($0))
       }
       return withAnchor { $0.bonded.contains(key.hex) ? Self.missingQuorum(among: staying, $0) : nil }
-    case .address, .data, .parameter, .market: return nil
+    case .address, .data, .parameter, .market, .operatorKey: return nil
     }
   }
 

@@ -9,16 +9,23 @@ import Replica
 
 struct ChangeDescription {
   private let members: [Validator]
+  private let voters: [Validator]
   private let terms: MarketTerms
   private let version: ProtocolVersion
   private let parameters: [Parameter: Int64]
 
   init(of replica: Replica) {
     (members, terms, version) = (replica.members, replica.clearing.terms, replica.clearing.protocolVersion)
+    voters = replica.clearing.voters.validators
     parameters = Dictionary(uniqueKeysWithValues: Parameter.allCases.map { ($0, replica.clearing.parameter($0)) })
   }
 
-  func name(_ key: PublicKey) -> String { members.first { $0.key == key }?.name ?? key.hex }
+  /// Of the validator with this identity key or voting key.
+  func name(_ key: PublicKey) -> String { (members + voters).first { $0.key == key }?.name ?? key.hex }
+
+  private func operatorKey(of identity: PublicKey) -> PublicKey? {
+    zip(members, voters).first { $0.key == identity && $1.key != identity }?.1.key
+  }
 
   func describe(_ change: ValidatorChange) -> (kind: String, summary: String, values: [ChangedValue]) {
     let subject = members.first { $0.key == change.subject }
@@ -32,9 +39,15 @@ struct ChangeDescription {
       )
     case .remove(let key): return ("remove", "remove \(name(key))", [])
     case .replaceKey(let key, let new):
+      let kept = operatorKey(of: key).map { ", and keep its operator key \($0.hex)" } ?? ""
       return (
-        "replaceKey", "replace the identity key of \(name(key)) with \(new.hex)",
+        "replaceKey", "replace the identity key of \(name(key)) with \(new.hex)\(kept)",
         [ChangedValue("key", old: key.hex, new: new.hex)]
+      )
+    case .operatorKey(let key, let identity):
+      return (
+        "operatorKey", "let \(key.hex) vote for \(name(identity))",
+        [ChangedValue("operatorKey", old: operatorKey(of: identity)?.hex, new: key.hex)]
       )
     case .address(let key, let host, let port):
       let (old, new) = (subject.map { Self.address($0.host, $0.port) }, Self.address(host, port))

@@ -12,6 +12,7 @@ import Threshold
 
 struct ChangeReport {
   private let members: [Validator]
+  private let voters: [Validator]
   private let description: ChangeDescription
   private let quorum: Int
   private let keys: KeySchedule
@@ -21,7 +22,8 @@ struct ChangeReport {
 
   static func all(of replica: Replica) -> [ValidatorsDocument.Change] {
     let report = ChangeReport(
-      members: replica.members, description: ChangeDescription(of: replica), quorum: replica.committee.quorum,
+      members: replica.members, voters: replica.clearing.voters.validators, description: ChangeDescription(of: replica),
+      quorum: replica.committee.quorum,
       keys: replica.keySchedule,
       height: replica.finalHeight,
       mayExtendEpoch: replica.committee.protocolRules.epochsHaveMinimumLength
@@ -56,7 +58,7 @@ struct ChangeReport {
       if keys.replacement.strikes > 0 { return ("approved", "a successful resharing, or a new group key") }
       return ("approved", "\(boundary), when resharing for the new set starts")
     }
-    let silent = members.filter { !record.approvals.contains($0.key) }.map(\.name)
+    let silent = voters.filter { !record.approvals.contains($0.key) }.map(\.name)
     let missing = max(1, quorum - (members.count - silent.count))
     let until = upgrade.map { ", before block \($0.lapse(proposedAt: record.proposedAt))" } ?? ""
     return (
