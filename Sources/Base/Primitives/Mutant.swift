@@ -34,6 +34,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
   case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, hiddenDebtForgotten, gapAllowanceIgnored
   case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted, periodsRunInOutage
+  // Raised margin, and the bands of options.
+  case raiseAwaitsNotice, raiseCreditsOrderPrice, raiseHindersLiquidation, optionBandReachesZero
   // A large house.
   case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
   // Gateways and stored runs.

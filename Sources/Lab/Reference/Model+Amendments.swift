@@ -76,7 +76,9 @@ extension Model {
         .settings(due[place...].prefix { $0.change == notice.change && $0.from == notice.from }.map(\.setting)),
         notice.change, .inForce)
     }
-    guard inForce.risk != before.risk else { return inForce.liquidation != before.liquidation }
+    guard inForce.risk != before.risk || inForce.priceRanges != before.priceRanges else {
+      return inForce.liquidation != before.liquidation
+    }
     if inForce.risk.priceRange >= inForce.risk.priceRangeMost { state.ranges = [:] }
     state.sources = [:]
     revalue()

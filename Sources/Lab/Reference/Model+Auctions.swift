@@ -26,21 +26,44 @@ extension Model {
     return (mark, Int64(min(whole, max(open, Int128(state.instruments[id]?.tick ?? 1)))))
   }
 
+  /// With BAND-1.
+  private func bounds(
+    _ id: InstrumentID, _ ofMark: Int64, _ ofIndex: Int64, _ ofVolatility: Int64
+  ) -> (low: Price, high: Price)? {
+    guard let (mark, width) = width(id, ofMark, ofIndex, ofVolatility) else { return nil }
+    guard checksSolvency, min(ofVolatility, ofIndex) > 0, [.call, .put].contains(Terms(id)?.kind) else {
+      return (mark - width, mark + width)
+    }
+    let move = Int128(index(underlying(id))) * Int128(ofIndex)
+    let delta = Int128(abs(value(of: id)?.delta ?? 0))
+    let shares: [Int128] = [Int128(mark) * Int128(ofMark), move / 100, move * delta / 10 / Self.million]
+    let widths = shares.map { min(Price($0 / Self.million), Self.maxPrice) } + [state.instruments[id]?.tick ?? 1]
+    let below = Price(Int128(mark) * Int128(width) / Int128(mark + width))
+    return (mark - widths.reduce(below, max), mark + widths.reduce(width, max))
+  }
+
+  private func band(_ id: InstrumentID) -> (low: Price, high: Price)? {
+    bounds(id, inForce.trading.bandOfMark, inForce.trading.bandOfIndex, inForce.trading.bandOfVolatility)
+  }
+
   /// B1.
   func isWithinLimit(_ order: PlaceOrder) -> Bool {
     let rules = inForce.trading
-    let found = width(order.instrument, rules.limitOfMark, rules.limitOfIndex, rules.limitOfVolatility)
-    guard let (mark, width) = found else { return true }
-    return order.side == .buy ? order.price <= mark + width : order.price >= mark - width
+    let found = bounds(order.instrument, rules.limitOfMark, rules.limitOfIndex, rules.limitOfVolatility)
+    guard let (low, high) = found else { return true }
+    return order.side == .buy ? order.price <= high : order.price >= low
   }
 
   /// B2.
   func isInBand(_ id: InstrumentID, _ price: Price) -> Bool {
-    bandWidth(id).map { abs(Int128(price) - mark(id) * 1_000) <= $0 } ?? true
+    band(id).map { $0.low <= price && price <= $0.high } ?? true
   }
 
+  /// Of a forced sale.
   func bandWidth(_ id: InstrumentID) -> Price? {
-    width(id, inForce.trading.bandOfMark, inForce.trading.bandOfIndex, inForce.trading.bandOfVolatility)?.width
+    let rules = inForce.trading
+    let general = rules.bandOfIndex > 0 ? width(id, rules.bandOfMark, rules.bandOfIndex, 0)?.width : nil
+    return band(id).map { max($0.high - Price(mark(id)) * 1_000, general ?? 0) }
   }
 
   package var hasBand: Bool {
@@ -49,11 +72,9 @@ extension Model {
 
   /// Least and highest price that are in the band, in thousandths of a USD.
   package func tradable(_ id: InstrumentID) -> (Price, Price) {
-    let (rules, highest) = (inForce.trading, Self.maxPrice / 1_000)
-    guard let (mark, width) = width(id, rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility) else {
-      return (0, highest)
-    }
-    return ((max(0, mark - width) + 999) / 1_000, min(highest, (mark + width) / 1_000))
+    let highest = Self.maxPrice / 1_000
+    guard let (low, high) = band(id) else { return (0, highest) }
+    return ((max(0, low) + 999) / 1_000, min(highest, high / 1_000))
   }
 
   /// AUCTION-1.

@@ -144,7 +144,7 @@ extension Model {
     left = collect(left, from: members, layer: 5)
     guard !left.isEmpty else { return [] }
     let assessed: [Due] = members.map { id, share in
-      (id, min(share, requirement(portfolio(id)).excess - max(0, openGain(id)), Int128(state.cash(id))))
+      (id, min(share, requirement(portfolio(id)).baseExcess - max(0, openGain(id)), Int128(state.cash(id))))
     }
     return collect(left, from: assessed, layer: 6)
   }

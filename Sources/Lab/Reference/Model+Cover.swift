@@ -10,6 +10,8 @@ struct Cover {
   var stop: Int128 = 0
   /// Z3, part of `initial`.
   var haircut: Int128 = 0
+  /// RAISE-1, not part of `initial`.
+  var raise: Int128 = 0
   /// Of a fully collateralised account: its cash beyond W2 at the strikes, and the lots whose loss has no limit.
   var collateral: (spare: Int128, naked: Int128)?
   let isInNotice: Bool
@@ -86,7 +88,8 @@ extension Model {
       let part = requirement(held, underlying)
       var stop = (part.maintenance + 2) / 3
       if !cover.isInNotice { stop = nearbyLoss(held, underlying, atLeast: stop) }
-      cover.initial += part.initial
+      cover.initial += part.initial - part.raise
+      if !held.isCollateralised { cover.raise += part.raise }
       cover.maintenance += max(part.maintenance, stop)
       cover.haircut += part.haircut
       cover.stop += stop

@@ -156,7 +156,7 @@ extension Model {
   func mayLossesReachMembers() -> Bool {
     func cash(_ account: SystemAccount) -> Int128 { Int128(max(0, state.cash(account.id))) }
     let first = cash(.houseCapital) + cash(.insurance) + cash(.defaultFund) / 100
-    return state.liquidations.keys.reduce(Int128(0)) { $0 + max(0, -requirement(portfolio($1)).excess) } > first
+    return state.liquidations.keys.reduce(Int128(0)) { $0 + max(0, -requirement(portfolio($1)).baseExcess) } > first
   }
 
   mutating func changeFund(_ amount: Amount, _ account: AccountID) throws(Rejection) {

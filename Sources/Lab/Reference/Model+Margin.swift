@@ -25,6 +25,10 @@ package struct Requirement {
   /// DSR-7, not part of `initial`.
   package var outageAddOn: Int128 = 0
   package var excess: Int128 { equity - initial }
+  /// RAISE-1, part of `initial`.
+  var raise: Int128 = 0
+  /// RAISE-3
+  var baseExcess: Int128 { excess + raise }
   /// What the add-on leaves of the excess.
   package var free: Int128 { excess - outageAddOn }
   /// Initial margin and add-on together.
@@ -54,6 +58,7 @@ extension Model {
       sum.initial += part.initial
       sum.maintenance += part.maintenance
       sum.haircut += part.haircut
+      if portfolio.isCollateralised { sum.initial -= part.raise } else { sum.raise += part.raise }
       if !portfolio.isCollateralised { sum.outageAddOn += part.outageAddOn }
     }
     return portfolio.isCollateralised ? collateralised(portfolio, sum) : sum
@@ -195,13 +200,27 @@ extension Model {
       let loss = floor.loss(scenarios: scenarios, basis: between.lossWithOrders) { $0 > result.initial }
       result.initial = max(result.initial, loss)
     }
+    if checksSolvency {
+      var coming = inForce
+      for notice in notices where notice.setting.changesMargin { _ = coming.take(notice.setting) }
+      let (range, next) = (priceRange(underlying), max(coming.risk.priceRange, coming.priceRanges[Int(underlying)]))
+      let gain: Int128 = orders.reduce(0) { $0 + max(0, edge($1)) }
+      let rises: [(Int128, Int64)] = [
+        (worst + gain, (next * 1_000_000 + range - 1) / range - 1_000_000),
+        (options.short * index, coming.risk.shortOption - risk.shortOption),
+        (up6(netDelta * index), coming.risk.delta - risk.delta), (between.vega, coming.risk.vega - risk.vega),
+      ]
+      for (amount, rate) in rises where rate > 0 { result.raise += up6(amount * Int128(rate)) }
+      result.raise += up6((result.initial + gain + result.raise) * Int128(marginRaisePpm(of: underlying)))
+    }
     if state.floor != .absent, options.short == 0, !options.hasFutures {
       let most = orders.reduce(marked) { $0 + max(0, Int128($1.lots) * Int128($1.price / 1_000)) }
       result.initial = min(result.initial, most)
-      result.outageAddOn = min(result.outageAddOn, most - result.initial)
+      result.raise = min(result.raise, most - result.initial)
+      result.outageAddOn = min(result.outageAddOn, most - result.initial - result.raise)
       result.maintenance = min(result.maintenance, marked)
     }
-    result.initial += options.haircut + openLots * feePerLot(underlying)
+    result.initial += result.raise + options.haircut + openLots * feePerLot(underlying)
     return result
   }
 
@@ -354,11 +373,22 @@ extension Model {
     }
     var with = before
     with.orders.append(order)
-    if requirement(with).excess >= 0 { return .covered }
+    let margin = requirement(with)
+    if margin.excess >= 0 || margin.baseExcess >= 0 && closesSpread(order, before) { return .covered }
     guard checksSolvency ? isHedge : (isReducing || isHedge) && mayReduce(before, before, order, order.quantity) else {
       throw Rejection(.insufficientMargin)
     }
     return .uncovered
+  }
+
+  /// RAISE-2
+  private func closesSpread(_ order: Order, _ before: Portfolio) -> Bool {
+    guard isCombo(order.instrument), onlyCloses(order, before) else { return false }
+    var after = before
+    for leg in legs(order.instrument) { after.positions[leg.instrument]?.quantity += order.lots * leg.ratio }
+    after.positions = after.positions.filter { $0.value.quantity != 0 }
+    let (old, new) = (requirement(before), requirement(after))
+    return new.maintenance <= old.maintenance && new.initial + cost(order) <= old.initial
   }
 
   /// Rule 24: from `before` to `after` with `lots` of the order filled, is the account no worse? At a price worse than
@@ -399,7 +429,7 @@ extension Model {
       guard account.isCalled || isDebtor || !portfolio.positions.isEmpty || !portfolio.orders.isEmpty else { continue }
       // Both levels of STOP-1 are at most the initial margin.
       let mayBeClear = checksSolvency && !account.isCalled && state.liquidations[id] == nil
-      if mayBeClear, requirement(portfolio).excess >= max(0, openGain(id)) { continue }
+      if mayBeClear, requirement(portfolio).baseExcess >= max(0, openGain(id)) { continue }
       let requirement = statement(id)
       if !account.isCalled, requirement.equity < requirement.maintenance {
         state.accounts[id]?.isCalled = true
@@ -408,7 +438,7 @@ extension Model {
           .marginCall(
             account: id, equity: Int64(clamping: requirement.equity),
             maintenance: Int64(clamping: requirement.maintenance)))
-      } else if account.isCalled, requirement.excess >= 0 {
+      } else if account.isCalled, requirement.baseExcess >= 0 {
         state.accounts[id]?.isCalled = false
         state.emit(.marginRestored(account: id))
       }

@@ -108,7 +108,7 @@ extension Model {
     return total(before, filling: order) <= requirement(before).total ? .hedge : nil
   }
 
-  private func onlyCloses(_ combo: Order, _ before: Portfolio) -> Bool {
+  func onlyCloses(_ combo: Order, _ before: Portfolio) -> Bool {
     let resting: [Order] = before.orders.filter { $0.instrument == combo.instrument && $0.side == combo.side }
     let quantity: Quantity = resting.reduce(combo.quantity) { $0 + $1.remaining }
     return legs(combo.instrument).allSatisfy {

@@ -111,7 +111,7 @@ extension Model {
 
   func priceRange(_ underlying: UnderlyingID) -> Int64 {
     let (least, most) = (inForce.risk.priceRange, inForce.risk.priceRangeMost)
-    return max(least, min(most, state.ranges[underlying]?.now ?? least))
+    return max(least, inForce.priceRanges[Int(underlying)], min(most, state.ranges[underlying]?.now ?? least))
   }
 
   /// Y5.

@@ -232,7 +232,7 @@ extension Model {
     guard shortfall(sale.firm) > 0 else { throw Rejection(.notInLiquidation) }
     guard sale.offer >= bid.leastReward else { throw Rejection(.badPrice) }
     let share = min(Int128(bid.share), curingShare(sale, paying: sale.offer))
-    guard requirement(portfolio(bidder)).excess >= sale.margin * share / Self.million else {
+    guard requirement(portfolio(bidder)).baseExcess >= sale.margin * share / Self.million else {
       throw Rejection(.insufficientMargin)
     }
     _ = try takeOver(share, atMost: Self.million, sale, by: bidder, leastReward: bid.leastReward)

@@ -65,7 +65,7 @@ extension Model {
     guard protocolRules.paysDutiesWithoutPrices else { return try requireFree(fee, account, .cashTransfer) }
     // DUTY-1, CHARGE-2
     guard !owesWaterfall(account) else { throw Rejection(.insufficientMargin) }
-    if let code = marginFailure(party(account, .covered, payment: fee)) { throw Rejection(code) }
+    if let code = marginFailure(party(account, .covered, payment: fee), withRaise: false) { throw Rejection(code) }
   }
 
   /// The queued envelope that has this transaction's client id.

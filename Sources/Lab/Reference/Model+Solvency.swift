@@ -52,8 +52,9 @@ extension Model {
 
   /// The first party that lacks margin, or else the first that goes beyond an allowance.
   func failure(_ parties: [Party]) -> Failure? {
+    let isForced = parties.contains { $0.role == .forced }
     for party in parties where party.role != .forced {
-      if let code = marginFailure(party) { return (party.id, code) }
+      if let code = marginFailure(party, withRaise: !isForced) { return (party.id, code) }
     }
     return beyondAllowance(parties).map { ($0, .insufficientMargin) }
   }
@@ -70,7 +71,8 @@ extension Model {
     guard checksSolvency else { return true }
     var parties: [Party] = []
     for id in makers.map(\.account) where !parties.contains(where: { $0.id == id }) {
-      parties.append(party(id, fills: makers.filter { $0.account == id }))
+      let coversBase = role == .forced && requirement(portfolio(id)).baseExcess >= 0
+      parties.append(party(id, coversBase ? .covered : nil, fills: makers.filter { $0.account == id }))
     }
     guard let (id, code) = failure(parties + [party(taker.account, role, fills: [taker])]) else { return true }
     if id == taker.account { state.takerFailure = code }
@@ -78,7 +80,7 @@ extension Model {
     return false
   }
 
-  private func edge(_ fill: Order) -> Int128 {
+  func edge(_ fill: Order) -> Int128 {
     Int128(fill.lots) * (mark(fill.instrument) - Int128(fill.price / 1_000))
   }
 
@@ -90,14 +92,15 @@ extension Model {
     return Int128(fill.remaining) * fee - edge(fill)
   }
 
-  func marginFailure(_ party: Party) -> RejectionCode? {
+  func marginFailure(_ party: Party, withRaise: Bool = true) -> RejectionCode? {
+    func excess(_ held: Portfolio) -> Int128 { withRaise ? requirement(held).excess : requirement(held).baseExcess }
     func coversInitial(and gain: Int128) -> Bool {
-      if party.fills.isEmpty { return requirement(portfolio(party.id)).excess >= gain + party.payment }
+      if party.fills.isEmpty { return excess(portfolio(party.id)) >= gain + party.payment }
       guard party.role == .covered, gain > 0 else { return party.role == .covered }
       return party.fills.allSatisfy { fill in
         var with = portfolio(party.id)
         with.orders.append(fill)
-        return requirement(with).excess >= gain
+        return excess(with) >= gain
       }
     }
     var gain = openGain(party.id)
@@ -121,6 +124,8 @@ extension Model {
     guard stepEquity(party.id) >= min(0, former) else { return code }
     old.equity -= max(0, party.openGain)
     new.equity -= max(0, gain)
+    guard new.isNoWorse(than: old) else { return code }
+    if withRaise { (old.initial, new.initial) = (old.initial + old.raise, new.initial + new.raise) }
     return new.isNoWorse(than: old) ? nil : code
   }
 

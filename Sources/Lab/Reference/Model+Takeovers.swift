@@ -166,7 +166,7 @@ extension Model {
     return inOrder(offers.keys).compactMap { id in
       let now = requirement(portfolio(id))
       let share = now.equity * Int128(rules.backstopShare) / Self.million
-      let capacity = min(Int128(offers[id] ?? 0), share, now.excess)
+      let capacity = min(Int128(offers[id] ?? 0), share, now.baseExcess)
       return capacity > 0 ? (id, capacity) : nil
     }
   }

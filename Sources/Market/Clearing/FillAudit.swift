@@ -40,7 +40,10 @@ extension ClearingHouse {
       return "trade \(trade.trade) is not at the price of its maker"
     }
     guard let number = marks.numbers[trade.instrument] else { return nil }
-    if isMarked, terms.trading.hasBand, !tradeBand(number).contains(trade.price) {
+    let distance = abs(trade.price - (marks[number].price ?? 0))
+    if isMarked, terms.trading.hasBand,
+      mayImprove ? distance > forcedWidth(number) : !tradeBand(number).contains(trade.price)
+    {
       return "trade \(trade.trade) is outside the band"
     }
     let isBuy = trade.takerSide == .buy
@@ -61,7 +64,7 @@ extension ClearingHouse {
     var active: Set<AccountID> = []
     for event in events.reversed() {
       if case .withdrawalRequested(let request, let id, _) = event.kind, !active.contains(id),
-        let account = portfolios.find(id), portfolios.requirement(account).excess < 0
+        let account = portfolios.find(id), portfolios.requirement(account).base.excess < 0
       {
         found.append(Violation(invariant: 17, detail: "withdrawal \(request) took margin of \(id)"))
       }

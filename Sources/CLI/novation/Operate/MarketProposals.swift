@@ -14,11 +14,13 @@ extension ValidatorCommand.Propose {
       discussion: """
         `novation query parameters` lists both kinds with their values and ranges. A market parameter that can \
         hurt a trader applies after a notice; everything else applies from the block after a quorum has approved \
-        it. Market parameters in one proposal change together.
+        it. Market parameters in one proposal change together. From protocol version 4, a higher price range \
+        binds new risk and withdrawals at once, and only liquidation waits for the notice.
 
           novation validator propose parameter epochSeconds 60 --key identity.key
           novation validator propose parameter fees.takerPpm 500 fees.makerPpm 200 --key identity.key
           novation validator propose parameter risk.priceRangePpm 25% --key identity.key --dry-run
+          novation validator propose parameter risk.priceRangePpm.BTC 30% --key identity.key
           novation validator propose parameter risk.gapAllowance.BTC 500k --key identity.key
         """)
     @Argument(help: "The parameter's name, such as epochSeconds or risk.priceRangePpm.") var name: String
@@ -50,8 +52,9 @@ extension ValidatorCommand.Propose {
         if let fault = new.fault { throw CommandFailure(.failed, fault, hint: "nothing was sent") }
         change = .parameter(new)
       } else {
-        guard pairs.count <= MarketParameter.all.count + Limits.maxUnderlyings else {
-          throw CommandFailure(.failed, "a parameter is named twice", hint: "nothing was sent")
+        guard pairs.count <= MarketChange.settingsMax else {
+          throw CommandFailure(
+            .failed, "a proposal has at most \(MarketChange.settingsMax) values", hint: "nothing was sent")
         }
         let known = try await marketParameters()
         change = .market(.settings(try pairs.map { try Self.setting($0, $1, among: known) }))
@@ -59,15 +62,18 @@ extension ValidatorCommand.Propose {
       try await options.propose(change, try await options.validators())
     }
 
-    /// Only a gap allowance needs the node, which knows the underlyings.
+    /// Only the value of an underlying needs the node, which knows their symbols.
     private func marketParameters() async throws -> [MarketParameter] {
-      guard pairs.contains(where: { $0.name.lowercased().contains("allowance") }) else { return MarketParameter.all }
+      let names = pairs.map { $0.name.lowercased() }
+      guard names.contains(where: { $0.contains("allowance") || $0.contains("ppm.") }) else {
+        return MarketParameter.all
+      }
       let api = options.signing.submit.socket.api
       let status = try await api.read(RequestPath("status"), timeout: options.signing.duration)
       let rules = ProtocolRules(version: ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
       guard rules.boundsGapLosses else {
         throw CommandFailure(
-          .failed, "gap allowances need protocol version 4, but the network runs version \(rules.version)",
+          .failed, "values for one underlying need protocol version 4, but the network runs version \(rules.version)",
           hint: "nothing was sent")
       }
       let terms = try await NetworkTerms.load(from: api, timeout: options.signing.duration)
@@ -191,6 +197,7 @@ extension MarketParameter {
         throw TypedValueError(text, "is not true or false")
       }
       return .number(Int64(place % 2))
+    case .number where section == .ranges: return .number(try TypedDecimal.setting(text, named: "Ppm"))
     case .number: return .number(try TypedDecimal.setting(text, named: name))
     case .sources:
       guard items.count <= CustodyTerms.maxSources, items.allSatisfy({ $0.utf8.count <= CustodyTerms.nameBytesMax })

@@ -135,13 +135,13 @@ struct PayoutHold {
       house.cancelOrders(orders, .margin)
     }
     var part = min(amount, Self.spareCash(of: account, in: &house))
-    while part > 0, (try? house.requireSolvency(of: account, paying: part)) == nil { part /= 2 }
+    while part > 0, (try? house.requireSolvency(of: account, paying: part, withRaise: false)) == nil { part /= 2 }
     return part
   }
 
   private static func spareCash(of account: AccountIndex, in house: inout ClearingHouse) -> Amount {
     guard !house.tables.defaults.owesWaterfall(house.portfolios[account].key) else { return 0 }
-    let excess = house.portfolios.requirement(account).excess
+    let excess = house.portfolios.requirement(account).base.excess
     return max(0, min(house.portfolios.cash(account), excess))
   }
 

@@ -123,6 +123,7 @@ extension ClearingHouse {
     let former = record.announced
     guard record.announce(settings, of: id, at: totals.timestamp, from: time, after: terms) == nil else { return false }
     tables.amendments.put(record, for: SingletonKey())
+    refreshRates()
     var notices = record.announced.filter { !former.contains($0) && !settings.contains($0.setting) }.byChange
     if time > totals.timestamp { notices.append((id, time, settings)) }
     for (id, from, settings) in notices {
@@ -146,12 +147,14 @@ extension ClearingHouse {
 
   /// GOV-8: a shard takes its anchor's decisions like those of a quorum of its own, so its traders get the whole notice.
   mutating func follow(_ anchor: MarketAmendments) {
-    guard amendments.isBehind(anchor) || lacksAllowances(of: anchor), !Mutant.has(.shardKeepsOwnTerms) else { return }
+    guard amendments.isBehind(anchor) || lacksValuesByUnderlying(of: anchor), !Mutant.has(.shardKeepsOwnTerms) else {
+      return
+    }
     for symbol in anchor.symbols(beyond: terms.underlyings) {
       guard faultInUnderlying(symbol) == nil else { break }
       enact(.underlying(symbol), 0)
     }
-    for section in MarketParameter.Section.allCases where section != .gaps || rules.boundsGapLosses {
+    for section in MarketParameter.Section.allCases where !section.isByUnderlying || rules.boundsGapLosses {
       let targets = anchor.targets(in: section)
       // A value may fit only beside one that the anchor has announced for later.
       let left = targets.filter { !follow($0.settings, from: $0.from) }.flatMap(\.settings)
@@ -162,10 +165,10 @@ extension ClearingHouse {
     tables.amendments.put(record, for: SingletonKey())
   }
 
-  /// GAP-2: a shard that upgrades after its anchor has passed over the allowances until then.
-  private func lacksAllowances(of anchor: MarketAmendments) -> Bool {
+  /// GAP-2, RANGE-1: a shard that upgrades after its anchor has passed over them until then.
+  private func lacksValuesByUnderlying(of anchor: MarketAmendments) -> Bool {
     rules.boundsGapLosses && !anchor.isBehind(amendments)
-      && anchor.targets(in: .gaps).contains { !undecided(among: $0.settings).isEmpty }
+      && (anchor.targets(in: .gaps) + anchor.targets(in: .ranges)).contains { !undecided(among: $0.settings).isEmpty }
   }
 
   private func undecided(among settings: [MarketSetting]) -> [MarketSetting] {
@@ -209,7 +212,9 @@ extension ClearingHouse {
     }
     adopt(new)
     if new.fees != former.fees { refreshFeeTiers() }
-    if new.risk != former.risk || new.liquidation != former.liquidation { block.hasNewMargins = true }
+    if new.risk != former.risk || new.priceRanges != former.priceRanges || new.liquidation != former.liquidation {
+      block.hasNewMargins = true
+    }
   }
 
   /// Changes nothing but caches, so a copy can try out terms that are not in force.

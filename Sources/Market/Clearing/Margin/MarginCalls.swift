@@ -42,7 +42,8 @@ extension ClearingHouse {
       return false
     }
     if !isCalled { portfolios.excuse(account, within: bounds) }
-    return !isCalled || bounds.equity < bounds.maintenanceMin || portfolios.sufficientRequirement(account).excess < 0
+    return !isCalled || bounds.equity < bounds.maintenanceMin
+      || portfolios.sufficientRequirement(account).base.excess < 0
   }
 
   private mutating func callMargin(of account: AccountIndex, equity: Amount, maintenance: Amount) {
@@ -61,15 +62,15 @@ extension ClearingHouse {
   private mutating func checkMargin(_ account: AccountIndex) -> Bool {
     let (key, isCalled) = (portfolios[account].key, portfolios.record(account).marginCall)
     let isWatched = tables.defaults.watches(key) || Mutant.has(.liquidationSpreadsToPools)
-    var state = portfolios.requirement(account, .bounded)
+    var state = portfolios.requirement(account, .bounded).base
     // Both levels are at most the initial margin, and the bounds of MARGIN-2 are upper bounds.
     let isClear =
       checksSolvency ? state.excess >= max(0, portfolios.openGain(account)) : state.equity >= state.maintenance
     let precision: Precision = checksSolvency ? .maintenance : .exact
-    if isCalled || isWatched || !isClear { state = portfolios.statement(account, precision) }
+    if isCalled || isWatched || !isClear { state = portfolios.statement(account, precision).base }
     if !isCalled, state.equity < (Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance) {
       callMargin(of: account, equity: state.equity, maintenance: state.maintenance)
-    } else if isCalled, state.excess >= 0, portfolios.sufficientRequirement(account).excess >= 0 {
+    } else if isCalled, state.excess >= 0, portfolios.sufficientRequirement(account).base.excess >= 0 {
       endMarginCall(of: account)
     }
     // STOP-1, STOP-2: W2 and open steps can put an account in breach that its statement shows as covered.

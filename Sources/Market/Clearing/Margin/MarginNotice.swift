@@ -45,7 +45,7 @@ extension ClearingHouse {
   }
 
   private var riskNoticeEnd: Timestamp? {
-    tables.amendments[SingletonKey()]?.announced.first { $0.setting.parameter?.section == .risk }?.from
+    tables.amendments[SingletonKey()]?.announced.first { $0.setting.changesMargin }?.from
   }
 
   /// The highest maintenance margin that an account will need at present prices as the notices end. Nil unless one is running.
@@ -57,7 +57,7 @@ extension ClearingHouse {
     var scratch = part(of: number, for: WhatIf())
     var highest: Amount?
     var steps = amendments
-    while let next = steps.announced.first(where: { $0.setting.parameter?.section == .risk })?.from {
+    while let next = steps.announced.first(where: { $0.setting.changesMargin })?.from {
       _ = steps.enact(at: next)
       guard let then = steps.terms(over: genesis), let number = scratch.portfolios.find(id) else { break }
       scratch.adopt(then)

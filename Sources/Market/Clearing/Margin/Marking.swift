@@ -33,10 +33,22 @@ extension ClearingHouse {
   private var indexes: [FeedRecord?] { terms.underlyings.indices.map { tables.feeds[FeedKey(UnderlyingID($0))] } }
 
   private var ratesInForce: [MarginRates] {
-    indexes.enumerated().map { underlying, index in
+    let coming = tables.amendments[SingletonKey()]?.announcedTerms(after: terms) ?? terms
+    let mayRaise = marginStages.stop != .scenarios
+    return indexes.enumerated().map { underlying, index in
       let rate = tables.outages.addOn(of: UnderlyingID(underlying))?.schedule.addOnPpm ?? 0
-      return MarginRates(of: UnderlyingID(underlying), index: index?.price ?? 0, terms: terms, outageRate: rate)
+      var rates = MarginRates(of: UnderlyingID(underlying), index: index?.price ?? 0, terms: terms, outageRate: rate)
+      if mayRaise { rates.raise = marginRaise(of: UnderlyingID(underlying), towards: coming) }
+      return rates
     }
+  }
+
+  /// RAISE-1
+  private func marginRaise(of underlying: UnderlyingID, towards coming: MarketTerms) -> MarginRaise? {
+    var (present, next) = (terms.risk, coming.risk)
+    (present.priceRange, next.priceRange) = (priceRange(underlying), coming.leastPriceRange(of: underlying))
+    if Mutant.has(.raiseAwaitsNotice) { next = present }
+    return MarginRaise(from: present, to: next, measurePpm: marginRaisePpm(of: underlying))
   }
 
   /// MARK-1: a forecast is derived once for each round of the index. An excerpt of `other` may lack the rounds to do so.

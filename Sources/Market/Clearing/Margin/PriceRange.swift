@@ -76,13 +76,11 @@ public struct RangeRecord: TableRecord, Hashable {
 }
 
 extension ClearingHouse {
-  /// Z4: in force for an underlying, or its next one, in 1e-6.
+  /// Z4, RANGE-1: in force for an underlying, or its next one, in 1e-6.
   func priceRange(_ underlying: UnderlyingID, _ which: (RangeRecord) -> Int64 = { $0.range }) -> Int64 {
-    let risk = terms.risk
-    guard risk.priceRange < risk.priceRangeMost, let record = tables.ranges[FeedKey(underlying)] else {
-      return risk.priceRange
-    }
-    return min(max(which(record), risk.priceRange), risk.priceRangeMost)
+    let (risk, least) = (terms.risk, terms.leastPriceRange(of: underlying))
+    guard least < risk.priceRangeMost, let record = tables.ranges[FeedKey(underlying)] else { return least }
+    return min(max(which(record), least), risk.priceRangeMost)
   }
 
   /// After a completed round of an index that is not in doubt (Y5): what two liars say widens no range for weeks.

@@ -14,7 +14,8 @@ extension ClearingHouse {
 
   /// Before `taker` gets the signed lots of a fill from the owner of a resting order.
   mutating func failure(of fill: Hypothesis, for taker: Trader, from maker: AccountIndex) -> SolvencyCheck.Failure? {
-    let role = Mutant.has(.makerFillUnchecked) ? .covered : trader(maker).role
+    var role = Mutant.has(.makerFillUnchecked) ? .covered : trader(maker).role
+    if taker.role == .forced, portfolios.coversBase(maker) { role = .covered }
     var opposite = fill
     opposite.lots.negate()
     if taker.role == .covered, role == .covered, portfolios.isClearlySolvent(maker, after: opposite, parties: 2),
@@ -57,10 +58,10 @@ extension ClearingHouse {
   }
 
   /// Before cash leaves an account.
-  mutating func requireSolvency(of account: AccountIndex, paying amount: Amount, as role: SolvencyCheck.Role = .covered)
-    throws(Rejection)
-  {
-    var check = SolvencyCheck()
+  mutating func requireSolvency(
+    of account: AccountIndex, paying amount: Amount, as role: SolvencyCheck.Role = .covered, withRaise: Bool = true
+  ) throws(Rejection) {
+    var check = SolvencyCheck(withRaise: withRaise)
     check.include(account, as: role, payment: amount, in: &portfolios)
     try require(check)
   }

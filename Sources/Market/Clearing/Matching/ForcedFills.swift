@@ -12,7 +12,7 @@ extension ClearingHouse {
       portfolios.hasRoom(account), houseHasRoom(), let (price, order) = orderBooks[number, held > 0 ? .buy : .sell].head
     else { return nil }
     let mark = marks[number].price ?? 0
-    let width = terms.trading.hasBand ? tradeBand(number).upperBound - mark : Limits.maxPrice
+    let width = forcedWidth(number)
     let most = state == .auction ? marks.rates[marks[number].underlying].takerFee * Limits.pricePerLot : width
     let gain = min(held.signum() * (price - mark), most, width - width % Limits.pricePerLot)
     guard gain >= -width else { return nil }

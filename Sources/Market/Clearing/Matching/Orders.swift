@@ -164,6 +164,7 @@ extension ClearingHouse {
       }
       return .covered
     }
+    if requirement.base.excess >= 0, closesSpread(hypothesis, of: account) { return .covered }
     if Mutant.has(.marginUnchecked) || Mutant.has(.takerFillUnchecked) && reducing { return .covered }
     guard reducing || checksSolvency || restoresHedge(order, account, number) else {
       throw Rejection(.insufficientMargin)

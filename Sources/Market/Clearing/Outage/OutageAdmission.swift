@@ -19,6 +19,16 @@ extension ClearingHouse {
       > portfolios.requirement(account).initialWithAddOn
   }
 
+  /// RAISE-2: COVER-3 admits no combo, and neither leg of a spread may be closable alone.
+  mutating func closesSpread(_ order: Hypothesis, of account: AccountIndex) -> Bool {
+    guard onlyClosesLegs(order, of: account) else { return false }
+    var fill = order
+    (fill.fills, fill.closesLegs) = (true, true)
+    let (before, after) = (portfolios.requirement(account), portfolios.requirement(account, with: fill))
+    let cost = marks.cost(of: fill)
+    return after.maintenance <= before.maintenance && after.initial.saturatingAdding(cost) <= before.initial
+  }
+
   /// A filled combo is charged for its options without netting (SPREAD-3), so closing a spread can look like more risk.
   private func onlyClosesLegs(_ order: Hypothesis, of account: AccountIndex) -> Bool {
     guard let combo = marks[order.instrument].combo else { return false }
@@ -33,10 +43,10 @@ extension ClearingHouse {
     return true
   }
 
-  /// Notes the margin of a party before it first trades. Does nothing while there is no add-on.
-  mutating func noteMargin(of account: AccountIndex, in parties: inout [MarginBefore]) {
+  /// Notes the margin of a party before it first trades. Unless `always`, it does nothing while there is no add-on.
+  mutating func noteMargin(of account: AccountIndex, in parties: inout [MarginBefore], always: Bool = false) {
     let hasAddOn = marks.rates.contains { $0.outageRate > 0 }
-    guard hasAddOn, !parties.contains(where: { $0.account == account }) else { return }
+    guard hasAddOn || always, !parties.contains(where: { $0.account == account }) else { return }
     parties.append(MarginBefore(account: account, requirement: portfolios.requirement(account)))
   }
 

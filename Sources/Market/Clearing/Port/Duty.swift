@@ -101,7 +101,7 @@ extension ClearingHouse {
     guard waivesPricesForDuties else { return try requireFree(amount, account) }
     try checkFree(account, amount)
     let owes = tables.defaults.owesWaterfall(portfolios[account].key)
-    guard !owes, portfolios.requirement(account).excess >= amount else { throw Rejection(.insufficientMargin) }
-    try requireSolvency(of: account, paying: amount, as: .onDuty)
+    guard !owes, portfolios.requirement(account).base.excess >= amount else { throw Rejection(.insufficientMargin) }
+    try requireSolvency(of: account, paying: amount, as: .onDuty, withRaise: false)
   }
 }

@@ -25,7 +25,7 @@ extension ClearingHouse {
   /// All zeros unless the pool is open. Mutating because it may bring the risk arrays up to date.
   public mutating func state(ofPool pool: AccountID) -> PoolState {
     guard let account = poolAccount(pool) else { return PoolState() }
-    let margin = portfolios.statement(account)
+    let margin = portfolios.statement(account).base
     let isLiquidated = asHost { DefaultManagement.isShortfallCertain(of: account, in: $0) }
     return PoolState(
       cash: portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
@@ -52,7 +52,7 @@ extension HousePort {
 
   /// Rule 3, with nothing leaving.
   public func requireMargin(ofPool pool: AccountID) throws(Rejection) {
-    try requireMargin(try number(ofPool: pool), without: 0)
+    try requireMargin(try number(ofPool: pool), without: 0, withRaise: false)
   }
 
   // MARK: Cash
@@ -63,11 +63,13 @@ extension HousePort {
     try pay(amount, from: payer, for: .topUp(pool: pool))
   }
 
-  /// Moves the pool's free cash (rule 3). The amount must be positive.
-  public func pay(_ amount: Amount, fromPool pool: AccountID, to payee: AccountID) throws(Rejection) {
+  /// Moves the pool's free cash (rule 3). The amount must be positive. RAISE-3: a book that cannot pay its clients would close.
+  public func pay(_ amount: Amount, fromPool pool: AccountID, to payee: AccountID, withRaise: Bool = false)
+    throws(Rejection)
+  {
     let (from, to) = (try number(ofPool: pool), try number(of: payee))
     try house.checkFree(from, amount)
-    try requireMargin(from, without: amount)
+    try requireMargin(from, without: amount, withRaise: withRaise)
     guard house.portfolios.hasRoom(to) else { throw Rejection(.tooLarge) }
     move(amount, from: from, to: to)
   }
@@ -89,7 +91,7 @@ extension HousePort {
     guard cash.magnitude <= Limits.maxTransfer.magnitude else { throw Rejection(.badAmount) }
     guard !positions.isEmpty else {
       if cash > 0 { try pay(cash, from: member, toPool: pool) }
-      if cash < 0 { try pay(-cash, fromPool: pool, to: member) }
+      if cash < 0 { try pay(-cash, fromPool: pool, to: member, withRaise: true) }
       return
     }
     try exchange(try lines(of: positions, givenBy: giver), cash: cash, from: giver, to: taker)
@@ -111,7 +113,7 @@ extension HousePort {
     return account
   }
 
-  private func requireMargin(_ pool: AccountIndex, without amount: Amount) throws(Rejection) {
-    if !Mutant.has(.bookPoolMarginUnchecked) { try house.requireMargin(pool, without: amount) }
+  private func requireMargin(_ pool: AccountIndex, without amount: Amount, withRaise: Bool) throws(Rejection) {
+    if !Mutant.has(.bookPoolMarginUnchecked) { try house.requireMargin(pool, without: amount, withRaise: withRaise) }
   }
 }

@@ -55,7 +55,7 @@ extension HousePort {
     let scratch = AccountIndex(SystemAccount.rounding)
     let point = house.savepoint()
     for line in lines { house.portfolios.setPosition(scratch, line.number, lots: line.lots, entry: line.worth) }
-    let margin = house.portfolios.requirement(scratch).initial
+    let margin = house.portfolios.requirement(scratch).base.initial
     house.restore(point)
     charge(work: Limits.eventWork * lines.count)
     return Appraisal(equity: equity, initialMargin: margin)
@@ -86,10 +86,11 @@ extension HousePort {
     var hasMoved = false
     defer { if !hasMoved { chargeTransfer(positions: lines.count, between: [giver, taker]) } }
     var margins: [MarginBefore] = []
-    var check = SolvencyCheck()
+    // RAISE-2: here a raise binds as the outage add-on does, so that a pool can always lower its risk.
+    var check = SolvencyCheck(withRaise: false)
     for party in [giver, taker] {
       try house.checkHealth(party, mayBeCalled: party == giver && mayBeCalled)
-      house.noteMargin(of: party, in: &margins)
+      house.noteMargin(of: party, in: &margins, always: house.marks.hasRaise)
       check.include(party, as: party == giver && mayBeCalled ? .forced : .covered, in: &house.portfolios)
     }
     let before: [Amount] = [house.portfolios.cash(giver), house.portfolios.cash(taker)]
@@ -175,8 +176,8 @@ extension HousePort {
   private func requireSound(_ party: AccountIndex, formerCash: Amount) throws(Rejection) {
     guard house.portfolios.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
     try house.portfolios.checkItems(party)
-    guard house.portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
-    let requirement = house.portfolios.requirement(party)
+    guard house.portfolios.coversBase(party) else { throw Rejection(.insufficientMargin) }
+    let requirement = house.portfolios.requirement(party).base
     guard house.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
   }
 

@@ -60,18 +60,19 @@ extension ClearingHouse {
   }
 
   /// Rule 3, apart from the cash itself.
-  mutating func requireMargin(_ account: AccountIndex, without amount: Amount, for use: PriceUse = .irreversible)
-    throws(Rejection)
-  {
+  mutating func requireMargin(
+    _ account: AccountIndex, without amount: Amount, for use: PriceUse = .irreversible, withRaise: Bool = true
+  ) throws(Rejection) {
     guard !tables.defaults.owesWaterfall(portfolios[account].key) else { throw Rejection(.insufficientMargin) }
     guard pricesPermit(use, account: account) else { throw Rejection(.stalePrice) }
     if Mutant.has(.payoutUnchecked) { return }
     var after = portfolios.requirement(account)
+    if !withRaise { after = after.base }
     guard after.excess >= amount else { throw Rejection(.insufficientMargin) }
     after.equity -= amount
     guard hasReserve(after, account) else { throw Rejection(.degradedSurface) }
     // DSR-7
     guard after.free >= 0 || Mutant.has(.addOnWithdrawable) else { throw Rejection(.insufficientMargin) }
-    try requireSolvency(of: account, paying: amount)
+    try requireSolvency(of: account, paying: amount, withRaise: withRaise)
   }
 }

@@ -45,6 +45,7 @@ extension ClearingHouse {
     let requirement = portfolios.statement(number)
     var view = account(id, number, requirement)
     view?.margin.stopLevel = requirement.stop
+    view?.margin.raise = requirement.raise
     if let announced = announcedMaintenance(of: id) {
       view?.margin.announcedMaintenance = announced
       view?.margin.noticeEnd = marginNoticeEnd

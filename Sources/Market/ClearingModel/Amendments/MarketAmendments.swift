@@ -33,8 +33,8 @@ public struct MarketAmendments: TableRecord, Hashable {
   private var revision: UInt64 = 0
   /// In force, ascending by code.
   private var settings: [MarketSetting] = []
-  /// GAP-2: the same for gap allowances.
-  private var allowances: [MarketSetting] = []
+  /// GAP-2, RANGE-1: the same for the values of single underlyings.
+  private var byUnderlying: [MarketSetting] = []
   /// At most one for each parameter, in the order in which they apply.
   public private(set) var announced: [Announcement] = []
   private var underlyings: [Underlying] = []
@@ -57,7 +57,7 @@ public struct MarketAmendments: TableRecord, Hashable {
       // Also where a resumed genesis lists it.
       terms.allowances[Int(added.number)] = MarketParameter.funds
     }
-    for setting in settings + allowances where terms.take(setting) != nil { return nil }
+    for setting in settings + byUnderlying where terms.take(setting) != nil { return nil }
     for holder in holders where terms[holder.role] == holder.founder { terms[holder.role] = holder.key }
     return terms.fault == nil && terms.underlyings.count <= Limits.maxUnderlyings ? terms : nil
   }
@@ -65,7 +65,7 @@ public struct MarketAmendments: TableRecord, Hashable {
   /// For a damaged or forged record: the list of underlyings must not shrink under the instruments that use it.
   public func termsWithoutSettings(over genesis: MarketGenesis) -> MarketTerms? {
     var bare = self
-    (bare.settings, bare.allowances) = ([], [])
+    (bare.settings, bare.byUnderlying) = ([], [])
     return bare.terms(over: genesis)
   }
 
@@ -110,7 +110,7 @@ public struct MarketAmendments: TableRecord, Hashable {
       }
       return entry.from == time ? fault : "together with a change that is announced, \(fault)"
     }
-    guard timeline.count <= Self.announcedMax else { return "at most \(Self.announcedMax) values can be announced" }
+    guard timeline.count <= announcedMax else { return "at most \(announcedMax) values can be announced" }
     announced = timeline
     revision &+= 1
     return nil
@@ -140,7 +140,7 @@ public struct MarketAmendments: TableRecord, Hashable {
     announced.removeFirst(due.count)
     for entry in due {
       let list: WritableKeyPath<Self, [MarketSetting]> =
-        entry.setting.parameter?.section == .gaps ? \.allowances : \.settings
+        entry.setting.parameter?.section.isByUnderlying == true ? \.byUnderlying : \.settings
       var values = self[keyPath: list].filter { $0.code != entry.setting.code }
       values.insert(entry.setting, at: values.count { $0.code < entry.setting.code })
       self[keyPath: list] = values
@@ -189,7 +189,8 @@ public struct MarketAmendments: TableRecord, Hashable {
 
   /// The newest decided value of each parameter in a section, grouped by when it applies. Those in force have time zero.
   public func targets(in section: MarketParameter.Section) -> [(from: Timestamp, settings: [MarketSetting])] {
-    let standing = (settings + allowances).filter { setting in !announced.contains { $0.setting.code == setting.code } }
+    let standing = (settings + byUnderlying).filter { setting in !announced.contains { $0.setting.code == setting.code }
+    }
     var groups: [(from: Timestamp, settings: [MarketSetting])] = []
     for (from, setting) in standing.map({ (0, $0) }) + announced.map({ ($0.from, $0.setting) })
     where setting.parameter?.section == section {
@@ -201,16 +202,16 @@ public struct MarketAmendments: TableRecord, Hashable {
 
   // MARK: Bytes
 
-  /// Allowances in force are written as announcements with this time. A version 3 client passes over those, whereas an unknown
+  /// `byUnderlying` is written as announcements with this time. A version 3 client passes over those, whereas an unknown
   /// setting would make it discard the record, and with it the added underlyings.
   private static let inForce: Timestamp = -1
-  /// Leaves room for them, and exceeds the number of parameters of version 3.
-  private static let announcedMax: Int = MarketChange.settingsMax - Limits.maxUnderlyings
+  /// Leaves room for them. Under version 3 it exceeds the number of parameters.
+  private var announcedMax: Int { MarketChange.settingsMax - max(Limits.maxUnderlyings, byUnderlying.count) }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(revision)
     writer.write(settings)
-    writer.write(allowances.map { Announcement(change: 0, from: Self.inForce, setting: $0) } + announced)
+    writer.write(byUnderlying.map { Announcement(change: 0, from: Self.inForce, setting: $0) } + announced)
     writer.write(underlyings)
     writer.write(holders)
   }
@@ -219,10 +220,10 @@ public struct MarketAmendments: TableRecord, Hashable {
     revision = try reader.read()
     settings = try reader.readArray(limit: MarketChange.settingsMax)
     announced = try reader.readArray(limit: MarketChange.settingsMax)
-    allowances = announced.prefix {
-      $0.change == 0 && $0.from == Self.inForce && $0.setting.parameter?.section == .gaps
+    byUnderlying = announced.prefix {
+      $0.change == 0 && $0.from == Self.inForce && $0.setting.parameter?.section.isByUnderlying == true
     }.map(\.setting)
-    announced.removeFirst(allowances.count)
+    announced.removeFirst(byUnderlying.count)
     underlyings = try reader.readArray(limit: Limits.maxUnderlyings)
     holders = try reader.readArray(limit: MarketRole.allCases.count)
   }

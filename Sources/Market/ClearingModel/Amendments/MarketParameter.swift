@@ -9,6 +9,11 @@ public struct MarketParameter: Sendable {
     case governance, risk, fees, trading, liquidation, custody
     /// GAP-2: named like risk parameters, but they change no margin.
     case gaps
+    /// RANGE-1
+    case ranges
+
+    /// Such parameters exist from version 4, and their names end in a symbol.
+    public var isByUnderlying: Bool { self == .gaps || self == .ranges }
   }
 
   public enum Unit: Sendable {
@@ -53,11 +58,15 @@ public struct MarketParameter: Sendable {
   public static let allowancePrefix: String = "risk.gapAllowance."
   /// The underlying's number is added.
   private static let allowanceCode: UInt8 = 128
+  private static let rangeCode: UInt8 = 144
+  /// The stop level covers a quarter of the price range, which must reach an ordinary move of 4 %.
+  private static let safePriceRange: ClosedRange<Int64> = 160_000...900_000
 
   /// What it can be set to, as words that follow "must be".
   public var range: String {
     switch kind {
     case .number(_, let range, .allowance): "funds, or from 0 to \(range.upperBound / 1_000_000)"
+    case .number(_, let range, _) where section == .ranges: "0, or from \(range.lowerBound) to \(range.upperBound)"
     case .number(_, let range, let unit) where range.count == 1: unit.format(range.lowerBound)
     case .number(_, let range, let unit): "from \(unit.format(range.lowerBound)) to \(unit.format(range.upperBound))"
     case .tiers: "up to \(FeeSchedule.maxTiers) of TURNOVER:TAKER:MAKER, or none"
@@ -77,11 +86,14 @@ public struct MarketParameter: Sendable {
     }
   }
 
-  /// False for the gap allowance of an underlying that has not been added.
-  func exists(among underlyings: [UnderlyingTerms]) -> Bool { Int(code) < Int(Self.allowanceCode) + underlyings.count }
+  /// False for a value of an underlying that has not been added.
+  func exists(among underlyings: [UnderlyingTerms]) -> Bool {
+    !section.isByUnderlying || Int(code) % Limits.maxUnderlyings < underlyings.count
+  }
 
   /// Why it cannot have this number, as a sentence. Nil if it can, and for values of other kinds.
   func fault(in value: MarketSetting.Value) -> String? {
+    if section == .ranges, value == .number(0) { return nil }
     guard case (.number(_, let bounds, _), .number(let number)) = (kind, value), !bounds.contains(number) else {
       return nil
     }
@@ -100,16 +112,21 @@ public struct MarketParameter: Sendable {
 
   /// What a quorum can set on a network, with the ranges that it must keep to.
   public static func governed(under rules: ProtocolRules, underlyings: [UnderlyingTerms]) -> [Self] {
-    let allowances = underlyings.indices.compactMap {
-      Self(code: allowanceCode &+ UInt8(clamping: $0), underlyings: underlyings)
+    let own = [allowanceCode, rangeCode].flatMap { first in
+      underlyings.indices.compactMap { Self(code: first &+ UInt8(clamping: $0), underlyings: underlyings) }
     }
-    return all.map { $0.restricted(by: rules) } + (rules.boundsGapLosses ? allowances : [])
+    return all.map { $0.restricted(by: rules) } + (rules.boundsGapLosses ? own : [])
   }
 
-  /// `underlyings` give a gap allowance its name.
+  /// `underlyings` give the value of an underlying its name.
   public init?(code: UInt8, underlyings: [UnderlyingTerms] = []) {
     if let found = Self.all.first(where: { $0.code == code }) {
       self = found
+      return
+    }
+    if case let underlying = code &- Self.rangeCode, Int(underlying) < Limits.maxUnderlyings {
+      self = Self(code, .ranges, "", \.priceRanges[Int(underlying)], Self.safePriceRange)
+      name = "risk.priceRangePpm." + underlyings.symbol(of: underlying)
       return
     }
     let underlying = code &- Self.allowanceCode
@@ -138,13 +155,12 @@ public struct MarketParameter: Sendable {
   private static let width: ClosedRange<Int64> = 0...10_000_000
   private static let money: ClosedRange<Int64> = 0...Limits.maxTransfer
 
-  /// The stop level covers a quarter of the price range, which must reach an ordinary move of 4 %.
   private static let safeRanges: [String: ClosedRange<Int64>] = [
-    "governance.noticeSeconds": 1...7 * day, "risk.priceRangePpm": 160_000...900_000,
+    "governance.noticeSeconds": 1...7 * day, "risk.priceRangePpm": safePriceRange,
     "risk.maintenancePpm": 500_000...1_000_000, "liquidation.graceSeconds": 0...600,
   ]
 
-  /// Ascending by code, without the gap allowances.
+  /// Ascending by code, without the values of single underlyings.
   public static let all: [MarketParameter] = [
     Self(1, .governance, "noticeSeconds", \.notice, 1...30 * day, .seconds),
     Self(10, .risk, "priceRangePpm", \.risk.priceRange, 10_000...900_000),
@@ -198,9 +214,13 @@ extension MarketSetting {
   /// Nil for an unknown code.
   public var parameter: MarketParameter? { MarketParameter(code: code) }
 
+  public var changesMargin: Bool { [.risk, .ranges].contains(parameter?.section) }
+
   /// GAP-2, SAFE-1: why a proposal cannot contain it under these rules, whatever the other terms are.
   public func fault(under rules: ProtocolRules) -> String? {
-    if parameter?.section == .gaps { return rules.boundsGapLosses ? nil : "there is no parameter \(code)" }
+    if parameter?.section.isByUnderlying == true {
+      return rules.boundsGapLosses ? nil : "there is no parameter \(code)"
+    }
     return rules.requiresSafeTerms && parameter?.section != .custody
       ? parameter?.restricted(by: rules).fault(in: value) : nil
   }

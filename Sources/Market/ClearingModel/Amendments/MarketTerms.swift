@@ -17,6 +17,8 @@ public struct MarketTerms: Hashable, Sendable {
   public var notice: Timestamp
   /// GAP-2: as proposals state them, for every possible underlying.
   package var allowances: [Amount]
+  /// RANGE-1: the same for price ranges; 0 for none.
+  package var priceRanges: [Int64] = Array(repeating: 0, count: Limits.maxUnderlyings)
   /// From their own record, which only the engine adds.
   public var controls: RiskControls = RiskControls()
 
@@ -35,6 +37,11 @@ public struct MarketTerms: Hashable, Sendable {
   /// GAP-2: nil stands for the funds, which are the house's capital and the insurance fund.
   public func gapAllowance(of underlying: UnderlyingID) -> Amount? {
     Int(underlying) < allowances.count && allowances[Int(underlying)] >= 0 ? allowances[Int(underlying)] : nil
+  }
+
+  /// RANGE-1, in ppm.
+  public func leastPriceRange(of underlying: UnderlyingID) -> Int64 {
+    max(risk.priceRange, Int(underlying) < priceRanges.count ? priceRanges[Int(underlying)] : 0)
   }
 
   /// SAFE-1: a sentence for each value outside its safe range. A test network may do without liquidation.

@@ -97,6 +97,8 @@ public struct MarginView: Hashable, Sendable {
   public var excess: Amount
   /// DSR-7: the part of `excess` that new risk and withdrawals must leave. It is not included in `initial`.
   public var outageAddOn: Amount
+  /// RAISE-1: part of `initial`.
+  public var raise: Amount = 0
   /// While a margin notice runs: the maintenance margin under the new rules, and the real time from which it applies.
   public var announcedMaintenance: Amount?
   public var noticeEnd: Timestamp?

@@ -44,7 +44,7 @@ extension DefaultRules {
       let state = portfolios.requirement(account)
       let called = read({ $0.record(account) }).marginCall
       let share = Int128(state.equity) * Int128(terms.liquidation.backstopShare) / Self.million
-      let capacity = min(Int128(limit), share, Int128(state.excess))
+      let capacity = min(Int128(limit), share, Int128(state.base.excess))
       if !called, capacity > 0 { found.append((account, Int64(clamping: capacity))) }
     }
     return found

@@ -101,7 +101,7 @@ extension DefaultRules {
     }
     var debtors: [AccountIndex] = []
     tables.liquidations.forEach { key, _, _ in if let number = find(key.id) { debtors.append(number) } }
-    for debtor in debtors where left >= 0 { left += Int128(min(0, portfolios.requirement(debtor).excess)) }
+    for debtor in debtors where left >= 0 { left += Int128(min(0, portfolios.requirement(debtor).base.excess)) }
     budget.isFundHeld = left < 0
   }
 }

@@ -28,7 +28,7 @@ struct LossSharing: DefaultRules {
     debts = collect(debts, from: shares, layer: 5).left
     guard !debts.isEmpty else { return }
     let assessments: [Part] = shares.map { member, share in
-      let free = portfolios.requirement(member).excess.saturatingAdding(-max(0, portfolios.openGain(member)))
+      let free = portfolios.requirement(member).base.excess.saturatingAdding(-max(0, portfolios.openGain(member)))
       return (member, min(share, free, cash(member)))
     }
     debts = collect(debts, from: assessments, layer: 6).left

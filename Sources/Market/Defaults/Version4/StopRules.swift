@@ -244,7 +244,7 @@ struct StopRules: DefaultRules {
     guard firm.shortfall(cover) > 0 else { throw Rejection(.notInLiquidation) }
     guard sale.offer >= bid.leastReward else { throw Rejection(.badPrice) }
     let needed = Int128(cover.maintenance) * share / Self.million
-    guard portfolios.requirement(bidder).excess >= needed || Mutant.has(.bidderUnchecked) else {
+    guard portfolios.requirement(bidder).base.excess >= needed || Mutant.has(.bidderUnchecked) else {
       throw Rejection(.insufficientMargin)
     }
     guard budget.bids > 0 else { throw Rejection(.limitReached) }

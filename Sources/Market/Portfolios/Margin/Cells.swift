@@ -52,6 +52,8 @@ struct CellSums: Equatable, Sendable {
   /// Lots in open orders, and what those that pay would pay.
   var orderLots: Quantity = 0
   var orderPremium: Amount = 0
+  /// RAISE-1: what the orders at better prices than the mark would gain. A fill pays that once, so it must not lower a raise.
+  var orderGain: Amount = 0
   var term: TermRisk = TermRisk()
 
   @inline(__always)
@@ -67,6 +69,7 @@ struct CellSums: Equatable, Sendable {
     if change > 0 { deltaUp &+= sign &* change } else { deltaDown &+= sign &* change }
     orderLots &+= sign &* abs(lots) &* lot.weight
     orderPremium &+= sign &* max(0, lots &* (price / Limits.pricePerLot))
+    if !Mutant.has(.raiseCreditsOrderPrice) { orderGain &+= sign &* max(0, lots &* lot.edge(over: price)) }
   }
 
   /// All but `term`.

@@ -164,7 +164,8 @@ struct PortfolioMargin: Sendable {
     var margin = rates.margin(of: sums, losing: worst)
     if change == nil, entries[entry].epoch != marks.epoch {
       entries[entry].epoch = marks.epoch
-      let sag = Int128(marks.stage == .scenarios ? 0 : sums.charges.sag)
+      var sag = Int128(marks.stage == .scenarios ? 0 : sums.charges.sag)
+      if let raise = rates.raise { sag += raise.total(on: sag, announced: 0) }
       entries[entry].cushion = margin.value - margin.initial - margin.outageAddOn - sag - builds[cell].orderNeeds
     }
     guard marks.stage != .scenarios else { return margin }
@@ -183,10 +184,11 @@ struct PortfolioMargin: Sendable {
         floor = exact
       }
       margin.risk = max(margin.risk, Int128(floor.withOrders))
+      if let raise = rates.raise { margin.apply(raise, to: sums) }
       if raisesMaintenance { margin.maintenance = max(margin.maintenance, rates.maintenance(for: floor)) }
     }
     margin.limitToPremiums(of: sums)
-    margin.floorAddition = max(0, margin.risk - scanned.risk)
+    margin.floorAddition = max(0, margin.risk + margin.raise - scanned.risk - scanned.raise)
     return margin
   }
 

@@ -13,6 +13,8 @@ public struct Hypothesis {
   public var fills: Bool
   /// What fills rests in the book, and does so no longer.
   var wasResting: Bool
+  /// What fills is a combo whose legs all close positions.
+  public var closesLegs: Bool = false
 
   public init(instrument: InstrumentIndex, lots: Quantity, price: Price, fills: Bool, wasResting: Bool = false) {
     (self.instrument, self.lots, self.price, self.fills, self.wasResting) = (instrument, lots, price, fills, wasResting)
@@ -34,6 +36,14 @@ public struct Requirement {
   var isExact: Bool = true
   /// STOP-1. Only `statement` sets it.
   public var stop: Amount?
+  /// RAISE-1: part of `initial`.
+  public var raise: Amount = 0
+  /// RAISE-3: without the raise.
+  public var base: Requirement {
+    var base = self
+    if !Mutant.has(.raiseHindersLiquidation) { (base.initial, base.raise) = (initial - raise, 0) }
+    return base
+  }
   public var excess: Amount { Int64(clamping: Int128(equity) - Int128(initial)) }
   /// DSR-7: what is left for new risk and for withdrawals.
   public var free: Amount { Int64(clamping: Int128(equity) - Int128(initial) - Int128(outageAddOn)) }
@@ -65,6 +75,7 @@ extension Portfolios {
     var maintenance: Int128 = 0
     var haircut: Int128 = 0
     var outageAddOn: Int128 = 0
+    var raise: Int128 = 0
     for underlying in marks.rates.indices {
       let mine = hypothesis.map { marks[$0.instrument].underlying == underlying } ?? false
       guard mine || cache.entry(account, underlying) != nil else { continue }
@@ -75,21 +86,23 @@ extension Portfolios {
       maintenance += part.maintenance
       haircut += part.haircut
       outageAddOn += part.outageAddOn
+      raise += part.raise
     }
     if Mutant.has(.addOnInMaintenance) { maintenance += outageAddOn }
+    let base = Int64(clamping: initial - raise)
     let result = Requirement(
       equity: Int64(clamping: equity), initial: Int64(clamping: initial), maintenance: Int64(clamping: maintenance),
       haircut: Int64(clamping: haircut), outageAddOn: Int64(clamping: outageAddOn),
       floorAddition: Int64(clamping: floorAddition),
-      isExact: isExact)
-    return isCollateralised(account) ? collateralised(result, account, hypothesis) : result
+      isExact: isExact, raise: Int64(clamping: initial) &- base)
+    return isCollateralised(account) ? collateralised(result.base, account, hypothesis) : result
   }
 
-  /// MARGIN-2: exact in the signs of `excess` and `free`. The margins are upper bounds where those signs do not depend on the floor.
+  /// MARGIN-2: exact in the signs of `excess`, `base.excess` and `free`. Otherwise the margins may be upper bounds.
   public mutating func sufficientRequirement(_ account: AccountIndex, with hypothesis: Hypothesis? = nil) -> Requirement
   {
     let bounded = requirement(account, with: hypothesis, .bounded)
-    if bounded.isExact || bounded.free >= 0 || bounded.excess < -bounded.floorAddition { return bounded }
+    if bounded.isExact || bounded.free >= 0 || bounded.base.excess < -bounded.floorAddition { return bounded }
     return requirement(account, with: hypothesis)
   }
 
@@ -115,7 +128,8 @@ extension Portfolios {
 
   private func change(for hypothesis: Hypothesis, of account: AccountIndex) -> CellChange {
     // Nobody holds a combo, and its orders do not offset each other (SPREAD-3).
-    let held = marks.lots[hypothesis.instrument].isCombo ? HeldLots() : lots(account, hypothesis.instrument)
+    var held = marks.lots[hypothesis.instrument].isCombo ? HeldLots() : lots(account, hypothesis.instrument)
+    if hypothesis.closesLegs { held.quantity = -hypothesis.lots }
     return CellChange(
       instrument: hypothesis.instrument, held: held, filled: hypothesis.fills ? hypothesis.lots : 0,
       ordered: !hypothesis.fills || hypothesis.wasResting ? hypothesis.lots : 0, price: hypothesis.price,
@@ -172,6 +186,13 @@ extension Portfolios {
     accounts[account.offset].coveredEpoch = isCovered ? marks.epoch : 0
     accounts[account.offset].coveredStep = step
     return isCovered
+  }
+
+  /// RAISE-3: whether equity covers the initial margin without its raise.
+  public mutating func coversBase(_ account: AccountIndex) -> Bool {
+    if isCovered(account) { return true }
+    guard marks.hasRaise else { return false }
+    return sufficientRequirement(account).base.excess >= 0
   }
 
   // MARK: All accounts

@@ -5,26 +5,35 @@ public import Primitives
 /// What an account's holdings in one underlying are worth and need.
 public struct CellMargin {
   public var value: Int128
-  /// The initial margin without `haircut` and `fees`.
+  /// The initial margin without `haircut`, `fees` and `raise`.
   var risk: Int128
   var haircut: Int128
   /// Of open orders.
   var fees: Int128
   public var maintenance: Int128
   var outageAddOn: Int128
-  /// MARGIN-1: what losses between scenarios have added to `risk`.
+  /// MARGIN-1: what losses between scenarios have added to `risk` and `raise`.
   var floorAddition: Int128 = 0
   /// If false, the margins are upper bounds (MARGIN-2).
   var isExact: Bool = true
+  /// RAISE-1, and its part for announced parameters.
+  var raise: Int128 = 0
+  var announcedRaise: Int128 = 0
 
-  var initial: Int128 { risk + haircut + fees }
+  var initial: Int128 { risk + raise + haircut + fees }
+
+  /// RAISE-1: again whenever `risk` has changed.
+  mutating func apply(_ rates: MarginRaise, to sums: CellSums) {
+    raise = rates.total(on: risk + Int128(sums.orderGain), announced: announcedRaise)
+  }
 
   /// MARGIN-4
   mutating func limitToPremiums(of sums: CellSums) {
     guard sums.charges.short | sums.charges.futures == 0, !Mutant.has(.longOptionsUncapped) else { return }
     let most = Int128(sums.optionValue) + Int128(sums.orderPremium)
     risk = min(risk, most)
-    outageAddOn = min(outageAddOn, most - risk)
+    raise = min(raise, most - risk)
+    outageAddOn = min(outageAddOn, most - risk - raise)
     maintenance = min(maintenance, Int128(sums.optionValue))
   }
 }
@@ -42,6 +51,7 @@ public struct MarginRates: Equatable, Sendable {
   let hasLiquidation: Bool
   /// GAP-2: nil for the funds.
   let gapAllowance: Amount?
+  public var raise: MarginRaise?
 
   public init(of underlying: UnderlyingID, index price: Price, terms: MarketTerms, outageRate: Int64) {
     (premiumCap, hasLiquidation) = (terms.fees.premiumCap, terms.liquidation.isOn)
@@ -53,18 +63,25 @@ public struct MarginRates: Equatable, Sendable {
 
   /// Rules 22 and 23. Cushions rely on this: an order never adds more than `need` says.
   func margin(of sums: CellSums, losing worst: WorstLoss) -> CellMargin {
-    let shortCharge = Self.share(Int128(max(0, sums.charges.short)) * Int128(index), risk.shortOption)
+    let short = Int128(max(0, sums.charges.short)) * Int128(index)
+    let shortCharge = Self.share(short, risk.shortOption)
     // The value of the largest net delta that the open orders can bring about.
     let delta = max((sums.delta &+ sums.deltaUp).magnitude, (sums.delta &+ sums.deltaDown).magnitude)
     let exposure = Self.share(Int128(delta), index)
     let deltaCharge = deltaCharge(exposure)
     let vegaCharge = Self.share(Int128(sums.term.offsetVega), risk.vega)
-    return CellMargin(
+    var margin = CellMargin(
       value: Int128(sums.value), risk: Int128(worst.withOrders) + shortCharge + deltaCharge + vegaCharge,
       haircut: Int128(sums.charges.haircut), fees: Int128(sums.orderLots) * Int128(takerFee),
       maintenance: maintenance(for: worst) + Self.share(shortCharge, risk.maintenanceShortOption)
         + (deltaCharge + 1) >> 1 + (vegaCharge + 1) >> 1,
       outageAddOn: outageAddOn(on: exposure))
+    guard let raise else { return margin }
+    margin.announcedRaise = raise.announced(
+      loss: Int128(max(0, worst.withOrders)) + Int128(sums.orderGain), short: short, exposure: exposure,
+      offsetVega: Int128(sums.term.offsetVega))
+    margin.apply(raise, to: sums)
+    return margin
   }
 
   func maintenance(for loss: WorstLoss) -> Int128 { Self.share(Int128(max(0, loss.positions)), risk.maintenance) }
@@ -77,8 +94,14 @@ public struct MarginRates: Equatable, Sendable {
     let charge = lot.charge(side)
     let options = Int128(charge.haircut) + Self.share(Int128(charge.short) * Int128(index), risk.shortOption)
     let fee = Int128(lot.weight) * Int128(takerFee)
+    var need = loss + delta + options + fee + Self.share(vega, risk.vega)
+    if let raise {
+      let short = Int128(charge.short) * Int128(index)
+      need += raise.total(
+        on: need, announced: raise.announced(loss: loss, short: short, exposure: dollars, offsetVega: vega))
+    }
     // Prices are far below this limit, which leaves room for a sum.
-    return Int64(clamping: min(1 << 62, loss + delta + options + fee + Self.share(vega, risk.vega)))
+    return Int64(clamping: min(1 << 62, need))
   }
 
   /// One per cent of the largest net delta that the open orders can bring about, and up to ten per cent more for its

@@ -30,6 +30,8 @@ public struct Marks: Sendable {
   public private(set) var stopStage: MarginStage = .scenarios
   /// Whether they apply on a network with liquidation, so that steps and gaps are counted.
   public private(set) var countsGaps: Bool = false
+  /// RAISE-1: in any underlying.
+  public private(set) var hasRaise: Bool = false
   private(set) var epoch: UInt64 = 1
   /// The latest index round of each underlying.
   private var rounds: [(standing: PriceStanding, marketTime: Timestamp)?] = []
@@ -118,6 +120,7 @@ public struct Marks: Sendable {
     guard rates != self.rates || stages != (stage, stopStage) else { return }
     (self.rates, stage, stopStage, epoch) = (rates, stages.floor, stages.stop, epoch + 1)
     countsGaps = stopStage != .scenarios && rates.first?.hasLiquidation == true
+    hasRaise = rates.contains { $0.raise != nil }
   }
 
   mutating func beginEpoch() { epoch += 1 }
@@ -195,10 +198,18 @@ public struct Marks: Sendable {
     if needs[instrument.offset].epoch != epoch { makeNeeds(instrument) }
     var edge: Amount = 0
     if let price { edge = lots[instrument].edge(over: price) }
-    let each =
+    var each =
       count > 0 ? needs[instrument.offset].buy &+ max(0, 0 &- edge) : needs[instrument.offset].sell &+ max(0, edge)
+    if hasRaise { each &+= raise(forEdge: edge, of: instrument) }
     // Two factors of 64 bits always fit.
     return Int128(abs(count)) &* Int128(each)
+  }
+
+  /// RAISE-1: the distance of an order's price from the mark counts as a loss on either side.
+  @inline(never) private mutating func raise(forEdge edge: Amount, of instrument: InstrumentIndex) -> Amount {
+    guard let raise = rates[lots[instrument].underlying].raise else { return 0 }
+    let loss = Int128(edge.magnitude)
+    return Amount(clamping: raise.total(on: loss, announced: raise.announced(loss: loss)))
   }
 
   @inline(never)

@@ -13,6 +13,8 @@ public struct Cover: Sendable {
   public fileprivate(set) var stop: Amount = 0
   /// Z3: a part of `initial`. A sale frees it without lowering any risk.
   fileprivate var haircut: Amount = 0
+  /// RAISE-1: no part of `initial` here.
+  fileprivate var raise: Amount = 0
   fileprivate var collateral: Collateral?
   fileprivate let isInNotice: Bool
 
@@ -40,6 +42,17 @@ public struct Cover: Sendable {
     after.equity = equity.saturatingAdding(0 &- amount)
     after.collateral = collateral.map { ($0.spare.saturatingAdding(0 &- amount), $0.naked) }
     return after
+  }
+
+  /// RAISE-2: COVER-2 for both initial margins. By the raised one alone, closing would free more that could be given away.
+  func isNoWorse(than before: Cover, withRaise: Bool) -> Bool {
+    isNoWorse(than: before) && (!withRaise || collateral != nil || raised.isNoWorse(than: before.raised))
+  }
+
+  private var raised: Cover {
+    var raised = self
+    raised.initial = initial.saturatingAdding(raise)
+    return raised
   }
 
   /// COVER-2
@@ -130,7 +143,8 @@ extension Portfolios {
       }
       stop = loss
     }
-    cover.initial = cover.initial.saturatingAdding(Amount(clamping: margin.initial))
+    cover.initial = cover.initial.saturatingAdding(Amount(clamping: margin.initial - margin.raise))
+    cover.raise = cover.raise.saturatingAdding(Amount(clamping: margin.raise))
     cover.maintenance = cover.maintenance.saturatingAdding(max(maintenance, stop))
     cover.haircut = cover.haircut.saturatingAdding(Amount(clamping: margin.haircut))
     cover.stop = cover.stop.saturatingAdding(stop)

@@ -42,8 +42,11 @@ public struct SolvencyCheck {
 
   private var parties: [Party] = []
   private var isForced: Bool { parties.contains { $0.role == .forced } }
+  private let allowsRaise: Bool
+  /// RAISE-3
+  private var countsRaise: Bool { allowsRaise && !isForced }
 
-  public init() {}
+  public init(withRaise: Bool = true) { allowsRaise = withRaise }
 
   /// `countsPrice`: what is filled has no trusted mark, so the fill's price is part of the step (CHARGE-1).
   public mutating func include(
@@ -74,7 +77,7 @@ public struct SolvencyCheck {
   /// CHARGE-2: a good price in an open step cannot pay the fee.
   private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
     if let (cover, stepEquity) = party.before {
-      return all.cover(party.account).reserving(gain).isNoWorse(than: cover)
+      return all.cover(party.account).reserving(gain).isNoWorse(than: cover, withRaise: countsRaise)
         && all.stepEquity(party.account) >= min(0, stepEquity)
     }
     guard party.fills.count == 1, let fill = party.fills.first, !all.marks.lots[fill.instrument].isCombo else {
@@ -87,21 +90,23 @@ public struct SolvencyCheck {
     func outcome(findsStop: Bool) -> Cover? {
       let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
       let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(gain.saturatingAdding(edge))
-      return after.isNoWorse(than: before) ? after : nil
+      return after.isNoWorse(than: before, withRaise: countsRaise) ? after : nil
     }
     guard let after = outcome(findsStop: false) else { return false }
     return after.equity >= after.maintenance || outcome(findsStop: true) != nil
   }
 
   private func coversInitial(_ party: Party, and gain: Amount, _ all: inout Portfolios) -> Bool {
+    func excess(_ state: Requirement) -> Amount { countsRaise ? state.excess : state.base.excess }
     guard !party.fills.isEmpty else {
       let needed = gain.saturatingAdding(party.payment)
-      return needed == 0 ? all.isCovered(party.account) : all.requirement(party.account).excess >= needed
+      guard needed == 0 else { return excess(all.requirement(party.account)) >= needed }
+      return countsRaise ? all.isCovered(party.account) : all.coversBase(party.account)
     }
     guard party.role == .covered else { return false }
     for var order in party.fills where gain > 0 {
       order.fills = false
-      if all.requirement(party.account, with: order).excess < gain { return false }
+      if excess(all.requirement(party.account, with: order)) < gain { return false }
     }
     return true
   }

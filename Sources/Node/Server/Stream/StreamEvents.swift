@@ -268,6 +268,6 @@ struct StreamEvents: Sendable {
 extension MarketChange {
   fileprivate var concernsMargin: Bool {
     guard case .settings(let settings) = self else { return false }
-    return settings.contains { [.risk, .liquidation].contains($0.parameter?.section) }
+    return settings.contains { [.risk, .ranges, .liquidation].contains($0.parameter?.section) }
   }
 }
