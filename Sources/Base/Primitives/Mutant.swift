@@ -108,7 +108,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case missedCommitteeRefused, clockJumpFollowed, expiryInGapSettlesAtOnce, periodCountsBlocksOnly
   case portWorkUncharged, blockedBookClockRuns
   // Resumption.
-  case resumedPayoutNotHeld, lostPayoutRepeatable
+  case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
+  // Repair.
+  case repairTrustsOnePeer
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   case identityKeyKeepsVote, identityKeyReplacesOperator

@@ -66,6 +66,10 @@ public struct PrivateBooks: StateTables {
     let action: BookAction = try request.decode(BookAction.self)
     var book: BookRecord = try subject(of: action, from: sender, in: context)
     switch action {
+    case .notice(_, let seat): try giveNotice(for: seat, of: &book, from: sender, in: context, house: house)
+    case .claim(_, let seat, let opening): return try claim(seat, of: book, opening, from: sender, house: house)
+    // RESUME-6: a book is closed to trading like the market.
+    case _ where house.holdsPayouts: throw Rejection(.tooEarly)
     case .create: try create(book, by: sender, house: house)
     case .admit(_, let client): try admit(client, to: &book, house: house)
     case .deposit(_, let seat, let amount): try deposit(amount, in: seat, of: &book, from: sender, house: house)
@@ -75,8 +79,6 @@ public struct PrivateBooks: StateTables {
     case .submit(_, let part): try submit(part, for: book, house: house)
     case .open(_, let seat, let opening, let transfer):
       return try open(seat, of: book, opening, transfer, from: sender, house: house)
-    case .notice(_, let seat): try giveNotice(for: seat, of: &book, from: sender, in: context, house: house)
-    case .claim(_, let seat, let opening): return try claim(seat, of: book, opening, from: sender, house: house)
     }
     store(book)
   }

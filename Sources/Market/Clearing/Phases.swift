@@ -16,6 +16,7 @@ extension ClearingHouse {
     prolongPeriods()
     advanceMarginNotice()
     enactMarketChanges()
+    if block.isHeld { PayoutHold.renewGraces(in: &self) }
     if block.hasNewMargins { portfolios.revalueGapDebts() }
     beginOutages(ledBy: input.leader)
     // 3. What time alone brings about.
@@ -99,6 +100,7 @@ extension ClearingHouse {
     let time: Timestamp = min(max(totals.timestamp, input.timestamp), Self.latestTime)
     block.open(height: input.height, time: time, parent: totals.height, sealingKey: input.sealing.key)
     (block.timeBefore, block.roundsBefore) = (totals.timestamp, totals.rounds)
+    block.isHeld = PayoutHold(tables.sources) != nil
     if input.detectsOutages { measureOutage() }
     result.outcomes.reserveCapacity(input.transactions.count)
     portfolios.beginBlock()

@@ -254,6 +254,8 @@ extension Mutant {
     case .bookStatementUnbound: .statement(.replayOnAnotherChain)
     case .withdrawalIgnoresHeaderTime: .script { CustodyScenario.withdrawalInWaitingBlock.violation() }
     case .resumedPayoutNotHeld, .lostPayoutRepeatable: .script { CustodyScenario.resumption.violation() }
+    case .resumedNumbersRepeat, .holdLetsCashMove, .holdLetsHouseLiquidate: .script { resumptionAmongThieves() }
+    case .repairTrustsOnePeer: .script { repairAmongLiars() }
     case .periodCountsBlocksOnly: .script { CustodyScenario.evidenceAfterFastBlocks.violation() }
     case .doubtCountsAsAge: .script { PriceScenario.forcedInDoubt.violation() }
     case .outageGraceIgnored: .script { PriceScenario.withdrawalInGrace.violation() }

@@ -21,6 +21,11 @@ import Testing
     }
   }
 
+  @Test(arguments: 2...newestProtocolVersion, [1, 2] as [UInt64])
+  func `RESUME-6 Nobody is paid twice for lost blocks`(version: ProtocolVersion, seed: UInt64) {
+    #expect(ResumptionSimulation.run(seed: seed, version: version) == [])
+  }
+
   @Test(arguments: [MemberConduct.honest, .silent]) func aPrivateBookPaysItsClients(conduct: MemberConduct) {
     var options = WorldOptions(seed: 1, books: BookOptions(members: [conduct]))
     options.faultySteps = 30

@@ -8,9 +8,9 @@ import Primitives
 
 struct ReconcileCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "reconcile", abstract: "Book what a resumed chain has missed, and release its payouts.",
+    commandName: "reconcile", abstract: "Book what a resumed chain has missed, and open it.",
     discussion: """
-      A resumed chain holds all withdrawals and swap refunds. Attest the missing deposits and the open withdrawals that \
+      A resumed chain holds all trades, transfers and payouts. Attest the missing deposits and the open withdrawals that \
       were paid, book the payouts that the chain does not know, and finish. The custodian signs, or with funding sources \
       a quorum of validators. A chain that holds no payouts rejects these commands. See docs/recovery.md.
 
@@ -92,7 +92,7 @@ struct ReconcileCommand: AsyncParsableCommand {
 
   struct Finish: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "finish", abstract: "Release the payouts; nothing can be reconciled afterwards.")
+      commandName: "finish", abstract: "Open the market and release the payouts; this is final.")
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {

@@ -134,7 +134,7 @@ extension ResumptionReport {
       "to do",
       """
       Stop all payouts. The custodian must reconcile the open withdrawals, those from number \(nextWithdrawal) on, and all \
-      later deposits with its own records: see `novation reconcile --help`.
+      later deposits with its own records before anybody can trade: see `novation reconcile --help`.
       """)
     return "\nIf a new genesis resumes from this state:\n" + facts.render(style: style)
   }

@@ -21,6 +21,7 @@ extension BookRecord {
   /// A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them, and
   /// needs none to honour a notice.
   private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) -> Bool {
+    if house.holdsPayouts { return true }
     guard payoffs == nil else { return Self.protectsMembers(house) && oldestNotice == nil && !house.hasFreshTerm }
     return prices?.isUsable != true || lacksNewMargin(pool, at: prices)
   }

@@ -30,7 +30,6 @@ public struct LinkRegistry: StateTables, LinkReader {
     case .limit(let id, let terms, let peerKey):
       try limit(id, to: terms, confirming: peerKey, by: sender.account, house: house)
     case .send(let transfer):
-      if house.holdsPayouts, link(transfer.link)?.state.isStopped == false { throw Rejection(.tooEarly) }
       var link: Link = try current(transfer.link, house: house)
       try outbox.send(transfer, over: &link, from: sender, house: house)
       store(link, as: transfer.link)

@@ -39,7 +39,6 @@ public struct SwapLocks: StateTables {
   ) throws(Rejection) {
     switch try request.decode(SwapAction.self) {
     case .lock(let recipient, let hash, let amount, let duration):
-      guard !house.holdsPayouts else { throw Rejection(.tooEarly) }
       guard Self.durations.contains(duration) else { throw Rejection(.badTime) }
       let lock: SwapLock = SwapLock(
         hash: hash, payer: sender.account, recipient: recipient, amount: amount,
@@ -56,8 +55,6 @@ public struct SwapLocks: StateTables {
     case .refund(let owner, let hash):
       let lock: SwapLock = try remove(hash, of: owner)
       guard context.runningTime >= lock.deadline || Mutant.has(.swapRefundedEarly) else { throw Rejection(.tooEarly) }
-      // RESUME-6: a dropped block may have held the claim.
-      guard !house.holdsPayouts else { throw Rejection(.tooEarly) }
       invariant(house.time >= lock.earliestRefund, "a lock is refunded before the time that its recipient was shown")
       house.release(lock.amount, to: lock.payer)
       house.emit(InterchainEvent(.swapRefunded, subject: hash, account: lock.payer, amount: lock.amount))

@@ -13,7 +13,7 @@ extension ClearingHouse {
     let gap = block.time - block.timeBefore
     let wasIdle = rules.pausesPeriods && !hadPrices()
     block.outage = RunningTime.outage(inGap: gap, wasIdle: wasIdle)
-    block.wasMarketStopped = wasIdle && portfolios.tables.positions.count > 0
+    block.wasMarketStopped = (wasIdle || block.isHeld) && portfolios.tables.positions.count > 0
   }
 
   /// In a block that is not waiting, before any period can end or begin.

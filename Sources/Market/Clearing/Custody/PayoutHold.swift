@@ -1,4 +1,4 @@
-// RESUME-5 to RESUME-7: a resumed chain pays nothing out until the custodian has booked what the dropped blocks did outside.
+// RESUME-5 to RESUME-7: on a resumed chain, cash stays where it is until the custodian has booked what the dropped blocks did outside.
 //
 // Only a genesis begins a hold. Its state is two records of sources that no genesis can name, so it needs no table of its own
 // and works under every protocol version.
@@ -27,7 +27,7 @@ struct PayoutHold {
 
   /// RESUME-5, RESUME-6: in the block that stands for the genesis.
   static func begin(attempt: UInt8, in house: inout ClearingHouse) {
-    let gap = UInt64(attempt) * TotalsRecord.numberGap
+    let gap = Mutant.has(.resumedNumbersRepeat) ? 0 : UInt64(attempt) * TotalsRecord.numberGap
     var mark = SourceRecord()
     mark.next = house.totals.nextWithdrawal
     // The former chain may have been lost during a hold of its own.
@@ -49,6 +49,27 @@ struct PayoutHold {
   /// The times of a held withdrawal that has `delay` left to wait.
   static func window(after delay: Timestamp) -> (from: Timestamp, until: Timestamp) {
     (WithdrawalRecord.heldFrom + min(max(0, delay), CustodyTerms.maxSpan), .max)
+  }
+
+  // MARK: The closed market
+
+  /// RESUME-6: refuses what could hand cash to somebody else or tie it up. Even an order that only reduces can, by its price.
+  @inline(never) static func admit(_ action: Action) throws(Rejection) {
+    switch action {
+    case .place, .placeInVolatility, .amend, .quote, .trigger, .linked, .negotiate, .createCombo, .bid, .transfer,
+      .transferPositions, .acceptPositions, .setMarginMode, .postBond, .fund(1...):
+      if !Mutant.has(.holdLetsCashMove) { throw Rejection(.tooEarly) }
+    default: break
+    }
+  }
+
+  /// RESUME-6: in each block of the hold. Nobody can trade, so the grace after an outage (LIQ-2) has not begun to run.
+  static func renewGraces(in house: inout ClearingHouse) {
+    if Mutant.has(.holdLetsHouseLiquidate) { return }
+    let grace = GraceRecord(until: house.totals.timestamp + max(1, house.terms.liquidation.grace))
+    for place in house.terms.underlyings.indices {
+      house.tables.graces.put(grace, for: FeedKey(UnderlyingID(truncatingIfNeeded: place)))
+    }
   }
 
   // MARK: Steps

@@ -123,7 +123,7 @@ extension ClearingHouse {
 
   /// LIQ-2, TRIG-4: after an outage of the index traders get time before liquidation goes on, and triggers.
   private mutating func noteOutage(_ record: FeedRecord, of feed: FeedKey) {
-    guard let last = tables.feeds[feed], record.time - last.time > Limits.cancelOnlyAfter else { return }
+    guard let last = tables.feeds[feed], record.time - last.time > Limits.cancelOnlyAfter, !block.isHeld else { return }
     tables.graces.put(GraceRecord(until: totals.timestamp + terms.liquidation.grace), for: feed)
   }
 

@@ -31,6 +31,7 @@ extension HousePort {
     if duty.staysWithHouse {
       try house.requireDutyFee(amount, account)
     } else {
+      guard !holdsPayouts else { throw Rejection(.tooEarly) }
       try requireSpare(amount, account)
     }
     let payee = try payee(of: duty)

@@ -49,12 +49,13 @@ extension HousePort {
   /// GOV-8: nil until a quorum has changed the market.
   public var sharedAmendments: MarketAmendments? { house.tables.amendments[SingletonKey()]?.forShards }
 
-  /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price.
+  /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price. The grace of a hold
+  /// (RESUME-6) does not count, because the custodian may have to debit what a closed shard pays out.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in
       let state = house.tables.instruments[id]?.state
       guard state != .settled, let standing = house.priceStanding(of: id) else { return true }
-      return state != .settling && house.permits(.irreversible, standing)
+      return state != .settling && house.permits(holdsPayouts ? .trade : .irreversible, standing)
     }
   }
 

@@ -30,7 +30,8 @@ public struct HousePort {
   public var terms: MarketTerms { house.terms }
   public var rules: ProtocolRules { house.rules }
   public var isShard: Bool { house.isShard }
-  public var holdsPayouts: Bool { PayoutHold(house.tables.sources) != nil }
+  /// RESUME-6
+  public var holdsPayouts: Bool { house.block.isHeld }
   /// The identity keys of the current validators.
   public var validators: [PublicKey] { house.validators.map(\.key) }
   /// Their voting keys (OPERATOR-1).
@@ -81,6 +82,7 @@ public struct HousePort {
 
   /// Moves free cash (rule 3) into escrow. The amount must be positive.
   public func escrow(_ amount: Amount, from payer: AccountID) throws(Rejection) {
+    guard !holdsPayouts else { throw Rejection(.tooEarly) }
     let account = try number(of: payer)
     try house.requireFree(amount, account)
     let escrow = try open(.escrow)

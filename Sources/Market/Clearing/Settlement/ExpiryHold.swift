@@ -46,7 +46,7 @@ extension ClearingHouse {
       return
     }
     // PERIOD-2: at the longest heartbeat, the wait would otherwise never end.
-    if gap > RunningTime.idleStepMax || !rules.pausesPeriods {
+    if RunningTime.outage(inGap: gap, wasIdle: rules.pausesPeriods) > 0 {
       for key in tables.expiryHolds.sortedKeys() { tables.expiryHolds.update(key) { $0.postpone(by: gap) } }
     }
     let (before, now) = (marketTime(at: block.timeBefore), marketTime(at: totals.timestamp))

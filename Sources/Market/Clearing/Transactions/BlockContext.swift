@@ -14,8 +14,10 @@ struct BlockContext: Sendable {
   var roundsBefore: UInt64 = 0
   /// PERIOD-2: how much of the time since `timeBefore` is not running time.
   var outage: Timestamp = 0
-  /// PERIOD-4: in all that time positions were open, and no price let anybody close one.
+  /// PERIOD-4: in all that time positions were open, and nobody could close one.
   var wasMarketStopped: Bool = false
+  /// RESUME-6: the block began during the hold.
+  var isHeld: Bool = false
   /// The block's own height and time. While a sealed batch executes, the engine's are those of the closing block.
   private(set) var height: Height = 0
   private(set) var time: Timestamp = 0

@@ -30,7 +30,8 @@ public enum NodeWarnings {
       disk(free: DiskSpace.left(home: home)), info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
       replica.clearing.holdsPayouts
-        ? "payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`" : nil,
+        ? "trades, transfers and payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`"
+        : nil,
       slowBuild(network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in

@@ -67,10 +67,13 @@ extension NetworkTests {
         }
       }
       #expect(open() == ["1 false", "1000000000002 false"])
+      let transfer = "novation transfer --to alice --amount 300 --key bob"
+      #expect(try run("! " + transfer).error.contains("reconcile"))
 
       _ = try book.run(0, onHostOf: "node0")
       #expect(open() == ["1000000000002 true"])
       #expect(try balances() == expected)
+      try run(transfer)
       #expect(!api.status["warnings"].list.contains { $0.text.contains("reconcile") })
     }
   }

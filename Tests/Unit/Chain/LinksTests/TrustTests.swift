@@ -54,6 +54,15 @@ import Wire
     pair.expectSound()
   }
 
+  @Test func `RESUME-6 No link sends during the hold, because none can be opened`() {
+    let pair = LinkedPair()
+    pair.a.resume { $0.resumeAttempt = 1 }
+    let open = LinkAction.open(account: pair.desk, peer: pair.b.end(pair.desk), terms: LinkedPair.terms)
+    #expect(pair.send(dollars(1)) == .linkStopped && pair.a.run(open, by: pair.sponsor) == .tooEarly)
+    #expect(pair.a.send(.attest(ReconciliationStep.finish.attestation), by: pair.a.custodian) == nil)
+    #expect(pair.a.run(open, by: pair.sponsor) == nil)
+  }
+
   @Test func `LINK-10: either party concedes to the other, and the answer then moves nothing`() throws {
     let pair = LinkedPair()
     let call = [lots(1_000, pair.a.market.call)]

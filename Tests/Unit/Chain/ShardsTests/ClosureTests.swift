@@ -165,6 +165,13 @@ import Testing
     world.audit()
   }
 
+  @Test func `RESUME-6 A closed shard is valued during the hold`() {
+    let world = World()
+    world.anchor.resume { $0.resumeAttempt = 1 }
+    world.wait(for: .valuing)
+    #expect(world.record.status == .valuing && world.anchor.house.holdsPayouts)
+  }
+
   @Test func theMarksWaitForFreshPricesButNotForEver() {
     let world = World()
     let checkpoint = world.post()

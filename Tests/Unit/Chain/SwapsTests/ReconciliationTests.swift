@@ -87,10 +87,29 @@ private struct Resumed {
     #expect(network.house.statistics.withdrawals == dollars(350) && network.violations() == [])
   }
 
-  @Test func `RESUME-7 A payout is booked even if the trader has moved the money`() {
-    let chain = Resumed()
+  @Test(arguments: [1, newestProtocolVersion])
+  func `RESUME-6 Restored cash stays in its account`(version: ProtocolVersion) {
+    let chain = Resumed(version: version)
+    let (network, bob, friend) = (chain.network, chain.bob, chain.alice.account)
+    let order = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 1, price: dollars(100_000))
+    let lots = [MovedPosition(instrument: order.instrument, quantity: 1)]
+    let usual: [Action] = [.transfer(to: friend, amount: 1), .place(order), .fund(dollars(1_000))]
+    let others: [Action] = [
+      .transferPositions(PositionTransfer(account: friend, positions: lots, cash: 1)), .postBond(amount: 1),
+      .setMarginMode(collateralised: true),
+    ]
+    for action in usual + others { #expect(network.send(action, by: bob) == .tooEarly) }
+    #expect(network.send(.cancel(.all), by: bob) == nil)
+    #expect(chain.send(.finish) == nil)
+    for action in usual.reversed() { #expect(network.send(action, by: bob) != .tooEarly) }
+    #expect(network.house.statistics.nextOrder == TotalsRecord.numberGap + 2)
+  }
+
+  @Test func `RESUME-7 A payout is booked even if the money came from a dropped transfer`() {
+    let chain = Resumed(attempt: nil)
     let (network, friend) = (chain.network, chain.network.traders[2].account)
     #expect(network.send(.transfer(to: friend, amount: dollars(999_950)), by: chain.bob) == nil)
+    network.resume { $0.resumeAttempt = 1 }
     #expect(chain.withdraw(50, by: chain.bob) == nil)
     #expect(chain.payout(2, 100_000_000) == .notHeld && chain.payout(2, -1) == .badAmount)
     #expect(chain.payout(2) == nil && chain.isPayable(Resumed.next) == nil)
@@ -103,19 +122,19 @@ private struct Resumed {
     #expect(network.cash(SystemAccount.fees.id) == 0 && network.violations() == [])
   }
 
-  @Test func `RESUME-6 A swap is not refunded, and a delay does not run, during the hold`() {
+  @Test func `RESUME-6 A swap's deadline runs during the hold, and a withdrawal's delay does not`() {
     let chain = Resumed(hasSources: true, attempt: nil)
     let (network, alice) = (chain.network, chain.alice)
     let lock = SwapAction.lock(recipient: chain.bob.account, hash: .zero, amount: 1, duration: Duration64.second)
     let refund = SwapAction.refund(owner: alice.account, hash: .zero).request
     #expect(network.send(lock.request, by: alice) == nil)
     network.resume { $0.resumeAttempt = 1 }
-    #expect(network.send(lock.request, by: alice) == .tooEarly && chain.withdraw(200_000, by: alice) == nil)
+    #expect(network.send(refund, by: alice) == .tooEarly && chain.withdraw(200_000, by: alice) == nil)
     network.advance(by: 3 * Duration64.second)
-    #expect(network.send(refund, by: alice) == .tooEarly)
+    #expect(network.send(refund, by: alice) == nil && network.send(lock.request, by: alice) == .tooEarly)
     #expect(chain.send(.finish) == nil)
     #expect(network.house.withdrawal(Resumed.next)?.payableFrom == network.house.timestamp + Duration64.day)
-    #expect(network.send(refund, by: alice) == nil && chain.isPayable(1) == true)
+    #expect(network.send(lock.request, by: alice) == nil && chain.isPayable(1) == true)
   }
 
   @Test(arguments: [nil, 2] as [UInt8?])

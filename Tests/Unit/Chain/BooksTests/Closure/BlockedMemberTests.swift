@@ -39,6 +39,14 @@ import ZeroKnowledge
     #expect(book.network.violations() == [])
   }
 
+  @Test(arguments: [2, newestProtocolVersion])
+  func `RESUME-6 A book neither trades nor falls silent during the hold`(version: ProtocolVersion) {
+    let book = TestBook.closing(version: version)
+    book.network.resume { $0.resumeAttempt = 1 }
+    book.network.advance(by: book.record.terms.silence + Duration64.second)
+    #expect(book.takeSheet() == .tooEarly && book.reason == nil)
+  }
+
   @Test func `ZK-15 A batch that is refused for its own fault gains no time`() {
     let book = TestBook.closing()
     let other = TestBook(on: book.network, number: 1, terms: BookTerms(spacing: 35 * Duration64.second), seats: 0)

@@ -3,7 +3,6 @@
 import Consensus
 import Execution
 import Ledger
-import Node
 import Primitives
 import StateSync
 import Storage

@@ -1,4 +1,4 @@
-// SCRUB-3: collects the validators' copies of one block until more of them agree than can be faulty. It does no I/O.
+// SCRUB-3: collects the validators' copies of one block until more of them agree than can be faulty.
 //
 // A copy travels as the chunks of a state whose manifest is a height. A release that does not know this answers that it has no
 // such state, and the limits on state queries (OBS-10) apply.
@@ -6,7 +6,6 @@
 public import Execution
 public import Ledger
 public import Primitives
-public import StateSync
 import Wire
 
 public struct BlockPoll {
@@ -21,7 +20,7 @@ public struct BlockPoll {
 
   public init(height: Height, validators: [ValidatorIndex], faults: Int) {
     firstQuery = StateQuery(manifest: Digest(words: (0, 0, 1, height)), chunk: 0)
-    self.faults = faults
+    self.faults = Mutant.has(.repairTrustsOnePeer) ? 0 : faults
     for validator in validators { open[validator] = [] }
   }
 
@@ -48,7 +47,7 @@ public struct BlockPoll {
   }
 
   /// Nil for a query about a real state.
-  static func height(of query: StateQuery) -> Height? {
+  public static func height(of query: StateQuery) -> Height? {
     let words = query.manifest.words
     return (words.0, words.1, words.2) == (0, 0, 1) ? words.3 : nil
   }

@@ -1,0 +1,172 @@
+// RESUME-5 to RESUME-7: a network loses blocks in which a bank has paid, and the payees try to be paid again.
+
+import Clearing
+import Execution
+import Interchain
+package import Primitives
+import Sodium
+
+package final class ResumptionSimulation {
+  private static let grace: Timestamp = 5 * Duration64.second
+  private static let secret: Digest = Digest(words: (1, 2, 3, 4))
+
+  private let network: SimulatedNetwork
+  private let hasSources: Bool
+  private let hash: Digest = SHA256.hash(ResumptionSimulation.secret.bytes)
+  /// Long one future, with little more than its initial margin.
+  private let exposed: Signer = SimulatedNetwork.signer("exposed")
+  private var dice: Dice
+  /// The bank's own books: the numbers that it has paid, and what each account should have left.
+  private var paid: Set<UInt64> = []
+  private var balances: [AccountID: Amount] = [:]
+  /// What the custodian has yet to book on the resumed chain.
+  private var missed: [Action] = []
+  private var violations: [String] = []
+
+  private var thieves: [Signer] { Array(network.traders[0..<2]) }
+  private var accomplice: Signer { network.traders[2] }
+  private var saver: Signer { network.traders[3] }
+  private var maker: Signer { network.traders[4] }
+  private var future: InstrumentID { network.market.future }
+
+  /// Returns the violations. Networks with odd seeds have funding sources. `version` must have swaps.
+  package static func run(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> [String] {
+    let simulation = ResumptionSimulation(seed: seed, version: version)
+    simulation.prepare()
+    simulation.loseBlocks()
+    simulation.hold()
+    simulation.reopen()
+    return simulation.violations + simulation.network.violations()
+  }
+
+  private init(seed: UInt64, version: ProtocolVersion) {
+    dice = Dice(SeededRandom(seed: seed))
+    hasSources = seed % 2 == 1
+    var custody = CustodyTerms(sources: ["setup", "bank"])
+    (custody.accountDaily, custody.networkDaily, custody.delay) = (dollars(10_000_000), dollars(100_000_000), 0)
+    network = SimulatedNetwork("a", clock: VirtualClock()) {
+      $0.version = version
+      $0.market.custody = seed % 2 == 1 ? custody : nil
+      $0.market.liquidation.grace = Self.grace
+    }
+  }
+
+  // MARK: Phases
+
+  private func prepare() {
+    for trader in thieves + [accomplice, saver] { balances[trader.account] = network.cash(trader.account) }
+    network.fund(exposed.account, dollars(24_000))
+    require(network.trade(future, lots: 1_000, buyer: exposed, seller: maker) == nil, "the first trade failed")
+    perform(.place(order(.buy, at: 86_000)), by: maker)
+    perform(.place(order(.sell, at: 101_000)), by: accomplice)
+    perform(lock(dollars(500)), by: saver)
+    withdraw(dollars(100), by: saver)
+  }
+
+  private func loseBlocks() {
+    let height = network.height
+    missed = payAuthorised().map { payment($0.number) }
+    for thief in thieves { withdraw(dice.number(in: dollars(900_000)...dollars(1_000_000)), by: thief) }
+    for (number, record) in payAuthorised() {
+      let step = ReconciliationStep.payout(
+        source: 0, withdrawal: number, account: record.account, amount: record.amount)
+      missed.append(.attest(step.attestation))
+    }
+    let amount = dice.number(in: 1...dollars(1_000))
+    let deposit: Action =
+      hasSources
+      ? .attest(.deposit(source: 1, number: 1, account: saver.account, amount: amount))
+      : .deposit(Deposit(account: saver.account, amount: amount, reference: hash))
+    book(deposit)
+    missed.append(deposit)
+    balances[saver.account, default: 0] += amount
+    let attempt: UInt8 = dice.number(in: 1...255)
+    network.resume(after: height) { $0.resumeAttempt = attempt }
+  }
+
+  private func hold() {
+    let fees = network.cash(SystemAccount.fees.id)
+    network.indexPrices[0] = dollars(86_000)
+    withdraw(dollars(200), by: saver)
+    while !missed.isEmpty {
+      for thief in thieves { attack(by: thief) }
+      network.advance(by: VirtualClock.stride)
+      require(payAuthorised().isEmpty, "RESUME-6: a withdrawal was authorised during the hold")
+      let step = missed.remove(at: dice.number(in: 0...missed.count - 1))
+      book(step)
+      if dice.chance(50) { network.rollBack() } else { network.restart() }
+      book(step)
+    }
+    // By now the recipient has taken back its own leg on the other chain.
+    perform(.port(SwapAction.refund(owner: saver.account, hash: hash).request), by: saver)
+    network.submit(SwapAction.claim(owner: saver.account, hash: hash, preimage: Self.secret).request, by: accomplice)
+    book(.attest(ReconciliationStep.finish.attestation))
+    require(network.cash(SystemAccount.fees.id) >= fees, "RESUME-6: the house has paid for a thief")
+  }
+
+  private func reopen() {
+    network.advance(by: Self.grace - Duration64.second)
+    require(network.lots(exposed.account, future) == 1_000, "RESUME-6: a trader who could not act was liquidated")
+    payAuthorised()
+    for trader in thieves + [accomplice, saver] {
+      let (has, due) = (network.cash(trader.account), balances[trader.account, default: 0])
+      require(has == due, "RESUME-7: an account has \(has), but \(due) by the bank's books")
+    }
+    perform(.transfer(to: accomplice.account, amount: 1), by: saver)
+    network.advance(by: 4 * VirtualClock.stride)
+    require(network.lots(exposed.account, future) < 1_000, "RESUME-6: liquidation has not begun after the grace")
+  }
+
+  // MARK: Traders
+
+  private func attack(by thief: Signer) {
+    let amount = dice.number(in: dollars(100_001)...dollars(200_000))
+    let ways: [Action] = [
+      .transfer(to: accomplice.account, amount: amount), .place(order(.buy, at: 101_000)), lock(amount), .fund(amount),
+      .withdraw(amount: amount, destination: [2]),
+    ]
+    for way in ways { network.submit(way, by: thief) }
+  }
+
+  private func order(_ side: Side, at usd: Int64) -> PlaceOrder {
+    PlaceOrder(instrument: future, side: side, quantity: 1_000, price: dollars(usd))
+  }
+
+  private func lock(_ amount: Amount) -> Action {
+    .port(SwapAction.lock(recipient: accomplice.account, hash: hash, amount: amount, duration: Self.grace).request)
+  }
+
+  private func withdraw(_ amount: Amount, by trader: Signer) {
+    require(!paid.contains(network.house.statistics.nextWithdrawal), "RESUME-5: a number is used twice")
+    perform(.withdraw(amount: amount, destination: [1]), by: trader)
+  }
+
+  private func perform(_ action: Action, by trader: Signer) {
+    if let code = network.send(action, by: trader) { violations.append("\(action) was refused: \(code)") }
+  }
+
+  // MARK: The bank and the custodian
+
+  /// The bank pays on every proof.
+  @discardableResult private func payAuthorised() -> [(number: UInt64, record: WithdrawalRecord)] {
+    let time = network.house.timestamp
+    let due = network.house.withdrawals(from: 0, limit: .max).filter { $0.record.isAuthorised(at: time) }
+    for (number, record) in due {
+      require(paid.insert(number).inserted, "RESUME-6: withdrawal \(number) was paid twice")
+      balances[record.account, default: 0] -= record.amount
+      book(payment(number))
+    }
+    return due
+  }
+
+  private func payment(_ number: UInt64) -> Action {
+    hasSources ? .attest(.payment(withdrawal: number, paid: true)) : .closeWithdrawal(number: number, paid: true)
+  }
+
+  private func book(_ action: Action) {
+    for signer in hasSources ? network.validators : [network.custodian] { network.submit(action, by: signer) }
+    network.makeBlock()
+  }
+
+  private func require(_ condition: Bool, _ violation: String) { if !condition { violations.append(violation) } }
+}
