@@ -252,14 +252,11 @@ public struct Doctor {
 
   /// The command that makes the ledger whole again.
   private var repair: String {
-    let restore = "novation restore --config \(node.configurationPath)"
+    let restore = RestoreAdvice(node)
     let stop = isInUse ? "Stop the node. " : ""
-    guard node.genesis.isFetchable else {
-      return stop
-        + "`\(restore) --from BACKUP` replaces it with a backup, and drops every later block that no peer has."
-    }
+    guard let fromPeers = restore.fromPeers else { return stop + "Replace it with \(restore.fromBackup)." }
     return stop
-      + "`\(restore) --from-peers` moves this ledger aside so that the node syncs from its peers at startup; `--from BACKUP` leaves less to sync. Then check the disk and memory."
+      + "\(fromPeers) moves this ledger aside so that the node syncs from its peers at startup; `--from BACKUP` leaves less to sync. Then check the disk and memory."
   }
 
   private mutating func examineCertificate(_ store: LMDBStore) throws {

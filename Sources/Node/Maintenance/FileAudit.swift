@@ -22,29 +22,26 @@ struct FileAudit {
   func findings(_ progress: (String) -> Void) -> [Finding] {
     progress("reading the account history")
     var found: [Finding?] = [accountHistory(), probes(), holds()]
-    for name in FileAccess.names(in: ledger) {
+    for name in FileAccess.names(in: ledger) where name.hasPrefix("checkpoint-") {
       let path = ledger + "/" + name
-      if name.hasPrefix("checkpoint-") {
-        progress("reading \(name)")
-        found.append(
-          check("checkpoint", path, advice: "`rm \(path)`: the node writes another when a peer needs one.") {
-            try ArchiveFile.verify(at: path)
-          })
-      } else if name.hasPrefix("accounts-damaged-") {
-        found.append(
-          Finding(
-            check: "quarantine", state: .warning, detail: "\(path) is a quarantined damaged account history",
-            advice: "If `novation pnl` lacks earlier trades, stop the node and run \(restore). Then delete the file."))
-      }
+      progress("reading \(name)")
+      found.append(
+        check("checkpoint", path, advice: "`rm \(path)`: the node writes another when a peer needs one.") {
+          try ArchiveFile.verify(at: path)
+        })
+    }
+    for path in AccountHistoryFile(ledger: ledger).damagedCopies {
+      found.append(
+        Finding(
+          check: "quarantine", state: .warning, detail: "\(path) is a quarantined damaged account history",
+          advice: "If `novation pnl` lacks earlier trades, stop the node and run \(restore). Then delete the file."))
     }
     return found.compactMap { $0 }
   }
 
   private var restore: String {
     let copy = "`cp BACKUP/state/\(AccountHistoryFile.name) \(AccountHistoryFile(ledger: ledger).path)`"
-    return "\(copy) if the ledger has all blocks since that backup, or else "
-      + "`novation restore --config \(node.configurationPath) --from BACKUP`"
-      + (node.genesis.isFetchable ? "" : ", which drops every later block that no peer has")
+    return "\(copy) if the ledger has all blocks since that backup, or else " + RestoreAdvice(node).fromBackup
   }
 
   private func accountHistory() -> Finding? {
@@ -68,7 +65,7 @@ struct FileAudit {
   }
 
   private func holds() -> Finding? {
-    let path = ledger + "/holds.json"
+    let path = DutyBoard.path(ledger: ledger)
     return check("holds", path, advice: "`rm \(path)`, and start the node's services before it prunes their blocks.") {
       try DutyBoard.verify(at: path)
     }

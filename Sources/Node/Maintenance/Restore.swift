@@ -67,7 +67,7 @@ extension Backup {
       try FileAccess.move(ledger, to: old)
       kept = old
       // SERVICE-1: or the node could prune a service's blocks before that reports again.
-      if isOfThisChain { try? FileAccess.move(old + "/holds.json", to: fresh + "/holds.json") }
+      if isOfThisChain { try? FileAccess.move(DutyBoard.path(ledger: old), to: DutyBoard.path(ledger: fresh)) }
       let journal = NodeHome.journalPath(ledger: old)
       if isOfThisChain, FileAccess.exists(journal) {
         try FileAccess.move(journal, to: NodeHome.journalPath(ledger: fresh))

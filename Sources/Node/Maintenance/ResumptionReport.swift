@@ -1,9 +1,9 @@
 // RESUME-8: what a network gives up, and must reconcile, if it goes on from a given state.
 
-import Clearing
+package import Clearing
 public import Execution
 import Interchain
-import Ledger
+package import Ledger
 import Platform
 public import Primitives
 import Wire
@@ -45,7 +45,7 @@ public struct ResumptionReport: Codable, Sendable {
   public init(_ state: ExportedState) { self.init(state.records, later: nil, underlyings: []) }
 
   /// `later`: a ledger of the same chain, which may go on after `records`. What it cannot give is reported as unknown.
-  init(_ records: [RecordChange], later: (any LedgerStore)?, underlyings: [UnderlyingTerms]) {
+  package init(_ records: [RecordChange], later: (any LedgerStore)?, underlyings: [UnderlyingTerms]) {
     let state = StateRecords(records)
     let blocks = DroppedBlocks(after: state, in: later, underlyings: underlyings)
     (knownThrough, dropped, droppedEvents) = (blocks.last, blocks.decisions, blocks.eventCounts)

@@ -51,9 +51,11 @@ public final class DutyBoard: Sendable {
   /// Taken before `state`, which the consensus loop reads and a slow disk must not hold.
   private let writing: Mutex<Void> = Mutex(())
 
+  public static func path(ledger: String) -> String { ledger + "/holds.json" }
+
   /// An unreadable file counts as empty: a running service reports again within a second.
   public init(ledger: String) {
-    path = ledger + "/holds.json"
+    path = Self.path(ledger: ledger)
     let saved = try? Self.read(path)
     wasDamaged = saved == nil && FileAccess.exists(path)
     // Until the account history has said where it is.

@@ -16,8 +16,8 @@ public final class Scrubber: Sendable {
   public static let damagePrefix: String = "damage: "
 
   private struct State {
-    var configurationPath: String = ""
-    var isFetchable: Bool = false
+    /// Nil until the start.
+    var restore: RestoreAdvice?
     var accounts: IndexFile?
     var lostBlocks: Set<Height> = []
     var passes: Int = 0
@@ -42,7 +42,7 @@ public final class Scrubber: Sendable {
   init(store: LMDBStore, ledger: String) { (self.store, self.ledger) = (store, ledger) }
 
   public func start(on host: ReplicaHost, setup: NodeSetup, log: Logger) {
-    state.withLock { ($0.configurationPath, $0.isFetchable) = (setup.configurationPath, setup.genesis.isFetchable) }
+    state.withLock { $0.restore = RestoreAdvice(setup) }
     queue.async { [self] in
       var healer = LedgerHealer(host: host, genesis: setup.genesis, log: log)
       run(percent: setup.configuration.ledger.scrubPercent) {
@@ -149,10 +149,8 @@ public final class Scrubber: Sendable {
 
   private var findings: [(count: Int, text: String)] {
     let (state, sites) = (state.withLock { $0 }, store.damage.sites)
-    let restore = "stop the node and run `novation restore --config \(state.configurationPath)"
-    let fromBackup =
-      "\(restore) --from BACKUP`" + (state.isFetchable ? "" : ", which drops later blocks that no peer has")
-    let fix = state.isFetchable ? "\(restore) --from-peers`" : fromBackup
+    let fromBackup = "stop the node and run " + (state.restore?.fromBackup ?? "`novation doctor`")
+    let fix = state.restore?.fromPeers.map { "stop the node and run \($0)" } ?? fromBackup
     var found: [(count: Int, text: String)] = []
     func add(_ messages: some Collection<String>, _ advice: String) {
       if let first = messages.min() { found.append((messages.count, "\(first) \(advice)")) }
