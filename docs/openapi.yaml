@@ -90,6 +90,55 @@ paths:
           $ref: "#/components/responses/Internal"
         "503":
           $ref: "#/components/responses/Unavailable"
+  /v1/accounts:
+    get:
+      operationId: listAccounts
+      tags: [operation]
+      summary: "All accounts with their equity and margin, in pages"
+      parameters:
+        - name: sort
+          in: query
+          required: false
+          description: "The oldest account first, or the highest margin use."
+          schema:
+            type: string
+            enum: [opened, marginUse]
+            default: opened
+        - name: limit
+          in: query
+          required: false
+          description: "Accounts in a page."
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1000
+            default: 200
+        - name: cursor
+          in: query
+          required: false
+          description: "The value of next from the previous page, whose order it keeps. By margin use, it also keeps that page's heights, and can expire."
+          schema:
+            type: string
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "One page."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccountList"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "403":
+          $ref: "#/components/responses/OperatorOnly"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
   /v1/accounts/{id}:
     get:
       operationId: getAccount
@@ -1049,7 +1098,7 @@ paths:
           required: false
           description: "Only the packets that this account sent, and the parcels that it owns."
           schema:
-            $ref: "#/components/schemas/Hash"
+            $ref: "#/components/schemas/AccountText"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -1081,7 +1130,7 @@ paths:
           required: false
           description: "On a shard, adds what this main account has sent home."
           schema:
-            $ref: "#/components/schemas/Hash"
+            $ref: "#/components/schemas/AccountText"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -1117,7 +1166,7 @@ paths:
           required: false
           description: "Adds what the vault has paid this main account."
           schema:
-            $ref: "#/components/schemas/Hash"
+            $ref: "#/components/schemas/AccountText"
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
         - $ref: "#/components/parameters/AtLeast"
@@ -1495,7 +1544,7 @@ paths:
           required: false
           description: "The account of the topic account, which sends its fills and then its changed orders for each final block. It also limits the topics interchain and private."
           schema:
-            type: string
+            $ref: "#/components/schemas/AccountText"
         - name: instruments
           in: query
           required: false
@@ -1875,10 +1924,9 @@ components:
       name: id
       in: path
       required: true
-      description: "The account's public key."
+      description: "The account's ID or address."
       schema:
-        type: string
-        pattern: "^[0-9a-f]{64}$"
+        $ref: "#/components/schemas/AccountText"
     InstrumentName:
       name: name
       in: path
@@ -2057,8 +2105,7 @@ components:
       required: false
       description: "Only this account's side of each event."
       schema:
-        type: string
-        pattern: "^[0-9a-f]{64}$"
+        $ref: "#/components/schemas/AccountText"
     EventTypes:
       name: types
       in: query
@@ -2753,6 +2800,52 @@ components:
           type: integer
         lastTurns:
           type: integer
+    AccountText:
+      type: string
+      description: "An account's hexadecimal ID, or its address in Bech32m."
+      pattern: "^([0-9a-f]{64}|novation1[02-9ac-hj-np-z]{58})$"
+    AccountList:
+      type: object
+      required: [accounts, next, fromHeight, height, stateRoot, consistency]
+      properties:
+        accounts:
+          type: array
+          items:
+            $ref: "#/components/schemas/AccountSummary"
+        next:
+          description: "The cursor of the next page; null on the last."
+          type: [string, "null"]
+        fromHeight:
+          description: "Each account was read at one height, from this one to height."
+          type: integer
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+          enum: [linearizable, causal, local, speculative]
+    AccountSummary:
+      type: object
+      required: [account, address, balance, equity, initial, maintenance, excess, marginUse]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        address:
+          type: string
+        balance:
+          $ref: "#/components/schemas/Decimal"
+        equity:
+          $ref: "#/components/schemas/Decimal"
+        initial:
+          $ref: "#/components/schemas/Decimal"
+        maintenance:
+          $ref: "#/components/schemas/Decimal"
+        excess:
+          $ref: "#/components/schemas/Decimal"
+        marginUse:
+          description: "Initial margin divided by equity, as a decimal. Null if the account is short of margin and has no equity."
+          type: [string, "null"]
     Account:
       type: object
       required: [account, balances, positions, orders, triggers, margin, fees, delegations, owner, subAccount, subAccounts, acceptances, protections, lease, height, stateRoot, consistency]
@@ -4904,7 +4997,7 @@ components:
       required: [account]
       properties:
         account:
-          $ref: "#/components/schemas/Hash"
+          $ref: "#/components/schemas/AccountText"
         cash:
           $ref: "#/components/schemas/Decimal"
         positions:

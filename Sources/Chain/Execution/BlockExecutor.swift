@@ -209,6 +209,10 @@ public struct BlockExecutor: Sendable {
 
   public mutating func account(_ id: AccountID) -> AccountView? { clearing.account(id) }
 
+  public mutating func accountSummary(_ number: Int) -> AccountSummary? {
+    AccountSummary(number: number, in: &clearing)
+  }
+
   public mutating func solvencyPath(of id: AccountID) -> SumPath? { clearing.solvencyPath(of: id) }
 
   public mutating func liquidations() -> [LiquidationView] { clearing.liquidations() }

@@ -34,6 +34,9 @@ extension Replica {
   /// The account's view of the present state. Brings its risk arrays up to date, which no outcome sees.
   public mutating func account(_ id: AccountID) -> AccountView? { executor.account(id) }
 
+  /// Likewise, by the account's number.
+  public mutating func accountSummary(_ number: Int) -> AccountSummary? { executor.accountSummary(number) }
+
   /// The account's way to the sum of all that is owed; makes the tree over them where there is none yet.
   public mutating func solvencyPath(of id: AccountID) -> SumPath? { executor.solvencyPath(of: id) }
 

@@ -39,9 +39,7 @@ extension ActionDocument {
   private static func transfer(
     _ entry: JSONValue, _ fields: JSONFields, _ side: String, _ terms: NetworkTerms
   ) throws(CommandFailure) -> PositionTransfer {
-    guard let account = AccountID(hex: try fields.text(side)) else {
-      throw fields.refusal(side, "expected an account of 64 hexadecimal digits")
-    }
+    let account = try fields.account(side)
     guard let list = entry["positions"]?.array, list.count <= Limits.maxMovedPositions else {
       throw fields.refusal("positions", "expected a list of at most \(Limits.maxMovedPositions) positions")
     }

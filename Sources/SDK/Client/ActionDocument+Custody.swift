@@ -32,9 +32,7 @@ extension ActionDocument {
         return terms.payment(of: try number(fields, "withdrawal"), paid: paid)
       }
       let fields = try JSONFields(entry, at: place, allowed: ["type", "source", "number", "account", "amount"])
-      guard let account = AccountID(hex: try fields.text("account")) else {
-        throw fields.refusal("account", "expected an account of 64 hexadecimal digits")
-      }
+      let account = try fields.account("account")
       return try terms.deposit(
         try fields.money("amount"), for: account, number: try number(fields, "number"),
         source: try fields.optionalText("source"))

@@ -58,9 +58,7 @@ public struct ActionDocument: Sendable {
           order: try reference(fields), quantity: try fields.quantity("quantity"), price: try fields.money("price")))
     case "transfer":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "to", "amount"])
-      guard let to = AccountID(hex: try fields.text("to")) else {
-        throw fields.refusal("to", "expected an account of 64 hexadecimal digits")
-      }
+      let to = try fields.account("to")
       return .transfer(to: to, amount: try fields.money("amount"))
     case "withdraw", "cancelWithdrawal", "attest": return try custody(entry, at: place, terms)
     case "interchain": return try interchain(entry, at: place)
@@ -174,9 +172,7 @@ public struct ActionDocument: Sendable {
       entry, at: place,
       allowed: isRevoked
         ? ["type", "key"] : ["type", "key", "scope", "until", "expiresAt", "underlyings", "orderNotional"])
-    guard let key = PublicKey(hex: try fields.text("key")) else {
-      throw fields.refusal("key", "expected a public key of 64 hexadecimal digits")
-    }
+    let key = PublicKey(words: try fields.account("key", noun: "a public key").words)
     if isRevoked { return .revoke(key) }
     var scope: DelegationScope = []
     for name in try fields.texts("scope") {
@@ -223,9 +219,7 @@ public struct ActionDocument: Sendable {
       return entry["type"] == .string("fund") ? .fund(amount: amount) : .backstop(limit: amount)
     }
     let fields = try JSONFields(entry, at: place, allowed: ["type", "account", "sharePpm", "leastReward"])
-    guard let account = AccountID(hex: try fields.text("account")) else {
-      throw fields.refusal("account", "expected an account of 64 hexadecimal digits")
-    }
+    let account = try fields.account("account")
     guard let share = try fields.optionalNumber("sharePpm"), (1...1_000_000).contains(share) else {
       throw fields.refusal("sharePpm", "expected 1 to 1000000")
     }
@@ -399,6 +393,17 @@ struct JSONFields {
   func refusal(_ name: String, _ message: String) -> CommandFailure {
     let found: String = members[name]?.string.map { ", found \"\(printable(String($0.prefix(80))))\"" } ?? ""
     return CommandFailure(.failed, "\(place).\(name): \(message)\(found)")
+  }
+
+  /// An address or a hexadecimal ID.
+  func account(_ name: String, noun: String = "an account") throws(CommandFailure) -> AccountID {
+    let text = try text(name)
+    do {
+      return try AccountID(text: text)
+    } catch {
+      let expected = "expected an address or \(noun) of 64 hexadecimal digits"
+      throw refusal(name, AccountID.resemblesAddress(text) ? error.description : expected)
+    }
   }
 
   /// A string, or a number as exact decimal text.

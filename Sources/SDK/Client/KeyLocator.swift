@@ -41,7 +41,19 @@ public struct KeyLocator: Sendable {
     return try LoadedKeyFile(source)
   }
 
-  /// The account of 64 hexadecimal digits, of a key's name, or of the path of a key file, which ends in ".key"; with "/1"
+  /// The account of an address or a hexadecimal ID. Nil for what may be a name or a path; a mistyped address is neither.
+  public func spelledAccount(_ text: String) throws(KeyError) -> AccountID? {
+    do {
+      return try AccountID(text: text)
+    } catch {
+      // A key may have a name such as "novation1". No name is as long as an address.
+      let isKey = KeyFile.isName(text) && keystores.contains { FileAccess.exists($0.path(of: text)) }
+      guard AccountID.resemblesAddress(text), !isKey, !text.hasSuffix(".key"), !text.contains("/") else { return nil }
+      throw KeyError("\"\(printable(text))\" \(error)", hint: "copy it again from its owner")
+    }
+  }
+
+  /// The account of an address, a hexadecimal ID, a key's name, or the path of a key file, which ends in ".key"; with "/1"
   /// after it, its first sub-account.
   public func account(_ text: String) throws(KeyError) -> AccountID {
     let isPath = text.hasSuffix(".key")
@@ -57,11 +69,11 @@ public struct KeyLocator: Sendable {
       }
       return AccountID(subAccount: number, of: try account(main))
     }
-    if let id = AccountID(hex: text) { return id }
+    if let id = try spelledAccount(text) { return id }
     guard isPath || KeyFile.isName(text) else {
       throw KeyError(
         "\"\(printable(text))\" is not an account",
-        hint: "give 64 hexadecimal digits, the name of a key, or the path of a key file")
+        hint: "give an address, 64 hexadecimal digits, the name of a key, or the path of a key file")
     }
     return AccountID(words: try load(text).file.publicKey.words)
   }

@@ -121,8 +121,9 @@ extension NodeClient {
     guard cursor?.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) != false, cursor != "" else {
       throw .invalid("the cursor is neither an event's nor a height")
     }
+    let id = try Self.id(of: account)
     let source: AccountEvents.Source = AccountEvents.Source(
-      client: api.client, target: RequestPath("stream").with("topics", "account").with("account", account).description,
+      client: api.client, target: RequestPath("stream").with("topics", "account").with("account", id).description,
       timeout: timeout)
     // A fixed start lets even the first connection break without a gap.
     let start: String

@@ -81,9 +81,9 @@ public struct NodeClient: Sendable {
     }
   }
 
-  /// The account with this id.
+  /// The account with this id or address.
   public func account(_ id: String, withProof: Bool = false) async throws(NovationError) -> Account {
-    try await read(RequestPath("accounts", id).with("proof", withProof ? "true" : nil), Account.init)
+    try await read(RequestPath("accounts", Self.id(of: id)).with("proof", withProof ? "true" : nil), Account.init)
   }
 
   /// The receipt of a transaction, whether it executed or was rejected. Nil if the node has no final one.
@@ -142,9 +142,20 @@ public struct NodeClient: Sendable {
     return HTTPClient(endpoint, trustRoots: roots)
   }
 
+  /// Nodes up to 0.3.0 know no addresses. Any other text is left for the node to check.
+  static func id(of account: String) throws(NovationError) -> String {
+    AccountID.resemblesAddress(account) ? try AccountID(argument: account).hex : account
+  }
+
   private static func bytes32<Tag>(_ text: String?, _ name: String) throws(NovationError) -> Bytes32<Tag>? {
     guard let text else { return nil }
     guard let value: Bytes32<Tag> = Bytes32(hex: text) else { throw .invalid("a \(name) has 64 hexadecimal digits") }
     return value
+  }
+}
+
+extension AccountID {
+  init(argument text: String) throws(NovationError) {
+    do { try self.init(text: text) } catch { throw .invalid("the account \(error)") }
   }
 }

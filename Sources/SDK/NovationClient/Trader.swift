@@ -22,16 +22,16 @@ public struct Trader: Sendable {
 
   /// `account` defaults to the key's main account. It can be a sub-account, or an account that has delegated to the key.
   public init(_ node: NodeClient, key: TradingKey, account: String? = nil) throws(NovationError) {
-    guard let id: AccountID = AccountID(hex: account ?? key.publicKey) else {
-      throw .invalid("an account id has 64 hexadecimal digits")
-    }
     self.node = node
     self.key = key
-    accountID = id
+    accountID = try AccountID(argument: account ?? key.publicKey)
   }
 
   /// The account's id, in hexadecimal.
   public var account: String { accountID.hex }
+
+  /// The account's address, which has a checksum. It is accepted wherever an id is.
+  public var address: String { accountID.address }
 
   /// Signs a transaction that expires in 30 seconds. Nothing is sent.
   ///

@@ -29,6 +29,9 @@ public struct TradingKey: Sendable {
   /// The public key in hexadecimal, which is also the id of the key's main account.
   public var publicKey: String { key.publicKey.hex }
 
+  /// The address of the key's main account, which has a checksum. It is accepted wherever an id is.
+  public var address: String { AccountID(key.publicKey).address }
+
   /// The id of the key's sub-account with a number from 1 to 32; nil for any other number.
   public func subAccount(_ number: Int) -> String? {
     guard (1...Int(Limits.maxSubAccounts)).contains(number) else { return nil }

@@ -9,7 +9,8 @@ import Verifier
 ///     let fills = try verifier.receipt(of: hash, in: json).value.fills
 ///
 /// Each method takes the JSON of an API response with a proof, or of `novation query ... --proof --json`. It throws if the
-/// proof is invalid, is about something else, or contradicts a printed field. Ids, hashes and keys are hexadecimal.
+/// proof is invalid, is about something else, or contradicts a printed field. Ids, hashes and keys are hexadecimal,
+/// and an account can also be given by its address.
 public struct OfflineVerifier: Sendable {
   private let verifier: ProofVerifier
 
@@ -47,13 +48,13 @@ public struct OfflineVerifier: Sendable {
   public func holdings(of account: String, in document: some Collection<UInt8>) throws(VerificationError)
     -> Proven<Holdings>
   {
-    try prove(.account, about: (["account"], account), in: document, Holdings.init)
+    try prove(.account, about: (["account"], Self.id(of: account)), in: document, Holdings.init)
   }
 
   /// An open order of this account.
   public func order(of account: String, in document: some Collection<UInt8>) throws(VerificationError) -> Proven<Order>
   {
-    try prove(.order, about: (["account"], account), in: document) { fields throws(MalformedField) in
+    try prove(.order, about: (["account"], Self.id(of: account)), in: document) { fields throws(MalformedField) in
       try Order(fields.object("order"))
     }
   }
@@ -64,6 +65,12 @@ public struct OfflineVerifier: Sendable {
   {
     try prove(.instrument, about: (["instrument", "name"], name), in: document) { fields throws(MalformedField) in
       try Contract(fields.object("instrument"))
+    }
+  }
+
+  private static func id(of account: String) throws(VerificationError) -> String {
+    do { return try AccountID(text: account).hex } catch {
+      throw VerificationError(description: "the account \(error)")
     }
   }
 

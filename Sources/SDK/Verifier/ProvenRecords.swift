@@ -143,7 +143,8 @@ struct ProvenRecords {
     }
     guard let own else { throw ProofFault("the account's own record is not in the proof") }
     return [
-      "account": .string(account.hex), "balances": .object(["USD": .string(money(own.cash))]),
+      "account": .string(account.hex), "address": .string(account.address),
+      "balances": .object(["USD": .string(money(own.cash))]),
       "margin": .object(["mode": .string(MarginMode(own).rawValue)]),
       "positions": .array(positions.sorted { $0.key < $1.key }.map(\.document)),
       "orders": .array(orders.sorted { $0.key < $1.key }.map(\.document)),

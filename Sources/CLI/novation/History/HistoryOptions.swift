@@ -6,7 +6,7 @@ import Platform
 import Primitives
 
 struct HistoryOptions: ParsableArguments {
-  @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
+  @Argument(help: "Key name, address or account ID.") var account: String?
   @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
   @OptionGroup var principal: PrincipalOption
   @OptionGroup var socket: SocketOption

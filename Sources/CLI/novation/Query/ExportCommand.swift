@@ -144,7 +144,7 @@ struct ExportCommand: AsyncParsableCommand {
 struct ExportOptions: ParsableArguments {
   @Option(help: "First height, date or time. (default: the oldest in the ledger)") var from: ExportBound?
   @Option(help: "Last height, date or time. (default: the newest stored)") var to: ExportBound?
-  @Option(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
+  @Option(help: "Key name, address or account ID.") var account: String?
   @OptionGroup var socket: SocketOption
   @OptionGroup var timeout: TimeoutOption
   @OptionGroup var json: JSONFlag

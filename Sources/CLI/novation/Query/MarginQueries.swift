@@ -23,7 +23,7 @@ extension QueryCommand {
                       "days": "1"}]}
         The node evaluates it on final state with the same code that checks orders, and changes nothing.
         """)
-    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
+    @Argument(help: "Key name, address or account ID.") var account: String
     @Option(help: "Scenario file, or - for standard input.", completion: .file()) var whatIf: String?
     @OptionGroup var query: QueryOptions
 
@@ -90,7 +90,8 @@ extension QueryCommand {
     }
 
     func run() async throws {
-      if let account = try? KeyLocator(socket: query.socket.socket).account(subject) {
+      let keys = KeyLocator(socket: query.socket.socket)
+      if let account = AccountID.resemblesAddress(subject) ? try keys.account(subject) : try? keys.account(subject) {
         query.print(try await query.read(RequestPath("accounts", account.hex, "greeks")), GreeksView.account)
       } else {
         let document = try await query.read(RequestPath("instruments", subject, "greeks"))

@@ -10,7 +10,7 @@ struct QueryCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "query", abstract: "Show accounts, P&L, portfolio margin, Greeks, blocks and other state.",
     subcommands: [
-      Account.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
+      AccountQuery.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
       CandlesQuery.self, TickerQuery.self, SettlementQuery.self,
       Block.self, TransactionQuery.self,
       CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
@@ -18,20 +18,10 @@ struct QueryCommand: AsyncParsableCommand {
       ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self, PrivateBookQuery.self,
     ])
 
-  struct Account: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "account", abstract: "Show an account's balances, positions, P&L, open orders and margin.")
-    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
-    @OptionGroup var query: QueryOptions
-    func run() async throws {
-      query.print(try await query.account(account), AccountView.render)
-    }
-  }
-
   struct Position: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "position", abstract: "Show an account's positions and unrealised P&L.")
-    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
+    @Argument(help: "Key name, address or account ID.") var account: String
     @Argument(help: "Show only this instrument.") var instrument: String?
     @Option(name: .customLong("instrument"), help: ArgumentHelp("The same, as an option.", valueName: "instrument"))
     var only: String?
@@ -66,7 +56,9 @@ struct QueryCommand: AsyncParsableCommand {
       if id != nil, instrument != nil || !filter.isEmpty {
         throw ValidationError("Filters apply to the orders of an account, not to an order ID.")
       }
-      if id == nil, (try? KeyLocator(socket: query.socket.socket).account(subject)) == nil {
+      if id == nil, !AccountID.resemblesAddress(subject),
+        (try? KeyLocator(socket: query.socket.socket).account(subject)) == nil
+      {
         throw ValidationError("\"\(subject)\" is not an order ID, a key name or an account ID.")
       }
     }

@@ -27,6 +27,7 @@ enum AccountView {
   static func render(_ account: JSONValue, _ style: Style) -> String {
     var facts = Facts()
     facts.add("account", account["account"]?.string)
+    facts.add("address", account["address"]?.string)
     if let owner = account["owner"]?.string {
       facts.add("sub-account", "\(account.text("subAccount")) of \(owner)")
     }

@@ -19,7 +19,7 @@ extension QueryCommand {
         latencies of the last day and heavy-tailed price moves. The stressed figures triple the volatility. They \
         are advice, and change no margin.
         """)
-    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
+    @Argument(help: "Key name, address or account ID.") var account: String
     @Option(help: ArgumentHelp("Milliseconds from seeing a price to sending a hedge. (default: 1000)", valueName: "ms"))
     var reaction: MillisecondsArgument?
     @OptionGroup var query: QueryOptions

@@ -47,20 +47,10 @@ struct StressCommand: AsyncParsableCommand {
       let symbols = (genesis["underlyings"]?.array ?? []).compactMap(\.string)
       question["moves"] = .array(try StressMove.read(moves, symbols: symbols).map { Self.document($0, symbols) })
     }
-    let answer = try await ask(.object(question))
+    let answer = try await Progress.awaitingNode("stress") {
+      try await query.ask(RequestPath("risk", "stress"), .object(question))
+    }
     query.print(answer) { StressView.render($0, top: top, $1) }
-  }
-
-  private func ask(_ question: JSONValue) async throws -> JSONValue {
-    let progress = Progress("stress")
-    let ticker = Task {
-      while (try? await Task.sleep(for: .milliseconds(200))) != nil { progress.update("waiting for the node") }
-    }
-    defer {
-      ticker.cancel()
-      progress.finish()
-    }
-    return try await query.ask(RequestPath("risk", "stress"), question)
   }
 
   private static func document(_ move: StressMove, _ symbols: [String]) -> JSONValue {

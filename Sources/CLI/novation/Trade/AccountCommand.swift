@@ -70,7 +70,7 @@ struct AccountCommand: AsyncParsableCommand {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list", abstract: "List an account's sub-accounts with their equity and excess margin.")
-    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String
+    @Argument(help: "Key name, address or account ID.") var account: String
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
@@ -111,14 +111,16 @@ struct AccountCommand: AsyncParsableCommand {
 
   struct Identifier: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "id", abstract: "Print the ID of an account, such as alice/1, for use by a custodian.")
+      commandName: "id", abstract: "Print the ID or address of an account, such as alice/1, for use by a custodian.")
     @Argument(help: "Key name or account ID; append /1 for its first sub-account.") var account: String
+    @Flag(help: "Print the address, whose checksum catches typing errors.") var address: Bool = false
     @OptionGroup var socket: SocketOption
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
-      let id = try KeyLocator(socket: socket.socket).account(account).hex
-      Terminal.output.line(json.json ? JSONText.render(["account": id]) : id)
+      let id = try KeyLocator(socket: socket.socket).account(account)
+      let text = address ? id.address : id.hex
+      Terminal.output.line(json.json ? JSONText.render(["account": id.hex, "address": id.address]) : text)
     }
   }
 

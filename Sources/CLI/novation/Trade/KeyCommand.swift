@@ -34,6 +34,7 @@ struct KeyCommand: AsyncParsableCommand {
       var facts = Facts()
       facts.add("name", file.name)
       facts.add("account", file.publicKey.hex)
+      facts.add("address", AccountID(file.publicKey).address)
       facts.add("file", path)
       facts.add(
         "encrypted",
@@ -54,7 +55,8 @@ struct KeyCommand: AsyncParsableCommand {
   static func document(_ file: KeyFile, path: String) -> JSONValue {
     [
       "name": .string(file.name), "publicKey": .string(file.publicKey.hex), "account": .string(file.publicKey.hex),
-      "path": .string(path), "encrypted": .bool(file.isEncrypted),
+      "address": .string(AccountID(file.publicKey).address), "path": .string(path),
+      "encrypted": .bool(file.isEncrypted),
     ]
   }
 
@@ -117,11 +119,12 @@ struct KeyCommand: AsyncParsableCommand {
         Terminal.output.line(JSONText.render(["keys": .array(keys)] as JSONValue))
         return
       }
-      var table = TextTable([.init("NAME"), .init("ACCOUNT"), .init("ENCRYPTED")])
+      var table = TextTable([.init("NAME"), .init("ACCOUNT"), .init("ENCRYPTED"), .init("ADDRESS")])
       for (file, _) in files {
         table.add([
           TextTable.Cell(file.name), TextTable.Cell(file.publicKey.hex),
           TextTable.Cell(file.isEncrypted ? "yes" : "no", file.isEncrypted ? nil : .yellow),
+          TextTable.Cell(AccountID(file.publicKey).address),
         ])
       }
       Terminal.output.write(table.render(style: Terminal.output.style))

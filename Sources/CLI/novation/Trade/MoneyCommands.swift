@@ -16,7 +16,7 @@ struct TransferCommand: AsyncParsableCommand {
         novation transfer --to alice/1 --amount 5000 --key alice
         novation transfer --to alice/1 --position BTC-27MAR26-100000-C:-0.5 --position BTC-27MAR26:0.5 --key alice
       """)
-  @Option(help: "Recipient: a key name, a sub-account such as alice/1, or an account ID.") var to: String
+  @Option(help: "Recipient: a key name, a sub-account such as alice/1, an address or an account ID.") var to: String
   @Option(help: "USD, at most 6 decimals. With positions, negative if the recipient pays: --amount=-200")
   var amount: MoneyArgument?
   @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.", transform: PositionArgument.read)
@@ -107,7 +107,8 @@ struct AttestCommand: AsyncParsableCommand {
       commandName: "deposit", abstract: "Attest an external deposit; --amount 0 attests that none arrived.")
     @Option(help: "Funding source, as named in the genesis. (default: the first)") var source: String?
     @Option(help: "The source's deposit number, starting at 1; each is credited once.") var number: UInt64
-    @Option(help: "Account to credit: a key name, a sub-account such as alice/1, or an account ID.") var account: String
+    @Option(help: "Account to credit: a key name, a sub-account such as alice/1, an address or an account ID.")
+    var account: String
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions
 

@@ -184,7 +184,7 @@ struct OrderCommand: AsyncParsableCommand {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list", abstract: "List an account's open orders and triggers.")
-    @Argument(help: "Key name or account ID (64 hexadecimal digits).") var account: String?
+    @Argument(help: "Key name, address or account ID.") var account: String?
     @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
     @Option(help: "Show only this instrument.") var instrument: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions

@@ -24,10 +24,7 @@ extension APIServer {
     guard let name = document.account else {
       throw APIError.malformed("invalid what-if request: account is missing", hint: WhatIf.hint)
     }
-    guard let account = AccountID(hex: name) else {
-      throw APIError.malformed(
-        "account \"\(name.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
-    }
+    let account = try AccountID(name, parameter: "account")
     let terms = underlyings
     let question = try WhatIf(document, underlyings: terms)
     return APIResponse.json(

@@ -201,10 +201,7 @@ extension FlatDictionary<Substring, Substring> {
   /// Nil where the parameter is missing.
   func account(_ name: Substring) throws(APIError) -> AccountID? {
     guard let text = self[name] else { return nil }
-    guard let id = AccountID(hex: String(text)) else {
-      throw .malformed("\(name) \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
-    }
-    return id
+    return try AccountID(String(text), parameter: name)
   }
 
   /// How long the client wants to wait, in nanoseconds; nil where it does not say.
@@ -219,15 +216,20 @@ extension FlatDictionary<Substring, Substring> {
   }
 }
 
+extension AccountID {
+  init(_ text: String, parameter: Substring) throws(APIError) {
+    do {
+      try self.init(text: text)
+    } catch {
+      throw .malformed(
+        "\(parameter) \"\(text.prefix(80))\" \(error)", hint: "Copy the account's address or public key.")
+    }
+  }
+}
+
 extension BasicRequestContext {
   /// The path's `id` parameter.
-  func accountID() throws(APIError) -> AccountID {
-    let text: String = text("id")
-    guard let id = AccountID(hex: text) else {
-      throw .malformed("account \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use the account's public key.")
-    }
-    return id
-  }
+  func accountID() throws(APIError) -> AccountID { try AccountID(text("id"), parameter: "account") }
 
   func orderID() throws(APIError) -> OrderID {
     let text: String = text("id")

@@ -18,6 +18,7 @@ final class Listener: Sendable {
   let streamsMax: Int
   let survival: SurvivalRoute
   let stress: StressRoute
+  let accounts: AccountListRoute
   let dashboard: DashboardCache = DashboardCache()
   private let kind: Kind
 
@@ -28,6 +29,7 @@ final class Listener: Sendable {
     streamsMax = Int(api.limits.streams) / (kind == .socket ? 1 : 2)
     survival = SurvivalRoute(api, restFactor: kind == .socket ? 0 : 3)
     stress = StressRoute(api)
+    accounts = AccountListRoute(api)
   }
 
   /// The limits are those of `gate`, or on the trading listener those of `trading`.

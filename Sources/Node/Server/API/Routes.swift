@@ -11,6 +11,9 @@ extension Route {
     Route(.get, "/readyz", .everyone(.read)) { try await $0.api.ready() },
     Route(.get, "/metrics", .operators) { try await $0.api.metrics() },
     Route(.get, "/v1/status", .everyone(.read)) { APIResponse.json(try await $0.api.status()) },
+    Route(.get, "/v1/accounts", .operators, query: "sort limit cursor") {
+      try await $0.listener.accounts.answer($0.request)
+    },
     Route(.get, "/v1/accounts/{id}", .everyone(.read), direct: .account, query: "proof instrument \(filters)") {
       try await $0.api.account($0.request, $0.context)
     },

@@ -54,10 +54,8 @@ struct StreamRequest: Sendable {
     guard let limited, followsAccount || query["account"] != nil else {
       return StreamTopics(topics: topics, instruments: instruments)
     }
-    guard let account = query["account"].flatMap({ AccountID(hex: String($0)) }) else {
-      throw .malformed(
-        "the \(limited) topic needs an account of 64 hex digits",
-        hint: "Add account=PUBLIC_KEY.")
+    guard let account = try query.account("account") else {
+      throw .malformed("the \(limited) topic needs an account", hint: "Add account=ADDRESS.")
     }
     return StreamTopics(
       topics: topics, instruments: instruments, account: followsAccount ? account : nil, party: account)

@@ -41,7 +41,7 @@ extension GenesisFile {
 
   /// Gives an account money at genesis; once for each account.
   public mutating func fund(_ account: String, amount: String) throws(GenesisError) {
-    let account = account.lowercased()
+    let account = try self.account(account, "account").hex
     guard !accounts.contains(where: { $0.account == account }) else {
       throw GenesisError("account \(account) is already funded")
     }

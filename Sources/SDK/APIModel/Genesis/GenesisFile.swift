@@ -320,14 +320,8 @@ public struct GenesisFile: Codable, Sendable {
     if let clockStart {
       start = try typed(clockStart, "clockStart") { (text) throws(TypedValueError) in try TypedTime(text).time }
     }
-    guard let custodian = PublicKey(hex: custodian) else {
-      throw fault("custodian", "expected a public key of 64 hex digits; `novation key show` prints it", at: custodian)
-    }
-    guard let authority = PublicKey(hex: listingAuthority) else {
-      throw fault(
-        "listingAuthority", "expected a public key of 64 hex digits; `novation key show` prints it",
-        at: listingAuthority)
-    }
+    let custodian = try roleKey(custodian, "custodian")
+    let authority = try roleKey(listingAuthority, "listingAuthority")
     let terms = underlyings.map { UnderlyingTerms(symbol: $0.uppercased()) }
     var market = MarketGenesis(
       network: network, time: time, clockStart: start, clockRate: clockRate ?? 1, underlyings: terms,
@@ -499,14 +493,24 @@ public struct GenesisFile: Codable, Sendable {
     var result: [FundedAccount] = []
     var seen: Set<AccountID> = []
     for entry in accounts {
-      guard let account = AccountID(hex: entry.account) else {
-        throw fault("account \(entry.account)", "not 64 hex digits", at: entry.account)
-      }
+      let account = try account(entry.account, "account")
       guard seen.insert(account).inserted else { throw fault("account \(entry.account)", "funded twice") }
       let amount: Amount = try money(entry.amount, "account \(entry.account): amount")
       result.append(FundedAccount(account: account, amount: amount))
     }
     return result
+  }
+
+  func account(_ text: String, _ entry: String) throws(GenesisError) -> AccountID {
+    do { return try AccountID(text: text) } catch { throw fault("\(entry) \(text)", "it \(error)", at: text) }
+  }
+
+  /// A public key, or the address of its account.
+  private func roleKey(_ text: String, _ role: String) throws(GenesisError) -> PublicKey {
+    guard PublicKey(hex: text) != nil || AccountID.resemblesAddress(text) else {
+      throw fault(role, "expected a public key of 64 hex digits; `novation key show` prints it", at: text)
+    }
+    return PublicKey(words: try account(text, role).words)
   }
 
   private func fault(_ entry: String, _ what: String, at value: String? = nil) -> GenesisError {

@@ -1,6 +1,7 @@
 """Trade on a Novation network, and verify its proofs. The manual is docs/python.md."""
 
 from ._actions import Action, Amend, Cancel, CreateCombo, Lease, MassQuote, Place, Quote, RawAction, Transfer, Withdraw
+from ._address import address
 from ._book import Level, OrderBook
 from ._client import Client
 from ._documents import Account, Event, Fill, Holdings, Instrument, Order, OrderResult, Position, Receipt
@@ -48,4 +49,5 @@ __all__ = [
     "Unknown",
     "Verifier",
     "Withdraw",
+    "address",
 ]

@@ -7,6 +7,7 @@ from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Any, Literal, get_args
 
+from ._address import account_bytes
 from ._errors import InvalidInput, malformed_as
 from ._names import Names, expiry_of
 from ._wire import (
@@ -14,7 +15,6 @@ from ._wire import (
     Amount,
     choice,
     counted,
-    hex32,
     lots,
     money,
     optional_id,
@@ -229,13 +229,13 @@ class CreateCombo(Action):
 
 @dataclass(frozen=True)
 class Transfer(Action):
-    """Moves cash to the account with the ID `to`."""
+    """Moves cash to the account with the ID or address `to`."""
 
     to: str
     amount: Amount
 
     def _encode(self, names: Names) -> bytes:
-        return b"\6" + hex32(self.to, "to") + money(self.amount, "amount")
+        return b"\6" + account_bytes(self.to, "to") + money(self.amount, "amount")
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Self, TypeVar
 
+from ._address import account_bytes, resembles_address
 from ._book import OrderBook
 from ._documents import Account, Document, Instrument, Receipt, parse
 from ._errors import InvalidInput, ReadError
@@ -98,7 +99,7 @@ class Client:
                 self._verifier.account(document, account)
             return Account.read(document)
 
-        return self._read(f"/v1/accounts/{hex32(account, 'account').hex()}", {"proof": proof or None}, read)
+        return self._read(f"/v1/accounts/{account_bytes(account, 'account').hex()}", {"proof": proof or None}, read)
 
     def receipt(self, transaction: str, *, proof: bool = False) -> Receipt | None:
         """The receipt of the transaction with this hash, also of a rejected one. With `proof` as for `account`.
@@ -132,6 +133,9 @@ class Client:
             raise InvalidInput("give at least one topic, such as trades, books or account")
         if after is not None and not re.fullmatch(r"(0|[1-9]\d*)(\.[\w.]+)?", str(after), re.ASCII):
             raise InvalidInput(f"after must be a height or an event's cursor, not {after!r}")
+        # Nodes up to 0.3.0 know no addresses.
+        if isinstance(account := filters.get("account"), str) and resembles_address(account):
+            filters["account"] = account_bytes(account, "account").hex()
         return Stream(self._pool, _query({**filters, "topics": topics}), None if after is None else str(after))
 
     def send(self, transaction: Transaction, *, proof: bool = False) -> Receipt:

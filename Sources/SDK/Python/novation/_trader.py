@@ -7,13 +7,14 @@ from contextlib import suppress
 from functools import partial
 
 from ._actions import Action, CreateCombo, encode_actions
+from ._address import account_bytes
 from ._client import Client
 from ._documents import Document, Receipt
 from ._errors import InvalidInput, NotSent, ProofError, ReadError, Rejected, Unknown
 from ._key import Key
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._transaction import Header, Transaction
-from ._wire import hex32, to_units
+from ._wire import to_units
 
 _LIFETIME_SECONDS: int = 30
 # This limits how long a node can hold an envelope back and still have it executed.
@@ -33,7 +34,7 @@ class Trader:
             raise InvalidInput("key must be a Key: use Key.load for a key file")
         self._client: Client = client
         self._key: Key = key
-        self.account: str = key.public if account is None else hex32(account, "account").hex()
+        self.account: str = key.public if account is None else account_bytes(account, "account").hex()
 
     def submit(
         self,

@@ -10,6 +10,7 @@ from nacl.exceptions import BadSignatureError
 from nacl.signing import VerifyKey
 
 from . import _records
+from ._address import account_bytes
 from ._documents import Document, Holdings, Receipt
 from ._errors import ProofError, malformed_as
 from ._names import Names
@@ -94,7 +95,7 @@ class Verifier:
 
         A proof does not show that the account has no other positions or orders.
         """
-        owner = hex32(account, "account")
+        owner = account_bytes(account, "account")
         with malformed_as(ProofError, "the account"):
             certified, records = self._records(document)
             present = {name: value for name, value in records.items() if value is not None}

@@ -33,7 +33,7 @@ extension NetworkTests {
       let node = devnet.api(0)
       let long = "/v1/accounts/" + String(repeating: "a", count: 8000)
       for path in [
-        "/", "/v1", "/v2/status", "/v1/status/x", "/v1/accounts", "/v1/%2e%2e/%2e%2e/etc/passwd", "//", long,
+        "/", "/v1", "/v2/status", "/v1/status/x", "/v1/orders", "/v1/%2e%2e/%2e%2e/etc/passwd", "//", long,
       ] {
         expectRefused(node.get(path), 400, 404, 414)
       }

@@ -57,6 +57,7 @@ extension NetworkTests {
       let holdings = try verifier().holdings(of: taker.account, in: account.document).value
       #expect(holdings == account.holdings && holdings.positions.map(\.quantity) == ["0.2"])
       #expect(account.initialMargin > account.maintenanceMargin && account.equity > account.initialMargin)
+      #expect(try verifier().holdings(of: taker.address, in: account.document).value == holdings)
       #expect(throws: VerificationError.self) { try verifier().holdings(of: maker.account, in: account.document) }
       try await maker.submit([.cancelAll(in: future)])
     }

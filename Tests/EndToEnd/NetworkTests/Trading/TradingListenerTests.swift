@@ -25,7 +25,7 @@ extension NetworkTests {
 
     /// A new route fails here until it is either allowed or named as an operators' route.
     @Test func everyRouteIsPublicOrForOperators() throws {
-      let operators: Set = ["/metrics", "/v1/tuning", "/v1/validators/refusal"]
+      let operators: Set = ["/metrics", "/v1/accounts", "/v1/tuning", "/v1/validators/refusal"]
       let absent: Set = [
         "/", "/v1/oracle/feeds", "/v1/oracle/lines", "/v1/duties", "/v1/risk/stress", "/v1/test/observations",
       ]

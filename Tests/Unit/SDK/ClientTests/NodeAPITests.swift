@@ -287,7 +287,7 @@ import Wire
     (#"{"type":"cancel","label":0}"#, "actions[0].label: expected 1 to 4294967295"),
     (
       #"{"type":"transfer","to":"x","amount":"1"}"#,
-      "actions[0].to: expected an account of 64 hexadecimal digits, found \"x\""
+      "actions[0].to: expected an address or an account of 64 hexadecimal digits, found \"x\""
     ),
     (#"{"type":"withdraw","amount":true,"destination":"x"}"#, "actions[0].amount: expected a string or a number"),
     (

@@ -68,8 +68,11 @@ public struct ArchiveServer: Sendable {
       }
     }
     router.get("/v1/claims/:owner") { _, context in
-      guard let owner = context.parameters.get("owner").flatMap({ AccountID(hex: $0) }) else {
-        return Response.line(.badRequest, "expected an account of 64 hexadecimal digits")
+      let owner: AccountID
+      do {
+        owner = try AccountID(text: context.parameters.get("owner") ?? "")
+      } catch {
+        return Response.line(.badRequest, "the account \(error)")
       }
       do throws(ArchiveFault) {
         let claim: ShardAction? = try await claims.claim(for: owner)
