@@ -107,6 +107,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case withdrawalIgnoresHeaderTime, dutyNeedsPrices, doubtCountsAsAge, outageGraceIgnored, shardKeepsOwnHistory
   case missedCommitteeRefused, clockJumpFollowed, expiryInGapSettlesAtOnce, periodCountsBlocksOnly
   case portWorkUncharged, blockedBookClockRuns
+  // Custody and delegated keys.
+  case delayedWithdrawalPaid, signedAccountReversed, revokedKeyKeepsStops
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
   // Repair.

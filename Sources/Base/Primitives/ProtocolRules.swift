@@ -93,6 +93,12 @@ public let newestProtocolVersion: ProtocolVersion = 4
   @inlinable public var connectsNetworks: Bool { includes(2) }
   /// QUOTE-1, QUOTE-2: both sides of a quote are replaced together, and keep their order numbers.
   @inlinable public var replacesQuotesTogether: Bool { includes(3) }
+  /// CUSTODY-10: withdrawals can have limits and a delay without funding sources.
+  @inlinable public var limitsLoneCustodian: Bool { includes(4) }
+  /// CUSTODY-11: a deposit to an account that has never signed can be reversed.
+  @inlinable public var reversesDeposits: Bool { includes(4) }
+  /// KEY-2: the state knows which delegated key an order is from.
+  @inlinable public var recordsOrderSigners: Bool { includes(4) }
 
   // MARK: Risk
 

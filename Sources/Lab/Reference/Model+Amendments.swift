@@ -70,6 +70,10 @@ extension Model {
     let (before, due) = (inForce, notices.filter { $0.from <= state.timestamp })
     notices.removeAll { $0.from <= state.timestamp }
     for notice in due { _ = inForce.take(notice.setting) }
+    // CUSTODY-10: what was paid before there were limits does not count.
+    if before.custody == nil, inForce.custody != nil {
+      state.requests = state.requests.filter { state.withdrawals[$0.key] != nil }
+    }
     for (place, notice) in due.enumerated()
     where place == 0 || (due[place - 1].change, due[place - 1].from) != (notice.change, notice.from) {
       report(
@@ -125,6 +129,7 @@ extension Model {
 
   /// GAP-2, SAFE-1
   private func isPermitted(_ setting: MarketSetting) -> Bool {
+    if setting.parameter?.section == .custody { return inForce.custody != nil || protocolRules.limitsLoneCustodian }
     if setting.code >= 128 { return protocolRules.boundsGapLosses }
     guard protocolRules.requiresSafeTerms, case .number(let value) = setting.value else { return true }
     switch setting.parameter?.name {

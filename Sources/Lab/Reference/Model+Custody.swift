@@ -34,13 +34,15 @@ extension Model {
   // MARK: In
 
   mutating func attest(_ word: Attestation, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
-    guard voters.contains(signer), account.words == signer.words, let custody = inForce.custody else {
+    guard voters.contains(signer), account.words == signer.words, let custody = inForce.custody, inForce.hasSources
+    else {
       throw Rejection(.notAuthorized)
     }
     switch word {
     case .deposit(let source, let number, _, let amount):
       let done = state.executed[source] ?? []
       guard source < custody.sources.count, number > 0 else { throw Rejection(.unknownSource) }
+      if word.booking.map(isCorrection) == true { break }
       guard !done.contains(number) else { throw Rejection(.duplicateReference) }
       guard Int128(number) < Int128(lowestOpen(source)) + 64 else { throw Rejection(.outOfTurn) }
       guard amount >= 0 else { throw Rejection(.badAmount) }
@@ -59,7 +61,10 @@ extension Model {
     }
     switch word {
     case .deposit(let source, let number, let account, let amount):
-      if amount > 0 { try receive(amount, account, Digest(words: (0, 0, UInt64(source), number))) }
+      let reference = Digest(words: (0, 0, UInt64(source), number))
+      state.reversed[reference] = nil
+      if amount > 0 { try receive(amount, account, reference) }
+      if amount < 0 { try reverse(Deposit(account: account, amount: amount, reference: reference)) }
       state.executed[source, default: []].insert(number)
     case .payment(let number, let paid): try closeWithdrawal(number, paid)
     }
@@ -244,6 +249,6 @@ extension Model {
     engine.tables.listingRules.forEach { key, _, record in
       rules[key.underlying] = RuleInForce(rule: record.rule, hour: record.hour)
     }
-    return rules == state.rules ? nil : "listing rules: engine \(rules), model \(state.rules)"
+    return rules == state.rules ? signerDifference(engine) : "listing rules: engine \(rules), model \(state.rules)"
   }
 }

@@ -32,6 +32,23 @@ extension Model {
     if state.delegations[account]?.isEmpty == true { state.delegations[account] = nil }
   }
 
+  // MARK: KEY-2
+
+  mutating func revokeAndCancel(_ key: PublicKey, _ place: UInt16, _ account: AccountID) throws(Rejection) {
+    let open = state.ordersOf(account).map(\.id) + state.triggers.filter { $0.value.account == account }.keys
+    let its = open.filter { state.orderSigners[$0] == key }.sorted()
+    if its.isEmpty || state.delegations[account]?[key] != nil { try revoke(key, account) }
+    // One that goes can take others along.
+    for id in its { try? cancel(.order(id), place, account) }
+  }
+
+  func signerDifference(_ engine: ClearingHouse) -> String? {
+    let open = state.orderSigners.filter { state.orders[$0.key] != nil || state.triggers[$0.key] != nil }
+    let signers = engine.tables.signers
+    return open.count == signers.count && open.allSatisfy { signers[$0.key] == $0.value }
+      ? nil : "signers of orders: engine has \(signers.count), model \(open)"
+  }
+
   // MARK: K2, K3
 
   /// Whether a key that does not own the account may do this now.

@@ -9,7 +9,10 @@ extension Model {
   func hasRoom(_ account: AccountID) -> Bool { state.cash(account).magnitude <= 1_000_000_000_000_000_000 }
 
   mutating func deposit(_ deposit: Deposit) throws(Rejection) {
-    guard state.deposits[deposit.reference] == nil else { throw Rejection(.duplicateReference) }
+    guard state.deposits[deposit.reference] == nil || isCorrection(deposit) else {
+      throw Rejection(.duplicateReference)
+    }
+    if deposit.amount < 0, isCorrection(deposit) { return try reverse(deposit) }
     try receive(deposit.amount, deposit.account, deposit.reference)
     state.deposits[deposit.reference] = DepositDone(
       account: deposit.account, amount: deposit.amount, height: state.height)
@@ -23,21 +26,53 @@ extension Model {
     if state.accounts[account] == nil {
       guard state.accounts.count < 4_000_000 else { throw Rejection(.limitReached) }
       state.open(account)
+      if protocolRules.reversesDeposits { state.credits[account] = [] }
     }
+    state.credits[account]?.append(Deposit(account: account, amount: amount, reference: reference))
+    if state.credits[account]?.count == 17 { state.credits[account]?.removeFirst() }
+    state.reversed[reference] = nil
     state.move(amount, from: SystemAccount.external.id, to: account)
     state.deposited += Int128(amount)
     state.emit(.deposit(account: account, amount: amount, reference: reference))
+  }
+
+  func hasSigned(_ account: AccountID) -> Bool {
+    [state.nonces, state.quoteNumbers].joined().contains { $0.account == account }
+  }
+
+  /// CUSTODY-11: a reversal, or what takes the place of a reversed deposit.
+  func isCorrection(_ booking: Deposit) -> Bool {
+    if booking.amount >= 0 { return state.reversed[booking.reference] ?? booking != booking }
+    return state.subAccounts[booking.account] == nil && !state.claimedBefore.contains(booking.account)
+      && (state.credits[booking.account] ?? []).contains {
+        $0.reference == booking.reference && -$0.amount == booking.amount
+      }
+  }
+
+  mutating func reverse(_ booking: Deposit) throws(Rejection) {
+    let (account, amount) = (booking.account, -booking.amount)
+    if hasSigned(account) { throw Rejection(.duplicateReference) }
+    try requirePayable(amount, account)
+    state.move(amount, from: account, to: SystemAccount.external.id)
+    state.deposited -= Int128(amount)
+    state.credits[account]?.removeAll { $0.reference == booking.reference }
+    state.reversed[booking.reference] = Deposit(account: account, amount: amount, reference: booking.reference)
+    state.emit(.deposit(account: account, amount: -amount, reference: booking.reference))
+  }
+
+  private mutating func requirePayable(_ amount: Amount, _ account: AccountID) throws(Rejection) {
+    try requireFree(amount, account, .withdrawal)
+    guard Int128(amount) <= -state.cash(SystemAccount.external.id) - state.cash(SystemAccount.withdrawals.id) else {
+      throw Rejection(.notHeld)
+    }
   }
 
   mutating func withdraw(
     _ amount: Amount, _ destination: [UInt8], _ source: UInt8, _ account: AccountID
   ) throws(Rejection) {
     guard destination.count <= 128 else { throw Rejection(.malformed) }
-    guard source < inForce.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
-    try requireFree(amount, account, .withdrawal)
-    guard Int128(amount) <= -state.cash(SystemAccount.external.id) - state.cash(SystemAccount.withdrawals.id) else {
-      throw Rejection(.notHeld)
-    }
+    guard source == 0 || source < inForce.custody?.sources.count ?? 0 else { throw Rejection(.unknownSource) }
+    try requirePayable(amount, account)
     let owner = owner(account)
     guard state.withdrawals.count < 100_000,
       state.withdrawals.values.count(where: { self.owner($0.account) == owner }) < 16

@@ -71,6 +71,7 @@ public struct Model: Sendable {
   /// Rule 8. The outcomes are in order of execution; the block's events are in `events`.
   public mutating func apply(_ block: BlockInput) -> [TransactionOutcome] {
     state.events = []
+    state.claimedBefore = Set(state.credits.keys.filter { state.claimedBefore.contains($0) || hasSigned($0) })
     defer { postponeWithdrawals(past: block.timestamp) }
     let lost = outage(before: block)
     guard let lock = state.seals.lock else { return advance(block, after: lost) }
@@ -292,6 +293,10 @@ public struct Model: Sendable {
         refuse(action, UInt16(place), error.code, transaction.account)
       }
     }
+    for order in state.outcome.orders
+    where protocolRules.recordsOrderSigners && [.open, .waiting].contains(order.state) {
+      state.orderSigners[order.id] = isOwn(transaction) ? nil : transaction.signer
+    }
     if state.outcome.errors.count == transaction.actions.count {
       state.outcome.status = .rejected
       state.outcome.rejection = state.outcome.errors[0].code
@@ -328,13 +333,14 @@ public struct Model: Sendable {
       // X3.
       state.followings = state.followings.filter { state.orders[$0.key].map(isFollowing) ?? false }
     case .deposit(let deposit):
-      guard signer == inForce.custodian, inForce.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.custodian, !inForce.hasSources else { throw Rejection(.notAuthorized) }
       try self.deposit(deposit)
     case .withdraw(let amount, let destination, let source): try withdraw(amount, destination, source, account)
     case .cancelWithdrawal(let number): try cancelWithdrawal(number, account)
     case .attest(let word): try attest(word, signer, account)
     case .closeWithdrawal(let number, let paid):
-      guard signer == inForce.custodian, inForce.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == inForce.custodian, !inForce.hasSources else { throw Rejection(.notAuthorized) }
+      if paid, state.withdrawals[number]?.from ?? .min > state.timestamp { throw Rejection(.notDue) }
       try closeWithdrawal(number, paid)
     case .transfer(let to, let amount): try transfer(amount, to, account)
     case .observe(let observation):
@@ -372,7 +378,8 @@ public struct Model: Sendable {
       }
       try negotiate(uses, quotes, account)
     case .delegate(let terms, let time): try delegate(terms, time, account)
-    case .revoke(let key): try revoke(key, account)
+    case .revoke(let key, false): try revoke(key, account)
+    case .revoke(let key, true): try revokeAndCancel(key, place, account)
     case .trigger(let trigger): try placeTrigger(trigger, place, account)
     case .linked(let linked): try placeLinked(linked, place, account)
     case .placeInVolatility(let wanted): try placeInVolatility(wanted, place, account)

@@ -203,6 +203,13 @@ package struct State: Sendable {
   var leases: [AccountID: Lease] = [:]
   package var delegations: [AccountID: [PublicKey: Delegation]] = [:]
   /// KEY-1
+  /// KEY-2: never forgotten, because an order's number is not used again.
+  var orderSigners: [OrderID: PublicKey] = [:]
+  /// CUSTODY-11: the newest credits of each account that a deposit opened, and the reversed ones by reference.
+  var credits: [AccountID: [Deposit]] = [:]
+  var reversed: [Digest: Deposit] = [:]
+  /// CUSTODY-11: those that had signed when the block began.
+  var claimedBefore: Set<AccountID> = []
   var keyExpiries: [AccountID: [PublicKey: Timestamp]] = [:]
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]

@@ -26,6 +26,7 @@ extension ClearingHouse {
     guard !tables.subAccounts.contains(AccountKey(id)) else { throw Rejection(.alreadyOpen) }
     guard !SystemAccount.isReserved(id) else { throw Rejection(.badTerms) }
     portfolios.make(try admitAccount(id), subAccount: number, of: account)
+    tables.reversals.claim(id)
     emit(.subAccountOpened(owner: owner, number: number, account: id))
   }
 

@@ -21,13 +21,13 @@ extension ClearingHouse {
   /// The word that completes a quorum is the one that is refused if the house cannot follow it, and may be said again.
   mutating func attest(_ word: Attestation, signer: PublicKey, account: AccountIndex) throws(Rejection) {
     if let step = ReconciliationStep(word), let hold = payoutHold {
-      if terms.custody == nil {
+      if !terms.hasSources {
         guard signer == terms.custodian else { throw Rejection(.notAuthorized) }
       } else {
         _ = try placeOfMember(signer, account)
       }
       try hold.check(step, from: signer, in: &self)
-      guard terms.custody == nil || completesQuorum(word, signer: signer) else { return }
+      guard !terms.hasSources || completesQuorum(word, signer: signer) else { return }
       try hold.execute(step, in: &self)
     } else {
       _ = try placeOfMember(signer, account)
@@ -55,12 +55,17 @@ extension ClearingHouse {
 
   /// Whether it can be true and is still open.
   private func judge(_ word: Attestation) throws(Rejection) {
-    guard let custody = terms.custody else { throw Rejection(.notAuthorized) }
+    guard let custody = terms.custody, terms.hasSources else { throw Rejection(.notAuthorized) }
     switch word {
     case .deposit(let source, let number, _, let amount):
       guard Int(source) < custody.sources.count, number > 0 else { throw Rejection(.unknownSource) }
       let record = self.source(source)
-      guard !record.hasExecuted(number) else { throw Rejection(.duplicateReference) }
+      if record.hasExecuted(number) {
+        guard let booking = word.booking, tables.reversals.permits(booking) else {
+          throw Rejection(.duplicateReference)
+        }
+        return
+      }
       guard record.reaches(number) else { throw Rejection(.outOfTurn) }
       guard amount >= 0 else { throw Rejection(.badAmount) }
     case .payment(let number, let paid):
@@ -77,11 +82,14 @@ extension ClearingHouse {
     switch word {
     case .deposit(let source, let number, let account, let amount):
       var record = self.source(source)
-      if amount != 0 {
-        try receive(amount, for: account, reference: Digest(words: (0, 0, UInt64(source), number)))
-        record.received &+= amount
+      guard let booking = word.booking else { return }
+      switch amount {
+      case ..<0: try reverse(booking)
+      case 0: tables.reversals.note(booking, at: totals.height)
+      default: try receive(amount, for: account, reference: booking.reference)
       }
-      record.execute(number)
+      record.received &+= amount
+      if !record.hasExecuted(number) { record.execute(number) }
       tables.sources.put(record, for: SourceKey(source))
     case .payment(let number, let paid):
       guard let record = tables.withdrawals[WithdrawalKey(number)] else { throw Rejection(.unknownWithdrawal) }
@@ -114,7 +122,11 @@ extension ClearingHouse {
       let isOpen =
         key.place == AttestationKey.withdrawals
         ? tables.withdrawals.contains(WithdrawalKey(key.number)) : !source(key.place).hasExecuted(key.number)
-      if !isOpen || record.entries.isEmpty {
+      // CUSTODY-11. Words for a reversal stay if the account signs before they are complete.
+      let isCorrection = record.entries.allSatisfy {
+        $0.attestation.booking.map { $0.amount < 0 || tables.reversals.permits($0) } == true
+      }
+      if !isOpen && !isCorrection || record.entries.isEmpty {
         found.append(Violation(invariant: 25, detail: "\(key.place)/\(key.number) waits and was executed"))
       }
     }

@@ -80,7 +80,7 @@ struct PayoutHold {
     switch step {
     case .finish: return
     case .payout(let source, let number, _, let amount):
-      guard Int(source) < house.terms.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
+      guard house.terms.pays(from: source) else { throw Rejection(.unknownSource) }
       guard number >= firstLost, number < firstNew, house.withdrawal(number) == nil else {
         throw Rejection(.unknownWithdrawal)
       }
@@ -116,7 +116,7 @@ struct PayoutHold {
       Self.payFromFees(missing, to: account, in: &house)
       house.portfolios.move(amount, from: account, to: .external)
       house.totals.withdrawals &+= amount
-      if house.terms.custody != nil {
+      if house.terms.hasSources {
         var record = house.source(source)
         record.paid &+= amount
         house.tables.sources.put(record, for: SourceKey(source))

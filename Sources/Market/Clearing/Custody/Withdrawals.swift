@@ -1,7 +1,7 @@
 // Money out: set aside at once, authorised by its record under the certified state root, closed once (rules CUSTODY-5
 // to CUSTODY-9).
 //
-// CUSTODY-5  An owner has at most 16 open withdrawals. Where the genesis names sources, none is for less than a certain
+// CUSTODY-5  An owner has at most 16 open withdrawals. Where there are custody terms, none is for less than a certain
 //            amount, and an owner and all together withdraw at most so much in a day (UTC); what comes back on the same
 //            day counts no more.
 // CUSTODY-6  From a certain sum of an owner in a day on a withdrawal waits before it is authorised. Until then its
@@ -24,11 +24,8 @@ extension ClearingHouse {
     _ amount: Amount, to destination: [UInt8], source: SourceID, account: AccountIndex
   ) throws(Rejection) {
     guard destination.count <= Limits.maxDestination else { throw Rejection(.malformed) }
-    guard Int(source) < terms.custody?.sources.count ?? 1 else { throw Rejection(.unknownSource) }
-    try requireFree(amount, account)
-    // Gains can be more than all that came in, as long as nobody has paid for what the losing side lacks.
-    let held = -Int128(portfolios.cash(.external)) - Int128(portfolios.cash(.withdrawals))
-    guard Int128(amount) <= held else { throw Rejection(.notHeld) }
+    guard terms.pays(from: source) else { throw Rejection(.unknownSource) }
+    try requirePayable(amount, account)
     let owner = portfolios[portfolios[account].owner].id
     guard tables.withdrawals.count < Limits.maxPendingWithdrawals,
       outflow(owner).open < Limits.maxWithdrawalsOfOwner
@@ -143,7 +140,9 @@ extension ClearingHouse {
   /// Of a market without sources: the custodian paid, or refuses and it comes back.
   mutating func closeWithdrawal(_ number: UInt64, paid: Bool) throws(Rejection) {
     guard let record = tables.withdrawals[WithdrawalKey(number)] else { throw Rejection(.unknownWithdrawal) }
-    if paid, payoutHold?.isInherited(number) == false { throw Rejection(.notDue) }
+    // CUSTODY-10
+    let isDue = terms.custody == nil || record.isAuthorised(at: totals.timestamp) || Mutant.has(.delayedWithdrawalPaid)
+    if paid, !(payoutHold?.isInherited(number) ?? isDue) { throw Rejection(.notDue) }
     close(number, record, paid: paid)
   }
 
@@ -198,6 +197,18 @@ extension ClearingHouse {
     record.open &+= 1
     if terms.custody != nil { (record.amount, record.day) = (record.amount(on: today) + amount, today) }
     tables.outflows.put(record, for: AccountKey(id))
+  }
+
+  /// CUSTODY-10: when limits begin, the day's open withdrawals count, because their return is subtracted like any other.
+  mutating func countOpenWithdrawals() {
+    let day = today
+    for (_, record) in withdrawals(from: 0, limit: .max) {
+      let authorised = record.isAuthorised(at: totals.timestamp) ? record.payableFrom : nil
+      for (id, time) in [(ownerID(of: record.account), record.requested), (SystemAccount.withdrawals.id, authorised)]
+      where time.map(Self.day) == day {
+        tables.outflows.update(AccountKey(id)) { ($0.amount, $0.day) = ($0.amount(on: day) &+ record.amount, day) }
+      }
+    }
   }
 
   /// `back`: what comes back, and counted since that time.

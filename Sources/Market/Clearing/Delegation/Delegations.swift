@@ -50,6 +50,40 @@ extension ClearingHouse {
     }
   }
 
+  /// KEY-2: also for a key that has been revoked or has ended, as long as it has orders.
+  mutating func revokeAndCancel(_ key: PublicKey, at place: UInt16, account: AccountIndex) throws(Rejection) {
+    let looks =
+      1 + portfolios[account].holdingCount + portfolios[account].openOrders
+      + live.triggerPlaces.count(portfolios[account].owner)
+    guard transaction.spendLooks(looks) else { throw Rejection(.limitReached) }
+    block.charge(work: looks)
+    var ids: [OrderID] = []
+    let owner = portfolios[account].id
+    for id in orderNumbers(of: owner) where tables.signers[id] == key {
+      if !Mutant.has(.revokedKeyKeepsStops) || tables.orders.contains(OrderKey(id)) { ids.append(id) }
+    }
+    if (try? revoke(key, account: account)) == nil, ids.isEmpty { throw Rejection(.unknownKey) }
+    cancel(all: ids, at: place)
+  }
+
+  /// KEY-2: after a transaction, what it has placed, amended or quoted is its signer's.
+  mutating func recordSigner(_ key: PublicKey, isDelegated: Bool) {
+    guard rules.recordsOrderSigners else { return }
+    for order in transaction.outcome.orders where order.state == .open || order.state == .waiting {
+      if !isDelegated {
+        tables.signers.forget(order.id)
+      } else if tables.orders.contains(OrderKey(order.id)) || tables.triggers.contains(OrderKey(order.id)) {
+        tables.signers.assign(order.id, to: key)
+      }
+    }
+  }
+
+  /// The numbers of an account's open orders and triggers.
+  public func orderNumbers(of id: AccountID) -> [OrderID] {
+    guard let account = portfolios.find(id) else { return [] }
+    return portfolios.orders(of: account).flatMap(\.ids) + triggers(of: account, .all)
+  }
+
   private func delegations(of id: AccountID) -> [Delegation] { tables.delegations[AccountKey(id)]?.delegations ?? [] }
 
   /// Those that have not ended, by height or by time.

@@ -38,6 +38,12 @@ extension ClearingHouse {
     case .payment(let amount, let payee): return faultInPayment(amount, to: payee)
     case _ where isShard: return MarketChangeFault(.notOnShard, "a shard takes its market's terms from its anchor")
     case .settings(let settings):
+      if terms.custody == nil, !rules.limitsLoneCustodian,
+        settings.contains(where: { $0.parameter?.section == .custody })
+      {
+        return MarketChangeFault(
+          .badTerms, "the genesis has no custody section, and adding one needs protocol version 4")
+      }
       var record = amendments
       let fault =
         settings.compactMap { $0.fault(under: rules) }.first
@@ -211,6 +217,7 @@ extension ClearingHouse {
       for key in tables.ranges.sortedKeys() { tables.ranges.remove(key) }
     }
     adopt(new)
+    if former.custody == nil, new.custody != nil { countOpenWithdrawals() }
     if new.fees != former.fees { refreshFeeTiers() }
     if new.risk != former.risk || new.priceRanges != former.priceRanges || new.liquidation != former.liquidation {
       block.hasNewMargins = true

@@ -262,7 +262,7 @@ extension ClearingHouse {
     do throws(Rejection) {
       let taker = try submit(order, id: id, at: numbers, placed: record.placed)
       if !taker.rests {
-        tables.orders.remove(OrderKey(id))
+        removeOrder(id)
         release(record.clientID, of: id, by: record.account, placed: record.placed)
       }
       report(order, taker, at: place)
@@ -340,9 +340,12 @@ extension ClearingHouse {
     case .triggers: break
     }
     ids.append(contentsOf: triggers(of: account, selector))
-    ids.sort()
+    cancel(all: ids, at: place)
+  }
+
+  mutating func cancel(all ids: [OrderID], at place: UInt16) {
     orderBooks.beginRemovals()
-    for id in ids { cancel(id, at: place) }
+    for id in ids.sorted() { cancel(id, at: place) }
     orderBooks.endRemovals()
   }
 
@@ -400,6 +403,7 @@ extension ClearingHouse {
   mutating func removeOrder(_ id: OrderID) {
     tables.orders.remove(OrderKey(id))
     if tables.icebergs.count > 0 { tables.icebergs.remove(OrderKey(id)) }
+    tables.signers.forget(id)
   }
 
   /// An order or trigger that outlived the memory of its command gives its client id free now.

@@ -71,7 +71,8 @@ extension ClearingHouse {
 
   /// SHARD-5: the records that traders can multiply. Large ones count several times.
   private var shardRecords: Int {
-    let orders: Int = tables.orders.count + tables.triggers.count + tables.icebergs.count + tables.links.count
+    let orders: Int =
+      tables.orders.count + tables.triggers.count + tables.icebergs.count + tables.links.count + tables.signers.count
     let accounts: Int = tables.accounts.count + tables.subAccounts.count + tables.turnovers.count + tables.leases.count
     let large: Int = tables.delegations.count + tables.acceptances.count + tables.volatilities.count
     return orders + accounts + tables.positions.count + tables.protections.count + portfolios.tables.riskRecords + 16

@@ -29,6 +29,8 @@ struct CommandMemory: Sendable {
   /// SHARD-5, in records.
   var weight: Int { (nonces.count + orders.count) / 8 + transactions.count / 4 }
 
+  func hasSignedInBlock(_ account: AccountIndex) -> Bool { unstored.contains { $0.account == account } }
+
   /// Returns what to `use`.
   func check(_ number: UInt64, isQuote: Bool = false, of account: AccountIndex, at now: Timestamp) throws(Rejection)
     -> Command
@@ -84,6 +86,7 @@ struct CommandMemory: Sendable {
       if index + 1 < runs.count, unstored[runs[index + 1]].account == account { continue }
       let key = CommandKey(height: height, account: tables.portfolios[account].id)
       queue.append(tables.commands.put(CommandRecord(time: time, used), for: key))
+      tables.reversals.claim(key.account)
       used = UsedCommands()
     }
     unstored.removeAll(keepingCapacity: true)

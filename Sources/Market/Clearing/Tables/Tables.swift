@@ -56,6 +56,10 @@ public struct ClearingTables: StateTables {
   public var seals: EnvelopeQueue = EnvelopeQueue()
   public var keyExpiries: Table<AccountKey, KeyExpiriesRecord> = Table(id: TableID(74), since: 3)
   public var stopNotice: Table<SingletonKey, MarginNoticeRecord> = Table(id: TableID(92), limit: 1, since: 4)
+  /// Tables 115 and 116.
+  public var reversals: DepositReversals = DepositReversals()
+  /// Table 117.
+  public var signers: OrderSigners = OrderSigners()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
@@ -69,7 +73,8 @@ public struct ClearingTables: StateTables {
       visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
       visitor.list(&marginNotice), visitor.list(&attestations), visitor.list(&sources), visitor.list(&outflows),
       visitor.list(&listingRules), visitor.list(&ranges), visitor.list(&cooldowns), visitor.list(&instantOutflow),
-      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries), visitor.list(&stopNotice)
+      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries), visitor.list(&stopNotice),
+      visitor.list(&reversals), visitor.list(&signers)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

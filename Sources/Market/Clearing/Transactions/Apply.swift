@@ -136,6 +136,7 @@ extension ClearingHouse {
         return
       }
     }
+    if isDelegated || tables.signers.count > 0 { recordSigner(transaction.signer, isDelegated: isDelegated) }
     if self.transaction.outcome.errors.count == transaction.actions.count {
       self.transaction.outcome.status = .rejected
       self.transaction.outcome.rejection = self.transaction.outcome.errors.first?.code
@@ -174,13 +175,13 @@ extension ClearingHouse {
     case .place, .amend: break
     case .deposit(let deposit):
       guard signer == terms.custodian || signer == genesis.custodian && Mutant.has(.formerRoleKeyAccepted),
-        terms.custody == nil
+        !terms.hasSources
       else { throw Rejection(.notAuthorized) }
       try self.deposit(deposit)
     case .withdraw(let amount, let destination, let source):
       try withdraw(amount, to: destination, source: source, account: account)
     case .closeWithdrawal(let number, let paid):
-      guard signer == terms.custodian, terms.custody == nil else { throw Rejection(.notAuthorized) }
+      guard signer == terms.custodian, !terms.hasSources else { throw Rejection(.notAuthorized) }
       try closeWithdrawal(number, paid: paid)
     case .transfer(let to, let amount): try transfer(amount, to: to, account: account)
     case .observe(let observation):
@@ -201,7 +202,8 @@ extension ClearingHouse {
     case .createCombo(let legs): try createCombo(legs, account: account)
     case .negotiate(let uses): try negotiate(uses, account: account)
     case .delegate(let terms, let time): try delegate(terms, expiresAt: time, account: account)
-    case .revoke(let key): try revoke(key, account: account)
+    case .revoke(let key, false): try revoke(key, account: account)
+    case .revoke(let key, true): try revokeAndCancel(key, at: place, account: account)
     case .proposeChange(let change): try propose(change, signer: signer, account: account)
     case .approveChange(let id): try approve(id, signer: signer, account: account)
     case .withdrawChange(let id): try withdraw(id, signer: signer, account: account)

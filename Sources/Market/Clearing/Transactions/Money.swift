@@ -7,7 +7,10 @@ import Primitives
 extension ClearingHouse {
   /// Rule 2: money that the custodian received elsewhere; its reference counts once.
   mutating func deposit(_ deposit: Deposit) throws(Rejection) {
-    guard !tables.deposits.contains(DepositKey(deposit.reference)) else { throw Rejection(.duplicateReference) }
+    if tables.deposits.contains(DepositKey(deposit.reference)) {
+      guard tables.reversals.permits(deposit) else { throw Rejection(.duplicateReference) }
+      if deposit.amount < 0 { return try reverse(deposit) }
+    }
     try receive(deposit.amount, for: deposit.account, reference: deposit.reference)
     let record = DepositRecord(account: deposit.account, amount: deposit.amount, height: totals.height)
     tables.deposits.put(record, for: DepositKey(deposit.reference))
@@ -18,10 +21,33 @@ extension ClearingHouse {
     guard amount > 0, amount <= Limits.maxTransfer, !SystemAccount.isReserved(id),
       let total = totals.deposits.adding(amount), total <= Limits.maxDeposits
     else { throw Rejection(.badAmount) }
-    if let existing = portfolios.find(id), !portfolios.hasRoom(existing) { throw Rejection(.badAmount) }
+    let existing = portfolios.find(id)
+    if let existing, !portfolios.hasRoom(existing) { throw Rejection(.badAmount) }
     portfolios.move(amount, from: .external, to: try admitAccount(id))
     totals.deposits = total
+    if existing == nil, rules.reversesDeposits, !isShard { tables.reversals.noteOpening(of: id, at: totals.height) }
+    tables.reversals.note(Deposit(account: id, amount: amount, reference: reference), at: totals.height)
     emit(.deposit(account: id, amount: amount, reference: reference))
+  }
+
+  /// CUSTODY-11, for a negative amount that `DepositReversals` permits. Nothing has changed when this throws.
+  mutating func reverse(_ booking: Deposit) throws(Rejection) {
+    guard let account = portfolios.find(booking.account), !live.commands.hasSignedInBlock(account) else {
+      throw Rejection(.duplicateReference)
+    }
+    try requirePayable(-booking.amount, account)
+    portfolios.move(-booking.amount, from: account, to: .external)
+    totals.deposits &+= booking.amount
+    tables.reversals.note(booking, at: totals.height)
+    emit(.deposit(account: booking.account, amount: booking.amount, reference: booking.reference))
+  }
+
+  /// Rule 3, for what leaves the house.
+  mutating func requirePayable(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
+    try requireFree(amount, account)
+    // Gains can be more than all that came in, as long as nobody has paid for what the losing side lacks.
+    let held = -Int128(portfolios.cash(.external)) - Int128(portfolios.cash(.withdrawals))
+    guard Int128(amount) <= held else { throw Rejection(.notHeld) }
   }
 
   mutating func transfer(_ amount: Amount, to: AccountID, account: AccountIndex) throws(Rejection) {

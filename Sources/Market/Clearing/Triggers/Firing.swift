@@ -80,6 +80,7 @@ extension ClearingHouse {
       emit(.triggerRejected(id, account: record.account, instrument: record.order.instrument, error.code))
       release(record.order.clientID, of: id, by: record.account, placed: record.placed)
     }
+    if !tables.orders.contains(OrderKey(id)) { tables.signers.forget(id) }
   }
 
   /// TRIG-6: before the order is placed, so that its margin is that of what remains.

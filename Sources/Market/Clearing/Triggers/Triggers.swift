@@ -132,6 +132,7 @@ extension ClearingHouse {
   /// A trigger goes without firing; what it was linked to stays.
   mutating func cancelTrigger(_ id: OrderID, _ record: TriggerRecord, _ reason: CancelReason) {
     removeTrigger(id, record)
+    tables.signers.forget(id)
     release(record.order.clientID, of: id, by: record.account, placed: record.placed)
     emit(.triggerCancelled(id, account: record.account, instrument: record.order.instrument, reason))
   }

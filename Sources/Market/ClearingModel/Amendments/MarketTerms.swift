@@ -34,6 +34,12 @@ public struct MarketTerms: Hashable, Sendable {
     }
   }
 
+  /// CUSTODY-1: whether validators attest deposits and payments. Otherwise the custodian books them alone.
+  public var hasSources: Bool { custody?.sources.isEmpty == false }
+
+  /// A lone custodian is source 0.
+  package func pays(from source: SourceID) -> Bool { Int(source) < max(1, custody?.sources.count ?? 0) }
+
   /// GAP-2: nil stands for the funds, which are the house's capital and the insurance fund.
   public func gapAllowance(of underlying: UnderlyingID) -> Amount? {
     Int(underlying) < allowances.count && allowances[Int(underlying)] >= 0 ? allowances[Int(underlying)] : nil
@@ -87,8 +93,8 @@ public struct MarketTerms: Hashable, Sendable {
     guard let parameter = MarketParameter(code: setting.code, underlyings: underlyings),
       parameter.exists(among: underlyings)
     else { return "there is no parameter \(setting.code)" }
-    guard value(of: parameter) != nil else {
-      return "\(parameter.name) does not apply, because the genesis has no custody section"
+    if case .sources = parameter.kind, !hasSources {
+      return "\(parameter.name) cannot change, because the custodian of this network books its funds alone"
     }
     switch (parameter.kind, setting.value) {
     case (.number(let place, _, let unit), .number(let number)):
@@ -106,6 +112,7 @@ public struct MarketTerms: Hashable, Sendable {
 
   /// GOV-2: whether a valid setting can hurt a trader. A lower margin can too: it moves the scenarios, and risks the funds.
   func needsNotice(for setting: MarketSetting, isTestNetwork: Bool, funds: Amount) -> Bool {
+    if setting.parameter?.section == .custody, custody == nil { return true }
     guard let parameter = MarketParameter(code: setting.code), let present = value(of: parameter),
       present != setting.value
     else { return false }
@@ -131,7 +138,7 @@ public struct MarketTerms: Hashable, Sendable {
   }
 
   var custodyLimits: CustodyTerms {
-    get { custody ?? CustodyTerms(sources: []) }
-    set { if custody != nil { custody = newValue } }
+    get { custody ?? .unrestricted }
+    set { custody = newValue }
   }
 }

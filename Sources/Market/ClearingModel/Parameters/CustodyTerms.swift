@@ -6,8 +6,8 @@ public import Wire
 /// Place of a source in the list of the genesis.
 public typealias SourceID = UInt8
 
-/// CUSTODY-1: with these terms validators attest what came in and what was paid. Without them the custodian of the
-/// genesis says it alone, and nothing below applies.
+/// CUSTODY-1: with sources, validators attest what came in and what was paid. Without any the custodian says it alone, under the
+/// same limits (CUSTODY-10).
 public struct CustodyTerms: Hashable, Sendable {
   /// Where money is kept: an account at a bank, a contract on another chain. Lower-case letters, digits and hyphens.
   public var sources: [String]
@@ -29,10 +29,18 @@ public struct CustodyTerms: Hashable, Sendable {
 
   public init(sources: [String]) { self.sources = sources }
 
+  /// CUSTODY-10: what a quorum starts from on a network without custody terms, so that a proposal restricts only what it names.
+  static var unrestricted: CustodyTerms {
+    var terms = CustodyTerms(sources: [])
+    (terms.least, terms.accountDaily, terms.networkDaily) = (0, Limits.maxTransfer, Limits.maxTransfer)
+    (terms.delay, terms.lifetime) = (0, maxSpan)
+    return terms
+  }
+
   /// What is wrong with them, as a sentence; nil if nothing is.
   package func fault() -> String? {
-    if !(1...Self.maxSources).contains(sources.count) {
-      return "there must be 1 to \(Self.maxSources) funding sources, not \(sources.count)"
+    if sources.count > Self.maxSources {
+      return "there can be at most \(Self.maxSources) funding sources, not \(sources.count)"
     }
     for (place, name) in sources.enumerated() {
       if !Self.isName(name) {

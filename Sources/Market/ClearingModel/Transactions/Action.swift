@@ -122,7 +122,8 @@ public struct AmendOrder: Hashable, Sendable {
   }
 }
 
-/// Money that arrived elsewhere; from the custodian. A reference is executed once.
+/// Money that arrived elsewhere; from the custodian. A reference is executed once, unless the negative amount has
+/// reversed it (CUSTODY-11).
 public struct Deposit: Hashable, Sendable {
   public var account: AccountID
   public var amount: Amount
@@ -250,7 +251,8 @@ public enum Action: Hashable, Sendable {
   case negotiate([QuoteUse])
   /// Lets a key sign for the account, or changes what it may do. KEY-1: it also ends at `expiresAt`, a real time.
   case delegate(Delegation, expiresAt: Timestamp? = nil)
-  case revoke(PublicKey)
+  /// KEY-2: `cancelsOrders` also cancels the key's orders and triggers.
+  case revoke(PublicKey, cancelsOrders: Bool = false)
   /// Validators only, for themselves (V1). Indirect: several times as large as any other, which would make all as large.
   indirect case proposeChange(ValidatorChange)
   case approveChange(ChangeID)

@@ -247,7 +247,7 @@ extension Action: WireCodable {
     case .delegate(let terms, let time):
       writer.write(terms)
       if let time { writer.write(time) }
-    case .revoke(let key): writer.write(key)
+    case .revoke(let key, _): writer.write(key)
     case .proposeChange(let change): writer.write(change)
     case .approveChange(let id): writer.write(id)
     case .withdrawChange(let id): writer.write(id)
@@ -299,6 +299,7 @@ extension Action: WireCodable {
     case .delegateUntilTime:
       self = .delegate(try Delegation(from: &reader), expiresAt: try reader.read(Timestamp.self))
     case .revoke: self = .revoke(try reader.readBytes32())
+    case .revokeAndCancel: self = .revoke(try reader.readBytes32(), cancelsOrders: true)
     case .proposeChange: self = .proposeChange(try ValidatorChange(from: &reader))
     case .approveChange: self = .approveChange(try reader.read())
     case .withdrawChange: self = .withdrawChange(try reader.read())

@@ -53,6 +53,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case delivery = 218
   case book = 219
   case delegateUntilTime = 220
+  case revokeAndCancel = 225
   case measure = 230
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
@@ -67,6 +68,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
       1
     case .sealed, .swap, .link, .shard, .delivery, .book: 2
     case .delegateUntilTime: 3
+    case .revokeAndCancel: 4
     case .measure: 4
     }
   }
@@ -94,7 +96,7 @@ extension Action {
     case .createCombo: .createCombo
     case .negotiate: .negotiate
     case .delegate(_, let time): time == nil ? .delegate : .delegateUntilTime
-    case .revoke: .revoke
+    case .revoke(_, let cancelsOrders): cancelsOrders ? .revokeAndCancel : .revoke
     case .proposeChange: .proposeChange
     case .approveChange: .approveChange
     case .withdrawChange: .withdrawChange

@@ -7,10 +7,16 @@ public import Wire
 /// One validator's word about the world outside.
 public enum Attestation: Hashable, Sendable {
   /// CUSTODY-2: the source's deposit of this number is `amount` for `account`. With amount 0 nobody gets anything for
-  /// the number: there was no such deposit, or it went back to whoever paid.
+  /// the number: there was no such deposit, or it went back to whoever paid. The negative amount reverses it (CUSTODY-11).
   case deposit(source: SourceID, number: UInt64, account: AccountID, amount: Amount)
   /// CUSTODY-8: an authorised withdrawal was paid, or was not and cannot be any more.
   case payment(withdrawal: UInt64, paid: Bool)
+
+  /// With the reference that its event has. Nil for a payment.
+  public var booking: Deposit? {
+    guard case .deposit(let source, let number, let account, let amount) = self else { return nil }
+    return Deposit(account: account, amount: amount, reference: Digest(words: (0, 0, UInt64(source), number)))
+  }
 
   /// What it is about.
   public var key: AttestationKey {
