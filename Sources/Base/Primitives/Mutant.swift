@@ -113,6 +113,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
   // Repair.
   case repairTrustsOnePeer
+  // Risk controls.
+  case measureRenewed, auctionEndsInHalt, takeoverInHalt, shardIgnoresHalt
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   case identityKeyKeepsVote, identityKeyReplacesOperator

@@ -107,7 +107,7 @@ extension ShardRegistry {
   private mutating func openIfBonded(_ shard: inout ShardRecord, in block: AnchorBlock) {
     guard shard.status == .bonding, bonds.hasBondedQuorum(shard.terms.genesisCheckpoint) else { return }
     shard.enter(.open, at: block.now)
-    queues.announce(block.house.listings.map(MarketUpdate.listing), to: &shard, in: block)
+    queues.announce((block.house.listings + block.house.restrictions).map(MarketUpdate.listing), to: &shard, in: block)
   }
 }
 

@@ -8,7 +8,12 @@ extension Model {
   /// The first thing in which the engine's state is not the model's; nil if there is none. Mutating for the engine
   /// because reading an account may bring its risk arrays up to date.
   public func difference(from engine: inout ClearingHouse) -> String? {
-    guard engine.terms == inForce else { return "terms: engine \(engine.terms), model \(inForce)" }
+    var amended = engine.terms
+    guard amended.controls.manager == controls.manager, amended.controls.measures == controls.measures else {
+      return "controls: engine \(amended.controls), model \(controls)"
+    }
+    amended.controls = inForce.controls
+    guard amended == inForce else { return "terms: engine \(engine.terms), model \(inForce)" }
     if let difference = totalsDifference(engine) ?? sealingDifference(engine) { return difference }
     return moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
       ?? marketDifference(engine) ?? defaultDifference(engine) ?? ownerDifference(engine) ?? custodyDifference(engine)

@@ -104,7 +104,7 @@ extension Model {
   ) throws(Rejection) -> (taker: Amount, maker: Amount) {
     let id = moved.instrument
     guard let instrument = state.instruments[id], let terms = Terms(id) else { throw Rejection(.unknownInstrument) }
-    guard instrument.state == .open else { throw Rejection(.instrumentNotOpen) }
+    guard tradesFreely(id) else { throw Rejection(.instrumentNotOpen) }
     guard let value = state.values[id], let age = priceAge(id) else { throw Rejection(.noMark) }
     guard age <= 3 * Self.second else { throw Rejection(.stalePrice) }
     let position = state.position(giver, id)

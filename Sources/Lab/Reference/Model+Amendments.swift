@@ -33,7 +33,8 @@ extension Model {
       let latest = state.timestamp + inForce.liquidation.grace
       state.graces = state.graces.mapValues { min($0, latest) }
     }
-    for key in [inForce.custodian, inForce.listingAuthority] where state.accounts[AccountID(key)] == nil {
+    for case let key? in [inForce.custodian, inForce.listingAuthority, controls.manager]
+    where state.accounts[AccountID(key)] == nil {
       state.open(AccountID(key))
     }
     return hasNewMargins
@@ -56,9 +57,11 @@ extension Model {
     case .underlying(let symbol): inForce.underlyings.append(UnderlyingTerms(symbol: symbol))
     case .role(.custodian, let key): inForce.custodian = key
     case .role(.listingAuthority, let key): inForce.listingAuthority = key
-    case .payment: break
+    case .role(.riskManager, let key): (controls.manager, controls.begun) = (key == .zero ? nil : key, [:])
+    case .payment, .measure: break
     }
     report(change, id, .inForce)
+    if case .measure(let measure) = change { try? changeMeasure(measure, by: .quorum) }
     if case .payment(let amount, let payee) = change {
       state.move(amount, from: SystemAccount.fees.id, to: payee)
       state.emit(.transfer(from: SystemAccount.fees.id, to: payee, amount: amount))
@@ -156,8 +159,12 @@ extension Model {
       guard InstrumentName.isSymbol(symbol) else { return .badTerms }
       if inForce.underlyings.contains(where: { $0.symbol == symbol }) { return .alreadyListed }
       if inForce.underlyings.count == 16 { return .limitReached }
+    case .measure(let measure):
+      var trial = self
+      do { try trial.changeMeasure(measure, by: .quorum) } catch { return error.code }
     case .role(let role, let key):
-      if key == (role == .custodian ? inForce.custodian : inForce.listingAuthority) { return .badTerms }
+      if key == (role == .riskManager ? controls.manager ?? .zero : inForce[role]) { return .badTerms }
+      if role == .riskManager, key == .zero { return nil }
       if isReserved(AccountID(key)) { return .badTerms }
       if genesis.validators.contains(key) { return .validatorConflict }
     case .payment(let amount, let payee):

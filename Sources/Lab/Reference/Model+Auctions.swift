@@ -105,14 +105,15 @@ extension Model {
   /// PHASE-4: new instruments, with their first fresh mark.
   mutating func openPending() {
     for id in auctionsInOrder
-    where state.instruments[id]?.state == .pending && state.values[id] != nil && isFresh(id) {
+    where state.instruments[id]?.state == .pending && state.values[id] != nil && isFresh(id) && !isHalted(id.underlying)
+    {
       callAuction(id, .opening, lasting: inForce.trading.openingAuction)
     }
   }
 
   /// PHASE-4: what stands on the feed.
   mutating func callAfterOutage(of series: Series) {
-    guard inForce.trading.outageAuction > 0 else { return }
+    guard inForce.trading.outageAuction > 0, !isHalted(series.underlying) else { return }
     let ids = state.instruments.filter { $0.value.state == .open }.keys.filter {
       guard let terms = Terms($0) else { return false }
       return series.expiry == 0 ? terms.underlying == series.underlying : terms.series == series
@@ -148,7 +149,8 @@ extension Model {
   /// PHASE-3.
   mutating func endAuctions() {
     for id in auctionsInOrder {
-      guard let auction = state.auctions[id], auction.until <= state.timestamp, isFresh(id) else { continue }
+      guard let auction = state.auctions[id], auction.until <= state.timestamp, isFresh(id), !isHalted(id.underlying)
+      else { continue }
       for _ in 0..<8 {
         dropUnable(id)
         guard let price = callPrice(id) else { break }
@@ -188,7 +190,7 @@ extension Model {
       $0.instrument == id && ($0.side == .buy ? $0.price >= ask.price : $0.price <= bid.price)
     }
     for order in orders.sorted(by: { $0.priority < $1.priority }) where closable(order) == 0 {
-      if order.reduceOnly {
+      if order.reduceOnly || isRestricted(order.instrument.underlying) {
         remove(order, .reduceOnly)
       } else if !isCovered(order.account) {
         remove(order, .margin)

@@ -105,7 +105,7 @@ extension Model {
   }
 
   private func areOpen(_ legs: [ComboLeg]) -> Bool {
-    legs.allSatisfy { state.instruments[$0.instrument]?.state == .open }
+    legs.allSatisfy { tradesFreely($0.instrument) }
   }
 
   // MARK: SPREAD-4

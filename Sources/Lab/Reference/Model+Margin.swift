@@ -358,7 +358,9 @@ extension Model {
     let before = portfolio(order.account)
     let isReducing = stillClosable(order.side, order.instrument, before) >= order.quantity
     guard age <= (isReducing ? 10 : 3) * Self.second else { throw Rejection(.stalePrice) }
-    if order.reduceOnly || state.instruments[order.instrument]?.state == .reduceOnly, !isReducing {
+    if order.reduceOnly || isRestricted(order.instrument.underlying)
+      || state.instruments[order.instrument]?.state == .reduceOnly, !isReducing
+    {
       throw Rejection(.notReducing)
     }
     guard hasRoom(order.account) else { throw Rejection(.tooLarge) }

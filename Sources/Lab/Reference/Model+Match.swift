@@ -85,7 +85,7 @@ extension Model {
   /// How many of the lots a resting order may trade by rules 11, 24 and Q2. One that may trade none has gone.
   package mutating func tradable(_ maker: Order, _ most: Quantity, at price: Price) -> Quantity {
     var lots = most
-    if maker.reduceOnly {
+    if maker.reduceOnly || isRestricted(maker.instrument.underlying) {
       lots = min(lots, closable(maker))
       guard lots > 0 else {
         remove(maker, .reduceOnly)

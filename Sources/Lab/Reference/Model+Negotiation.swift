@@ -12,7 +12,7 @@ extension Model {
     guard quotes <= 8 else { throw Rejection(.limitReached) }
     let lot = try lotOfPackage(first.legs)
     for leg in first.legs {
-      guard state.instruments[leg.instrument]?.state == .open else { throw Rejection(.instrumentNotOpen) }
+      guard tradesFreely(leg.instrument) else { throw Rejection(.instrumentNotOpen) }
       guard state.values[leg.instrument] != nil, let age = priceAge(leg.instrument) else { throw Rejection(.noMark) }
       guard age <= 3 * Self.second else { throw Rejection(.stalePrice) }
     }

@@ -77,7 +77,7 @@ extension Model {
     guard result.order.remaining > 0 else { return result }
     let mayStay = order.timeInForce != .ioc && order.timeInForce != .fok
     // B2.
-    let isOpen = state.combos[order.instrument] == nil && state.instruments[order.instrument]?.state == .open
+    let isOpen = state.combos[order.instrument] == nil && tradesFreely(order.instrument)
     if result.stop == .band, mayStay, isOpen, inForce.trading.volatilityAuction > 0, !isCoolingDown(order.instrument) {
       callAuction(order.instrument, .volatility, lasting: inForce.trading.volatilityAuction)
       result.stop = nil
@@ -142,7 +142,7 @@ extension Model {
   private func checkTerms(_ order: inout PlaceOrder, _ account: AccountID) throws(Rejection) {
     let id = order.instrument
     guard let instrument = state.instruments[id] else { throw Rejection(.unknownInstrument) }
-    guard instrument.state.takes(order) else { throw Rejection(.instrumentNotOpen) }
+    guard instrument.state.takes(order), !isHalted(id.underlying) else { throw Rejection(.instrumentNotOpen) }
     let (combo, isAuction) = (state.combos[id], instrument.state == .auction)
     guard order.price.magnitude <= Self.maxPrice.magnitude, order.price % instrument.tick == 0,
       order.price > 0 || combo != nil
@@ -206,7 +206,7 @@ extension Model {
   ) throws(Rejection) {
     let old = try find(amend.order, account)
     guard let instrument = state.instruments[old.instrument] else { throw Rejection(.unknownInstrument) }
-    guard instrument.state.isTrading else { throw Rejection(.instrumentNotOpen) }
+    guard instrument.state.isTrading, !isHalted(old.instrument.underlying) else { throw Rejection(.instrumentNotOpen) }
     var amend = amend
     if amend.quantity == 0 { amend.quantity = old.remaining }
     guard amend.quantity > 0, amend.quantity <= Self.maxQuantity, amend.quantity % instrument.lot == 0 else {

@@ -47,7 +47,10 @@ extension Model {
   private mutating func makeWay(for new: PlaceOrder, _ account: AccountID) -> Order? {
     let found = state.ordersOf(account).first { $0.isQuote && $0.instrument == new.instrument && $0.side == new.side }
     guard let old = found else { return nil }
-    let stays = state.instruments[new.instrument].map { $0.state.isTrading && new.quantity % $0.lot == 0 } ?? false
+    let stays =
+      state.instruments[new.instrument].map {
+        $0.state.isTrading && !isHalted(new.instrument.underlying) && new.quantity % $0.lot == 0
+      } ?? false
     if stays, new.price == old.price, (1...old.remaining).contains(new.quantity) {
       if new.quantity < old.remaining { shrink(old, to: new.quantity) }
       return old

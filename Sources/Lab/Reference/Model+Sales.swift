@@ -114,13 +114,14 @@ extension Model {
   private func bestFill(_ id: InstrumentID, _ sale: Sale) -> Order? {
     let order = closing(size(id, sale), of: id, sale.firm.id)
     guard order.remaining > 0, let phase = state.instruments[id]?.state, hasRoom(order.account), houseHasRoom,
-      sale.cause == .gradual ? phase == .open || phase == .reduceOnly : phase.isTrading,
+      sale.cause == .gradual ? phase == .open || phase == .reduceOnly : phase.isTrading, !isHalted(id.underlying),
       let best = state.best(id, against: order.side)
     else { return nil }
     let (sign, width) = (best.lots.signum(), bandWidth(id) ?? Self.maxPrice)
     var gain = min(sign * (best.price - order.price), width / 1_000 * 1_000)
     if phase == .auction { gain = min(gain, Price(feePerLot(id.underlying)) * 1_000) }
-    return gain < -width ? nil : order.part(min(order.remaining, best.shown), at: order.price + sign * gain)
+    let least = isRestricted(id.underlying) ? 0 : -width
+    return gain < least ? nil : order.part(min(order.remaining, best.shown), at: order.price + sign * gain)
   }
 
   /// Returns the lots that traded. If none did, the best order has left the book.
@@ -245,7 +246,8 @@ extension Model {
     throws(Rejection) -> Int128
   {
     let (old, parties) = (cover(sale.firm), [party(sale.firm.id, .forced), party(taker, .covered)])
-    for id in sale.firm.usable {
+    guard !transferable(sale.firm).isEmpty else { throw Rejection(.instrumentNotOpen) }
+    for id in transferable(sale.firm) {
       let cap = Int64(clamping: Int128(size(id, sale)) * most / Self.million) / lot(id) * lot(id)
       let lots = min(lots(share, of: id, sale), cap)
       guard gross(portfolio(taker)) + lots <= 1_000_000_000, give(lots, of: id, sale, to: taker) else {

@@ -33,7 +33,7 @@ extension Model {
       let all = scenarios(here)
       guard let worst = all.indices.min(by: { all[$0] < all[$1] }) else { continue }
       for (instrument, position) in here {
-        guard state.instruments[instrument]?.state == .open, hasFreshPrice(instrument) else { continue }
+        guard tradesFreely(instrument), hasFreshPrice(instrument) else { continue }
         losses.append((scenarios([instrument: position])[worst], instrument))
       }
     }

@@ -108,7 +108,11 @@ extension Model {
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
-    if debt > 0 { entry.insolventTurns += 1 } else if !isVictim { entry.turns += 1 }
+    if debt > 0 {
+      entry.insolventTurns += 1
+    } else if !isVictim, old.turns == 0 || !isMostlyRestricted(firm) {
+      entry.turns += 1
+    }
     state.liquidations[id] = entry
     if !isUrgent {
       var sale = sale(firm, .gradual)

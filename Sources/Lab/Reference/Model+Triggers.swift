@@ -167,6 +167,7 @@ extension Model {
 
   private func canFire(_ trigger: Trigger) -> Bool {
     trigger.order.quantity > 0 && state.instruments[trigger.order.instrument]?.state.takes(trigger.order) == true
+      && !isHalted(trigger.order.instrument.underlying)
   }
 
   private mutating func fire(_ id: OrderID, _ trigger: Trigger, _ price: Price) {

@@ -55,7 +55,7 @@ extension Model {
         state.followings[id] = Following(volatility: following.volatility, price: price)
       } catch {
         state = saved
-        remove(order, error.code == .outsideBand ? .band : .margin)
+        remove(order, isRestricted(order.instrument.underlying) ? .limit : error.code == .outsideBand ? .band : .margin)
       }
     }
   }

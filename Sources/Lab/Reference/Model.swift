@@ -15,6 +15,7 @@ public struct Model: Sendable {
   package var inForce: MarketTerms
   /// GOV-2, in the order in which they apply.
   var notices: [Notice] = []
+  var controls: Controls = Controls()
   /// Bids of each owner in this block, refused ones too (LIQ-7).
   var bids: [AccountID: Int] = [:]
   /// STOP-4: what this block's prices have left each debtor owing.
@@ -102,6 +103,7 @@ public struct Model: Sendable {
     prolongPeriods(by: lost.periods, since: before)
     let stop = state.stop
     advanceNotice()
+    lapseMeasures(after: lost.periods)
     let hasNewMargins = amendMarket() || state.stop != stop
     watchOutages(leader: block.leader)
     authoriseWithdrawals()
@@ -152,7 +154,7 @@ public struct Model: Sendable {
         .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .sealed:
         2
       case .cancel, .deposit, .closeWithdrawal, .observe, .list, .setState, .protect, .lease, .revoke,
-        .cancelWithdrawal, .attest, .setListingRule:
+        .cancelWithdrawal, .attest, .setListingRule, .measure:
         0
       }
     }
@@ -253,8 +255,8 @@ public struct Model: Sendable {
     guard observations.isEmpty || observations.count == transaction.actions.count else {
       throw Rejection(.mixedActions)
     }
-    let hasEnvelope: Bool = transaction.actions.contains { if case .sealed = $0 { true } else { false } }
-    guard !hasEnvelope || transaction.actions.count == 1 else { throw Rejection(.mixedActions) }
+    let standsAlone = transaction.actions.contains { $0.tag == .sealed || $0.tag == .measure }
+    guard !standsAlone || transaction.actions.count == 1 else { throw Rejection(.mixedActions) }
     return transaction
   }
 
@@ -350,6 +352,7 @@ public struct Model: Sendable {
       guard signer == inForce.listingAuthority else { throw Rejection(.notAuthorized) }
       guard listings.count <= 1_024 else { throw Rejection(.limitReached) }
       for listing in listings { try list(listing) }
+    case .measure(let change): try changeMeasure(change, signer: signer)
     case .setListingRule(let rule):
       guard signer == inForce.listingAuthority else { throw Rejection(.notAuthorized) }
       try setListingRule(rule)

@@ -121,8 +121,15 @@ public struct ClearingHouse: Sendable {
     return openAccount(id)
   }
 
+  /// With the state in which it trades, which a measure can make stricter than the stored one (HALT-5, HALT-6).
   @inline(__always)
-  func record(of number: InstrumentIndex) -> InstrumentRecord { tables.instruments[slot: marks[number].slot] }
+  func record(of number: InstrumentIndex) -> InstrumentRecord {
+    var record = tables.instruments[slot: marks[number].slot]
+    if terms.controls.restrictsAny {
+      record.state = terms.controls.state(record.state, in: marks[number].id.underlying)
+    }
+    return record
+  }
 
   private mutating func found(_ validators: [Validator], version: ProtocolVersion) {
     for account in SystemAccount.allCases { openAccount(account.id) }

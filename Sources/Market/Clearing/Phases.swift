@@ -15,6 +15,7 @@ extension ClearingHouse {
     beginGovernance(input)
     prolongPeriods()
     advanceMarginNotice()
+    lapseMeasures()
     enactMarketChanges()
     if block.isHeld { PayoutHold.renewGraces(in: &self) }
     if block.hasNewMargins { portfolios.revalueGapDebts() }

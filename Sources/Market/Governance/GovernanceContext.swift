@@ -13,12 +13,13 @@ public struct GovernanceContext: Sendable {
   let canChangeValidators: Bool
   private let custodian: PublicKey
   private let listingAuthority: PublicKey
+  private let riskManager: PublicKey?
   /// The counter is part of one of the engine's records, so the engine stores it after each call that may advance it.
   public private(set) var nextChange: ChangeID
 
   public init(
     height: Height, time: Timestamp, outage: Timestamp, canChangeValidators: Bool, custodian: PublicKey,
-    listingAuthority: PublicKey,
+    listingAuthority: PublicKey, riskManager: PublicKey?,
     nextChange: ChangeID
   ) {
     self.height = height
@@ -27,11 +28,14 @@ public struct GovernanceContext: Sendable {
     self.canChangeValidators = canChangeValidators
     self.custodian = custodian
     self.listingAuthority = listingAuthority
+    self.riskManager = riskManager
     self.nextChange = nextChange
   }
 
   /// Whether the key has another role and so cannot become a validator's.
-  func isReserved(_ key: PublicKey) -> Bool { key == custodian || key == listingAuthority || AccountID(key).isReserved }
+  func isReserved(_ key: PublicKey) -> Bool {
+    key == custodian || key == listingAuthority || key == riskManager || AccountID(key).isReserved
+  }
 
   mutating func takeChangeID() -> ChangeID {
     defer { nextChange &+= 1 }

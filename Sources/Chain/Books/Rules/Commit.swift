@@ -16,7 +16,7 @@ extension PrivateBooks {
     invariant(book.closure == nil && sheet.number == queued.sheet, "a live batch has its sheet and an open book")
     // Deadlines count until the batch is queued: its wait depends on other members.
     let batch: BookBatch = try judged.checkedBatch(admitted: queued.admitted)
-    let prices: TermPrices = try house.usablePrices(of: sheet.series)
+    let prices: TermPrices = try house.tradingPrices(of: sheet.series)
     guard abs(prices.forward - sheet.forward) <= sheet.priceRange / 4 || Mutant.has(.bookForwardUnchecked) else {
       throw Rejection(.forwardMoved)
     }

@@ -105,6 +105,9 @@ extension PrivateBooks {
 
   /// ZK-15: `stalePrice` alone does not tell, because the member's own positions can cause it too.
   private func isMarketsFault(_ refusal: RejectionCode?, in number: BookID, house: HousePort) -> Bool {
+    if refusal == .instrumentNotOpen, let sheet = sheet(of: number) {
+      return (try? house.prices(of: sheet.series))?.isSuspended == true
+    }
     guard refusal == .stalePrice || refusal == .degradedSurface else { return refusal == .forwardMoved }
     return sheet(of: number).map { (try? house.usablePrices(of: $0.series)) == nil } == true
   }

@@ -10,7 +10,7 @@ extension PrivateBooks {
     try requireNoPendingBatch(of: book)
     let beginsTerm: Bool = book.payoffs != nil
     guard beginsTerm ? nextSeries.formsTerm : nextSeries.isEmpty else { throw Rejection(.badTerms) }
-    let prices: TermPrices = try house.usablePrices(of: beginsTerm ? nextSeries : book.series)
+    let prices: TermPrices = try house.tradingPrices(of: beginsTerm ? nextSeries : book.series)
     guard let coefficients = SheetCoefficients(prices) else { throw Rejection(.tooLarge) }
     try house.payFee(BookLimits.fee, from: book.member)
     removeParts(of: book.number)
@@ -61,6 +61,13 @@ extension HousePort {
     guard isPermitted || Mutant.has(.bookStalePricesAccepted) else { throw Rejection(.stalePrice) }
     guard !prices.isDegraded else { throw Rejection(.degradedSurface) }
     return prices.forSheet
+  }
+
+  /// HALT-10: for a sheet or a commit. The house cannot see which series a batch trades, so all must be open to it.
+  func tradingPrices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
+    let prices = try usablePrices(of: series)
+    guard !prices.isSuspended else { throw Rejection(.instrumentNotOpen) }
+    return prices
   }
 
   /// Of the book's series at present. Those of a settled term are worth their payoffs in every scenario.

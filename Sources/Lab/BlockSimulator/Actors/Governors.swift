@@ -68,7 +68,7 @@ final class Governors {
     switch dice.number(in: 0...9) {
     case 0: return .underlying("SOL")
     case 1:
-      let role = dice.pick(MarketRole.allCases)
+      let role = dice.pick([MarketRole.custodian, .listingAuthority])
       return .role(role, network.signers(of: role).first { $0.publicKey != house.terms[role] }?.publicKey ?? .zero)
     case 2, 3:
       let payee = dice.pick([

@@ -30,17 +30,20 @@ extension ClearingHouse {
   mutating func openPending() {
     guard tables.auctions.count > 0 else { return }
     for id in tables.auctions.sortedKeys() where tables.instruments[id]?.state == .pending {
-      guard let number = marks.numbers[id], marks[number].mark != nil, isFresh(id) else { continue }
+      guard let number = marks.numbers[id], marks[number].mark != nil, isFresh(id), !terms.controls.halts(id.underlying)
+      else { continue }
       callAuction(number, .opening)
     }
   }
 
   /// PHASE-4: after more than 60 s without prices of a feed, what stands on it trades again through an auction.
   mutating func callAfterOutage(of feed: FeedKey, since last: Timestamp, until now: Timestamp) {
-    guard terms.trading.outageAuction > 0, now - last > Limits.haltAfter else { return }
+    guard terms.trading.outageAuction > 0, now - last > Limits.haltAfter, !terms.controls.halts(feed.underlying) else {
+      return
+    }
     for group in marks.groups
     where group.key.underlying == feed.underlying && (feed.expiry == 0 || group.key.expiry == feed.expiry) {
-      for number in marks.sorted(group.instruments) where record(of: number).state == .open {
+      for number in marks.sorted(group.instruments) where tables.instruments[slot: marks[number].slot].state == .open {
         callAuction(number, .outage)
       }
     }
@@ -58,7 +61,8 @@ extension ClearingHouse {
     var work = Limits.maxAuctionOrders
     for id in tables.auctions.sortedKeys() {
       guard let record = tables.auctions[id], record.until <= totals.timestamp,
-        let number = marks.numbers[id], isFresh(id)
+        let number = marks.numbers[id], isFresh(id),
+        !terms.controls.halts(id.underlying) || Mutant.has(.auctionEndsInHalt)
       else { continue }
       guard work > 0 || Mutant.has(.auctionOrdersUncounted) else { return }
       work -= 1 + orderBooks.count(in: number)
@@ -120,7 +124,7 @@ extension ClearingHouse {
       guard let record = tables.orders[OrderKey(order.id)], reducible(record, order.account, number) == 0 else {
         continue
       }
-      if record.reduceOnly {
+      if record.reduceOnly || terms.controls.restricts(record.instrument.underlying) {
         cancelOrder(order.id, record, .reduceOnly)
       } else if !portfolios.isCovered(order.account) {
         cancelOrder(order.id, record, .margin)

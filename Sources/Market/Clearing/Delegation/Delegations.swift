@@ -160,7 +160,7 @@ extension ClearingHouse {
     case .deposit, .closeWithdrawal, .observe, .list, .setState, .bid, .backstop, .fund, .delegate, .revoke,
       .proposeChange,
       .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence, .openSubAccount,
-      .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .sealed, .port:
+      .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .measure, .sealed, .port:
       throw Rejection(.notAuthorized)
     }
   }

@@ -50,6 +50,11 @@ extension ClearingHouse {
         ?? record.announce(settings, of: 0, at: totals.timestamp, from: start(of: settings), after: terms)
       return fault.map { MarketChangeFault(.badTerms, $0) }
     case .underlying(let symbol): return faultInUnderlying(symbol)
+    case .measure(let change):
+      do { _ = try measureEvents(of: change, by: .quorum) } catch { return MarketChangeFault(error.code, error.reason) }
+      return nil
+    case .role(.riskManager, let key) where key == .zero:
+      return terms.controls.manager == nil ? MarketChangeFault(.badTerms, "there is no risk manager") : nil
     case .role(let role, let key):
       guard key != terms[role] else { return MarketChangeFault(.badTerms, "the key has this role already") }
       guard !AccountID(key).isReserved else { return MarketChangeFault(.badTerms, "the key is reserved for the house") }
@@ -90,7 +95,8 @@ extension ClearingHouse {
     }
     if rules.requiresSafeTerms { shortenGraces() }
     // GOV-5: also those of a resumed genesis.
-    for key in [terms.custodian, terms.listingAuthority] where !AccountID(key).isReserved {
+    for key in [terms.custodian, terms.listingAuthority, terms.controls.manager ?? terms.custodian]
+    where !AccountID(key).isReserved {
       apply([.ensureAccount(AccountID(key))])
     }
   }
@@ -114,6 +120,12 @@ extension ClearingHouse {
     case .payment(let amount, let payee):
       report(change, id, .inForce)
       return payFees(amount, to: payee)
+    case .measure(let measure):
+      report(change, id, .inForce)
+      return carryOut((try? measureEvents(of: measure, by: .quorum)) ?? [])
+    case .role(.riskManager, let key):
+      report(change, id, .inForce)
+      return appointRiskManager(key)
     case .underlying(let symbol): record.add(symbol, to: terms, at: totals.height)
     case .role(let role, let key): record.appoint(key, as: role, over: genesis)
     }
@@ -201,7 +213,9 @@ extension ClearingHouse {
   /// Only a damaged or forged state has amendments that do not fit.
   var termsInForce: MarketTerms {
     let record = tables.amendments[SingletonKey()]
-    return record?.terms(over: genesis) ?? record?.termsWithoutSettings(over: genesis) ?? MarketTerms(genesis)
+    var terms = record?.terms(over: genesis) ?? record?.termsWithoutSettings(over: genesis) ?? MarketTerms(genesis)
+    terms.controls = tables.controls[SingletonKey()] ?? RiskControls()
+    return terms
   }
 
   /// GOV-3: stores the record, and brings the records and caches that depend on the terms into line with it.

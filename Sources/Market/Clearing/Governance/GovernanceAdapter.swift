@@ -147,7 +147,7 @@ extension ClearingHouse {
     GovernanceContext(
       height: totals.height, time: block.time, outage: block.outage, canChangeValidators: canChangeValidators,
       custodian: terms.custodian,
-      listingAuthority: terms.listingAuthority, nextChange: totals.nextChange)
+      listingAuthority: terms.listingAuthority, riskManager: terms.controls.manager, nextChange: totals.nextChange)
   }
 
   private func sender(_ signer: PublicKey, _ account: AccountIndex) -> ActionSender {

@@ -15,7 +15,8 @@ extension ClearingHouse {
     let width = forcedWidth(number)
     let most = state == .auction ? marks.rates[marks[number].underlying].takerFee * Limits.pricePerLot : width
     let gain = min(held.signum() * (price - mark), most, width - width % Limits.pricePerLot)
-    guard gain >= -width else { return nil }
+    // HALT-8: where nobody may bid freely, no order earns a discount.
+    guard gain >= (terms.controls.restricts(marks[number].id.underlying) ? 0 : -width) else { return nil }
     let lots = -held.signum() * min(abs(held), order.shown)
     return Hypothesis(instrument: number, lots: lots, price: mark + held.signum() * gain, fills: true)
   }

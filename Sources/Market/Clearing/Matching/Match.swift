@@ -136,7 +136,7 @@ extension ClearingHouse {
     _ maker: BookOrder, _ record: OrderRecord, _ instrument: InstrumentIndex, lots most: Quantity, price: Price
   ) -> Quantity {
     var lots = most
-    if record.reduceOnly {
+    if record.reduceOnly || terms.controls.restricts(record.instrument.underlying) {
       lots = min(lots, reducible(record, maker.account, instrument))
       guard lots > 0 else {
         cancelOrder(maker.id, record, .reduceOnly)

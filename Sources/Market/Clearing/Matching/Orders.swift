@@ -43,7 +43,8 @@ extension ClearingHouse {
     if !prevented.isEmpty { prevented.removeAll(keepingCapacity: true) }
     var order = order
     let state = try check(&order, account, number)
-    let role = try checkRisk(order, account, number, reducingOnly: state == .reduceOnly)
+    let reducingOnly = state == .reduceOnly || terms.controls.restricts(order.instrument.underlying)
+    let role = try checkRisk(order, account, number, reducingOnly: reducingOnly)
     if marks.countsGaps { try requireGapRoom(for: order.side.sign * order.quantity, at: numbers) }
     // A new order's number is its priority; an amended order keeps its number and goes to the end of the queue.
     var taker = Taker(order, id: id, account: account, instrument: number, priority: totals.nextOrder)

@@ -110,7 +110,9 @@ extension ClearingHouse {
     do throws(Rejection) {
       try amend(AmendOrder(order: .order(id), quantity: record.remaining, price: price), at: 0, account: account)
     } catch {
-      cancelOrder(id, record, error.code == .outsideBand ? .band : .margin)
+      // HALT-5: it must not wait at an old price.
+      let isRestricted = terms.controls.restricts(record.instrument.underlying)
+      cancelOrder(id, record, isRestricted ? .limit : error.code == .outsideBand ? .band : .margin)
     }
     return price
   }

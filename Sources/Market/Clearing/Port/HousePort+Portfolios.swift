@@ -141,7 +141,7 @@ extension HousePort {
       guard let number = house.marks.numbers[position.instrument],
         let record = house.tables.instruments[position.instrument], let kind = position.instrument.kind
       else { throw Rejection(.unknownInstrument) }
-      guard record.state == .open else { throw Rejection(.instrumentNotOpen) }
+      guard house.record(of: number).state == .open else { throw Rejection(.instrumentNotOpen) }
       guard let mark = house.marks[number].mark,
         let standing = house.priceStanding(of: position.instrument)
       else { throw Rejection(.noMark) }

@@ -6,7 +6,7 @@ public import Primitives
 // MARK: - On an anchor
 
 extension HousePort {
-  /// What this block has listed and settled so far.
+  /// What this block has listed, settled, restricted and reopened so far.
   public var marketUpdates: [MarketUpdate] {
     var updates: [MarketUpdate] = []
     for place in house.block.events.indices {
@@ -14,10 +14,28 @@ extension HousePort {
       case .listed(let id): if let listing = listing(of: id) { updates.append(.listing(listing)) }
       case .expirySettled(let underlying, let expiry, let price, _, _):
         updates.append(.settlement(FeedKey(underlying, expiry), price))
+      case .measure(let event): updates.append(.listing(ControlUpdate.measure(event).listing))
       default: break
       }
     }
     return updates
+      + house.block.restated.sorted().map { .listing(ControlUpdate.state($0, chosenState(of: $0)).listing) }
+  }
+
+  /// HALT-9: what a new shard must hear after the listings.
+  public var restrictions: [Listing] {
+    guard house.rules.hasRiskControls else { return [] }
+    let states = listings.map(\.instrument).filter { chosenState(of: $0) != .open }.map {
+      ControlUpdate.state($0, chosenState(of: $0))
+    }
+    let measures = house.terms.controls.measures.map { ControlUpdate.measure(MeasureEvent(.imposed, $0)) }
+    return (measures + states).map(\.listing)
+  }
+
+  /// Without the auctions that begin and end by themselves, because a shard has its own.
+  private func chosenState(of id: InstrumentID) -> InstrumentState {
+    if let auction = house.tables.auctions[id], auction.reason != .called || auction.until < .max { return .open }
+    return house.tables.instruments[id]?.state ?? .open
   }
 
   /// Every instrument that has not expired, ascending.

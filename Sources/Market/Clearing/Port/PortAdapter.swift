@@ -14,7 +14,12 @@ extension Action {
   var portRequest: PortRequest? { if case .port(let request) = self { request } else { nil } }
   var isPortRequest: Bool { if case .port = self { true } else { false } }
   /// Whether it must be the only action of its transaction.
-  var standsAlone: Bool { isSealed || isPortRequest }
+  var standsAlone: Bool {
+    switch self {
+    case .sealed, .port, .measure: true
+    default: false
+    }
+  }
 }
 
 extension ClearingHouse {
@@ -95,7 +100,8 @@ extension ClearingHouse {
     guard block.work < Limits.maxShardWork else { throw Rejection(.shardFull) }
     switch action {
     case .observe: if !Mutant.has(.shardAcceptsObservations) { throw Rejection(.notOnShard) }
-    case .deposit, .withdraw, .closeWithdrawal, .attest, .list, .setState, .setListingRule: throw Rejection(.notOnShard)
+    case .deposit, .withdraw, .closeWithdrawal, .attest, .list, .setState, .setListingRule, .measure:
+      throw Rejection(.notOnShard)
     case .place(let order) where order.reduceOnly && order.timeInForce.isImmediate: break
     case .place, .placeInVolatility, .quote, .trigger, .linked, .negotiate, .createCombo, .openSubAccount, .delegate,
       .transferPositions, .acceptPositions, .protect, .postBond, .lease(span: 1...):
@@ -113,7 +119,8 @@ extension ClearingHouse {
     for case .update(let update) in news {
       switch update {
       // One that has expired meanwhile is never traded here.
-      case .listing(let listing): try? list(listing)
+      case .listing(let listing):
+        if let control = ControlUpdate(listing) { follow(control) } else { try? list(listing) }
       case .settlement(let key, let price): settle(key, at: price)
       }
     }

@@ -40,9 +40,11 @@ public struct TermPrices: Hashable, Sendable {
   public var allowsTrading: Bool
   /// Y4: an option among the series stands on a degraded surface.
   public var isDegraded: Bool
+  /// HALT-10: a series is halted, or a measure restricts the underlying.
+  public var isSuspended: Bool = false
 
   /// Whether a sheet can be made of them.
-  public var isUsable: Bool { isFresh && !isDegraded }
+  public var isUsable: Bool { isFresh && !isDegraded && !isSuspended }
 
   public init(series: [SeriesRisk], forward: Price, priceRange: Price, isFresh: Bool, isDegraded: Bool) {
     self.series = series
@@ -72,9 +74,15 @@ extension ClearingHouse {
       if !permits(.irreversible, standing) { prices.isFresh = false }
       if !permits(.trade, standing) { prices.allowsTrading = false }
       if marks[number].isDegraded { prices.isDegraded = true }
+      if isSuspended(number) { prices.isSuspended = true }
       prices.series.append(risk(of: number, mark: mark))
     }
     return prices
+  }
+
+  fileprivate func isSuspended(_ number: InstrumentIndex) -> Bool {
+    let state = record(of: number).state
+    return rules.hasRiskControls && terms.controls.suspends(state, in: marks[number].id.underlying)
   }
 
   private func risk(of number: InstrumentIndex, mark: Amount) -> SeriesRisk {
@@ -132,7 +140,7 @@ extension HousePort {
       else { return false }
       // Their order differs after a restart.
       return group.instruments.contains {
-        !house.marks[$0].isDegraded
+        !house.marks[$0].isDegraded && !house.isSuspended($0)
           && house.pricesPermit(.irreversible, for: house.marks[$0].id)
       }
     }

@@ -82,7 +82,7 @@ extension ClearingHouse {
 
   /// What an amend would accept.
   private func canKeep(_ id: InstrumentID, _ quantity: Quantity) -> Bool {
-    guard let record = tables.instruments[id] else { return false }
+    guard let record = tables.instruments[id], !terms.controls.halts(id.underlying) else { return false }
     return record.state.takesOrders && quantity.isMultiple(of: record.lot)
   }
 }

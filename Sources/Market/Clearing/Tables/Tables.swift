@@ -55,6 +55,7 @@ public struct ClearingTables: StateTables {
   /// Tables 62 and 63.
   public var seals: EnvelopeQueue = EnvelopeQueue()
   public var keyExpiries: Table<AccountKey, KeyExpiriesRecord> = Table(id: TableID(74), since: 3)
+  public var controls: Table<SingletonKey, RiskControls> = Table(id: ClearingTable.controls, limit: 1, since: 4)
   public var stopNotice: Table<SingletonKey, MarginNoticeRecord> = Table(id: TableID(92), limit: 1, since: 4)
   /// Tables 115 and 116.
   public var reversals: DepositReversals = DepositReversals()
@@ -73,7 +74,8 @@ public struct ClearingTables: StateTables {
       visitor.list(busy: &solvency), visitor.list(&volatilities), visitor.list(&surfaces), visitor.list(&smiles),
       visitor.list(&marginNotice), visitor.list(&attestations), visitor.list(&sources), visitor.list(&outflows),
       visitor.list(&listingRules), visitor.list(&ranges), visitor.list(&cooldowns), visitor.list(&instantOutflow),
-      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries), visitor.list(&stopNotice),
+      visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries), visitor.list(&controls),
+      visitor.list(&stopNotice),
       visitor.list(&reversals), visitor.list(&signers)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }

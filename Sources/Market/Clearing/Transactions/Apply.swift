@@ -221,6 +221,7 @@ extension ClearingHouse {
       try portfolios.setMarginMode(collateralised: collateralised, account: account)
     case .cancelWithdrawal(let number): try cancelWithdrawal(number, account: account)
     case .attest(let word): try attest(word, signer: signer, account: account)
+    case .measure(let change): try changeMeasure(change, signer: signer)
     case .setListingRule(let rule):
       guard signer == terms.listingAuthority else { throw Rejection(.notAuthorized) }
       try setListingRule(rule)

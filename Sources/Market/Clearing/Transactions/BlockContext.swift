@@ -32,6 +32,8 @@ struct BlockContext: Sendable {
   var touchedFeeds: [FeedKey] = []
   /// SHARD-2: delivered, and not yet applied.
   var anchorNews: [AnchorNews] = []
+  /// HALT-9: instruments whose state the listing authority has set, even if that was rolled back.
+  var restated: Set<InstrumentID> = []
   /// Set by `HousePort.refuse`, and cleared before each request.
   var refusal: RejectionCode?
   /// Delegations as of the start of the block, for accounts that have changed them since.
@@ -59,6 +61,7 @@ struct BlockContext: Sendable {
     events.removeAll(keepingCapacity: true)
     // `touchedFeeds` was drained by the previous block; `close` checks that.
     earlierDelegations.removeAll()
+    restated.removeAll()
     (defaults, findings) = (DefaultBudget(), PriceFindings())
     hasNewMargins = false
     rolledBackWork.removeAll(keepingCapacity: true)

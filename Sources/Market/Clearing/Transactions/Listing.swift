@@ -61,6 +61,7 @@ extension ClearingHouse {
       throw Rejection(.unknownInstrument)
     }
     guard !record.state.hasExpired, !state.hasExpired, !id.isCombo else { throw Rejection(.instrumentNotOpen) }
+    if rules.hasRiskControls { block.restated.insert(id) }
     guard record.state != state else { return }
     if state == .auction { return callAuction(number, .called, until: .max) }
     if state == .open {

@@ -136,7 +136,7 @@ extension ClearingHouse {
   private func update(_ view: inout InstrumentView) -> Bool {
     let id = view.id
     guard let number = marks.numbers[id] else { return false }
-    let record = record(of: number)
+    let record = tables.instruments[slot: marks[number].slot]
     let index = marks.index(under: number)
     view.update(from: record)
     view.state = effectiveState(id, record.state)
@@ -155,10 +155,10 @@ extension ClearingHouse {
       reason: auction.reason, until: auction.until, price: found?.price, quantity: found?.quantity ?? 0)
   }
 
-  /// The staleness ladder on top of the state in the record.
+  /// The staleness ladder and a halt on top of the state in the record. Released verifiers accept no other difference from it.
   private func effectiveState(_ id: InstrumentID, _ state: InstrumentState) -> InstrumentState {
     guard state.takesOrders || state == .cancelOnly, state != .auction else { return state }
-    guard let age = priceAge(id), age <= Limits.haltAfter else { return .halted }
+    guard let age = priceAge(id), age <= Limits.haltAfter, !terms.controls.halts(id.underlying) else { return .halted }
     return age > Limits.cancelOnlyAfter ? .cancelOnly : state
   }
 

@@ -43,6 +43,7 @@ extension ClearingHouse {
     scratch.tables.totals.load(totals, for: SingletonKey())
     if let version = tables.governance.protocolState.versionRecord { scratch.tables.governance.load(version) }
     if let record = tables.amendments[SingletonKey()] { scratch.tables.amendments.load(record, for: SingletonKey()) }
+    if let record = tables.controls[SingletonKey()] { scratch.tables.controls.load(record, for: SingletonKey()) }
     if let notice = tables.marginNotice[SingletonKey()] {
       scratch.tables.marginNotice.load(notice, for: SingletonKey())
     }

@@ -50,6 +50,11 @@ public struct RiskControls: TableRecord, Hashable {
     return halts(underlying) ? .halted : own == .open ? .reduceOnly : own
   }
 
+  /// HALT-8, HALT-10: whether nobody may take on a position in an instrument with this state, even off the book.
+  public func suspends(_ state: InstrumentState, in underlying: UnderlyingID) -> Bool {
+    restricts(underlying) || state == .halted || state == .cancelOnly
+  }
+
   /// The highest raise in force, in parts per million of the initial margin.
   public func marginRaisePpm(of underlying: UnderlyingID) -> Int64 {
     measures.reduce(0) { $1.measure.underlying == underlying ? max($0, Int64($1.measure.raisePercent) * 10_000) : $0 }

@@ -57,6 +57,26 @@ struct FirmAccount: DefaultRules {
   /// The equity that it has at both the firm and the present marks.
   var means: Amount { max(0, portfolios.equity(account).saturatingAdding(adjustment).saturatingAdding(-unsure)) }
 
+  /// HALT-8: the usable positions that a bidder or the backstop may take over.
+  var transferable: [InstrumentIndex] {
+    let controls = terms.controls
+    return usable.filter {
+      !controls.suspends(house.record(of: $0).state, in: self[$0].id.underlying) || Mutant.has(.takeoverInHalt)
+    }
+  }
+
+  /// HALT-8: whether most of its margin is for underlyings that are halted or reduce-only.
+  var isMostlyRestricted: Bool {
+    let controls = terms.controls
+    guard controls.restrictsAny else { return false }
+    var restricted: UInt64 = 0
+    for number in usable where controls.restricts(self[number].id.underlying) {
+      restricted |= 1 << self[number].underlying
+    }
+    let part = portfolios.cover(account, in: restricted, .maintenance, findsStop: false).maintenance
+    return restricted != 0 && part > cover(findsStop: false).maintenance / 2
+  }
+
   /// It keeps no position, whatever its equity.
   var mustClose: Bool { isOnSale || owesWaterfall(key) }
 

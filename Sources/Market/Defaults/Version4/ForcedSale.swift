@@ -244,12 +244,14 @@ struct ForcedSale: DefaultRules {
     }
   }
 
-  /// Moves a share of every usable position at the mark. `share` is rounded up to whole lots, and `most` down.
+  /// Moves a share of every transferable position at the mark. `share` is rounded up to whole lots, and `most` down.
   mutating func transfer(
     _ share: Int128, atMost most: Int128 = Self.million, to taker: AccountIndex, leastReward: Amount
   )
     throws(Rejection)
   {
+    let transferable = firm.transferable
+    guard !transferable.isEmpty else { throw Rejection(.instrumentNotOpen) }
     guard budget.moves > 0, let takeBack = house.savepoint(for: taker) else { throw Rejection(.limitReached) }
     budget.moves -= firm.usable.count
     let before = firm.cover(.exact)
@@ -257,7 +259,7 @@ struct ForcedSale: DefaultRules {
     check.include(account, as: .forced, in: &portfolios)
     if !Mutant.has(.bidderUnchecked) { check.include(taker, as: .covered, in: &portfolios) }
     do throws(Rejection) {
-      for number in firm.usable {
+      for number in transferable {
         let cap = Quantity(clamping: Int128(heldLots(account, number).magnitude) * most / Self.million)
         let lots = min(lots(share, of: number), cap - cap % lot(number))
         guard self[taker].grossLots + lots <= Limits.maxAccountLots,

@@ -178,7 +178,8 @@ struct StopRules: DefaultRules {
     let (rules, turns) = (terms.liquidation, record.turns)
     record.stage = turns >= rules.bookTurns || cover.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     record.acted = house.round
-    if debt > 0 { record.insolventTurns &+= 1 } else if !isVictim { record.turns &+= 1 }
+    let raisesOffer = !isVictim && (turns == 0 || !firm.isMostlyRestricted)
+    if debt > 0 { record.insolventTurns &+= 1 } else if raisesOffer { record.turns &+= 1 }
     tables.liquidations.put(record, for: firm.key)
     if !isUrgent {
       budget.slices -= 8 + firm.usable.count

@@ -119,7 +119,7 @@ import ZeroKnowledge
     let desk = try Desk(lot: 10)
     try desk.trade(desk.buying(-15))
     try desk.trade(desk.buying(20, desk.future, at: 100_000))
-    try #require(desk.network.send(.setState(desk.future, .halted), by: desk.network.authority) == nil)
+    try #require(desk.network.send(.setState(desk.future, .postOnly), by: desk.network.authority) == nil)
     try await desk.commit()
     let pool = try desk.state().book.pool
     #expect(desk.network.lots(pool, desk.call) == -10 && desk.network.lots(pool, desk.future) == 0)
