@@ -1575,7 +1575,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance and margin (Measure); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -2110,7 +2110,7 @@ components:
       name: types
       in: query
       required: false
-      description: "Comma-separated event types; all but outageAddOn, marketChange, sealClosed, sealOpened and sealAbandoned if omitted."
+      description: "Comma-separated event types; all but outageAddOn, marketChange, measure, sealClosed, sealOpened and sealAbandoned if omitted."
       schema:
         type: string
     Window:
@@ -2524,7 +2524,7 @@ components:
           type: string
         condition:
           type: string
-          description: "open, unpriced, disputed, stale or halted; unknown on a node with old prices that is starting or catching up."
+          description: "open, unpriced, disputed, stale or halted, which includes reduce-only by a measure; unknown on a node with old prices that is starting or catching up."
         priceAgeSeconds:
           type: [integer, "null"]
           description: "Age of the index, or of the oldest unusable expiry's prices while the index is usable. Null without a price."
@@ -2534,6 +2534,43 @@ components:
         warning:
           type: ["string", "null"]
           description: "One sentence for people, with the likely cause. Null while the underlying is open."
+        measures:
+          type: array
+          description: "Those in force. Absent in the answers of 0.3.0."
+          items:
+            $ref: "#/components/schemas/Measure"
+    Measure:
+      type: object
+      description: "A restriction of one underlying, from protocol version 4 (spec/market/controls.md)."
+      required: [underlying, kind, raisePercent, source, reason, until, summary]
+      properties:
+        underlying:
+          type: string
+        kind:
+          type: string
+          enum: [halt, reduceOnly, margin]
+        raisePercent:
+          type: integer
+          description: "What is added to the initial margin; 0 for the other kinds."
+        source:
+          type: string
+          enum: [riskManager, listingAuthority, quorum]
+        reason:
+          type: string
+          description: "The sender's own text, which may be empty. Escape it before display."
+        until:
+          type: ["string", "null"]
+          description: "The real time at which it lapses; an outage moves it later. Null if it lasts until it is lifted."
+        summary:
+          type: string
+          description: "One sentence for people, which may quote the reason. The wording may change."
+        state:
+          type: string
+          description: "Only in an event. A confirmed measure ends because a quorum's, just imposed, has taken its place."
+          enum: [imposed, confirmed, lifted, lapsed]
+        height:
+          type: integer
+          description: "Only in an event."
     Fallback:
       type: object
       description: "The asynchronous fallback, in which validators elect each leader by coin. Absent in the answers of a version 1 release."
@@ -4542,7 +4579,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [settings, underlying, role, payment]
+          enum: [settings, underlying, role, payment, measure]
         summary:
           type: string
         values:
@@ -4579,6 +4616,9 @@ components:
         custodian:
           $ref: "#/components/schemas/Hash"
         listingAuthority:
+          $ref: "#/components/schemas/Hash"
+        riskManager:
+          description: "Absent while there is none."
           $ref: "#/components/schemas/Hash"
         notices:
           description: "Changes whose notice is running, the earliest first."
@@ -4938,7 +4978,7 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment]
+          enum: [add, remove, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure]
         values:
           type: array
           items:
@@ -5523,7 +5563,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, measure, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -5553,6 +5593,9 @@ components:
         outageAddOn:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/OutageAddOnEvent"
+        measure:
+          description: "Only for the type measure."
+          $ref: "#/components/schemas/Measure"
         marketChange:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/MarketChange"

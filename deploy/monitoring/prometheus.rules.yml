@@ -263,6 +263,11 @@ groups:
         annotations:
           summary: "{{ $labels.underlying }} is not open for trading"
           description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
+      - alert: NovationUnconfirmedMeasure
+        expr: max by (underlying) (novation_unconfirmed_measures unless ignoring (underlying) novation_syncing == 1) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "A measure for {{ $labels.underlying }} lapses within an hour unless a quorum confirms it"
       - alert: NovationDefaultFundUsed
         # Without a liquidation, the fund shrank because a member withdrew.
         expr: |

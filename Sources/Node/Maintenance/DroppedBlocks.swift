@@ -71,6 +71,9 @@ struct DroppedBlocks {
     case .marketChange(let event):
       return Entry(
         "marketChange", "\(event.id)", detail: "\(event.state): \(event.change.summary(underlyings: underlyings))")
+    case .measure(let event):
+      let measure = MeasureDocument(event, height: 0, underlyings: underlyings)
+      return Entry("measure", measure.underlying, detail: measure.summary)
     case .offence(let event):
       return Entry("offence", event.offence.offender.hex, amount: event.slashed, detail: "\(event.offence.kind)")
     case .transfer(let from, let to, let amount):

@@ -19,13 +19,14 @@ public struct ChangedValue: Codable, Sendable {
 }
 
 extension MarketChange {
-  /// settings | underlying | role | payment
+  /// settings | underlying | role | payment | measure
   public var kind: String {
     switch self {
     case .settings: "settings"
     case .underlying: "underlying"
     case .role: "role"
     case .payment: "payment"
+    case .measure: "measure"
     }
   }
 
@@ -34,6 +35,8 @@ extension MarketChange {
     case .settings:
       "set " + values(under: nil, underlyings: underlyings).map { "\($0.name) to \($0.new)" }.joined(separator: ", ")
     case .underlying(let symbol): "add the underlying \(symbol)" + Self.size(of: UnderlyingTerms(symbol: symbol))
+    case .measure(let change): change.summary(underlyings: underlyings)
+    case .role(.riskManager, let key): key == .zero ? "remove the risk manager" : "make \(key.hex) the risk manager"
     case .role(let role, let key): "make \(key.hex) the \(role == .custodian ? "custodian" : "listing authority")"
     case .payment(let amount, let payee): "pay \(money(amount)) USD of earned fees to \(Self.name(of: payee))"
     }
@@ -48,7 +51,10 @@ extension MarketChange {
         }
       }
     case .underlying(let symbol): return [ChangedValue("underlying", old: nil, new: symbol)]
-    case .role(let role, let key): return [ChangedValue("\(role)", old: terms?[role].hex, new: key.hex)]
+    case .role(let role, let key):
+      func name(_ key: PublicKey) -> String { key == .zero ? "none" : key.hex }
+      return [ChangedValue("\(role)", old: terms.map { name($0[role]) }, new: name(key))]
+    case .measure: return []
     case .payment(let amount, let payee):
       return [
         ChangedValue("amount", old: nil, new: money(amount)), ChangedValue("to", old: nil, new: Self.name(of: payee)),
@@ -107,6 +113,8 @@ public struct MarketTermsDocument: Codable, Sendable {
   public let underlyings: [String]
   public let custodian: String
   public let listingAuthority: String
+  /// Absent while there is none.
+  public let riskManager: String?
   public let notices: [MarketChangeDocument]
 
   public init(_ terms: MarketTerms, _ amendments: MarketAmendments, rules: ProtocolRules, height: Height) {
@@ -117,6 +125,7 @@ public struct MarketTermsDocument: Codable, Sendable {
     }
     underlyings = terms.underlyings.map(\.symbol)
     (custodian, listingAuthority) = (terms.custodian.hex, terms.listingAuthority.hex)
+    riskManager = terms.controls.manager?.hex
     notices = MarketChangeDocument.notices(in: amendments, under: terms, height: height)
   }
 }

@@ -3,11 +3,11 @@
 public import ClearingModel
 
 extension ActionTag {
-  /// True for prices, and for the actions of validators, the custodian and the listing authority.
+  /// True for prices, and for the actions of validators, the custodian, the listing authority and the risk manager.
   public var isForOperators: Bool {
     switch self {
     case .observe, .deposit, .closeWithdrawal, .attest, .list, .setState, .setListingRule, .proposeChange,
-      .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence:
+      .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence, .measure:
       true
     case .place, .placeInVolatility, .cancel, .amend, .quote, .trigger, .linked, .sealed, .protect, .lease,
       .createCombo, .negotiate, .bid, .backstop, .fund, .transfer, .withdraw, .withdrawFromSource, .cancelWithdrawal,

@@ -8,8 +8,9 @@ extension RejectionCode {
     switch self {
     case .insufficientMargin, .marginCall:
       "Deposit funds, cancel orders or reduce positions; `novation query margin NAME` shows the requirement. Beyond the gap allowance (`novation risk stress`), equity must cover a move of a third."
-    case .badPrice, .badQuantity, .instrumentNotOpen:
-      "`novation query instrument NAME` shows the tick size, lot size and state."
+    case .badPrice, .badQuantity: "`novation query instrument NAME` shows the tick size, lot size and state."
+    case .instrumentNotOpen:
+      "Orders can always be cancelled. `novation query instrument NAME` shows the state, and any measure with its reason and end."
     case .unknownInstrument: "`novation query instrument` lists the instruments."
     case .alreadyListed: "Use the existing one; `novation query instrument` and `novation combo list` show the names."
     case .outsideBand:
@@ -27,7 +28,7 @@ extension RejectionCode {
     case .nonceUsed, .expired, .nonceOutOfWindow:
       "Check this machine's clock and sign again. A firm quote can be used once, before it expires."
     case .notReducing:
-      "`novation query position NAME` shows the position; open orders that would close it also count."
+      "`novation query position NAME` shows the position; open orders that would close it also count. `novation status` shows whether the underlying is reduce-only."
     case .wouldCross: "Use a price that does not cross the book, or omit --post-only."
     case .cannotFill: "Reduce the quantity or change the price; `novation book NAME` shows the liquidity."
     case .protected: "`novation query account NAME` shows the limits, their usage and when the freeze ends."

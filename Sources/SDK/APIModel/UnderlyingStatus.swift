@@ -20,12 +20,18 @@ public struct UnderlyingStatus: Codable, Sendable {
   @Nullable public var fedValidators: Int?
   /// One sentence for people, with the likely cause. Null while the underlying is open.
   @Nullable public var warning: String?
+  /// Those in force. Absent in the answers of 0.3.0.
+  public var measures: [MeasureDocument]?
 
-  public init(name: String, condition: Condition, priceAgeSeconds: Int64?, fedValidators: Int?, warning: String?) {
+  public init(
+    name: String, condition: Condition, priceAgeSeconds: Int64?, fedValidators: Int?, warning: String?,
+    measures: [MeasureDocument]? = nil
+  ) {
     self.name = name
     self.condition = condition
     self.priceAgeSeconds = priceAgeSeconds
     self.fedValidators = fedValidators
     self.warning = warning
+    self.measures = measures
   }
 }

@@ -600,6 +600,21 @@ tests:
               summary: "BTC is not open for trading"
               description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
 
+  - name: a quorum confirms a measure, while a node catches up on it
+    interval: 1m
+    input_series:
+      - { series: 'novation_unconfirmed_measures{job="novation",instance="a",underlying="BTC"}', values: '0 1 0' }
+      - { series: 'novation_unconfirmed_measures{job="novation",instance="b",underlying="BTC"}', values: '0 0 1' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '1x2' }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: NovationUnconfirmedMeasure
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: BTC }
+            exp_annotations:
+              summary: "A measure for BTC lapses within an hour unless a quorum confirms it"
+      - { eval_time: 2m, alertname: NovationUnconfirmedMeasure, exp_alerts: [] }
+
   - name: a member withdraws from the default fund
     interval: 1m
     input_series:

@@ -549,7 +549,14 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     if submissions.envelopes.hasAnswers { restingSides.note(block.executed.result.events, at: block.header.height) }
     submissions.envelopes.finalized(block)
     probes.finalized(block.traffic)
-    for event in block.executed.result.events { if case .marketChange(let change) = event.kind { tell(change) } }
+    for event in block.executed.result.events {
+      switch event.kind {
+      case .marketChange(let change): tell(change)
+      case .measure(let measure):
+        log.notice("\(MeasureDocument(measure, height: block.header.height, underlyings: underlyings.all).summary)")
+      default: break
+      }
+    }
     withReplica { follow($0.clearing) }
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))

@@ -39,7 +39,7 @@ public struct MarketReport: Sendable {
   }
 
   public private(set) var underlyings: [UnderlyingStatus] = []
-  /// One sentence for each group of underlyings in the same trouble, the worst first.
+  /// One sentence for each halt or reduce-only measure, then for each group of underlyings in the same trouble, the worst first.
   public private(set) var warnings: [String] = []
   /// Why the market is known to be closed, such as "BTC is halted: no price for 1 min 10 s".
   public private(set) var closure: String?
@@ -52,12 +52,12 @@ public struct MarketReport: Sendable {
     var groups: [(trouble: Trouble, symbols: [String], closes: Bool)] = []
     for (survey, lasted) in surveys {
       let trouble = Self.trouble(survey, lasted: lasted, source, sight)
-      let fed: Int? = if case .validators = source { survey.fed } else { nil }
-      underlyings.append(
-        UnderlyingStatus(
-          name: survey.symbol, condition: trouble?.condition ?? .open,
-          priceAgeSeconds: survey.age.map { $0 / Duration64.second }, fedValidators: fed,
-          warning: trouble?.sentence(about: [survey.symbol])))
+      underlyings.append(Self.status(survey, trouble, source))
+      let restrictions = survey.measures.filter(\.restrictsTrading).map(\.summary)
+      warnings += restrictions
+      if !restrictions.isEmpty, survey.hasInstruments, closure == nil {
+        closure = "\(survey.symbol) is \(survey.isHalted ? "halted" : "reduce-only")"
+      }
       guard let trouble else { continue }
       let closes = survey.isClosed && (survey.hasInstruments || !isAnyListed)
       if let place = groups.firstIndex(where: { $0.trouble == trouble && $0.closes == closes }) {
@@ -69,11 +69,24 @@ public struct MarketReport: Sendable {
     groups = UnderlyingStatus.Condition.allCases.reversed().flatMap { worst in
       groups.filter { $0.trouble.condition == worst }
     }
-    warnings = groups.map { $0.trouble.sentence(about: $0.symbols) }
-    isOpen = !groups.contains { $0.closes }
+    warnings += groups.map { $0.trouble.sentence(about: $0.symbols) }
+    isOpen = closure == nil && !groups.contains { $0.closes }
+    guard closure == nil else { return }
     closure = groups.first { $0.closes && $0.trouble.condition != .unknown }.map {
       $0.trouble.headline(about: $0.symbols)
     }
+  }
+
+  /// Released clients know no condition for reduce-only trading, so it counts as halted.
+  private static func status(_ survey: UnderlyingSurvey, _ trouble: Trouble?, _ source: Source) -> UnderlyingStatus {
+    var sentences = survey.measures.filter(\.restrictsTrading).map(\.summary)
+    let isRestricted = !sentences.isEmpty && trouble?.condition != .unknown
+    if let trouble { sentences.append(trouble.sentence(about: [survey.symbol])) }
+    let fed: Int? = if case .validators = source { survey.fed } else { nil }
+    return UnderlyingStatus(
+      name: survey.symbol, condition: isRestricted ? .halted : trouble?.condition ?? .open,
+      priceAgeSeconds: survey.age.map { $0 / Duration64.second }, fedValidators: fed,
+      warning: sentences.isEmpty ? nil : sentences.joined(separator: ". "), measures: survey.measures)
   }
 
   private static func trouble(_ survey: UnderlyingSurvey, lasted: Int64, _ source: Source, _ sight: Sight) -> Trouble? {

@@ -15,15 +15,15 @@ public final class MarketWatch {
   /// A block is overdue this long after the heartbeat.
   private static let patience: Int64 = 2 * Duration64.second
 
-  private var latest: (at: Instant, report: MarketReport)?
+  private var latest: (at: Instant, measures: [ActiveMeasure], report: MarketReport)?
   /// Since when each underlying has been seen in its condition. The state does not record when a dispute began.
   private var onsets: [String: (condition: UnderlyingStatus.Condition, at: Instant)] = [:]
   /// When this node last saw the market closed.
   public private(set) var closedAt: Instant?
 
   public func report(_ replica: Replica, _ host: ReplicaHost) -> MarketReport {
-    let instant = Clock.monotonic
-    if let latest, instant - latest.at < Self.reuseFor { return latest.report }
+    let (instant, measures) = (Clock.monotonic, replica.clearing.terms.controls.measures)
+    if let latest, instant - latest.at < Self.reuseFor, latest.measures == measures { return latest.report }
     let (now, sight) = Self.view(replica, host)
     let surveys = UnderlyingSurvey.all(in: replica.clearing, at: now).map { survey in
       if onsets[survey.symbol]?.condition != survey.condition { onsets[survey.symbol] = (survey.condition, instant) }
@@ -34,7 +34,7 @@ public final class MarketWatch {
       ? .validators(replica.committee.n, quorum: replica.committee.quorum) : .anchor
     let report = MarketReport(surveys, source: source, sight: sight)
     if report.closure != nil { closedAt = instant }
-    latest = (instant, report)
+    latest = (instant, measures, report)
     return report
   }
 

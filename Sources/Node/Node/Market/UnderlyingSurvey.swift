@@ -2,6 +2,7 @@
 
 import APIModel
 import Clearing
+import Governance
 import Ledger
 import Primitives
 
@@ -23,6 +24,9 @@ struct UnderlyingSurvey {
 
   let symbol: String
   let hasInstruments: Bool
+  let measures: [MeasureDocument]
+  /// By a measure. `condition` leaves measures out.
+  let isHalted: Bool
   private(set) var condition: UnderlyingStatus.Condition = .open
   private(set) var subject: Subject = .index
   /// Of the subject's price, in nanoseconds; nil without one.
@@ -61,6 +65,11 @@ struct UnderlyingSurvey {
   ) {
     self.symbol = symbol
     hasInstruments = !listed.byExpiry.isEmpty
+    let (controls, underlyings) = (clearing.terms.controls, clearing.terms.underlyings)
+    measures = controls.measures.filter { $0.measure.underlying == underlying }.map {
+      MeasureDocument($0, underlyings: underlyings)
+    }
+    isHalted = controls.halts(underlying)
     // A future whose expiry has no feed stands on the index alone.
     var index: PriceStanding?
     if let future = InstrumentID(underlying: underlying, kind: .future, expiry: Self.distantExpiry, strike: 0) {
@@ -73,6 +82,7 @@ struct UnderlyingSurvey {
     } else if condition == .open {
       takeExpiries(listed, in: clearing, at: now)
     }
+    if isHalted { acceptsReducing = false }
   }
 
   /// In the year 2198.

@@ -256,6 +256,12 @@ struct NodeFigures: Sendable {
         text.sample(family.name, labels.text, condition == underlying.condition ? 1 : 0)
       }
     }
+    text.add(
+      .gauge("novation_unconfirmed_measures", "Measures of the risk manager that lapse unless a quorum confirms them."),
+      underlyings.map { underlying in
+        let count = (underlying.measures ?? []).count { $0.source == "riskManager" }
+        return ([("underlying", underlying.name)], Double(count))
+      })
   }
 
   private func renderMoney(_ text: inout PrometheusText) {

@@ -26,6 +26,7 @@ struct DashboardPage {
 
   func render(nonce: String) -> String {
     let status = data.status
+    let raises = (status.underlyings ?? []).flatMap { $0.measures ?? [] }.filter { !$0.restrictsTrading }.map(\.summary)
     return """
       <!doctype html><html lang=en><head><meta charset=utf-8><title>\(escaped(status.name)) · Novation</title>
       <meta name=viewport content="width=device-width, initial-scale=1"><meta name=color-scheme content="light dark">
@@ -33,7 +34,7 @@ struct DashboardPage {
       <style nonce=\(nonce)>\(DashboardAssets.style)</style></head><body>
       \(Self.alerts(status.marketWarnings ?? [], id: "halts"))
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
-      <main>\(Self.alerts(status.warnings, id: "warnings"))
+      <main>\(Self.alerts(raises + status.warnings, id: "warnings"))
       \(prices)\(tiles)
       \(markets)
       <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>

@@ -15,7 +15,7 @@ public struct EventDocument: Codable, Sendable {
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
   /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn | marketChange |
-  /// sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind of `InterchainEvent`
+  /// measure | sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind of `InterchainEvent`
   public var type: String
   public var account: String
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
@@ -40,6 +40,8 @@ public struct EventDocument: Codable, Sendable {
   public var outageAddOn: OutageAddOnDocument?
   /// Of a quorum's change of the market, with the same `account`.
   public var marketChange: MarketChangeDocument?
+  /// Of the start or end of a measure, with the same `account`.
+  public var measure: MeasureDocument?
   /// Of an event of sealed orders. That of a whole batch has the account that holds the fees.
   public var seal: SealEventDocument?
   /// Of an event of a swap, link or shard. One that concerns no user has the escrow account.
@@ -189,6 +191,9 @@ struct EventDocuments {
       append(sequence, "marketChange", SystemAccount.external.id) {
         ($0.detail, $0.marketChange) = (document.state, document)
       }
+    case .measure(let event):
+      let document = MeasureDocument(event, height: height, underlyings: underlyings)
+      append(sequence, "measure", SystemAccount.external.id) { ($0.detail, $0.measure) = (document.state, document) }
     case .sealQueued(_, let account, let fee): addSeal(event, account, amount: 0 &- fee)
     case .sealResolved(_, let account, let state, let fee, let refund):
       // Only a refused envelope has not paid when it was queued.

@@ -218,6 +218,8 @@ struct StreamEvents: Sendable {
           height: height), to: &list)
     case .marketChange(let event) where wanted.has("governance") || wanted.has("margin") && event.change.concernsMargin:
       add("marketChange", id, MarketChangeDocument(event, height: height, underlyings: underlyings), to: &list)
+    case .measure(let event) where wanted.has("governance") || wanted.has("margin"):
+      add("measure", id, MeasureDocument(event, height: height, underlyings: underlyings), to: &list)
     case .interchain(let event) where wanted.has("interchain") && (wanted.party ?? event.account) == event.account:
       add("\(event.kind)", id, InterchainEventDocument(event, height: height), to: &list)
     case .privateBook(let event) where wanted.has("private") && (wanted.party ?? event.account) == event.account:
