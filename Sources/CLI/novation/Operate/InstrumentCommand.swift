@@ -4,6 +4,7 @@ import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import Governance
 import Platform
 import Primitives
 
@@ -15,21 +16,61 @@ struct InstrumentCommand: AsyncParsableCommand {
 
         novation instrument add BTC-25DEC26-150000-C --tick 5 --lot 0.01 --key listing
         novation instrument halt BTC-25DEC26-150000-C --key listing
+        novation instrument halt BTC --reason "index under review" --key listing
         novation instrument rule BTC --weeks 4 --key listing
       """,
     subcommands: [Add.self, Halt.self, Resume.self, Rule.self])
 
+  /// Some instruments, or one whole underlying.
   struct Selection: ParsableArguments {
-    @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instruments: [String]
+    @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26, or one underlying, such as BTC.")
+    var instruments: [String] = []
+    @Option(help: "The underlying, as an option.") var underlying: String?
     @OptionGroup var signing: SigningOptions
 
+    var symbol: String? { underlying ?? instruments.first { InstrumentName.isSymbol($0.uppercased()) } }
+
     func validate() throws {
-      let most = min(Limits.maxActions, Limits.maxListingsPerAction)
-      if instruments.count > most { throw ValidationError("Give at most \(most) instruments.") }
+      if instruments.count > Limits.maxActions {
+        throw ValidationError("Give at most \(Limits.maxActions) instruments.")
+      }
+      let count = instruments.count + (underlying == nil ? 0 : 1)
+      if count == 0 || symbol != nil && count > 1 {
+        throw ValidationError("Give either instruments or one underlying.")
+      }
     }
 
-    func set(_ state: InstrumentState) async throws {
-      try await signing.send { terms in try instruments.map { .setState(try terms.instrument($0), state) } }
+    /// An underlying gets `measure`. Where the protocol has none, each of its instruments gets `state`.
+    func set(_ state: InstrumentState, measure: (UnderlyingID) -> MeasureChange) async throws {
+      var names = instruments
+      if let symbol {
+        if try await signing.measuresIfSupported() != nil { return try await signing.send(for: symbol, measure) }
+        names = try await listed(of: symbol, toBecome: state)
+      }
+      for start in stride(from: 0, to: names.count, by: Limits.maxActions) {
+        let part = names[start...].prefix(Limits.maxActions)
+        try await signing.send { terms in try part.map { .setState(try terms.instrument($0), state) } }
+      }
+      if symbol != nil, state != .open {
+        signing.next(
+          "Before protocol version \(ActionTag.measure.since), this does not cover instruments that are listed later.")
+      }
+    }
+
+    private func listed(of symbol: String, toBecome state: InstrumentState) async throws -> [String] {
+      let states =
+        switch state {
+        case .open: "halted,cancelOnly,reduceOnly"
+        case .reduceOnly: "open"
+        default: "open,halted,cancelOnly,reduceOnly,postOnly,auction"
+        }
+      let path = RequestPath("instruments").with("underlying", symbol).with("kind", "option,future").with(
+        "state", states)
+      let found = try await signing.submit.socket.api.read(path, timeout: signing.duration)["instruments"]?.array ?? []
+      guard !found.isEmpty else {
+        throw CommandFailure(.failed, "\(printable(symbol)) has no instrument to change", hint: "nothing was sent")
+      }
+      return found.map { $0.text("name") }
     }
   }
 
@@ -38,9 +79,12 @@ struct InstrumentCommand: AsyncParsableCommand {
       commandName: "add", abstract: "List new options or futures.")
     @Option(help: "Price step in USD, a multiple of 0.001.") var tick: MoneyArgument
     @Option(help: "Quantity step in contracts.") var lot: QuantityArgument
-    @OptionGroup var selection: Selection
+    @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instruments: [String]
+    @OptionGroup var signing: SigningOptions
 
     func validate() throws {
+      let most = Limits.maxListingsPerAction
+      if instruments.count > most { throw ValidationError("Give at most \(most) instruments.") }
       if tick.value <= 0 || !tick.value.isMultiple(of: Limits.pricePerLot) {
         throw ValidationError("--tick is \(tick), but must be a positive multiple of 0.001.")
       }
@@ -48,8 +92,8 @@ struct InstrumentCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      try await selection.signing.send { terms in
-        let ids = try selection.instruments.map { try terms.instrument($0) }
+      try await signing.send { terms in
+        let ids = try instruments.map { try terms.instrument($0) }
         return [.list(ids.map { Listing(instrument: $0, tick: tick.value, lot: lot.value) })]
       }
     }
@@ -63,8 +107,21 @@ struct InstrumentCommand: AsyncParsableCommand {
 
     @Option(help: "The state to enter.") var state: State = .halted
     @OptionGroup var selection: Selection
+    @OptionGroup(title: "For an underlying") var measure: MeasureOptions
 
-    func run() async throws { try await selection.set(InstrumentState(name: state.rawValue) ?? .halted) }
+    func validate() throws {
+      if selection.symbol == nil, !measure.isEmpty { throw ValidationError("--reason and --for need an underlying.") }
+      if selection.symbol != nil, state == .postOnly || state == .auction {
+        throw ValidationError("--state \(state.rawValue) needs instruments; an underlying is halted or reduceOnly.")
+      }
+    }
+
+    func run() async throws {
+      if !measure.isEmpty { _ = try await selection.signing.measuresInForce() }
+      try await selection.set(InstrumentState(name: state.rawValue) ?? .halted) {
+        measure.imposing(state == .reduceOnly ? .reduceOnly : .halt, on: $0)
+      }
+    }
   }
 
   struct Resume: AsyncParsableCommand {
@@ -72,7 +129,7 @@ struct InstrumentCommand: AsyncParsableCommand {
       commandName: "resume", abstract: "Resume continuous trading, or end an auction.")
     @OptionGroup var selection: Selection
 
-    func run() async throws { try await selection.set(.open) }
+    func run() async throws { try await selection.set(.open) { .lift(underlying: $0, kind: nil) } }
   }
 
   struct Rule: AsyncParsableCommand {

@@ -224,7 +224,7 @@ extension ValidatorCommand {
         """,
       subcommands: [
         Add.self, Remove.self, ReplaceKey.self, Address.self, Data.self, Upgrade.self, Parameter.self, Underlying.self,
-        Custodian.self, ListingAuthority.self, Payment.self,
+        Custodian.self, ListingAuthority.self, Payment.self, RiskManager.self, Confirm.self, Lift.self,
       ])
 
     struct Add: AsyncParsableCommand {

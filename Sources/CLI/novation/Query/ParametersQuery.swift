@@ -25,6 +25,7 @@ struct ParametersQuery: AsyncParsableCommand {
     facts.add("underlyings", (market["underlyings"]?.array ?? []).compactMap(\.string).joined(separator: ", "))
     facts.add("custodian", market.text("custodian"))
     facts.add("listing authority", market.text("listingAuthority"))
+    facts.add("risk manager", market["riskManager"]?.string)
     for notice in ChangeView.notices(market["notices"]) { facts.add("notice", TextTable.Cell(notice, .yellow)) }
     return "\n" + table.render(style: style) + "\n" + facts.render(style: style)
   }

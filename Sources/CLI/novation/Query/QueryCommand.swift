@@ -98,10 +98,21 @@ struct QueryCommand: AsyncParsableCommand {
     func run() async throws {
       if let name {
         let document = try await query.read(RequestPath("instruments", name))
-        query.print(document) { MarketView.instruments([document["instrument"] ?? document], $0) }
+        await show([document["instrument"] ?? document], of: document)
       } else {
         let document = try await query.read(filter.narrow(RequestPath("instruments").with("underlying", symbol)))
-        query.print(document) { MarketView.instruments(document["instruments"]?.array ?? [], $0) }
+        await show(document["instruments"]?.array ?? [], of: document)
+      }
+    }
+
+    /// With the measures for their underlyings, which a proof does not cover.
+    private func show(_ instruments: [JSONValue], of document: JSONValue) async {
+      let symbols = Set(instruments.map { $0.text("underlying") })
+      let measures = await MeasuresInForce(asking: query.socket.api).filter { symbols.contains($0.text("underlying")) }
+      var members = document.object
+      if !measures.documents.isEmpty, !query.proof { members?["measures"] = .array(measures.documents) }
+      query.print(members.map(JSONValue.object) ?? document) {
+        MarketView.instruments(instruments, $0) + measures.render($0)
       }
     }
   }

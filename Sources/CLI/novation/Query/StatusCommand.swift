@@ -24,6 +24,7 @@ struct StatusCommand: AsyncParsableCommand {
 enum StatusView {
   static func render(_ status: JSONValue, style: Style) -> String {
     var warnings = MarketWarnings(status: status).render(style)
+    warnings += MeasuresInForce(status: status).with("kind", "margin").render(style)
     for warning in status["warnings"]?.array ?? [] {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }

@@ -38,6 +38,7 @@ struct TopView {
   func render(_ size: (rows: Int, columns: Int), style: Style) -> String {
     guard let look = looks.last else { return "" }
     var text = MarketWarnings(status: look.status).render(style)
+    text += MeasuresInForce(status: look.status).with("kind", "margin").render(style)
     text += head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
     // Before the market's figures, which a short screen cuts off.
     for warning in look.status["warnings"]?.array ?? [] {

@@ -11,8 +11,15 @@ import Stress
 
 struct RiskCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "risk", abstract: "Stress-test the clearing house, and backtest its margin.",
-    subcommands: [StressCommand.self, BacktestCommand.self])
+    commandName: "risk", abstract: "Restrict an underlying, stress-test the clearing house, and backtest its margin.",
+    discussion: """
+      A quorum appoints the risk manager with `novation validator propose risk-manager`. Its measures apply at once, and \
+      lapse after an hour unless a quorum confirms them (`propose confirm`). Only a quorum lifts them early (`propose lift`).
+
+        novation risk halt BTC --reason "index under review" --key risk
+        novation risk margin ETH 50% --reason "fast market" --key risk
+      """,
+    subcommands: [Halt.self, ReduceOnly.self, Margin.self, StressCommand.self, BacktestCommand.self])
 }
 
 struct StressCommand: AsyncParsableCommand {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Client
+import Governance
 import Platform
 import Primitives
 
@@ -16,7 +17,9 @@ struct RejectionFigures {
   /// One sentence, or nil if there is nothing to add or the node does not answer promptly.
   func sentence(for receipt: JSONValue) async -> String? {
     let name: String? = receipt["error"]?["code"]?.string ?? receipt["orders"]?.array?.first?["error"]?.string
-    switch RejectionCode.allCases.first(where: { $0.name == name }) {
+    let code = RejectionCode.allCases.first { $0.name == name }
+    if case .measure(let change) = actions.first { return Self.rule(behind: code, for: change) }
+    switch code {
     case .badPrice:
       guard let (order, instrument) = await orderWithInstrument(), let tick = instrument["tick"]?.string else {
         return nil
@@ -43,20 +46,46 @@ struct RejectionFigures {
       guard name == RejectionCode.insufficientMargin.name else { return sentence }
       let answer: JSONValue? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
       let addOn: String? = await outageAddOn(beside: margin, whatIf: answer)
-      return [Self.requirement(receipt["figures"], whatIf: answer), sentence, addOn].compactMap { $0 }
-        .joined(separator: " ")
+      let raises = await MeasuresInForce(asking: api).with("kind", "margin").sentences
+      return [Self.requirement(receipt["figures"], whatIf: answer), sentence, addOn, Self.joined(raises)].compactMap {
+        $0
+      }
+      .joined(separator: " ")
     case .badAmount:
       guard let amount, let balance = await read("accounts", account.hex)?["balances"]?["USD"]?.string else {
         return nil
       }
       return "The amount is \(Self.money(amount)) USD, and the balance is \(HumanText.decimal(balance))."
-    case .stalePrice, .noMark, .instrumentNotOpen:
+    case .stalePrice, .noMark, .instrumentNotOpen, .notReducing:
       let place = order.map { Int($0.instrument.underlying) }
       let symbol = terms.underlyings.enumerated().first { $0.offset == place }?.element.symbol
-      let sentences = await MarketWarnings(asking: api, underlying: symbol).sentences
-      return sentences.isEmpty ? nil : sentences.map { $0 + "." }.joined(separator: " ")
+      return Self.joined(await MarketWarnings(asking: api, underlying: symbol).sentences)
     default: return nil
     }
+  }
+
+  /// The usual hints are for traders.
+  var replacesHint: Bool { actions.first?.tag == .measure }
+
+  private static func rule(behind code: RejectionCode?, for change: MeasureChange) -> String? {
+    switch (code, change) {
+    case (.notAuthorized, .impose), (.unknownAccount, .impose):
+      "Sign as the risk manager, whom `novation query parameters` names. The listing authority can halt, but not raise margin."
+    case (.notAuthorized, .lift), (.unknownAccount, .lift):
+      "The listing authority lifts its own measures. All others need a quorum: `novation validator propose lift`."
+    case (.tooEarly, _):
+      "The risk manager can begin this measure once in six hours. A quorum can impose it now: `novation validator propose confirm`."
+    case (.badTerms, .impose):
+      "The risk manager's measure must be stricter than those in `novation status`, and last at most an hour."
+    case (.badTerms, .lift):
+      "The underlying has no halt or reduce-only measure. Resume by name what was halted by name."
+    case (.notOnShard, _): "Send it to the anchor, whose measures a shard follows."
+    default: nil
+    }
+  }
+
+  private static func joined(_ sentences: [String]) -> String? {
+    sentences.isEmpty ? nil : sentences.map { $0 + "." }.joined(separator: " ")
   }
 
   /// From the receipt's figures, or else from the answer to the same question. Nil if the account is covered by now.

@@ -83,6 +83,7 @@ struct SubmitOptions: ParsableArguments {
     if var failure = result.failure ?? ReceiptView.refusal(result.receipt) {
       if let sentence = await figures?.sentence(for: result.receipt) {
         failure.message = HumanText.advise(failure.message, printable(sentence))
+        if figures?.replacesHint == true { failure.hint = nil }
       }
       throw failure
     }
