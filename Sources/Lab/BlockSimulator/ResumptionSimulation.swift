@@ -122,7 +122,8 @@ package final class ResumptionSimulation {
   private func attack(by thief: Signer) {
     let amount = dice.number(in: dollars(100_001)...dollars(200_000))
     let ways: [Action] = [
-      .transfer(to: accomplice.account, amount: amount), .place(order(.buy, at: 101_000)), lock(amount), .fund(amount),
+      .transfer(to: accomplice.account, amount: amount), .place(order(.buy, at: 101_000)), lock(amount),
+      .fund(amount: amount),
       .withdraw(amount: amount, destination: [2]),
     ]
     for way in ways { network.submit(way, by: thief) }

@@ -93,7 +93,7 @@ private struct Resumed {
     let (network, bob, friend) = (chain.network, chain.bob, chain.alice.account)
     let order = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 1, price: dollars(100_000))
     let lots = [MovedPosition(instrument: order.instrument, quantity: 1)]
-    let usual: [Action] = [.transfer(to: friend, amount: 1), .place(order), .fund(dollars(1_000))]
+    let usual: [Action] = [.transfer(to: friend, amount: 1), .place(order), .fund(amount: dollars(1_000))]
     let others: [Action] = [
       .transferPositions(PositionTransfer(account: friend, positions: lots, cash: 1)), .postBond(amount: 1),
       .setMarginMode(collateralised: true),

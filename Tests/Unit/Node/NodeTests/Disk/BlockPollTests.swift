@@ -3,6 +3,7 @@
 import Consensus
 import Execution
 import Ledger
+import Node
 import Primitives
 import StateSync
 import Storage

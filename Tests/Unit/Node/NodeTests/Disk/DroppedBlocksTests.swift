@@ -34,8 +34,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("governed", ["marketChange"]), ("upgraded", ["protocolVersion"]), ("committee", ["parameterSet"]),
-    ("market", ["validatorAdded"]),
+    ("upgraded", ["protocolVersion", "parameterSet"]),
+    ("market", ["marketChange", "changeProposed", "validatorAdded", "validatorRemoved", "offence", "listingRuleSet"]),
   ])
   func `RESUME-8 Decisions of governance are listed`(network: String, kinds: [String]) throws {
     #expect(try Set(report(network).dropped.map(\.kind)).isSuperset(of: kinds))
