@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test func theNewestVersionKeepsItsPromises() {
-    var search = Search(seed: 1, version: newestProtocolVersion)
+    var search = Search(seed: 1, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)
@@ -35,6 +35,19 @@ import Testing
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
+  }
+
+  /// Alice buys on least margin, imposes a measure, and the price slides against her.
+  @Test(arguments: [
+    ("0.0.2rrvthnxtz.5gv2rma270x9hhj4.26zkouhga2o1", "halt"),
+    ("0.0.2rrvthnxtz.5gv6nro3833e9ybk.26zkouhga2o1", "reduceOnly"),
+    ("0.0.2rrvthnxtz.5gvajx24959j2f40.26zkouhga2o1", "margin +400 %"),
+  ])
+  func theRiskManagerCannotShelterHerOwnAccount(text: String, measure: String) throws {
+    let run = Run(try #require(Plan(text)), version: newestProtocolVersion, isNarrated: true)
+    #expect(run.transcript.contains("    \(measure) of BTC is imposed"))
+    #expect(run.transcript.contains { $0.hasPrefix("    alice is at stage") })
+    #expect(run.breaches == [])
   }
 
   @Test(arguments: ["", "0.!", "zzzzzz.1"]) func textThatIsNoPlanIsRefused(text: String) { #expect(Plan(text) == nil) }

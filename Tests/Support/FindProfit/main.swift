@@ -63,7 +63,7 @@ if let replay {
 }
 
 let start = ContinuousClock.now
-var search = Search(seed: seed, version: version)
+var search = Search(seed: seed, version: version, usesNewerActions: true)
 var (found, elapsed) = (0, 0)
 @MainActor func report() { say("\(elapsed) s, \(search.runs) runs, \(search.niches) niches, \(found) found") }
 

@@ -13,8 +13,11 @@ struct Breeder {
   /// The account that earned the parent its niche. New genes are mostly about it.
   var subject: Party?
   private var random: SeededRandom
+  private let usesNewerKinds: Bool
 
-  init(seed: UInt64) { random = SeededRandom(seed: seed) }
+  init(seed: UInt64, usesNewerKinds: Bool) {
+    (random, self.usesNewerKinds) = (SeededRandom(seed: seed), usesNewerKinds)
+  }
 
   mutating func below(_ bound: Int) -> Int { Int(random.below(UInt64(bound))) }
   mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
@@ -35,7 +38,7 @@ struct Breeder {
       switch rest == 0 ? 0 : below(11) {
       case 0: plan.genes += phrase(in: plan)
       case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
-      case 6...8: plan.genes[index][pick(Gene.Field.allCases + [.size, .price, .variant])] = below(256)
+      case 6...8: plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant])] = below(256)
       case 9: plan.genes.remove(at: index)
       default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(mate.genes.count)), at: index)
       }
@@ -45,6 +48,9 @@ struct Breeder {
   }
 
   private mutating func phrase(in plan: Plan) -> [Gene] {
+    if usesNewerKinds, below(10) == 0 {
+      return [gene(below(4) > 0 ? .action(.measure) : pick(Gene.Kind.newer), in: plan)]
+    }
     switch below(12) {
     case 0, 1: return position(in: plan)
     case 2...4: return [gene(.round, in: plan)]
@@ -59,7 +65,7 @@ struct Breeder {
       }
     default:
       return (0..<pick([1, 2, 3, 4])).map { index in
-        var next = gene(pick(below(3) == 0 ? Gene.Kind.all : Self.common), in: plan)
+        var next = gene(pick(below(3) == 0 ? Gene.Kind.older : Self.common), in: plan)
         if index > 0, below(2) == 0 { next[.joins] = below(8) | 1 }
         return next
       }
@@ -87,7 +93,7 @@ struct Breeder {
 
   private mutating func gene(_ kind: Gene.Kind, in plan: Plan) -> Gene {
     var gene = Gene()
-    for field in Gene.Field.allCases { gene[field] = below(256) }
+    for field in Gene.Field.drawn { gene[field] = below(256) }
     for field in [Gene.Field.price, .variant] where below(kind == .action(.place) ? 4 : 2) == 0 { gene[field] = 0 }
     if kind != .round, below(2) == 0 { gene[.size] = 0 }
     if below(4) == 0 { gene[.aim] = Int(Gene.Aim.closeOwn.rawValue) }
@@ -98,7 +104,8 @@ struct Breeder {
       gene[isOwn ? .actor : .other] = subject.rawValue
       if below(2) == 0 { gene[.aim] = Int((isOwn ? Gene.Aim.closeOwn : pick([.relieveOther, .takeOrder])).rawValue) }
     }
-    gene[.kind] = Gene.Kind.all.firstIndex(of: kind) ?? 0
+    gene[.kind] = Gene.Kind.older.firstIndex(of: kind) ?? 0
+    if let place = Gene.Kind.newer.firstIndex(of: kind) { (gene[.isNewer], gene[.kind]) = (1, place) }
     return gene
   }
 

@@ -153,6 +153,8 @@ struct Intent {
       script.command.signer = other.key
       return script
     case .revoke: return send(.revoke(other.key))
+    case .revokeAndCancel: return send(.revoke(other.key, cancelsOrders: true))
+    case .measure: return measure
     case .postBond: return send(.postBond(amount: size))
     case .releaseBond: return send(.releaseBond(amount: amount))
     case .openSubAccount: return send(.openSubAccount(2))
@@ -203,6 +205,19 @@ struct Intent {
 
   private func send(_ action: Action) -> Script { ([], Command(actor, [action])) }
   private func authority(_ action: Action) -> Script { ([], Command(role: Role.authority, [action])) }
+
+  /// Alice becomes the risk manager before her first measure.
+  private var measure: Script {
+    let kind = gene.pick(.variant, Measure.Kind.allCases)
+    let raise: UInt16 = kind == .margin ? gene.pick(.price, [Measure.raisePercentMax, 50, 1]) : 0
+    let change = MeasureChange.impose(
+      Measure(kind, of: id.underlying, raisePercent: raise, reason: ""), seconds: gene.pick(.side, [0, 0, 2, 6, 30]))
+    let appointment = [
+      Command(role: Role.validators[0], [.proposeChange(.market(.role(.riskManager, Party.alice.key)))]),
+      Command(role: Role.validators[1], [.approveChange(1)]), Referee.divider,
+    ]
+    return (venue.house.terms.controls.manager == nil ? appointment : [], Command(.alice, [.measure(change)]))
+  }
 
   private func port(_ system: PortRequest.System, _ call: PortCall, by sender: Party? = nil) -> Script {
     var command = Command(sender ?? actor, [.port(PortRequest(system, body: []))])

@@ -13,7 +13,10 @@ struct Gene: Equatable, Sendable {
     /// The maker starts or stops following the prices with its quotes.
     case liquidity
 
-    static let all: [Kind] = [.deal, .round, .liquidity] + ActionTag.allCases.map(action)
+    static let older: [Kind] = [.deal, .round, .liquidity] + ActionTag.allCases.filter { $0.since <= 3 }.map(action)
+    /// Numbered apart from those, so that recorded plans and seeds keep their meaning.
+    static let newer: [Kind] =
+      [.action(.measure)] + ActionTag.allCases.filter { $0.since > 3 && $0 != .measure }.map(action)
   }
 
   /// Which contract and side.
@@ -25,6 +28,10 @@ struct Gene: Equatable, Sendable {
     case kind, actor, other, aim, contract, side, size, price, variant
     /// Odd: the action joins the transaction, or the price round's block, before it.
     case joins
+    /// Not zero: `kind` chooses from the newer kinds.
+    case isNewer
+
+    static let drawn: [Field] = allCases.filter { $0 != .isNewer }
   }
 
   var bytes: SIMD16<UInt8> = .zero
@@ -38,7 +45,7 @@ struct Gene: Equatable, Sendable {
   func pick<Value>(_ field: Field, _ values: [Value]) -> Value { values[self[field] % values.count] }
   func find<Value>(_ field: Field, _ values: [Value]) -> Value? { values.isEmpty ? nil : pick(field, values) }
 
-  var kind: Kind { pick(.kind, Kind.all) }
+  var kind: Kind { pick(.kind, self[.isNewer] == 0 ? Kind.older : Kind.newer) }
   var actor: Party { pick(.actor, Party.all) }
   var other: Party { pick(.other, Party.all) }
   var joins: Bool { self[.joins] % 2 == 1 }

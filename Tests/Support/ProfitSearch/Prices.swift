@@ -100,8 +100,10 @@ final class Prices {
     for (number, lots) in positions { scratch.setPosition(account, number, lots: lots, entry: 0) }
     let requirement = scratch.statement(account)
     for (number, _) in positions { scratch.setPosition(account, number, lots: 0, entry: 0) }
-    margins[holdings.lots] = (requirement.initial, requirement.maintenance)
-    return (requirement.initial, requirement.maintenance)
+    // The promises are about the margin without a raise, so that no measure can weaken them.
+    let margin: Margin = (requirement.initial - requirement.raise, requirement.maintenance)
+    margins[holdings.lots] = margin
+    return margin
   }
 
   /// What cash lacks if every expiry settles at its worst price. Negative if it covers that.

@@ -51,7 +51,10 @@ public struct Search {
   private var visits: [Scorecard.Niche: Int] = [:]
   private var kinds: Set<String> = []
 
-  public init(seed: UInt64, version: ProtocolVersion) { (self.version, breeder) = (version, Breeder(seed: seed)) }
+  /// `usesNewerActions`: the coalition also has those of version 4, and with them the risk manager's key.
+  public init(seed: UInt64, version: ProtocolVersion, usesNewerActions: Bool = false) {
+    (self.version, breeder) = (version, Breeder(seed: seed, usesNewerKinds: usesNewerActions && version >= 4))
+  }
 
   /// Plays one plan, and returns the kinds of breach that are new.
   public mutating func step() -> [Finding] {

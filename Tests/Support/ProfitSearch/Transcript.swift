@@ -1,6 +1,7 @@
 // Rounds, transactions and events in words.
 
 import Clearing
+import Governance
 import Primitives
 
 func dollars(_ amount: Amount) -> String { trimmed(amount, scale: Decimal.moneyScale) }
@@ -41,6 +42,12 @@ extension PlaceOrder {
   }
 }
 
+extension Measure {
+  fileprivate var text: String {
+    "\(kind)\(kind == .margin ? " +\(raisePercent) %" : "") of \(Venue.underlyings[Int(underlying)].symbol)"
+  }
+}
+
 extension Action {
   fileprivate var text: String {
     switch self {
@@ -74,6 +81,7 @@ extension EventKind {
       [
         "\(name(turn.account)) is at stage \(turn.stage): equity \(dollars(turn.equity)), maintenance \(dollars(turn.maintenance))"
       ]
+    case .measure(let event): ["\(event.entry.measure.text) is \(event.state)"]
     case .waterfall(let debtor, let layer, let payer, let amount):
       ["layer \(layer): \(name(payer)) pays \(dollars(amount)) for \(name(debtor))"]
     case .settled(let account, let id, let lots, let amount):
