@@ -4,7 +4,6 @@ import ChainModel
 public import Client
 public import Platform
 public import Primitives
-public import Sodium
 public import ZeroKnowledge
 
 public struct ClientWallet: Sendable {
@@ -26,8 +25,8 @@ public struct ClientWallet: Sendable {
     public let effect: Effect
 
     /// A committed state needs no signature and gets none, since its deadline and series were not checked.
-    public func signed(by key: SigningKey) -> Offer {
-      effect == .committed ? offer : offer.signed(as: .client, by: key)
+    public func signed(by key: any KeyHolder) throws(CommandFailure) -> Offer {
+      effect == .committed ? offer : try offer.signed(as: .client, by: key)
     }
   }
 
@@ -61,7 +60,7 @@ public struct ClientWallet: Sendable {
 
   /// `accept`, and then the signature. Signing an offer again gives the same result.
   public func sign(
-    _ offer: Offer, key: SigningKey, state: BookState, replacing: Bool = false
+    _ offer: Offer, key: any KeyHolder, state: BookState, replacing: Bool = false
   ) throws(CommandFailure) -> Offer {
     try accept(offer, client: key.publicKey, state: state, replacing: replacing).signed(by: key)
   }
@@ -69,7 +68,7 @@ public struct ClientWallet: Sendable {
   /// ZK-11: a signed state with a higher w, for the member to record. A nil amount is all that a flat seat holds. It takes
   /// the place of an uncommitted request that was the last state, so that repeating it cannot withdraw twice.
   public func requestWithdrawal(
-    _ amount: Amount?, key: SigningKey, state: BookState, validFor span: Timestamp = Offer.standardValidity
+    _ amount: Amount?, key: any KeyHolder, state: BookState, validFor span: Timestamp = Offer.standardValidity
   ) throws(CommandFailure) -> Offer {
     try store.requireTrusted(state)
     try state.requireOpen()
@@ -87,7 +86,7 @@ public struct ClientWallet: Sendable {
       history.offers.append(offer)
       return offer
     }
-    return StoredOffer(offer: offer, effect: .follows).signed(by: key)
+    return try StoredOffer(offer: offer, effect: .follows).signed(by: key)
   }
 
   /// ZK-11: fails unless the wallet can open the seat's record. Discards the states that the record makes obsolete.

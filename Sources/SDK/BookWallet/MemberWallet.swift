@@ -4,7 +4,6 @@ public import ChainModel
 public import Client
 public import Platform
 public import Primitives
-public import Sodium
 public import ZeroKnowledge
 
 public struct MemberWallet: Sendable {
@@ -28,7 +27,7 @@ public struct MemberWallet: Sendable {
   /// ZK-3: stores and signs the state after `trade`. It builds on the last signed state, or on state `previous`, which
   /// cancels the later ones. Unless `allowShort`, it refuses to take a seat below its margin at the last sheet.
   public func offer(
-    _ trade: PrivateTrade, seat: SeatNumber, key: SigningKey, state: BookState,
+    _ trade: PrivateTrade, seat: SeatNumber, key: any KeyHolder, state: BookState,
     validFor span: Timestamp = Offer.standardValidity, after previous: UInt64? = nil, allowShort: Bool = false
   ) throws(CommandFailure) -> Offer {
     try store.requireTrusted(state)

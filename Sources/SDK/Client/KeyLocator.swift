@@ -1,4 +1,4 @@
-// Which key file a person means by "alice", "keys/alice.key" or "credential:trader", and whose account a name is.
+// Which key a person means by "alice", "keys/alice.key", "agent:alice" or "credential:trader", and whose account a name is.
 
 import ClearingModel
 public import Platform
@@ -21,6 +21,34 @@ public struct KeyLocator: Sendable {
     let network = FilePaths.directory(of: FilePaths.directory(of: FilePaths.absolute(socket)))
     keystores = [Keystore(directory: (network == "/" ? "" : network) + "/keys"), keystore]
     missingSocket = FileAccess.exists(socket) ? nil : socket
+  }
+
+  /// Nil unless the text is "agent:NAME".
+  public static func agentKey(_ text: String) throws(KeyError) -> (any KeyHolder)? {
+    guard text.hasPrefix(SSHAgent.prefix) else { return nil }
+    return try SSHAgent.standard.key(named: String(text.dropFirst(SSHAgent.prefix.count)))
+  }
+
+  /// Nil unless the text is "agent:NAME" or the line of an SSH public key.
+  public static func sshKey(_ text: String) throws(KeyError) -> PublicKey? {
+    if let key = try agentKey(text) { return key.publicKey }
+    return try SSHKey(line: text)?.publicKey()
+  }
+
+  /// Comments and fingerprints may contain slashes, so the whole name is tried before a sub-account.
+  private static func sshAccount(_ text: String) throws(KeyError) -> AccountID? {
+    do { return try sshKey(text).map { AccountID($0) } } catch {
+      guard let slash = text.lastIndex(of: "/"), let number = SubAccountNumber(text[slash...].dropFirst()),
+        (1...Limits.maxSubAccounts).contains(number)
+      else { throw error }
+      return try sshKey(String(text[..<slash])).map { AccountID(subAccount: number, of: AccountID($0)) }
+    }
+  }
+
+  /// Of a key in the agent or in a file, without a password or a confirmation.
+  public func publicKey(_ text: String) throws(KeyError) -> PublicKey {
+    if let key = try Self.sshKey(text) { return key }
+    return try load(text).file.publicKey
   }
 
   /// The file of a path (anything with "/" or ending in ".key"), a credential, or a name in a keystore.
@@ -56,6 +84,7 @@ public struct KeyLocator: Sendable {
   /// The account of an address, a hexadecimal ID, a key's name, or the path of a key file, which ends in ".key"; with "/1"
   /// after it, its first sub-account.
   public func account(_ text: String) throws(KeyError) -> AccountID {
+    if let id = try Self.sshAccount(text) { return id }
     let isPath = text.hasSuffix(".key")
     if !isPath, let slash = text.lastIndex(of: "/") {
       let main = String(text[..<slash])

@@ -91,12 +91,29 @@ public struct NetworkTerms: Sendable {
     _ actions: [Action], key: SigningKey, account: AccountID? = nil, mode: TransactionMode = .allOrNothing,
     clientID: UInt64? = nil, lifetime: Int64, at now: Timestamp = Clock.wall
   ) -> SignedTransaction {
-    var transaction = Transaction(
-      chain: chain, signer: key.publicKey, account: account,
-      nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
-      expiry: now.saturatingAdding(lifetime), clientID: clientID, mode: mode, actions: actions)
+    var transaction = unsigned(actions, key.publicKey, account, mode, clientID, lifetime: lifetime, at: now)
     transaction.signature = key.sign(transaction.signingBytes)
     return SignedTransaction(bytes: transaction.wireBytes)
+  }
+
+  /// The same with a key that may be in an agent.
+  public func sign(
+    _ actions: [Action], with key: any KeyHolder, account: AccountID? = nil, mode: TransactionMode = .allOrNothing,
+    clientID: UInt64? = nil, lifetime: Int64, at now: Timestamp = Clock.wall
+  ) throws(CommandFailure) -> SignedTransaction {
+    var transaction = unsigned(actions, key.publicKey, account, mode, clientID, lifetime: lifetime, at: now)
+    transaction.signature = try key.signature(of: transaction.signingBytes, lifetime: lifetime)
+    return SignedTransaction(bytes: transaction.wireBytes)
+  }
+
+  private func unsigned(
+    _ actions: [Action], _ signer: PublicKey, _ account: AccountID?, _ mode: TransactionMode, _ clientID: UInt64?,
+    lifetime: Int64, at now: Timestamp
+  ) -> Transaction {
+    Transaction(
+      chain: chain, signer: signer, account: account,
+      nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
+      expiry: now.saturatingAdding(lifetime), clientID: clientID, mode: mode, actions: actions)
   }
 }
 

@@ -6,7 +6,6 @@ public import ClearingModel
 import Consensus
 public import Platform
 public import Primitives
-public import Sodium
 import Wire
 
 extension NodeAPI {
@@ -62,10 +61,13 @@ extension NodeAPI {
 
   /// Signs the request for the key's main account, or for `account`, and waits for finality.
   public func submit(
-    _ request: PortRequest, chain: Digest, key: SigningKey, account: AccountID? = nil, timeoutSeconds: Int64 = 30
+    _ request: PortRequest, chain: Digest, key: any KeyHolder, account: AccountID? = nil, timeoutSeconds: Int64 = 30
   ) async -> Submission {
-    let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: []).sign(
-      [.port(request)], key: key, account: account, lifetime: timeoutSeconds * Duration64.second, at: now())
+    let signed: SignedTransaction
+    do {
+      signed = try NetworkTerms(chain: chain, underlyings: []).sign(
+        [.port(request)], with: key, account: account, lifetime: timeoutSeconds * Duration64.second, at: now())
+    } catch { return Submission(receipt: .null, failure: error) }
     return await submit(
       signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: timeoutSeconds, isFirstAttempt: true)
   }

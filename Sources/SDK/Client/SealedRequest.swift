@@ -4,13 +4,13 @@ import ChainModel
 public import ClearingModel
 public import Platform
 public import Primitives
-public import Sodium
+import Sodium
 import Threshold
 import Wire
 
 public struct SealedRequest: Sendable {
   /// What a submission is waiting for.
-  public enum Stage: Sendable { case key, receipt, newKey }
+  public enum Stage: Sendable { case key, signature, receipt, newKey }
 
   /// An envelope's default lifetime. It limits how long a node can hold one back and still have it executed.
   public static let defaultLifetime: Int64 = 5 * Duration64.second
@@ -41,7 +41,7 @@ public struct SealedRequest: Sendable {
   }
 
   /// A signed envelope with a fresh nonce and expiry. `sealingKey` must come from a `SealingKeySource`.
-  public func envelope(chain: Digest, to sealingKey: PublicKey, signedBy key: SigningKey) throws(CommandFailure)
+  public func envelope(chain: Digest, to sealingKey: PublicKey, signedBy key: any KeyHolder) throws(CommandFailure)
     -> SignedTransaction
   {
     let now: Timestamp = Clock.wall
@@ -49,23 +49,21 @@ public struct SealedRequest: Sendable {
       chain: chain, signer: key.publicKey, account: account,
       nonce: Nonce.make(time: now, random: SecureRandom.uint64()), expiry: now.saturatingAdding(lifetime),
       clientID: clientID, mode: mode, actions: actions)
-    do throws(SealingFault) {
-      var envelope: Transaction = try plain.sealed(to: sealingKey, seed: .random(32))
-      envelope.signature = key.sign(envelope.signingBytes)
-      return SignedTransaction(bytes: envelope.wireBytes)
-    } catch {
-      throw Self.failure(error)
-    }
+    var envelope: Transaction
+    do { envelope = try plain.sealed(to: sealingKey, seed: .random(32)) } catch { throw Self.failure(error) }
+    envelope.signature = try key.signature(of: envelope.signingBytes, lifetime: lifetime)
+    return SignedTransaction(bytes: envelope.wireBytes)
   }
 
   /// Seals, submits and waits. If the sealing key changes before the envelope is opened, seals again (SEAL-11), but only to
   /// another proven key and within `resealingWindow`. Throws only if nothing was sent.
   public func submit(
-    through source: SealingKeySource, signedBy key: SigningKey, wait: NodeAPI.Wait, timeoutSeconds: Int64,
+    through source: SealingKeySource, signedBy key: any KeyHolder, wait: NodeAPI.Wait, timeoutSeconds: Int64,
     onStage: (Stage) -> Void = { _ in }
   ) async throws(CommandFailure) -> NodeAPI.Submission {
     onStage(.key)
     var sealingKey: PublicKey = try await source.current(timeout: .seconds(timeoutSeconds))
+    onStage(.signature)
     var sent: SignedTransaction = try envelope(chain: source.chain, to: sealingKey, signedBy: key)
     let deadline: ContinuousClock.Instant = .now + min(.seconds(timeoutSeconds), Self.resealingWindow)
     var earlier: [(key: PublicKey, hash: Digest)] = []
@@ -90,6 +88,7 @@ public struct SealedRequest: Sendable {
         }
         guard ContinuousClock.now < deadline else { return result }
         sealingKey = next
+        onStage(.signature)
         sent = try envelope(chain: source.chain, to: next, signedBy: key)
       } catch {
         result.failure = CommandFailure(

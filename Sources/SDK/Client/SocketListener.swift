@@ -16,24 +16,12 @@ public enum SocketListener {
   }
 
   private static func process(listeningAt path: String) -> pid_t? {
-    let bytes: [UInt8] = Array(path.utf8)
-    guard bytes.count <= UnixSocketPath.bytesMax else { return nil }
-    let descriptor: Int32 = socket(
-      AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    guard descriptor >= 0 else { return nil }
+    guard let descriptor = UnixSocket.connect(to: path) else { return nil }
     defer { close(descriptor) }
-    var address: sockaddr_un = sockaddr_un()
-    address.sun_family = sa_family_t(AF_UNIX)
-    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: bytes) }
-    let status: Int32 = withUnsafePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
-      }
-    }
     // The layout of `struct ucred`, which Glibc declares only for GNU sources.
     var peer: (process: pid_t, user: uid_t, group: gid_t) = (0, 0, 0)
     var size: socklen_t = socklen_t(MemoryLayout.size(ofValue: peer))
-    guard status == 0, getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 else { return nil }
+    guard getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 else { return nil }
     return peer.process
   }
 }

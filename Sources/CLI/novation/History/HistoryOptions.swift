@@ -18,7 +18,7 @@ struct HistoryOptions: ParsableArguments {
   func accountID() throws -> AccountID {
     let keys: KeyLocator = KeyLocator(socket: socket.socket)
     let owner: PublicKey =
-      try key.map { try keys.load($0).file.publicKey } ?? PublicKey(words: keys.account(account ?? "").words)
+      try key.map { try keys.publicKey($0) } ?? PublicKey(words: keys.account(account ?? "").words)
     return try principal.account(socket: socket.socket, key: owner) ?? AccountID(owner)
   }
 

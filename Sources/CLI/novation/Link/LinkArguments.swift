@@ -95,7 +95,7 @@ struct NodeArgument: TypedArgument {
 /// An opened key and its node, for one link request.
 struct LinkSigner {
   private let options: SubmitOptions
-  private let key: SigningKey
+  private let key: any KeyHolder
   let account: AccountID
   let terms: NetworkTerms
 

@@ -30,7 +30,7 @@ extension LinkCommand {
     @Option(help: ArgumentHelp("Another node of the network of --to; repeatable.", valueName: "node"))
     var toFallback: [NodeArgument] = []
     @Option(
-      help: "Key with an account on both networks, or on the shard: a file, credential:NAME or a name in the keystore.",
+      help: "Key with an account on both networks, or on the shard: a file, a name, agent:NAME or credential:NAME.",
       completion: .file())
     var key: String = "relayer"
     @Option(help: "Another key for the network of --to.", completion: .file()) var toKey: String?
@@ -56,11 +56,8 @@ extension LinkCommand {
     func run() async throws {
       let source = try NodePool("source", from.api(caFile: caFile), fallbacks: fromFallback, caFile: caFile)
       let target = try NodePool("target", to.api(caFile: caFile), fallbacks: toFallback, caFile: caFile)
-      let files: (from: LoadedKeyFile, to: LoadedKeyFile) = (
-        try load(key, near: from, or: to), try load(toKey ?? key, near: to, or: from)
-      )
-      let first: SigningKey = try open(files.from)
-      let second: SigningKey = files.to.file.publicKey == first.publicKey ? first : try open(files.to)
+      let first = try KeyLocator.agentKey(key) ?? open(load(key, near: from, or: to))
+      let second = try KeyLocator.agentKey(toKey ?? key) ?? open(load(toKey ?? key, near: to, or: from), unless: first)
       let relayer: Relayer = Relayer(
         between: RelayEnd(nodes: source, key: first), and: RelayEnd(nodes: target, key: second))
       if once { return try await runOnce(relayer) }
@@ -80,7 +77,8 @@ extension LinkCommand {
       }
     }
 
-    private func open(_ loaded: LoadedKeyFile) throws -> SigningKey {
+    private func open(_ loaded: LoadedKeyFile, unless opened: (any KeyHolder)? = nil) throws -> any KeyHolder {
+      if let opened, opened.publicKey == loaded.file.publicKey { return opened }
       for warning in loaded.warnings { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning) }
       return try loaded.open(password: password.existing(for: loaded.file.name))
     }

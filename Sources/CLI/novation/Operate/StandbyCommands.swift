@@ -11,7 +11,7 @@ extension ValidatorCommand {
     static let configuration = CommandConfiguration(
       commandName: "nominate", abstract: "Nominate a standby validator to replace one that fails.",
       discussion: """
-        Sign with a validator's identity key. The candidate becomes a standby once a quorum has submitted \
+        Sign with a validator's voting key. The candidate becomes a standby once a quorum has submitted \
         identical nominations. Its node runs in the validator role and signals readiness with `novation validator \
         rejoin`.
 

@@ -34,7 +34,8 @@ struct StepRefusal {
     switch code {
     case "tooFewValidators": "nothing was sent; add a validator before removing this one"
     case "unknownChange", "changeClosed": "nothing was sent; `novation validator status` lists the pending changes"
-    case "notAuthorized": "nothing was sent; check that --key is the right validator's identity key"
+    case "notAuthorized":
+      "nothing was sent; check that --key is the validator's operator key, or without one its identity key"
     default: "nothing was sent"
     }
   }
@@ -55,7 +56,7 @@ struct StepOutlook {
 extension SigningOptions {
   func outlook(of action: Action, withImpact: Bool = false) async throws -> StepOutlook {
     try submit.socket.requireSocket()
-    let signer = try KeyLocator(socket: submit.socket.socket).load(key.key).file.publicKey
+    let signer = try KeyLocator(socket: submit.socket.socket).publicKey(key.key)
     var path = RequestPath("validators", "refusal").with("action", Hex.encode(action.wireBytes)).with(
       "signer", signer.hex)
     if withImpact { path = path.with("impact", "true") }
@@ -101,6 +102,13 @@ struct ProposalOptions: ParsableArguments {
   func validators() async throws -> JSONValue {
     try signing.submit.socket.requireSocket()
     return try await signing.submit.socket.api.read(RequestPath("validators"), timeout: signing.duration)
+  }
+
+  /// The identity key of the validator whose operator key signs, or else the signing key itself.
+  func identity(in document: JSONValue) throws -> PublicKey {
+    let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
+    let owner = ValidatorView.withStandbys(document).first { $0.text("operatorKey") == signer.hex }
+    return owner.flatMap { PublicKey(hex: $0.text("publicKey")) } ?? signer
   }
 
   /// The key of the validator that `choice` names.
@@ -217,13 +225,14 @@ extension ValidatorCommand {
     static let configuration = CommandConfiguration(
       commandName: "propose",
       abstract:
-        "Propose a change of the validators, the protocol or the market, signed with a validator's identity key.",
+        "Propose a change of the validators, the protocol or the market, with a validator's voting key.",
       discussion: """
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
           novation validator propose remove frankfurt1 --key identity.key --dry-run
         """,
       subcommands: [
-        Add.self, Remove.self, ReplaceKey.self, Address.self, Data.self, Upgrade.self, Parameter.self, Underlying.self,
+        Add.self, Remove.self, ReplaceKey.self, OperatorKey.self, Address.self, Data.self, Upgrade.self, Parameter.self,
+        Underlying.self,
         Custodian.self, ListingAuthority.self, Payment.self, RiskManager.self, Confirm.self, Lift.self,
       ])
 
@@ -364,7 +373,7 @@ extension ValidatorCommand {
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let own = try options.signing.key.open(socket: options.signing.submit.socket.socket).publicKey
+      let own = try options.identity(in: await options.validators())
       try await options.propose(.remove(own), try await options.validators())
     }
   }
@@ -372,12 +381,12 @@ extension ValidatorCommand {
   struct RotateKey: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "rotate-key", abstract: "Propose a new identity key for this validator.",
-      discussion: "Sign with the current key. A node with the new key must be running before the next epoch.")
+      discussion: "An operator key stays. A node with the new key must be running before the next epoch.")
     @Argument(help: "The new identity key: 64 hexadecimal digits.") var publicKey: String
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let own = try options.signing.key.open(socket: options.signing.submit.socket.socket).publicKey
+      let own = try options.identity(in: await options.validators())
       try await options.propose(
         .replaceKey(own, by: try PublicKey(argument: publicKey)), try await options.validators())
     }

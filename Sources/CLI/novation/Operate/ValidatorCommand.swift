@@ -8,13 +8,14 @@ struct ValidatorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "validator", abstract: "Inspect the validator set, and decide changes by quorum.",
     discussion: """
-      One validator proposes a change and a quorum approves it, each signing with its identity key. The group key \
+      One validator proposes a change and a quorum approves it, each signing with its voting key: its operator \
+      key, or without one its identity key. The group key \
       is reshared to the new set in the next epoch, and the new set takes over in the epoch after that. See \
       docs/validator-changes.md, and docs/governance.md for changes of the market.
       """,
     subcommands: [
       List.self, Status.self, SafeToStop.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
-      Nominate.self, Dismiss.self, Rejoin.self, Bond.self,
+      NameOperator.self, Nominate.self, Dismiss.self, Rejoin.self, Bond.self,
     ])
 
   struct List: AsyncParsableCommand {
@@ -82,7 +83,19 @@ enum ValidatorView {
         }
       )
     }
-    return table.render(style: style)
+    return table.render(style: style) + operatorKeys(document, style)
+  }
+
+  static func withStandbys(_ document: JSONValue) -> [JSONValue] {
+    ["validators", "standbys"].flatMap { document[$0]?.array ?? [] }
+  }
+
+  private static func operatorKeys(_ document: JSONValue, _ style: Style) -> String {
+    let owners = withStandbys(document).filter { $0["operatorKey"]?.string != nil }
+    guard !owners.isEmpty else { return "" }
+    var table = TextTable([.init("NAME"), .init("OPERATOR KEY")])
+    for owner in owners { table.add([cell(owner, "name"), cell(owner, "operatorKey")]) }
+    return "\n" + table.render(style: style)
   }
 
   static func status(_ document: JSONValue, _ style: Style) -> String {

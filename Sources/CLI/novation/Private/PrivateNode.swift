@@ -78,7 +78,7 @@ struct PrivateRequestOptions: ParsableArguments {
   var locator: KeyLocator { KeyLocator(socket: submit.socket.socket) }
 
   /// Without opening the key.
-  func publicKey() throws -> PublicKey { try locator.load(key.key).file.publicKey }
+  func publicKey() throws -> PublicKey { try locator.publicKey(key.key) }
 
   func connect(wallet: String = WalletFolder.standardDirectory) async throws -> PrivateNode {
     try await PrivateNode(api: submit.api(), timeout: submit.timeout.timeout, wallet: wallet)

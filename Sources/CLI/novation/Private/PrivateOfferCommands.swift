@@ -45,7 +45,7 @@ extension PrivateCommand {
 
     func run() async throws {
       let owner: PublicKey = try KeyLocator(socket: options.socket.socket).client(client)
-      let opened: SigningKey = try key.open(socket: options.socket.socket)
+      let opened = try key.open(socket: options.socket.socket)
       let node: PrivateNode = try await options.connect()
       let state: BookState = try await node.state(of: book.number)
       let legs: [PrivateTrade.Leg] = try zip(leg, price).map {
@@ -80,7 +80,7 @@ extension PrivateCommand {
 
     func run() async throws {
       let input: InputFile = try InputFile(file, limit: Offer.fileBytesMax)
-      let client: PublicKey = try KeyLocator(socket: options.socket.socket).load(key.key).file.publicKey
+      let client: PublicKey = try KeyLocator(socket: options.socket.socket).publicKey(key.key)
       let node: PrivateNode = try await options.connect()
       let offer: Offer = try Offer(file: input.bytes, name: input.name, terms: node.terms)
       let wallet: ClientWallet = node.client(of: offer.book)
@@ -96,7 +96,7 @@ extension PrivateCommand {
       if case .replaces(let count) = effect { Terminal.warn("this cancels \(count) of your signed states") }
       output.show(view, options, always: !yes)
       if !yes { try Self.confirm() }
-      let opened: SigningKey = try key.open(socket: options.socket.socket)
+      let opened = try key.open(socket: options.socket.socket)
       // The question and the password may have taken a while.
       if !yes { state = try await node.state(of: offer.book) }
       view.offer = try wallet.sign(offer, key: opened, state: state, replacing: replace)
@@ -168,7 +168,7 @@ extension PrivateCommand {
     }
 
     func run() async throws {
-      let opened: SigningKey = try key.open(socket: options.socket.socket)
+      let opened = try key.open(socket: options.socket.socket)
       let node: PrivateNode = try await options.connect()
       let state: BookState = try await node.state(of: book.number)
       let request: Offer = try node.client(of: book.number)

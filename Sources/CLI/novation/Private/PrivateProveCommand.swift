@@ -58,7 +58,7 @@ extension PrivateCommand {
     }
 
     func run() async throws {
-      let opened: SigningKey = try key.open(socket: options.socket.socket)
+      let opened = try key.open(socket: options.socket.socket)
       if let every { return try await serve(every: every.value, key: opened) }
       let node = try await options.connect()
       try requireFit(node, try await node.state(of: book.number), key: opened)
@@ -67,7 +67,7 @@ extension PrivateCommand {
       lock.release()
     }
 
-    private func requireFit(_ node: PrivateNode, _ state: BookState, key: SigningKey) throws {
+    private func requireFit(_ node: PrivateNode, _ state: BookState, key: any KeyHolder) throws {
       try node.member(of: book.number).requireTrusted(state)
       try state.requireMember(key.publicKey)
       for seat in without { _ = try state.activeSeat(numbered: seat) }
@@ -78,7 +78,7 @@ extension PrivateCommand {
       }
     }
 
-    private func serve(every interval: Timestamp, key: SigningKey) async throws {
+    private func serve(every interval: Timestamp, key: any KeyHolder) async throws {
       let first = try options.pin.api(options.socket)
       guard first.pin != nil || fallback.allSatisfy({ $0.endpoint.socketPath != nil }) else {
         throw CommandFailure(.usage, "a --fallback with a URL needs --group-key or --trust")
@@ -94,7 +94,7 @@ extension PrivateCommand {
       try await service.run(json: options.json.json, check: prover.check) { try await prover.run($0) }
     }
 
-    private func batch(_ node: PrivateNode, key: SigningKey) async throws {
+    private func batch(_ node: PrivateNode, key: any KeyHolder) async throws {
       let wallet: MemberWallet = node.member(of: book.number)
       let sender: BatchSender = BatchSender(api: node.api, wallet: wallet, key: key, timeoutSeconds: node.timeout.value)
       let progress: Progress = Progress("book \(book.number)")

@@ -27,7 +27,7 @@ extension PrivateCommand {
     func run() async throws {
       let locator: KeyLocator = KeyLocator(socket: options.socket.socket)
       let client: PublicKey =
-        try locator.spelledAccount(key).map { PublicKey(words: $0.words) } ?? locator.load(key).file.publicKey
+        try locator.spelledAccount(key).map { PublicKey(words: $0.words) } ?? locator.publicKey(key)
       let node: PrivateNode = try await options.connect()
       let state: BookState = try await node.state(of: book.number)
       let view: SeatView = SeatView(

@@ -15,12 +15,15 @@ struct TimeoutOption: ParsableArguments {
 }
 
 struct KeyOption: ParsableArguments {
-  @Option(help: "Key to sign with: a key file, credential:NAME, or a name in the keystore.", completion: .file())
+  @Option(
+    help: "Key to sign with: a key file, a name in the keystore, agent:NAME in ssh-agent, or credential:NAME.",
+    completion: .file())
   var key: String
   @OptionGroup var password: PasswordOption
 
   /// Opens the key; says on standard error what is unsafe about it.
-  func open(socket: String?) throws -> SigningKey {
+  func open(socket: String?) throws -> any KeyHolder {
+    if let held = try KeyLocator.agentKey(key) { return held }
     let loaded = try KeyLocator(socket: socket).load(key)
     for warning in loaded.warnings { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning) }
     return try loaded.open(password: password.existing(for: loaded.file.name))

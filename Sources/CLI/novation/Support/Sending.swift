@@ -41,7 +41,7 @@ struct SubmitOptions: ParsableArguments {
 
   /// Signs the actions and submits them: in an envelope if `seal` says so, and then in no other way.
   func submit(
-    _ actions: [Action], key: SigningKey, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
+    _ actions: [Action], key: any KeyHolder, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
     terms: NetworkTerms, seal: SealOptions?
   ) async throws -> NodeAPI.Submission {
     if actions.contains(where: \.tag.isForOperators) { try socket.requireSocket() }
@@ -60,9 +60,13 @@ struct SubmitOptions: ParsableArguments {
         .check(actions)
     }
     let lifetime: Int64 = timeout.timeout.value * Duration64.second
-    return try await submit(
-      terms.sign(actions, key: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime),
+    var result = try await submit(
+      terms.sign(actions, with: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime),
       isFirstAttempt: true)
+    if let failure = await missingVote(of: key.publicKey, behind: result.rejection, of: actions, terms: terms) {
+      result.failure = failure
+    }
+    return result
   }
 
   /// Prints the receipt, and throws what the exit code shall say. `adding`: what a command has to say beside a receipt
@@ -126,7 +130,7 @@ struct SigningOptions: ParsableArguments {
   /// That the key signs for, without opening the key.
   func account() throws -> AccountID {
     let socket = submit.socket.socket
-    let key = try KeyLocator(socket: socket).load(key.key).file.publicKey
+    let key = try KeyLocator(socket: socket).publicKey(key.key)
     return try principal.account(socket: socket, key: key) ?? AccountID(key)
   }
 

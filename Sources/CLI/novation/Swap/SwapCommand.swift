@@ -131,7 +131,7 @@ struct SwapCommand: AsyncParsableCommand {
     func run() async throws {
       let locator: KeyLocator = KeyLocator(socket: signing.submit.socket.socket)
       let owner: AccountID =
-        try payer.map { try locator.account($0) } ?? AccountID(try locator.load(signing.key.key).file.publicKey)
+        try payer.map { try locator.account($0) } ?? AccountID(try locator.publicKey(signing.key.key))
       try await signing.send { _ in [.port(SwapAction.refund(owner: owner, hash: hash.value).request)] }
     }
   }

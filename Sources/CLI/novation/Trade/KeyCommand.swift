@@ -98,9 +98,11 @@ struct KeyCommand: AsyncParsableCommand {
   struct List: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list", abstract: "List the keys that commands can use by name.")
+    @Flag(help: "List the keys in ssh-agent, which commands take as agent:NAME.") var agent: Bool = false
     @OptionGroup var options: StoreOptions
 
     func run() throws {
+      if agent { return try AgentKeyView.list(json: options.json.json) }
       var files: [(KeyFile, String)] = []
       var known: Set<String> = []
       for store in options.locator.keystores {
@@ -134,10 +136,11 @@ struct KeyCommand: AsyncParsableCommand {
   struct Show: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "show", abstract: "Show a key's public details without decrypting it.")
-    @Argument(help: "Name or key file.", completion: .file()) var key: String
+    @Argument(help: "Name, key file, agent:NAME or SSH public key.", completion: .file()) var key: String
     @OptionGroup var options: StoreOptions
 
     func run() throws {
+      if let found = try KeyLocator.sshKey(key) { return AgentKeyView.show(found, name: key, json: options.json.json) }
       let loaded = try options.locator.load(key)
       for warning in loaded.warnings { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning) }
       options.print(loaded.file, path: loaded.path)

@@ -196,7 +196,7 @@ struct OrderCommand: AsyncParsableCommand {
 
     func run() async throws {
       var name = account ?? ""
-      if let key { name = try KeyLocator(socket: query.socket.socket).load(key).file.publicKey.hex }
+      if let key { name = try KeyLocator(socket: query.socket.socket).publicKey(key).hex }
       try await query.printOrders(of: name, instrument: instrument, filter: filter)
     }
   }

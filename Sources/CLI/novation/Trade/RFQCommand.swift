@@ -65,7 +65,7 @@ struct RFQCommand: AsyncParsableCommand {
       if !lowPrice.allowLowPrice {
         try await CoinPriceCheck(api: socket.api, terms: terms, account: AccountID(opened.publicKey)).check(quote)
       }
-      quote.signature = opened.sign(quote.signingBytes)
+      quote.signature = try opened.signature(of: quote.signingBytes, lifetime: quote.expiry - now)
       Terminal.output.line(JSONText.render(FirmQuoteDocument(quote, underlyings: terms.underlyings)))
     }
 

@@ -48,7 +48,7 @@ struct SealOptions: ParsableArguments {
 
   /// Seals the actions and submits them.
   func submit(
-    _ actions: [Action], key: SigningKey, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
+    _ actions: [Action], key: any KeyHolder, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
     chain: Digest, _ options: SubmitOptions
   ) async throws(CommandFailure) -> NodeAPI.Submission {
     let lifetime: Int64 = sealExpiry.map { $0.value * Duration64.second } ?? SealedRequest.defaultLifetime
@@ -157,7 +157,7 @@ private final class StageProgress: Sendable {
       case .key: progress.update("waiting for a proven sealing key")
       case .receipt: progress.update("waiting for the receipt")
       case .newKey: progress.update("the sealing key changed; waiting for the new one")
-      case nil: break
+      case .signature, nil: break
       }
       return stage != nil
     }

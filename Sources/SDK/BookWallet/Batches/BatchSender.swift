@@ -7,18 +7,17 @@ public import Client
 import Ledger
 public import Platform
 public import Primitives
-public import Sodium
 import Wire
 import ZeroKnowledge
 
 public struct BatchSender: Sendable {
   private let api: NodeAPI
   private let wallet: MemberWallet
-  private let key: SigningKey
+  private let key: any KeyHolder
   private let timeoutSeconds: Int64
 
   /// `timeoutSeconds` applies to each request, and to a batch that is overdue.
-  public init(api: NodeAPI, wallet: MemberWallet, key: SigningKey, timeoutSeconds: Int64 = 30) {
+  public init(api: NodeAPI, wallet: MemberWallet, key: any KeyHolder, timeoutSeconds: Int64 = 30) {
     self.api = api
     self.wallet = wallet
     self.key = key

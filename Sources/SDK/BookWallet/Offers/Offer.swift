@@ -2,7 +2,7 @@
 
 public import ClearingModel
 public import Primitives
-public import Sodium
+import Sodium
 public import Wire
 public import ZeroKnowledge
 
@@ -46,9 +46,9 @@ public struct Offer: Hashable, Sendable {
   }
 
   /// Signs without any check; `ClientWallet` and `MemberWallet` decide when that is safe.
-  public func signed(as party: SeatState.Party, by key: SigningKey) -> Offer {
+  public func signed(as party: SeatState.Party, by key: any KeyHolder) throws(CommandFailure) -> Offer {
     var offer: Offer = self
-    let signature: Signature = key.sign(state().message(for: party))
+    let signature = try key.signature(of: state().message(for: party), lifetime: Duration64.minute)
     switch party {
     case .client: offer.clientSignature = signature
     case .member: offer.memberSignature = signature

@@ -2,17 +2,16 @@
 
 import Clearing
 import Client
-import Platform
+public import Platform
 import Primitives
 public import ServiceRuntime
-public import Sodium
 
 public struct RelayEnd: Sendable {
   let nodes: NodePool
-  let key: SigningKey
+  let key: any KeyHolder
 
   /// `key` signs what is sent to this network, and needs an account there. It spends nothing.
-  public init(nodes: NodePool, key: SigningKey) {
+  public init(nodes: NodePool, key: any KeyHolder) {
     self.nodes = nodes
     self.key = key
   }
@@ -76,8 +75,8 @@ struct RelayNode: Sendable {
   }
 
   func submit(_ request: PortRequest) async throws(CommandFailure) -> Answer {
-    let signed: SignedTransaction = NetworkTerms(chain: chain, underlyings: [])
-      .sign([.port(request)], key: end.key, lifetime: Self.lifetime, at: api.now())
+    let signed: SignedTransaction = try NetworkTerms(chain: chain, underlyings: [])
+      .sign([.port(request)], with: end.key, lifetime: Self.lifetime, at: api.now())
     let result: NodeAPI.Submission = await api.submit(
       signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: Self.timeout.components.seconds,
       isFirstAttempt: true)

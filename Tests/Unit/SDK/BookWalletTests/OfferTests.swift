@@ -48,7 +48,7 @@ import ZeroKnowledge
     for (reason, change) in lies {
       var offer = honest
       change(&offer)
-      offer = offer.signed(as: .member, by: desk.memberKey)
+      offer = try offer.signed(as: .member, by: desk.memberKey)
       let message = failure { try desk.client.sign(offer, key: desk.keys[0], state: desk.state(), replacing: true) }
       #expect(message.contains(reason), "\(message)")
     }
@@ -61,12 +61,12 @@ import ZeroKnowledge
     let offer = try desk.offer(desk.buying(1_000))
     var reblinded = offer
     reblinded.seed = .zero
-    var swapped = offer.signed(as: .client, by: desk.memberKey)
+    var swapped = try offer.signed(as: .client, by: desk.memberKey)
     swapped.memberSignature = swapped.clientSignature
-    for forged in [reblinded, swapped, offer.signed(as: .member, by: desk.keys[1])] {
+    for forged in [reblinded, swapped, try offer.signed(as: .member, by: desk.keys[1])] {
       #expect(failure { try desk.sign(forged) }.contains("signature of the book's member"))
     }
-    for forged in [offer, offer.signed(as: .client, by: desk.keys[1])] {
+    for forged in [offer, try offer.signed(as: .client, by: desk.keys[1])] {
       #expect(failure { try desk.member.record(forged, state: desk.state()) }.contains("signature of seat 0's client"))
     }
     let signed = try desk.sign(offer)

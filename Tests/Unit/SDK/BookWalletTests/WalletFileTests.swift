@@ -18,7 +18,7 @@ import ZeroKnowledge
     // The signature leaves the process, and nothing is written after it.
     let stored = try desk.client.accept(offer, client: desk.keys[0].publicKey, state: desk.state())
     let file = try FileAccess.read(desk.path("seat-0.client"), limit: 1 << 20)
-    let signed = stored.signed(by: desk.keys[0])
+    let signed = try stored.signed(by: desk.keys[0])
     #expect(try FileAccess.read(desk.path("seat-0.client"), limit: 1 << 20) == file)
     #expect(try desk.client.review(offer, client: desk.keys[0].publicKey, state: desk.state()) == .repeats)
     #expect(try desk.sign(offer) == signed)

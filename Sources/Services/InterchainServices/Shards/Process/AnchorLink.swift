@@ -20,11 +20,11 @@ final class AnchorLink: Sendable {
 
   let nodes: NodePool
   let reader: AnchorReader
-  private let key: SigningKey
+  private let key: any KeyHolder
   /// Read again after a failure, because the anchor may have resumed under a new genesis.
   private let chain: Mutex<Digest?> = Mutex(nil)
 
-  init(nodes: NodePool, key: SigningKey) {
+  init(nodes: NodePool, key: any KeyHolder) {
     self.nodes = nodes
     reader = AnchorReader { nodes.api }
     self.key = key

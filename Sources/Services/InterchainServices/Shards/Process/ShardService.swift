@@ -10,7 +10,6 @@ public import Primitives
 import ServiceKit
 public import ServiceRuntime
 import Shards
-public import Sodium
 
 public struct ShardService: Sendable {
   public enum Role: Sendable {
@@ -42,7 +41,7 @@ public struct ShardService: Sendable {
 
   /// `shard` is a name or a chain id. Accepted segments stay in `directory` for `retention`.
   public init(
-    _ role: Role, shard: String, anchor: NodePool, key: SigningKey, directory: String, retention: Timestamp,
+    _ role: Role, shard: String, anchor: NodePool, key: any KeyHolder, directory: String, retention: Timestamp,
     listen: SocketAddressText?, sources: [Endpoint]
   ) {
     (self.role, self.shard, self.directory, self.retention, address) = (role, shard, directory, retention, listen)
