@@ -54,6 +54,9 @@ extension FuzzTarget {
   }
 
   private static let words: [FuzzTarget] = [
+    roundTrip(
+      "account-text", [AccountID(words: (1, 2, 3, 4)).address, AccountID.zero.hex], read: { try AccountID(text: $0) },
+      write: { $0.address }),
     roundTrip("byte-size", ["64GiB", "1000B"], read: ByteSize.parse, write: ByteSize.format),
     FuzzTarget(
       "growth-meter", seeds: { [GrowthMeter(time: 1).wireBytes] },

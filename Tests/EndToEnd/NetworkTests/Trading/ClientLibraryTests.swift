@@ -53,7 +53,7 @@ extension NetworkTests {
         #expect(throws: VerificationError.self) { try stranger.receipt(of: signed.hash, in: answer.document) }
       }
 
-      let account = try await node.account(taker.account, withProof: true)
+      let account = try await node.account(taker.address, withProof: true)
       let holdings = try verifier().holdings(of: taker.account, in: account.document).value
       #expect(holdings == account.holdings && holdings.positions.map(\.quantity) == ["0.2"])
       #expect(account.initialMargin > account.maintenanceMargin && account.equity > account.initialMargin)
