@@ -863,10 +863,25 @@ public struct ReceiptDocument: Codable, Sendable {
   public var sealed: SealedReceiptDocument?
   /// Only in the answer to a submission.
   public var figures: RejectionFiguresDocument?
+  /// Likewise: accounts that its deposits opened, or will open once a quorum has attested them.
+  public var newAccounts: [String]?
+  /// Likewise, after a revocation.
+  public var remaining: RemainingOrdersDocument?
   @Nullable public var proof: CertificateDocument?
   @Nullable public var error: ErrorDocument.Detail?
   /// Only where it is what was read.
   public var consistency: String?
+}
+
+/// KEY-2: what a revoked key still has open on the account.
+public struct RemainingOrdersDocument: Codable, Sendable {
+  /// With the sides of quotes.
+  public var orders: Int = 0
+  public var triggers: Int = 0
+  /// Orders and triggers from before protocol version 4, which any key may have placed.
+  public var unattributed: Int = 0
+
+  public init() {}
 }
 
 public struct RefusedActionDocument: Codable, Sendable {

@@ -33,7 +33,7 @@ extension RejectionCode {
     case .cannotFill: "Reduce the quantity or change the price; `novation book NAME` shows the liquidity."
     case .protected: "`novation query account NAME` shows the limits, their usage and when the freeze ends."
     case .limitReached: "See 'Limits' in docs/spec/market/clearing/parameters.md."
-    case .dailyLimit: "Withdraw the remainder after midnight UTC."
+    case .dailyLimit: "Withdraw the remainder after midnight UTC; `novation query parameters` shows the limits."
     case .badTime: "Give a future time or height within the allowed range; `novation status` shows the current ones."
     case .badAmount: "`novation query account NAME` shows the balance, which excludes bonds and pending withdrawals."
     case .unknownAccount: "Deposit to the account first, or open a sub-account with `novation account sub open`."
@@ -48,7 +48,8 @@ extension RejectionCode {
     case .noCombos: "Use `novation rfq`, or trade from an account with portfolio margin."
     case .selfTrade: "Cancel the resting order first, or choose another --self-trade mode."
     case .bookFull: "Improve the price or increase the size."
-    case .unknownSource, .tooSmall: "The custody section of the genesis file has the sources and the withdrawal limits."
+    case .unknownSource, .tooSmall:
+      "`novation query parameters` or the genesis file has the sources and the withdrawal limits."
     case .unknownValidator, .validatorConflict, .unknownChange, .changeClosed, .unknownStandby, .standbyRests,
       .standbyDecided:
       "`novation validator status` lists the validators, standbys and pending changes."

@@ -171,9 +171,10 @@ public struct ActionDocument: Sendable {
     let fields = try JSONFields(
       entry, at: place,
       allowed: isRevoked
-        ? ["type", "key"] : ["type", "key", "scope", "until", "expiresAt", "underlyings", "orderNotional"])
+        ? ["type", "key", "cancelOrders"]
+        : ["type", "key", "scope", "until", "expiresAt", "underlyings", "orderNotional"])
     let key = PublicKey(words: try fields.account("key", noun: "a public key").words)
-    if isRevoked { return .revoke(key) }
+    if isRevoked { return .revoke(key, cancelsOrders: try fields.flag("cancelOrders")) }
     var scope: DelegationScope = []
     for name in try fields.texts("scope") {
       guard let one = DelegationScope.names.first(where: { $0.name == name.lowercased() })?.scope else {

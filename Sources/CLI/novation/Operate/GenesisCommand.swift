@@ -45,7 +45,7 @@ struct GenesisCommand: ParsableCommand {
       help: ArgumentHelp("A validator as NAME=PUBLICKEY@HOST:PORT; repeat for more.", valueName: "validator"),
       transform: Self.validator)
     var validators: [GenesisFile.Validator] = []
-    @Flag(help: "Set the recommended price limits, trading band, surface checks and listing rules.")
+    @Flag(help: "Set the recommended price limits, trading band, surface checks, custody limits and listing rules.")
     var protected: Bool = false
     @Option(help: ArgumentHelp("Opening balance of the insurance fund; the custodian must hold it.", valueName: "usd"))
     var insurance: MoneyArgument?
@@ -109,6 +109,7 @@ struct GenesisCommand: ParsableCommand {
         created.sealing = try sealingTerms()
         if protected {
           created.protectPrices()
+          created.protectWithdrawals()
           created.listingRules = created.underlyings.map(ListingRuleDocument.recommended)
         }
         if insurance != nil || houseCapital != nil {

@@ -14,12 +14,25 @@ struct RejectionFigures {
   /// A node can make up a rejection to see what is asked next. So no request may depend on sealed actions.
   let isSealed: Bool
 
+  private var isReversal: Bool {
+    switch actions.first {
+    case .deposit(let deposit): deposit.amount < 0
+    case .attest(let word): word.booking?.amount ?? 0 < 0 && ReconciliationStep(word) == nil
+    default: false
+    }
+  }
+
   /// One sentence, or nil if there is nothing to add or the node does not answer promptly.
   func sentence(for receipt: JSONValue) async -> String? {
     let name: String? = receipt["error"]?["code"]?.string ?? receipt["orders"]?.array?.first?["error"]?.string
     let code = RejectionCode.allCases.first { $0.name == name }
     if case .measure(let change) = actions.first { return Self.rule(behind: code, for: change) }
     switch code {
+    case .badAmount where isReversal, .duplicateReference where isReversal:
+      return """
+        Nothing was reversed. The number, account and amount must be those of a credited deposit that has not been \
+        reversed. A deposit must have opened the account under protocol version 4, and the account must never have signed.
+        """
     case .badPrice:
       guard let (order, instrument) = await orderWithInstrument(), let tick = instrument["tick"]?.string else {
         return nil

@@ -76,15 +76,22 @@ extension KeyCommand {
       discussion:
         """
         The revocation takes effect before any order or payment that the key sends in the same block. The key's \
-        open orders remain; cancel them separately.
+        open orders, quotes and stops remain unless you cancel them, and the receipt counts them. They are those \
+        that it was the last to place or amend. Each sub-account has its own delegations; name it with --subaccount.
+
+          novation key revoke bot --cancel-orders --key alice
         """
     )
     @Argument(help: "Key name or public key (64 hexadecimal digits).") var delegate: String
+    @Flag(help: "Also cancel the key's orders, quotes and stops, even if it was revoked before or has expired.")
+    var cancelOrders: Bool = false
+    @Flag(help: "Also cancel all orders and stops of the account. Before protocol version 4, orders name no key.")
+    var cancelAll: Bool = false
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
       let key = try KeyCommand.publicKey(delegate, signing)
-      try await signing.send { _ in [.revoke(key)] }
+      try await signing.send { _ in [.revoke(key, cancelsOrders: cancelOrders)] + (cancelAll ? [.cancel(.all)] : []) }
     }
   }
 

@@ -100,14 +100,12 @@ struct AttestCommand: AsyncParsableCommand {
         novation attest payment 8 --refused --key identity.key
         novation attest deposit --number 1 --account carol --amount 500 --key custodian
       """,
-    subcommands: [DepositWord.self, Payment.self])
+    subcommands: [DepositWord.self, Reverse.self, Payment.self])
 
-  struct DepositWord: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-      commandName: "deposit", abstract: "Attest an external deposit; --amount 0 attests that none arrived.")
+  struct DepositOptions: ParsableArguments {
     @Option(help: "Funding source, as named in the genesis. (default: the first)") var source: String?
     @Option(help: "The source's deposit number, starting at 1; each is credited once.") var number: UInt64
-    @Option(help: "Account to credit: a key name, a sub-account such as alice/1, an address or an account ID.")
+    @Option(help: "Credited account: a key name, a sub-account such as alice/1, an address or an account ID.")
     var account: String
     @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
     @OptionGroup var signing: SigningOptions
@@ -119,12 +117,36 @@ struct AttestCommand: AsyncParsableCommand {
       }
     }
 
-    func run() async throws {
+    func send(sign: Amount) async throws {
       let account = try KeyLocator(socket: signing.submit.socket.socket).account(account)
       try await signing.send { terms in
-        [try terms.deposit(amount.value, for: account, number: number, source: source)]
+        [try terms.deposit(sign * amount.value, for: account, number: number, source: source)]
       }
     }
+  }
+
+  struct DepositWord: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "deposit", abstract: "Attest an external deposit; --amount 0 attests that none arrived.")
+    @OptionGroup var deposit: DepositOptions
+
+    func run() async throws { try await deposit.send(sign: 1) }
+  }
+
+  struct Reverse: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "reverse", abstract: "Reverse a deposit to an account that has never signed anything.",
+      discussion: """
+        Repeat the options of the mistyped deposit. Its number is then open again, so attest it once more with the \
+        right account and amount. With funding sources, both steps need a quorum of validators.
+        """)
+    @OptionGroup var deposit: DepositOptions
+
+    func validate() throws {
+      if deposit.amount.value == 0 { throw ValidationError("--amount is 0, but must be the amount that was credited.") }
+    }
+
+    func run() async throws { try await deposit.send(sign: -1) }
   }
 
   struct Payment: AsyncParsableCommand {

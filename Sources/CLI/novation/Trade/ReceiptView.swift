@@ -32,8 +32,28 @@ enum ReceiptView {
     if !combos.isEmpty { facts.add("combo", combos.joined(separator: ", ")) }
     let legs = (receipt["legs"]?.array ?? []).map { "\($0.text("ratio")) \($0.text("instrument"))" }
     if !legs.isEmpty { facts.add("legs", legs.joined(separator: ", ")) }
+    warn(of: receipt, in: &facts)
     if let note = receipt["note"]?.string { facts.add("note", note) }
     return facts.render(style: style) + orders(receipt, style) + fills(receipt, style) + refused(receipt, style)
+  }
+
+  private static func warn(of receipt: JSONValue, in facts: inout Facts) {
+    let accounts = (receipt["newAccounts"]?.array ?? []).compactMap(\.string)
+    for account in accounts { facts.add("new account", TextTable.Cell(printable(account), .yellow)) }
+    if !accounts.isEmpty { facts.add("if mistyped", "undo the deposit with `novation attest reverse`") }
+    guard let orders = receipt["remaining"]?["orders"]?.integer, let stops = receipt["remaining"]?["triggers"]?.integer
+    else { return }
+    func count(_ number: Int64, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
+    let older = receipt["remaining"]?["unattributed"]?.integer ?? 0
+    let left = "\(count(orders, "order")) and \(count(stops, "stop")) of this key remain"
+    if orders > 0 || stops > 0 {
+      facts.add("still open", TextTable.Cell(left + "; repeat with --cancel-orders", .yellow))
+    } else if older == 0 {
+      facts.add("still open", left)
+    }
+    guard older > 0 else { return }
+    let advice = " from before protocol version 4, perhaps this key's; see `novation order list`"
+    facts.add("remaining", TextTable.Cell(count(older, "order") + advice, .yellow))
   }
 
   /// How far an envelope has come.

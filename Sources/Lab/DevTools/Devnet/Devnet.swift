@@ -156,6 +156,9 @@ public struct Devnet: Sendable {
       accounts: funded, instruments: [], liquidation: options.isProtected ? funds : nil,
       keys: options.epochBlocks.map { .init(epochBlocks: $0) }, protocolVersion: options.protocolVersion)
     if options.isProtected { file.protectPrices() }
+    if options.isProtected, ProtocolRules(version: options.protocolVersion).limitsLoneCustodian {
+      file.protectWithdrawals()
+    }
     // EPOCH-1: a length that was given in blocks has no minimum in time, even where it equals the default.
     if options.epochBlocks != nil, ProtocolRules(version: options.protocolVersion).epochsHaveMinimumLength {
       file.parameters = [Parameter.epochSeconds.name: 0]

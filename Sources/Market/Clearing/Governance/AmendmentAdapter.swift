@@ -154,7 +154,7 @@ extension ClearingHouse {
   private mutating func enactDueSettings() {
     guard var record = tables.amendments[SingletonKey()], record.announced.first?.from ?? .max <= totals.timestamp
     else { return }
-    let due = record.enact(at: totals.timestamp)
+    let due = record.enact(at: totals.timestamp, genesisHasCustody: genesis.custody != nil)
     store(record)
     for (id, _, settings) in due.byChange { report(.settings(settings), id, .inForce) }
   }

@@ -33,8 +33,9 @@ public struct MarketAmendments: TableRecord, Hashable {
   private var revision: UInt64 = 0
   /// In force, ascending by code.
   private var settings: [MarketSetting] = []
-  /// GAP-2, RANGE-1: the same for the values of single underlyings.
-  private var byUnderlying: [MarketSetting] = []
+  /// GAP-2, RANGE-1, CUSTODY-10: the same for what version 3 does not know: the values of single underlyings, and custody limits
+  /// without that section in the genesis.
+  private var newer: [MarketSetting] = []
   /// At most one for each parameter, in the order in which they apply.
   public private(set) var announced: [Announcement] = []
   private var underlyings: [Underlying] = []
@@ -57,7 +58,7 @@ public struct MarketAmendments: TableRecord, Hashable {
       // Also where a resumed genesis lists it.
       terms.allowances[Int(added.number)] = MarketParameter.funds
     }
-    for setting in settings + byUnderlying where terms.take(setting) != nil { return nil }
+    for setting in settings + newer where terms.take(setting) != nil { return nil }
     for holder in holders where terms[holder.role] == holder.founder { terms[holder.role] = holder.key }
     return terms.fault == nil && terms.underlyings.count <= Limits.maxUnderlyings ? terms : nil
   }
@@ -65,7 +66,7 @@ public struct MarketAmendments: TableRecord, Hashable {
   /// For a damaged or forged record: the list of underlyings must not shrink under the instruments that use it.
   public func termsWithoutSettings(over genesis: MarketGenesis) -> MarketTerms? {
     var bare = self
-    (bare.settings, bare.byUnderlying) = ([], [])
+    (bare.settings, bare.newer) = ([], [])
     return bare.terms(over: genesis)
   }
 
@@ -135,12 +136,15 @@ public struct MarketAmendments: TableRecord, Hashable {
   }
 
   /// Puts in force what is due, and returns it.
-  public mutating func enact(at now: Timestamp) -> [Announcement] {
+  public mutating func enact(at now: Timestamp, genesisHasCustody: Bool = true) -> [Announcement] {
     let due = Array(announced.prefix { $0.from <= now })
     announced.removeFirst(due.count)
     for entry in due {
-      let list: WritableKeyPath<Self, [MarketSetting]> =
-        entry.setting.parameter?.section.isByUnderlying == true ? \.byUnderlying : \.settings
+      let section = entry.setting.parameter?.section
+      let isNewer = section?.isByUnderlying == true || section == .custody && !genesisHasCustody
+      let list: WritableKeyPath<Self, [MarketSetting]> = isNewer ? \.newer : \.settings
+      // A resumed genesis may have gained the section.
+      newer.removeAll { $0.code == entry.setting.code }
       var values = self[keyPath: list].filter { $0.code != entry.setting.code }
       values.insert(entry.setting, at: values.count { $0.code < entry.setting.code })
       self[keyPath: list] = values
@@ -174,6 +178,7 @@ public struct MarketAmendments: TableRecord, Hashable {
     var shared = self
     shared.holders = []
     shared.settings.removeAll { $0.parameter?.section == .custody }
+    shared.newer.removeAll { $0.parameter?.section == .custody }
     shared.announced.removeAll { $0.setting.parameter?.section == .custody }
     return shared
   }
@@ -189,7 +194,7 @@ public struct MarketAmendments: TableRecord, Hashable {
 
   /// The newest decided value of each parameter in a section, grouped by when it applies. Those in force have time zero.
   public func targets(in section: MarketParameter.Section) -> [(from: Timestamp, settings: [MarketSetting])] {
-    let standing = (settings + byUnderlying).filter { setting in !announced.contains { $0.setting.code == setting.code }
+    let standing = (settings + newer).filter { setting in !announced.contains { $0.setting.code == setting.code }
     }
     var groups: [(from: Timestamp, settings: [MarketSetting])] = []
     for (from, setting) in standing.map({ (0, $0) }) + announced.map({ ($0.from, $0.setting) })
@@ -202,16 +207,16 @@ public struct MarketAmendments: TableRecord, Hashable {
 
   // MARK: Bytes
 
-  /// `byUnderlying` is written as announcements with this time. A version 3 client passes over those, whereas an unknown
+  /// `newer` is written as announcements with this time. A version 3 client passes over those, whereas an unknown
   /// setting would make it discard the record, and with it the added underlyings.
   private static let inForce: Timestamp = -1
   /// Leaves room for them. Under version 3 it exceeds the number of parameters.
-  private var announcedMax: Int { MarketChange.settingsMax - max(Limits.maxUnderlyings, byUnderlying.count) }
+  private var announcedMax: Int { MarketChange.settingsMax - max(Limits.maxUnderlyings, newer.count) }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(revision)
     writer.write(settings)
-    writer.write(byUnderlying.map { Announcement(change: 0, from: Self.inForce, setting: $0) } + announced)
+    writer.write(newer.map { Announcement(change: 0, from: Self.inForce, setting: $0) } + announced)
     writer.write(underlyings)
     writer.write(holders)
   }
@@ -220,10 +225,11 @@ public struct MarketAmendments: TableRecord, Hashable {
     revision = try reader.read()
     settings = try reader.readArray(limit: MarketChange.settingsMax)
     announced = try reader.readArray(limit: MarketChange.settingsMax)
-    byUnderlying = announced.prefix {
-      $0.change == 0 && $0.from == Self.inForce && $0.setting.parameter?.section.isByUnderlying == true
+    newer = announced.prefix {
+      $0.change == 0 && $0.from == Self.inForce
+        && $0.setting.parameter.map { $0.section.isByUnderlying || $0.section == .custody } == true
     }.map(\.setting)
-    announced.removeFirst(byUnderlying.count)
+    announced.removeFirst(newer.count)
     underlyings = try reader.readArray(limit: Limits.maxUnderlyings)
     holders = try reader.readArray(limit: MarketRole.allCases.count)
   }

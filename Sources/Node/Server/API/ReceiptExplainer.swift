@@ -15,8 +15,9 @@ final class ReceiptExplainer: Sendable {
   /// Figures are found on the replica's loop. Rejections beyond this rate go without them.
   private let gate: RequestGate = RequestGate(concurrentMax: 20, perSecond: 20)
 
-  /// Whether `document` would add figures.
-  func hasFigures(for outcome: TransactionOutcome) -> Bool {
+  /// Whether `document` would add figures or warnings.
+  func hasFigures(for outcome: TransactionOutcome, of transaction: Transaction?) -> Bool {
+    if ReceiptWarnings(outcome, of: transaction) != nil { return true }
     guard Self.explicableError(of: outcome) != nil, gate.enter(at: Clock.monotonic) else { return false }
     gate.withdraw()
     return true
@@ -31,6 +32,11 @@ final class ReceiptExplainer: Sendable {
     if let error = Self.explicableError(of: outcome), gate.enter(at: Clock.monotonic) {
       defer { gate.leave() }
       document.figures = try await api.host.readSpeculative { Self.figures(error, outcome, transaction, in: $0) }
+    }
+    if let warnings = ReceiptWarnings(outcome, of: transaction) {
+      // The transaction has executed, so its receipt goes out even if the node is stopping.
+      document.newAccounts = try? await warnings.newAccounts(at: receipt.height, api.host)
+      document.remaining = try? await warnings.remaining(api.host)
     }
     return document
   }

@@ -108,7 +108,8 @@ final class DirectService: @unchecked Sendable {
   private func conclude(_ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome) {
     guard exchange.handler != nil else { return }
     if case .refused(let refusal) = outcome { return respond(to: exchange, APIError(refusal)) }
-    guard case .final(let receipt) = outcome, !receipt.mayBeRepetition, !api.explainer.hasFigures(for: receipt.outcome),
+    guard case .final(let receipt) = outcome, !receipt.mayBeRepetition,
+      !api.explainer.hasFigures(for: receipt.outcome, of: input.transaction),
       let sides = api.explainer.sidesInMemory(of: receipt, host)
     else { return finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) } }
     documents.underlyings = api.underlyings

@@ -111,7 +111,14 @@ extension GenesisFile {
     }
     facts.add("underlyings", underlyings.joined(separator: " "))
     facts.add("custodian", custodian)
-    if let custody { facts.add("funding sources", custody.sources.joined(separator: " ")) }
+    if let custody, !custody.sources.isEmpty { facts.add("funding sources", custody.sources.joined(separator: " ")) }
+    if let custody, let terms = try? custodyTerms(custody) {
+      let usd = [terms.accountDaily, terms.networkDaily, terms.largeFrom].map {
+        HumanText.decimal(Decimal.format($0, scale: Decimal.moneyScale))
+      }
+      facts.add("custody limits", "\(usd[0]) USD a day for an owner, \(usd[1]) for all")
+      facts.add("withdrawal delay", "\(terms.delay / Duration64.second) s, from \(usd[2]) USD a day")
+    }
     facts.add("listing authority", listingAuthority)
     facts.add("instruments", String(instruments.count))
     facts.add("listing rules", listingRules?.map(\.underlying).joined(separator: " "))

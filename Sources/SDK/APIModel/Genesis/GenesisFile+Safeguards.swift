@@ -1,5 +1,7 @@
 // The safeguards that a market with real money should start with, and the warning for a genesis that lacks them.
 
+import ClearingModel
+
 extension GenesisFile {
   /// Sets price limits (B1), a trading band with volatility auctions (B2) and checked surfaces (SURF-2). It creates no money.
   public mutating func protectPrices() {
@@ -9,6 +11,9 @@ extension GenesisFile {
     risk = Risk(surfaceMovePpm: 150_000)
   }
 
+  /// CUSTODY-10: the default limits and delay for a lone custodian, written out so that they can be edited.
+  public mutating func protectWithdrawals() { custody = Custody(CustodyTerms(sources: [])) }
+
   /// Nil if it has every safeguard, or is not that of a new network for real money.
   public var safeguardWarning: String? {
     guard network != "test", resume == nil, anchor == nil else { return nil }
@@ -16,6 +21,8 @@ extension GenesisFile {
       ("price limits", [trading?.limitOfMarkPpm, trading?.limitOfIndexPpm]),
       ("a trading band", [trading?.bandOfMarkPpm, trading?.bandOfIndexPpm]),
       ("surface checks", [risk?.surfaceMovePpm]),
+      ("custody limits", [custody == nil ? 0 : 1]),
+      ("a withdrawal delay", [custody.map { $0.delaySeconds ?? 1 }]),
     ]
     let missing = safeguards.filter { $0.settings.allSatisfy { $0 ?? 0 == 0 } }.map(\.name)
     guard !missing.isEmpty else { return nil }

@@ -443,7 +443,7 @@ public struct GenesisFile: Codable, Sendable {
     return result
   }
 
-  private func custodyTerms(_ given: Custody) throws(GenesisError) -> CustodyTerms {
+  func custodyTerms(_ given: Custody) throws(GenesisError) -> CustodyTerms {
     var result = CustodyTerms(sources: given.sources)
     if given.least != nil { result.least = try money(given.least, "custody.least") }
     if given.accountDaily != nil { result.accountDaily = try money(given.accountDaily, "custody.accountDaily") }
