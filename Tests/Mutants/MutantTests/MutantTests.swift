@@ -176,6 +176,10 @@ extension Mutant {
     case .floorIgnoresDecay, .floorIgnoresOrders: .margin(.initial)
     case .longOptionsUncapped: .margin(.longOptions)
     case .sheetIgnoresStrikes: .margin(.seat)
+    case .raiseAwaitsNotice: .script { CrisisScenario.announcedRange.violation() }
+    case .raiseCreditsOrderPrice: .script { CrisisScenario.bargainOrder.violation() }
+    case .raiseHindersLiquidation: .script { CrisisScenario.liquidation.violation() }
+    case .optionBandReachesZero: .script { CrisisScenario.optionBands.violation() }
     case .bandNarrowerThanTick: .scripted(.narrowBand)
     case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)

@@ -31,6 +31,7 @@ public final class DefaultMarket {
   /// once, and is compared with the model.
   public init(
     version: ProtocolVersion, traders: Int = 6, index: Price = 100_000 * usd, hours: Int64 = 96, hasModel: Bool = true,
+    trading: TradingRules = TradingRules(),
     configure: (inout LiquidationParameters) -> Void = { _ in }
   ) {
     var rules = LiquidationParameters()
@@ -40,7 +41,7 @@ public final class DefaultMarket {
       network: "test", time: Self.start, clockRate: 1, underlyings: [UnderlyingTerms(symbol: "BTC")], listings: [],
       custodian: Self.key(98), listingAuthority: Self.key(Self.authority), validators: Self.validators.map(Self.key),
       accounts: (0..<traders).map { FundedAccount(account: Self.id($0), amount: 100_000_000 * Self.usd) },
-      liquidation: rules, trading: TradingRules())
+      liquidation: rules, trading: trading)
     self.index = index
     expiry = Self.start + hours * Duration64.hour
     engine = ClearingHouse(genesis: genesis, chain: .zero, version: version)
@@ -110,9 +111,10 @@ public final class DefaultMarket {
     expect(act(trader, .transfer(to: Self.id(Self.bank), amount: amount)) == nil, "a transfer of free cash")
   }
 
-  /// The market's first change. It takes three blocks.
-  private func decide(_ change: ValidatorChange) {
-    apply(Self.validators.map { ($0, $0 == Self.validators.first ? .proposeChange(change) : .approveChange(1)) })
+  /// It takes three blocks.
+  func decide(_ change: ValidatorChange) {
+    let id = engine.statistics.nextChange
+    apply(Self.validators.map { ($0, $0 == Self.validators.first ? .proposeChange(change) : .approveChange(id)) })
     for _ in 0..<2 { apply([]) }
   }
 

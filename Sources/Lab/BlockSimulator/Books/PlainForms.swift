@@ -52,6 +52,7 @@ extension PlainMarket {
     self.init()
     (time, rules, risk) = (house.timestamp, house.rules, house.terms.risk)
     curesAtStopLevel = house.curesAtStopLevel
+    if curesAtStopLevel { comingRisk = house.amendments.announcedTerms(after: house.terms).risk }
     hasStopLevel = house.tables.stopNotice[SingletonKey()]?.isOver == true
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
@@ -69,7 +70,7 @@ extension PlainMarket {
       var question = WhatIf()
       question.trades = lots.merging((accounts[pool]?.lots ?? [:]).mapValues(-), uniquingKeysWith: +)
         .filter { $0.value != 0 }.map { WhatIf.Trade(instrument: $0.key, lots: $0.value) }
-      return (try? house.whatIf(pool, question)).map { Int128($0.after.margin.initial) }
+      return (try? house.whatIf(pool, question)).map { Int128($0.after.margin.initial - $0.after.margin.raise) }
     }
   }
 

@@ -48,6 +48,8 @@ public struct PlainMarket: Sendable {
   public var risk: RiskParameters = RiskParameters()
   /// R of Z4, in 1e-6.
   public var priceRange: Int64 = 0
+  /// RAISE-1: the risk parameters after all notices; nil before version 4.
+  public var comingRisk: RiskParameters?
   /// By expiry: every listed series that has not expired.
   public var prices: [Timestamp: TermPrices] = [:]
   /// By expiry.
@@ -85,7 +87,9 @@ public struct PlainMarket: Sendable {
 
   /// Rules 20, 22, 23 and STOP-1 for a pool, which has one expiry and no orders. Nil while its positions
   /// await their settlement price.
-  public func margin(of id: AccountID) -> (equity: Int128, initial: Int128, maintenance: Int128, stop: Int128)? {
+  public func margin(of id: AccountID) -> (
+    equity: Int128, initial: Int128, maintenance: Int128, stop: Int128, raise: Int128
+  )? {
     let account: PlainAccount = self[id]
     guard let series = account.lots.isEmpty ? [] : prices(of: Array(account.lots.keys))?.series else { return nil }
     func up(_ millionths: Int128) -> Int128 { (millionths + 999_999) / 1_000_000 }
@@ -111,8 +115,19 @@ public struct PlainMarket: Sendable {
     let share = Int128(risk.maintenance)
     var initial = worst + short + charge
     var maintenance = up(worst * share) + up(short * Int128(risk.maintenanceShortOption)) + (charge + 1) / 2
+    var raise: Int128 = 0
+    if let coming = comingRisk, priceRange > 0 {
+      let wider = (coming.priceRange * 1_000_000 + priceRange - 1) / priceRange - 1_000_000
+      raise = up(worst * Int128(max(0, wider))) + up(dollars * Int128(max(0, coming.delta - risk.delta)))
+      raise += up(shortLots * Int128(index / 1_000) * Int128(max(0, coming.shortOption - risk.shortOption)))
+    }
+    let hasOnlyLongOptions = account.lots.allSatisfy { $0.key.kind != .future && $0.value > 0 }
+    func raised(_ initial: Int128) -> Int128 {
+      hasOnlyLongOptions ? min(raise, max(0, equity - account.netCash - initial)) : raise
+    }
     guard series.first?.curve != nil else {
-      return (equity, announcedInitial?(id, account.lots) ?? initial + haircut, maintenance, (maintenance + 2) / 3)
+      let whole = announcedInitial?(id, account.lots) ?? initial + haircut
+      return (equity, whole, maintenance, (maintenance + 2) / 3, raised(whole - haircut))
     }
     let all = PriceInterval.all(expiring: 0)
     // The two on either side of the forward, at unchanged volatility and tomorrow.
@@ -121,11 +136,11 @@ public struct PlainMarket: Sendable {
     let floor = floor(
       account.lots, series, changes: changes, in: all, above: min(initial, maintenance * 1_000_000 / max(1, share)))
     (initial, maintenance) = (max(initial, floor), max(maintenance, up(floor * share)))
-    if account.lots.allSatisfy({ $0.key.kind != .future && $0.value > 0 }) {
+    if hasOnlyLongOptions {
       (initial, maintenance) = (min(initial, equity - account.netCash), min(maintenance, equity - account.netCash))
       stop = min(stop, equity - account.netCash)
     }
-    return (equity, initial + haircut, max(maintenance, stop), max((maintenance + 2) / 3, stop))
+    return (equity, initial + haircut, max(maintenance, stop), max((maintenance + 2) / 3, stop), raised(initial))
   }
 
   /// MARGIN-1, on the engine's bounds. Exact only above `least`.
@@ -160,9 +175,11 @@ public struct PlainMarket: Sendable {
     try require(margin.equity - amount - self[id].openGain >= margin.initial, .stalePrice)
   }
 
-  mutating func pay(_ amount: Int128, from payer: AccountID, to payee: AccountID) throws(Rejection) {
+  mutating func pay(_ amount: Int128, from payer: AccountID, to payee: AccountID, sparing raise: Int128 = 0)
+    throws(Rejection)
+  {
     try require(amount > 0 && amount <= self[payer].cash, .badAmount)
-    try requireFree(amount, of: payer)
+    try requireFree(amount + raise, of: payer)
     move(amount, from: payer, to: payee)
   }
 
@@ -175,14 +192,17 @@ public struct PlainMarket: Sendable {
   mutating func transfer(_ transfer: PlainTransfer, from member: AccountID, to pool: AccountID) throws(Rejection) {
     guard !transfer.positions.isEmpty else {
       if transfer.cash > 0 { try pay(Int128(transfer.cash), from: member, to: pool) }
-      if transfer.cash < 0 { try pay(Int128(-transfer.cash), from: pool, to: member) }
+      if transfer.cash < 0 {
+        try pay(Int128(-transfer.cash), from: pool, to: member, sparing: margin(of: pool)?.raise ?? 0)
+      }
       return
     }
     guard let term = prices(of: transfer.positions.map(\.instrument)) else { throw Rejection(.instrumentNotOpen) }
     try require(term.isFresh, .stalePrice)
     try require(not: self[member].limits.trade)
     try require(!self[pool].isInMarginCall && !self[pool].isInLiquidation, .marginCall)
-    if let margin = margin(of: pool) { try require(margin.equity >= margin.maintenance, .marginCall) }
+    let before = margin(of: pool)
+    if let before { try require(before.equity >= before.maintenance, .marginCall) }
     let cashBefore: Int128 = self[pool].cash
     for (position, risk) in zip(transfer.positions, term.series) {
       move(position.quantity, of: risk.instrument, at: risk.mark, from: member, to: pool)
@@ -190,6 +210,10 @@ public struct PlainMarket: Sendable {
     move(Int128(transfer.cash), from: member, to: pool)
     try require(self[pool].cash >= min(0, cashBefore), .badAmount)
     try requireFree(0, of: pool)
+    // RAISE-2
+    guard let before, let after = margin(of: pool), after.equity < after.initial + after.raise else { return }
+    let growth = after.initial + after.raise - before.initial - before.raise
+    try require(growth <= min(0, Int128(transfer.cash)), .insufficientMargin)
   }
 
   /// Enters an event of a forced sale.

@@ -48,7 +48,7 @@ extension ClearingHouse {
     var (present, next) = (terms.risk, coming.risk)
     (present.priceRange, next.priceRange) = (priceRange(underlying), coming.leastPriceRange(of: underlying))
     if Mutant.has(.raiseAwaitsNotice) { next = present }
-    return MarginRaise(from: present, to: next, measurePpm: marginRaisePpm(of: underlying))
+    return MarginRaise(from: present, to: next, measurePpm: terms.controls.marginRaisePpm(of: underlying))
   }
 
   /// MARK-1: a forecast is derived once for each round of the index. An excerpt of `other` may lack the rounds to do so.

@@ -14,7 +14,7 @@ public struct MarginRaise: Equatable, Sendable {
     range = (wider * 1_000_000 + present.priceRange - 1) / present.priceRange
     shortOption = max(0, coming.shortOption - present.shortOption)
     (delta, vega) = (max(0, coming.delta - present.delta), max(0, coming.vega - present.vega))
-    measure = min(max(0, measurePpm), 100_000_000)
+    measure = measurePpm
     if range | shortOption | delta | vega | measure == 0 { return nil }
   }
 

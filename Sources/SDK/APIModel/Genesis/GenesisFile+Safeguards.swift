@@ -8,6 +8,11 @@ extension GenesisFile {
     trading = Trading(
       limitOfMarkPpm: 300_000, limitOfIndexPpm: 50_000, bandOfMarkPpm: 50_000, bandOfIndexPpm: 25_000,
       volatilityAuctionSeconds: 5)
+    // Without BAND-1, an option that has no vega could trade only within a tick of its mark.
+    if protocolVersion ?? 1 >= 4 {
+      trading?.limitOfVolatilityPpm = 300_000
+      trading?.bandOfVolatilityPpm = 150_000
+    }
     risk = Risk(surfaceMovePpm: 150_000)
   }
 

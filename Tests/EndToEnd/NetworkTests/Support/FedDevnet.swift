@@ -6,7 +6,7 @@ import Foundation
 import Testing
 
 struct FedDevnet {
-  private let devnet: Devnet
+  let devnet: Devnet
 
   /// `body` begins with BTC at 100,000 and ETH at 4,000.
   static func run(_ options: [String] = [], listing names: [String], _ body: (FedDevnet) throws -> Void) throws {

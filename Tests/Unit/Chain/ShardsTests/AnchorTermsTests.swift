@@ -75,6 +75,20 @@ extension SimulatedNetwork {
     #expect(world.shard.house.terms.gapAllowance(of: 0) == 5)
   }
 
+  @Test func `RANGE-1: a shard takes an underlying's price range once it has upgraded`() {
+    let world = World(version: 3)
+    #expect(world.anchor.upgrade())
+    world.anchor.decide(setting("governance.noticeSeconds", 1))
+    world.anchor.decide(.settings([MarketSetting(code: 144, value: .number(300_000))]))
+    world.anchor.advance(by: seconds(3))
+    world.deliver()
+    #expect(world.shard.house.terms.leastPriceRange(of: 0) == 180_000)
+    #expect(world.shard.upgrade())
+    world.anchor.advance(by: seconds(1))
+    world.deliver()
+    #expect(world.shard.house.terms.leastPriceRange(of: 0) == 300_000)
+  }
+
   @Test func `SAFE-1: a shard follows an unsafe value that its anchor accepted under version 3`() {
     let world = World(version: 3)
     world.anchor.decide(setting("risk.maintenancePpm", 80))

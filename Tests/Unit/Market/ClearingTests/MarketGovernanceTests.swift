@@ -304,6 +304,43 @@ extension Market {
   }
 }
 
+@Suite struct PriceRangeTermsTests {
+  private let btc = "risk.priceRangePpm.BTC"
+
+  @Test func `RAISE-1: a raise survives a restart, shows in a what-if, and ends with its announcement`() throws {
+    let market = Market()
+    market.trade(contracts: 1)
+    market.decide(settings(("risk.priceRangePpm.ETH", 500_000)))
+    #expect(market.account(Market.alice)?.margin.initial == usd(19_050))
+    market.decide(settings((btc, 360_000), ("risk.deltaPpm", 20_000)))
+    market.house = restarted(&market.house)
+    let margin = try market.house.whatIf(AccountID(Market.alice), WhatIf()).after.margin
+    #expect(margin.initial == usd(38_050) && margin.maintenance == usd(14_925))
+    #expect(margin.announcedMaintenance == usd(29_825))
+    market.decide(settings((btc, 0), ("risk.deltaPpm", 10_000)))
+    #expect(market.account(Market.alice)?.margin.initial == usd(19_050))
+  }
+
+  @Test func `RANGE-1, RAISE-1: version 3 has neither, and its clients find no range among the settings`() throws {
+    let market = Market(Market.genesis(), version: 3)
+    market.trade(contracts: 1)
+    #expect(market.decide(settings((btc, 300_000))) == .badTerms)
+    market.decide(settings(("risk.priceRangePpm", 300_000)))
+    #expect(market.account(Market.alice)?.margin.initial == usd(19_050))
+
+    let new = Market()
+    for change in [settings((btc, 30)), settings(("risk.priceRangePpm.SOL", 300_000))] {
+      #expect(new.decide(change) == .badTerms)
+    }
+    new.decide(settings((btc, 500_000)))
+    new.price(after: 61 * second)
+    #expect([0, 1].map(new.house.terms.leastPriceRange) == [500_000, 180_000])
+    let bytes = new.house.amendments.wireBytes
+    #expect(Array(bytes[8..<16]) == [0, 0, 0, 0, 1, 0, 0, 0])
+    #expect(try WireReader.decode(MarketAmendments.self, from: bytes) == new.house.amendments)
+  }
+}
+
 @Suite struct SafeTermsTests {
   @Test(
     arguments: [
