@@ -119,7 +119,7 @@ extension DefaultMarket {
     withdraw(1)
     // Far below the option's band after the fall, and so a gain that the debtor keeps whole.
     order(3, -1_000, put, above: usd(100))
-    run(8, at: usd(80_000))
+    run(8, at: usd(78_200))
     expect(
       lots(3, put) < 0 && equity(3) < usd(100_000_000) + lots(3, put) * usd(1), "a forced fill at the order's price")
   }
