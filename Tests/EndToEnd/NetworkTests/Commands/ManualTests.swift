@@ -55,9 +55,11 @@ extension NetworkTests {
       try page.expect("Pin the group key", /BTC-22APR26 .*cancelled/)
     }
 
-    @Test func theMarketPageBooksListsAndHalts() throws {
+    @Test(.enabled(if: Program.runTool(["which", "hledger", "ssh-agent"]).code == 0, "no hledger or ssh-agent"))
+    func theMarketPageRunsAHousesDay() throws {
       let page = try ManualPage(
         following: "docs/running-a-market.md",
+        before: #"unset SSH_AGENT_PID SSH_AUTH_SOCK; trap '[ -z "${SSH_AGENT_PID-}" ] || ssh-agent -k' EXIT"#,
         adding: """
           novation query withdrawals --json | tr -d ' \\n'
           novation query listing-rules --json | tr -d ' \\n'
@@ -67,13 +69,18 @@ extension NetworkTests {
           $order --side buy --price 60000 --time-in-force ioc --key alice
           """)
       try page.expect("Withdrawals", /1 .* 300\b/)
-      try page.expect("Halt and resume", /BTC-22APR26-200000-C +halted/)
-      try page.expect("Halt and resume", /"withdrawals":\[\]/)
+      try page.expect("Deposits", /new account/)
+      try page.expect("Controls", /warning: ETH is halted by the risk manager until 20.*"index under review"/)
+      try page.expect("Controls", /BTC's initial margin is raised 50 % by a quorum until 20.*"fast market"/)
+      try page.expect("Controls", /BTC-22APR26-200000-C +halted/)
+      try page.expect("Close the books", /MARGIN USE/)
+      try page.expect("Close the books", /custodian holds/)
+      try page.expect("Close the books", /"withdrawals":\[\]/)
       // The devnet's own rules, of which the page changed that of BTC.
-      try page.expect("Halt and resume", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
-      try page.expect("Halt and resume", /"underlying":"ETH","weeks":2/)
-      try page.expect("Halt and resume", /the best ask, 60000, is far from the mark/)
-      try page.expect("Halt and resume", /BTC-22APR26-200000-C +1 +0 +filled +buy/)
+      try page.expect("Close the books", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
+      try page.expect("Close the books", /"underlying":"ETH","weeks":2/)
+      try page.expect("Close the books", /the best ask, 60000, is far from the mark/)
+      try page.expect("Close the books", /BTC-22APR26-200000-C +1 +0 +filled +buy/)
     }
 
     @Test func theReplayPageInfersUnitsAndTrades() throws {
