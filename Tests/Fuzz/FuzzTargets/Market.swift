@@ -197,6 +197,7 @@ enum Market {
     prices(100_000) + trade + line(pause: 0xc6, 0, [.cancel(.underlying(0))]) + line(pause: 0xc3, 1, [.cancel(.all)]),
     prices(100_000) + trade + waiting + prices(98_500, second: 4),
     prices(100_000) + making + prices(99_000, second: 5),
+    prices(100_000) + line(pause: 0x41, 4, [.measure(.impose(Measure(.halt, of: 0, reason: "a"), seconds: 1))]) + trade,
     prices(100_000) + line(pause: 0x41, 4, [.setListingRule(ladder)])
       + line(
         pause: 0x41, 0,

@@ -23,22 +23,33 @@ extension FuzzTarget {
     return record
   }
 
+  private static let raise: Measure = Measure(.margin, of: 0, raisePercent: 50, reason: "a crash")
+  private static let measures: [MeasureChange] = [.impose(raise, seconds: 9), .lift(underlying: 0, kind: .halt)]
+  private static let raised: MeasureEvent = MeasureEvent(.imposed, ActiveMeasure(raise, by: .riskManager, until: 9))
+
+  private static var controls: RiskControls {
+    var record = RiskControls()
+    record.appoint(Market.authority)
+    record.apply(raised, at: 0)
+    return record
+  }
+
   private static var changes: [MarketChange] {
     [.settings(settings), .underlying("SOL"), .role(.custodian, Market.authority), .payment(1, to: .zero)]
-      + settings.map { .settings([$0]) }
+      + settings.map { .settings([$0]) } + measures.map(MarketChange.measure)
   }
 
   /// Of kinds that the market's scripts do not produce.
   static var rareEvents: [Event] {
     let kinds = changes.prefix(4).map { EventKind.marketChange(MarketChangeEvent(1, .announced, from: 2, change: $0)) }
-    return (kinds + [.settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3)]).map {
+    return (kinds + [.settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3), .measure(raised)]).map {
       Event(sequence: 1, kind: $0)
     }
   }
 
   static var rareTransactions: [Transaction] {
     let delegation = Action.delegate(Delegation(key: Market.authority, scope: .trade, until: 1), expiresAt: 2)
-    return (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [delegation]).map {
+    return (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [.measure(measures[0]), delegation]).map {
       Transaction(chain: Market.chain, signer: Market.custodian, nonce: 1, expiry: 1, mode: .bestEffort, actions: [$0])
     }
   }
@@ -56,6 +67,11 @@ extension FuzzTarget {
       }
       var preview = ChangePreview(of: settings, in: Market.house)
       _ = preview?.shortfalls()
+    },
+    decoder("risk-controls", { [controls] }) { stored in
+      var record = stored
+      for event in record.advance(to: Market.start, after: 1) { record.apply(event, at: Market.start) }
+      precondition(record.measures.count <= stored.measures.count, "risk-controls: time has added a measure")
     },
     decoder("market-amendments", { [amendments] }) { record in
       _ = record.terms(over: Market.genesis).map(record.announcedTerms)

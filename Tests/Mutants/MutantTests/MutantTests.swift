@@ -166,6 +166,10 @@ extension Mutant {
       .market
     case .noticeSkipped, .formerRoleKeyAccepted, .payoutIgnoresCover, .keyOutlivesExpiry: .governedMarket
     case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
+    case .shardIgnoresHalt: .script { PriceScenario.haltedAnchor.violation() }
+    case .measureRenewed: .script(renewedHalt)
+    case .auctionEndsInHalt: .script(auctionInHalt)
+    case .takeoverInHalt: .script(rewardInHalt)
     case .confidenceAfterRounding: .script(doubtFromRounding)
     case .periodsRunInOutage: .script(noticeInOutage)
     case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)

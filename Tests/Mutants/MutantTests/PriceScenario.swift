@@ -11,7 +11,7 @@ import Shards
 import Sodium
 
 enum PriceScenario: CaseIterable, Sendable {
-  case forcedInDoubt, withdrawalInGrace, pausedRelayer, amendedAnchor, expiryInGap
+  case forcedInDoubt, withdrawalInGrace, pausedRelayer, amendedAnchor, haltedAnchor, expiryInGap
 
   /// The first expectation that does not hold.
   func violation() -> String? {
@@ -21,6 +21,7 @@ enum PriceScenario: CaseIterable, Sendable {
       case .withdrawalInGrace: try nothingLeavesInTheGrace()
       case .pausedRelayer: try aShardHasTheAnchorsMarks()
       case .amendedAnchor: try aShardHasTheAnchorsTerms()
+      case .haltedAnchor: try aShardHaltsWithItsAnchor()
       case .expiryInGap: try anExpiryInAGapWaits()
       }
       return nil
@@ -92,6 +93,15 @@ private func aShardHasTheAnchorsTerms() throws(ScenarioFailure) {
   pair.anchor.advance(by: 3 * Duration64.second)
   pair.deliver()
   try require(pair.shard.house.terms.fees.taker == 200, "the shard has the anchor's fee")
+}
+
+private func aShardHaltsWithItsAnchor() throws(ScenarioFailure) {
+  let pair = AnchoredShard()
+  let anchor = pair.anchor
+  anchor.send(.measure(.impose(Measure(.halt, of: 0, reason: ""), seconds: 0)), by: anchor.authority)
+  pair.deliver()
+  let refusal = pair.shard.trade(anchor.market.future, lots: 1, buyer: anchor.traders[0], seller: anchor.traders[1])
+  try require(refusal == .instrumentNotOpen, "the shard does not trade in its anchor's halt")
 }
 
 private func nothingLeavesInTheGrace() throws(ScenarioFailure) {

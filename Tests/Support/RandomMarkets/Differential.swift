@@ -94,6 +94,7 @@ public struct Differential {
   /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
   public init(
     seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
+    hasRogueManager: Bool = false,
     listingRules: [ListingRule] = [], lastVersion: ProtocolVersion = newestProtocolVersion
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
@@ -101,6 +102,7 @@ public struct Differential {
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if isSealing { generator.sealer = Sealer(seed: seed) }
     generator.isGoverned = isGoverned
+    generator.hasRogueManager = hasRogueManager
     generator.lastVersion = lastVersion
     detours = SeededRandom(seed: seed).stream(2)
     let version = Generator.Era(seed: seed).firstVersion(upTo: lastVersion)
@@ -229,6 +231,7 @@ public struct Differential {
         if let stage = stages[from] { report.takenPositions[stage, default: 0] += 1 }
       case .marketChange(let event):
         report.marketChanges["\("\(event.change)".prefix { $0 != "(" }) \(event.state)", default: 0] += 1
+      case .measure(let event): report.marketChanges["measure \(event.state)", default: 0] += 1
       case .trade: report.trades += 1
       case .comboTrade: report.comboTrades += 1
       case .negotiatedTrade: report.negotiatedTrades += 1

@@ -63,6 +63,8 @@ public struct Generator: Sendable {
   var sealer: Sealer?
   /// Whether quorums change the market.
   var isGoverned: Bool = false
+  /// Whether a trader holds the risk manager's key.
+  var hasRogueManager: Bool = false
   /// The validators upgrade no further.
   var lastVersion: ProtocolVersion = newestProtocolVersion
   /// Until this time they disagree about one underlying, or only about its nearest expiry.
@@ -188,6 +190,7 @@ public struct Generator: Sendable {
     wishes += exploitDefaults(on: model)
     wishes += motions(on: model)
     wishes += crossingBeyondBand(on: model)
+    if hasRogueManager { wishes += measures(on: model) }
     wishes += splitWithdrawal(on: model)
     wishes += governance(on: model)
     return wishes

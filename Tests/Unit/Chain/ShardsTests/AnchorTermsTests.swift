@@ -25,6 +25,25 @@ extension SimulatedNetwork {
 }
 
 @Suite struct AnchorTermsTests {
+  @Test func `HALT-9: a shard stops and resumes with its anchor, and never by itself`() {
+    let world = World()
+    let (anchor, future) = (world.anchor, world.anchor.market.future)
+    func state(after action: Action) -> InstrumentState? {
+      #expect(anchor.send(action, by: anchor.authority) == nil)
+      world.deliver()
+      return world.shard.house.instrument(future)?.state
+    }
+    #expect(state(after: .setState(future, .halted)) == .halted)
+    #expect(state(after: .setState(future, .open)) == .open)
+    #expect(state(after: .measure(.impose(Measure(.halt, of: 0, reason: "a fork"), seconds: 1))) == .halted)
+    world.shard.advance(by: seconds(2))
+    #expect(world.shard.send(.measure(.lift(underlying: 0, kind: nil)), by: world.committee[0]) == .notOnShard)
+    #expect(world.shard.house.terms.controls.halts(0))
+    anchor.advance(by: seconds(2))
+    world.deliver()
+    #expect(world.shard.house.terms.controls.measures.isEmpty && world.shard.violations() == [])
+  }
+
   @Test func `GOV-8: a shard that hears late of a higher margin still gives the whole notice`() {
     let world = World()
     world.fund(world.alice, dollars(1_000))

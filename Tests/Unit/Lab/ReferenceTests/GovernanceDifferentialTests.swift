@@ -19,4 +19,17 @@ import Testing
     ]
     for outcome in reached { #expect(report.marketChanges[outcome] ?? 0 > 0, "\(outcome)") }
   }
+
+  @Test func `HALT-1 to HALT-8: engine and model agree while traders hold the risk manager's key`() {
+    var report = Differential.Report()
+    for seed in TestVolume.first(4, of: Array(UInt64(1)...40)) {
+      var run = Differential(seed: seed, isSealing: seed % 3 == 2, hasRogueManager: true)
+      run.detectsOutages = seed % 2 == 0
+      #expect(run.run(commands: 1_500) == nil, "seed \(seed)")
+      report.add(run.report)
+    }
+    for state in ["imposed", "lapsed"] + (TestVolume.isFull ? ["lifted", "confirmed"] : []) {
+      #expect(report.marketChanges["measure \(state)"] ?? 0 > 0, "\(state)")
+    }
+  }
 }

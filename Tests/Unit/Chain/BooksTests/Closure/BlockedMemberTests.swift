@@ -47,6 +47,18 @@ import ZeroKnowledge
     #expect(book.takeSheet() == .tooEarly && book.reason == nil)
   }
 
+  @Test func `HALT-10 A book neither trades nor falls silent while a series is halted`() {
+    let book = TestBook.closing()
+    let (network, series) = (book.network, book.record.series[0])
+    #expect(book.takeSheet() == nil && book.submit(book.batch()) == nil)
+    network.send(.setState(series, .halted), by: network.authority)
+    #expect(book.decide() == .instrumentNotOpen)
+    network.advance(by: book.record.terms.silence + Duration64.second)
+    #expect(book.takeSheet() == .instrumentNotOpen && book.reason == nil)
+    network.send(.setState(series, .open), by: network.authority)
+    #expect(book.commit() == nil)
+  }
+
   @Test func `ZK-15 A batch that is refused for its own fault gains no time`() {
     let book = TestBook.closing()
     let other = TestBook(on: book.network, number: 1, terms: BookTerms(spacing: 35 * Duration64.second), seats: 0)

@@ -1,0 +1,52 @@
+// Scripts in which Carol holds the risk manager's key. Each returns what went wrong.
+
+import Clearing
+import Governance
+import Primitives
+
+extension ScriptedMarket {
+  fileprivate func appointCarol() { decide(.market(.role(.riskManager, Self.carol))) }
+
+  @discardableResult fileprivate func imposeHalt(seconds: UInt32 = 0) -> RejectionCode? {
+    submit(Self.carol, [.measure(.impose(Measure(.halt, of: 0, reason: ""), seconds: seconds))]).rejection
+  }
+}
+
+func renewedHalt() -> String? {
+  let market = ScriptedMarket()
+  market.appointCarol()
+  market.imposeHalt(seconds: 1)
+  market.publishIndex(usd(100_000))
+  return market.imposeHalt() == .tooEarly ? nil : "HALT-3: the risk manager renewed a halt"
+}
+
+func auctionInHalt() -> String? {
+  let market = ScriptedMarket()
+  market.appointCarol()
+  market.submit(ScriptedMarket.authority, [.setState(ScriptedMarket.call, .auction)])
+  market.place(ScriptedMarket.alice, .sell, 1, at: usd(2_500))
+  market.place(ScriptedMarket.carol, .buy, 1, at: usd(2_500))
+  market.imposeHalt()
+  market.submit(ScriptedMarket.authority, [.setState(ScriptedMarket.call, .open)])
+  market.applyBlock()
+  return market.position(of: ScriptedMarket.carol) == 0 ? nil : "HALT-5: an auction traded in a halt"
+}
+
+func rewardInHalt() -> String? {
+  guard let future = InstrumentID(underlying: 0, kind: .future, expiry: ScriptedMarket.call.expiry, strike: 0) else {
+    return "the future is invalid"
+  }
+  let market = ScriptedMarket(funds: 250_000) {
+    $0.liquidation = LiquidationParameters()
+    $0.listings.append(Listing(instrument: future, tick: ScriptedMarket.tick, lot: 1))
+  }
+  market.appointCarol()
+  for (trader, side) in [(ScriptedMarket.bob, Side.sell), (ScriptedMarket.alice, .buy)] {
+    market.submit(trader, [.place(PlaceOrder(instrument: future, side: side, quantity: 10_000, price: usd(100_000)))])
+  }
+  market.imposeHalt()
+  for _ in 0..<4 { market.publishPrices(volatility: 600_000, index: 82_000) }
+  let bid = LiquidationBid(account: AccountID(ScriptedMarket.alice), share: 1_000_000, leastReward: 1)
+  return market.submit(ScriptedMarket.carol, [.bid(bid)]).rejection == nil
+    ? "HALT-8: a bidder earned from its halt" : nil
+}
