@@ -29,7 +29,7 @@ extension NetworkTests {
     }
 
     @Test func aMeasureIsShownUntilItLapsesOrIsLifted() throws {
-      let devnet = try Devnet(Self.options, nodes: 1)
+      let devnet = try Devnet(Self.options + ["--dashboard"], nodes: 1)
       defer { devnet.tearDown() }
       let (future, api) = (try devnet.future(), devnet.api(0))
       let (vote, reason) = ("--key \(devnet.home(0))/identity.key", "<script>alert(1)</script>")
@@ -44,7 +44,8 @@ extension NetworkTests {
         #expect(try devnet.accepts(screen).contains(reason), "\(screen)")
       }
       #expect(devnet.place("buy", future.name, "1", at: future.low).error.contains(reason))
-      let page = api.get("/").body
+      let port = try #require(devnet.document["nodes"][0]["listener"].text.split(separator: ":").last)
+      let page = API(socket: String(port)).get("/").body
       #expect(page.contains("&lt;script&gt;alert(1)") && !page.contains(reason))
       #expect(
         try Exposition(api.get("/metrics").body).value("novation_unconfirmed_measures", ["underlying": "BTC"]) == 1)
@@ -66,7 +67,10 @@ extension NetworkTests {
       )
       #expect(Moment.wait { api.get(events).json["events"].list.map { $0["measure"]["state"].text } == states })
       #expect(try OpenAPI().problems("get", "/v1/events", api.get(events)) == [])
-      STREAM
+      let stream = try #require(Socket(unix: devnet.socket(0)))
+      stream.send("GET /v1/stream?topics=margin HTTP/1.0\r\nLast-Event-ID: 1\r\n\r\n")
+      let text = stream.text(until: "has lapsed")
+      #expect(text.matches(of: /event: measure\n/).count == states.count && text.contains("alert(1)"), "\(text)")
       #expect(Moment.wait { devnet.log(0).contains("the risk manager's margin raise of BTC has lapsed") })
     }
   }
