@@ -35,6 +35,7 @@ area("Market") {
   module("Defaults", uses: ["Portfolios"])
   module("Clearing", uses: ["Defaults", "Outage"])
   module("History", uses: ["ClearingModel"])
+  module("Statements", uses: ["Clearing"])
   tests("Pricing", "Outage", "History", uses: ["AllocationCounter"])
   tests("Clearing", uses: ["AllocationCounter", "LargeHouses"])
 }
@@ -91,8 +92,10 @@ area("SDK") {
 }
 area("Node") {
   module("Transport", uses: ["Channel", "Consensus", "Gossip", "Governance", "Networking"])
-  module("Node", uses: ["APIModel", "History", "Reliability", "Replica", "ServiceKit", "Storage", "Transport"])
+  module(
+    "Node", uses: ["APIModel", "History", "Reliability", "Replica", "ServiceKit", "Statements", "Storage", "Transport"])
   module("Server", uses: ["HTTPServing", "Node", "ServiceLifecycle", "Stress", "Survival"])
+  module("Reports", uses: ["Node"])
   module("Maintenance", uses: ["Client", "Node"], .unoptimised)
   tests("Node")
 }
@@ -117,7 +120,8 @@ area("Lab") {
 }
 area("CLI") {
   module(
-    "novation", uses: ["ArgumentParser", "Benchmarks", "Feeder", "Maintenance", "Server"], .unoptimised, as: .executable
+    "novation", uses: ["ArgumentParser", "Benchmarks", "Feeder", "Maintenance", "Reports", "Server"], .unoptimised,
+    as: .executable
   )
 }
 
@@ -134,7 +138,7 @@ testFolder("Support") {
   module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
 }
 testFolder("Fuzz") {
-  let decoders = ["Channel", "History", "Reliability", "Replica", "Storage"]
+  let decoders = ["Channel", "History", "Reliability", "Replica", "Statements", "Storage"]
   module("FuzzTargets", uses: decoders + ["BlockSimulator"], .unoptimised)
   let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server"]
   module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)

@@ -57,7 +57,7 @@ struct Novation: AsyncParsableCommand {
         name: "Operate",
         subcommands: [
           InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
-          InstrumentCommand.self, OracleCommand.self, TuneCommand.self, RiskCommand.self,
+          InstrumentCommand.self, OracleCommand.self, TuneCommand.self, RiskCommand.self, ReportCommand.self,
         ]),
       CommandGroup(
         name: "Maintenance",

@@ -1,7 +1,7 @@
 // The records of portfolios, and how their memory follows them through a start-up, a rollback and the end of a block.
 
 public import Ledger
-import Primitives
+public import Primitives
 
 extension Portfolios: StateTables {
   public struct Tables: StateTables {
@@ -115,6 +115,12 @@ extension Portfolios: StateTables {
       part.tables.positions.load(tables.positions[slot: held.slot], for: tables.positions.key(at: held.slot))
     }
     return part
+  }
+
+  /// Adds an account's records to tables that are not in memory yet.
+  public mutating func load(_ record: AccountRecord, of id: AccountID, positions: [(InstrumentID, PositionRecord)]) {
+    tables.accounts.load(record, for: AccountKey(id))
+    for (instrument, position) in positions { tables.positions.load(position, for: PositionKey(id, instrument)) }
   }
 
   // MARK: Proof of solvency

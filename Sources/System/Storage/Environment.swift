@@ -55,7 +55,7 @@ final class Environment: @unchecked Sendable {
   /// Opens a file for reading alone, while another process may write it. What a reader that was killed left behind is
   /// cleared away: it would keep the writer from using space again. `isAtRest`: nobody writes the file, so LMDB's lock
   /// file is neither made nor touched.
-  init(reading path: String, tableNames: [String], isAtRest: Bool) throws(StoreError) {
+  init(reading path: String, tableNames: [String], isAtRest: Bool, checksPages: Bool = true) throws(StoreError) {
     var created: OpaquePointer?
     let code = mdb_env_create(&created)
     guard code == 0, let created else { throw Self.failure("open", path, code) }
@@ -67,7 +67,9 @@ final class Environment: @unchecked Sendable {
     lock = .allocate(capacity: 1)
     pthread_rwlock_init(lock, nil)
     mdb_env_set_maxdbs(handle, UInt32(tableNames.count))
-    try openChecked(UInt32(MDB_NOTLS | MDB_NOSUBDIR | MDB_RDONLY | (isAtRest ? MDB_NOLOCK : 0)), isWhole: false)
+    try openChecked(
+      UInt32(MDB_NOTLS | MDB_NOSUBDIR | MDB_RDONLY | (isAtRest ? MDB_NOLOCK : 0)), isWhole: false,
+      checksPages: checksPages)
     tables = try followingGrowth { () throws(StoreError) in try openTables(tableNames) }
     forgetDeadReaders()
   }
@@ -129,7 +131,7 @@ final class Environment: @unchecked Sendable {
   }
 
   /// Opens the file after `PageCheck` has found LMDB able to follow its structure, for a wrong one would end the process.
-  private func openChecked(_ flags: UInt32, isWhole: Bool) throws(StoreError) {
+  private func openChecked(_ flags: UInt32, isWhole: Bool, checksPages: Bool = true) throws(StoreError) {
     let file = try PosixFile.open(path, readOnly: true)
     if let file { try PageCheck.checkMetaPages(of: file) }
     let code = mdb_env_open(handle, path, flags, 0o600)
@@ -137,7 +139,7 @@ final class Environment: @unchecked Sendable {
     var info = MDB_envinfo()
     mdb_env_info(handle, &info)
     mapSize = max(mapSize, info.me_mapsize)
-    if let file { try followingGrowth { () throws(StoreError) in try check(file, isWhole: isWhole) } }
+    if let file, checksPages { try followingGrowth { () throws(StoreError) in try check(file, isWhole: isWhole) } }
     isCheckedWhole.store(isWhole, ordering: .sequentiallyConsistent)
   }
 

@@ -5,9 +5,9 @@ public import Primitives
 
 /// Bytes of the pages that hold data. The rest of the file is free pages, which later commits reuse.
 public struct LedgerFootprint: Hashable, Sendable {
-  /// Records and notes, which pruning never removes.
+  /// Records, which pruning never removes.
   public var state: Int
-  /// Blocks with their certificates, events and indices.
+  /// Blocks with their certificates, events, indices and notes.
   public var history: Int
   /// The part of `history` that is keyed by hash, where each insertion or removal rewrites another page.
   public var index: Int
@@ -26,7 +26,7 @@ extension LMDBStore {
   public func footprint() throws(StoreError) -> LedgerFootprint {
     try environment.read { (view) throws(StoreError) in
       let all: Int = Schema.allCases.reduce(0) { $0 + view.size($1) }
-      let state: Int = view.size(.meta) + view.size(.records) + view.size(.notes)
+      let state: Int = view.size(.meta) + view.size(.records)
       return LedgerFootprint(state: state, history: all - state, index: view.size(.heights) + view.size(.transactions))
     }
   }

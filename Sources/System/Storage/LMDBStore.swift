@@ -25,7 +25,7 @@ public final class LMDBStore: LedgerStore {
   public let chain: Digest
   let environment: Environment
   private let index: TransactionIndex
-  private let isWriter: Bool
+  let isWriter: Bool
   /// Nil for one that reads beside a writer.
   private let lock: PosixFile?
 
@@ -72,13 +72,19 @@ public final class LMDBStore: LedgerStore {
     try self.init(directory, chain: chain, access: try .besideWriter(in: directory))
   }
 
+  /// The same in a time that does not grow with the file, if a node has it open: that node has checked its structure.
+  public convenience init(glancingAt directory: String, chain: Digest) throws(StoreError) {
+    let isAtRest = (try? ReadAccess.atRest(in: directory)) != nil
+    try self.init(directory, chain: chain, access: try .besideWriter(in: directory), checksPages: isAtRest)
+  }
+
   /// Opens a backup, or the ledger of a stopped node, without writing or creating anything: it may be on read-only media.
   /// Throws `inUse` if a node has it open.
   public convenience init(atRest directory: String, chain: Digest) throws(StoreError) {
     try self.init(directory, chain: chain, access: try .atRest(in: directory))
   }
 
-  private init(_ directory: String, chain: Digest, access: ReadAccess) throws(StoreError) {
+  private init(_ directory: String, chain: Digest, access: ReadAccess, checksPages: Bool = true) throws(StoreError) {
     path = directory + "/" + Self.fileName
     self.chain = chain
     lock = access.lock
@@ -88,7 +94,8 @@ public final class LMDBStore: LedgerStore {
     if access.isAtRest, try file.size() == 0 {
       throw StoreError(.damaged, "\(path) is empty.", advice: Environment.restoreAdvice)
     }
-    environment = try Environment(reading: path, tableNames: Schema.allCases.map(\.name), isAtRest: access.isAtRest)
+    environment = try Environment(
+      reading: path, tableNames: Schema.allCases.map(\.name), isAtRest: access.isAtRest, checksPages: checksPages)
     index = TransactionIndex(environment)
     isWriter = false
     guard try environment.read(isClaimed(in:)) else {
@@ -160,7 +167,9 @@ public final class LMDBStore: LedgerStore {
 // MARK: - Writing
 
 extension LMDBStore {
-  public func commit(_ commit: LedgerCommit) throws(StoreError) {
+  public func commit(_ commit: LedgerCommit) throws(StoreError) { try self.commit(commit, cutOffs: []) }
+
+  public func commit(_ commit: LedgerCommit, cutOffs: [StoredCutOff]) throws(StoreError) {
     let changes: ChangeOrder = ChangeOrder(commit.changeLists)
     try index.commit(commit.blocks, mayDefer: commit.allowsCompression) { (transaction) throws(StoreError) in
       let head = try self.head(in: transaction)
@@ -176,6 +185,9 @@ extension LMDBStore {
       try Self.write(changes, mode, in: transaction)
       try transaction.put(.certificates, commit.certificates.map { ($0.height.keyBytes, $0.bytes) }, .append)
       for (name, value) in commit.meta { try transaction.put(.notes, Array(name.utf8), value) }
+      for cutOff in cutOffs {
+        try CutOffNotes(transaction: transaction).add(cutOff, canReplay: self.first(in: transaction) == 0)
+      }
     }
   }
 
@@ -237,6 +249,7 @@ extension LMDBStore {
       for height in first..<end {
         if let block = try self.remove(height, in: transaction) { try unindex(block) }
       }
+      try CutOffNotes(transaction: transaction).prune(below: end)
       try transaction.put(.meta, Key.first, StoredHeight(end).wireBytes)
       return Int(end - first)
     }

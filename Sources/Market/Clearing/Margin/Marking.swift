@@ -98,7 +98,7 @@ extension ClearingHouse {
 }
 
 extension MarketGenesis {
-  func marketTime(atRealTime now: Timestamp) -> Timestamp {
+  public func marketTime(atRealTime now: Timestamp) -> Timestamp {
     guard let passed = max(0, now - time).multiplied(by: clockRate) else { return ClearingHouse.latestTime }
     return min(clockStart.saturatingAdding(passed), ClearingHouse.latestTime)
   }

@@ -1,5 +1,6 @@
 // Commits to the ledger of a running node, and keeps it within its retention limits and its disk.
 
+public import ClearingModel
 public import Ledger
 import Platform
 public import Primitives
@@ -34,6 +35,9 @@ public final class LedgerWriter: @unchecked Sendable {
 
   public let policy: RetentionPolicy
   private let store: LMDBStore
+  private let market: MarketGenesis?
+  /// Lazy, so that it reads the state on the ledger's thread.
+  private lazy var recorder: CutOffRecorder? = market.flatMap { CutOffRecorder(following: store, market: $0) }
   private var meter: GrowthMeter?
   private var addedSinceStep: Int = 0
   private var ages: BlockAges?
@@ -43,7 +47,9 @@ public final class LedgerWriter: @unchecked Sendable {
   /// Where the history would begin by age if no checkpoint held it back; measured only while one does.
   var ageStart: Height { heldAgeStart.load(ordering: .relaxed) }
 
-  public init(store: LMDBStore, policy: RetentionPolicy) {
+  /// With `market`, commits include the cut-off states that reports need.
+  public init(store: LMDBStore, policy: RetentionPolicy, market: MarketGenesis? = nil) {
+    self.market = market
     self.store = store
     self.policy = policy
     ages = policy.age.map(BlockAges.init)
@@ -74,10 +80,11 @@ public final class LedgerWriter: @unchecked Sendable {
 
   /// A ledger that was full when retention was turned on has to be pruned first; then this returns false.
   private func write(_ commit: LedgerCommit, _ holds: Holds) throws(StoreError) -> Bool {
+    let cutOffs = recorder?.follow(commit) ?? []
     var steps: Int = 0
     while true {
       do throws(StoreError) {
-        try store.commit(commit)
+        try store.commit(commit, cutOffs: cutOffs)
         return steps == 0
       } catch {
         ageDue = 0

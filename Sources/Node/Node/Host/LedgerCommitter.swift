@@ -1,5 +1,6 @@
 // Hands the replica's commits to the ledger's thread.
 
+import ClearingModel
 import Ledger
 import NIOCore
 import NIOPosix
@@ -28,10 +29,11 @@ final class LedgerCommitter: @unchecked Sendable {
   var onFailure: (any Error) -> Void = { _ in }
 
   init(
-    store: LMDBStore, retention: RetentionPolicy, states: StateKeeper, thread: NIOThreadPool, loop: any EventLoop,
+    store: LMDBStore, retention: RetentionPolicy, market: MarketGenesis, states: StateKeeper, thread: NIOThreadPool,
+    loop: any EventLoop,
     metrics: NodeMetrics
   ) {
-    ledger = LedgerWriter(store: store, policy: retention)
+    ledger = LedgerWriter(store: store, policy: retention, market: market)
     self.states = states
     self.thread = thread
     self.loop = loop

@@ -140,7 +140,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     self.states = states
     self.metrics = metrics
     committer = LedgerCommitter(
-      store: store, retention: retention, states: states, thread: writer, loop: loop, metrics: metrics)
+      store: store, retention: retention, market: replica.clearing.genesis, states: states, thread: writer, loop: loop,
+      metrics: metrics)
     checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
     forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge

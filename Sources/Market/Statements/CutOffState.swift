@@ -1,0 +1,48 @@
+// REPORT-2: the part of a past state that later events cannot give back (docs/spec/operations/reports.md).
+
+import Clearing
+import Ledger
+import Primitives
+public import Wire
+
+public struct CutOffState: WireCodable, Equatable, Sendable {
+  let solvency: SolvencyRecord
+  /// Of all instruments that are not settled.
+  let openInterest: Quantity
+  /// A bit for each account number.
+  let collateralised: [UInt8]
+  /// Those of `Valuer.tables`, and one instrument of each settled expiry, ascending.
+  let records: [RecordChange]
+
+  func isCollateralised(_ number: Int) -> Bool {
+    number / 8 < collateralised.count && collateralised[number / 8] & (1 << (number % 8)) != 0
+  }
+
+  var settlementPrices: [FeedKey: Price] {
+    var prices: [FeedKey: Price] = [:]
+    for record in records where record.table == ClearingTable.instruments {
+      guard let id = try? WireReader.decode(InstrumentID.self, from: record.key) else { continue }
+      prices[FeedKey(id.underlying, id.expiry)] =
+        try? WireReader.decode(InstrumentRecord.self, from: record.value ?? []).settlementPrice
+    }
+    return prices
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(solvency)
+    writer.write(openInterest)
+    writer.write(bytes: collateralised)
+    for record in records { RecordCoding.write(record, to: &writer) }
+  }
+}
+
+extension CutOffState {
+  public init(from reader: inout WireReader) throws(WireError) {
+    solvency = try SolvencyRecord(from: &reader)
+    openInterest = try reader.read()
+    collateralised = try reader.readBytes(limit: reader.remaining)
+    var records: [RecordChange] = []
+    while reader.remaining > 0 { records.append(try RecordCoding.read(after: records.last, from: &reader)) }
+    self.records = records
+  }
+}
