@@ -3195,7 +3195,7 @@ components:
           description: "A number that the trader chooses to group orders."
     Custody:
       type: object
-      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8 of docs/spec/market/clearing); omitted if the custodian alone books funds."
+      description: "Custody sources and withdrawal limits (CUSTODY-1 to CUSTODY-8 of docs/spec/market/clearing); omitted if there are no limits. Without sources, the custodian alone books funds."
       required: [sources]
       properties:
         sources:
@@ -6077,6 +6077,23 @@ components:
           $ref: "#/components/schemas/Hash"
         figures:
           $ref: "#/components/schemas/RejectionFigures"
+        newAccounts:
+          type: array
+          description: "Only in the answer to a submission, and not proven: accounts that its deposits opened (from protocol version 4), or will open once a quorum has attested them."
+          items:
+            $ref: "#/components/schemas/Hash"
+        remaining:
+          type: object
+          description: "Only in the answer to a revocation, and not proven: what the key still has open on the account."
+          required: [orders, triggers, unattributed]
+          properties:
+            orders:
+              type: integer
+            triggers:
+              type: integer
+            unattributed:
+              type: integer
+              description: "Orders and triggers from before protocol version 4, which any key may have placed."
         sealed:
           $ref: "#/components/schemas/SealedReceipt"
         proof:

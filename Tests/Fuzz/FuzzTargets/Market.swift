@@ -164,7 +164,9 @@ enum Market {
     let limits = Protection(underlying: 0, window: Duration64.minute, quantity: 8, delta: 7, vega: 6, trades: 5)
     return line(pause: 0x41, 0, [.protect(limits), .quote([quote])])
       + line(pause: 0x41, 1, [.place(sliding), place(.buy, future, 8, 101_000, .ioc)])
-      + line(pause: 0x41, 1, [.cancel(.label(9))])
+      + line(pause: 0x41, 1, [.cancel(.label(9)), .revoke(traders[0], cancelsOrders: true)])
+      + line(
+        pause: 0x41, 3, [5, -5].map { .deposit(Deposit(account: AccountID(realKey(9)), amount: $0, reference: chain)) })
   }()
 
   /// Small histories: prices and trades; orders changed and cancelled; money; listings; a crash; an expiry; triggers; quotes.

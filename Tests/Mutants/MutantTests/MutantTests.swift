@@ -264,6 +264,9 @@ extension Mutant {
     case .resumedPayoutNotHeld, .lostPayoutRepeatable: .script { CustodyScenario.resumption.violation() }
     case .resumedNumbersRepeat, .holdLetsCashMove, .holdLetsHouseLiquidate: .script { resumptionAmongThieves() }
     case .repairTrustsOnePeer: .script { repairAmongLiars() }
+    case .delayedWithdrawalPaid: .script { CorrectionScenario.lateLimits.violation() }
+    case .signedAccountReversed: .script { CorrectionScenario.claimedAccounts.violation() }
+    case .revokedKeyKeepsStops: .script { CorrectionScenario.revocation.violation() }
     case .periodCountsBlocksOnly: .script { CustodyScenario.evidenceAfterFastBlocks.violation() }
     case .doubtCountsAsAge: .script { PriceScenario.forcedInDoubt.violation() }
     case .outageGraceIgnored: .script { PriceScenario.withdrawalInGrace.violation() }

@@ -11,7 +11,8 @@ public final class DefaultMarket {
   /// It takes the money that other traders do not need.
   public static let bank: Int = 0
   private static let start: Timestamp = 1_767_600_000 * Duration64.second
-  private static let validators: Range<Int> = 100..<104
+  static let validators: Range<Int> = 100..<104
+  static let custodian: Int = 98
   private static let authority: Int = 99
 
   public private(set) var engine: ClearingHouse
@@ -26,20 +27,23 @@ public final class DefaultMarket {
   private var days: Set<Int64> = [0]
   /// The expiries that nobody reports, in days after the first.
   public var silentDays: Set<Int64> = []
+  /// For whom each delegated key signs.
+  var principals: [Int: AccountID] = [:]
 
   /// Each trader has 100 million USD, and the insurance fund 105,000. With `hasModel`, the engine also rolls every block back
   /// once, and is compared with the model.
   public init(
     version: ProtocolVersion, traders: Int = 6, index: Price = 100_000 * usd, hours: Int64 = 96, hasModel: Bool = true,
     trading: TradingRules = TradingRules(),
-    configure: (inout LiquidationParameters) -> Void = { _ in }
+    custody: CustodyTerms? = nil, configure: (inout LiquidationParameters) -> Void = { _ in }
   ) {
     var rules = LiquidationParameters()
     rules.insurance = 105_000 * Self.usd
     configure(&rules)
     let genesis = MarketGenesis(
       network: "test", time: Self.start, clockRate: 1, underlyings: [UnderlyingTerms(symbol: "BTC")], listings: [],
-      custodian: Self.key(98), listingAuthority: Self.key(Self.authority), validators: Self.validators.map(Self.key),
+      custodian: Self.key(Self.custodian), listingAuthority: Self.key(Self.authority),
+      validators: Self.validators.map(Self.key),
       accounts: (0..<traders).map { FundedAccount(account: Self.id($0), amount: 100_000_000 * Self.usd) },
       liquidation: rules, trading: trading)
     self.index = index
@@ -50,7 +54,7 @@ public final class DefaultMarket {
     engine.sealGenesis(into: &changes)
   }
 
-  private static func key(_ trader: Int) -> PublicKey { PublicKey(words: (0xabcd, 0, 3, UInt64(trader))) }
+  static func key(_ trader: Int) -> PublicKey { PublicKey(words: (0xabcd, 0, 3, UInt64(trader))) }
   public static func id(_ trader: Int) -> AccountID { AccountID(key(trader)) }
 
   func expect(_ condition: Bool, _ expectation: String) {
@@ -160,11 +164,12 @@ public final class DefaultMarket {
   }
 
   /// Returns the rejection of the first transaction.
-  @discardableResult private func apply(_ actions: [(trader: Int, action: Action)]) -> RejectionCode? {
+  @discardableResult func apply(_ actions: [(trader: Int, action: Action)]) -> RejectionCode? {
     let inputs = actions.map { trader, action in
       nonces += 1
       let transaction = Transaction(
-        chain: .zero, signer: Self.key(trader), nonce: Nonce.make(time: time, random: nonces), expiry: time,
+        chain: .zero, signer: Self.key(trader), account: principals[trader],
+        nonce: Nonce.make(time: time, random: nonces), expiry: time,
         clientID: nil,
         mode: .bestEffort, actions: [action])
       return TransactionInput(hash: Digest(words: (nonces, 0, 0, 0)), transaction: transaction, signatureValid: true)

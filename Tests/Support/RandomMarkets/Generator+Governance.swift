@@ -86,7 +86,8 @@ extension Generator {
       return MarketSetting(parameter, .numbers(Array(tiers.prefix(pick([0, 3, 6, 6, 4])))))
     case .number(_, let range, let unit):
       guard case .number(let present) = model.inForce.value(of: parameter) else {
-        return MarketSetting(parameter, .number(range.lowerBound))
+        // Limits of zero would end the run's withdrawals. `CorrectionScenario` adds valid ones.
+        return MarketSetting(parameter, .number(range.lowerBound - 1))
       }
       let near = unit == .seconds ? between(0, 15) : present == 0 ? between(0, 20_000) : present / 10 * between(3, 25)
       let edges = [range.lowerBound, range.upperBound, range.upperBound + 1, present]

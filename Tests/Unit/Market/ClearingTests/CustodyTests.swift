@@ -345,7 +345,7 @@ import Wire
 
   @Test func `CUSTODY-1: terms that make no sense are refused`() {
     for change in [
-      { $0.sources = [] }, { $0.sources = ["bank", "bank"] }, { $0.sources = ["Bank"] }, { $0.accountDaily = -1 },
+      { $0.sources = [""] }, { $0.sources = ["bank", "bank"] }, { $0.sources = ["Bank"] }, { $0.accountDaily = -1 },
       { $0.lifetime = 1 }, { $0.delay = .max },
     ] as [(inout CustodyTerms) -> Void] {
       var genesis = Market.genesis()

@@ -79,7 +79,7 @@ extension Market {
       (settings(("fees.takerPpm", 50)), "maker <= taker"),
       (settings(("liquidation.enabled", 0)), "liquidation.enabled is false, but must be true"),
       (settings(("liquidation.graceSeconds", .max)), "from 0 to 600"),
-      (settings(("custody.least", 1)), "no custody section"),
+      (.settings([MarketSetting(code: 100, value: .names(["bank"]))]), "books its funds alone"),
       (settings(("risk.deltaPpm", 1), ("risk.deltaPpm", 2)), "only once"),
       (.settings([MarketSetting(code: 255, value: .number(0))]), "no parameter 255"),
       (.settings([MarketSetting(code: 10, value: .names(["x"]))]), "risk.priceRangePpm must be from"),
@@ -91,6 +91,17 @@ extension Market {
     #expect(market.house.changes.isEmpty && market.house.tables.amendments.count == 0)
     market.decide(settings(("fees.takerPpm", 50), ("fees.makerPpm", 20)))
     #expect(market.changeStates == [.inForce] && market.account(alice)?.fees.rates == FeeRates(taker: 50, maker: 20))
+  }
+
+  @Test func `CUSTODY-10: added limits outlast a restart, and reach neither version 3 clients nor shards`() throws {
+    let market = Market()
+    market.decide(settings(("custody.accountDaily", usd(50))))
+    market.price(after: 60 * second)
+    market.house = restarted(&market.house)
+    #expect(market.act(alice, .withdraw(amount: usd(51), destination: [1])).rejection == .dailyLimit)
+    var reader = WireReader(Array(market.house.amendments.wireBytes.dropFirst(8)))
+    let known: [MarketSetting] = try reader.readArray(limit: 1)
+    #expect(known.isEmpty && market.house.amendments.forShards.targets(in: .custody).isEmpty)
   }
 
   @Test func `GOV-1: a change must fit what is announced, and the value in force cancels an announcement`() {

@@ -97,11 +97,24 @@ import Wire
     let genesis = try changed(#"{"sources": ["bank"], "accountDaily": "2.5", "delaySeconds": 60}"#)
     #expect(genesis.market.custody == terms)
     #expect(genesis.chain != (try file.genesis().chain))
-    #expect(throws: GenesisError.self) { try changed(#"{"sources": []}"#) }
     #expect(throws: GenesisError.self) { try changed(#"{"sources": ["bank"], "accountDaily": "x"}"#) }
     #expect(throws: GenesisError.self) {
       try changed(#"{"sources": ["bank"], "lifetimeSeconds": 9223372036854775807}"#)
     }
+  }
+
+  @Test func `CUSTODY-10: a lone custodian has limits from version 4, and their lack is a warning`() throws {
+    var file = try made()
+    try file.add(validator(3, port: 1))
+    file.network = "main"
+    file.protectPrices()
+    #expect(file.safeguardWarning?.contains("lacks custody limits, a withdrawal delay") == true)
+    file.protectWithdrawals()
+    #expect(try file.genesis().market.custody == CustodyTerms(sources: []) && file.safeguardWarning == nil)
+    file.custody?.delaySeconds = 0
+    #expect(file.safeguardWarning?.contains("lacks a withdrawal delay") == true)
+    file.protocolVersion = 3
+    #expect(throws: GenesisError.self) { try file.genesis() }
   }
 
   @Test func onlyTestNetworksHaveAClockOfTheirOwn() throws {

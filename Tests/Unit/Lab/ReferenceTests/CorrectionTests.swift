@@ -1,0 +1,30 @@
+// Late custody limits, reversed deposits and a revoked key's orders, in the engine and the model.
+
+import RandomMarkets
+import Testing
+
+@Suite struct CorrectionTests {
+  @Test func `CUSTODY-10: a quorum adds limits after an upgrade, with withdrawals open`() {
+    #expect(CorrectionScenario.lateLimits.violation() == nil)
+  }
+
+  @Test func `CUSTODY-11: the custodian reverses a deposit once, and books its number again`() {
+    #expect(CorrectionScenario.reversal.violation() == nil)
+  }
+
+  @Test func `CUSTODY-11: with sources a reversal takes a quorum`() {
+    #expect(CorrectionScenario.attestedReversal.violation() == nil)
+  }
+
+  @Test func `CUSTODY-11: a signature or an opened sub-account makes deposits final`() {
+    #expect(CorrectionScenario.claimedAccounts.violation() == nil)
+  }
+
+  @Test func `KEY-2: a revocation cancels what the key placed, amended, quoted or armed`() {
+    #expect(CorrectionScenario.revocation.violation() == nil)
+  }
+
+  @Test func `CUSTODY-11, KEY-2: version 3 has recorded no signers`() {
+    #expect(CorrectionScenario.beforeUpgrade.violation() == nil)
+  }
+}
