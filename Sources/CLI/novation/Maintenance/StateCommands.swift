@@ -77,8 +77,9 @@ struct GenesisResume: ParsableCommand {
     let report = try stated {
       let state = try StateFile.load(from)
       let made = try GenesisFile.resume(
-        state.resumePoint, former: try GenesisFile.load(former), name: name, custodian: custodian,
-        listingAuthority: listingAuthority, attempt: attempt)
+        state.resumePoint, former: try GenesisFile.load(former), name: name,
+        custodian: custodian.map(PublicKey.spelledOut),
+        listingAuthority: listingAuthority.map(PublicKey.spelledOut), attempt: attempt)
       try made.save(to: file, replacing: force)
       return ResumptionReport(state)
     }

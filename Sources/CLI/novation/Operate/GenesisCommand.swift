@@ -38,8 +38,9 @@ struct GenesisCommand: ParsableCommand {
       help: "Symbol of an underlying, such as SOL, or SHIB1M for a million coins per contract; repeat for more.")
     var underlyings: [String] =
       ["BTC", "ETH"]
-    @Option(help: "Who credits deposits: a public key, or a name in the keystore.") var custodian: String
-    @Option(help: "Who lists instruments: a public key, or a name in the keystore.") var listingAuthority: String
+    @Option(help: "Who credits deposits: a public key, a name in the keystore, or agent:NAME.") var custodian: String
+    @Option(help: "Who lists instruments: a public key, a name in the keystore, or agent:NAME.") var listingAuthority:
+      String
     @Option(
       name: .customLong("validator"),
       help: ArgumentHelp("A validator as NAME=PUBLICKEY@HOST:PORT; repeat for more.", valueName: "validator"),
@@ -66,13 +67,8 @@ struct GenesisCommand: ParsableCommand {
         throw ValidationError("Expected NAME=PUBLICKEY@HOST:PORT.")
       }
       return GenesisFile.Validator(
-        name: String(text[..<equals]), key: String(text[equals..<at].dropFirst()),
+        name: String(text[..<equals]), key: try PublicKey.spelledOut(String(text[equals..<at].dropFirst())),
         address: String(text[at...].dropFirst()))
-    }
-
-    /// What is neither a public key nor the name of one is refused with the rest of the genesis.
-    private static func publicKey(_ text: String) -> String {
-      PublicKey(hex: text) == nil ? (try? KeyLocator(socket: nil).load(text))?.file.publicKey.hex ?? text : text
     }
 
     private func sealingTerms() throws -> GenesisFile.Sealing? {
@@ -105,7 +101,7 @@ struct GenesisCommand: ParsableCommand {
         var created = try GenesisFile.create(
           name: name, network: network, time: time?.value ?? Clock.wall / second * second,
           clockStart: clockStart?.value, clockRate: clockRate, underlyings: underlyings.map { $0.uppercased() },
-          custodian: Self.publicKey(custodian), listingAuthority: Self.publicKey(listingAuthority))
+          custodian: PublicKey.spelledOut(custodian), listingAuthority: PublicKey.spelledOut(listingAuthority))
         created.sealing = try sealingTerms()
         if protected {
           created.protectPrices()
@@ -159,9 +155,9 @@ struct GenesisCommand: ParsableCommand {
       try explained {
         var genesis = try GenesisFile.load(file)
         if let validator, let key, let address {
-          try genesis.add(.init(name: validator, key: key, address: address, data: about.data()))
+          try genesis.add(.init(name: validator, key: PublicKey.spelledOut(key), address: address, data: about.data()))
         } else if let account, let amount {
-          try genesis.fund(account, amount: amount)
+          try genesis.fund(PublicKey.spelledOut(account), amount: amount)
         }
         try genesis.save(to: file, replacing: true)
       }

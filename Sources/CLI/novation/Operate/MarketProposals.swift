@@ -132,7 +132,7 @@ extension ValidatorCommand.Propose {
   struct Custodian: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "custodian", abstract: "Replace the custodian's key.")
-    @Argument(help: "The new public key: 64 hexadecimal digits.") var publicKey: String
+    @Argument(help: "The new key: a public key, a name in the keystore, or agent:NAME.") var publicKey: String
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
@@ -144,7 +144,7 @@ extension ValidatorCommand.Propose {
   struct ListingAuthority: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "listing-authority", abstract: "Replace the listing authority's key.")
-    @Argument(help: "The new public key: 64 hexadecimal digits.") var publicKey: String
+    @Argument(help: "The new key: a public key, a name in the keystore, or agent:NAME.") var publicKey: String
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {

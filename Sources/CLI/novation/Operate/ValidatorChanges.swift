@@ -10,18 +10,6 @@ import Primitives
 import Sodium
 import Wire
 
-extension PublicKey {
-  /// A command's argument.
-  init(argument text: String) throws {
-    guard let key = PublicKey(hex: text), Ed25519.agreementKey(of: key) != nil else {
-      throw CommandFailure(
-        .failed, "\"\(printable(text))\" is not a valid public key",
-        hint: "give the 64 hexadecimal digits that `novation init` or `novation key show` prints")
-    }
-    self = key
-  }
-}
-
 /// Why a step of a change would be refused as things stand.
 struct StepRefusal {
   var code: String

@@ -1,6 +1,7 @@
 // ZK-3: a state of a seat with its openings, as member and client exchange and store it.
 
 public import ClearingModel
+public import Platform
 public import Primitives
 import Sodium
 public import Wire

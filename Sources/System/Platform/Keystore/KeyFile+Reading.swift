@@ -41,8 +41,10 @@ extension KeyFile {
       (compact.contains("[node]") || compact.contains("[identity]"), "a node's configuration"),
       (compact.contains("publickey"), "a printed public key, without the secret"),
     ]
+    let isSSH = compact.hasPrefix("-----BEGINOPENSSH") || compact.hasPrefix("ssh-ed25519")
+    let hint = expectedFile + (isSSH ? "; commands take a key in ssh-agent as agent:NAME" : "")
     return kinds.first(where: \.isMatch).map {
-      KeyError("\(path) is not a Novation key file: it contains \($0.name)", hint: expectedFile)
+      KeyError("\(path) is not a Novation key file: it contains \($0.name)", hint: hint)
     }
   }
 }

@@ -38,6 +38,17 @@ final class Trap: @unchecked Sendable {
     return []
   }
 
+  /// Plays an agent: answers the request of one connection with these bytes, and closes it.
+  func answer(_ reply: [UInt8]) {
+    var poller = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
+    guard poll(&poller, 1, Int32(Timeout.hang * 1000)) > 0 else { return }
+    let connection = accept(listener, nil, nil)
+    defer { close(connection) }
+    var request = [UInt8](repeating: 0, count: 4096)
+    _ = recv(connection, &request, request.count, 0)
+    _ = send(connection, reply, reply.count, Int32(MSG_NOSIGNAL))
+  }
+
   private func converse(_ connection: Int32, _ document: String, _ deadline: Double) -> [UInt8]? {
     var received: [UInt8] = []
     var chunk = [UInt8](repeating: 0, count: 65_536)

@@ -3,6 +3,7 @@
 import BlockSimulator
 import Clearing
 import Execution
+import Governance
 import Interchain
 import Ledger
 import Primitives
@@ -39,6 +40,23 @@ import Wire
     (twin.chain, twin.name) = (world.id, "west")
     expect(world.send(.register(twin), by: validators[0]), is: .alreadyExists)
     world.audit()
+  }
+
+  @Test func `OPERATOR-1 OPERATOR-5: a stolen identity key admits no shard, also on a resumed chain`() {
+    let world = World(.founded)
+    let (validators, approval) = (world.anchor.validators, ShardAction.approve(terms: world.terms.hash))
+    let (stolen, held) = (validators[0], world.alice)
+    expect(world.send(.register(world.terms), by: stolen), is: nil)
+    expect(world.anchor.send(.proposeChange(.operatorKey(held.publicKey, of: stolen.publicKey)), by: stolen), is: nil)
+    world.anchor.restart()
+    for validator in validators[1...2] { expect(world.send(approval, by: validator), is: nil) }
+    expect(world.send(approval, by: stolen), is: .notAuthorized)
+    #expect(world.registry.directory.shard(named: "east") == nil)
+    expect(world.send(approval, by: held), is: nil)
+    expect(world.record.status, is: .bonding)
+    world.anchor.resume()
+    expect(world.send(.register(other(1, like: world.terms)), by: stolen), is: .notAuthorized)
+    expect(world.send(.register(other(1, like: world.terms)), by: held), is: nil)
   }
 
   @Test func theApprovalOfAFormerValidatorDoesNotCount() {

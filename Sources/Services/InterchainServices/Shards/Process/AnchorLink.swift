@@ -6,7 +6,6 @@ import Platform
 import Primitives
 import ServiceRuntime
 import Shards
-import Sodium
 import Synchronization
 
 final class AnchorLink: Sendable {
