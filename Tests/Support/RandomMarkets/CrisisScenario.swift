@@ -29,7 +29,7 @@ public enum CrisisScenario: Sendable {
   }
 }
 
-private func usd(_ dollars: Int64) -> Amount { dollars * DefaultMarket.usd }
+private func money(_ dollars: Int64) -> Amount { dollars * DefaultMarket.usd }
 
 extension DefaultMarket {
   private func margin(_ trader: Int) -> MarginView? {
@@ -45,16 +45,16 @@ extension DefaultMarket {
     let future = instrument(.future)
     decide(.market(.settings([MarketSetting(code: 1, value: .number(3))])))
     trade(1, 1_000, future, with: 2)
-    withdraw(1, leaving: usd(23_000))
-    expect(order(1, 100, future, above: usd(-10)) == nil, "a covered bid")
+    withdraw(1, leaving: money(23_000))
+    expect(order(1, 100, future, above: money(-10)) == nil, "a covered bid")
     decide(.market(.settings([MarketSetting(code: 144, value: .number(300_000))])))
     expect(act(1, .transfer(to: Self.id(2), amount: 1)) == .insufficientMargin, "no cash leaves")
     expect(order(1, 1, future) == .insufficientMargin, "no new risk")
-    order(2, -100, future, above: usd(-10))
+    order(2, -100, future, above: money(-10))
     expect(lots(1, future) == 1_000, "the resting bid does not fill")
-    expect(margin(1).map { $0.initial / usd(1) } == 31_050, "the initial margin of the new range")
-    order(3, 10, future, above: usd(-50))
-    order(1, -10, future, above: usd(-50))
+    expect(margin(1).map { $0.initial / money(1) } == 31_050, "the initial margin of the new range")
+    order(3, 10, future, above: money(-50))
+    order(1, -10, future, above: money(-50))
     expect(lots(1, future) == 990, "a sale below the mark")
     run(2)
     expect(engine.statistics.marginCalls == 0, "no margin call during the notice")
@@ -65,10 +65,11 @@ extension DefaultMarket {
   fileprivate func fillBargain() {
     let future = instrument(.future)
     raiseMargin(percent: 100)
-    order(1, 1_000, future, above: usd(-10_000))
+    order(1, 1_000, future, above: money(-10_000))
     withdraw(1)
-    order(2, -1_000, future, above: usd(-10_000))
-    expect(margin(1)?.initial == usd(38_100) && equity(1) >= usd(38_100), "the fill leaves twice the margin covered")
+    order(2, -1_000, future, above: money(-10_000))
+    expect(
+      margin(1)?.initial == money(38_100) && equity(1) >= money(38_100), "the fill leaves twice the margin covered")
   }
 
   /// The buyer has little more than the margin without a raise. Returns everybody's lots and equity.
@@ -76,20 +77,20 @@ extension DefaultMarket {
     let future = instrument(.future)
     trade(1, 1_000, future, with: 2)
     withdraw(1)
-    withdraw(3, leaving: usd(20_000))
-    order(3, 1_000, future, above: usd(-7_900))
+    withdraw(3, leaving: money(20_000))
+    order(3, 1_000, future, above: money(-7_900))
     if isRaised { raiseMargin(percent: 400) }
-    run(8, at: usd(92_000))
+    run(8, at: money(92_000))
     expect(lots(3, future) > 0 && engine.statistics.marginCalls == 1, "a forced sale to the resting bid")
     return (1...3).flatMap { [lots($0, future), equity($0)] }
   }
 
   fileprivate func closeSpread() {
-    let (low, high) = (instrument(.call, strike: usd(100_000)), instrument(.call, strike: usd(105_000)))
+    let (low, high) = (instrument(.call, strike: money(100_000)), instrument(.call, strike: money(105_000)))
     act(2, .createCombo([ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: high, ratio: -1)]))
     let combo = InstrumentID(combo: 1, of: 0)
     trade(1, 1_000, combo, with: 2)
-    withdraw(1, leaving: usd(4_000))
+    withdraw(1, leaving: money(4_000))
     raiseMargin(percent: 400)
     expect(order(1, 10, combo) == .insufficientMargin, "no more of the spread")
     expect(order(1, -100, low) == .insufficientMargin, "no sale of its hedge")
@@ -100,27 +101,28 @@ extension DefaultMarket {
   fileprivate func probeBands() {
     func trades(_ id: InstrumentID, above dollars: Int64) -> Bool {
       let held = lots(1, id)
-      order(2, -1, id, above: usd(dollars))
-      order(1, 1, id, above: usd(dollars))
+      order(2, -1, id, above: money(dollars))
+      order(1, 1, id, above: money(dollars))
       return lots(1, id) > held
     }
-    let cheap = instrument(.call, strike: usd(108_000))
+    let cheap = instrument(.call, strike: money(108_000))
     expect(trades(cheap, above: 60) && !trades(cheap, above: 200), "a band near a cheap option's value")
-    expect(order(1, 1, cheap, above: usd(2_400)) == .outsideBand, "no bid at forty times the value")
-    let long = instrument(.call, strike: usd(120_000), day: 80)
-    expect(order(1, -1, long, above: usd(5) - mark(long)) == .outsideBand, "no offer at 5")
-    expect(trades(instrument(.call, strike: usd(200_000)), above: 20), "room for a worthless option")
-    expect(trades(instrument(.call, strike: usd(70_000)), above: -1_000), "room for an option without vega")
+    expect(order(1, 1, cheap, above: money(2_400)) == .outsideBand, "no bid at forty times the value")
+    let long = instrument(.call, strike: money(120_000), day: 80)
+    expect(order(1, -1, long, above: money(5) - mark(long)) == .outsideBand, "no offer at 5")
+    expect(trades(instrument(.call, strike: money(200_000)), above: 20), "room for a worthless option")
+    expect(trades(instrument(.call, strike: money(70_000)), above: -1_000), "room for an option without vega")
   }
 
   fileprivate func sellBeyondBand() {
-    let put = instrument(.put, strike: usd(80_000))
+    let put = instrument(.put, strike: money(80_000))
     trade(1, -1_000, put, with: 2)
     withdraw(1)
     // Far below the option's band after the fall, and so a gain that the debtor keeps whole.
-    order(3, -1_000, put, above: usd(100))
-    run(8, at: usd(78_200))
+    order(3, -1_000, put, above: money(100))
+    run(8, at: money(78_200))
     expect(
-      lots(3, put) < 0 && equity(3) < usd(100_000_000) + lots(3, put) * usd(1), "a forced fill at the order's price")
+      lots(3, put) < 0 && equity(3) < money(100_000_000) + lots(3, put) * money(1), "a forced fill at the order's price"
+    )
   }
 }
