@@ -111,7 +111,7 @@ area("Lab") {
   module("Simulator", uses: ["HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
   module("BlockSimulator", uses: ["Reference", "Segments"])
   module("Training", uses: ["Simulator"])
-  tests("Reference", "Training", uses: ["FuzzTargets", "History", "RandomMarkets"])
+  tests("Reference", "Training", uses: ["FuzzTargets", "History", "LargeHouses", "RandomMarkets"])
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
   let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator", "UnixSignals"]
   module("DevTools", uses: devnet + ["OptionChains", "SmileFit", "Stress"], .unoptimised)

@@ -13,10 +13,12 @@ has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null; }
 installed=(
   'chromium chromium the browser tests skip'
   'curl curl the test of the API manual skips'
+  'hledger hledger the test of the daily journals skips'
   'javac default-jdk-headless the test of ordinary HTTP clients skips'
   'lintian lintian the package test skips'
   'litecoind litecoind the swap test skips'
   'openssl openssl the tests that use TLS fail'
+  'ssh-agent openssh-client the tests of keys in an agent skip'
   'systemd-analyze systemd the tests of the systemd units skip'
   'xz xz-utils the package test cannot run'
 )

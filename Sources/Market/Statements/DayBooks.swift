@@ -2,7 +2,7 @@
 
 public import Clearing
 public import Ledger
-public import Primitives
+import Primitives
 public import Wire
 
 /// `load` the newest records, `book` the day's blocks, `undo` all later ones in any order, and `close`. Memory follows the

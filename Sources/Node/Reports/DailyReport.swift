@@ -112,7 +112,7 @@ public struct DailyReport {
     let founded = InMemoryStore()
     var replay = BlockReplay(after: try LedgerState(of: founded, genesis: genesis, scheme: .ed25519))
     var tracker = CutOffTracker()
-    tracker.follow(try founded.allRecords())
+    tracker.follow(founded.allRecords())
     for height in stride(from: 1, through: last, by: 1) {
       guard let block = try store.block(at: height) else { throw ReportDay.pruned(store, genesis.market) }
       let committee = replay.committee

@@ -39,16 +39,16 @@ import Testing
     #expect(expected.contains("ProtectSystem=strict"))
   }
 
-  @Test func bothBackupUnitsAreAlike() throws {
+  @Test(arguments: ["novation-backup", "novation-report"]) func bothUnitsOfAJobAreAlike(job: String) throws {
     let renamed = [
       ("ledger\n", "ledger %i\n"), ("novation/novation.toml", "novation/%i.toml"),
-      ("novation-backup --keep", "novation-backup/%i --keep"),
-      ("StateDirectory=novation novation-backup", "StateDirectory=novation/%i novation-backup/%i"),
+      ("/var/lib/\(job)", "/var/lib/\(job)/%i"),
+      ("StateDirectory=novation \(job)", "StateDirectory=novation/%i \(job)/%i"),
     ]
-    let expected = try renamed.reduce(unit("novation-backup")) { text, names in
+    let expected = try renamed.reduce(unit(job)) { text, names in
       text.replacingOccurrences(of: names.0, with: names.1)
     }
-    #expect(try unit("novation-backup@") == expected)
+    #expect(try unit(job + "@") == expected)
     #expect(expected.contains("PrivateNetwork=yes"))
   }
 

@@ -9,6 +9,7 @@ import Ledger
 import Primitives
 import Replica
 import Sodium
+import Statements
 public import Wire
 
 extension FuzzTarget {
@@ -52,6 +53,11 @@ extension FuzzTarget {
   static let decoders: [FuzzTarget] = [
     decoder("peer-message", { Traffic.recorded.messages.map(\.message) + rareMessages }) { message in
       _ = message.promise
+    },
+    decoder("cut-off-state") { () -> [CutOffState] in
+      var tracker = CutOffTracker()
+      tracker.follow(Market.state.changes)
+      return [tracker.state].compactMap { $0 }
     },
     decoder("link-report", { [linkReport] }),
     decoder("consensus-message", { Traffic.recorded.consensusMessages }),

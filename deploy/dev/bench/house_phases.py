@@ -5,7 +5,7 @@ import contextlib
 import json
 import time
 from collections.abc import Coroutine
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from devnet_node import DevnetNode
 from novation import Cancel, Place
@@ -39,6 +39,20 @@ class HousePhases:
         if calls := (await self._node.read("/v1/status"))["totals"]["marginCalls"]:
             raise BenchError(f"steady prices caused {calls:,} margin calls")
         return figures
+
+    async def report(self) -> Figures:
+        """Of a day that holds every opening trade, in all formats."""
+        peak: Figures = {}
+
+        async def write() -> None:
+            peak["reportPeakMegabytes"] = await asyncio.to_thread(self._house.report, cut_off.isoformat())
+
+        await self._prepare()
+        now = datetime.fromisoformat((await self._node.read("/v1/oracle"))["marketTime"])
+        cut_off = now.replace(second=0, microsecond=0) + timedelta(minutes=1)
+        say(f"    {60 - now.second} s to the cut-off")
+        await asyncio.sleep(63 - now.second)
+        return await self._cancel_during("report", write()) | peak
 
     async def fall(self) -> Figures:
         house = self._house

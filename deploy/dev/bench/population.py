@@ -3,7 +3,9 @@
 import asyncio
 import itertools
 import json
+import os
 import random
+import subprocess
 import time
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
@@ -78,6 +80,16 @@ class Population:
         async with self._running:
             await self.devnet("restart", "--node=0", f"--clock-ahead={ahead_seconds}")
         self._ahead_seconds = ahead_seconds
+
+    def report(self, cut_off: str) -> float:
+        """Writes the first node's daily report, and gives its peak resident memory in megabytes."""
+        options = [f"--config={self.nodes[0].home}/novation.toml", f"--into={self._directory}", f"--cut-off={cut_off}"]
+        with subprocess.Popen([self._executable, "report", "daily", "--json", *options], stdout=subprocess.PIPE) as run:
+            _, status, usage = os.wait4(run.pid, 0)
+            output = run.communicate()[0]
+        if status != 0 or json.loads(output)["summary"]["accountCount"] < self.accounts:
+            raise BenchError(f"the report failed or lacks accounts: {output.decode()}")
+        return usage.ru_maxrss * 1024 / 1e6
 
     async def decide(self, parameter: str, value: int) -> None:
         """Has a quorum approve a market parameter."""

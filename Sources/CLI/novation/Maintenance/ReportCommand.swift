@@ -1,6 +1,6 @@
 // `novation report daily`: the day's books, from a node's ledger.
 
-import ArgumentParser
+public import ArgumentParser
 import Platform
 import Primitives
 import Reports

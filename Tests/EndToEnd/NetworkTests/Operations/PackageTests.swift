@@ -20,13 +20,15 @@ extension NetworkTests {
       return (process.terminationStatus, output)
     }
 
+    private static let timers: [String] = ["backup", "backup@", "report", "report@"].map { "novation-\($0).timer" }
     private static let units = [
       "novation.service", "novation@.service", "novation-backup.service", "novation-backup@.service",
+      "novation-report.service", "novation-report@.service",
       "novation-oracle.service", "novation-relay@.service", "novation-shard-sign@.service",
       "novation-shard-attest@.service", "novation-watch@.service", "novation-prove@.service",
     ]
 
-    @Test(arguments: units.dropFirst(4)) func aServiceIsWatchedLimitedAndAlwaysRestarted(_ unit: String) {
+    @Test(arguments: units.dropFirst(6)) func aServiceIsWatchedLimitedAndAlwaysRestarted(_ unit: String) {
       let text = Package.text("systemd/\(unit)")
       for line in ["Type=notify", "WatchdogSec=", "MemoryMax=", "Restart=always", "StartLimitIntervalSec=0"] {
         #expect(text.contains("\n" + line), "\(line)")
@@ -54,10 +56,10 @@ extension NetworkTests {
       let folder = try #require(TemporaryFolder())
       defer { folder.remove() }
       let program = try #require(Program.path)
-      for unit in Self.units + ["novation-backup.timer", "novation-backup@.timer"] {
+      for unit in Self.units + Self.timers {
         folder.write(unit, Package.text("systemd/\(unit)").replacingOccurrences(of: "/usr/bin/novation", with: program))
       }
-      let instances = (Self.units + ["novation-backup.timer", "novation-backup@.timer"]).map {
+      let instances = (Self.units + Self.timers).map {
         folder.path($0.replacingOccurrences(of: "@.", with: "@a."))
       }
       let result = try run(Self.analyze, ["verify", "--man=no"] + instances)

@@ -5,55 +5,17 @@ import Clearing
 import Ledger
 import Primitives
 import SealQueue
+import Statements
 import Testing
 
 /// Balances by nothing but events.
 private struct Book {
   var cash: [AccountID: Amount] = [:]
 
-  mutating func pay(_ amount: Amount, from: AccountID, to: AccountID) {
-    cash[from, default: 0] -= amount
-    cash[to, default: 0] += amount
-  }
-
-  mutating func pay(_ amount: Amount, from: AccountID, to: SystemAccount) { pay(amount, from: from, to: to.id) }
-
-  mutating func take(_ trade: TradeEvent) {
-    if trade.instrument.kind?.isOption == true {
-      let premium = trade.price / Limits.pricePerLot * trade.quantity
-      pay(trade.takerSide.sign * premium, from: trade.taker, to: trade.maker)
-    }
-    pay(trade.takerFee, from: trade.taker, to: .fees)
-    pay(trade.makerFee, from: trade.maker, to: .fees)
-  }
-
   mutating func take(_ event: Event) {
-    switch event.kind {
-    case .deposit(let account, let amount, _): pay(-amount, from: account, to: .external)
-    case .withdrawalRequested(_, let account, let amount): pay(amount, from: account, to: .withdrawals)
-    case .withdrawalClosed(_, let account, let amount, let paid):
-      pay(amount, from: SystemAccount.withdrawals.id, to: paid ? SystemAccount.external.id : account)
-    case .transfer(let from, let to, let amount): pay(amount, from: from, to: to)
-    case .waterfall(let debtor, _, let payer, let amount): pay(amount, from: payer, to: debtor)
-    case .fundShare(let account, let change, _): pay(change, from: account, to: .defaultFund)
-    case .claimPaid(let account, let amount): pay(-amount, from: account, to: .insurance)
-    case .gainPaid(let account, _, let amount): pay(-amount, from: account, to: .variation)
-    case .settled(let account, _, _, let amount): pay(-amount, from: account, to: .variation)
-    case .positionMoved(let from, let to, let instrument, let lots, let price, let entry):
-      let worth = price / Limits.pricePerLot * lots
-      pay(instrument.kind == .future ? worth - entry : worth, from: to, to: from)
-    case .trade(let trade): take(trade)
-    case .comboTrade(let trade): for leg in trade.legs { take(leg) }
-    case .negotiatedTrade(let trade): for leg in trade.trades { take(leg) }
-    case .positionsTransferred(let transfer):
-      pay(transfer.cash, from: transfer.from, to: transfer.to)
-      pay(transfer.fromFee, from: transfer.from, to: .fees)
-      pay(transfer.toFee, from: transfer.to, to: .fees)
-    case .sealQueued(_, let account, let fee): pay(fee, from: account, to: AccountID.sealFees)
-    case .sealResolved(_, let account, let state, let fee, let refund):
-      pay(fee, from: state == .refused ? account : .sealFees, to: .insurance)
-      pay(refund, from: .sealFees, to: account)
-    default: break
+    for movement in CashMovement.all(in: [event]) {
+      cash[movement.from, default: 0] -= movement.amount
+      cash[movement.to, default: 0] += movement.amount
     }
   }
 }
