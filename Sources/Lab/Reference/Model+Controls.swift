@@ -83,7 +83,7 @@ extension Model {
     if source == .riskManager {
       guard alike.allSatisfy({ $0.source == .listingAuthority || $0.measure.raisePercent < measure.raisePercent })
       else {
-        throw Rejection(.alreadyExists)
+        throw Rejection(.badTerms)
       }
       let last = controls.begun[measure.underlying]?[measure.kind]
       let isFree = last.map { state.timestamp - $0 >= 6 * Self.measureLifetime } ?? true

@@ -162,7 +162,7 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
     case .badRound: "The oracle round is not newer than the last one, or is too far from the current round."
     case .badObservation: "The observation contains an invalid price, volatility or expiry."
     case .mixedActions:
-      "Observations, sealed envelopes, and swap, link, shard and book actions cannot share a transaction with others."
+      "Observations, measures, sealed envelopes, and swap, link, shard and book actions cannot share a transaction with others."
     case .allOrNothing: "This action was rolled back because another action in the transaction was rejected."
     case .marginCall: "The account is in a margin call: only reducing orders are accepted."
     case .selfTrade: "Self-trade prevention: the order would have matched another order of the same account."

@@ -1,6 +1,7 @@
 // A small market with known traders and authorities, and valid things that can happen in it.
 
 import Clearing
+import Governance
 import Execution
 import Ledger
 import Primitives

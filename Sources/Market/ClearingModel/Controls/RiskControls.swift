@@ -113,7 +113,7 @@ public struct RiskControls: TableRecord, Hashable {
     }
     for case let other? in [own, entry(like: measure, by: .quorum)]
     where other.measure.raisePercent >= measure.raisePercent {
-      throw Refusal(code: .alreadyExists, reason: "a measure that is at least as strict is in force")
+      throw Refusal(code: .badTerms, reason: "a measure that is at least as strict is in force")
     }
     if let until = own?.until { return until }
     guard cooldownEnd(of: measure.kind, in: measure.underlying) == nil || Mutant.has(.measureRenewed) else {

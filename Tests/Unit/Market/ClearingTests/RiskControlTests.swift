@@ -66,7 +66,7 @@ extension Market {
     market.detectsOutages = true
     market.price(after: 2 * Duration64.hour)
     market.detectsOutages = false
-    #expect(market.ask(impose(.halt)) == .alreadyExists && market.ask(impose(.margin, by: 10)) == .alreadyExists)
+    #expect(market.ask(impose(.halt)) == .badTerms && market.ask(impose(.margin, by: 10)) == .badTerms)
     #expect(market.ask(impose(.margin, by: 50)) == nil)
     market.vote(.measure(impose(.margin, by: 20)))
     market.price(after: 3_597 * second)
