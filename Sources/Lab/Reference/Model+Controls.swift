@@ -111,7 +111,8 @@ extension Model {
     controls.measures.removeAll { $0 == entry }
     state.emit(.measure(MeasureEvent(how, entry)))
     // HALT-7
-    let (underlying, span) = (entry.measure.underlying, inForce.trading.outageAuction)
+    let underlying = entry.measure.underlying
+    let span = max(inForce.trading.outageAuction, inForce.trading.volatilityAuction)
     guard entry.measure.kind == .halt, !isHalted(underlying), span > 0 else { return }
     for id in state.instruments.keys.sorted() where id.underlying == underlying && state.combos[id] == nil {
       let endsSooner = state.auctions[id].map { $0.until < state.timestamp + span } ?? false

@@ -22,7 +22,11 @@ extension BookRecord {
   /// needs none to honour a notice.
   private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) -> Bool {
     if house.holdsPayouts { return true }
-    guard payoffs == nil else { return Self.protectsMembers(house) && oldestNotice == nil && !house.hasFreshTerm }
+    guard payoffs == nil else {
+      // HALT-10: it need not move to another underlying.
+      let isRestricted = series.contains { house.restricts($0.underlying) }
+      return Self.protectsMembers(house) && oldestNotice == nil && (isRestricted || !house.hasFreshTerm)
+    }
     return prices?.isUsable != true || lacksNewMargin(pool, at: prices)
   }
 

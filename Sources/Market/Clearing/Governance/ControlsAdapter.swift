@@ -50,8 +50,9 @@ extension ClearingHouse {
 
   /// HALT-7: resting orders are as old as the halt, so they meet in an auction.
   private mutating func reopen(_ underlying: UnderlyingID) {
-    guard terms.trading.outageAuction > 0 else { return }
-    let until = totals.timestamp.saturatingAdding(terms.trading.outageAuction)
+    let span = max(terms.trading.outageAuction, terms.trading.volatilityAuction)
+    guard span > 0 else { return }
+    let until = totals.timestamp.saturatingAdding(span)
     for number in marks.sorted(marks.groups.filter { $0.key.underlying == underlying }.flatMap(\.instruments)) {
       let id = marks[number].id
       if tables.instruments[id]?.state == .open || tables.auctions[id]?.until ?? .max < until {

@@ -131,6 +131,9 @@ extension HousePort {
     return house.pricesPermit(use, account: account)
   }
 
+  /// Whether a measure halts the underlying or makes it reduce-only.
+  public func restricts(_ underlying: UnderlyingID) -> Bool { house.terms.controls.restricts(underlying) }
+
   /// Whether any expiry has the prices for a sheet, so that a settled book could begin a new term.
   public var hasFreshTerm: Bool {
     let now = marketTime
