@@ -50,7 +50,10 @@ extension FuzzTarget {
   static var rareTransactions: [Transaction] {
     let delegation = Action.delegate(Delegation(key: Market.authority, scope: .trade, until: 1), expiresAt: 2)
     let naming = Action.proposeChange(.operatorKey(Market.authority, of: Market.genesis.validators[0]))
-    return (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [.measure(measures[0]), delegation, naming])
+    return
+      (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [naming] + [
+        .measure(measures[0]), delegation, naming,
+      ])
       .map {
         Transaction(
           chain: Market.chain, signer: Market.custodian, nonce: 1, expiry: 1, mode: .bestEffort, actions: [$0])

@@ -7,7 +7,8 @@ import Testing
 import Wire
 
 @Suite struct OperatorKeyTests {
-  private let (held, spare): (PublicKey, PublicKey) = (key(700), key(701))
+  private let held: PublicKey = key(700)
+  private let spare: PublicKey = key(701)
   private let proposal: Action = .proposeChange(.market(.underlying("SOL")))
 
   private func naming(_ key: PublicKey, _ identity: PublicKey) -> Action {
