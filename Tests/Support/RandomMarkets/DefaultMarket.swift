@@ -45,7 +45,7 @@ public final class DefaultMarket {
       custodian: Self.key(Self.custodian), listingAuthority: Self.key(Self.authority),
       validators: Self.validators.map(Self.key),
       accounts: (0..<traders).map { FundedAccount(account: Self.id($0), amount: 100_000_000 * Self.usd) },
-      liquidation: rules, trading: trading)
+      liquidation: rules, trading: trading, custody: custody)
     self.index = index
     expiry = Self.start + hours * Duration64.hour
     engine = ClearingHouse(genesis: genesis, chain: .zero, version: version)

@@ -30,7 +30,7 @@ extension NetworkTests {
           ["validator", "propose", "parameter", "--key", devnet.home(0) + "/identity.key"] + change)
         try #require(result.code == 0 && devnet.advances([0], by: 2), result.summary)
       }
-      try #require(Program.wait { devnet.api(0).get("/v1/genesis").json["custody"]["accountDaily"].decimal == 50_000 })
+      try #require(Moment.wait { devnet.api(0).get("/v1/genesis").json["custody"]["accountDaily"].decimal == 50_000 })
       try devnet.send("withdraw --amount 60000 --destination IBAN", by: "alice", gets: "dailyLimit")
       try devnet.send("attest payment 1", by: "custodian")
     }
