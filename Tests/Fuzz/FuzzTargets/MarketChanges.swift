@@ -51,7 +51,7 @@ extension FuzzTarget {
     let delegation = Action.delegate(Delegation(key: Market.authority, scope: .trade, until: 1), expiresAt: 2)
     let naming = Action.proposeChange(.operatorKey(Market.authority, of: Market.genesis.validators[0]))
     return
-      (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [naming] + [
+      (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [
         .measure(measures[0]), delegation, naming,
       ])
       .map {

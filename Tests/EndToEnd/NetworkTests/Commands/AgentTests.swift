@@ -86,7 +86,7 @@ extension NetworkTests {
       expect(late, fails: "waiting for you to confirm")
       unlink(absence)
       try must(transfer, devnet)
-      #expect(try must("query account agent:trader", devnet).json["cash"].decimal == 9)
+      #expect(try must("query account agent:trader", devnet).json["balances"]["USD"].decimal == 9)
 
       unlink(agent.socket)
       expect(ask(transfer, devnet), fails: "cannot reach ssh-agent")
@@ -150,7 +150,7 @@ extension NetworkTests {
         Moment.wait { devnet.groupKey.count == 64 && ask("query account agent:vault", devnet).code == 0 }, devnet.logs()
       )
       try must("attest deposit --number 901 --account agent:bot --amount 500 --key agent:vault", devnet)
-      #expect(try must("query account agent:bot", devnet).json["cash"].decimal == 500)
+      #expect(try must("query account agent:bot", devnet).json["balances"]["USD"].decimal == 500)
 
       try decide("propose add node4 \(joiner) \(address)", change: 3)
       func waitFor(_ nodes: [Int]) throws {
