@@ -32,8 +32,8 @@ extension NetworkTests {
     }
 
     /// Every command of hledger checks the assertions.
-    @discardableResult private func hledger(_ journal: String?, _ arguments: String...) throws -> String {
-      let result = Program.runTool(["hledger", "-f", "-"] + arguments, input: try #require(journal))
+    @discardableResult private func hledger(_ journal: String, _ arguments: String...) throws -> String {
+      let result = Program.runTool(["hledger", "-f", "-"] + arguments, input: journal)
       try #require(result.code == 0, result.summary)
       return result.output
     }
@@ -44,14 +44,13 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let replay = devnet.run(["replay", "--tape", "1", "--dir", devnet.directory], seconds: 4 * Timeout.hang)
       try #require(replay.code == 0, replay.summary)
-      // Without a quorum the state stands still, so it can be compared.
-      devnet.signal(SIGKILL, 2, 3)
+      // A late liquidation or expiry may still move cash between the two readings.
       var (today, cash): ([String: String], [String: JSON]) = ([:], [:])
       let isAtRest = Moment.wait(every: 0.5) {
         today = (try? files(of: report(devnet.home(0), "--cut-off", "now"))) ?? [:]
         let books = JSON.parse(today["report.json"] ?? "") ?? .null
         for id in books["accounts"].list.map({ $0["account"].text }) {
-          cash[id] = devnet.api(0).get("/v1/accounts/\(id)?consistency=local").json["cash"]
+          cash[id] = devnet.api(0).get("/v1/accounts/\(id)").json["balances"]["USD"]
         }
         return !cash.isEmpty && books["accounts"].list.allSatisfy { cash[$0["account"].text] == $0["closing"] }
       }
@@ -59,8 +58,8 @@ extension NetworkTests {
       let last = try document(today)["date"].text
       let dates = (5...31).map { String(format: "2026-01-%02d", $0) }.filter { $0 < last }
       let days = try dates.map { try finishedDay(devnet.home(0), $0) } + [today]
-      for (date, day) in zip(dates.prefix(2), days) { #expect(try finishedDay(devnet.home(1), date) == day) }
-      for day in days { try hledger(day["books.journal"], "check") }
+      for (date, day) in zip(dates, days) { #expect(try finishedDay(devnet.home(1), date) == day) }
+      for day in days { try hledger(#require(day["books.journal"]), "check") }
 
       let journal = days.compactMap { $0["books.journal"] }.joined()
       try hledger(journal, "check")
