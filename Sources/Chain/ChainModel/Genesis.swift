@@ -177,7 +177,7 @@ public struct Genesis: Hashable, Sendable, WireCodable {
         : "a resumed chain takes its listing rules from the exported state: remove them"
     }
     if market.custody?.sources.isEmpty == true, resume == nil, !ProtocolRules(version: version).limitsLoneCustodian {
-      return "custody limits without funding sources need protocol version 4, but the genesis has version \(version)"
+      return "custody limits without funding sources need protocol version 4, not \(version): remove that section"
     }
     if market.anchor != nil, !ProtocolRules(version: version).connectsNetworks {
       return "a shard needs protocol version 2, and cannot resume another chain"

@@ -202,7 +202,6 @@ package struct State: Sendable {
   var auctions: [InstrumentID: Auction] = [:]
   var leases: [AccountID: Lease] = [:]
   package var delegations: [AccountID: [PublicKey: Delegation]] = [:]
-  /// KEY-1
   /// KEY-2: never forgotten, because an order's number is not used again.
   var orderSigners: [OrderID: PublicKey] = [:]
   /// CUSTODY-11: the newest credits of each account that a deposit opened, and the reversed ones by reference.
@@ -210,6 +209,7 @@ package struct State: Sendable {
   var reversed: [Digest: Deposit] = [:]
   /// CUSTODY-11: those that had signed when the block began.
   var claimedBefore: Set<AccountID> = []
+  /// KEY-1
   var keyExpiries: [AccountID: [PublicKey: Timestamp]] = [:]
   /// At the beginning of the block (RFQ-3).
   var delegationsBefore: [AccountID: [PublicKey: Delegation]] = [:]

@@ -33,6 +33,8 @@ struct RejectionFigures {
         Nothing was reversed. The number, account and amount must be those of a credited deposit that has not been \
         reversed. A deposit must have opened the account under protocol version 4, and the account must never have signed.
         """
+    case .duplicateReference where actions.first?.tag == .deposit:
+      return "If that deposit was reversed by mistake, book it under a new number."
     case .badPrice:
       guard let (order, instrument) = await orderWithInstrument(), let tick = instrument["tick"]?.string else {
         return nil

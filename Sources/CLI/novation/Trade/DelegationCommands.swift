@@ -91,7 +91,19 @@ extension KeyCommand {
 
     func run() async throws {
       let key = try KeyCommand.publicKey(delegate, signing)
-      try await signing.send { _ in [.revoke(key, cancelsOrders: cancelOrders)] + (cancelAll ? [.cancel(.all)] : []) }
+      if cancelAll { return try await signing.send { _ in [.revoke(key), .cancel(.all)] } }
+      if cancelOrders { try await requireSigners() }
+      try await signing.send { _ in [.revoke(key, cancelsOrders: cancelOrders)] }
+    }
+
+    private func requireSigners() async throws {
+      let status = try await signing.submit.socket.api.read(RequestPath("status"), timeout: signing.duration)
+      guard let version = status["protocolVersion"]?.integer,
+        !ProtocolRules(version: ProtocolVersion(clamping: version)).recordsOrderSigners
+      else { return }
+      throw CommandFailure(
+        .failed, "the key was not revoked: under protocol version \(version), orders do not name their key",
+        hint: "use --cancel-all, which cancels all of the account's orders, or omit --cancel-orders")
     }
   }
 
