@@ -63,6 +63,9 @@ public struct DailyReport {
     try writer.write(summary, books, at: state, valuer) {
       progress.update(done: $0, of: summary.accountCount, "accounts")
     }
+    if let gap = day.gap(in: FileAccess.names(in: directory)) {
+      warn("\(directory) has earlier days, but not \(gap); write it with --date")
+    }
     return (try folder.finish(as: day.name), summary)
   }
 
@@ -104,11 +107,12 @@ public struct DailyReport {
   private func replay(to last: Height) throws -> CutOffState {
     guard try store.firstHeight() == 0 else {
       throw CommandFailure(
-        .failed, "the ledger has neither the prices of block \(last) nor the pruned blocks that they follow from",
+        .failed, "the ledger has neither the prices of block \(last) nor all the blocks that they follow from",
         hint:
-          "use a node with full history; this one stored that block with release 0.3.0 or earlier, or has lost its prices"
+          "release 0.3.0 did not store them; use a node that was upgraded earlier, or one with every block from height 0"
       )
     }
+    warn("the prices of block \(last) are not stored, so the chain is executed again, with as much memory as the node")
     let founded = InMemoryStore()
     var replay = BlockReplay(after: try LedgerState(of: founded, genesis: genesis, scheme: .ed25519))
     var tracker = CutOffTracker()
@@ -125,6 +129,11 @@ public struct DailyReport {
       progress.update(done: Int(height), of: Int(last), "blocks executed again for the cut-off's prices")
     }
     return try required(tracker.state)
+  }
+
+  private func warn(_ text: String) {
+    progress.finish()
+    Terminal.error.line("warning: " + printable(text))
   }
 
   private func required<Value>(_ value: Value?) throws -> Value {

@@ -65,9 +65,18 @@ struct ReportDay {
   var date: String { String(ISO8601.format(end - 1).prefix(10)) }
 
   /// Of its folder.
-  var name: String {
-    guard isFinished else { return "\(date)-block-\(closing.height)" }
-    return end.isMultiple(of: Duration64.day) ? date : ISO8601.format(end).prefix(16).filter { $0 != ":" } + "Z"
+  var name: String { isFinished ? Self.name(endingAt: end) : "\(date)-block-\(closing.height)" }
+
+  /// The folder of the day before, if it is missing from a series that began earlier.
+  func gap(in folders: [String]) -> String? {
+    let previous = Self.name(endingAt: start)
+    let earlier = folders.filter { $0.hasPrefix("2") && $0 <= previous && $0.dropFirst(10) == previous.dropFirst(10) }
+    return earlier.isEmpty || earlier.contains(previous) ? nil : previous
+  }
+
+  private static func name(endingAt end: Timestamp) -> String {
+    if end.isMultiple(of: Duration64.day) { return String(ISO8601.format(end - 1).prefix(10)) }
+    return ISO8601.format(end).prefix(16).filter { $0 != ":" } + "Z"
   }
 
   static func pruned(_ store: LMDBStore, _ market: MarketGenesis) -> CommandFailure {

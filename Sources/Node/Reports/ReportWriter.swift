@@ -45,7 +45,7 @@ final class ReportWriter {
       let (kind, account, reference): (String, AccountID, String) =
         switch events[movement.event].kind {
         case .deposit(let account, _, let reference):
-          (received > 0 ? "deposit" : "reversal", account, "0x" + reference.hex)
+          (received > 0 ? "deposit" : "reversal", account, Self.text(of: reference))
         case .withdrawalClosed(let number, let account, _, _): ("payout", account, String(number))
         default: ("sentHome", movement.from, "")
         }
@@ -141,6 +141,12 @@ final class ReportWriter {
     let found = (InstrumentName.format(id, underlyings: valuer.underlyings), mark, mark.map(dollars) ?? "")
     instruments[id] = found
     return found
+  }
+
+  /// `attest deposit` makes a reference of its source's index and its number.
+  private static func text(of reference: Digest) -> String {
+    guard case (0, 0, let source, let number) = reference.words else { return "0x" + reference.hex }
+    return source == 0 ? String(number) : "\(number) of source \(source)"
   }
 
   private static func cash(of statement: Statement) -> [String] {

@@ -10,17 +10,17 @@ public import Primitives
 public struct StoredCutOff: Sendable {
   fileprivate let height: Height
   fileprivate let marketTime: Timestamp
-  fileprivate let endsHour: Bool
+  fileprivate let endsHalfHour: Bool
   fileprivate let bytes: [UInt8]
 
-  public init(height: Height, marketTime: Timestamp, endsHour: Bool, bytes: [UInt8]) {
-    (self.height, self.marketTime, self.endsHour, self.bytes) = (height, marketTime, endsHour, bytes)
+  public init(height: Height, marketTime: Timestamp, endsHalfHour: Bool, bytes: [UInt8]) {
+    (self.height, self.marketTime, self.endsHalfHour, self.bytes) = (height, marketTime, endsHalfHour, bytes)
   }
 }
 
 struct CutOffNotes {
   /// No name of a note has these bytes, since they are not UTF-8.
-  private enum Series: UInt8, CaseIterable { case hours = 0xfe, minutes = 0xff }
+  private enum Series: UInt8, CaseIterable { case halfHours = 0xfe, minutes = 0xff }
 
   private static let keyBytes: Int = 21
   private static let pieceBytes: Int = 4072
@@ -30,7 +30,7 @@ struct CutOffNotes {
 
   let transaction: Transaction
 
-  static func isOne(_ key: [UInt8]) -> Bool { key.count == keyBytes && key[0] >= Series.hours.rawValue }
+  static func isOne(_ key: [UInt8]) -> Bool { key.count == keyBytes && key[0] >= Series.halfHours.rawValue }
 
   /// `canReplay`: the ledger has every block since the genesis, so old minutes can be derived again.
   func add(_ cutOff: StoredCutOff, canReplay: Bool) throws(StoreError) {
@@ -38,7 +38,7 @@ struct CutOffNotes {
       let length = ZSTD_compress(buffer.baseAddress, buffer.count, cutOff.bytes, cutOff.bytes.count, 1)
       count = ZSTD_isError(length) == 0 ? length : 0
     }
-    let series: Series = cutOff.endsHour ? .hours : .minutes
+    let series: Series = cutOff.endsHalfHour ? .halfHours : .minutes
     let name = [series.rawValue] + cutOff.height.keyBytes + UInt64(clamping: cutOff.marketTime).keyBytes
     for (piece, start) in stride(from: 0, to: frame.count, by: Self.pieceBytes).enumerated() {
       let key = name + UInt64(piece).keyBytes.suffix(4)

@@ -103,12 +103,14 @@ struct CutOffArgument: TypedArgument {
       return
     }
     let dated = try? TypedTime(text)
-    guard let typed = dated ?? (try? TypedTime("2020-01-01 " + text)), dated != nil || typed.hasTimeOfDay else {
+    guard let typed = dated ?? (try? TypedTime("2000-01-01 " + text)), dated != nil || typed.hasTimeOfDay else {
       throw TypedValueError(text, "is not a time such as 17:00 or 2026-03-25T17:00Z, or now")
     }
     let end = typed.hasTimeOfDay ? typed.time : typed.end.saturatingAdding(1)
     guard end.isMultiple(of: Duration64.minute) else { throw TypedValueError(text, "is not a whole minute") }
-    // Midnight ends a day.
-    value = dated != nil ? .at(end) : .latest(timeOfDay: (end - 1) % Duration64.day + 1)
+    // Midnight ends a day, in any zone.
+    let time = end &- (try TypedTime("2000-01-01").time)
+    let isMidnight = ["00:00", "0:00", "12am"].contains { text.hasPrefix($0) }
+    value = dated != nil ? .at(end) : .latest(timeOfDay: isMidnight ? time + Duration64.day : time)
   }
 }

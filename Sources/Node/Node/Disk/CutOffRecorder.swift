@@ -27,8 +27,9 @@ struct CutOffRecorder {
     for (block, changes) in zip(commit.blocks, commit.changeLists) {
       let (then, now) = (market.marketTime(atRealTime: last.timestamp), market.marketTime(atRealTime: block.timestamp))
       if then / Duration64.minute < now / Duration64.minute, let state = tracker.state {
-        let endsHour = then / Duration64.hour < now / Duration64.hour
-        found.append(StoredCutOff(height: last.height, marketTime: then, endsHour: endsHour, bytes: state.wireBytes))
+        let endsHalfHour = then / (Duration64.hour / 2) < now / (Duration64.hour / 2)
+        found.append(
+          StoredCutOff(height: last.height, marketTime: then, endsHalfHour: endsHalfHour, bytes: state.wireBytes))
       }
       tracker.follow(changes)
       last = LedgerHead(of: block)

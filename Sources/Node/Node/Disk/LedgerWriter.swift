@@ -36,8 +36,8 @@ public final class LedgerWriter: @unchecked Sendable {
   public let policy: RetentionPolicy
   private let store: LMDBStore
   private let market: MarketGenesis?
-  /// Lazy, so that it reads the state on the ledger's thread.
-  private lazy var recorder: CutOffRecorder? = market.flatMap { CutOffRecorder(following: store, market: $0) }
+  private var recorder: CutOffRecorder?
+  private var recorderDue: Timestamp = .min
   private var meter: GrowthMeter?
   private var addedSinceStep: Int = 0
   private var ages: BlockAges?
@@ -80,7 +80,7 @@ public final class LedgerWriter: @unchecked Sendable {
 
   /// A ledger that was full when retention was turned on has to be pruned first; then this returns false.
   private func write(_ commit: LedgerCommit, _ holds: Holds) throws(StoreError) -> Bool {
-    let cutOffs = recorder?.follow(commit) ?? []
+    let cutOffs = cutOffs(of: commit)
     var steps: Int = 0
     while true {
       do throws(StoreError) {
@@ -92,6 +92,15 @@ public final class LedgerWriter: @unchecked Sendable {
         guard error.kind == .full, steps <= 64, try prune(holds, ageSteps: .max) else { throw error }
       }
     }
+  }
+
+  /// The store reports damage that keeps the recorder from reading the state. It tries again once a minute.
+  private func cutOffs(of commit: LedgerCommit) -> [StoredCutOff] {
+    if recorder == nil, let market, let time = commit.blocks.last?.timestamp, time >= recorderDue {
+      recorder = CutOffRecorder(following: store, market: market)
+      recorderDue = time.saturatingAdding(Duration64.minute)
+    }
+    return recorder?.follow(commit) ?? []
   }
 
   /// Whether any block was removed.

@@ -101,7 +101,7 @@ extension NetworkTests {
         days.append(try finishedDay(home, "2026-03-\(25 + days.count)"))
       }
       #expect(try days.map { try document($0)["deposits"].text }.filter { $0 != "0.000000" } == ["12.000001"])
-      #expect(days.contains { $0["custody.csv"]?.contains(",12.000001,0x") == true })
+      #expect(days.contains { $0["custody.csv"]?.contains(",12.000001,1\n") == true })
       let opening = try document(days[1])["openingHeight"].integer
       try devnet.grow(beyond: opening + 110, on: 0)
       devnet.signal(SIGTERM, 0)

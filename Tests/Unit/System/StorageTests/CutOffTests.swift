@@ -20,7 +20,7 @@ import Testing
       let block = StoredBlock(
         height: height, hash: Digest(words: (height, 0, 0, 0)), timestamp: day, stateRoot: .zero, proposal: [],
         batches: [], certificates: [], transactions: [], receipts: [])
-      let cutOff = StoredCutOff(height: height, marketTime: day * Duration64.day, endsHour: day == 0, bytes: bytes)
+      let cutOff = StoredCutOff(height: height, marketTime: day * Duration64.day, endsHalfHour: day == 0, bytes: bytes)
       try store.commit(LedgerCommit(blocks: [block]), cutOffs: [cutOff])
     }
     func kept() throws -> [Bool] { try (first..<first + 4).map { try store.cutOff(at: $0) == bytes } }
