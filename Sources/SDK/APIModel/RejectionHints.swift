@@ -41,7 +41,7 @@ extension RejectionCode {
       "A sell stop must be below the current price and a sell take-profit above it; for a buy, the reverse."
     case .wrongChain: "Sign it again for the chain that `novation status` shows."
     case .unknownKey:
-      "`novation query account NAME` lists the delegated keys, and `novation order cancel-all` cancels all orders."
+      "`novation query account NAME` lists the delegated keys, and `novation order cancel --all` cancels all orders."
     case .unknownWithdrawal, .notDue: "`novation query withdrawal` lists the open withdrawals and their payout windows."
     case .notInLiquidation: "`novation query liquidations` lists the accounts in liquidation and their stages."
     case .notAccepted: "The recipient must run `novation account accept` with the same positions and amount."
