@@ -102,7 +102,7 @@ struct SubmitOptions: ParsableArguments {
 /// For which account a key signs.
 struct PrincipalOption: ParsableArguments {
   @Option(
-    help: "Act for an account that has delegated to this key: a key name or 64 hexadecimal digits.")
+    help: "Act for an account that has delegated to this key: a key name, an address or an ID.")
   var onBehalfOf: String?
   @Option(help: "Number of the sub-account to act for. (default: the main account)") var subaccount: UInt8?
 

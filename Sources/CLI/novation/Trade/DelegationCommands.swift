@@ -25,7 +25,7 @@ extension KeyCommand {
 
           novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --for 30d --key alice
         """)
-    @Argument(help: "Key name or public key (64 hexadecimal digits).") var delegate: String
+    @Argument(help: "Key name, address or public key.") var delegate: String
     @Option(parsing: .upToNextOption, help: "Permissions: cancel, trade, transfer, withdraw.")
     var scope: [ScopeArgument] = [.trade]
     @Option(parsing: .upToNextOption, help: "Underlyings that the key may trade. (default: all)") var underlying:
@@ -82,7 +82,7 @@ extension KeyCommand {
           novation key revoke bot --cancel-orders --key alice
         """
     )
-    @Argument(help: "Key name or public key (64 hexadecimal digits).") var delegate: String
+    @Argument(help: "Key name, address or public key.") var delegate: String
     @Flag(help: "Also cancel the key's orders, quotes and stops, even if it was revoked before or has expired.")
     var cancelOrders: Bool = false
     @Flag(help: "Also cancel all orders and stops of the account. Before protocol version 4, orders name no key.")

@@ -303,11 +303,7 @@ public struct GenesisFile: Codable, Sendable {
   public func genesis() throws(GenesisError) -> Genesis {
     var nodes: [GenesisValidator] = []
     for entry in validators {
-      guard let key = PublicKey(hex: entry.key) else {
-        throw fault(
-          "validator \(entry.name)", "expected a public key of 64 hex digits; `novation key show` prints it",
-          at: entry.key)
-      }
+      let key = try roleKey(entry.key, "validator \(entry.name)")
       guard let address = SocketAddressText(entry.address) else {
         throw fault(
           "validator \(entry.name)", "address \"\(entry.address)\" is not host:port", at: entry.address)

@@ -10,7 +10,7 @@ from nacl.exceptions import BadSignatureError
 from nacl.signing import VerifyKey
 
 from . import _records
-from ._address import account_bytes
+from ._address import account_bytes, address
 from ._documents import Document, Holdings, Receipt
 from ._errors import ProofError, malformed_as
 from ._names import Names
@@ -113,6 +113,7 @@ class Verifier:
             proven = certified.proves(holdings)
             printed = (Holdings.read(document), document["height"], document["account"])
             require(printed == (holdings, proven.height, owner.hex()), "the account differs from its proof")
+            require(document.get("address") in (None, address(account)), "the address is that of another account")
             return proven
 
     def sealing_key(self, document: Document) -> bytes:

@@ -13,7 +13,7 @@ extension NetworkTests {
       let key = devnet.run(["key", "new", "novation1", "--unencrypted", "--json"]).json
       let (id, address, api) = (key["account"].text, key["address"].text, devnet.api(0))
       #expect(devnet.run(["key", "list"]).output.contains(address))
-      #expect(devnet.ask(["account", "id", "novation1"]).json["address"].text == address)
+      #expect(devnet.ask(["account", "sub", "id", "novation1"]).json["address"].text == address)
       func run(_ command: String, _ account: String) -> Program.Result {
         let action = #"{"actions": [{"type": "transfer", "to": "\#(account)", "amount": "1"}]}"#
         let words = command.replacing("@", with: account).components(separatedBy: " ")
@@ -21,7 +21,7 @@ extension NetworkTests {
       }
       for command in [
         "attest deposit --number 1 --account @ --amount 100 --key custodian", "transfer --to @ --amount 10 --key alice",
-        "submit - --key alice", "query accounts @", "query greeks @", "query orders @", "account id @/1",
+        "submit - --key alice", "query accounts @", "query greeks @", "query orders @", "account sub id @/1",
       ] {
         for slip in [mistyped(address), String(address.prefix(40))] {
           let refused = run(command, slip)
@@ -40,7 +40,7 @@ extension NetworkTests {
 
       let proof = run("query account @ --proof", address).output
       let verify = ["verify", "-", "--chain", devnet.chain, "--group-key", devnet.groupKey]
-      let other = run("account id @", "bob").json["address"].text
+      let other = run("account sub id @", "bob").json["address"].text
       #expect(devnet.run(verify, input: proof).code == 0)
       #expect(devnet.run(verify, input: proof.replacing(address, with: other)).code == 1)
 

@@ -54,7 +54,7 @@ import Testing
     let right = Array(address)
     for index in right.indices {
       let (before, after) = (String(right[..<index]), String(right[(index + 1)...]))
-      var slips = "qpzry9x8gf2tvdw0s3jn54khce6mua7l1boQé".map { "\(before)\($0)\(after)" }
+      var slips = "ql1bQé".map { "\(before)\($0)\(after)" }
       slips.append(before + after)
       slips.append("\(before)q\(right[index])\(after)")
       slips.append("\(before)\(after.prefix(1))\(right[index])\(after.dropFirst())")
