@@ -23,6 +23,8 @@ struct InstrumentCommand: AsyncParsableCommand {
 
   /// Some instruments, or one whole underlying.
   struct Selection: ParsableArguments {
+    private static let trading: String = "open,postOnly,auction"
+
     @Argument(help: "Instruments, such as BTC-27MAR26-100000-C or BTC-27MAR26, or one underlying, such as BTC.")
     var instruments: [String] = []
     @Option(help: "The underlying, as an option.") var underlying: String?
@@ -44,8 +46,15 @@ struct InstrumentCommand: AsyncParsableCommand {
     func set(_ state: InstrumentState, measure: (UnderlyingID) -> MeasureChange) async throws {
       var names = instruments
       if let symbol {
-        if try await signing.measuresIfSupported() != nil { return try await signing.send(for: symbol, measure) }
-        names = try await listed(of: symbol, toBecome: state)
+        if try await takesMeasure(symbol, state) { return try await signing.send(for: symbol, measure) }
+        let stopped = "halted,cancelOnly,reduceOnly"
+        names = try await listed(
+          of: symbol, in: state == .open ? stopped : state == .reduceOnly ? "open" : "\(Self.trading),\(stopped)")
+        guard !names.isEmpty else {
+          throw CommandFailure(
+            .failed, "\(printable(symbol)) has no instrument to change", hint: "nothing was sent; see `novation status`"
+          )
+        }
       }
       for start in stride(from: 0, to: names.count, by: Limits.maxActions) {
         let part = names[start...].prefix(Limits.maxActions)
@@ -57,20 +66,19 @@ struct InstrumentCommand: AsyncParsableCommand {
       }
     }
 
-    private func listed(of symbol: String, toBecome state: InstrumentState) async throws -> [String] {
-      let states =
-        switch state {
-        case .open: "halted,cancelOnly,reduceOnly"
-        case .reduceOnly: "open"
-        default: "open,halted,cancelOnly,reduceOnly,postOnly,auction"
-        }
-      let path = RequestPath("instruments").with("underlying", symbol).with("kind", "option,future").with(
-        "state", states)
-      let found = try await signing.submit.socket.api.read(path, timeout: signing.duration)["instruments"]?.array ?? []
-      guard !found.isEmpty else {
-        throw CommandFailure(.failed, "\(printable(symbol)) has no instrument to change", hint: "nothing was sent")
-      }
-      return found.map { $0.text("name") }
+    /// An underlying whose instruments were all halted by name is resumed that way too. While some trade it is not, so that
+    /// a repeated command leaves single halts alone.
+    private func takesMeasure(_ symbol: String, _ state: InstrumentState) async throws -> Bool {
+      guard let all = try await signing.measuresIfSupported() else { return false }
+      let restrictions = all.with("underlying", symbol.uppercased()).filter { $0.text("kind") != "margin" }
+      guard state == .open, restrictions.documents.isEmpty else { return true }
+      return try await !listed(of: symbol, in: Self.trading).isEmpty
+    }
+
+    private func listed(of symbol: String, in states: String) async throws -> [String] {
+      let path = RequestPath("instruments").with("underlying", symbol).with("kind", "option,future")
+      let reply = try await signing.submit.socket.api.read(path.with("state", states), timeout: signing.duration)
+      return (reply["instruments"]?.array ?? []).map { $0.text("name") }
     }
   }
 

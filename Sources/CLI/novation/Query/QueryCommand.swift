@@ -108,9 +108,10 @@ struct QueryCommand: AsyncParsableCommand {
     /// With the measures for their underlyings, which a proof does not cover.
     private func show(_ instruments: [JSONValue], of document: JSONValue) async {
       let symbols = Set(instruments.map { $0.text("underlying") })
-      let measures = await MeasuresInForce(asking: query.socket.api).filter { symbols.contains($0.text("underlying")) }
+      let all = query.proof ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
+      let measures = all.filter { symbols.contains($0.text("underlying")) }
       var members = document.object
-      if !measures.documents.isEmpty, !query.proof { members?["measures"] = .array(measures.documents) }
+      if !measures.documents.isEmpty { members?["measures"] = .array(measures.documents) }
       query.print(members.map(JSONValue.object) ?? document) {
         MarketView.instruments(instruments, $0) + measures.render($0)
       }

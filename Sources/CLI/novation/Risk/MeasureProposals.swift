@@ -61,6 +61,11 @@ extension ValidatorCommand.Propose {
 
     func run() async throws {
       let (underlying, kind, inForce) = try await choice.resolve(source: "riskManager")
+      guard inForce != nil || measure.reason != nil else {
+        throw CommandFailure(
+          .failed, "the risk manager has no such measure in force",
+          hint: "nothing was sent; give --reason to impose a new one")
+      }
       let percent = raise?.percent ?? UInt16(clamping: inForce?["raisePercent"]?.integer ?? 0)
       guard (percent > 0) == (kind == .margin) else {
         throw CommandFailure(

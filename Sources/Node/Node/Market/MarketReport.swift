@@ -71,9 +71,8 @@ public struct MarketReport: Sendable {
     }
     warnings += groups.map { $0.trouble.sentence(about: $0.symbols) }
     isOpen = closure == nil && !groups.contains { $0.closes }
-    guard closure == nil else { return }
-    closure = groups.first { $0.closes && $0.trouble.condition != .unknown }.map {
-      $0.trouble.headline(about: $0.symbols)
+    if let worst = groups.first(where: { $0.closes && $0.trouble.condition != .unknown }) {
+      closure = worst.trouble.headline(about: worst.symbols)
     }
   }
 

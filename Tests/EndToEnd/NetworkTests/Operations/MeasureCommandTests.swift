@@ -21,7 +21,11 @@ extension NetworkTests {
         try devnet.accepts("instrument resume \(selection) --key authority")
         #expect(!devnet.states(of: "BTC").contains("halted"))
       }
+      let names = devnet.ask(["query", "instrument", "BTC"]).json["instruments"].list.map { $0["name"].text }
+      try devnet.accepts("instrument halt \(names.joined(separator: " ")) --key authority")
+      try devnet.accepts("instrument resume BTC --key authority")
       try devnet.accepts("instrument halt \(future.name) --key authority")
+      if version == "4" { devnet.refuses("instrument resume BTC --key authority", "Resume by name") }
       #expect(devnet.states(of: "BTC").isSuperset(of: ["halted", "open"]))
       devnet.refuses("instrument halt BTC ETH --key authority", "one underlying")
       devnet.refuses("instrument halt DOGE --key authority", "DOGE")
