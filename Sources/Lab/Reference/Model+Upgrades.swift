@@ -117,6 +117,9 @@ extension Model {
 
   private mutating func set(operatorKey key: PublicKey, of identity: PublicKey) {
     let former = state.operatorKeys.updateValue(key, forKey: identity) ?? identity
+    for (id, motion) in state.motions where isDecided(motion) && motion.proposer == former {
+      state.motions[id]?.proposer = key
+    }
     for (id, motion) in state.motions where !isDecided(motion) {
       state.motions[id]?.approvals.remove(former)
       if motion.proposer == former { state.motions[id] = nil }

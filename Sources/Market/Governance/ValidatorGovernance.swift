@@ -271,7 +271,11 @@ public struct ValidatorGovernance: StateTables {
     if case .operatorKey(let key, let identity) = change {
       try judge(operatorKey: key, of: identity)
       let isFirst = operatorKeys[identity] == nil || Mutant.has(.identityKeyReplacesOperator)
-      if isFirst, sender.key == identity, sender.isOwner { return install(operatorKey: key, of: identity) }
+      if isFirst, sender.key == identity, sender.isOwner {
+        // Else a thief would outlast the rotation that is meant to shut it out.
+        for case .replaceKey(identity, _) in changes.decided.map(\.record.change) { throw .validatorConflict }
+        return install(operatorKey: key, of: identity)
+      }
     }
     let id = context.nextChange
     try changes.propose(change, by: sender, of: voters, under: constraints, in: &context)
@@ -307,7 +311,7 @@ public struct ValidatorGovernance: StateTables {
   private mutating func install(operatorKey key: PublicKey, of identity: PublicKey) -> [GovernanceEffect] {
     let former = operatorKeys[identity] ?? identity
     operatorKeys.set(key, for: identity)
-    changes.forgetVotes(of: former)
+    changes.replaceVoter(former, by: key)
     standbys.forgetVotes(of: former)
     return [.ensureAccount(AccountID(key))]
   }

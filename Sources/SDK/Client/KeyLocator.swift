@@ -23,16 +23,17 @@ public struct KeyLocator: Sendable {
     missingSocket = FileAccess.exists(socket) ? nil : socket
   }
 
-  /// Nil unless the text is "agent:NAME".
+  /// Nil unless the text is "agent:NAME", or an SSH public key whose secret the agent is to have.
   public static func agentKey(_ text: String) throws(KeyError) -> (any KeyHolder)? {
-    guard text.hasPrefix(SSHAgent.prefix) else { return nil }
-    return try SSHAgent.standard.key(named: String(text.dropFirst(SSHAgent.prefix.count)))
+    let name = text.hasPrefix(SSHAgent.prefix) ? String(text.dropFirst(SSHAgent.prefix.count)) : nil
+    guard let wanted = SSHKey(lineOrPath: name ?? text)?.fingerprint ?? name else { return nil }
+    return try SSHAgent.standard.key(named: wanted)
   }
 
-  /// Nil unless the text is "agent:NAME" or the line of an SSH public key.
+  /// Nil unless the text is "agent:NAME" or an SSH public key.
   public static func sshKey(_ text: String) throws(KeyError) -> PublicKey? {
-    if let key = try agentKey(text) { return key.publicKey }
-    return try SSHKey(line: text)?.publicKey()
+    if let key = SSHKey(lineOrPath: text) { return try key.publicKey() }
+    return try agentKey(text)?.publicKey
   }
 
   /// Comments and fingerprints may contain slashes, so the whole name is tried before a sub-account.

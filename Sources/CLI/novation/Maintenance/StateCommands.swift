@@ -78,8 +78,8 @@ struct GenesisResume: ParsableCommand {
       let state = try StateFile.load(from)
       let made = try GenesisFile.resume(
         state.resumePoint, former: try GenesisFile.load(former), name: name,
-        custodian: custodian.map(PublicKey.spelledOut),
-        listingAuthority: listingAuthority.map(PublicKey.spelledOut), attempt: attempt)
+        custodian: custodian.map { try PublicKey.spelledOut($0) },
+        listingAuthority: listingAuthority.map { try PublicKey.spelledOut($0) }, attempt: attempt)
       try made.save(to: file, replacing: force)
       return ResumptionReport(state)
     }

@@ -136,7 +136,7 @@ extension ValidatorCommand.Propose {
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let key = try PublicKey(argument: publicKey)
+      let key = try PublicKey(argument: publicKey, socket: options.signing.submit.socket.socket)
       try await options.propose(.market(.role(.custodian, key)), try await options.validators())
     }
   }
@@ -148,7 +148,7 @@ extension ValidatorCommand.Propose {
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let key = try PublicKey(argument: publicKey)
+      let key = try PublicKey(argument: publicKey, socket: options.signing.submit.socket.socket)
       try await options.propose(.market(.role(.listingAuthority, key)), try await options.validators())
     }
   }

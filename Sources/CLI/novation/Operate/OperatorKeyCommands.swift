@@ -7,7 +7,7 @@ import Platform
 import Primitives
 
 private let keyHelp: String =
-  "The operator key: agent:NAME, an SSH public key, a name in the keystore, or a public key."
+  "The operator key: agent:NAME, an SSH .pub file, a name in the keystore, or a public key."
 
 extension ValidatorCommand {
   struct NameOperator: AsyncParsableCommand {
@@ -24,8 +24,8 @@ extension ValidatorCommand {
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let (key, document) = (try PublicKey(argument: publicKey), try await options.validators())
-      try await options.propose(operatorKey: key, of: options.identity(in: document), document)
+      let document = try await options.validators()
+      try await options.propose(operatorKey: publicKey, of: options.identity(in: document), document)
     }
   }
 }
@@ -40,20 +40,26 @@ extension ValidatorCommand.Propose {
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let (key, document) = (try PublicKey(argument: publicKey), try await options.validators())
+      let document = try await options.validators()
       let standby = document["standbys"]?.array?.first { $0.text("name") == validator }
       let identity =
         try PublicKey(hex: standby?.text("publicKey") ?? validator) ?? options.key(of: validator, in: document)
-      try await options.propose(operatorKey: key, of: identity, document)
+      try await options.propose(operatorKey: publicKey, of: identity, document)
     }
   }
 }
 
 extension ProposalOptions {
-  fileprivate func propose(operatorKey key: PublicKey, of identity: PublicKey, _ document: JSONValue) async throws {
+  fileprivate func propose(operatorKey text: String, of identity: PublicKey, _ document: JSONValue) async throws {
+    let key = try PublicKey(argument: text, socket: signing.submit.socket.socket)
     let change = ValidatorChange.operatorKey(key, of: identity)
     let count = document["validators"]?.array?.count ?? 0
     if document["quorum"]?.integer == Int64(count) {
+      guard PublicKey(hex: text) == nil else {
+        throw CommandFailure(
+          .failed, "hexadecimal has no checksum, and the other validators are too few to replace a mistyped key",
+          hint: "give the address that `novation key show` prints, the key's name, agent:NAME or an SSH .pub file")
+      }
       Terminal.warn("the other validators are no quorum, so nobody can replace this key if it is lost; keep a copy")
     }
     if dryRun { return try await signing.rehearse(.proposeChange(change)) }

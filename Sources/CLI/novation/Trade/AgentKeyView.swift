@@ -30,7 +30,7 @@ enum AgentKeyView {
   }
 
   private static func document(_ key: SSHKey, among all: [SSHKey]) -> JSONValue {
-    let isUnique = !key.comment.isEmpty && all.count { $0.comment == key.comment } == 1
+    let isUnique = !key.comment.isEmpty && key.hasName(key.comment) && all.count { $0.comment == key.comment } == 1
     var members = members(of: try? key.publicKey(), name: SSHAgent.prefix + (isUnique ? key.comment : key.fingerprint))
     members["comment"] = .string(key.comment)
     members["fingerprint"] = .string(key.fingerprint)

@@ -279,7 +279,10 @@ public struct ChangeQueue: StateTables {
   }
 
   /// OPERATOR-4
-  mutating func forgetVotes(of key: PublicKey) {
+  mutating func replaceVoter(_ key: PublicKey, by next: PublicKey) {
+    for (id, record) in all where record.approvedAt != nil && record.cause == .proposal && record.proposer == key {
+      records.update(ChangeKey(id)) { $0.proposer = next }
+    }
     for (id, record) in all where record.approvedAt == nil && record.approvals.contains(key) {
       if record.proposer == key {
         drop(id)

@@ -32,14 +32,18 @@ public struct SSHKey: Equatable, Sendable {
   }
 
   /// AGENT-1. A name that is a key or a fingerprint is never taken for a comment, which could say anything.
-  func hasName(_ name: String) -> Bool {
-    if let other = SSHKey(line: name) { return other.blob == blob }
+  public func hasName(_ name: String) -> Bool {
     if let account = try? AccountID(text: name) { return (try? publicKey()).map { AccountID($0) } == account }
     return name == (name.hasPrefix("SHA256:") ? fingerprint : comment)
   }
 }
 
 extension SSHKey {
+  init?(lineOrPath text: String) {
+    let file = text.hasSuffix(".pub") ? try? FileAccess.read(TypedPath.expandingHome(text), limit: 16 << 10) : nil
+    self.init(line: file.map { String(decoding: $0, as: UTF8.self) } ?? text)
+  }
+
   /// From a line of a .pub file or of `ssh-add -L`.
   public init?(line: String) {
     let words = line.split(maxSplits: 2, whereSeparator: \.isWhitespace).map(String.init)

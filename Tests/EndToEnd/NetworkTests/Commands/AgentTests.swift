@@ -40,7 +40,10 @@ extension NetworkTests {
       let keys = agent.run(["key", "list", "--agent", "--json"]).json["keys"]
       let account = keys[0]["account"].text
       #expect(keys.list.count == 5 && account.count == 64 && keys[4]["account"] == .null)
-      for name in ["desk/1", fingerprint, line, account, keys[0]["address"].text].map({ "agent:" + $0 }) + [line] {
+      agent.folder.write("desk.pub", line + "\n")
+      for name in ["desk/1", fingerprint, line, agent.folder.path("desk.pub"), account, keys[0]["address"].text].map({
+        "agent:" + $0
+      }) + [line] {
         #expect(agent.run(["key", "show", name, "--json"]).json["account"].text == account, "\(name)")
       }
       #expect(agent.run(["key", "show", keys[2]["name"].text, "--json"]).json["account"] == keys[2]["account"])

@@ -92,6 +92,18 @@ import Wire
     #expect(market.act(held, word).rejection == nil && market.house.source(0).received == usd(7))
   }
 
+  @Test
+  func
+    `OPERATOR-2 OPERATOR-4: a key that is being rotated out names nobody, and a decided change can still be withdrawn`()
+  {
+    let chamber = Chamber()
+    let stolen = chamber.validators[3]
+    chamber.agree(.replaceKey(stolen, by: key(300)), 1)
+    #expect(chamber.propose(.operatorKey(spare, of: stolen), by: 3) == .validatorConflict)
+    #expect(chamber.propose(.operatorKey(held, of: chamber.validators[0])) == nil)
+    #expect(chamber.market.act(held, .withdrawChange(1)).rejection == nil)
+  }
+
   @Test func `OPERATOR-5: the key outlasts a rotation, whatever the new server names, but not a removal`() {
     let chamber = Chamber(5)
     let (identity, next) = (chamber.validators[4], Market.alice)
