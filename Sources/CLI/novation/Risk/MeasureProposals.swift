@@ -16,7 +16,9 @@ extension ValidatorCommand.Propose {
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
-      let key = publicKey == "none" ? PublicKey.zero : try PublicKey(argument: publicKey)
+      let key =
+        publicKey == "none"
+        ? PublicKey.zero : try PublicKey(argument: publicKey, socket: options.signing.submit.socket.socket)
       _ = try await options.signing.measuresInForce()
       try await options.propose(.market(.role(.riskManager, key)), try await options.validators())
     }
