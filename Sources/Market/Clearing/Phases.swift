@@ -28,7 +28,7 @@ extension ClearingHouse {
     forgetAcceptances()
     expireInstruments()
     retireCombos()
-    endAuctions()
+    if !block.isHeld { endAuctions() }
     // 4. Claims, liquidation before version 4, and the other systems' deadlines.
     liquidate(.liquidate)
     pass(.begin, to: interchain)

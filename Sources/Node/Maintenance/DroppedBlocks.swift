@@ -96,7 +96,8 @@ struct DroppedBlocks {
     state.compare(tables.delegations.id, with: later) { (owner: AccountKey, old: DelegationsRecord?, new) in
       let (before, after) = (old?.delegations ?? [], new?.delegations ?? [])
       for terms in before where !after.contains(where: { $0.key == terms.key }) {
-        found.append(Entry("keyRevoked", terms.key.hex, account: owner.id, detail: "revoke it again"))
+        found.append(
+          Entry("keyRevoked", terms.key.hex, account: owner.id, detail: "revoke it again, and cancel its orders"))
       }
       for terms in after where !before.contains(terms) {
         found.append(Entry("keyDelegated", terms.key.hex, account: owner.id))

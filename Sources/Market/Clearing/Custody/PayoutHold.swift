@@ -183,6 +183,11 @@ struct PayoutHold {
     for (number, record) in house.withdrawals(from: 0, limit: .max) where record.isHeld {
       house.release(number, record)
     }
+    // Nobody could place an order in them yet.
+    let earliest = house.totals.timestamp.saturatingAdding(house.terms.trading.outageAuction)
+    for id in house.tables.auctions.sortedKeys() {
+      house.tables.auctions.update(id) { $0.until = max($0.until, earliest) }
+    }
   }
 
   private static func forgetWaitingSteps(in house: inout ClearingHouse) {

@@ -13,6 +13,8 @@ extension ClearingHouse {
   mutating func enqueue(
     _ envelope: Envelope, of sent: Transaction, isValid: Bool, account: AccountIndex
   ) throws(Rejection) {
+    // RESUME-6: its fee would spend restored cash.
+    guard !block.isHeld else { throw Rejection(.tooEarly) }
     guard isSealingOn else { throw Rejection(.sealingUnavailable) }
     if ownerID(of: sent.account) != AccountID(sent.signer) {
       guard delegation(of: sent.account, to: sent.signer)?.scope.contains(.trade) == true else {

@@ -5,6 +5,7 @@ import Clearing
 import Execution
 import Interchain
 import Primitives
+import SealQueue
 import Sodium
 import Testing
 import Wire
@@ -96,13 +97,30 @@ private struct Resumed {
     let usual: [Action] = [.transfer(to: friend, amount: 1), .place(order), .fund(amount: dollars(1_000))]
     let others: [Action] = [
       .transferPositions(PositionTransfer(account: friend, positions: lots, cash: 1)), .postBond(amount: 1),
-      .setMarginMode(collateralised: true),
+      .setMarginMode(collateralised: true), .sealed(Envelope(key: .zero, payload: Array(repeating: 7, count: 400))),
     ]
-    for action in usual + others { #expect(network.send(action, by: bob) == .tooEarly) }
+    for action in usual + others where action.tag != .sealed || version > 1 {
+      #expect(network.send(action, by: bob) == .tooEarly)
+    }
     #expect(network.send(.cancel(.all), by: bob) == nil)
     #expect(chain.send(.finish) == nil)
     for action in usual.reversed() { #expect(network.send(action, by: bob) != .tooEarly) }
     #expect(network.house.statistics.nextOrder == TotalsRecord.numberGap + 2)
+  }
+
+  @Test func `RESUME-6 The auction after the outage waits for the traders`() {
+    let network = SimulatedNetwork("a", clock: VirtualClock()) {
+      $0.market.trading.outageAuction = 3 * Duration64.second
+    }
+    func state(after seconds: Int64) -> InstrumentState? {
+      network.advance(by: seconds * Duration64.second)
+      return network.house.instrument(network.market.future)?.state
+    }
+    network.clock.now += 2 * Duration64.minute
+    network.resume { $0.resumeAttempt = 1 }
+    #expect(state(after: 6) == .auction)
+    #expect(network.send(.attest(ReconciliationStep.finish.attestation), by: network.custodian) == nil)
+    #expect([2, 2].map(state) == [.auction, .open])
   }
 
   @Test func `RESUME-7 A payout is booked even if the money came from a dropped transfer`() {
