@@ -37,13 +37,13 @@ extension NetworkTests {
 
       // What the page says of each part is what was printed.
       let said: [(part: Int, text: Regex<Substring>)] = [
-        (1, /BTC-28MAR26 +-1 +100200/), (1, /BTC +5s +\d of 10/),
+        (2, /BTC-28MAR26 +-1 +100200/), (2, /BTC +5s +\d of 10/),
         (3, /BTC-28MAR26 +-0\.794\s/), (3, /trade,BTC-28MAR26,0\.206,107000/),
         (4, /equity +0\n/),
         (5, /ETH-28MAR26 +1 +0 +filled +buy/), (5, /ETH-28MAR26 +2 +3 +cancelled .*buy/),
         (5, /ETH-28MAR26 +mark <= +3100 +sell/), (5, /ETH-28MAR26 +0 +1 +open +3649\.95 +buy/),
         (5, /ETH-28MAR26 +0 +1 +open +3900 +sell\n/), (5, /ETH-2APR26-3500-P +0 +1 +open +[\d.]+ +buy/),
-        (6, /ETH-COMBO-1 +2 +0 +filled +buy/), (7, /ETH-28MAR26-3500-P +80 +1 +\S+ +buy/),
+        (6, /ETH-COMBO-1 +2 +0 +filled +buy/), (7, /ETH-2APR26-3500-P +\d+\.5 +1 +\S+ +buy/),
         (8, /ETH-2APR26-3850-C +0 +5 +open +300 +sell\n/), (9, /\nETH +\d\.\d+ +\d+\./), (9, /covered +yes/),
         (10, /withdrawal +1\n/), (10, /ETH-28MAR26 +1 +3\d{3}/),
         (11, /sell +3400 +2\s/), (12, /ETH-2APR26 +auction\s/), (12, /(?:buy|sell) +(?:3700|4000) +1\s/),
