@@ -183,7 +183,7 @@ extension ClearingHouse {
     tables.amendments.put(record, for: SingletonKey())
   }
 
-  /// GAP-2, RANGE-1: a shard that upgrades after its anchor has passed over them until then.
+  /// GAP-2, RAISE-4: a shard that upgrades after its anchor has passed over them until then.
   private func lacksValuesByUnderlying(of anchor: MarketAmendments) -> Bool {
     rules.boundsGapLosses && !anchor.isBehind(amendments)
       && (anchor.targets(in: .gaps) + anchor.targets(in: .ranges)).contains { !undecided(among: $0.settings).isEmpty }

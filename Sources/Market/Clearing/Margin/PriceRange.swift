@@ -76,7 +76,7 @@ public struct RangeRecord: TableRecord, Hashable {
 }
 
 extension ClearingHouse {
-  /// Z4, RANGE-1: in force for an underlying, or its next one, in 1e-6.
+  /// Z4, RAISE-4: in force for an underlying, or its next one, in 1e-6.
   func priceRange(_ underlying: UnderlyingID, _ which: (RangeRecord) -> Int64 = { $0.range }) -> Int64 {
     let (risk, least) = (terms.risk, terms.leastPriceRange(of: underlying))
     guard least < risk.priceRangeMost, let record = tables.ranges[FeedKey(underlying)] else { return least }

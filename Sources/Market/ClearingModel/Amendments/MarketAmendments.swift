@@ -33,7 +33,7 @@ public struct MarketAmendments: TableRecord, Hashable {
   private var revision: UInt64 = 0
   /// In force, ascending by code.
   private var settings: [MarketSetting] = []
-  /// GAP-2, RANGE-1, CUSTODY-10: the same for what version 3 does not know: the values of single underlyings, and custody limits
+  /// GAP-2, RAISE-4, CUSTODY-10: the same for what version 3 does not know: the values of single underlyings, and custody limits
   /// without that section in the genesis.
   private var newer: [MarketSetting] = []
   /// At most one for each parameter, in the order in which they apply.

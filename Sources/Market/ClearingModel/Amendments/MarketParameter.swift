@@ -9,7 +9,7 @@ public struct MarketParameter: Sendable {
     case governance, risk, fees, trading, liquidation, custody
     /// GAP-2: named like risk parameters, but they change no margin.
     case gaps
-    /// RANGE-1
+    /// RAISE-4
     case ranges
 
     /// Such parameters exist from version 4, and their names end in a symbol.

@@ -17,7 +17,7 @@ public struct MarketTerms: Hashable, Sendable {
   public var notice: Timestamp
   /// GAP-2: as proposals state them, for every possible underlying.
   package var allowances: [Amount]
-  /// RANGE-1: the same for price ranges; 0 for none.
+  /// RAISE-4: the same for price ranges; 0 for none.
   package var priceRanges: [Int64] = Array(repeating: 0, count: Limits.maxUnderlyings)
   /// From their own record, which only the engine adds.
   public var controls: RiskControls = RiskControls()
@@ -45,7 +45,7 @@ public struct MarketTerms: Hashable, Sendable {
     Int(underlying) < allowances.count && allowances[Int(underlying)] >= 0 ? allowances[Int(underlying)] : nil
   }
 
-  /// RANGE-1, in ppm.
+  /// RAISE-4, in ppm.
   public func leastPriceRange(of underlying: UnderlyingID) -> Int64 {
     max(risk.priceRange, Int(underlying) < priceRanges.count ? priceRanges[Int(underlying)] : 0)
   }

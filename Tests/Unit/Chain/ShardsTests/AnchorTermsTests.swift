@@ -94,7 +94,7 @@ extension SimulatedNetwork {
     #expect(world.shard.house.terms.gapAllowance(of: 0) == 5)
   }
 
-  @Test func `RANGE-1: a shard takes an underlying's price range once it has upgraded`() {
+  @Test func `RAISE-4: a shard takes an underlying's price range once it has upgraded`() {
     let world = World(version: 3)
     #expect(world.anchor.upgrade())
     world.anchor.decide(setting("governance.noticeSeconds", 1))

@@ -4,7 +4,7 @@ import RandomMarkets
 import Testing
 
 @Suite struct CrisisTests {
-  @Test func `RANGE-1, RAISE-2: an announced range binds orders and cash at once, and liquidation after its notice`() {
+  @Test func `RAISE-4, RAISE-2: an announced range binds orders and cash at once, and liquidation after its notice`() {
     #expect(CrisisScenario.announcedRange.violation() == nil)
   }
 

@@ -332,7 +332,7 @@ extension Market {
     #expect(market.account(Market.alice)?.margin.initial == usd(19_050))
   }
 
-  @Test func `RANGE-1, RAISE-1: version 3 has neither, and its clients find no range among the settings`() throws {
+  @Test func `RAISE-4, RAISE-1: version 3 has neither, and its clients find no range among the settings`() throws {
     let market = Market(Market.genesis(), version: 3)
     market.trade(contracts: 1)
     #expect(market.decide(settings((btc, 300_000))) == .badTerms)
