@@ -44,7 +44,7 @@ import Testing
   }
 
   @Test(arguments: [InstrumentState.auction, .postOnly, .reduceOnly, .halted], 3...newestProtocolVersion)
-  func `LIQ-7, LIQ-10, INV-22: positions change hands in whatever state trading is`(
+  func `LIQ-7, LIQ-10, INV-22, HALT-8: a default ends in any state, and only a halt stops bids`(
     _ state: InstrumentState, version: ProtocolVersion
   ) throws {
     let market = tests.short(tests.rules(insurance: 10_000), version: version)
@@ -52,8 +52,9 @@ import Testing
     tests.enrich(market, Market.carol, 1_000_000)
     for _ in 0..<5 { market.price(level) }
     #expect(market.act(Market.authority, .setState(call, state)).status == .executed)
-    #expect(bid(market, 100_000) == nil)
-    #expect(market.position(Market.carol, call) == -100 && market.position(Market.alice, call) == -900)
+    let taken: Quantity = state == .halted && version >= 4 ? 0 : 100
+    #expect(bid(market, 100_000) == (taken == 0 ? .instrumentNotOpen : nil))
+    #expect(market.position(Market.carol, call) == -taken && market.position(Market.alice, call) == taken - 1_000)
     _ = tests.gap(market)
     #expect(market.position(Market.alice, call) == 0 && tests.record(market) == nil)
   }
