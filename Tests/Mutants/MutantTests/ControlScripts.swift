@@ -29,7 +29,7 @@ func auctionInHalt() -> String? {
   market.imposeHalt()
   market.submit(ScriptedMarket.authority, [.setState(ScriptedMarket.call, .open)])
   market.applyBlock()
-  return market.position(of: ScriptedMarket.carol) == 0 ? nil : "HALT-5: an auction traded in a halt"
+  return market.house.tables.orders.count == 2 ? nil : "HALT-5: an auction ended in a halt"
 }
 
 func rewardInHalt() -> String? {

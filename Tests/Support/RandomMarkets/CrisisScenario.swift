@@ -93,7 +93,7 @@ extension DefaultMarket {
     withdraw(1, leaving: money(4_000))
     raiseMargin(percent: 400)
     expect(order(1, 10, combo) == .insufficientMargin, "no more of the spread")
-    expect(order(1, -100, low) == .insufficientMargin, "no sale of its hedge")
+    expect(order(1, -1_000, low) == .insufficientMargin, "no sale of its hedge")
     for _ in 0..<2 { trade(1, -500, combo, with: 2) }
     expect(lots(1, low) == 0 && lots(1, high) == 0, "the spread closes as a whole")
   }

@@ -78,10 +78,11 @@ struct Follower {
   }
 
   mutating func noteShrunkIcebergs(in block: HistoryBlock, _ engine: ClearingHouse) {
-    let named = Set(block.outcomes.flatMap(\.orders).map(\.id))
+    // A later order of the same block can shrink one that was just placed or amended.
+    for order in block.outcomes.flatMap(\.orders) { icebergQuantities[order.id] = order.filled + order.remaining }
     for id in engine.tables.icebergs.sortedKeys().map(\.id) {
       let quantity = engine.tables.orders[OrderKey(id)]?.quantity ?? 0
-      if quantity < icebergQuantities[id] ?? 0, !named.contains(id) { shrunk.insert(id) }
+      if quantity < icebergQuantities[id] ?? 0 { shrunk.insert(id) }
       icebergQuantities[id] = quantity
     }
   }
