@@ -117,7 +117,8 @@ final class CustodyTraffic {
 
   /// PROMISE-4: each of these owners asks for all the cash in its accounts. Returns what is still in the house.
   func withdrawEverything(of owners: [Signer]) -> InterchainFault? {
-    let most = network.genesis.market.custody.map { $0.networkDaily / 2 } ?? .max
+    // CUSTODY-10: a quorum may have added limits, which are never lower than these.
+    let most = network.house.terms.custody == nil ? .max : Self.terms.networkDaily / 2
     var left: String? = open.first.map { "withdrawal \($0.number) is still open" }
     for (account, amount) in Holdings.payable(in: network, run: run) {
       left = "account \(account.hex) still has \(amount)"
