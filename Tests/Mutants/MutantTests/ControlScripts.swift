@@ -2,6 +2,7 @@
 
 import Clearing
 import Governance
+import Ledger
 import Primitives
 
 extension ScriptedMarket {
