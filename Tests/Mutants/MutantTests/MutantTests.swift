@@ -301,7 +301,7 @@ extension Mutant {
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 6, .epochIgnoresTime: 2, .undoForgetsChange: 2, .stalledChainNotCut: 5, .seatWithdrawalFalls: 2,
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
-    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 10, .payoutIgnoresCover: 7, .poolSaleEndsWithFee: 3,
+    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 10, .payoutIgnoresCover: 14, .poolSaleEndsWithFee: 3,
     .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19, .parcelNeedsMainAccount: 48,
     .doubtEntersSettlement: 3, .futureCandidateAccepted: 5, .poolTornUpEarly: 2, .poolSaleUnbounded: 3,
     .callBackdated: 2, .unpaidDebtGrows: 3_258, .settlementMeanIgnored: 2, .resealedTransactionRefused: 2,
