@@ -254,7 +254,7 @@ public enum StateFile {
       try LedgerState.resume(state, into: store, genesis: node.genesis, scheme: .ed25519)
       head = try store.head()
     }
-    let suffix = ".before-" + String(Clock.wall / Duration64.second)
+    let suffix = Backup.suffix(forFormer: ledger)
     var kept: String?
     if FileAccess.exists(ledger) {
       try FileAccess.move(ledger, to: ledger + suffix)

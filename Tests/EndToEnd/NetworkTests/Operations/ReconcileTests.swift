@@ -55,6 +55,8 @@ extension NetworkTests {
         novation genesis resume $D/resumed.json --from state --former $D/genesis.json
         novation genesis add $D/resumed.json --validator node0 --key \(key) --address 127.0.0.1:7480
         sed -i "s|$D/genesis.json|$D/resumed.json|" $C
+        # As if other restores had run in the same second.
+        for N in 0 1 2; do mkdir -p $D/node0/ledger.before-$(($(date +%s) + N))/state; done
         novation restore --config $C --state state
         novation start --config $C >> $D/node0/log 2>&1 &
         """)

@@ -18,6 +18,10 @@ struct FedDevnet {
     let listings = names.map { #"{"instrument": "\#($0)", "tick": "5", "lot": "0.01"}"# }
     try network.submit([#"{"type": "list", "instruments": [\#(listings.joined(separator: ","))]}"#], by: "authority")
     try network.move()
+    // A future has a mark before its expiry has a surface.
+    try network.wait {
+      network.devnet.api(0).get("/v1/instruments").json["instruments"].list.allSatisfy { !$0["markPrice"].text.isEmpty }
+    }
     try body(network)
   }
 
