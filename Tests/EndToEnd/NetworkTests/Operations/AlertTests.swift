@@ -114,7 +114,7 @@ extension NetworkTests {
       }
       let samples: [String] = expected.map { "{labels: '{alertname=\"\($0)\",instance=\"\($1)\"}', value: 1}" }
       let leftOut: String =
-        "Novation(SlowFinality|SlowDisk|ViewsSkipped|Stale.*|Underlying.*|NoSpare.*|Disk.*|Ledger.*|Behind)"
+        "Novation(SlowFinality|SlowDisk|ViewsSkipped|Stale.*|UnderlyingNotOpen|NoSpare.*|Disk.*|Ledger.*|Behind)"
       devnet.folder.write(
         "real.yml",
         """
