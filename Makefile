@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once package format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once package docs format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -67,6 +67,9 @@ bench-once: build ## one run of `novation bench` on four validators, with ARGS
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh
+
+docs: ## write the reference tables of docs/spec from the sources
+	@deploy/dev/reference.py
 
 format: ## rewrite the sources in the project's format
 	@deploy/dev/lint.sh --fix

@@ -8,117 +8,189 @@ let httpServer = ["HTTPTypes", "Hummingbird", "HummingbirdCore"]
 // Each module names its nearest dependencies, and may import what those depend on. An area uses only itself and the
 // areas above it; see docs/architecture.md. Its tests may import the modules that it declares before them.
 area("Base") {
+  // The system's libsodium
   module("CSodium", as: .system(apt: "libsodium-dev"))
+  // BLAKE2b in vector lanes, on public data, in C
   module("CBlake2", as: .c)
+  // Curve arithmetic and signature verification, on public data, in C
   module("CEdwards", uses: ["CSodium"], as: .c)
+  // Heights, digests, amounts, checked arithmetic, quantiles, protocol rules and assertions
   module("Primitives")
+  // Canonical, bounded encoding
   module("Wire", uses: ["Primitives"])
+  // Hashes, signatures and encryption from libsodium
   module("Sodium", uses: ["CBlake2", "CEdwards", "Primitives"])
+  // Tables with rollback, and the Merkle state tree
   module("Ledger", uses: ["Sodium", "Wire"])
   tests("Primitives", "Wire", "Sodium", "Ledger")
 }
 area("Crypto") {
+  // Edwards25519 and ristretto255 arithmetic
   module("Curve", uses: ["Sodium"])
+  // Encrypted peer sessions (Noise)
   module("Channel", uses: ["Sodium", "Wire"])
+  // Threshold signing, key generation, share repair, and the encryption of sealed orders
   module("Threshold", uses: ["Curve", "Wire"])
+  // Aggregated Bulletproofs, and the statement that a private book proves
   module("ZeroKnowledge", uses: ["Curve", "Wire"])
   tests("Curve", "Channel", "Threshold", "Sealing", "RangeProofs", "BookProofs")
 }
 area("Market") {
+  // The sums over margin scenarios in vector lanes, in C, with the same results on every processor
   module("CScenarios", as: .c)
+  // Fixed-point mathematics, Black-76 and volatility surfaces
   module("Pricing", uses: ["Primitives"])
+  // Validator membership, health, bonds, slashing, versions, parameters, and the approval of market changes
   module("Governance", uses: ["Ledger"])
+  // The on-chain record of price outages, and the margin add-on that follows from it
   module("Outage", uses: ["Ledger", "Pricing"])
+  // The queue of sealed envelopes, and the lock on a closed batch
   module("SealQueue", uses: ["Ledger"])
+  // Actions, events, records, identifiers, and the market's genesis and amendments, with their encodings
   module("ClearingModel", uses: ["Governance", "Pricing", "SealQueue"])
+  // Marks, and every account's cash, positions and margin
   module("Portfolios", uses: ["ClearingModel", "CScenarios"])
+  // Liquidation, the waterfall and the default fund
   module("Defaults", uses: ["Portfolios"])
+  // The engine: order books, the oracle, settlement, custody and the phases of a block
   module("Clearing", uses: ["Defaults", "Outage"])
+  // Each account's orders, fills and P&L, derived from final blocks
   module("History", uses: ["ClearingModel"])
+  // Daily books, derived from final blocks
   module("Statements", uses: ["Clearing"])
   tests("Pricing", "Outage", "History", uses: ["AllocationCounter"])
   tests("Clearing", uses: ["AllocationCounter", "LargeHouses"])
 }
 area("Ordering") {
+  // Voting, and the leader election of the fallback
   module("Consensus", uses: ["Sodium", "Wire"])
+  // The keys that belong to one committee, and the threshold coin
   module("CommitteeKey", uses: ["Consensus", "Ledger", "Threshold"])
+  // Lanes and the observer overlay
   module("Gossip", uses: ["Sodium", "Wire"])
+  // Measures load and network conditions, and chooses timer and batch settings from them
   module("Tuning", uses: ["Pricing"])
   tests("Election", "Coin", "CommitteeKey", "Tuning")
   tests("Consensus", "Gossip", code: .optimised)
 }
 area("Chain") {
+  // Genesis, blocks and receipts, and the actions and records of swaps, links, shards and private books
   module("ChainModel", uses: ["ClearingModel", "Consensus", "Gossip", "Threshold", "ZeroKnowledge"])
+  // Hash locks, packets, and what connected networks share
   module("Interchain", uses: ["ChainModel", "Clearing"])
+  // A shard's checkpoints, bonds and disputes on its anchor
   module("Shards", uses: ["Interchain"])
+  // Private books: seats, sheets, batches, exits and closure
   module("Books", uses: ["Interchain"])
+  // Applying and rolling back blocks
   module("Execution", uses: ["Books", "CommitteeKey", "Shards"])
+  // Building, following and replaying a shard's blocks, and valuing its exit
   module("Segments", uses: ["Execution"])
+  // Creating and fetching checkpoints
   module("StateSync", uses: ["Execution"])
+  // Wires the cores together as a validator or an observer
   module("Replica", uses: ["StateSync", "Tuning"])
   tests("Swaps", "Links", "Shards", "Books", "Segments", uses: ["BlockSimulator", "Simulator"])
   tests("Replica", uses: ["Storage"], code: .optimised)
 }
 area("Analytics") {
+  // Probe schedule and log, intervals and latency prediction
   module("Reliability", uses: ["Consensus", "Governance"])
+  // The chance that a margin buffer outlasts the network's delays
   module("Survival", uses: ["Clearing"])
+  // Uncovered losses after market moves, and their way down the waterfall
   module("Stress", uses: ["Clearing"])
+  // Fits the forward and nine volatilities of a feed line to an option chain
   module("SmileFit")
   tests("Reliability", "Survival", "SmileFit")
 }
 area("System") {
+  // Linux calls for `Platform`
   module("CLinux", as: .system(apt: nil))
+  // The system's LMDB
   module("CLMDB", as: .system(apt: "liblmdb-dev"))
+  // The system's zlib
   module("CZlib", as: .system(apt: "zlib1g-dev"))
+  // The system's Zstandard
   module("CZstd", as: .system(apt: "libzstd-dev"))
+  // LMDB, block compression and the journal
   module("Storage", uses: ["CLMDB", "CZlib", "CZstd", "Ledger"])
   tests("Storage")
+  // Clock, files, JSON, typed values, console, log, back-off and keystore
   module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
+  // Name resolution, and the per-client limits of the trading listener
   module("Networking", uses: ["NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "Platform"])
+  // HTTP/1.1 connections and their limits, for every listener
   module("HTTPServing", uses: ["Networking", "NIOHTTP1"] + httpServer)
+  // Reading TOML configuration and writing Prometheus text
   module("ServiceKit", uses: ["Platform", "TOMLKit"])
   tests("Platform", "Throttle")
 }
 area("SDK") {
   // The folder "Python" is no module: it holds the Python package.
+
+  // JSON documents
   module("APIModel", uses: ["ChainModel", "CommitteeKey", "Outage", "Platform"])
+  // Offline proof verification
   module("Verifier", uses: ["APIModel"], .unoptimised)
+  // The HTTP and TLS client, and signing
   module("Client", uses: ["Networking", "NIOHTTP1", "NIOHTTPCompression", "NIOSSL", "NIOTLS", "Verifier"])
+  // The openings and signed states that a member and its clients keep, and batch building
   module("BookWallet", uses: ["Client"], .unoptimised)
+  // The types that both library products share
   module("NovationTypes", uses: ["Platform"])
+  // Library product: a stable API over `Verifier`
   module("NovationVerifier", uses: ["NovationTypes", "Verifier"])
+  // Library product: a stable API over `Client`
   module("NovationClient", uses: ["Client", "NovationTypes"])
   tests("APIModel", "Client", "BookWallet", "Library", uses: ["FuzzTargets", "Node", "ProofFixtures", "RandomMarkets"])
 }
 area("Node") {
+  // Peer connections
   module("Transport", uses: ["Channel", "Consensus", "Gossip", "Governance", "Networking"])
+  // The replica's host, configuration, metrics and price publishing
   module(
     "Node", uses: ["APIModel", "History", "Reliability", "Replica", "ServiceKit", "Statements", "Storage", "Transport"])
+  // Routes, streams, the dashboard and process assembly
   module("Server", uses: ["HTTPServing", "Node", "ServiceLifecycle", "Stress", "Survival"])
+  // Daily reports
   module("Reports", uses: ["Node"])
+  // Doctor, backup, restore and prune
   module("Maintenance", uses: ["Client", "Node"], .unoptimised)
   tests("Node")
 }
 area("Services") {
+  // What all services share: failover, the chain's time, health and the watchdog
   module("ServiceRuntime", uses: ["Client", "HTTPServing", "ServiceKit"], .unoptimised)
+  // Live prices from Coinbase, Kraken and Deribit
   module("Feeder", uses: ["Clearing", "ServiceRuntime", "SmileFit"], .unoptimised)
+  // The relayer; a shard's signer, attester and watcher
   module("InterchainServices", uses: ["Segments", "ServiceRuntime"], .unoptimised)
   tests("Runtime", "Feeder", "ShardServices", uses: ["BlockSimulator", "Node"])
 }
 area("Lab") {
+  // Socket polling for `Benchmarks`, in C
   module("CPoll", as: .c)
+  // A naive second clearing engine and a plaintext private book
   module("Reference", uses: ["Clearing"])
+  // Virtual time, network and disks around many replicas
   module("Simulator", uses: ["HeapModule", "Reference", "Replica", "Storage"], .uncheckedExclusivity)
+  // Linked networks, shards and private books with honest and dishonest actors, block by block
   module("BlockSimulator", uses: ["Reference", "Segments"])
+  // Trains and evaluates tuning models in the simulator
   module("Training", uses: ["Simulator"])
   tests("Reference", "Training", uses: ["FuzzTargets", "History", "LargeHouses", "RandomMarkets"])
+  // The CSV reader, and the layouts and units of recorded option chains
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
   let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator", "UnixSignals"]
+  // Devnet, replay and the margin backtest
   module("DevTools", uses: devnet + ["OptionChains", "SmileFit", "Stress"], .unoptimised)
+  // The load generator, the measurements of `bench`, and a proxy that delays or breaks loopback links
   module("Benchmarks", uses: ["BlockSimulator", "CPoll", "DevTools", "Training"])
   tests("OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
 }
 area("CLI") {
+  // The command line, grouped by audience
   module(
     "novation", uses: ["ArgumentParser", "Benchmarks", "Feeder", "Maintenance", "Reports", "Server"], .unoptimised,
     as: .executable

@@ -9,6 +9,7 @@ if [ "${1:-}" = --fix ]; then
   exec swift format format --in-place --parallel --recursive "${swift_paths[@]}"
 fi
 
+deploy/dev/reference.py --check
 swift format lint --strict --parallel --recursive "${swift_paths[@]}"
 for source in Sources/*/C*/*.c; do
   clang -fsyntax-only -Wall -Wextra -Werror -I "${source%/*}/include" "$source"

@@ -9,7 +9,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 python_package=(--network-script Tests/EndToEnd/Python/run.sh)
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 scripts=()
-for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench Scripts/Builds; do
+for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Reference; do
   scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
 

@@ -39,29 +39,31 @@ public struct FundedAccount: Hashable, Sendable, WireCodable {
 
 /// Parameters of the margin, in parts per million; the volatility shocks are those of `VolatilityShock`.
 public struct RiskParameters: Hashable, Sendable {
-  /// Spot range R of the scenario grid: the least, with which a market begins, and the most (Z4).
+  /// Minimum price range of the scenarios, in ppm of the price (rule 21, Z4, SAFE-1). A quorum can also set one for
+  /// each underlying (RAISE-4).
   public var priceRange: Int64 = 180_000
+  /// Maximum of the adaptive price range (Z4).
   public var priceRangeMost: Int64 = 400_000
-  /// Of the index for every net short option contract.
+  /// Initial margin per short option contract, in ppm of the index (rule 22).
   public var shortOption: Int64 = 5_000
-  /// Of the index for every unit of net delta.
+  /// Initial margin on net delta, in ppm of the index (rule 22).
   public var delta: Int64 = 10_000
-  /// Share of the scan that is maintenance margin.
+  /// Fraction of the worst scenario loss in the maintenance margin (rule 23).
   public var maintenance: Int64 = 800_000
-  /// Share of the short-option charge that is maintenance margin.
+  /// Fraction of the short-option charge in the maintenance margin (rule 23).
   public var maintenanceShortOption: Int64 = 600_000
-  /// Z1: share of an expiry's own loss, next to the expiry.
+  /// Weight of each expiry's own loss (Z1).
   public var basis: Int64 = 500_000
-  /// Z2: share of the vega that expiries cover for each other.
+  /// Fraction of the vega offset between expiries that is charged (Z2).
   public var vega: Int64 = 200_000
-  /// Rule 21: how much the volatility two standard deviations from the forward changes against it when the surface tilts.
+  /// Skew shock to the volatility two standard deviations from the forward (rule 21).
   public var skew: Int64 = 250_000
-  /// Rule 21: how far volatilities of short and long expiries go towards their shocks when they move apart.
+  /// Fraction of the volatility shock used in the term structure scenarios (rule 21).
   public var term: Int64 = 500_000
-  /// Z3: part of a long option's value that is no collateral.
+  /// Haircut on a long option's value (Z3).
   public var haircut: Int64 = 20_000
-  /// Y3: the most that the volatility at the forward moves in one round without a second one that says the same, a year; with 0
-  /// no surfaces are fitted, and volatilities are interpolated between their pillars (rule 18).
+  /// Maximum unconfirmed move of a surface per round, in ppm of annual volatility (SURF-4). 0 disables all checks
+  /// of surfaces.
   public var surfaceMove: Int64 = 0
 
   public init() {}

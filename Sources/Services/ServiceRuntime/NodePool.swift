@@ -147,7 +147,12 @@ public final class NodePool: Sendable {
       guard let skew = clock.skew(wall: Clock.wall, at: Clock.sinceBoot) else { continue }
       skews.append(([("network", pool.name)], Double(skew) / 1e9))
     }
-    text.add(.gauge("novation_service_node_live", "1 while the node answers with the newest state."), live)
-    text.add(.gauge("novation_service_clock_skew_seconds", "This machine's time less the chain's."), skews)
+    text.add(
+      .gauge("novation_service_node_live", "1 while the node answers with the newest state, by `network` and `node`."),
+      live)
+    text.add(
+      .gauge(
+        "novation_service_clock_skew_seconds",
+        "This machine's time less the chain's, by `network`; too high by up to a second."), skews)
   }
 }

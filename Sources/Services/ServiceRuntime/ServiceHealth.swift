@@ -96,7 +96,7 @@ public final class ServiceHealth: Sendable {
   func render(into text: inout PrometheusText) {
     let kinds = findings.compactMap { $0.problem?.kind }
     text.add(
-      .gauge("novation_service_problems", "Present problems by kind. The log names them."),
+      .gauge("novation_service_problems", "Present problems, by `kind`. The log names them."),
       Kind.allCases.map { kind in ([("kind", kind.rawValue)], Double(kinds.count { $0 == kind })) })
   }
 }

@@ -165,9 +165,10 @@ public final class ServiceRuntime: Sendable {
 
   private var metrics: String {
     var text = PrometheusText()
-    text.add(.gauge("novation_service_info", "Always 1; the label names the service."), [([("service", name)], 1)])
+    text.add(.gauge("novation_service_info", "Always 1, by `service`."), [([("service", name)], 1)])
     text.add(
-      .gauge("novation_service_ready", "1 while nothing keeps the service from its work."), obstacle == nil ? 1 : 0)
+      .gauge("novation_service_ready", "1 while /readyz answers 200: nothing keeps the service from its work."),
+      obstacle == nil ? 1 : 0)
     health.render(into: &text)
     NodePool.render(pools, into: &text)
     return text.text + state.withLock { $0.metrics }

@@ -108,10 +108,10 @@ struct ProverService: Sendable {
   private func publish(_ seen: (record: BookRecord, left: Timestamp?), in runtime: ServiceRuntime) {
     var metrics = PrometheusText()
     metrics.add(
-      .counter("novation_service_book_batches_total", "Batches that the book has committed."),
+      .counter("novation_service_book_batches_total", "Batches that the prover's book has committed."),
       Double(seen.record.batches))
     metrics.add(
-      .gauge("novation_service_book_seconds_left", "Time until the book closes unless its member acts."),
+      .gauge("novation_service_book_seconds_left", "Time until the prover's book closes unless its member acts."),
       Double(seen.left ?? 0) / 1e9)
     runtime.publish(status: "book \(book); \(seen.record.batches) batches committed", metrics: metrics)
   }

@@ -6,25 +6,46 @@ public import Wire
 public import ZeroKnowledge
 
 public enum BookAction: Hashable, Sendable {
-  /// ZK-1, by the listing authority. `series` are those of the first term.
+  /// ZK-1. `series` are those of the first term.
+  /// - Sender: listing authority
+  /// - Fields: member (32), list of instruments (8); sheet age, silence, notice, claim period, spacing and reserve (8
+  ///   each)
   case create(BookID, member: AccountID, series: [InstrumentID], terms: BookTerms)
-  /// ZK-2, by the member.
+  /// ZK-2.
+  /// - Sender: member
+  /// - Fields: client (32)
   case admit(BookID, client: PublicKey)
-  /// ZK-2, by the seat's client.
+  /// ZK-2.
+  /// - Sender: the seat's client
+  /// - Fields: seat (4), amount (8)
   case deposit(BookID, seat: SeatNumber, amount: Amount)
-  /// ZK-4, by the member.
+  /// ZK-4.
+  /// - Sender: member
+  /// - Fields: amount (8)
   case fund(BookID, amount: Amount)
-  /// ZK-4, by the member.
+  /// ZK-4.
+  /// - Sender: member
+  /// - Fields: transfer
   case hedge(BookID, PoolTransfer)
-  /// ZK-5, by the member. `nextSeries` is empty unless the book's term has settled (ZK-12).
+  /// ZK-5. `nextSeries` is empty unless the book's term has settled (ZK-12).
+  /// - Sender: member
+  /// - Fields: list of the next term's instruments (8), empty unless the term has settled
   case sheet(BookID, nextSeries: [InstrumentID])
-  /// ZK-8, by the member.
+  /// ZK-8.
+  /// - Sender: member
+  /// - Fields: sheet number (8), index (1), number of parts (1), counted bytes
   case submit(BookID, BatchPart)
-  /// ZK-10, by the member.
+  /// ZK-10.
+  /// - Sender: member
+  /// - Fields: seat (4), opening, transfer
   case open(BookID, seat: SeatNumber, PublishedOpening, PoolTransfer)
-  /// ZK-11, by the seat's client.
+  /// ZK-11.
+  /// - Sender: the seat's client
+  /// - Fields: seat (4)
   case notice(BookID, seat: SeatNumber)
-  /// ZK-14, by anybody.
+  /// ZK-14.
+  /// - Sender: anybody
+  /// - Fields: seat (4), opening
   case claim(BookID, seat: SeatNumber, PublishedOpening)
 
   public var request: PortRequest { PortRequest(.book, body: wireBytes) }

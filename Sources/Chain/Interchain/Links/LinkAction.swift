@@ -7,24 +7,35 @@ public import Wire
 
 public enum LinkAction: Hashable, Sendable, WireCodable {
   /// LINK-1. The sending account pays the opening fee; `account` is a sub-account of the same owner.
+  /// - Fields: link account, the peer's end, terms
   case open(account: AccountID, peer: LinkEnd, terms: LinkTerms)
   /// LINK-9, by the sponsor. A raise confirms `peerKey`, which must then be the peer's present group key.
+  /// - Fields: link, terms, the peer's group key
   case limit(LinkID, terms: LinkTerms, peerKey: PublicKey)
   /// LINK-5 and LINK-6.
+  /// - Fields: link, the peer's chain id and group key, recipient, amount (i64), positions, lifetime in nanoseconds
+  ///   (i64), fee limit (i64)
   case send(LinkTransfer)
   /// LINK-7, by the recipient. Without positions it withdraws the acceptance for that link and sender.
+  /// - Fields: link, sender, positions (none to withdraw), least net cash (i64), last valid time (i64)
   case accept(LinkAcceptance)
   /// LINK-2, by anybody: the peer's link record, the records that refresh the pin, packets and answers.
+  /// - Fields: link, certified records
   case relay(LinkID, CertifiedRecords)
   /// LINK-11, by anybody.
+  /// - Fields: link, succession
   case rekey(LinkID, KeySuccession)
   /// LINK-10, by anybody.
+  /// - Fields: link, two certificates
   case conflict(LinkID, GroupCertificate, GroupCertificate)
   /// LINK-10: the sender leaves a packet's escrow and parcel to the sponsor, or the sponsor to the sender.
+  /// - Fields: link, number (u64)
   case concede(LinkID, number: UInt64)
   /// LINK-7: empties a parcel into the sending account, which may be any account of the parcel's owner.
+  /// - Fields: the parcel's account
   case collect(parcel: AccountID)
   /// LINK-12, by anybody: `rekey` for a succession of a committee that the link has missed.
+  /// - Fields: link, succession, committee proof
   case catchUp(LinkID, KeySuccession, CommitteeProof)
 
   private enum Tag: UInt8, WireByte {

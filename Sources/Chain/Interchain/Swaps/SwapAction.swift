@@ -6,9 +6,15 @@ public import Wire
 
 public enum SwapAction: Hashable, Sendable {
   /// `duration` is running time.
+  /// - Fields: recipient (32), hash (32), amount (8), duration in nanoseconds (8)
+  /// - Rejections: `badTime`, `unknownAccount`, `sameAccount`, `alreadyExists`, `limitReached`, and those of rule 3
   case lock(recipient: AccountID, hash: Digest, amount: Amount, duration: Timestamp)
   /// `owner` is the main account of the payer. Anybody may send this and `refund`.
+  /// - Fields: payer's main account (32), hash (32), preimage (32)
+  /// - Rejections: `unknownLock`, `badPreimage`
   case claim(owner: AccountID, hash: Digest, preimage: Digest)
+  /// - Fields: payer's main account (32), hash (32)
+  /// - Rejections: `unknownLock`, `tooEarly`
   case refund(owner: AccountID, hash: Digest)
 
   public var request: PortRequest { PortRequest(.swap, body: wireBytes) }

@@ -9,35 +9,65 @@ public import Wire
 /// A shard is named by its chain id.
 public enum ShardAction: Hashable, Sendable {
   /// An anchor validator proposes a shard and approves it.
+  /// - Fields: terms
+  /// - Sender: Anchor validator
   case register(ShardTerms)
   /// An anchor validator approves the registered terms that have this hash.
+  /// - Fields: hash of the terms (`novation/shard-terms/v1`)
+  /// - Sender: Anchor validator
   case approve(terms: Digest)
   /// The signing key locks the shard's bond, from the transaction's account.
+  /// - Fields: shard
+  /// - Sender: The bonded key
   case bond(shard: Digest)
+  /// - Fields: shard
+  /// - Sender: The bonded key
   case unbond(shard: Digest)
 
   /// Moves cash into the vault, for the signing key's main account on the shard.
+  /// - Fields: shard, amount i64
+  /// - Sender: Owner
   case deposit(shard: Digest, amount: Amount)
   /// Acts on an account of the signing key on the shard: a sub-account, or the main account for 0.
+  /// - Fields: shard, sub-account u8, forced action
+  /// - Sender: Owner
   case force(shard: Digest, subAccount: SubAccountNumber, ForcedAction)
   /// On a shard: gives up free cash, which its owner can then claim on the anchor.
+  /// - Fields: amount i64
+  /// - Sender: Owner, on the shard
   case sendHome(Amount)
-  /// Anybody may send it. The owner is paid.
+  /// The owner is paid.
+  /// - Fields: shard, checkpoint u64, owner, total i64, state proof
+  /// - Sender: Anybody
   case claim(HomeClaim)
 
   /// A bonded shard validator's signature.
+  /// - Fields: checkpoint
+  /// - Sender: Shard validator
   case sign(ShardCheckpoint)
   /// An anchor validator has stored the segment and found its changes to give the root.
+  /// - Fields: shard, number u64, hash of the checkpoint (`novation/shard-checkpoint/v1`)
+  /// - Sender: Anchor validator
   case attest(CheckpointID)
+  /// - Fields: as `attest`
+  /// - Sender: Anybody
   case challenge(CheckpointID)
   /// An anchor validator's result of replaying a challenged segment.
+  /// - Fields: as `attest`, then 1 for valid or 0
+  /// - Sender: Anchor validator
   case verdict(CheckpointID, isValid: Bool)
   /// Starts the halt clock for message `number` and all before it. The anchor's own certificate proves that message.
+  /// - Fields: shard, message u64, certified records
+  /// - Sender: Anybody
   case notice(shard: Digest, number: UInt64, CertifiedRecords)
 
   /// An anchor validator's root of a closed shard's `PayoutTree`.
+  /// - Fields: shard, root hash, sum i64
+  /// - Sender: Anchor validator
   case payouts(shard: Digest, root: SumTree.Node)
-  /// Anybody may send it. The owner is paid.
+  /// The owner is paid.
+  /// - Fields: shard, owner, entitlement i64, sum path
+  /// - Sender: Anybody
   case exit(ExitClaim)
 
   public var request: PortRequest { PortRequest(.shard, body: wireBytes) }

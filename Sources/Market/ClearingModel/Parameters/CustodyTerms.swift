@@ -9,17 +9,20 @@ public typealias SourceID = UInt8
 /// CUSTODY-1: with sources, validators attest what came in and what was paid. Without any the custodian says it alone, under the
 /// same limits (CUSTODY-10).
 public struct CustodyTerms: Hashable, Sendable {
-  /// Where money is kept: an account at a bank, a contract on another chain. Lower-case letters, digits and hyphens.
+  /// Up to 16 places where money is kept, named in lower-case letters, digits and hyphens. Without any, the custodian
+  /// alone books funds (CUSTODY-1).
   public var sources: [String]
-  /// CUSTODY-5: least that one withdrawal takes, so that the places for them cost something.
+  /// Minimum withdrawal, so that filling the slots for withdrawals costs something (CUSTODY-5).
   public var least: Amount = 10_000_000
-  /// CUSTODY-5: most that one owner, and all together, may withdraw in a day (UTC).
+  /// Daily withdrawal limit per owner (CUSTODY-5).
   public var accountDaily: Amount = 1_000_000_000_000
+  /// Daily withdrawal limit of the network (CUSTODY-5).
   public var networkDaily: Amount = 10_000_000_000_000
-  /// CUSTODY-6: from this sum of an owner in a day on, a withdrawal waits so long before it is authorised.
+  /// An owner's daily total from which withdrawals are delayed (CUSTODY-6).
   public var largeFrom: Amount = 100_000_000_000
+  /// Length of that delay (CUSTODY-6).
   public var delay: Timestamp = 24 * Duration64.hour
-  /// CUSTODY-7: how long an authorised withdrawal may be paid.
+  /// Period in which a withdrawal may be paid (CUSTODY-7).
   public var lifetime: Timestamp = 7 * Duration64.day
 
   public static let maxSources = 16

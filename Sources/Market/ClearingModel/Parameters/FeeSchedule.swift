@@ -38,13 +38,15 @@ public struct FeeTier: Hashable, Sendable, WireCodable {
 
 /// Fees in parts per million of the index for each contract; of an option never above `premiumCap` of its premium.
 public struct FeeSchedule: Hashable, Sendable, WireCodable {
-  /// Of everybody below the first tier.
+  /// Taker fee per contract below the first tier, in ppm of the index (rule 16).
   public var taker: Int64
+  /// Maker fee per contract, in ppm of the index.
   public var maker: Int64
+  /// Cap on an option's fee, in ppm of the premium.
   public var premiumCap: Int64
-  /// Whole days of market time whose turnover counts for the tiers.
+  /// Whole days of market time whose turnover counts for the tiers (F1).
   public var days: Int64
-  /// Ascending by turnover; the rates only fall.
+  /// Lower fees by turnover, in ascending order of turnover (F1, F2).
   public var tiers: [FeeTier]
 
   public static let maxTiers = 16

@@ -5,7 +5,8 @@ public import Wire
 
 /// Shares are in parts per million. Turns are rounds with fresh prices in which the house acted on an account.
 public struct LiquidationParameters: Hashable, Sendable {
-  /// Off: a margin call stops at reducing orders, and a gap in prices can leave a debt with the house.
+  /// If false, a margin call only restricts the account to reducing orders (rule 25), and a gap in prices can leave a
+  /// debt with the house.
   public var isOn = true
   /// Equity at which a liquidation ends, of the maintenance margin.
   public var buffer: Int64 = 1_150_000
@@ -14,9 +15,11 @@ public struct LiquidationParameters: Hashable, Sendable {
   /// Equity below which the auction begins at once, and the backstop, of the maintenance margin.
   public var auctionBelow: Int64 = 670_000
   public var backstopBelow: Int64 = 330_000
-  /// Turns on the book alone, turns of the auction, and turns after it before positions are torn up.
+  /// Turns on the book alone, before the auction (LIQ-3).
   public var bookTurns: Int64 = 3
+  /// Turns of auction, before the backstop (LIQ-3, LIQ-6).
   public var auctionTurns: Int64 = 60
+  /// Further turns before the tear-up (LIQ-3).
   public var lastTurns: Int64 = 30
   /// What a bidder receives: from and to which share of the maintenance margin.
   public var discountStart: Int64 = 20_000
@@ -34,12 +37,13 @@ public struct LiquidationParameters: Hashable, Sendable {
   public var backstopShare: Int64 = 50_000
   /// Of the insurance fund, what may be paid out to bidders in one block.
   public var drawShare: Int64 = 100_000
-  /// No liquidation for this long after an underlying was without prices for more than 10 s. Real time.
+  /// Real time without irreversible steps after a price outage (LIQ-2, DOUBT-1).
   public var grace: Timestamp = 60 * Duration64.second
-  /// How long a contribution to the default fund stays at least. Real time.
+  /// Minimum lock-up of a default fund contribution, in real time (LIQ-13).
   public var fundNotice: Timestamp = 30 * Duration64.day
-  /// What the insurance fund and the house's own capital begin with.
+  /// Opening balance of the insurance fund (LIQ-9).
   public var insurance: Amount = 0
+  /// Opening balance of the house's capital (LIQ-9).
   public var houseCapital: Amount = 0
 
   public init() {}

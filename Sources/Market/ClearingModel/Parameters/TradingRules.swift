@@ -6,23 +6,27 @@ public import Wire
 /// Widths are in parts per million: a band around the mark is the larger of a share of the mark and a share of the
 /// index; a width of 0 and 0 is no band. An auction of length 0 does not take place.
 public struct TradingRules: Hashable, Sendable {
-  /// B1: how far beyond the mark an order may be priced against its owner.
+  /// How far beyond the mark an order may be priced, in ppm of the mark. No limit if this and the next are 0 (B1).
   public var limitOfMark: Int64 = 0
+  /// The same, in ppm of the index; the larger width applies.
   public var limitOfIndex: Int64 = 0
-  /// B2: how far from the mark a trade of the book may happen.
+  /// How far from the mark the book may trade, in ppm of the mark. No band if this and the next are 0 (B2).
   public var bandOfMark: Int64 = 0
+  /// The same, in ppm of the index; the larger width applies.
   public var bandOfIndex: Int64 = 0
-  /// B3: the same two widths for options, in volatility a year; 0: as for everything else.
+  /// Order price limit for options, in ppm of annual volatility; 0 uses the general limit (B3, BAND-1).
   public var limitOfVolatility: Int64 = 0
+  /// Trading band for options, in ppm of annual volatility; 0 uses the general band (B3, BAND-1).
   public var bandOfVolatility: Int64 = 0
-  /// Real time that call auctions last: of a new instrument, after a trade beyond the band, after an outage of prices.
+  /// Length of an opening auction, at most an hour of real time; 0 disables it (PHASE-4).
   public var openingAuction: Timestamp = 0
+  /// Length of a volatility auction, at most an hour of real time; 0 disables it.
   public var volatilityAuction: Timestamp = 0
+  /// Length of the auction after a price outage, at most an hour of real time; 0 disables it.
   public var outageAuction: Timestamp = 0
-  /// M1: of an arriving order, the part in 1e-6 that the first order at a price gets, the others the rest in proportion;
-  /// all of it: orders trade by time alone.
+  /// Fraction of an incoming order that goes to the oldest order at a price; 1000000 is pure time priority (M1).
   public var firstShare: Int64 = 1_000_000
-  /// M3: lots; smaller parts go by time.
+  /// Smaller pro-rata allocations go by time (M3).
   public var leastAllocation: Quantity = 0
 
   public init() {}

@@ -19,7 +19,7 @@ public struct BookFigures: Sendable {
   public func render(into text: inout PrometheusText) {
     let closed: Int = books.count { $0.closure != nil }
     text.add(
-      .gauge("novation_private_books", "Private books by state."),
+      .gauge("novation_private_books", "Private books, by `state`: open or closed."),
       [([("state", "open")], Double(books.count - closed)), ([("state", "closed")], Double(closed))])
     text.add(
       .gauge("novation_private_seats", "Seats of private books that are active or still to be paid."),

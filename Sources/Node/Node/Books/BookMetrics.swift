@@ -10,13 +10,14 @@ final class BookMetrics: Metric {
   ]
 
   private let batches: Counters<PrivateBookEvent.Kind> = Counters(
-    "novation_private_batches_total", "Batches of private books in final blocks since start, by outcome.",
+    "novation_private_batches_total",
+    "Private batches in final blocks since start, by `outcome`: queued, committed or refused.",
     label: "outcome", keys: Array(outcomes.keys), value: { outcomes[$0] ?? "" })
   private let verdicts: Counters<BackgroundJudge.Worker> = Counters(
-    "novation_private_verdicts_total", "Verifications of batches since start, by the thread that did them.",
+    "novation_private_verdicts_total", "Verifications of batches since start, by `thread`.",
     label: "thread", keys: BackgroundJudge.Worker.allCases, value: \.rawValue)
   private let verify: Histogram = Histogram(
-    "novation_private_verify_seconds", times, "Elapsed time of one verification of a batch.")
+    "novation_private_verify_seconds", times, "Elapsed time of one verification of a batch, rests included.")
   let stall: Histogram = Histogram(
     "novation_private_stall_seconds", times, "Time that execution spent on a verdict that was not ready.")
 

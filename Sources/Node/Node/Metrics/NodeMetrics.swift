@@ -27,7 +27,7 @@ public final class NodeMetrics: Sendable {
     "Time from a block's timestamp to its finality at this node, including clock skew.")
   let stages: Histograms = Histograms(
     "novation_order_stage_seconds", stageTimes,
-    "Time that a client's transaction spent in each stage at this validator, by the event that ends the stage.",
+    "Time that a client's transaction spent at this validator, by `stage`.",
     label: "stage", values: OrderStage.allCases.map(\.rawValue))
   let turn: Histogram = Histogram(
     "novation_turn_seconds", works, "Duration of one iteration of the replica's event loop.")
@@ -42,13 +42,13 @@ public final class NodeMetrics: Sendable {
   private let bytes: Counter = Counter(
     "novation_executed_bytes_total", "Bytes of the transactions in final blocks since start.")
   private let rejections: Counters<RejectionCode> = Counters(
-    "novation_rejections_total", "Rejections in final blocks since start, by reason.", label: "reason",
+    "novation_rejections_total", "Rejections in final blocks since start, by `reason`.", label: "reason",
     keys: RejectionCode.allCases, value: \.name)
   private let lines: Counters<ObservationVerdict> = Counters(
-    "novation_oracle_lines_total", "Lines from this validator's price feeder since start, by verdict.",
+    "novation_oracle_lines_total", "Lines from this validator's price feeder since start, by `verdict`.",
     label: "verdict", keys: ObservationVerdict.allCases, value: \.rawValue)
   private let probes: Counters<ProbeOutcome> = Counters(
-    "novation_probes_total", "Reliability probes since start, by outcome.", label: "outcome",
+    "novation_probes_total", "Reliability probes since start, by `outcome`.", label: "outcome",
     keys: [.measured, .carried, .refused, .missed, .unfinished], value: { "\($0)" })
   private let probeLatency: Histogram = Histogram(
     "novation_probe_seconds", latencies, "Latency of the probes that became final.")

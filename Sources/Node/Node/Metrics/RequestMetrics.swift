@@ -5,9 +5,9 @@ import ServiceKit
 
 final class RequestMetrics: Metric {
   private static let requests: MetricFamily = .counter(
-    "novation_requests_total", "Requests to the API since start, by route and status.")
+    "novation_requests_total", "Requests to the API since start, by `route` and `status`.")
   private static let seconds: MetricFamily = .histogram(
-    "novation_request_seconds", NodeMetrics.works, "Time from request headers to response headers, by route.")
+    "novation_request_seconds", NodeMetrics.works, "Time from request headers to response headers, by `route`.")
 
   private struct Answer: Hashable {
     var route: String

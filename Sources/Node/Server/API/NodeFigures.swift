@@ -143,13 +143,14 @@ struct NodeFigures: Sendable {
   private func renderNetwork(_ text: inout PrometheusText) {
     text.add(.gauge("novation_peers", "Validators connected."), Double(connected.count { $0 }))
     text.add(
-      .gauge("novation_peer_connected", "1 while the validator is connected; there is no session to this node itself."),
+      .gauge("novation_peer_connected", "1 while connected, by `validator`; 0 for this node itself."),
       connected.enumerated().map { ([("validator", "\($0)")], $1 ? 1 : 0) })
     renderTraffic(
-      .counter("novation_peer_messages_total", "Messages by validator, direction and kind."), { Double($0.messages) },
+      .counter("novation_peer_messages_total", "Messages, by `validator`, `direction` and `kind`."),
+      { Double($0.messages) },
       &text)
     renderTraffic(
-      .counter("novation_peer_bytes_total", "Bytes of messages, before encryption, by validator, direction and kind."),
+      .counter("novation_peer_bytes_total", "Bytes before encryption, by `validator`, `direction` and `kind`."),
       { Double($0.bytes) }, &text)
     text.add(
       .counter("novation_malformed_messages_total", "Messages that could not be decoded."),
@@ -161,7 +162,7 @@ struct NodeFigures: Sendable {
         "novation_follows_observer", "1 while this node receives blocks from an observer and from no validator."),
       followsObserver ? 1 : 0)
     text.add(
-      .counter("novation_observer_bytes_total", "Bytes of messages, before encryption, of all observers by direction."),
+      .counter("novation_observer_bytes_total", "Bytes of all observers' messages before encryption, by `direction`."),
       [
         ([("direction", "sent")], Double(observerTraffic.sent.reduce(0) { $0 + $1.bytes })),
         ([("direction", "received")], Double(observerTraffic.received.reduce(0) { $0 + $1.bytes })),
@@ -172,7 +173,7 @@ struct NodeFigures: Sendable {
       Double(counters.observerMessagesRefused))
     text.add(
       .counter(
-        "novation_observer_transactions_total", "Transactions submitted by observers, by outcome."),
+        "novation_observer_transactions_total", "Transactions from observers, by `event`: accepted or refused."),
       [
         ([("event", "accepted")], Double(counters.observerTransactions)),
         ([("event", "refused")], Double(counters.observerTransactionsRefused)),
@@ -210,7 +211,7 @@ struct NodeFigures: Sendable {
       ("dropped", lanes.dropped), ("fetched", lanes.fetched),
     ]
     text.add(
-      .counter("novation_lane_batches_total", "Lane batches by outcome."),
+      .counter("novation_lane_batches_total", "Lane batches, by `event`."),
       batches.map { ([("event", $0)], Double($1)) })
     text.add(.counter("novation_lane_acks_total", "Batch acknowledgements sent."), Double(lanes.acks))
     text.add(.counter("novation_lane_proofs_total", "Availability proofs created."), Double(lanes.proofs))
@@ -230,7 +231,7 @@ struct NodeFigures: Sendable {
     text.add(.gauge("novation_open_orders", "Resting orders."), Double(sizes.openOrders))
     text.add(.gauge("novation_open_interest_contracts", "Open interest in contracts."), Double(openInterest) / 1000)
     text.add(
-      .gauge("novation_books", "Order books by the number of sides with orders."),
+      .gauge("novation_books", "Order books, by `sides`: how many have orders."),
       books.enumerated().map { ([("sides", "\($0)")], Double($1)) })
     text.add(.counter("novation_margin_calls_total", "Margin calls since genesis."), Double(totals.marginCalls))
     text.add(
@@ -239,16 +240,17 @@ struct NodeFigures: Sendable {
     text.add(
       .counter("novation_settled_instruments_total", "Instruments settled."), Double(totals.settledInstruments))
     text.add(
-      .gauge("novation_oracle_age_seconds", "Age of the last complete round of an index."),
+      .gauge("novation_oracle_age_seconds", "Age of the last complete round of an index, by `underlying`."),
       feeds.map { ([("underlying", $0.underlying)], Double(max(0, now - $0.time)) / 1e9) })
     text.add(
-      .gauge("novation_index_usd", "Index prices."),
+      .gauge("novation_index_usd", "Index prices, by `underlying`."),
       feeds.map { ([("underlying", $0.underlying)], Double($0.price) / 1e6) })
   }
 
   private func renderUnderlyings(_ text: inout PrometheusText) {
     let family = MetricFamily.gauge(
-      "novation_underlying_condition", "1 for an underlying's condition, 0 for the others.")
+      "novation_underlying_condition",
+      "1 for the present condition and 0 for the others, by `underlying` and `condition`.")
     text.begin(family)
     for underlying in underlyings {
       for condition in UnderlyingStatus.Condition.allCases {
@@ -257,7 +259,7 @@ struct NodeFigures: Sendable {
       }
     }
     text.add(
-      .gauge("novation_unconfirmed_measures", "Measures of the risk manager that lapse unless a quorum confirms them."),
+      .gauge("novation_unconfirmed_measures", "The risk manager's measures that await a quorum, by `underlying`."),
       underlyings.map { underlying in
         let count = (underlying.measures ?? []).count { $0.source == "riskManager" }
         return ([("underlying", underlying.name)], Double(count))
@@ -311,7 +313,7 @@ extension APIServer {
     let uptime = Double(Clock.monotonic - info.startedAt) / 1e9
     ProcessMetrics().render(uptimeSeconds: uptime, into: &text)
     text.add(
-      .gauge("novation_build_info", "1, labelled with the version."), [([("version", NodeProcess.version)], 1)])
+      .gauge("novation_build_info", "Always 1, by `version`."), [([("version", NodeProcess.version)], 1)])
     return APIResponse.text(text.text, .ok, type: "text/plain; version=0.0.4; charset=utf-8")
   }
 }

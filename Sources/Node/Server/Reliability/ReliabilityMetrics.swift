@@ -55,25 +55,31 @@ struct ReliabilityMetrics: Sendable {
     renderPrediction(&text)
     renderConcentration(&text)
     text.add(
-      .gauge("novation_outage_add_on_ratio", "Outage add-on to initial margin, as a fraction of net delta's value."),
+      .gauge(
+        "novation_outage_add_on_ratio",
+        "Outage add-on to initial margin, as a fraction of net delta's value, by `underlying`."),
       outages.map { ([("underlying", $0)], Double($1.schedule.addOnPpm) / 1e6) })
     text.add(
-      .gauge("novation_outage_horizon_seconds", "The gap between index prices that the outage add-on aims to cover."),
+      .gauge(
+        "novation_outage_horizon_seconds",
+        "The gap between index prices that the outage add-on aims to cover, by `underlying`."),
       outages.map { ([("underlying", $0)], Double($1.horizonSeconds)) })
   }
 
   private func renderProbes(_ text: inout PrometheusText) {
     text.add(
-      .gauge("novation_reliability_ratio", "Share of probes that were final within the deadline, in seconds."),
+      .gauge("novation_reliability_ratio", "Share of probes that were final in time, by `window` and `deadline`."),
       shares(\.share))
     text.add(
-      .gauge("novation_reliability_low_ratio", "Lower bound of the 95 % interval of novation_reliability_ratio."),
+      .gauge(
+        "novation_reliability_low_ratio",
+        "Lower bound of the 95 % interval of novation_reliability_ratio, with the same labels."),
       shares(\.low))
     text.add(
-      .gauge("novation_reliability_window_seconds", "How much of the window this validator has probed."),
+      .gauge("novation_reliability_window_seconds", "Time that this validator has probed, by `window`."),
       digests.map { ([("window", $0.totals.name)], Double($0.totals.seconds)) })
     text.add(
-      .gauge("novation_tradable_ratio", "Share of the window in which one could trade through this validator."),
+      .gauge("novation_tradable_ratio", "Share of time in which one could trade through this validator, by `window`."),
       digests.compactMap { digest in digest.tradable.map { ([("window", digest.totals.name)], Double($0) / 1e6) } })
   }
 
@@ -103,11 +109,18 @@ struct ReliabilityMetrics: Sendable {
     }
     let means: [(String, Int64?)] = [("p50", errors.summary?.medianErrorPpm), ("p90", errors.summary?.p90ErrorPpm)]
     text.add(
-      .gauge("novation_reliability_predicted_ratio", "Predicted share of orders that are final within the deadline."),
+      .gauge(
+        "novation_reliability_predicted_ratio",
+        "Predicted share of orders that are final in time, by `scenario` and `deadline`."),
       shares)
-    text.add(.gauge("novation_predicted_latency_seconds", "Predicted quantiles of an order's latency."), latencies)
     text.add(
-      .gauge("novation_prediction_error_ratio", "Mean absolute error of the predicted latency in the last hour."),
+      .gauge(
+        "novation_predicted_latency_seconds",
+        "Predicted latency of an order, by `scenario` and `statistic`: p50 or p90."), latencies)
+    text.add(
+      .gauge(
+        "novation_prediction_error_ratio",
+        "Mean absolute error of the predicted latency in the last hour, by `statistic`."),
       means.compactMap { (statistic: String, error: Int64?) -> Sample? in
         error.map { ([("statistic", statistic)], Double($0) / 1e6) }
       })
@@ -119,13 +132,17 @@ struct ReliabilityMetrics: Sendable {
       all.map { ([("attribute", $0.by.rawValue)], value($0)) }
     }
     text.add(
-      .gauge("novation_concentration_to_stop", "Fewest groups of validators that can halt the network."),
+      .gauge(
+        "novation_concentration_to_stop", "Fewest groups of validators that can halt the network, by `attribute`."),
       samples { Double($0.toStop) })
     text.add(
-      .gauge("novation_concentration_to_break", "Fewest groups of validators that can break the network's safety."),
+      .gauge(
+        "novation_concentration_to_break", "Fewest groups of validators that can fork the network, by `attribute`."),
       samples { Double($0.toBreak) })
     text.add(
-      .gauge("novation_concentration_effective_groups", "One over the sum of the groups' squared shares of seats."),
+      .gauge(
+        "novation_concentration_effective_groups",
+        "One over the sum of the groups' squared shares of seats, by `attribute`."),
       samples { Double($0.effectiveGroupsPpm) / 1e6 })
   }
 

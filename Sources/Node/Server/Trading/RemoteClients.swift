@@ -124,10 +124,14 @@ final class RemoteClients: Sendable {
       .gauge("novation_trading_clients", "Clients that are connected to the trading listener or used it recently."),
       Double(now.limiter.clientCount))
     text.add(
-      .gauge("novation_trading_in_use", "Connections, streams and requests that the trading listener holds, by limit."),
+      .gauge(
+        "novation_trading_in_use",
+        "Connections, streams, scans and requests that the trading listener holds, by `limit`."),
       Slot.allCases.map { (labels: [("limit", "\($0)")], value: Double(now.limiter.held($0))) })
     text.add(
-      .counter("novation_trading_refusals_total", "Times that a limit of the trading listener was hit, since start."),
+      .counter(
+        "novation_trading_refusals_total",
+        "Times that a limit of the trading listener was hit since start, by `limit` and `scope`."),
       [("client", now.ownRefusals), ("total", now.totalRefusals)].flatMap { scope, counts in
         limits.map { (labels: [("limit", $0), ("scope", scope)], value: Double(counts[$0] ?? 0)) }
       })

@@ -25,7 +25,7 @@ struct TuningFigures: Sendable {
     text.add(.gauge("novation_tuning_profile", "Number of the profile in force; 0 is the heuristic."), Double(profile))
     text.add(.counter("novation_tuning_switches_total", "Changes of the profile since start."), Double(switches))
     text.add(
-      .gauge("novation_tuning_guard", "1 while a guard keeps profile 0 in force, by reason."),
+      .gauge("novation_tuning_guard", "1 while a guard keeps profile 0 in force, by `reason`."),
       GuardState.reasons.map { ([("reason", $0)], $0 == guardReason ? 1 : 0) })
     text.add(
       .counter("novation_tuning_guard_trips_total", "Times that a guard overruled the model since start."),

@@ -24,15 +24,17 @@ struct FeederStatus: Sendable {
     var text: PrometheusText = PrometheusText()
     addSources(to: &text)
     text.add(
-      .gauge("novation_feeder_index_up", "1 while the sources decide an index."),
+      .gauge("novation_feeder_index_up", "1 while the sources decide an index, by `underlying`."),
       perUnderlying { $0.index == nil ? 0 : 1 })
-    text.add(.gauge("novation_feeder_index_usd", "The index."), perUnderlying(\.index))
+    text.add(.gauge("novation_feeder_index_usd", "The index, by `underlying`."), perUnderlying(\.index))
     text.add(
-      .gauge("novation_feeder_unpriced_expiries", "Listed expiries for which no forward and volatilities are sent."),
+      .gauge(
+        "novation_feeder_unpriced_expiries",
+        "Listed expiries for which no forward and volatilities are sent, by `underlying`."),
       perUnderlying { Double($0.unpriced) })
     text.add(.gauge("novation_feeder_node_up", "1 while the validator answers."), nodeProblem == nil ? 1 : 0)
     text.add(
-      .counter("novation_feeder_lines_total", "Lines sent to the validator, by its verdict."),
+      .counter("novation_feeder_lines_total", "Lines sent to the validator, by `verdict`."),
       ObservationVerdict.allCases.map { ([("verdict", $0.rawValue)], Double(verdicts[$0] ?? 0)) })
     return text
   }
@@ -41,15 +43,22 @@ struct FeederStatus: Sendable {
 
   private func addSources(to text: inout PrometheusText) {
     text.add(
-      .gauge("novation_feeder_source_up", "1 while the source is in use."), perSource { $0.fault == nil ? 1 : 0 })
+      .gauge("novation_feeder_source_up", "1 while the source is in use, by `source` and `underlying`."),
+      perSource { $0.fault == nil ? 1 : 0 })
     text.add(
-      .gauge("novation_feeder_source_age_seconds", "Time since the request for the source's latest usable reply."),
+      .gauge(
+        "novation_feeder_source_age_seconds",
+        "Time since the request for the latest usable reply, by `source` and `underlying`."),
       perSource(\.ageSeconds))
     text.add(
-      .gauge("novation_feeder_source_deviation_ratio", "The source's price over the index, minus one."),
+      .gauge(
+        "novation_feeder_source_deviation_ratio",
+        "The source's price over the index, minus one, by `source` and `underlying`."),
       perSource(\.deviation))
     text.add(
-      .counter("novation_feeder_source_dropped_total", "Requests whose result was not used."),
+      .counter(
+        "novation_feeder_source_dropped_total",
+        "Requests whose result was not used, by `source`, `underlying` and `reason`."),
       SourceFault.Reason.allCases.flatMap { (reason: SourceFault.Reason) -> [Sample] in
         perSource { Double($0.dropped[reason] ?? 0) }.map { ($0.labels + [("reason", reason.rawValue)], $0.value) }
       })

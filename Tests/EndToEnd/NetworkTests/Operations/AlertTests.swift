@@ -13,14 +13,12 @@ extension NetworkTests {
     private static let hasPromtool: Bool = Program.runTool(["promtool", "--version"]).code == 0
     private static let noPromtool: Comment = "no promtool: install Debian's prometheus package"
 
-    @Test func everyAlertHasAFiringCaseAQuietCaseAndARowInTheManual() {
+    @Test func everyAlertHasAFiringCaseAndAQuietCase() {
       let alerts: Set<Substring> = Set(Package.text(Self.rules).matches(of: /- alert: (\w+)/).map(\.1))
       let cases: String = Package.text(Self.cases)
       #expect(!alerts.isEmpty)
       #expect(Set(cases.matches(of: /alertname: (\w+)\n +exp_alerts:\n +-/).map(\.1)) == alerts)
       #expect(Set(cases.matches(of: /alertname: (\w+), exp_alerts: \[\]/).map(\.1)) == alerts)
-      let page = Package.text("docs/spec/operations/monitoring.md")
-      #expect(Set(page.matches(of: /\| `(Novation\w+)` \|/).map(\.1)) == alerts)
     }
 
     @Test(.enabled(if: hasPromtool, noPromtool)) func theCasesPass() {

@@ -1,26 +1,11 @@
-// What the rulebook lists is what the engine has: reasons of a refusal, and limits.
+// What the rulebook lists is what the engine has: its limits.
 
 import Clearing
-import Foundation
 import Primitives
-import TestSupport
 import Testing
 
 @Suite struct RulebookTests {
-  private let page = "docs/spec/market/clearing/rejection-codes.md"
-
-  /// Programs know these codes: a number or a name that changes breaks them.
-  @Test func `Rule 9: the rulebook lists every code with its number, its name and its sentence`() throws {
-    let text = try String(contentsOfFile: PackageRoot.path(page), encoding: .utf8)
-    let rows = text.split(separator: "\n").map(String.init).filter { $0.contains(/^\| \d+ \| `/) }
-    let codes = RejectionCode.allCases.sorted { $0.rawValue < $1.rawValue }
-      .map { "| \($0.rawValue) | `\($0.name)` | \($0.message) |" }
-    for row in codes where !rows.contains(row) { Issue.record("\(page) lacks this row: \(row)") }
-    for row in rows where !codes.contains(row) { Issue.record("\(page) has a row of no code: \(row)") }
-    #expect(rows == codes, "the rows stand in the order of their numbers")
-  }
-
-  @Test func `Rule 31: what is beyond a limit is refused by its name`() {
+  @Test func `Rules 9 and 31: what is beyond a limit is refused by its name`() {
     let market = Market(funds: 100_000_000_000)
     let future = Market.future()
     func order(_ lots: Quantity, at price: Price) -> RejectionCode? {

@@ -1,11 +1,10 @@
-// The market's parameters: what nodes say of them is what the genesis file said, and the rulebook lists every one.
+// The market's parameters: what nodes say of them is what the genesis file said.
 
 import APIModel
 import Clearing
 import Execution
 import Platform
 import Primitives
-import TestSupport
 import Testing
 
 @Suite struct GenesisTermsTests {
@@ -18,15 +17,12 @@ import Testing
     ]
   }
 
-  @Test func everyParameterIsToldAndInTheRulebook() throws {
-    let path = PackageRoot.path("docs/spec/market/clearing/parameters.md")
-    let book = String(decoding: try FileAccess.read(path, limit: 1 << 20), as: UTF8.self)
+  @Test func everyParameterIsTold() {
     for section in sections {
       #expect(section.values.children.count > 5)
       for (label, value) in section.values.children {
         let name = "\(section.name).\(label ?? "")"
         #expect("\(value)" != "nil", "\(name) is missing in Sources/SDK/APIModel/Genesis/GenesisFile+Terms.swift")
-        #expect(book.contains("| `\(name)` |"), "\(name) is missing in \(path)")
       }
     }
   }

@@ -75,11 +75,10 @@ import Wire
     }
   }
 
-  @Test func everyTraderActionHasAVectorAndARow() throws {
+  @Test func everyTraderActionHasAVector() throws {
     let covered = Set(try actions().map(\.tag))
     for tag in ActionTag.allCases where !tag.isForOperators {
       #expect(covered.contains(tag), "\(tag) has no vector")
-      #expect(page.contains("\n| \(tag.rawValue) | `\(tag)` |"), "\(tag) is not in the table of actions")
     }
   }
 

@@ -173,11 +173,13 @@ public struct ShardService: Sendable {
     }
     var metrics = PrometheusText()
     metrics.add(
-      .gauge("novation_service_checkpoint", "The newest checkpoint in each phase, as this service sees it."),
+      .gauge(
+        "novation_service_checkpoint",
+        "The newest checkpoint that a shard service sees, by `phase`: signed, posted or accepted."),
       [("signed", record.signed), ("posted", record.posted), ("accepted", record.accepted)].map {
         ([("phase", $0)], Double($1.number))
       })
-    metrics.add(.gauge("novation_service_archive_bytes", "Size of the archive's files."), Double(archive.bytes))
+    metrics.add(.gauge("novation_service_archive_bytes", "Size of a shard service's archive."), Double(archive.bytes))
     runtime.publish(
       status: "\(status); checkpoint \(record.signed.number) signed, \(record.accepted.number) accepted",
       metrics: metrics)
