@@ -3,6 +3,7 @@
 
 Needs Python 3.11 and PyNaCl. docs/spec/market/transactions.md specifies everything that this program sends and reads.
 Give it an account of its own: if it dies, its lease cancels all the account's orders.
+It does not hedge, and it believes the node's marks and instruments, so use a node that you trust.
 """
 
 import argparse

@@ -1,17 +1,38 @@
 import Foundation
 
-/// The links and heading anchors of a Markdown page. Fenced and inline code has neither.
+/// The links, heading anchors and fenced blocks of a Markdown page. Code has no links or headings.
 struct MarkdownPage {
+  struct Block {
+    let language: String
+    /// The last `##` heading before it, with its marks.
+    let section: String
+    /// The name in a runbook comment on the line before it.
+    let runbook: String?
+    /// Without indentation and empty lines.
+    var lines: [String] = []
+  }
+
+  private(set) var blocks: [Block] = []
   /// Link and image targets within the repository, such as `spec/operations/http.md#browsers` or `#limits`.
   private(set) var relativeLinks: [String] = []
   private(set) var anchors: Set<String> = []
 
   init(_ text: String) {
     var isInFence: Bool = false
+    var section: Substring = ""
+    var previous: Substring = ""
     for line in text.split(separator: "\n") {
-      if line.drop(while: \.isWhitespace).hasPrefix("```") {
+      defer { previous = line }
+      let content = line.drop(while: \.isWhitespace)
+      if content.hasPrefix("```") {
         isInFence.toggle()
-      } else if !isInFence {
+        guard isInFence else { continue }
+        let runbook = previous.wholeMatch(of: /<!-- runbook: (\S+) -->/).map { String($0.1) }
+        blocks.append(Block(language: String(content.dropFirst(3)), section: String(section), runbook: runbook))
+      } else if isInFence {
+        blocks[blocks.count - 1].lines.append(String(content))
+      } else {
+        if line.hasPrefix("## ") { section = line }
         read(line)
       }
     }

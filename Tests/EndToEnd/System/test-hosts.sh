@@ -41,7 +41,8 @@ began=$(now)
 keys=()
 for host in 0 1 2 3; do
   on "$host"
-  inside dpkg -i "/packages/${package##*/}" >>"$log" 2>&1
+  inside ln -s /packages .build
+  runbook host-install >>"$log"
   keys+=("$(runbook host-init | public)")
   [ ${#keys[$host]} -eq 64 ] || refuse "${names[$host]} printed no public key"
   # The feeder gets local venues, in the host's own network.
@@ -87,4 +88,8 @@ on 3
 until_true 60 in_sync 3
 until_true 20 above "$((height + 3))"
 say "delta is back by itself"
+
+runbook host-upgrade "PACKAGE=/packages/${package##*/}" >>"$log"
+until_true 60 in_sync 3
+say "delta is upgraded"
 say "${bold}passed${plain}"

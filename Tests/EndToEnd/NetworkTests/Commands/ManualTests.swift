@@ -1,5 +1,8 @@
 // The manual's tutorials, executed as written: all `sh` blocks of a page run in order in one shell.
 
+import Foundation
+import Glibc
+import TestSupport
 import Testing
 
 extension NetworkTests {
@@ -31,6 +34,7 @@ extension NetworkTests {
       let page = try ManualPage(following: "docs/api-and-proofs.md")
       try page.expect("Submit transactions", /"status" *: *"final"/)
       try page.expect("Read state", /"price":"2500\.000000"/)
+      try page.expect("Stream market data", /event: bookSnapshot/)
       try page.expect("Verify proofs", /orders\.0\.price/)
     }
 
@@ -89,6 +93,35 @@ extension NetworkTests {
       try page.expect("Run a replay", /BTC +70100\.00 +1 +2 +0\.5500 +6622\n/)
       try page.expect("Run a replay", /trades +[1-9]\d+, options [1-9]/)
       try page.expect("Run a replay", /liquidations +0\nbad debt +0 USD\n/)
+      try page.expect("Columns", /BTC +70100\.00 +1 +2 +0\.5500 +6622\n/)
+    }
+
+    @Test func aNodeRunsWithTheManualsSettings() throws {
+      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let address = "127.0.0.1:\(Ports.reserve())"
+      let listener = try Package.runbook("trading-listener", in: "docs/remote-trading.md")
+      let gateway = try Package.runbook("gateway", in: "docs/running-a-node.md")
+      try #require(devnet.signal(SIGTERM, 0))
+      try devnet.configure(0, "# [trading]", listener.replacing("127.0.0.1:7490", with: address))
+      try devnet.configure(0, "[network]", gateway.replacing("KEYHEX", with: devnet.account("bob")))
+      try devnet.configure(0, "history = \"full\"", "")
+      try devnet.configure(0, "[ledger]", Package.runbook("retention", in: "docs/running-a-node.md"))
+      try #require(devnet.restart(0).code == 0, devnet.logs())
+      let status = Program.run(["status", "--json", "--node", "http://" + address])
+      #expect(status.json["chainId"].text == devnet.chain, status.summary)
+    }
+
+    @Test func everyCommandAndOptionInTheTextExists() throws {
+      let folder = try #require(TemporaryFolder())
+      defer { folder.remove() }
+      folder.write("wrong.md", "`novation order buy`, `status --quick` and `make tea`")
+      let pages = try FileManager.default.subpathsOfDirectory(atPath: Package.path("docs"))
+        .filter { $0.hasSuffix(".md") && !$0.contains(".build/") }.map { Package.path("docs/" + $0) }
+      let check = ["python3", Package.path("Tests/EndToEnd/Manual/check_commands.py"), try #require(Program.path)]
+      let result = Program.runTool(check + pages + [Package.path("README.md"), folder.path("wrong.md")])
+      let mistakes = result.output.matches(of: /: no (\S+) in/).map { String($0.1) }
+      #expect(mistakes == ["buy", "--quick", "tea"], result.summary)
     }
   }
 }

@@ -12,8 +12,7 @@ extension NetworkTests {
     /// The commands of the page's blocks with these names.
     private func commands(_ names: String...) throws -> [String] {
       try names.flatMap { name in
-        let rest = Package.text("docs/running-a-node.md").components(separatedBy: "<!-- runbook: \(name) -->\n```\n")
-        let block = try #require(rest.dropFirst().first, "no block \(name)").components(separatedBy: "\n```")[0]
+        let block = try Package.runbook(name, in: "docs/running-a-node.md")
         return block.replacing("\\\n", with: "").components(separatedBy: "\n")
       }
     }
@@ -68,6 +67,9 @@ extension NetworkTests {
       #expect(api.get("/v1/genesis").json["network"].text == "main")
       #expect(api.get("/v1/instruments?underlying=ETH").json["instruments"].list.count > 100)
 
+      let proposal = try Package.runbook("propose", in: "docs/governance.md").replacing("sudo ", with: "")
+      #expect(try shell.run(proposal.replacing("/etc/novation", with: "alpha/keys")).contains("300 -> 400"))
+
       // A node keeps its genesis, and an unprotected one is called that.
       let other = genesis.replacing("genesis.json", with: "other.json").replacing("--protected", with: "")
       for command in [other, "novation genesis check other.json", "novation genesis show other.json"] {
@@ -109,7 +111,8 @@ private final class Shell {
       background.append(process)
       return ""
     }
-    let password = command.contains(/--key |key new/) ? " --password-file password" : ""
+    let password =
+      command.contains(/--key |key new/) && !command.contains("--password-file") ? " --password-file password" : ""
     let result = Program.runTool(["bash", "-c", "\(setting)\(command)\(password) 2>&1"])
     try #require(result.code == 0, "\(command)\n\(result.summary)\n\(folder.read("log").suffix(3000))")
     return result.output

@@ -58,12 +58,20 @@ extension NetworkTests {
 
     @Test func theManualsThirdUnderlyingIsPricedByEveryVenue() throws {
       let venues = try Venues(certificate: "none")
-      let sections = try #require(Package.text("docs/live-prices.md").firstMatch(of: /(?s)```toml\n(\[index\].*?)```/))
-        .1
-      let result = once(venues, sections: String(sections))
+      let result = once(venues, sections: try Package.runbook("third-underlying", in: "docs/live-prices.md"))
       let third = result.json["underlyings"][2]
       #expect(result.code == 0 && third["name"].text == "SOL" && third["sources"].list.count == 4, result.summary)
       #expect(abs((Double(third["index"].text) ?? 0) - 150) < 0.1 && third["chainExpiries"].integer > 3, result.summary)
+    }
+
+    @Test func theManualsFurtherFeederLeavesKrakenAlone() throws {
+      let venues = try Venues(certificate: "none")
+      let block = try Package.runbook("without-kraken", in: "docs/live-prices.md")
+      try #require(block.contains(/(?m)^kraken = ""$/), "the default is the live venue")
+      let others = venues.section().replacing(/\[venues\]|kraken = .*/, with: "")
+      venues.folder.write("further.toml", block + others)
+      let result = Program.run(["oracle", "feed", "--once", "--json", "--config", venues.folder.path("further.toml")])
+      #expect(reasons(result).count == 3 && venues.state["kraken"]["requests"].integer == 0, result.summary)
     }
 
     @Test(arguments: ["other-host", "expired", "other-ca", "good"]) func aBadCertificateGivesNoPrice(_ kind: String)

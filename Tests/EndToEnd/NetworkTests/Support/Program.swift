@@ -149,6 +149,13 @@ enum Package {
     FileManager.default.contents(atPath: path(relative)).map { String(decoding: $0, as: UTF8.self) } ?? ""
   }
 
+  /// The block that follows a page's runbook comment with this name.
+  static func runbook(_ name: String, in page: String) throws -> String {
+    let rest = text(page).components(separatedBy: "<!-- runbook: \(name) -->\n```").dropFirst().first
+    let block = try #require(rest, "\(page) has no runbook \(name)").components(separatedBy: "\n```")[0]
+    return String(block.drop { $0 != "\n" }.dropFirst())
+  }
+
   /// The blocks of shell commands below a heading of a page, in order.
   static func commands(in page: String, section heading: String) -> [String] {
     let section = text(page).components(separatedBy: "\n\(heading)\n").dropFirst().first ?? ""

@@ -46,6 +46,7 @@ extension NetworkTests {
       try page.expect(
         "Change parameters", /below their initial margin: [12]; below their maintenance margin, and so liquidated: 0/)
       try page.expect("Change parameters", /It applies 3s after its approval/)
+      try page.expect("Treasury", /custody\.accountDaily +50000[. ]/)
       try page.expect("Treasury", /insurance fund +[\d,]*20,?100/)
       try page.expect("Treasury", /risk\.priceRangePpm +200000 +from 160000 to 900000/)
       try page.expect("Treasury", /risk\.priceRangePpm is 950000, but must be from 160000 to 900000/)
