@@ -52,7 +52,7 @@ import Testing
     if let name = block.runbook { return isNamed("\"\(name)\"", "runbook \(name)", "play \(name)\n") }
     switch block.language {
     case "sh": return isNamed("following: \"\(page)\"", "\"\(block.section)\"")
-    case "text": return !block.lines.contains { $0.prefixMatch(of: /(?:novation|sudo|make) /) != nil }
+    case "text": return !block.lines.contains { $0.prefixMatch(of: /(?:novation|sudo|make)\s/) != nil }
     case "swift", "python":
       let lines = block.lines.filter { !$0.hasPrefix("import ") }
       return tests.contains { test in lines.allSatisfy { has(test, $0) } }
