@@ -1,13 +1,8 @@
-"""The exceptions. Of `Rejected`, `NotSent` and `Unknown`, none is a subclass of another."""
+"""The exceptions that any module can raise. Those that hold a transaction or its receipt are in `_outcomes`."""
 
 import struct
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from ._documents import Receipt
-    from ._transaction import Transaction
 
 
 class NovationError(Exception):
@@ -23,6 +18,10 @@ class NovationError(Exception):
 
 class InvalidInput(NovationError, ValueError):
     """An argument or a key file is wrong. Nothing was sent."""
+
+
+class UnknownUnderlying(InvalidInput):
+    """A name has an underlying that is not in the client's list."""
 
 
 class ProofError(NovationError):
@@ -43,27 +42,6 @@ class NotSent(NovationError):
     def __init__(self, message: str, code: str) -> None:
         super().__init__(message)
         self.code: str = code
-
-
-class Rejected(NovationError):
-    """The transaction is in a final block, and did not execute. `code` is its rejection code."""
-
-    def __init__(self, receipt: "Receipt") -> None:
-        super().__init__(f"transaction {receipt.transaction} was rejected: {receipt.rejection}")
-        self.receipt: Receipt = receipt
-        self.code: str = receipt.rejection or ""
-
-
-class Unknown(NovationError):
-    """The transaction may have executed, or still may. Sending `transaction` again is safe.
-
-    `hash` names the receipt to look for. It is that of an earlier envelope if one has used the client ID.
-    """
-
-    def __init__(self, reason: str, transaction: "Transaction", earlier: str | None = None) -> None:
-        self.transaction: Transaction = transaction
-        self.hash: str = earlier or transaction.hash
-        super().__init__(f"the outcome of transaction {self.hash} is unknown: {reason}")
 
 
 @contextmanager

@@ -2,9 +2,9 @@
 
 import random
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
-from typing import TypeVar
+from typing import Self, TypeVar
 
 from ._documents import parse
 from ._errors import ProofError, ReadError, malformed_as
@@ -36,18 +36,22 @@ class Pool:
     def demote(self, node: Node) -> None:
         self._nodes = [other for other in self._nodes if other is not node] + [node]
 
-    def check_chain(self, node: Node, seconds: float) -> None:
+    async def sleep(self, seconds: float) -> None:
+        await self._nodes[0].sleep(seconds)
+
+    async def check_chain(self, node: Node, seconds: float) -> None:
         """Before a node's first use. Without a pinned chain ID, the first node that answers sets it."""
         if node in self._checked:
             return
         try:
             with malformed_as(ReadError, f"{node.name}: the genesis"):
-                chain_id = hex32(parse(node.fetch(Request("/v1/genesis"), seconds))["chainId"], "chainId").hex()
+                genesis = parse(await node.fetch(Request("/v1/genesis"), seconds))
+                chain_id = hex32(genesis["chainId"], "chainId").hex()
         except ReadError as error:
             raise Failure(str(error), error.code, is_temporary=False, is_unsent=True) from None
         except Failure as failure:
             # This answer says nothing about the request that was to follow.
-            raise replace(failure, is_unsent=True, status=0, hint=None) from None
+            raise replace(failure, is_unsent=True, status=0, hint=None, error={}) from None
         self.chain_id = self.chain_id or chain_id
         if chain_id != self.chain_id:
             message = f"{node.name} serves the chain {chain_id}, not {self.chain_id}"
@@ -68,11 +72,26 @@ class Attempts:
         self._round: int = 0
         # When each node may be tried again. One that cannot help is removed.
         self._ready: dict[Node, float] = dict.fromkeys(pool.nodes, 0)
-        self._turns: Iterator[Node] = self._take_turns()
+        # The nodes whose turn in this round is still to come.
+        self._turns: list[Node] = list(self._ready)
         self.last_failure: Failure = Failure("no time was left to ask a node", "unreachable", True, is_unsent=True)
 
-    def __iter__(self) -> Iterator[Node]:
-        return self._turns
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> Node:
+        while True:
+            while self._turns:
+                node = self._turns.pop(0)
+                if self._ready.get(node, self._deadline) <= time.monotonic() < self._deadline:
+                    return node
+            backoff = min(_PAUSE_SECONDS_MIN * 2 ** min(self._round, 6), _PAUSE_SECONDS_MAX) * random.uniform(0.5, 1)
+            resume = max(time.monotonic() + backoff, min(self._ready.values(), default=self._deadline))
+            if resume >= self._deadline:
+                raise StopAsyncIteration
+            await self._pool.sleep(max(0, resume - time.monotonic()))
+            self._round += 1
+            self._turns = list(self._ready)
 
     @property
     def patience(self) -> int:
@@ -88,14 +107,14 @@ class Attempts:
         else:
             self._ready.pop(node, None)
 
-    def read(self, ask: Callable[[Node, float], T]) -> T:
+    async def read(self, ask: Callable[[Node, float], Awaitable[T]]) -> T:
         """The first answer that `ask` gets from a node within the given seconds, and accepts."""
         unproven: ProofError | None = None
-        for node in self:
+        async for node in self:
             try:
-                self._pool.check_chain(node, self.patience + 1)
+                await self._pool.check_chain(node, self.patience + 1)
                 with malformed_as(ReadError, f"{node.name}: the answer"):
-                    return ask(node, self.patience + 1)
+                    return await ask(node, self.patience + 1)
             except ProofError as error:
                 unproven = error
                 self.failed(node, Failure(str(error), "badResponse", is_temporary=False))
@@ -107,15 +126,3 @@ class Attempts:
                     raise ReadError(failure.message, failure.code) from None
                 self.failed(node, failure)
         raise unproven or ReadError(self.last_failure.message, self.last_failure.code)
-
-    def _take_turns(self) -> Iterator[Node]:
-        while True:
-            for node, ready in list(self._ready.items()):
-                if ready <= time.monotonic() < self._deadline:
-                    yield node
-            backoff = min(_PAUSE_SECONDS_MIN * 2 ** min(self._round, 6), _PAUSE_SECONDS_MAX) * random.uniform(0.5, 1)
-            resume = max(time.monotonic() + backoff, min(self._ready.values(), default=self._deadline))
-            if resume >= self._deadline:
-                return
-            time.sleep(max(0, resume - time.monotonic()))
-            self._round += 1

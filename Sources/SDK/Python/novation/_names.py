@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
-from ._errors import InvalidInput
+from ._errors import InvalidInput, UnknownUnderlying
 from ._wire import EPOCH
 
 _MONTHS: tuple[str, ...] = ("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC")
@@ -27,7 +27,8 @@ class Names:
 
     def underlying(self, symbol: str) -> int:
         if symbol not in self._symbols:
-            raise InvalidInput(f"{symbol!r} is not an underlying of this network, which has {', '.join(self._symbols)}")
+            known = ", ".join(self._symbols)
+            raise UnknownUnderlying(f"{symbol!r} is not an underlying of this network, which has {known}")
         return self._symbols.index(symbol)
 
     def id(self, name: str) -> int:

@@ -1,15 +1,19 @@
-"""HTTP with one node. It follows no redirects, and repeats nothing."""
+"""HTTP with one node, whether it blocks or not. It follows no redirects, and repeats nothing."""
 
-import ssl
 import time
+from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from ssl import SSLCertVerificationError, SSLError
+from typing import Protocol
+from urllib.parse import quote, urlencode
 
 import httpx
 
-from ._documents import parse
-from ._errors import InvalidInput, ReadError, malformed_as
+from ._documents import Document, parse
+from ._endpoint import Endpoint
+from ._errors import ReadError, malformed_as
 
 REPLY_BYTES_MAX: int = 64 << 20
 
@@ -31,6 +35,25 @@ class Request:
     body: bytes | None = None
     headers: Mapping[str, str] = field(default_factory=dict)
 
+    def build(self, http: httpx.Client | httpx.AsyncClient, seconds: float) -> httpx.Request:
+        # httpx would write a space as +, which nodes up to 0.3.0 take literally.
+        target = f"{self.path}?{urlencode(self.query, quote_via=quote)}" if self.query else self.path
+        method, headers = "GET", {"Accept-Encoding": "gzip"}
+        if self.body is not None:
+            method, headers["Content-Type"] = "POST", "application/octet-stream"
+        headers.update(self.headers)
+        return http.build_request(method, target, content=self.body, headers=headers, timeout=seconds)
+
+
+class Reply(Protocol):
+    """A reply whose status and headers have arrived."""
+
+    head: httpx.Response
+
+    async def read(self) -> bytes: ...
+
+    async def close(self) -> None: ...
+
 
 @dataclass(eq=False)
 class Failure(Exception):
@@ -49,72 +72,75 @@ class Failure(Exception):
     # Only a node's own error document has a hint, if an empty one.
     hint: str | None = None
     retry_after: int = 0
+    # The member `error` of a node's own error document.
+    error: Document = field(default_factory=dict)
 
 
-class Node:
-    """`address` is a URL, or the path of a Unix socket."""
+class Node(ABC):
+    def __init__(self, endpoint: Endpoint) -> None:
+        self.name: str = endpoint.name
+        self._endpoint: Endpoint = endpoint
+        self._is_closed: bool = False
 
-    def __init__(self, address: str, tls: ssl.SSLContext) -> None:
-        self.name: str = address
-        self._http: httpx.Client
-        if "://" not in address:
-            self._http = httpx.Client(base_url="http://localhost", transport=httpx.HTTPTransport(tls, uds=address))
-            return
+    @staticmethod
+    @abstractmethod
+    async def sleep(seconds: float) -> None: ...
+
+    @abstractmethod
+    async def _send(self, request: Request, seconds: float) -> Reply: ...
+
+    @abstractmethod
+    async def _disconnect(self) -> None:
+        """Closes only this process's connections."""
+
+    async def close(self) -> None:
+        self._is_closed = True
+        await self._disconnect()
+
+    async def fetch(self, request: Request, seconds: float) -> bytes:
+        return await self._body(await self.open(request, seconds), seconds)
+
+    async def open(self, request: Request, seconds: float) -> Reply:
+        """A reply with status 200, or 422 for a rejection. Raises `Failure`, also after `seconds` of silence."""
+        if self._is_closed:
+            raise Failure("the client is closed", "unreachable", is_temporary=False, is_unsent=True)
+        with self._as_failure():
+            reply = await self._send(request, seconds)
+        # With other or nested encodings, one chunk could expand without limit.
+        if reply.head.headers.get("Content-Encoding", "gzip").lower() not in ("gzip", "identity"):
+            await reply.close()
+            raise Failure(f"{self.name}: the reply's encoding is not gzip", "badResponse", is_temporary=False)
+        status = reply.head.status_code
+        if status != 200 and (status != 422 or request.body is None):
+            raise self._refusal(reply.head, await self._body(reply, seconds))
+        return reply
+
+    async def read(self, reply: Reply) -> bytes:
+        """The next part of the body, or nothing at its end."""
+        with self._as_failure():
+            return await reply.read()
+
+    async def _body(self, reply: Reply, seconds: float) -> bytes:
+        body, deadline = bytearray(), time.monotonic() + seconds
         try:
-            url = httpx.URL(address)
-        except httpx.InvalidURL:
-            url = httpx.URL()
-        if url.scheme not in ("http", "https") or not url.host or url.query or (url.port or 0) > 65535:
-            raise InvalidInput("a node's URL must have the form https://host[:port][/path], or http://")
-        # Neither messages nor the log of httpx may show a proxy's password.
-        self.name = str(url.copy_with(userinfo=b""))
-        auth = (url.username, url.password) if url.userinfo else None
-        is_local = url.host in ("localhost", "127.0.0.1", "::1")
-        self._http = httpx.Client(base_url=self.name, auth=auth, verify=tls, trust_env=not is_local)
-
-    def close(self) -> None:
-        self._http.close()
-
-    def fetch(self, request: Request, seconds: float) -> bytes:
-        with self.open(request, seconds) as response:
-            return self._body(response, seconds)
+            while chunk := await self.read(reply):
+                body += chunk
+                if len(body) > REPLY_BYTES_MAX or time.monotonic() > deadline:
+                    raise Failure(f"{self.name}: the reply is too long or too slow", "badResponse", is_temporary=True)
+        finally:
+            await reply.close()
+        return bytes(body)
 
     @contextmanager
-    def open(self, request: Request, seconds: float) -> Iterator[httpx.Response]:
-        """A reply with status 200, or 422 for a rejection. Raises `Failure`, also after `seconds` of silence."""
-        if self._http.is_closed:
-            raise Failure("the client is closed", "unreachable", is_temporary=False, is_unsent=True)
-        method, headers = "GET", {"Accept-Encoding": "gzip", **request.headers}
-        if request.body is not None:
-            method, headers["Content-Type"] = "POST", "application/octet-stream"
+    def _as_failure(self) -> Iterator[None]:
         try:
-            with self._http.stream(
-                method,
-                request.path,
-                params=request.query or None,
-                content=request.body,
-                headers=headers,
-                timeout=seconds,
-            ) as response:
-                # With other or nested encodings, one chunk could expand without limit.
-                if response.headers.get("Content-Encoding", "gzip").lower() not in ("gzip", "identity"):
-                    raise Failure(f"{self.name}: the reply's encoding is not gzip", "badResponse", is_temporary=False)
-                if response.status_code != 200 and (response.status_code, method) != (422, "POST"):
-                    raise self._refusal(response, self._body(response, seconds))
-                yield response
-        except httpx.RequestError as error:
+            yield
+        # Under asyncio, httpx lets the errors of an established TLS session through.
+        except (httpx.RequestError, SSLError) as error:
             message = f"{self.name}: {str(error) or type(error).__name__}"
-            is_temporary = "CERTIFICATE_VERIFY_FAILED" not in message
+            is_temporary = not _is_untrusted(error)
             is_unsent, is_silent = isinstance(error, _NOT_CONNECTED), isinstance(error, httpx.TimeoutException)
             raise Failure(message, "unreachable", is_temporary, is_unsent, is_silent) from error
-
-    def _body(self, response: httpx.Response, seconds: float) -> bytes:
-        body, deadline = bytearray(), time.monotonic() + seconds
-        for chunk in response.iter_bytes():
-            body += chunk
-            if len(body) > REPLY_BYTES_MAX or time.monotonic() > deadline:
-                raise Failure(f"{self.name}: the reply is too long or too slow", "badResponse", is_temporary=True)
-        return bytes(body)
 
     def _refusal(self, response: httpx.Response, body: bytes) -> Failure:
         status, pause = response.status_code, response.headers.get("Retry-After", "")
@@ -133,4 +159,12 @@ class Node:
             code, message, hint = error["code"], error["message"], error["hint"]
             if all(isinstance(text, str) for text in (code, message, hint)):
                 failure.message, failure.code, failure.hint = f"{self.name}: {message}. {hint}".strip(), code, hint
+                failure.error = error
         return failure
+
+
+def _is_untrusted(error: BaseException | None) -> bool:
+    """Whether the server's certificate is the cause."""
+    while error is not None and not isinstance(error, SSLCertVerificationError):
+        error = error.__cause__ or error.__context__
+    return error is not None

@@ -3,9 +3,10 @@
 from datetime import datetime, timedelta
 
 from ._documents import Receipt, parse
-from ._errors import NotSent, ProofError, ReadError, Rejected, Unknown, malformed_as
+from ._errors import NotSent, ProofError, ReadError, malformed_as
 from ._failover import Attempts, Pool
 from ._node import Failure, Node, Request
+from ._outcomes import Rejected, Unknown
 from ._transaction import Transaction
 from ._trees import require
 from ._verifier import Verifier, inclusion_of
@@ -35,15 +36,15 @@ class Sender:
         self._pool: Pool = pool
         self._verifier: Verifier | None = verifier
 
-    def send(self, transaction: Transaction, *, proof: bool, is_new: bool) -> Receipt:
+    async def send(self, transaction: Transaction, *, proof: bool, is_new: bool) -> Receipt:
         """`is_new`: nobody else has had these bytes, so only this call's attempts can execute them."""
         attempts = Attempts(self._pool)
         may_execute = not is_new
         # The nodes that have shown a block after the expiry. One of 0.2.0 says `expired` by its clock alone.
         past_expiry: set[Node] = set()
-        for node in attempts:
+        async for node in attempts:
             try:
-                receipt = self._attempt(node, transaction, proof, attempts.patience)
+                receipt = await self._attempt(node, transaction, proof, attempts.patience)
                 if may_execute and receipt.rejection in _REJECTIONS_OF_NONCES:
                     message = f"{node.name}: a copy was rejected as {receipt.rejection}"
                     raise Failure(message, "unknown", is_temporary=False)
@@ -54,7 +55,7 @@ class Sender:
                 has_lapsed = is_expired and node in past_expiry and not _lacks_history(failure)
                 if has_lapsed or (_is_from_node(failure) and not failure.is_temporary and not may_execute):
                     raise NotSent(failure.message, failure.code) from None
-                if is_expired and node not in past_expiry and _has_passed(node, transaction, attempts.patience):
+                if is_expired and node not in past_expiry and await _has_passed(node, transaction, attempts.patience):
                     past_expiry.add(node)
                 # A node that is only behind will be able to tell.
                 failure.is_temporary = failure.is_temporary or is_expired
@@ -68,11 +69,11 @@ class Sender:
         last = attempts.last_failure
         raise Unknown(last.message, transaction) if may_execute else NotSent(last.message, last.code)
 
-    def _attempt(self, node: Node, transaction: Transaction, proof: bool, seconds: int) -> Receipt:
-        self._pool.check_chain(node, seconds + 1)
+    async def _attempt(self, node: Node, transaction: Transaction, proof: bool, seconds: int) -> Receipt:
+        await self._pool.check_chain(node, seconds + 1)
         query = {"wait": "proven" if proof else "final", "timeout": str(seconds)}
         # The node should be the one to say that time is up: it knows more than a closed connection does.
-        body = node.fetch(Request("/v1/transactions", query, transaction.data), seconds + 1)
+        body = await node.fetch(Request("/v1/transactions", query, transaction.data), seconds + 1)
         try:
             with malformed_as(ReadError, "the receipt"):
                 receipt = Receipt.read(parse(body))
@@ -102,11 +103,11 @@ def _check_proof(receipt: Receipt, sent: Transaction, verifier: Verifier) -> Non
     )
 
 
-def _has_passed(node: Node, transaction: Transaction, seconds: int) -> bool:
+async def _has_passed(node: Node, transaction: Transaction, seconds: int) -> bool:
     """Whether the node's ledger has a block after the transaction's expiry."""
     try:
         with malformed_as(ReadError, "the block"):
-            block = parse(node.fetch(Request("/v1/blocks/latest", {"consistency": "local"}), seconds + 1))
+            block = parse(await node.fetch(Request("/v1/blocks/latest", {"consistency": "local"}), seconds + 1))
             microseconds = (datetime.fromisoformat(block["timestamp"]) - EPOCH) // timedelta(microseconds=1)
     except (Failure, ReadError):
         return False

@@ -1,20 +1,28 @@
 """Signs and submits the transactions of one account."""
 
+import itertools
 import secrets
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
+from typing import TypeVar
 
 from ._actions import Action, CreateCombo, encode_actions
 from ._address import account_bytes
-from ._client import Client
+from ._calls import Asynchronous, Blocking, finished, operation
+from ._client import AsyncClient, Client
 from ._documents import Document, Receipt
-from ._errors import InvalidInput, NotSent, ProofError, ReadError, Rejected, Unknown
+from ._errors import InvalidInput, NotSent, ProofError, ReadError
 from ._key import Key
+from ._outcomes import Rejected, Unknown
+from ._process import ProcessLocal
+from ._queries import Queries
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._transaction import Header, Transaction
 from ._wire import to_units
+
+T = TypeVar("T")
 
 _LIFETIME_SECONDS: int = 30
 # This limits how long a node can hold an envelope back and still have it executed.
@@ -22,21 +30,21 @@ _SEALED_LIFETIME_SECONDS: int = 5
 # SEAL-2: later, a node could pass off an abandoned batch, which may have been read, as a change of key.
 _RESEALING_SECONDS: int = 8
 
+_NONCE_COUNTER: ProcessLocal[Iterator[int]] = ProcessLocal()
 
-class Trader:
-    """Acts for the key's main account, or for `account`: a sub-account, or an account that has delegated to the key.
 
-    It keeps no state, so threads and programs can trade for one account without coordination.
-    """
+class Trading:
+    """What `Trader` and `AsyncTrader` share."""
 
-    def __init__(self, client: Client, key: Key, account: str | None = None) -> None:
+    def __init__(self, client: Queries, key: Key, account: str | None = None) -> None:
         if not isinstance(key, Key):
             raise InvalidInput("key must be a Key: use Key.load for a key file")
-        self._client: Client = client
+        self._client: Queries = client
         self._key: Key = key
         self.account: str = key.public if account is None else account_bytes(account, "account").hex()
 
-    def submit(
+    @operation
+    async def submit(
         self,
         *actions: Action,
         sealed: bool = False,
@@ -57,11 +65,11 @@ class Trader:
         """
         if not sealed:
             transaction = self.sign(*actions, best_effort=best_effort, client_id=client_id, lifetime=lifetime)
-            return self._client._sender.send(transaction, proof=proof, is_new=True)
+            return await self._client._sender.send(transaction, proof=proof, is_new=True)
         # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
         client_id = secrets.randbits(53) if client_id is None else client_id
         body = padded_body(encode_actions(actions, self._client._names))
-        return self._submit_sealed(partial(self._seal, body, best_effort, client_id, lifetime), proof)
+        return await self._submit_sealed(partial(self._seal, body, best_effort, client_id, lifetime), proof)
 
     def sign(
         self, *actions: Action, best_effort: bool = False, client_id: int | None = None, lifetime: float | None = None
@@ -70,7 +78,8 @@ class Trader:
         header = self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime)
         return header.sign(encode_actions(actions, self._client._names))
 
-    def combo(self, legs: Mapping[str, int]) -> str:
+    @operation
+    async def combo(self, legs: Mapping[str, int]) -> str:
         """The name of the combo with these ratios by instrument. If there is none, a plain transaction creates it.
 
         If the client has a group key, the combo's legs are verified.
@@ -85,20 +94,25 @@ class Trader:
                     return names.name(names.id(combo["name"]))
             return None
 
-        name = self._client._read("/v1/combos", {}, find)
+        name = await self._client._read("/v1/combos", {}, find)
         if name is None:
             try:
-                self.submit(CreateCombo(legs))
+                await finished(self.submit(CreateCombo(legs)))
             except Rejected as rejection:
                 if rejection.code != "alreadyListed":
                     raise
-            name = self._client._read("/v1/combos", {}, find)
+            name = await self._client._read("/v1/combos", {}, find)
         if name is None:
             raise ReadError("the combo was created, but the node does not list it", "notFound")
-        self._client._check_combo(name, ratios)
+        await self._client._check_combo(name, ratios)
         return name
 
+    async def _perform(self, call: Callable[[], Awaitable[T]]) -> T:
+        return await self._client._perform(call)
+
     def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
+        if not self._client._is_connected:
+            raise InvalidInput("signing needs a connected client: use `async with client` or `await client` first")
         # A nonce is valid for 180 s.
         if not 0 < lifetime <= 180:
             raise InvalidInput("lifetime must be more than 0 and at most 180 seconds")
@@ -107,7 +121,7 @@ class Trader:
             chain=bytes.fromhex(self._client.chain_id),
             key=self._key,
             account=bytes.fromhex(self.account),
-            nonce=now // 10**6 << 20 | secrets.randbits(20),
+            nonce=_nonce(now),
             expiry=now + int(lifetime * 10**9),
             client_id=client_id,
             best_effort=best_effort,
@@ -117,11 +131,11 @@ class Trader:
         header = self._header(best_effort, client_id, _SEALED_LIFETIME_SECONDS if lifetime is None else lifetime)
         return header.sign([sealed_action(body, key, header.label(key), random_scalar(), random_scalar())])
 
-    def _submit_sealed(self, seal: Callable[[bytes], Transaction], proof: bool) -> Receipt:
+    async def _submit_sealed(self, seal: Callable[[bytes], Transaction], proof: bool) -> Receipt:
         """SEAL-2: if the sealing key changes, seals again, but only to another proven key and only for a short time."""
         key: bytes | None
         try:
-            key = self._client._sealing_key([], time.monotonic() + self._client._pool.timeout)
+            key = await finished(self._client._sealing_key([], time.monotonic() + self._client._pool.timeout))
         except ReadError as error:
             raise NotSent(str(error), error.code) from None
         except ProofError as error:
@@ -133,15 +147,46 @@ class Trader:
         while True:
             envelope = seal(key)
             try:
-                return self._client._sender.send(envelope, proof=proof, is_new=True)
+                return await self._client._sender.send(envelope, proof=proof, is_new=True)
             except Rejected as rejection:
                 is_key_stale = rejection.code in ("sealKeyChanged", "sealingUnavailable")
                 if not is_key_stale or rejection.receipt.envelope == "abandoned":
                     raise
                 used.append(key)
                 with suppress(ReadError, ProofError):
-                    key = self._client._sealing_key(used, deadline)
+                    key = await finished(self._client._sealing_key(used, deadline))
                 if key is None:
                     raise Unknown("the node refused the sealing key, but proves no other", envelope) from None
                 if key in used or time.monotonic() >= deadline:
                     raise
+
+
+class Trader(Trading, Blocking):
+    """Acts for the key's main account, or for `account`: a sub-account, or an account that has delegated to the key.
+
+    It keeps no state, so threads and programs can trade for one account without coordination.
+    """
+
+    def __init__(self, client: Client, key: Key, account: str | None = None) -> None:
+        if isinstance(client, AsyncClient):
+            raise InvalidInput("an AsyncClient needs an AsyncTrader")
+        super().__init__(client, key, account)
+
+
+class AsyncTrader(Trading, Asynchronous):
+    """`Trader` for asyncio. Concurrent transactions execute in any order.
+
+    A transaction may still execute after its `submit` was cancelled. To be able to learn its outcome, use `sign`
+    and `AsyncClient.send`, or a client ID.
+    """
+
+    def __init__(self, client: AsyncClient, key: Key, account: str | None = None) -> None:
+        if isinstance(client, Client):
+            raise InvalidInput("a Client would block the event loop: give an AsyncClient")
+        super().__init__(client, key, account)
+
+
+def _nonce(now: int) -> int:
+    """The millisecond and 20 more bits. They are random between processes, and an odd step repeats none within one."""
+    counter = _NONCE_COUNTER.get_or_make(lambda: itertools.count(secrets.randbits(20), secrets.randbits(20) | 1))
+    return now // 10**6 << 20 | next(counter) % 2**20

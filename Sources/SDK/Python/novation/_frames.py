@@ -1,0 +1,39 @@
+"""The server-sent events of one connection."""
+
+from collections import deque
+
+from ._node import REPLY_BYTES_MAX, Failure, Node, Reply
+
+# The fields of one server-sent event. A keep-alive has none, and a position has only an `id`.
+Frame = dict[bytes, bytes]
+
+
+class Frames:
+    def __init__(self, node: Node, reply: Reply) -> None:
+        self.node: Node = node
+        self._reply: Reply = reply
+        self._whole: deque[bytes] = deque()
+        self._rest: bytearray = bytearray()
+
+    @property
+    def has_arrived(self) -> bool:
+        """Whether `next` returns without waiting."""
+        return bool(self._whole)
+
+    async def next(self) -> Frame:
+        """Only whole frames. Raises `Failure` at the end of the connection."""
+        while not self._whole:
+            if len(self._rest) > REPLY_BYTES_MAX:
+                raise Failure(f"{self.node.name}: an event is too long", "badResponse", is_temporary=False)
+            if not (chunk := await self.node.read(self._reply)):
+                raise Failure(f"{self.node.name}: the stream ended", "unreachable", is_temporary=True)
+            searched = max(0, len(self._rest) - 1)
+            self._rest += chunk
+            if (end := self._rest.rfind(b"\n\n", searched)) >= 0:
+                self._whole.extend(bytes(self._rest[:end]).split(b"\n\n"))
+                del self._rest[: end + 2]
+        lines = (line.partition(b":") for line in self._whole.popleft().split(b"\n"))
+        return {name: value.removeprefix(b" ") for name, _, value in lines if name}
+
+    async def close(self) -> None:
+        await self._reply.close()
