@@ -1654,7 +1654,7 @@ paths:
       operationId: askMargin
       tags: [reads]
       summary: "What-if margin of an account; changes nothing"
-      description: "Applies hypothetical trades and resting orders, and then a market move. The engine computes the result on the state that a read would see. Unix socket only."
+      description: "Applies hypothetical trades and resting orders, and then a market move. The engine computes the result on the state that a read would see."
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"

@@ -45,7 +45,7 @@ class Declaration:
 
 
 def declarations(source: str) -> Iterator[Declaration]:
-    """Public declarations and the cases of public enums, each without its body and with its comment's first paragraph."""
+    """Public declarations and the cases of public enums, without bodies, and with their comments' first paragraphs."""
     lines = source.splitlines()
     types: list[tuple[str, bool]] = []
     comment: list[str] = []
