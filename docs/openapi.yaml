@@ -2274,6 +2274,9 @@ components:
       type: object
       required: [code, message, hint]
       properties:
+        neverExecutes:
+          type: string
+          description: "Only in the reply to a submission: the transaction's hash, if no attempt has executed it and none will. Without it, a refusal says nothing about earlier attempts."
         code:
           type: string
           description: "A stable identifier for the error."
@@ -3112,6 +3115,9 @@ components:
       type: object
       required: [id, instrument, side, price, quantity, filled, remaining, shown, volatility, state, timeInForce, goodTill, untilHeight, reduceOnly, postOnly, clientId, label]
       properties:
+        totalFilled:
+          type: string
+          description: "Contracts filled since the order was first placed; filled starts again with a new price or more quantity. Absent beside a proof, and if the node's account history cannot tell."
         id:
           type: string
         instrument:

@@ -68,6 +68,12 @@ public struct AccountHistory {
     changes.count + changedOrders.count + profits.positions.count + profits.accounts.count + market.unsavedCount
   }
 
+  /// All that an open order has filled. Nil for one from before the history's start, whose record may have lost fills.
+  public func totalFill(ofOpen id: OrderID) -> Quantity? {
+    guard let order = orders.open[id], coverage.isFromGenesis || order.placed > coverage.startTime else { return nil }
+    return order.filled
+  }
+
   /// Applies the block after `coverage.height`, and returns what it did to each account.
   public mutating func apply(_ block: HistoryBlock) throws(StoreError) -> [AccountID: AccountUpdate] {
     invariant(block.height == coverage.height + 1, "blocks must be applied in order")

@@ -38,6 +38,8 @@ public struct ErrorDocument: Codable, Sendable {
     public var code: String
     public var message: String
     public var hint: String
+    /// ANSWER-3: the hash of the submitted transaction, if no attempt has executed it and none will.
+    public var neverExecutes: String?
 
     public init(code: String, message: String, hint: String) {
       self.code = code
@@ -277,6 +279,8 @@ public struct OrderDocument: Codable, Sendable {
   public var price: String
   public var quantity: String
   public var filled: String
+  /// With the fills before it was last amended or requoted, if the node knows them. No proof has it.
+  public var totalFilled: String?
   public var remaining: String
   /// What the book shows of an iceberg.
   @Nullable public var shown: String?

@@ -3,6 +3,9 @@
 public import ClearingModel
 
 extension RejectionCode {
+  /// ANSWER-3: how a block rejects a copy of a transaction that has executed.
+  public static let ofCopies: [RejectionCode] = [.nonceUsed, .nonceOutOfWindow, .expired]
+
   /// Empty where nothing helps but another command.
   public var hint: String {
     switch self {

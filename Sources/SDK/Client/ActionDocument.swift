@@ -55,7 +55,8 @@ public struct ActionDocument: Sendable {
       let fields = try JSONFields(entry, at: place, allowed: ["type", "order", "clientId", "quantity", "price"])
       return .amend(
         AmendOrder(
-          order: try reference(fields), quantity: try fields.quantity("quantity"), price: try fields.money("price")))
+          order: try reference(fields), quantity: try fields.optionalQuantity("quantity"),
+          price: try fields.money("price")))
     case "transfer":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "to", "amount"])
       let to = try fields.account("to")

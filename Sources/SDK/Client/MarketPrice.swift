@@ -58,6 +58,31 @@ extension NodeAPI {
     return Self.marketPrice(side, best: best, protection: protection, tick: max(1, book.price("tick") ?? 1))
   }
 
+  /// With `isSealed` it reads all instruments, so that the node does not learn which is meant.
+  public func stopMarketLimits(
+    _ instrument: InstrumentID, source: TriggerSource, protection: Int64, isSealed: Bool, terms: NetworkTerms,
+    timeout: Duration
+  ) async throws(CommandFailure) -> StopMarketLimits {
+    guard !instrument.isCombo else { throw CommandFailure(.failed, "a combo takes no stop or take-profit orders") }
+    guard source == .mark || instrument.kind == .future else {
+      throw CommandFailure(
+        .usage, "an index level does not bound an option's price",
+        hint: "use --trigger mark, or give the worst price as --price with --time-in-force ioc")
+    }
+    let name = InstrumentName.format(instrument, underlyings: terms.underlyings)
+    let books =
+      isSealed
+      ? try await read(RequestPath("instruments"), timeout: timeout)["instruments"]?.array ?? []
+      : [try await listed(name, timeout)]
+    guard let book = books.first(where: { $0["name"]?.string == name }) else {
+      throw CommandFailure(.failed, "\(name) is not listed", hint: "see `novation query instrument`")
+    }
+    guard let mark = book.price("markPrice"), let watched = source == .mark ? mark : book.price("index"),
+      let basis = mark.subtracting(watched)
+    else { throw CommandFailure(.failed, "\(name) has no mark price yet", hint: "see `novation query oracle`") }
+    return StopMarketLimits(basis: basis, protection: protection, tick: max(1, book.price("tick") ?? 1))
+  }
+
   /// On the tick, and never better than the best price.
   public static func marketPrice(_ side: Side, best: Price, protection: Int64, tick: Price) -> Price {
     let room = Int64(clamping: Int128(best.magnitude) * Int128(protection) / 1_000_000) / tick * tick
@@ -117,6 +142,18 @@ extension NodeAPI {
       sum = sum.saturatingAdding(price)
     }
     return sum
+  }
+}
+
+/// A stop-market order is a trigger whose immediate order is a little worse than the trigger's level.
+public struct StopMarketLimits: Sendable {
+  /// The mark minus the price that the trigger watches.
+  let basis: Price
+  let protection: Int64
+  let tick: Price
+
+  public func limit(_ side: Side, at level: Price) -> Price {
+    max(tick, NodeAPI.marketPrice(side, best: level.saturatingAdding(basis), protection: protection, tick: tick))
   }
 }
 

@@ -1,5 +1,6 @@
 // What a client knows of a network from elsewhere, and the checks that this allows on a node that it does not trust.
 
+import APIModel
 import ChainModel
 import ClearingModel
 import Ledger
@@ -37,8 +38,7 @@ public struct NetworkPin: Sendable {
       throw NodeError("it is the receipt of another transaction")
     }
     // Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected.
-    let ofCopies: [RejectionCode] = [.nonceUsed, .nonceOutOfWindow, .expired]
-    if let code: String = proven["error"]?["code"]?.string, ofCopies.map(\.name).contains(code),
+    if let code: String = proven["error"]?["code"]?.string, RejectionCode.ofCopies.map(\.name).contains(code),
       proven["sealed"]?.object == nil
     {
       throw NodeError("a copy was rejected as \(code), but the transaction may have executed before")

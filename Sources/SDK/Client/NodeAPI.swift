@@ -15,6 +15,10 @@ public struct NodeAPI: Sendable {
     public var failure: CommandFailure?
     /// The pause that the server asked for before another attempt.
     public var retryAfter: Duration?
+    /// The code with which this attempt was refused, even if an earlier one leaves the outcome unknown.
+    public var refusalCode: String?
+    /// Whether sending the same bytes to this node again can have another result.
+    public var isWorthRepeating: Bool = false
   }
 
   public let client: HTTPClient
@@ -22,6 +26,8 @@ public struct NodeAPI: Sendable {
   public let pin: NetworkPin?
   /// The time for the nonces and expiries of the requests that this signs.
   public var now: @Sendable () -> Timestamp = { Clock.wall }
+  /// False for a caller that cannot use a stale state, so that no hint suggests one.
+  public var suggestsLocalReads: Bool = true
 
   public init(socket: String) { self.init(client: HTTPClient(socket: socket)) }
 
@@ -72,7 +78,13 @@ public struct NodeAPI: Sendable {
     } catch {
       throw Self.failure(error)
     }
-    guard reply.status == 200 else { throw Self.refusal(reply).failure }
+    guard reply.status == 200 else {
+      var refusal = Self.refusal(reply)
+      if refusal.code == "noQuorum", !suggestsLocalReads {
+        refusal.failure.hint = "see `novation status`, and try again"
+      }
+      throw refusal.failure
+    }
     return reply.body
   }
 
@@ -91,7 +103,8 @@ public struct NodeAPI: Sendable {
   }
 
   /// Sends canonical bytes of a signed transaction and waits. Never throws what happened away: where the outcome is not
-  /// known, the receipt says "unknown" and the failure has exit code 4. `isFirstAttempt`: the bytes were just signed.
+  /// known, the receipt says "unknown" and the failure has exit code 4, or 3 without a connection. `isFirstAttempt`: nobody
+  /// has sent these bytes to this network before.
   public func submit(
     _ bytes: [UInt8], hash: Digest, wait: Wait, timeoutSeconds: Int64, isFirstAttempt: Bool = false
   ) async -> Submission {
@@ -100,16 +113,35 @@ public struct NodeAPI: Sendable {
     do {
       // The node should be the one to say that time is up: it knows more than a closed connection does.
       let reply = try await client.send(request, timeout: .seconds(timeoutSeconds + 2))
-      let verdict = SubmissionVerdict(reply, isFirstAttempt: isFirstAttempt)
+      let verdict = SubmissionVerdict(reply, to: hash)
       guard case .receipt(let receipt) = verdict else {
         return Self.submission(verdict, reply, hash: hash, isFirstAttempt: isFirstAttempt)
       }
-      return wait == .proven ? verified(Self.judge(receipt), of: bytes, hash: hash) : Self.judge(receipt)
+      let result = wait == .proven ? verified(Self.judge(receipt), of: bytes, hash: hash) : Self.judge(receipt)
+      return Self.doubting(result, of: bytes, hash: hash, isFirstAttempt: isFirstAttempt)
     } catch {
       guard !error.mayHaveBeenSent else { return Self.unknown(hash, error.description) }
       let failure = Self.failure(error)
-      return Submission(receipt: Self.receipt(hash, "rejected", code: "unreachable", failure), failure: failure)
+      let receipt = Self.receipt(hash, isFirstAttempt ? "rejected" : "unknown", code: "unreachable", failure)
+      return Submission(receipt: receipt, failure: failure, isWorthRepeating: true)
     }
+  }
+
+  /// Unknown in place of a receipt that settles nothing.
+  private static func doubting(_ result: Submission, of bytes: [UInt8], hash: Digest, isFirstAttempt: Bool)
+    -> Submission
+  {
+    if let doubt = SubmissionVerdict.doubt(about: result.receipt, of: bytes, hash: hash, isFirstAttempt: isFirstAttempt)
+    {
+      return unknown(hash, doubt, isWorthRepeating: false)
+    }
+    guard let first = SubmissionVerdict.earlierUse(in: result.receipt, of: bytes), var members = result.receipt.object
+    else { return result }
+    (members["status"], members["proof"]) = (.string("unknown"), .null)
+    let failure = CommandFailure(
+      .unknown, "outcome unknown: an earlier transaction has used this client ID, and may have executed",
+      hint: "see `novation query transaction \(first.hex)`")
+    return Submission(receipt: .object(members), failure: failure)
   }
 
   /// With a pinned group key, what the receipt's proof says in place of what the node says.
@@ -135,10 +167,16 @@ public struct NodeAPI: Sendable {
     let (code, failure) = refusal(reply)
     var result = Submission(receipt: receipt(hash, "rejected", code: code, failure), failure: failure)
     if case .unknown = verdict {
-      let isPruned = failure.hint?.contains(ErrorHint.historyMissing) == true
-      result = unknown(hash, failure.message + (isPruned ? ", and this node lacks the blocks that could hold it" : ""))
-    } else if !isFirstAttempt, reply.status != 400, code != "expired" {
-      result.failure?.hint = HumanText.advise("if you sent it before, that attempt may still execute", failure.hint)
+      result = unknown(hash, failure.message)
+    } else {
+      if case .attemptRefused = verdict, !isFirstAttempt {
+        // A node that is only behind will be able to tell.
+        result = unknown(
+          hash, "\(failure.message); if it was sent before, that attempt may have executed",
+          isWorthRepeating: code == "expired")
+      }
+      result.refusalCode = code
+      if [429, 503].contains(reply.status) { result.isWorthRepeating = true }
     }
     result.retryAfter = reply.retryAfter.map { .seconds($0) }
     return result
@@ -150,14 +188,15 @@ public struct NodeAPI: Sendable {
     return printable(hint).replacing("consistency=local", with: "--consistency local")
   }
 
-  static func unknown(_ hash: Digest, _ reason: String) -> Submission {
+  static func unknown(_ hash: Digest, _ reason: String, isWorthRepeating: Bool = true) -> Submission {
     let failure = CommandFailure(
       .unknown, "outcome unknown: \(reason)",
       hint: """
         check with `novation query transaction \(hash.hex)`; if it had a client ID, it is safe to \
         retry with that for 3 minutes
         """)
-    return Submission(receipt: receipt(hash, "unknown", code: "unknown", failure), failure: failure)
+    return Submission(
+      receipt: receipt(hash, "unknown", code: "unknown", failure), failure: failure, isWorthRepeating: isWorthRepeating)
   }
 
   /// A receipt for what no node has written one for.

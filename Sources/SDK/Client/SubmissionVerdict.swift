@@ -1,12 +1,17 @@
 // ANSWER-3: what a reply to a transaction proves.
 
 import APIModel
+import ClearingModel
 import Platform
+import Primitives
+import Wire
 
 enum SubmissionVerdict {
   case receipt(JSONValue)
-  /// The transaction has not executed, and this attempt will not execute it.
-  case refused
+  /// This attempt does not execute the transaction. Another may have.
+  case attemptRefused
+  /// No attempt has executed it, and none will.
+  case neverExecutes
   case unknown
 
   /// A node gives these instead of taking a transaction. Any other 5xx may come after it was passed on.
@@ -14,9 +19,13 @@ enum SubmissionVerdict {
   /// By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
   private static let turnedAway: Set<Int> = [301, 307, 308, 401, 407, 413, 429]
   private static let receiptStates: [JSONValue] = ["final", "rejected", "accepted", "queued"]
+  /// These leave the client ID free, and anybody can get them for an imitation of a transaction.
+  private static let ofImitations: [RejectionCode] =
+    RejectionCode.ofCopies + [
+      .malformed, .badSignature, .wrongChain, .notAuthorized, .unknownAccount, .duplicateClientId,
+    ]
 
-  /// `isFirstAttempt`: nobody has sent these bytes before.
-  init(_ reply: HTTPReply, isFirstAttempt: Bool) {
+  init(_ reply: HTTPReply, to hash: Digest) {
     let document = JSONText.parse(JSONValue.self, reply.body)
     if [200, 202, 422].contains(reply.status), let receipt = document?.completedReceipt,
       Self.receiptStates.contains(receipt["status"] ?? .null)
@@ -25,10 +34,35 @@ enum SubmissionVerdict {
     } else if let error = document.flatMap(NodeRefusal.init) {
       let isRefusal =
         (400..<500).contains(reply.status) || reply.status == 503 && Self.unavailable.contains(error.code)
-      self = isRefusal && (isFirstAttempt || !error.hint.contains(ErrorHint.historyMissing)) ? .refused : .unknown
+      let isSettled = document?["error"]?["neverExecutes"]?.string == hash.hex
+      self = !isRefusal ? .unknown : isSettled ? .neverExecutes : .attemptRefused
     } else {
-      self = Self.turnedAway.contains(reply.status) || reply.asksForTLS ? .refused : .unknown
+      self = Self.turnedAway.contains(reply.status) ? .attemptRefused : .unknown
     }
+  }
+
+  /// Why a receipt does not say what became of the request in `bytes`; nil if it does.
+  static func doubt(about receipt: JSONValue, of bytes: [UInt8], hash: Digest, isFirstAttempt: Bool) -> String? {
+    let isOwn = receipt["transaction"]?.string == hash.hex
+    let code = receipt["status"] == "rejected" ? receipt["error"]?["code"]?.string : nil
+    guard !isOwn || code != nil, let sent = try? WireReader.decode(Transaction.self, from: bytes) else { return nil }
+    guard isOwn else {
+      // Only a repeated client ID is answered with the receipt of another transaction.
+      let mayRepeat = sent.clientID != nil && sent.envelope == nil && !ofImitations.contains { $0.name == code }
+      return mayRepeat ? nil : "the node sent another transaction's receipt"
+    }
+    guard !isFirstAttempt, let copy = RejectionCode.ofCopies.first(where: { $0.name == code }),
+      receipt["sealed"]?.object == nil, receipt["error"]?["neverExecutes"]?.string != hash.hex
+    else { return nil }
+    return "a copy was rejected as \(copy.name), but the transaction may have executed before"
+  }
+
+  /// The transaction that has used the client ID of the envelope in `bytes`. No node can tell whether it asked the same.
+  static func earlierUse(in receipt: JSONValue, of bytes: [UInt8]) -> Digest? {
+    guard let first = receipt["duplicateOf"]?.string,
+      (try? WireReader.decode(Transaction.self, from: bytes))?.envelope != nil
+    else { return nil }
+    return Digest(hex: first)
   }
 }
 
@@ -47,6 +81,6 @@ struct NodeRefusal {
 }
 
 extension HTTPReply {
-  /// A server's answer to plain HTTP on its TLS port.
+  /// A server's answer to plain HTTP on its TLS port. It chooses a message, never an outcome.
   var asksForTLS: Bool { status == 400 && String(decoding: body.prefix(1024), as: UTF8.self).contains("HTTPS") }
 }

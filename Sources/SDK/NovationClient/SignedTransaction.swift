@@ -8,7 +8,6 @@ public struct SignedTransaction: Sendable, Hashable {
   /// The canonical bytes. Store them before sending to be able to resolve the outcome after a crash.
   public let bytes: [UInt8]
   let digest: Digest
-  let hasClientID: Bool
 
   /// A transaction from stored `bytes`, or from another signer.
   public init(bytes: [UInt8]) throws(NovationError) {
@@ -16,7 +15,7 @@ public struct SignedTransaction: Sendable, Hashable {
       throw .invalid("the transaction has \(bytes.count) bytes; the limit is \(TransactionCheck.bytesMax)")
     }
     do throws(WireError) {
-      hasClientID = try WireReader.decode(Transaction.self, from: bytes).clientID != nil
+      _ = try WireReader.decode(Transaction.self, from: bytes)
     } catch {
       throw .invalid("the bytes are not a transaction: \(error)")
     }

@@ -72,6 +72,7 @@ public struct TradeAction: Sendable {
   }
 
   /// Gives an order a new price and remaining quantity. Only a smaller quantity at the same price keeps its priority.
+  /// A quantity of 0 is invalid.
   public static func amend(order: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {
     TradeAction("amend", ["order": text(order), "quantity": text(quantity), "price": text(price)])
   }
@@ -79,6 +80,16 @@ public struct TradeAction: Sendable {
   /// Amends the order that was placed with this client id.
   public static func amend(clientID: UInt64, quantity: FixedDecimal, price: FixedDecimal) -> TradeAction {
     TradeAction("amend", ["clientId": text(clientID), "quantity": text(quantity), "price": text(price)])
+  }
+
+  /// Gives an order a new price, and keeps its remaining quantity.
+  public static func amend(order: UInt64, price: FixedDecimal) -> TradeAction {
+    TradeAction("amend", ["order": text(order), "price": text(price)])
+  }
+
+  /// Gives a new price to the order that was placed with this client id.
+  public static func amend(clientID: UInt64, price: FixedDecimal) -> TradeAction {
+    TradeAction("amend", ["clientId": text(clientID), "price": text(price)])
   }
 
   /// Cancels one order. It is rejected with `unknownOrder` if the order is gone.

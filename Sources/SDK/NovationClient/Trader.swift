@@ -85,13 +85,14 @@ public struct Trader: Sendable {
       throw error.code == .unreachable
         ? .unreachable(error.message) : .refused(code: "sealingUnavailable", message: error.message)
     }
-    if let first: String = submission.receipt["duplicateOf"]?.string {
-      throw .outcomeUnknown(transaction: printable(first), reason: "it has the same client id, and may have executed")
-    }
     return try submission.executedReceipt()
   }
 
   private func parse(_ actions: [TradeAction], _ mode: Mode) throws(NovationError) -> ActionDocument {
+    if let place = actions.firstIndex(where: { MisleadingValues.amendsToZero($0.document) }) {
+      throw .invalid(
+        "actions[\(place)].quantity: must be above zero; omit it to keep the quantity, or cancel the order")
+    }
     do throws(CommandFailure) {
       return try ActionDocument(
         ["mode": .string(mode.rawValue), "actions": .array(actions.map(\.document))], terms: node.terms)

@@ -38,12 +38,23 @@ public struct Order: Sendable, Hashable {
   public let side: Side
   /// The limit, in dollars per contract.
   public let price: FixedDecimal
-  /// Contracts traded so far.
+  /// Contracts traded so far. In holdings and proofs, it starts again when the order gets a new price or more quantity.
   public let filled: FixedDecimal
+  /// In holdings: contracts traded since the order was first placed. Nil with a proof, or if the node cannot tell.
+  public var totalFilled: FixedDecimal? { total.value }
   /// Contracts not traded.
   public let remaining: FixedDecimal
   /// Where it stands.
   public let state: OrderState
+  private let total: Unproven
+
+  /// It takes no part in comparisons, so that an order equals its proven self.
+  private struct Unproven: Hashable {
+    let value: FixedDecimal?
+
+    static func == (_: Self, _: Self) -> Bool { true }
+    func hash(into _: inout Hasher) {}
+  }
 
   package init(_ fields: DocumentFields) throws(MalformedField) {
     id = try fields.number("id")
@@ -52,6 +63,7 @@ public struct Order: Sendable, Hashable {
     side = try fields.name("side")
     price = try fields.decimal("price")
     filled = try fields.decimal("filled")
+    total = Unproven(value: fields.has("totalFilled") ? try fields.decimal("totalFilled") : nil)
     remaining = try fields.decimal("remaining")
     state = try fields.name("state")
   }

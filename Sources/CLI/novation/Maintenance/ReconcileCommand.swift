@@ -31,12 +31,7 @@ struct ReconcileCommand: AsyncParsableCommand {
   ]
 
   private static func send(_ signing: SigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws {
-    do {
-      try await signing.send { try actions($0) }
-    } catch var failure as CommandFailure {
-      for (code, hint) in hints where failure.message.hasSuffix(code.message) { failure.hint = hint }
-      throw failure
-    }
+    try await signing.send(hints: hints) { try actions($0) }
   }
 
   struct Booking: ParsableArguments {

@@ -10,9 +10,14 @@ struct MarketOptions: ParsableArguments {
   @Flag(help: "Trade at the best prices instead of --price, unless they are far from the mark; any rest is cancelled.")
   var market = false
   @Option(
-    help: "With --market: maximum slippage from the best price of other accounts, with a % sign. (default: 1%)",
+    help: """
+      With --market: maximum slippage from the best price of other accounts, or from the price of --stop or \
+      --take-profit, with a % sign. (default: 1%)
+      """,
     transform: Self.percent)
   var protection: Int64?
+
+  private var slippage: Int64 { protection ?? 10_000 }
 
   func validate() throws {
     if protection != nil, !market { throw ValidationError("--protection needs --market.") }
@@ -22,19 +27,35 @@ struct MarketOptions: ParsableArguments {
     let account = try signing.account()
     let terms = try await signing.terms()
     let id = try terms.instrument(instrument)
-    let (api, protection): (NodeAPI, Int64) = (signing.submit.socket.api, protection ?? 10_000)
+    let api = try signing.submit.api(isSealed: isSealed)
     do {
       if isSealed {
         return try await api.listedMarketPrice(
-          side, id, protection: protection, terms: terms, timeout: signing.duration)
+          side, id, protection: slippage, terms: terms, timeout: signing.duration)
       }
       return try await api.marketPrice(
-        side, id, for: account, protection: protection, terms: terms, timeout: signing.duration)
+        side, id, for: account, protection: slippage, terms: terms, timeout: signing.duration)
     } catch {
-      // An older state, which the node may propose, is no basis for a price.
-      let hint = error.hint?.contains("--consistency") == true ? "see `novation status`, and try again" : error.hint
-      throw CommandFailure(error.code, "no order was sent: \(error.message)", hint: hint)
+      throw Self.unsent(error)
     }
+  }
+
+  /// The limits of market orders that wait for a trigger.
+  func limits(in instrument: String, watching source: TriggerSource, by signing: SigningOptions, isSealed: Bool)
+    async throws -> StopMarketLimits
+  {
+    let terms = try await signing.terms()
+    let id = try terms.instrument(instrument)
+    do throws(CommandFailure) {
+      return try await signing.submit.api(isSealed: isSealed).stopMarketLimits(
+        id, source: source, protection: slippage, isSealed: isSealed, terms: terms, timeout: signing.duration)
+    } catch {
+      throw Self.unsent(error)
+    }
+  }
+
+  private static func unsent(_ failure: CommandFailure) -> CommandFailure {
+    CommandFailure(failure.code, "no order was sent: \(failure.message)", hint: failure.hint)
   }
 
   /// In 1e-6. Other options name parts of one, so a bare number could mean either.

@@ -166,7 +166,7 @@ enum AccountView {
       table.add(
         [
           plain(order, "id"), plain(order, "instrument"), sided(order.text("side")), money(order, "price"),
-          money(order, "remaining"), money(order, "filled"),
+          money(order, "remaining"), money(order, order["totalFilled"] == nil ? "filled" : "totalFilled"),
           TextTable.Cell(
             order["goodTill"]?.string.map(HumanText.time) ?? order["untilHeight"]?.integer.map { "height \($0)" }
               ?? order.text("timeInForce")),

@@ -25,7 +25,11 @@ struct SubmitOptions: ParsableArguments {
   var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
 
   /// The node's API, with the pinned group key if there is one.
-  func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI { try pin.api(socket, isSealed: isSealed) }
+  func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI {
+    var api = try pin.api(socket, isSealed: isSealed)
+    api.suggestsLocalReads = false
+    return api
+  }
 
   func terms(isSealed: Bool = false) async throws(CommandFailure) -> NetworkTerms {
     try await NetworkTerms.load(from: api(isSealed: isSealed), timeout: timeout.timeout.duration)
@@ -136,18 +140,21 @@ struct SigningOptions: ParsableArguments {
 
   func terms() async throws -> NetworkTerms { try await submit.terms() }
 
-  /// Signs what `actions` makes of the network's terms, and submits it.
+  /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
   func send(
     mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
+    hints: [RejectionCode: String] = [:],
     adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
   ) async throws {
     let opened = try key.open(socket: submit.socket.socket)
     let terms = try await submit.terms(isSealed: seal?.sealed == true)
     let actions: [Action] = try actions(terms)
     let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
+    var result = try await submit.submit(
+      actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal)
+    if let hint = result.rejection.flatMap({ hints[$0] }) { result.failure?.hint = hint }
     try await submit.report(
-      try await submit.submit(
-        actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal),
+      result,
       figures: RejectionFigures(
         api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions,
         isSealed: seal?.sealed == true),

@@ -25,7 +25,8 @@ struct OrderCommand: AsyncParsableCommand {
         """
         Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
         or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
-        cancels the other.
+        cancels the other. With --market as well, it then trades at once within --protection of the trigger price, \
+        and any rest is cancelled.
         """
     )
 
@@ -69,8 +70,8 @@ struct OrderCommand: AsyncParsableCommand {
       if [price != nil, volatility != nil, market.market].count(where: { $0 }) != 1 {
         throw ValidationError("Give exactly one of --price, --volatility and --market.")
       }
-      if market.market, force != .gtc || postOnly || postOnlySlide || triggers.isWaiting && !triggers.oto {
-        throw ValidationError("--market trades immediately: omit the time in force, post-only and trigger options.")
+      if market.market, force != .gtc || postOnly || postOnlySlide || triggers.oco {
+        throw ValidationError("--market trades immediately: omit the time in force, post-only and --oco options.")
       }
       if volatility != nil, triggers.isWaiting {
         throw ValidationError("--volatility cannot be used with --stop or --take-profit.")
@@ -110,9 +111,16 @@ struct OrderCommand: AsyncParsableCommand {
     func run() async throws {
       let end = try end()
       let (side, force) = (side == .buy ? Side.buy : .sell, market.market ? .ioc : force)
-      let price =
-        market.market ? try await market.price(side, instrument, by: signing, isSealed: seal.sealed) : price?.value ?? 0
-      try await signing.send(seal: seal) { terms in
+      var price = price?.value ?? 0
+      var limits: StopMarketLimits?
+      if market.market, triggers.isWaiting, !triggers.oto {
+        limits = try await market.limits(in: instrument, watching: triggers.source, by: signing, isSealed: seal.sealed)
+      } else if market.market {
+        price = try await market.price(side, instrument, by: signing, isSealed: seal.sealed)
+      }
+      if triggers.iceberg?.value == 0 { Terminal.warn("--iceberg 0 shows the whole order") }
+      let note: [String: JSONValue] = limits.map { ["note": .string(triggers.note(side, $0))] } ?? [:]
+      try await signing.send(seal: seal, adding: { $0["proof"]?.object == nil ? note : [:] }) { terms in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
           throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")
@@ -122,7 +130,7 @@ struct OrderCommand: AsyncParsableCommand {
           timeInForce: force, goodTill: end, postOnly: postOnly || postOnlySlide, slides: postOnlySlide,
           reduceOnly: reduceOnly, selfTrade: SelfTradePrevention(name: selfTrade.rawValue) ?? .cancelMaker,
           clientID: clientId, label: label ?? 0, display: triggers.iceberg?.value ?? 0)
-        guard let volatility else { return [triggers.action(order)] }
+        guard let volatility else { return [triggers.action(order, limits: limits)] }
         return [.placeInVolatility(VolatilityOrder(order: order, volatility: volatility.value))]
       }
     }

@@ -89,7 +89,10 @@ struct SealOptions: ParsableArguments {
             "if `novation query transaction \(signed.hash.hex)` has no receipt, seal it again with the same client ID")
       }
     } catch {
-      throw Self.unsent(error)
+      var failure = Self.unsent(error)
+      // ANSWER-3: the envelope may have executed before, under an earlier key.
+      if failure.code == .failed, decoded.sealingKey != nil { failure.code = .unknown }
+      throw failure
     }
     progress.enter(.receipt)
     return try await options.api(isSealed: true).submit(
@@ -125,10 +128,7 @@ struct SealOptions: ParsableArguments {
   }
 
   private static func unsent(_ failure: CommandFailure) -> CommandFailure {
-    // A node may suggest a local read, which these commands do not offer.
-    let hint: String? =
-      failure.hint?.contains("--consistency") == true ? "see `novation status`, and try again" : failure.hint
-    return CommandFailure(failure.code, "nothing was sent: \(failure.message)", hint: hint)
+    CommandFailure(failure.code, "nothing was sent: \(failure.message)", hint: failure.hint)
   }
 }
 

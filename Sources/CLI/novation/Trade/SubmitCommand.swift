@@ -20,6 +20,9 @@ struct SubmitCommand: AsyncParsableCommand {
       An action's type is \(ActionDocument.types). The type link places linked orders, such as a bracket. What \
       `novation link` sends to another network has the type interchain.
 
+      A signed transaction may have been sent before. If this attempt is refused, its outcome is therefore unknown \
+      (exit code 4), unless the node shows that it never executes.
+
       With --sealed, the file contains JSON actions of the types place, trigger, link, amend and cancel, or a signed \
       envelope. The document's own clientId and mode stay public.
       """)
@@ -42,8 +45,17 @@ struct SubmitCommand: AsyncParsableCommand {
       try await options.report(
         seal.sealed
           ? try await seal.submit(signed, decoded: decoded, from: input.name, options)
-          : try await options.submit(signed))
+          : try await submit(signed, for: decoded.chain))
     }
+  }
+
+  private func submit(_ signed: SignedTransaction, for chain: Digest) async throws -> NodeAPI.Submission {
+    let result = try await options.submit(signed)
+    guard result.refusalCode == "malformed", let terms = try? await options.terms(), terms.chain != chain else {
+      return result
+    }
+    // No attempt can have executed it on the network that the command names.
+    return try await options.submit(signed, isFirstAttempt: true)
   }
 
   private func signAndSubmit(_ document: JSONValue, _ name: String) async throws {
@@ -56,6 +68,7 @@ struct SubmitCommand: AsyncParsableCommand {
     let opened = try access.open(socket: options.socket.socket)
     let terms = try await options.terms(isSealed: seal.sealed)
     let actions = try ActionDocument(document, terms: terms)
+    for warning in MisleadingValues.warnings(in: document) { Terminal.warn(warning) }
     try await options.report(
       try await options.submit(
         actions.actions, key: opened,

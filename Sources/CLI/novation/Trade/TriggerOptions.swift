@@ -2,6 +2,8 @@
 
 import ArgumentParser
 import Clearing
+import Client
+import Platform
 import Primitives
 
 struct TriggerOptions: ParsableArguments {
@@ -29,6 +31,7 @@ struct TriggerOptions: ParsableArguments {
   @Option(help: "Iceberg order: display only this many contracts at a time.") var iceberg: QuantityArgument?
 
   var isWaiting: Bool { stop != nil || takeProfit != nil }
+  var source: TriggerSource { trigger == .mark ? .mark : .index }
 
   func validate() throws {
     let triggers = [stop, takeProfit].compactMap { $0 }.count
@@ -40,8 +43,18 @@ struct TriggerOptions: ParsableArguments {
     }
   }
 
-  /// The order itself, or what waits to place it.
-  func action(_ order: PlaceOrder) -> Action {
+  /// Tells the sender of a stop-market order its worst prices.
+  func note(_ side: Side, _ limits: StopMarketLimits) -> String {
+    let parts = [("stop", stop), ("take-profit", takeProfit)].compactMap { name, level -> String? in
+      guard let level else { return nil }
+      let limit = HumanText.decimal(Decimal.format(limits.limit(side, at: level.value), scale: Decimal.moneyScale))
+      return "the \(name) \(side == .buy ? "buys" : "sells") at \(limit) or better"
+    }
+    return parts.joined(separator: ", and ") + "; any rest is cancelled"
+  }
+
+  /// The order itself, or what waits to place it. `limits` replace the price of what waits.
+  func action(_ order: PlaceOrder, limits: StopMarketLimits?) -> Action {
     var order = order
     order.display = iceberg?.value ?? 0
     var exit = order
@@ -57,6 +70,9 @@ struct TriggerOptions: ParsableArguments {
     var triggers: [TriggerOrder] = []
     if let stop { triggers.append(make(exit, at: stop.value, isStop: true)) }
     if let takeProfit { triggers.append(make(exit, at: takeProfit.value, isStop: false)) }
+    if let limits {
+      for index in triggers.indices { triggers[index].order.price = limits.limit(exit.side, at: triggers[index].level) }
+    }
     if oco { return .linked(LinkedOrders(kind: .oneCancelsOther, order: order, triggers: triggers)) }
     if oto { return .linked(LinkedOrders(kind: .oneTriggersOther, order: order, triggers: triggers)) }
     guard let first = triggers.first else { return .place(order) }
@@ -71,6 +87,6 @@ struct TriggerOptions: ParsableArguments {
     let isInverse = trigger == .index && order.instrument.kind == .put
     let rises = (order.side == .buy) == (isStop != isInverse)
     return TriggerOrder(
-      order: order, source: trigger == .mark ? .mark : .index, condition: rises ? .atOrAbove : .atOrBelow, level: level)
+      order: order, source: source, condition: rises ? .atOrAbove : .atOrBelow, level: level)
   }
 }

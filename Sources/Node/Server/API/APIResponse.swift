@@ -18,6 +18,8 @@ struct APIError: Error {
   var code: String
   var message: String
   var hint: String
+  /// ANSWER-3: the transaction that no attempt has executed or will.
+  var neverExecutes: Digest?
 
   init(_ status: HTTPResponse.Status, _ code: String, _ message: String, hint: String) {
     self.status = status
@@ -101,7 +103,9 @@ struct JSONReply: Sendable {
   }
 
   init(_ error: APIError) {
-    self.init(ErrorDocument(code: error.code, message: error.message, hint: error.hint), status: error.status)
+    var document = ErrorDocument(code: error.code, message: error.message, hint: error.hint)
+    document.error.neverExecutes = error.neverExecutes?.hex
+    self.init(document, status: error.status)
   }
 }
 

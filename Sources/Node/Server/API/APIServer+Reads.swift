@@ -66,12 +66,23 @@ extension APIServer {
       view.keep { (only == nil || $0 == only) && filter.matches($0, state: replica.clearing.instrument($0)?.state) }
       return view
     }
-    return try await answer(
-      try ReadOptions(request, hasProof: true),
-      { replica, point in
-        AccountDocument(try find(&replica), at: point, underlyings: replica.clearing.terms.underlyings)
-      },
-      proofs: { replica in RecordProofs.account(try find(&replica), in: &replica) })
+    let options = try ReadOptions(request, hasProof: true)
+    if options.wantsProof {
+      return try await answer(
+        options,
+        { replica, point in
+          AccountDocument(try find(&replica), at: point, underlyings: replica.clearing.terms.underlyings)
+        },
+        proofs: { replica in RecordProofs.account(try find(&replica), in: &replica) })
+    }
+    let (found, fills) = try await read(options) { [history] replica, point in
+      let view = try find(&replica)
+      let fills = TotalFills(of: view.orders, at: point.height, in: &replica, history: history)
+      return (AccountDocument(view, at: point, underlyings: replica.clearing.terms.underlyings), fills)
+    }
+    var document = found
+    document.orders = try await fills.added(to: found.orders)
+    return APIResponse.json(document)
   }
 
   func instruments(_ request: Request) async throws -> Response {
@@ -143,15 +154,25 @@ extension APIServer {
 
   func order(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
     let id: OrderID = try context.orderID()
-    let terms = underlyings
-    return try await answer(
-      try ReadOptions(request, hasProof: true),
-      { replica, point in
-        guard let view = replica.clearing.order(id) else { throw APIError.noOrder(id) }
-        return OrderReadDocument(
-          order: OrderDocument(view, underlyings: terms), account: view.account.hex, height: point.height,
-          stateRoot: point.stateRoot, consistency: point.consistency)
-      }, proofs: { replica in RecordProofs.order(id, in: replica) })
+    let (terms, options) = (underlyings, try ReadOptions(request, hasProof: true))
+    let find: @Sendable (inout Replica, ReadPoint) throws -> (view: OrderView, document: OrderReadDocument) = {
+      replica, point in
+      guard let view = replica.clearing.order(id) else { throw APIError.noOrder(id) }
+      let document = OrderReadDocument(
+        order: OrderDocument(view, underlyings: terms), account: view.account.hex, height: point.height,
+        stateRoot: point.stateRoot, consistency: point.consistency)
+      return (view, document)
+    }
+    if options.wantsProof {
+      return try await answer(options, { try find(&$0, $1).document }, proofs: { RecordProofs.order(id, in: $0) })
+    }
+    let (found, fills) = try await read(options) { [history] replica, point in
+      let (view, document) = try find(&replica, point)
+      return (document, TotalFills(of: [view], at: point.height, in: &replica, history: history))
+    }
+    var document = found
+    document.order = try await fills.added(to: [found.order])[0]
+    return APIResponse.json(document)
   }
 
   func oracle(_ request: Request) async throws -> Response {

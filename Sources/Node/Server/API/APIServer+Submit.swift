@@ -75,7 +75,7 @@ extension APIServer {
       let isQueued: Bool = try storedEnvelope(input.hash) != nil
       if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
       if try await mayExecute(input, after: ledgerTime) || isQueued { throw APIError.unknown(input.hash) }
-      throw Self.noting(ledgerTime, in: error, of: input.transaction)
+      throw noting(ledgerTime, in: error, of: input)
     }
     if wait == .accepted {
       switch await host.hand(bytes, input, timeout: Self.submitTimeout) {
@@ -121,25 +121,35 @@ extension APIServer {
     return try await host.readSpeculative { $0.mayExecute(hash) }
   }
 
-  /// ANSWER-3: a node whose ledger ends before the expiry cannot know what became of an earlier attempt.
-  private static func noting(_ ledgerTime: Timestamp, in error: any Error, of transaction: Transaction?) -> any Error {
-    guard let refusal = error as? APIError, refusal.code == "expired", ledgerTime <= transaction?.expiry ?? .min,
-      !refusal.hint.contains(ErrorHint.historyMissing)
+  /// ANSWER-3: adds to a refusal what it proves about other attempts. The ledger has no receipt up to `ledgerTime`.
+  private func noting(_ ledgerTime: Timestamp, in error: any Error, of input: TransactionInput) -> any Error {
+    guard var refusal = error as? APIError, let transaction = input.transaction, transaction.chain == info.chain
     else { return error }
-    return APIError(refusal.status, refusal.code, refusal.message, hint: historyMissingHint)
+    let drawn = Nonce.time(of: transaction.nonce)
+    let lastChance = min(transaction.expiry, drawn.saturatingAdding(Limits.nonceLifetime))
+    if !input.signatureValid || ledgerTime > lastChance && prunedHint(nonceTime: drawn) == nil {
+      refusal.neverExecutes = input.hash
+    } else if refusal.code == "expired" {
+      refusal.hint = Self.historyMissingHint
+    }
+    return refusal
   }
 
+  /// Clients of 0.3.0 look for the first sentence, so it never changes.
   private static let historyMissingHint: String =
-    ErrorHint.historyMissing
+    "This node's history does not cover the transaction's validity period."
     + " If you sent it earlier, check on a node with more history whether it executed before you sign a new one."
 
   /// ANSWER-1: a missing receipt proves nothing if a block that could have executed the transaction is pruned.
   func prunedHint(nonceTime: Timestamp) -> String? {
     let earliest: Timestamp = nonceTime.subtracting(Limits.nonceAhead) ?? .min
-    guard let first = try? host.store.firstHeight(), first > info.genesis.base,
-      let oldest = try? host.store.block(at: first), oldest.timestamp > earliest
-    else { return nil }
-    return Self.historyMissingHint
+    do {
+      guard let first = try host.store.firstHeight(), first > info.genesis.base else { return nil }
+      // A block that has been pruned this moment, or is damaged, shows nothing.
+      return try host.store.block(at: first)?.timestamp ?? .max > earliest ? Self.historyMissingHint : nil
+    } catch {
+      return Self.historyMissingHint
+    }
   }
 
   /// ANSWER-3: a rejection as a repetition says nothing about the request, unless this node has the blocks to look for its
@@ -193,6 +203,12 @@ extension APIServer {
     var document = document
     if wait == .proven, let height = document.height, let index = document.index {
       document.proof = try await receiptProof(height, Int(index))
+    } else if document.status == "rejected", document.sealed == nil,
+      RejectionCode.ofCopies.contains(where: { $0.name == document.error?.code })
+    {
+      // `storedReceipt` has ruled out an earlier use. No proof can show that.
+      let hash = document.transaction
+      document.error?.neverExecutes = hash
     }
     return JSONReply(document, status: document.status == "rejected" ? .unprocessableContent : .ok)
   }
@@ -225,7 +241,7 @@ extension APIServer {
     guard transaction.expiry > now else {
       throw APIError(
         .conflict, "expired", "the transaction expired at \(ISO8601.format(transaction.expiry))",
-        hint: prunedHint(nonceTime: Nonce.time(of: transaction.nonce)) ?? "Sign a new one.")
+        hint: "Sign a new one.")
     }
     let drawn = Nonce.time(of: transaction.nonce)
     guard drawn > now - Limits.nonceLifetime, drawn < now + Limits.nonceAhead else {
@@ -336,9 +352,10 @@ extension Receipt {
 
 extension TransactionOutcome {
   /// Whether a copy of a transaction that executed would be refused like this. A copy that was held behind a batch can expire
-  /// before its turn.
+  /// before its turn, and a key can be revoked between two copies.
   fileprivate var mayRefuseCopy: Bool {
     rejection == .nonceUsed || rejection == .nonceOutOfWindow || (rejection == .expired && sealed == nil)
+      || (rejection == .notAuthorized && errors.isEmpty && sealed == nil)
   }
 }
 

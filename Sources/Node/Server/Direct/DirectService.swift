@@ -73,20 +73,27 @@ final class DirectService: @unchecked Sendable {
 
   private func readNow(_ resource: DirectRoute.Resource, _ consistency: ReadConsistency, for exchange: DirectExchange) {
     guard exchange.handler != nil else { return }
-    documents.underlyings = api.underlyings
-    let error: APIError? = host.withReplica { replica in
-      let point: StatePoint = replica.point(consistency)
-      switch resource {
-      case .account(let id):
-        guard let view = replica.account(id) else { return .noAccount(id.hex) }
-        documents.write(view, at: point)
-      case .order(let id):
-        guard let view = replica.clearing.order(id) else { return .noOrder(id) }
-        documents.write(view, at: point)
-      }
-      return nil
+    switch resource {
+    case .account(let id):
+      guard let view = host.withReplica({ $0.account(id) }) else { return respond(to: exchange, .noAccount(id.hex)) }
+      respond(to: exchange, about: view.orders, consistency) { [self] in documents.write(view, at: $0, totals: $1) }
+    case .order(let id):
+      guard let view = host.withReplica({ $0.clearing.order(id) }) else { return respond(to: exchange, .noOrder(id)) }
+      respond(to: exchange, about: [view], consistency) { [self] in documents.write(view, at: $0, totals: $1) }
     }
-    if let error { respond(to: exchange, error) } else { respondWithDocument(to: exchange, .ok) }
+  }
+
+  private func respond(
+    to exchange: DirectExchange, about orders: [OrderView], _ consistency: ReadConsistency,
+    write: @escaping (StatePoint, [OrderID: Quantity]) -> Void
+  ) {
+    let point = host.withReplica { $0.point(consistency) }
+    let fills = host.withReplica { TotalFills(of: orders, at: point.height, in: &$0, history: api.history) }
+    fills.whenKnown { [self] totals in
+      documents.underlyings = api.underlyings
+      write(point, totals)
+      respondWithDocument(to: exchange, .ok)
+    }
   }
 
   // MARK: Submissions

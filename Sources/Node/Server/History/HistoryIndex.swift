@@ -84,6 +84,8 @@ final class HistoryIndex {
   var marketHeight: Height { history.marketCoverage.height }
   var hasLookups: Bool { history.hasLookups }
 
+  func totalFill(ofOpen id: OrderID) -> Quantity? { history.totalFill(ofOpen: id) }
+
   func apply(_ block: HistoryBlock) throws {
     let updates: [AccountID: AccountUpdate] = try history.apply(block)
     if !updates.isEmpty { unsaved[block.height] = updates }

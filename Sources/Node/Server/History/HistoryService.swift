@@ -24,6 +24,13 @@ final class HistoryService: @unchecked Sendable {
   /// What a request reads. The last two are filled in afterwards where the file lacks them (HISTORY-6).
   enum Part { case accounts, lookups, market }
 
+  private struct FillRead {
+    let height: Height
+    let orders: [OrderID]
+    let deadline: Instant
+    let answer: EventLoopPromise<[OrderID: Quantity]>
+  }
+
   /// What the replica's loop hands over.
   private struct Inbox {
     var isStarted: Bool = false
@@ -32,6 +39,8 @@ final class HistoryService: @unchecked Sendable {
     var blocks: [FinalizedBlock] = []
     var events: Int = 0
     var reads: [(height: Height, answer: Read)] = []
+    /// Ascending.
+    var fillReads: [FillRead] = []
   }
 
   private static let inboxBlocksMax: Int = 1_024
@@ -39,6 +48,7 @@ final class HistoryService: @unchecked Sendable {
   /// Requests get their turn between steps of this length.
   private static let step: Int64 = 20 * Duration64.millisecond
   private static let retryPause: Int64 = 10 * Duration64.second
+  private static let fillPatience: Int64 = Duration64.second
 
   private let host: ReplicaHost
   private let source: HistorySource
@@ -134,6 +144,23 @@ final class HistoryService: @unchecked Sendable {
   /// history cannot have passed it.
   func read(at height: Height, answer: @escaping Read) {
     schedule { $0.reads.append((height, answer)) }
+  }
+
+  /// The total fills of those open orders that the history knows at this height. Call it like `read`. It waits for a second at
+  /// most, and gives nil while the history is off or further behind than that. `starts`: begin the index if necessary.
+  func totalFills(of orders: [OrderID], at height: Height, starts: Bool) -> EventLoopFuture<[OrderID: Quantity]>? {
+    let now = Clock.monotonic
+    let (isStarted, oldest) = inbox.withLock { ($0.isStarted, $0.fillReads.first?.deadline) }
+    guard configuration.api.accountHistory != .off, isStarted || starts, now <= oldest ?? now else { return nil }
+    let answer = host.loop.makePromise(of: [OrderID: Quantity].self)
+    let limit = host.loop.scheduleTask(in: .nanoseconds(Self.fillPatience)) { answer.succeed([:]) }
+    schedule {
+      $0.isStarted = true
+      $0.fillReads.append(FillRead(height: height, orders: orders, deadline: now + Self.fillPatience, answer: answer))
+    }
+    // The blocks before the start come from the ledger, whose commit this hurries.
+    if !isStarted { Task { _ = try? await reach(height, within: Self.fillPatience) } }
+    return answer.futureResult.always { _ in limit.cancel() }
   }
 
   private func withIndex<Value: Sendable>(_ body: @escaping @Sendable (HistoryIndex) throws -> Value) async throws
@@ -270,6 +297,11 @@ final class HistoryService: @unchecked Sendable {
 
   private func answerReads(from index: HistoryIndex) throws {
     let coverage: HistoryCoverage = index.coverage
+    for read in takeFillReads(upTo: coverage.height) {
+      var fills: [OrderID: Quantity] = [:]
+      for id in read.orders where read.height == coverage.height { fills[id] = index.totalFill(ofOpen: id) }
+      read.answer.succeed(fills)
+    }
     guard inbox.withLock({ $0.reads.contains { $0.height <= coverage.height } }) else { return }
     let reader: HistoryReader = try index.reader()
     let due: [(height: Height, answer: Read)] = inbox.withLock { inbox in
@@ -283,7 +315,16 @@ final class HistoryService: @unchecked Sendable {
     }
   }
 
+  private func takeFillReads(upTo height: Height) -> [FillRead] {
+    inbox.withLock { inbox in
+      let due = Array(inbox.fillReads.prefix { $0.height <= height })
+      inbox.fillReads.removeFirst(due.count)
+      return due
+    }
+  }
+
   private func refuseReads(_ refusal: APIError) {
+    for read in takeFillReads(upTo: .max) { read.answer.succeed([:]) }
     let reads: [(height: Height, answer: Read)] = inbox.withLock { inbox in
       defer { inbox.reads = [] }
       return inbox.reads

@@ -170,7 +170,7 @@ public struct DocumentWriter: ~Copyable {
   // MARK: Accounts and orders
 
   /// An `AccountDocument` without a proof.
-  public mutating func write(_ view: AccountView, at point: StatePoint) {
+  public mutating func write(_ view: AccountView, at point: StatePoint, totals: [OrderID: Quantity] = [:]) {
     let terms: [UnderlyingTerms] = underlyings
     json.removeAll()
     json.open("{")
@@ -195,7 +195,7 @@ public struct DocumentWriter: ~Copyable {
     if let lease = view.lease { json.encode(LeaseDocument(lease)) } else { json.literal("null") }
     json.key("margin")
     append(view.margin)
-    list("orders", view.orders) { $0.append($1) }
+    list("orders", view.orders) { $0.append($1, total: totals[$1.id]) }
     json.key("owner")
     json.hex(view.owner)
     list("positions", view.positions) { $0.append($1) }
@@ -210,7 +210,7 @@ public struct DocumentWriter: ~Copyable {
   }
 
   /// An `OrderReadDocument` without a proof.
-  public mutating func write(_ view: OrderView, at point: StatePoint) {
+  public mutating func write(_ view: OrderView, at point: StatePoint, totals: [OrderID: Quantity] = [:]) {
     json.removeAll()
     json.open("{")
     json.key("account")
@@ -220,7 +220,7 @@ public struct DocumentWriter: ~Copyable {
     json.key("height")
     json.number(point.height)
     json.key("order")
-    append(view)
+    append(view, total: totals[view.id])
     json.key("stateRoot")
     json.hex(point.root)
     json.close("}")
@@ -283,7 +283,7 @@ public struct DocumentWriter: ~Copyable {
     json.close("}")
   }
 
-  private mutating func append(_ order: OrderView) {
+  private mutating func append(_ order: OrderView, total: Quantity?) {
     json.open("{")
     json.key("clientId")
     json.identifier(order.clientID)
@@ -315,6 +315,10 @@ public struct DocumentWriter: ~Copyable {
     json.word("open")
     json.key("timeInForce")
     json.word(order.timeInForce.word)
+    if let total {
+      json.key("totalFilled")
+      json.lots(total)
+    }
     json.key("untilHeight")
     json.number(order.timeInForce.height(order.goodTill))
     json.key("volatility")

@@ -42,6 +42,36 @@ extension NetworkTests {
       }
     }
 
+    @Test func `ANSWER-3: only a field makes a refusal of resent bytes certain`() throws {
+      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let key = try SigningKey.read(devnet.keyPath("alice"))
+      func submit(_ bytes: [UInt8], to socket: String? = nil) -> Program.Result {
+        devnet.run(["submit", "-", "--json", "--socket", socket ?? devnet.socket(0)], input: Hex.encode(bytes))
+      }
+      let (executed, lapsed) = (
+        try cancellation(devnet, by: key, lifetime: 170), try cancellation(devnet, by: key, lifetime: -1)
+      )
+      try #require(submit(executed).code == 0)
+      let original = try WireReader.decode(Transaction.self, from: executed)
+      var (forged, rival, foreign) = (original, original, original)
+      (forged.clientID, rival.clientID, foreign.chain) = (1, 2, .zero)
+      rival.signature = key.sign(rival.signingBytes)
+      foreign.signature = key.sign(foreign.signingBytes)
+      let proxy = try RecordingProxy(to: devnet.api(0)) { _, forward in
+        var answer = forward()
+        answer.body = answer.body.replacing("neverExecutes", with: "dropped")
+        return answer
+      }
+      defer { proxy.stop() }
+      for (bytes, code) in [(lapsed, "expired"), (forged.wireBytes, "malformed"), (rival.wireBytes, "nonceUsed")] {
+        let (direct, stripped) = (submit(bytes), submit(bytes, to: proxy.socket))
+        #expect(direct.code == 1 && direct.json["error"]["code"].text == code, direct.summary)
+        #expect(stripped.code == 4, stripped.summary)
+      }
+      #expect(submit(foreign.wireBytes).code == 1)
+    }
+
     @Test func answer1_answer2_nodesRefuseOnlyWhatCannotExecute() throws {
       let devnet = try Devnet(["--observers", "1"], nodes: 5)
       defer { devnet.tearDown() }

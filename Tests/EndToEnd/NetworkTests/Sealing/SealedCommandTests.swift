@@ -230,7 +230,7 @@ extension NetworkTests {
       #expect(first.json["orders"].list.count == 64 && first.json["sealed"]["fee"].text == "0.160000", first.summary)
       let envelope = Hex.encode(try #require(proxy.takeRequests().last).body)
       let again = direct(["submit", "-"], input: full)
-      #expect(again.code == 1 && again.json["duplicateOf"] == first.json["transaction"], again.summary)
+      #expect(again.code == 4 && again.json["duplicateOf"] == first.json["transaction"], again.summary)
       let resent = devnet.ask(["submit", "-", "--sealed"], input: envelope)
       #expect(resent.code == 0 && resent.json["transaction"] == first.json["transaction"], resent.summary)
 
@@ -240,7 +240,7 @@ extension NetworkTests {
       let signed = ["submit", "-", "--sealed", "--group-key", devnet.groupKey, "--socket", proxy.socket]
       expectUnsent(devnet.run(signed, input: plain), proxy, saying: "signed plain transaction")
       let foreign = envelope.replacing(Self.sealingKey(devnet), with: devnet.account("bob"))
-      expectUnsent(devnet.run(signed, input: foreign), proxy, saying: "not sealed to the network's")
+      expectUnsent(devnet.run(signed, input: foreign), proxy, code: 4, saying: "not sealed to the network's")
     }
 
     @Test func receiptsAndTheQueryShowTheStateOfSealing() {

@@ -88,6 +88,10 @@ extension NetworkTests {
       ])
       let orders = try await node.account(bob.account).holdings.orders
       #expect(orders.map(\.remaining) == ["0.5", 3] && orders.map(\.price) == [low + 1, low])
+      guard case .invalid = await failure({ try bob.sign([.amend(clientID: 7, quantity: 0, price: low)]) }) else {
+        throw Unexpected()
+      }
+      #expect(try await bob.submit([.amend(clientID: 7, price: low)]).orders.map(\.remaining) == ["0.5"])
 
       let actions: [TradeAction] = [.cancel(clientID: 7), .cancel(clientID: 8)]
       guard case .rejected(let rejected) = await failure({ try await bob.submit(actions) }) else { throw Unexpected() }
@@ -154,9 +158,11 @@ extension NetworkTests {
       }
       defer { proxy.stop() }
       let node = try await NodeClient(.socket(proxy.socket), timeout: .seconds(2))
-      let signed = try await trader("bob").sign([.cancelAll()])
-      switch await failure({ try await node.send(signed) }) {
-      case .outcomeUnknown(let hash, _): #expect([403, 502, 504].contains(statuses[0]) && hash == signed.hash)
+      let bob = try Trader(node, key: TradingKey(file: devnet.keyPath("bob")))
+      switch await failure({ try await bob.submit([.cancelAll()]) }) {
+      case .outcomeUnknown(let hash, _):
+        let signed = try SignedTransaction(bytes: try #require(proxy.takeRequests().last).body)
+        #expect([403, 502, 504].contains(statuses[0]) && hash == signed.hash)
       case .refused(let code, _): #expect(code == "http\(statuses[0])" && [413, 429].contains(statuses[0]))
       default: throw Unexpected()
       }

@@ -14,7 +14,8 @@ import Wire
 
   private func submit(_ answer: TestAnswer, timeout: Int64 = Int64(Timeout.hang)) async throws -> NodeAPI.Submission {
     let server = try await TestServer { _ in answer }
-    return await NodeAPI(socket: server.socket).submit([1], hash: Self.hash, wait: .final, timeoutSeconds: timeout)
+    return await NodeAPI(socket: server.socket).submit(
+      [1], hash: Self.hash, wait: .final, timeoutSeconds: timeout, isFirstAttempt: true)
   }
 
   private func read(_ answer: TestAnswer) async throws -> CommandFailure? {
@@ -44,8 +45,7 @@ import Wire
   @Test(arguments: [400, 409, 413, 429]) func refusalIsExitCodeOne(status: Int) async throws {
     let body = #"{"error":{"code":"busy","message":"slow down","hint":"wait"}}"#
     let result = try await submit(.reply(status: status, body: body))
-    let earlier = status == 400 ? "" : "if you sent it before, that attempt may still execute; "
-    #expect(result.failure == CommandFailure(.failed, "slow down", hint: earlier + "wait"))
+    #expect(result.failure == CommandFailure(.failed, "slow down", hint: "wait"))
     #expect(result.receipt["status"] == "rejected" && result.receipt["error"]?["code"] == "busy")
   }
 
@@ -80,21 +80,21 @@ import Wire
     #expect(try await submit(.reply(status: 503, body: body)).failure?.code == (isRefusal ? .failed : .unknown))
   }
 
-  @Test func `ANSWER-3: a pruned node can refuse only a first attempt`() async throws {
-    let hint = "This node's history does not cover the transaction's validity period. If you sent it earlier, check."
-    let body = #"{"error":{"code":"expired","message":"expired","hint":"\#(hint)"}}"#
+  @Test(arguments: [Self.hash, .zero])
+  func `ANSWER-3: resent bytes are refused only if the node says that they never execute`(named: Digest) async throws {
+    let body = #"{"error":{"code":"expired","message":"expired","hint":"","neverExecutes":"\#(named.hex)"}}"#
     let server = try await TestServer { _ in .reply(status: 409, body: body) }
     for isFirst in [true, false] {
       let result = await NodeAPI(socket: server.socket).submit(
         [1], hash: Self.hash, wait: .final, timeoutSeconds: Int64(Timeout.hang), isFirstAttempt: isFirst)
-      #expect(result.failure?.code == (isFirst ? .failed : .unknown))
+      #expect(result.failure?.code == (isFirst || named == Self.hash ? .failed : .unknown))
     }
   }
 
   @Test func unreachableNodeIsExitCodeThree() async throws {
     let result = await NodeAPI(socket: "/nonexistent/s").submit(
       [1], hash: Self.hash, wait: .final, timeoutSeconds: 1)
-    #expect(result.failure?.code == .unreachable)
+    #expect(result.failure?.code == .unreachable && result.receipt["status"] == "unknown")
     #expect(try await read(.hangUp)?.code == .unreachable)
   }
 
@@ -238,6 +238,18 @@ import Wire
     #expect(try refusal(start + #""scope":["all"],"until":1}"#)?.contains("cancel, trade, transfer") == true)
     #expect(try refusal(start + #""scope":["trade"]}"#)?.hasPrefix("actions[0].until: missing; give a block") == true)
     #expect(try refusal(start + #""scope":["trade"],"until":1,"underlyings":["X"]}"#)?.contains("X") == true)
+  }
+
+  @Test func misleadingValuesAreNamed() throws {
+    let text = """
+      {"actions":[{"type":"amend","order":1,"price":"2"}, {"type":"Amend","order":1,"price":"2","quantity":0.0},
+        {"type":"place","instrument":"BTC-27MAR26","side":"buy","quantity":"1","price":"2","display":"0"},
+        {"type":"quote","quotes":[{"instrument":"BTC-27MAR26","bidQuantity":"1","askQuantity":"0"}]}]}
+      """
+    #expect(try actions(text).actions[0] == .amend(AmendOrder(order: .order(1), quantity: 0, price: 2_000_000)))
+    let warnings = MisleadingValues.warnings(in: try #require(JSONText.parse(JSONValue.self, Array(text.utf8))))
+    let places = warnings.map { String($0.prefix { $0 != ":" }) }
+    #expect(places == ["actions[1].quantity", "actions[2].display", "actions[3].quotes[0].bidQuantity"])
   }
 
   @Test func triggersAreRead() throws {

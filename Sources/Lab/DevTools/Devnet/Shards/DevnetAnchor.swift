@@ -64,7 +64,7 @@ struct DevnetAnchor: Sendable {
     let signed: SignedTransaction = NetworkTerms(chain: Digest(hex: network.document.chainId) ?? .zero, underlyings: [])
       .sign([action], key: key, lifetime: seconds * Duration64.second)
     let result: NodeAPI.Submission = await api.submit(
-      signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: seconds)
+      signed.bytes, hash: signed.hash, wait: .final, timeoutSeconds: seconds, isFirstAttempt: true)
     if let failure: CommandFailure = result.failure, result.rejection.map(ignoring.contains) != true { throw failure }
   }
 }
