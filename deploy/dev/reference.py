@@ -71,6 +71,8 @@ def cases(source: str) -> Iterator[tuple[int, str, str]]:
     """The number, name and comment of each case of a file's first enum. A nested `Tag` may give the numbers."""
     found = [each for each in declarations(source) if each.code.startswith("case ")]
     tags = re.search(r"enum Tag: .*?\{([^}]*)", source)
+    if tags and re.search("[=/]", tags[1]):
+        raise Unreadable("a nested Tag must list only names")
     for index, case in enumerate(each for each in found if each.scope == found[0].scope):
         name, number = find(r"^case (\w+)(?:$|\(| = (\d+)$)", case.code, f"one case in '{case.code}'").groups()
         position = re.findall(r"\b(?!case\b)\w+", tags[1]).index(name) if tags else index

@@ -57,6 +57,13 @@ class ReferenceTests(unittest.TestCase):
         self.prepare("modules", "Package.swift")
         self.assertIn("<!-- end -->", self.refusal(self.page, "<!-- end", "A remark.\n<!-- end"))
 
+    def test_every_governed_parameter_is_found(self) -> None:
+        source = (ROOT / MODEL / "Amendments/MarketParameter.swift").read_text()
+        names = [".".join(parts) for parts in re.findall(r'Self\(\s*\d+, \.(\w+), "(\w+)"', source)]
+        page = (ROOT / "docs/spec/market/clearing/parameters.md").read_text()
+        # The notice is no key of a genesis section.
+        self.assertEqual([name for name in names if f"\n| `{name}` |" not in page], ["governance.noticeSeconds"])
+
     def test_every_metric_of_an_alert_or_a_panel_is_found(self) -> None:
         used = "".join(path.read_text() for path in (ROOT / "deploy/monitoring").iterdir())
         names = set(re.findall(r"\b(novation_\w+?)(?:_bucket|_sum|_count)?\b", used))
