@@ -27,6 +27,13 @@ struct CellUnit {
 }
 
 struct ChainCells {
+  /// All that the meaning of an instrument's cells depends on.
+  struct Dialect: Equatable {
+    var header: [String]
+    var mark: DecimalMark
+    var order: DateOrder
+  }
+
   /// Before 2100, so that sums and differences of times fit 63 bits.
   private static let times: Range<Timestamp> = 0..<4_102_444_800 * Duration64.second
   private static let dollarUnits: Set<String> = ["usd", "usdc", "usdt"]
@@ -52,6 +59,8 @@ struct ChainCells {
     func place(_ column: ChainColumn) -> Int { layout[column] ?? -1 }
     places = (place(.time), place(.bid), place(.ask), place(.mark), place(.volatility), place(.forward), place(.index))
   }
+
+  var dialect: Dialect { Dialect(header: layout.header.names, mark: numbers.mark, order: clock.order) }
 
   /// Nil if the file lacks the column.
   func text(_ column: ChainColumn) -> String? { layout[column].map(reader.text) }

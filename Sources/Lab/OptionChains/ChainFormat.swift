@@ -51,6 +51,9 @@ public struct ChainFormat: Sendable {
   public var interval: Int64?
   /// The most snapshots to take from updates, or from more snapshots than the limit.
   public var sampledSnapshots: Int = 46
+  /// Reads a history of any length without thinning it, in batches of `ChainLimits.rows`. Snapshots are then in order of
+  /// time only within a batch, may come in parts, and may have no expiry. Updates are sampled at least hourly.
+  public var isHistory: Bool = false
   /// Symbols such as `BTC`, or markets such as `BTC_USDC`, whose rows are read. If empty, all are.
   public var underlyings: [String] = []
 

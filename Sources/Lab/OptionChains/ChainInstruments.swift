@@ -35,7 +35,7 @@ struct ChainInstruments {
     }
   }
 
-  private static let unwanted: Int32 = -1
+  private static let spellingsMax: Int = 200_000
   private static let longestSpelling: Int = 256
   /// Deribit, OKX, Binance and Bybit all settle at this hour, UTC.
   private static let expiryHour: Int64 = 8 * Duration64.hour
@@ -50,7 +50,9 @@ struct ChainInstruments {
   private let wanted: [String]
   private let limit: Int
   private var numbers: [Instrument: Int32] = [:]
-  private var spellings: [Spelling: Int32] = [:]
+  private var spellings: [Spelling: (number: Int32?, assumesHour: Bool)] = [:]
+  /// Of the files from which `spellings` come.
+  private var dialect: ChainCells.Dialect?
   private var scratch: Spelling = Spelling()
   private var columns: [Int] = []
 
@@ -59,9 +61,9 @@ struct ChainInstruments {
     self.limit = limit
   }
 
-  mutating func startFile(_ layout: ChainLayout) {
-    columns = [.name, .kind, .strike, .expiry, .currency].compactMap { layout[$0] }
-    spellings = [:]
+  mutating func startFile(_ cells: ChainCells) {
+    columns = [.name, .kind, .strike, .expiry, .currency].compactMap { cells.layout[$0] }
+    if cells.dialect != dialect { spellings = [:] }
     assumedExpiryHour = false
   }
 
@@ -79,10 +81,16 @@ struct ChainInstruments {
       scratch.bytes.append(contentsOf: cells.reader.bytes(column))
       scratch.bytes.append(0x0a)
     }
-    if let number: Int32 = spellings[scratch] { return number == Self.unwanted ? nil : number }
+    if let known = spellings[scratch] {
+      assumedExpiryHour = assumedExpiryHour || known.assumesHour
+      return known.number
+    }
+    let assumedBefore = exchange(&assumedExpiryHour, with: false)
     let number: Int32? = try resolve(&cells)
-    if spellings.count >= limit { spellings = [:] }
-    if scratch.bytes.count <= Self.longestSpelling { spellings[scratch] = number ?? Self.unwanted }
+    dialect = cells.dialect
+    if spellings.count >= Self.spellingsMax { spellings = [:] }
+    if scratch.bytes.count <= Self.longestSpelling { spellings[scratch] = (number, assumedExpiryHour) }
+    assumedExpiryHour = assumedExpiryHour || assumedBefore
     return number
   }
 
@@ -160,7 +168,7 @@ struct ChainInstruments {
       throw Self.contradiction(.expiry, cells, named.map { ", which expires at \(ISO8601.format($0))" } ?? "")
     }
     guard expiry % Duration64.hour == 0 else { throw cells.error(.expiry, "is not a whole hour") }
-    assumedExpiryHour = assumedExpiryHour || isDate
+    assumedExpiryHour = isDate
     return expiry
   }
 

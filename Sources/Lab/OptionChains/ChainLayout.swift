@@ -56,6 +56,8 @@ struct ChainLayout {
       ? header.columns(named: "underlying").first : nil
   }
 
+  var unusedColumns: [String] { header.names(besides: found.values.flatMap { $0 } + [spareForward ?? -1]) }
+
   /// The file's own name for a column, safe to print.
   func name(_ column: ChainColumn) -> String {
     self[column].map { printable(String(header.names[$0].prefix(40))) } ?? column.rawValue

@@ -19,6 +19,6 @@ struct ChainNotes {
 }
 
 /// "1 row", "1,200 rows".
-func counted(_ count: Int, _ noun: String) -> String {
+package func counted(_ count: Int, _ noun: String) -> String {
   "\(HumanText.count(Int64(count))) \(noun)\(count == 1 ? "" : "s")"
 }

@@ -9,29 +9,34 @@ public struct ChainReader {
 
   private let format: ChainFormat
   private let limits: ChainLimits
-  private let progress: (String) -> Void
+  private let take: (ChainSnapshot) -> Void
+  private var progress: ChainProgress
+  private var assembler: SnapshotAssembler
   private var instruments: ChainInstruments
   private var sampler: SnapshotSampler?
   private var files: [ChainFile] = []
   private var skipped: [ChainSummary.Skipped] = []
   private var notes: ChainNotes = ChainNotes()
   private var rows: Int = 0
+  private var snapshots: Int = 0
 
-  /// Reads every path, then passes the snapshots to `take` in order of time.
+  /// Reads every path, then passes the snapshots to `take` in order of time; but see `ChainFormat.isHistory`.
   /// - Parameter progress: Is told what is being read, every few megabytes.
   public static func read(
     _ paths: [String], format: ChainFormat = ChainFormat(), limits: ChainLimits = ChainLimits(),
-    progress: @escaping (String) -> Void = { _ in }, take: (ChainSnapshot) -> Void
+    progress: @escaping (String) -> Void = { _ in }, take: @escaping (ChainSnapshot) -> Void
   ) throws(CSVError) -> ChainSummary {
     var reader: ChainReader = ChainReader(
-      format: format, limits: limits, progress: progress,
+      format: format, limits: limits, take: take,
+      progress: ChainProgress(paths.flatMap { isDirectory($0) ? entries(of: $0).filter(isCSV) : [$0] }, show: progress),
+      assembler: SnapshotAssembler(format),
       instruments: ChainInstruments(wanted: format.underlyings, limit: limits.instruments))
     do throws(CSVError) {
       for path in paths { try reader.read(path) }
     } catch {
       throw withRemedy(error)
     }
-    return try reader.finish(take)
+    return try reader.finish()
   }
 
   private static func withRemedy(_ error: CSVError) -> CSVError {
@@ -49,13 +54,18 @@ public struct ChainReader {
     return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 
+  private static func entries(of directory: String) -> [String] {
+    FileAccess.names(in: directory).map { directory.hasSuffix("/") ? directory + $0 : directory + "/" + $0 }
+  }
+
+  private static func isCSV(_ path: String) -> Bool { extensions.contains(where: path.lowercased().hasSuffix) }
+
   private mutating func read(_ path: String) throws(CSVError) {
     guard Self.isDirectory(path) else { return try readFile(path, isOptional: false) }
-    for name in FileAccess.names(in: path) {
-      let file: String = path.hasSuffix("/") ? path + name : path + "/" + name
+    for file in Self.entries(of: path) {
       if Self.isDirectory(file) {
         skip(file, "a directory")
-      } else if !Self.extensions.contains(where: name.lowercased().hasSuffix) {
+      } else if !Self.isCSV(file) {
         skip(file, "neither .csv nor .csv.gz")
       } else {
         do throws(CSVError) {
@@ -74,9 +84,9 @@ public struct ChainReader {
 
   /// - Parameter isOptional: A file without the columns is skipped instead of refused.
   private mutating func readFile(_ path: String, isOptional: Bool) throws(CSVError) {
-    let name: String = String(FilePaths.name(of: path).suffix(20))
-    let reader: CSVReader = try CSVReader(path: path) { [progress] (state: CSVReader.Progress) in
-      progress("\(state.percent.map { "\($0) % of " } ?? "")\(name), \(counted(state.rows, "row"))")
+    defer { progress.finishFile(path) }
+    let reader: CSVReader = try CSVReader(path: path) { [progress, rows] in
+      progress.read(bytes: $0.bytes, rows: rows + $0.rows)
     }
     let mapping: [ChainColumn: String] = format.columns
     guard let header: CSVHeader = try reader.findHeader(missing: { ChainLayout($0, mapping: mapping).missing.count })
@@ -102,7 +112,7 @@ public struct ChainReader {
     var sampler: SnapshotSampler = try takeSampler(for: meaning(of: &cells), path: path)
     let file: Int32 = Int32(clamping: files.count)
     var withoutForward: Int = 0
-    instruments.startFile(layout)
+    instruments.startFile(cells)
     files.append(ChainFile(path: path, layout: layout, cellUnits: [:]))
     while try reader.next() {
       guard let instrument: Int32 = try instruments.identify(&cells) else { continue }
@@ -110,6 +120,10 @@ public struct ChainReader {
       else {
         withoutForward += 1
         continue
+      }
+      if sampler.isFull(before: row.time) {
+        files[Int(file)].cellUnits = cells.units
+        try assemble(&sampler)
       }
       do throws(SnapshotSampler.Fault) {
         try sampler.add(row)
@@ -179,40 +193,45 @@ public struct ChainReader {
     if withoutForward > 0 {
       notes.add("left out \(counted(withoutForward, "row")) without \(layout.name(.forward))", path: path)
     }
-    for aside in CSVReader.Aside.allCases where aside != .header {
-      guard let (count, line): (Int, Int) = reader.asides[aside] else { continue }
-      notes.add("skipped \(counted(count, "\(aside.rawValue) row")), starting at line \(line)", path: path)
-    }
+    if reader.rowCount == 0 { notes.add("no rows follow the header", path: path) }
+    for note in reader.notes { notes.add(note, path: path) }
   }
 
   // MARK: End
 
-  private mutating func finish(_ take: (ChainSnapshot) -> Void) throws(CSVError) -> ChainSummary {
+  /// Empties the sampler into `take`.
+  private mutating func assemble(_ sampler: inout SnapshotSampler) throws(CSVError) {
+    var buckets: [SnapshotSampler.Bucket] = sampler.finish()
+    try assembler.prepare(buckets, instruments, files: files, meaning: sampler.meaning, notes: &notes)
+    snapshots += buckets.count
+    var options: Int = 0
+    // Each bucket is freed as soon as its snapshot exists.
+    buckets.reverse()
+    while let bucket: SnapshotSampler.Bucket = buckets.popLast() {
+      progress.show("snapshot \(snapshots - buckets.count) of the \(snapshots) read")
+      let snapshot: ChainSnapshot = try assembler.snapshot(of: bucket)
+      options += snapshot.expiries.reduce(0) { $0 + $1.options.count }
+      guard format.isHistory || options <= limits.rows else { throw CSVError(tooMany) }
+      if format.isHistory || !snapshot.expiries.isEmpty { take(snapshot) }
+    }
+  }
+
+  private mutating func finish() throws(CSVError) -> ChainSummary {
     if !instruments.leftOut.isEmpty {
       let names: String = instruments.leftOut.sorted().joined(separator: ", ")
       notes.add("left out \(names); read only \(printable(format.underlyings.joined(separator: ", ")))")
     }
     var sampler: SnapshotSampler = self.sampler.take() ?? SnapshotSampler(.snapshots, format, limits)
-    var buckets: [SnapshotSampler.Bucket] = sampler.finish()
-    var assembler: SnapshotAssembler = try SnapshotAssembler(
-      buckets, instruments, files: files, meaning: sampler.meaning, format: format, notes: &notes)
-    let total: Int = buckets.count
-    var options: Int = 0
-    // Each bucket is freed as soon as its snapshot exists.
-    buckets.reverse()
-    while let bucket: SnapshotSampler.Bucket = buckets.popLast() {
-      progress("snapshot \(total - buckets.count) of \(total)")
-      let snapshot: ChainSnapshot = try assembler.snapshot(of: bucket)
-      options += snapshot.expiries.reduce(0) { $0 + $1.options.count }
-      guard options <= limits.rows else { throw CSVError(tooMany) }
-      if !snapshot.expiries.isEmpty { take(snapshot) }
-    }
-    if total > 0, sampler.interval > 1 {
-      let spacing: String = total > 1 ? ", at most one in \(TimeSpan.format(sampler.interval))" : ""
+    try assemble(&sampler)
+    if snapshots > 0, sampler.interval > 1 {
+      let spacing: String = snapshots > 1 ? ", at most one in \(TimeSpan.format(sampler.interval))" : ""
       let what: String = counted(rows, sampler.meaning == .updates ? "update" : "row")
-      notes.add("sampled \(what) into \(counted(total, "snapshot"))\(spacing)")
+      notes.add("sampled \(what) into \(counted(snapshots, "snapshot"))\(spacing)")
+      if format.isHistory { notes.add("moves between samples are not seen; a shorter --interval shows more") }
     }
     assembler.describe(&notes)
-    return ChainSummary(symbols: assembler.symbols, rows: rows, skipped: skipped, notes: notes.sentences)
+    return ChainSummary(
+      symbols: assembler.symbols, rows: rows, skipped: skipped,
+      unusedColumns: Set(files.flatMap(\.layout.unusedColumns)).sorted(), notes: notes.sentences)
   }
 }

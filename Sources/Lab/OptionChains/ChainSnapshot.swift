@@ -40,6 +40,7 @@ public struct ChainSummary: Sendable {
   public var rows: Int
   /// Files of a directory that are not option chains.
   public var skipped: [Skipped]
-  /// Everything that was inferred or left out, in sentences.
+  public var unusedColumns: [String]
+  /// Everything else that was inferred or left out, in sentences.
   public var notes: [String]
 }

@@ -34,6 +34,13 @@ struct OptionName {
 
   var terms: Terms? {
     guard let date: String = parts.first else { return nil }
+    // The usual spelling does without the general grammar, which is far slower.
+    if parts.count == 3, parts[2] == "C" || parts[2] == "P", let dollars = Price(parts[1]),
+      (1..<10_000_000).contains(dollars),
+      let expiry = ExpiryName.parse(date), ExpiryName.format(expiry) == date
+    {
+      return Terms(kind: parts[2] == "C" ? .call : .put, strike: dollars * 1_000_000, expiry: expiry)
+    }
     let century: String = date.utf8.count == 6 && UInt32(date) != nil ? "20" : ""
     guard let name: String = try? TypedName.instrument("X-\(century)\(parts.joined(separator: "-"))") else {
       return nil

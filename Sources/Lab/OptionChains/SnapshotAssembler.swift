@@ -26,9 +26,10 @@ struct SnapshotAssembler {
   private static let markLifetime: Int64 = Duration64.minute
 
   private(set) var symbols: [String] = []
-  private let instruments: ChainInstruments
-  private let files: [ChainFile]
-  private let meaning: RowMeaning
+  private let format: ChainFormat
+  private var instruments: ChainInstruments = ChainInstruments(wanted: [], limit: 0)
+  private var files: [ChainFile] = []
+  private var meaning: RowMeaning = .snapshots
   /// For each market, its index in `symbols`; nil if another market of the same underlying was chosen.
   private var underlyings: [Int?] = []
   private var units: [Group: ChainUnits] = [:]
@@ -36,9 +37,12 @@ struct SnapshotAssembler {
   private var crossed: Int = 0
   private var expired: Int = 0
 
-  init(
+  init(_ format: ChainFormat) { self.format = format }
+
+  /// Settles the markets and units of a batch.
+  mutating func prepare(
     _ buckets: [SnapshotSampler.Bucket], _ instruments: ChainInstruments, files: [ChainFile], meaning: RowMeaning,
-    format: ChainFormat, notes: inout ChainNotes
+    notes: inout ChainNotes
   ) throws(CSVError) {
     self.instruments = instruments
     self.files = files
@@ -46,7 +50,7 @@ struct SnapshotAssembler {
     chooseMarkets(&notes)
     let samples: [Group: [PricedRow]] = samples(buckets)
     let groupsOfFile: [Int32: [Group]] = Dictionary(grouping: samples.keys, by: \.file)
-    for (group, rows) in samples.sorted(by: { $0.key < $1.key }) {
+    for (group, rows) in samples.sorted(by: { $0.key < $1.key }) where units[group] == nil {
       let market: String? = groupsOfFile[group.file]?.count == 1 ? nil : instruments.markets[group.market].name
       units[group] = try UnitInference(file: files[Int(group.file)], format: format, rows: rows, market: market)
         .run(notes: &notes)
@@ -65,7 +69,16 @@ struct SnapshotAssembler {
     guard meaning == .updates else { return snapshot(rows, at: bucket.time) }
     for row in rows { latest[row.instrument] = row }
     latest = latest.filter { instruments.all[Int($0.key)].expiry > bucket.time }
-    return snapshot(latest.values.sorted { ($0.time, $0.file, $0.line) < ($1.time, $1.file, $1.line) }, at: bucket.time)
+    if format.isHistory {
+      // A row that is carried too far would pass for a market that stands still.
+      let since = min(rows.map(\.time).min() ?? bucket.time, bucket.time - Self.markLifetime)
+      latest = latest.filter { (min(since, bucket.time - Duration64.day)...bucket.time).contains($0.value.time) }
+      let updated = Set(latest.values.filter { $0.time >= since }.map(expiryKey))
+      rows = latest.values.filter { updated.contains(expiryKey(of: $0)) }
+    } else {
+      rows = Array(latest.values)
+    }
+    return snapshot(rows.sorted { ($0.time, $0.file, $0.line) < ($1.time, $1.file, $1.line) }, at: bucket.time)
   }
 
   func describe(_ notes: inout ChainNotes) {
@@ -80,12 +93,12 @@ struct SnapshotAssembler {
     let markets: [Market] = instruments.markets
     var ranks: [Int] = markets.map { $0.quote == nil ? instruments.all.count : 0 }
     for instrument in instruments.all { ranks[instrument.market] += 1 }
+    underlyings = []
     for (number, market) in markets.enumerated() {
       let best: Int = markets.indices.filter { markets[$0].symbol == market.symbol }.max { ranks[$0] < ranks[$1] } ?? 0
-      underlyings.append(best == number ? symbols.count : nil)
-      if best == number {
-        symbols.append(market.symbol)
-      } else {
+      if best == number, !symbols.contains(market.symbol) { symbols.append(market.symbol) }
+      underlyings.append(best == number ? symbols.firstIndex(of: market.symbol) : nil)
+      if best != number {
         notes.add("left out \(market.name) in favour of \(markets[best].name); choose with --underlying")
       }
     }
@@ -130,16 +143,20 @@ struct SnapshotAssembler {
 
   // MARK: One snapshot
 
+  /// Nil if the row's market was not chosen.
+  private func expiryKey(of row: ChainRow) -> ExpiryKey? {
+    let instrument = instruments.all[Int(row.instrument)]
+    return underlyings[instrument.market].map { ExpiryKey(underlying: $0, expiry: instrument.expiry) }
+  }
+
   /// For updates, `rows` are in order of time.
   private func snapshot(_ rows: [ChainRow], at time: Timestamp) -> ChainSnapshot {
     var indices: [[Double]] = symbols.map { _ in [] }
     var chains: [ExpiryKey: [ChainRow]] = [:]
     for row in rows {
-      let instrument: Instrument = instruments.all[Int(row.instrument)]
-      guard let underlying: Int = underlyings[instrument.market] else { continue }
-      if !row.index.isNaN { indices[underlying].append(row.index) }
-      guard instrument.expiry > time else { continue }
-      chains[ExpiryKey(underlying: underlying, expiry: instrument.expiry), default: []].append(row)
+      guard let key = expiryKey(of: row) else { continue }
+      if !row.index.isNaN { indices[key.underlying].append(row.index) }
+      if key.expiry > time { chains[key, default: []].append(row) }
     }
     let expiries: [ChainSnapshot.Expiry] = chains.sorted { $0.key < $1.key }.map { (key: ExpiryKey, rows: [ChainRow]) in
       ChainSnapshot.Expiry(

@@ -30,6 +30,7 @@ struct SnapshotSampler {
   /// 1 while every snapshot is kept.
   private(set) var interval: Int64
   private let isFixed: Bool
+  private let isHistory: Bool
   private let target: Int
   private let limits: ChainLimits
   private var origin: Timestamp?
@@ -43,6 +44,7 @@ struct SnapshotSampler {
     self.limits = limits
     interval = format.interval.map { max(1, $0) } ?? (meaning == .updates ? Duration64.second : 1)
     isFixed = format.interval != nil
+    isHistory = format.isHistory
     target = max(4, min(format.sampledSnapshots, limits.snapshots))
   }
 
@@ -59,12 +61,17 @@ struct SnapshotSampler {
     if meaning == .snapshots { throw .duplicate(of: earlier) }
   }
 
+  /// Whether a history's batch should end before a row of this time. It ends between two snapshots if it can.
+  func isFull(before time: Timestamp) -> Bool {
+    rowCount > limits.rows && (buckets[key(time)] == nil || rowCount > 2 * limits.rows)
+  }
+
   /// The buckets in order of time. The sampler is empty afterwards.
   mutating func finish() -> [Bucket] {
     let times: [Timestamp] = buckets.values.map(\.time)
-    if meaning == .updates, !isFixed, let first: Timestamp = times.min(), let last: Timestamp = times.max() {
+    if meaning == .updates, let first: Timestamp = times.min(), let last: Timestamp = times.max() {
       // Otherwise a burst of updates that crosses the end of a short interval would count as two snapshots.
-      while interval < (last - first) / Int64(8 * target) { widen() }
+      while mayWiden, interval < (last - first) / Int64(8 * target) { widen() }
     }
     defer { (buckets, recent, rowCount) = ([:], nil, 0) }
     for bucket in buckets.values { bucket.slots = [:] }
@@ -101,9 +108,16 @@ struct SnapshotSampler {
     return earlier
   }
 
+  private var mayWiden: Bool {
+    !isFixed && (isHistory ? meaning == .updates && interval < Duration64.hour : interval < .max / 4)
+  }
+
   private mutating func enforceLimits() throws(Fault) {
     while rowCount > limits.rows || buckets.count > (isFixed || interval == 1 ? limits.snapshots : target) {
-      guard !isFixed, interval < .max / 4 else { throw .tooMany }
+      guard mayWiden else {
+        if isHistory { return }
+        throw .tooMany
+      }
       widen()
     }
   }

@@ -32,7 +32,12 @@ final class CampaignFile: @unchecked Sendable {
         .failed, "\(path) is not a campaign file: give an existing campaign file or a new path")
     }
     // A line that a kill cut short is run again.
-    let runs = text.split(separator: UInt8(ascii: "\n")).compactMap { JSONText.parse(RunRecord.self, Array($0)) }
+    let lines = text.split(separator: UInt8(ascii: "\n"))
+    let runs = lines.compactMap { JSONText.parse(RunRecord.self, Array($0)) }
+    if runs.count < lines.count {
+      Terminal.warn(
+        "\(printable(path)): skipped \(lines.count - runs.count) of \(lines.count) lines, which are incomplete")
+    }
     var seen: Set<String> = []
     found = runs.reversed().filter { seen.insert($0.name).inserted }.reversed()
     if let last = text.last, last != UInt8(ascii: "\n") { _ = write(descriptor, "\n", 1) }

@@ -33,7 +33,7 @@ struct OracleCommand: AsyncParsableCommand {
         """)
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption
-    @Flag(help: "Do not report rejected lines on standard error.") var quiet = false
+    @Flag(help: "Do not report rejected lines and unused keys on standard error.") var quiet = false
     @OptionGroup var json: JSONFlag
 
     func run() async throws {
@@ -42,11 +42,18 @@ struct OracleCommand: AsyncParsableCommand {
       ProcessLog.start()
       var input = LineInput(descriptor: STDIN_FILENO)
       var tally = Tally()
+      var unusedKeys: Set<String> = []
       while let lines = try input.next() {
         guard !lines.isEmpty else { continue }
         let answer = try await socket.api.publish(lines.map(\.bytes), timeout: timeout.timeout.duration)
         tally.add(answer)
-        if !quiet { report(answer["refused"]?.array ?? [], of: lines) }
+        guard !quiet else { continue }
+        report(answer["refused"]?.array ?? [], of: lines)
+        for line in lines where unusedKeys.count < 100 {
+          for key in ObservationLine.unusedKeys(in: line.bytes) where unusedKeys.insert(key).inserted {
+            Terminal.warn("the key \"\(printable(String(key.prefix(40))))\" is not used, first in line \(line.number)")
+          }
+        }
       }
       if json.json {
         Terminal.output.line(JSONText.render(tally.document))

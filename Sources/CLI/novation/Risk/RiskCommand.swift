@@ -49,15 +49,22 @@ struct StressCommand: AsyncParsableCommand {
   func run() async throws {
     try query.socket.requireSocket()
     var question: [String: JSONValue] = ["top": .integer(Int64(top))]
+    var notes: [String] = []
     if let moves {
       let genesis = try await query.socket.api.read(RequestPath("genesis"), timeout: query.timeout.timeout.duration)
       let symbols = (genesis["underlyings"]?.array ?? []).compactMap(\.string)
-      question["moves"] = .array(try StressMove.read(moves, symbols: symbols).map { Self.document($0, symbols) })
+      let read = try StressMove.read(moves, symbols: symbols) { notes.append($0) }
+      question["moves"] = .array(read.map { Self.document($0, symbols) })
     }
-    let answer = try await Progress.awaitingNode("stress") {
+    var answer = try await Progress.awaitingNode("stress") {
       try await query.ask(RequestPath("risk", "stress"), .object(question))
     }
+    if !notes.isEmpty, case .object(var members) = answer {
+      members["notes"] = .array(notes.map(JSONValue.string))
+      answer = .object(members)
+    }
     query.print(answer) { StressView.render($0, top: top, $1) }
+    for note in notes { Terminal.warn(printable(note)) }
   }
 
   private static func document(_ move: StressMove, _ symbols: [String]) -> JSONValue {
@@ -100,12 +107,14 @@ struct BacktestCommand: ParsableCommand {
   }
 
   func run() throws {
-    let tested = try portfolios.map(ModelPortfolio.read) ?? ModelPortfolio.standard
+    var notes: [String] = []
+    let tested = try portfolios.map { try ModelPortfolio.read($0) { notes.append($0) } } ?? ModelPortfolio.standard
     var layout = try format.resolve()
-    layout.sampledSnapshots = 800
+    (layout.isHistory, layout.sampledSnapshots) = (true, .max)
     let progress = Progress("backtest")
     defer { progress.finish() }
-    let recording = try OptionChainReader.read(chains, format: layout) { progress.update($0) }
+    var recording = try OptionChainReader.read(chains, format: layout) { progress.update("reading \($0)") }
+    recording.notes = notes + recording.notes
     let report = try Backtest.run(recording, portfolios: tested, version: protocolVersion) {
       progress.update(done: $0, of: $1, "snapshots")
     }

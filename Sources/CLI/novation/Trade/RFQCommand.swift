@@ -145,7 +145,13 @@ struct RFQCommand: AsyncParsableCommand {
     }
     let quotes = try files.map { file in
       let input: InputFile = try InputFile(file, limit: 64 << 10)
-      return try FirmQuoteDocument.quote(in: input.bytes, from: input.name, terms: terms)
+      let quote = try FirmQuoteDocument.quote(in: input.bytes, from: input.name, terms: terms)
+      do {
+        _ = try JSONText.read(FirmQuoteDocument.self, strictly: input.bytes)
+      } catch {
+        Terminal.warn(printable("\(input.name) has a part that is neither signed nor used: \(error)"))
+      }
+      return quote
     }
     guard let first = quotes.first, quotes.allSatisfy({ $0.legs == first.legs && $0.side == first.side }) else {
       throw CommandFailure(

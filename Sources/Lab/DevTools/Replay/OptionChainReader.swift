@@ -8,33 +8,52 @@ import Primitives
 import SmileFit
 
 public enum OptionChainReader {
-  /// `progress` is told what is being read.
+  /// `progress` is told what is being read. Of a history, only the indexes and surfaces are kept.
   public static func read(
     _ paths: [String], format: ChainFormat = ChainFormat(), progress: @escaping (String) -> Void = { _ in }
   ) throws(ReplayError) -> Recording {
     var snapshots: [MarketSnapshot] = []
     var withoutSurface: Int = 0
+    var limits = ChainLimits()
+    if format.isHistory { limits.instruments = 10_000_000 }
     let summary: ChainSummary
     do throws(CSVError) {
-      summary = try ChainReader.read(paths, format: format, progress: progress) { (chain: ChainSnapshot) in
-        let expiries: [RecordedExpiry] = chain.expiries.compactMap { recorded($0, at: chain.time) }
+      summary = try ChainReader.read(paths, format: format, limits: limits, progress: progress) {
+        (chain: ChainSnapshot) in
+        var expiries: [RecordedExpiry] = chain.expiries.compactMap { recorded($0, at: chain.time) }
         withoutSurface += chain.expiries.count - expiries.count
-        if !expiries.isEmpty {
+        for place in expiries.indices where format.isHistory { expiries[place].options = [] }
+        if format.isHistory || !expiries.isEmpty {
           snapshots.append(MarketSnapshot(time: chain.time, index: chain.index, expiries: expiries))
         }
       }
     } catch {
       throw ReplayError(error.description)
     }
+    // An early batch may not know all underlyings.
+    for place in snapshots.indices {
+      let lacking = summary.symbols.count - snapshots[place].index.count
+      snapshots[place].index += [Double?](repeating: nil, count: lacking)
+    }
+    snapshots.sort { $0.time < $1.time }
     var recording: Recording = Recording(symbols: summary.symbols, snapshots: snapshots)
     recording.skipped = summary.skipped.map { Recording.Skipped(path: $0.path, reason: $0.reason) }
     recording.notes = summary.notes
     if withoutSurface > 0 {
       recording.notes.append("left out expiries that have no implied volatility (\(withoutSurface) in all snapshots)")
     }
-    guard snapshots.isEmpty else { return recording }
-    throw ReplayError(
-      "no option-chain snapshots in \(paths.joined(separator: ", ")): \(whyEmpty(recording, rows: summary.rows))")
+    guard snapshots.contains(where: { !$0.expiries.isEmpty }) else {
+      throw ReplayError(
+        "no option-chain snapshots in \(paths.joined(separator: ", ")): \(whyEmpty(recording, rows: summary.rows))")
+    }
+    for name in format.underlyings
+    where format.isHistory && !summary.symbols.contains(String(name.prefix { $0 != "_" })) {
+      recording.notes.append("the files have no rows of \(printable(name))")
+    }
+    if !summary.unusedColumns.isEmpty {
+      recording.notes.append("columns not used: \(summary.unusedColumns.joined(separator: ", "))")
+    }
+    return recording
   }
 
   private static func whyEmpty(_ recording: Recording, rows: Int) -> String {

@@ -1,4 +1,4 @@
-// Compares the engine's initial margin with the losses that followed in a recording (docs/risk.md).
+// Compares the engine's initial margin with the losses that followed in a recording (docs/spec/operations/backtest.md).
 
 import Clearing
 import Node
@@ -6,138 +6,163 @@ import Platform
 import Pricing
 public import Primitives
 
+/// A value walks through the history of one underlying.
 public struct Backtest {
-  /// One portfolio in one underlying, opened at one snapshot.
-  struct Trial {
+  private struct Position {
     let portfolio: Int
-    let underlying: Int
-    let window: ClosedRange<Timestamp>
     let trades: [WhatIf.Trade]
-    var margin: Amount = 0
-    var value: Amount = 0
-    /// The largest so far; nil until a later snapshot has valued it.
-    var loss: Amount?
+    let cost: Int128
+    var trial: Trial
   }
 
-  /// How far a window's length may be from a day and still count as one.
-  private static let tolerance: Int64 = 3 * Duration64.hour
-  /// Lets hourly snapshots through, and bounds the number of open trials.
-  private static let spacing: Int64 = 50 * Duration64.minute
-
-  private let symbols: [String]
+  private let history: PriceHistory
   private let portfolios: [ModelPortfolio]
   private let version: ProtocolVersion
-  private var snapshots: [MarketSnapshot] = []
-  private var open: [Trial] = []
-  private var closed: [Trial] = []
-  private var windows: [Int64] = []
-  private var settlements: [FeedKey: Price] = [:]
+  private var tallies: [TrialTally]
+  private var open: [Position] = []
+  /// Each expiry as last quoted, with the index of that time.
+  private var quotes: [Timestamp: (chain: RecordedExpiry, index: Double)] = [:]
+  private var settlements: [Timestamp: [Price]] = [:]
 
   public static func run(
     _ recording: Recording, portfolios: [ModelPortfolio], version: ProtocolVersion,
     progress: (_ done: Int, _ total: Int) -> Void = { _, _ in }
   ) throws(ReplayError) -> BacktestReport {
-    var test = Backtest(symbols: recording.symbols, portfolios: portfolios, version: version)
-    for snapshot in recording.snapshots where test.snapshots.last.map({ snapshot.time - $0.time >= spacing }) ?? true {
-      test.snapshots.append(snapshot)
+    let histories = recording.symbols.indices.map { PriceHistory(recording, underlying: $0) }
+    var notes = recording.notes + recording.skipped.map { "skipped \(FilePaths.name(of: $0.path)): \($0.reason)" }
+    let steps = histories.flatMap { zip($0.points, $0.points.dropFirst()).map { $1.time - $0.time } }
+    guard let first = recording.snapshots.first, let last = recording.snapshots.last,
+      steps.contains(where: { $0 <= PriceHistory.day.upperBound })
+    else {
+      let found = steps.min().map { "the shortest gap is \(HumanText.duration($0))" } ?? "there is only one"
+      throw ReplayError(
+        (["a backtest needs snapshots that are at most 27 hours apart, but \(found)"] + notes).joined(separator: "; "))
     }
-    for place in test.snapshots.indices {
-      progress(place, test.snapshots.count)
-      try test.step(place)
-    }
-    guard !test.windows.isEmpty else { throw ReplayError("a backtest needs snapshots that are 1 to 27 hours apart") }
-    guard !test.closed.isEmpty else { throw ReplayError("the chains lack the expiries that the portfolios need") }
-    return BacktestReport(
-      test.closed, names: portfolios.map(\.name), symbols: recording.symbols, version: version,
-      windows: test.windows.count, notes: test.notes(on: recording))
-  }
-
-  private mutating func step(_ place: Int) throws(ReplayError) {
-    let snapshot = snapshots[place]
-    let opening = trials(openingAt: place)
-    let held = Set((open + opening).flatMap { $0.trades.map(\.instrument) })
-    let quoted = Set(snapshot.expiries.map { FeedKey(UnderlyingID(truncatingIfNeeded: $0.underlying), $0.expiry) })
-    let listed = held.filter { quoted.contains(FeedKey($0.underlying, $0.expiry)) }
-    let house = try OfflineMarket(snapshot, symbols: symbols, instruments: listed, version: version).house
-    var prices: [InstrumentID: Price] = [:]
-    for id in held { prices[id] = id.expiry > snapshot.time ? house.instrument(id)?.markPrice : payoff(id) }
-    for index in open.indices {
-      guard let value = Self.value(of: open[index].trades, at: prices) else { continue }
-      open[index].loss = max(open[index].loss ?? 0, open[index].value - value)
-    }
-    closed += open.filter { $0.window.upperBound == snapshot.time && $0.loss != nil }
-    open.removeAll { $0.window.upperBound == snapshot.time }
-    for var trial in opening {
-      guard trial.trades.allSatisfy({ prices[$0.instrument] != nil }) else { continue }
-      var question = WhatIf()
-      question.trades = trial.trades
-      guard let view = try? house.whatIf(AccountID(OfflineMarket.founder), question),
-        let value = Self.value(of: trial.trades, at: prices)
-      else { throw ReplayError("the portfolio \"\(portfolios[trial.portfolio].name)\" exceeds an account's limits") }
-      (trial.margin, trial.value) = (view.after.margin.initial, value)
-      open.append(trial)
-    }
-  }
-
-  /// Their window ends at the snapshot that is nearest to a day later.
-  private mutating func trials(openingAt place: Int) -> [Trial] {
-    let start = snapshots[place]
-    let due = start.time + Duration64.day
-    let later = snapshots[(place + 1)...].prefix { $0.time <= due + Self.tolerance }.map(\.time)
-    guard let end = later.min(by: { abs($0 - due) < abs($1 - due) }) else { return [] }
-    windows.append(end - start.time)
-    var trials: [Trial] = []
-    for (number, portfolio) in portfolios.enumerated() {
-      for underlying in symbols.indices {
-        guard let trades = portfolio.trades(in: start, underlying: underlying) else { continue }
-        trials.append(Trial(portfolio: number, underlying: underlying, window: start.time...end, trades: trades))
+    let total = histories.reduce(0) { $0 + $1.points.count }
+    var tallies: [TrialTally] = []
+    var (done, windows, settled) = (0, 0, 0)
+    for history in histories {
+      var test = Backtest(history, portfolios: portfolios, version: version)
+      let openings = history.openings
+      for place in history.points.indices {
+        progress(done + place, total)
+        try test.step(place, opens: openings.contains(place))
       }
+      tallies += test.tallies
+      notes += history.notes
+      done += history.points.count
+      settled += test.settlements.count
+      windows = max(windows, openings.count)
     }
-    return trials
+    if settled > 0 { notes.append("expiries settled at an index interpolated between two snapshots: \(settled)") }
+    return try BacktestReport(
+      tallies, gaps: histories.flatMap { $0.gaps(within: first.time...last.time) }, version: version, windows: windows,
+      notes: notes)
   }
 
-  private static func value(of trades: [WhatIf.Trade], at prices: [InstrumentID: Price]) -> Amount? {
+  private init(_ history: PriceHistory, portfolios: [ModelPortfolio], version: ProtocolVersion) {
+    (self.history, self.portfolios, self.version) = (history, portfolios, version)
+    tallies = portfolios.map { TrialTally(portfolio: $0.name, underlying: history.symbol) }
+    for (number, original) in ModelPortfolio.originals(portfolios).enumerated() {
+      if original != number { tallies[number].exclusion = "it repeats \"\(portfolios[original].name)\"" }
+      if portfolios[number].isEmpty { tallies[number].exclusion = "its legs cancel each other" }
+    }
+  }
+
+  private mutating func step(_ place: Int, opens: Bool) throws(ReplayError) {
+    let point = history.points[place]
+    let opening = opens ? portfolios.map { $0.trades(in: point.snapshot, underlying: 0) } : []
+    let wanted = Set(opening.compactMap { $0 }.joined().map(\.instrument))
+    let held = wanted.union(open.flatMap(\.trades).map(\.instrument))
+    for id in held where id.expiry <= point.time && settlements[id.expiry] == nil {
+      settlements[id.expiry] = history.settlementPrices(of: id.expiry, before: place).map(SyntheticMarket.micro)
+    }
+    let live = held.filter { $0.expiry > point.time }
+    let unquoted = Set(live.map(\.expiry)).subtracting(point.expiries.map(\.expiry))
+    let snapshot = snapshot(at: point, estimating: unquoted)
+    var marks: [InstrumentID: Price] = [:]
+    var unpriced = live.sorted()[...]
+    var house: ClearingHouse
+    // The open trials can hold more instruments than one house lists.
+    repeat {
+      let part = unpriced.prefix(Limits.maxInstruments - wanted.count)
+      house = try OfflineMarket(snapshot, symbols: [history.symbol], instruments: wanted.union(part), version: version)
+        .house
+      for id in part { marks[id] = house.instrument(id)?.markPrice }
+      unpriced.removeFirst(part.count)
+    } while !unpriced.isEmpty
+    for index in open.indices {
+      let trial = revalued(open[index], at: marks, unquoted: unquoted)
+      open[index].trial = trial
+      if trial.window.upperBound == point.time { tallies[open[index].portfolio].add(trial) }
+    }
+    open.removeAll { $0.trial.window.upperBound == point.time }
+    if opens { try start(opening, over: point.time...history.windowEnd(from: place), in: house, at: marks) }
+  }
+
+  /// An expiry without quotes keeps its last smile, and its forward moves with the index.
+  private mutating func snapshot(at point: PriceHistory.Point, estimating unquoted: Set<Timestamp>) -> MarketSnapshot {
+    for chain in point.expiries { quotes[chain.expiry] = (chain, point.index) }
+    var snapshot = point.snapshot
+    for var last in unquoted.compactMap({ quotes[$0] }) {
+      last.chain.forward *= point.index / last.index
+      snapshot.expiries.append(last.chain)
+    }
+    snapshot.expiries.sort { $0.expiry < $1.expiry }
+    return snapshot
+  }
+
+  private mutating func start(
+    _ opening: [[WhatIf.Trade]?], over window: ClosedRange<Timestamp>, in house: ClearingHouse,
+    at marks: [InstrumentID: Price]
+  ) throws(ReplayError) {
+    let length = window.upperBound - window.lowerBound
+    let doubt: Trial.Doubt? = PriceHistory.day.contains(length) ? nil : length < Duration64.day ? .short : .gap
+    for (number, trades) in opening.enumerated() {
+      guard let trades, let cost = value(of: trades, at: marks) else {
+        tallies[number].unopened += 1
+        continue
+      }
+      var question = WhatIf()
+      question.trades = trades
+      guard let view = try? house.whatIf(AccountID(OfflineMarket.founder), question) else {
+        throw ReplayError("the portfolio \"\(printable(portfolios[number].name))\" exceeds an account's limits")
+      }
+      if portfolios[number].isStretched(to: trades, at: window.lowerBound) { tallies[number].stretched += 1 }
+      let trial = Trial(window: window, margin: view.after.margin.initial, doubt: doubt)
+      open.append(Position(portfolio: number, trades: trades, cost: cost, trial: trial))
+    }
+  }
+
+  private func revalued(_ position: Position, at marks: [InstrumentID: Price], unquoted: Set<Timestamp>) -> Trial {
+    var trial = position.trial
+    let choices = position.trades.map { settlements[$0.instrument.expiry]?.count ?? 1 }.max() ?? 1
+    let losses = (0..<choices).compactMap { value(of: position.trades, at: marks, settlement: $0) }
+      .map { Amount(clamping: position.cost - $0) }
+    if losses.isEmpty || position.trades.contains(where: { unquoted.contains($0.instrument.expiry) }) {
+      trial.doubt = trial.doubt ?? .unquoted
+    }
+    trial.loss = max(trial.loss, losses.first ?? 0)
+    if let worst = losses.max(), worst > trial.margin, !trial.isBreach {
+      (trial.loss, trial.doubt) = (worst, .settlement)
+    }
+    return trial
+  }
+
+  /// - Parameter settlement: Which of its possible settlement prices an expired leg gets.
+  private func value(of trades: [WhatIf.Trade], at marks: [InstrumentID: Price], settlement: Int = 0) -> Int128? {
     var sum: Int128 = 0
     for trade in trades {
-      guard let price = prices[trade.instrument] else { return nil }
+      let id = trade.instrument
+      guard
+        let price = marks[id] ?? settlements[id.expiry].map({ Self.payoff(id, at: $0[min(settlement, $0.count - 1)]) })
+      else { return nil }
       sum += Int128(trade.lots) * Int128(price / Limits.pricePerLot)
     }
-    return Amount(exactly: sum)
+    return sum
   }
 
-  private mutating func payoff(_ id: InstrumentID) -> Price? {
-    let key = FeedKey(id.underlying, id.expiry)
-    guard let price = settlements[key] ?? index(of: Int(id.underlying), at: id.expiry) else { return nil }
-    settlements[key] = price
-    return id.kind == .future
-      ? price : Black76.intrinsic(id.kind == .call ? .call : .put, forward: price, strike: id.strike)
-  }
-
-  /// Chains hold no settlement prices, so this interpolates between the snapshots on either side.
-  private func index(of underlying: Int, at time: Timestamp) -> Price? {
-    guard let next = snapshots.firstIndex(where: { $0.time >= time }), next > 0,
-      let from = snapshots[next - 1].index[underlying], let to = snapshots[next].index[underlying]
-    else { return nil }
-    let share = Double(time - snapshots[next - 1].time) / Double(snapshots[next].time - snapshots[next - 1].time)
-    return SyntheticMarket.micro(from + (to - from) * share)
-  }
-
-  private func notes(on recording: Recording) -> [String] {
-    var notes = recording.notes + recording.skipped.map { "skipped \(FilePaths.name(of: $0.path)): \($0.reason)" }
-    if snapshots.count < recording.snapshots.count {
-      notes.append("used \(snapshots.count) of \(recording.snapshots.count) snapshots, at least 50 minutes apart")
-    }
-    let short = windows.filter { $0 < Duration64.day - Self.tolerance }
-    if let least = short.min() {
-      notes.append(
-        "the data cuts \(short.count) of \(windows.count) windows short of a day, the shortest to "
-          + "\(HumanText.duration(least)); that can overstate coverage")
-    }
-    if !settlements.isEmpty {
-      notes.append("expiries settled at an index interpolated between two snapshots: \(settlements.count)")
-    }
-    let missing = windows.count * portfolios.count * symbols.count - closed.count
-    if missing > 0 { notes.append("trials left out for lack of a fitting expiry: \(missing)") }
-    return notes
+  private static func payoff(_ id: InstrumentID, at price: Price) -> Price {
+    id.kind == .future ? price : Black76.intrinsic(id.kind == .call ? .call : .put, forward: price, strike: id.strike)
   }
 }

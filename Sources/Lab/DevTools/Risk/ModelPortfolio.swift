@@ -6,7 +6,7 @@ import Platform
 import Primitives
 
 public struct ModelPortfolio: Equatable, Sendable {
-  private struct Leg: Equatable {
+  private struct Leg: Hashable {
     var kind: InstrumentKind
     /// The first expiry with at least this long to run. Zero means one that is at most a day away.
     var days: Double
@@ -48,8 +48,8 @@ public struct ModelPortfolio: Equatable, Sendable {
   }()
 
   /// Rows with the same name are the legs of one portfolio.
-  public static func read(_ path: String) throws -> [ModelPortfolio] {
-    var file = try RiskFile(path, texts: ["portfolio", "kind"], numbers: ["days", "strike", "quantity"])
+  public static func read(_ path: String, warn: @escaping (String) -> Void) throws -> [ModelPortfolio] {
+    var file = try RiskFile(path, texts: ["portfolio", "kind"], numbers: ["days", "strike", "quantity"], warn: warn)
     var portfolios: [ModelPortfolio] = []
     var count = 0
     while try file.next() {
@@ -81,6 +81,26 @@ public struct ModelPortfolio: Equatable, Sendable {
       throw file.error("quantity", "must be a multiple of 0.001 other than zero")
     }
     return Leg(kind: kind, days: days, strike: strike, lots: Quantity(lots.rounded()))
+  }
+
+  /// The net lots of each leg's terms.
+  private var positions: [Leg: Quantity] {
+    let terms = legs.map { (Leg(kind: $0.kind, days: $0.days, strike: $0.strike, lots: 0), $0.lots) }
+    return Dictionary(terms, uniquingKeysWith: +).filter { $0.value != 0 }
+  }
+
+  /// Whether the legs cancel each other.
+  var isEmpty: Bool { positions.isEmpty }
+
+  /// For each portfolio, the first one with the same positions, which may be itself.
+  static func originals(_ portfolios: [ModelPortfolio]) -> [Int] {
+    let all = portfolios.map(\.positions)
+    return all.indices.map { all.firstIndex(of: all[$0]) ?? $0 }
+  }
+
+  /// Whether a leg runs for over a week more than twice its term.
+  func isStretched(to trades: [WhatIf.Trade], at time: Timestamp) -> Bool {
+    zip(legs, trades).contains { Double($1.instrument.expiry - time) > (2 * $0.days + 7) * Double(Duration64.day) }
   }
 
   /// Nil if the snapshot lacks an expiry, or has only one for two different terms.

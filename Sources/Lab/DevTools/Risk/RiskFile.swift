@@ -9,12 +9,16 @@ struct RiskFile {
   private let reader: CSVReader
   private let header: CSVHeader
   private let columns: [String: Int]
+  private let warn: (String) -> Void
   private var numbers: CSVNumbers
+  /// The names so far, under what is left of them without case, spaces and hyphens.
+  private var spellings: [String: [String]] = [:]
 
   /// Every column is required, so that a misspelt one cannot pass for an empty one.
-  init(_ path: String, texts: [String], numbers: [String]) throws {
+  init(_ path: String, texts: [String], numbers: [String], warn: @escaping (String) -> Void) throws {
     let names = texts + numbers
     let reader = try CSVReader(path: path)
+    reader.readsHashRows = true
     guard let header = try reader.findHeader(missing: { header in names.count { header.columns(named: $0).isEmpty } })
     else { throw CSVError("\(path) is empty") }
     var columns: [String: Int] = [:]
@@ -27,10 +31,13 @@ struct RiskFile {
       columns[name] = found[0]
     }
     (self.path, self.reader, self.header, self.columns) = (path, reader, header, columns)
+    self.warn = warn
+    let unused = header.names(besides: Array(columns.values))
+    if !unused.isEmpty { warn("\(path):\(header.line): columns not used: \(unused.joined(separator: ", "))") }
     self.numbers = CSVNumbers(reader, columns: numbers.compactMap { columns[$0] })
   }
 
-  /// Rows that the CSV reader would pass over are refused, because here they may be meant as data.
+  /// Totals and rows of units are refused, because here they may be meant as data. Other skipped lines get a warning.
   func next() throws -> Bool {
     let hasRow = try reader.next()
     if let line = reader.asides[.total]?.line {
@@ -38,6 +45,7 @@ struct RiskFile {
     }
     if let line = reader.asides[.units]?.line { throw CSVError(path: path, line: line, "the row has no numbers") }
     guard reader.rowCount > 0 else { throw CSVError(path: path, line: header.line, "no rows follow the header") }
+    if !hasRow { for note in reader.notes { warn("\(path): \(note)") } }
     return hasRow
   }
 
@@ -45,12 +53,27 @@ struct RiskFile {
 
   func text(_ column: String) -> String { reader.text(place(column)) }
 
-  func name(_ column: String) throws -> String {
+  mutating func name(_ column: String) throws -> String {
     let name = text(column).split(whereSeparator: \.isWhitespace).joined(separator: " ")
     guard (1...StressMove.nameMax).contains(name.utf8.count) else {
       throw error(column, "must be a name of 1 to \(StressMove.nameMax) bytes")
     }
+    let key = Self.key(name)
+    guard !spellings[key, default: []].contains(name) else { return name }
+    if let other = spellings[key]?.first {
+      warn(
+        error(column, "is a separate \(column) from \"\(printable(other))\"; spell them alike to join them").description
+      )
+    }
+    if name.hasPrefix("#") { warn(error(column, "is read as a name, not as a comment").description) }
+    spellings[key, default: []].append(name)
     return name
+  }
+
+  /// A minus sign before a digit stays.
+  private static func key(_ name: String) -> String {
+    let letters = name.lowercased().filter { $0 != " " && $0 != "_" }
+    return String(zip(letters, letters.dropFirst() + " ").filter { $0.0 != "-" || $0.1.isNumber }.map(\.0))
   }
 
   /// Nil for an empty cell.

@@ -1,3 +1,5 @@
+import Platform
+
 /// The row of column names, and the separator that it uses.
 public struct CSVHeader: Sendable {
   public let line: Int
@@ -8,6 +10,8 @@ public struct CSVHeader: Sendable {
   let separator: UInt8
   /// Fields in the row, including empty ones at its end.
   let width: Int
+  /// The lines with text above it.
+  var titleLines: [Int] = []
 
   init(line: Int, fields: [String], separator: UInt8) {
     self.line = line
@@ -30,6 +34,13 @@ public struct CSVHeader: Sendable {
     guard exact.isEmpty else { return exact }
     let key: String = Self.key(name)
     return key.isEmpty ? [] : keys.indices.filter { keys[$0] == key }
+  }
+
+  /// The names of all other columns, safe to print.
+  public func names(besides used: [Int]) -> [String] {
+    names.indices.filter { !used.contains($0) }.map {
+      names[$0].isEmpty ? "number \($0 + 1)" : printable(String(names[$0].prefix(40)))
+    }
   }
 
   var separatorName: String {

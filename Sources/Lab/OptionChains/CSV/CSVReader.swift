@@ -12,10 +12,8 @@ import Platform
 public final class CSVReader {
   public struct Progress: Sendable {
     public var rows: Int
-    /// After decompression.
-    public var textBytes: Int
-    /// Of the file on disk; nil for a pipe.
-    public var percent: Int?
+    /// Read from the file, before decompression.
+    public var bytes: Int64
   }
 
   /// A kind of row below the header that has content but is not data.
@@ -32,6 +30,8 @@ public final class CSVReader {
   public private(set) var asides: [Aside: (count: Int, line: Int)] = [:]
   /// Data rows so far.
   public private(set) var rowCount: Int = 0
+  /// Whether a complete row that starts with `#` is data, as in files whose rows have names.
+  public var readsHashRows: Bool = false
 
   private let file: FileSource
   private let rows: RowStream
@@ -42,16 +42,15 @@ public final class CSVReader {
   /// Fields in the first data row.
   private var firstWidth: Int?
   private var asideCount: Int = 0
+  /// The first line with a value beyond the last named column.
+  private var unnamedLine: Int?
 
   public init(
     path: String, limits: CSVLimits = CSVLimits(), progress: @escaping (Progress) -> Void = { _ in }
   ) throws(CSVError) {
     file = try FileSource(path: path)
     rows = RowStream(try TextSource.open(file, path: path), path: path, limits: limits)
-    rows.onRead = { [unowned self] (bytes: Int) in
-      let percent: Int? = file.size > 0 ? Int(min(100, file.consumed * 100 / file.size)) : nil
-      progress(Progress(rows: rowCount, textBytes: bytes, percent: percent))
-    }
+    rows.onRead = { [unowned self] in progress(Progress(rows: rowCount, bytes: file.consumed)) }
   }
 
   /// Finds the header and the separator. Call it once, before reading rows.
@@ -88,6 +87,20 @@ public final class CSVReader {
     holding { while rowCount < Self.previewRows, (try? next()) == true { visit() } }
   }
 
+  /// What has been skipped so far, in sentences.
+  public var notes: [String] {
+    var notes: [String] = []
+    if let first = header.titleLines.first {
+      notes.append("skipped \(counted(header.titleLines.count, "line")) above the header, starting at line \(first)")
+    }
+    for aside in Aside.allCases where aside != .header {
+      guard let (count, line) = asides[aside] else { continue }
+      notes.append("skipped \(counted(count, "\(aside.rawValue) row")), starting at line \(line)")
+    }
+    if let unnamedLine { notes.append("ignored values in columns without a name, starting at line \(unnamedLine)") }
+    return notes
+  }
+
   // MARK: The current row
 
   /// The line on which the row starts, from 1.
@@ -117,13 +130,14 @@ public final class CSVReader {
     body()
     rows.isHeld = false
     rows.rewind(to: start)
-    (asides, asideCount, rowCount, firstWidth) = ([:], 0, 0, nil)
+    (asides, asideCount, rowCount, firstWidth, unnamedLine) = ([:], 0, 0, nil, nil)
   }
 
   private func nextFilledRow() throws(CSVError) -> Bool {
     while try rows.skipEmptyLines() {
       let ahead: UnsafeBufferPointer<UInt8> = rows.ahead
       let isComment: Bool = ahead[0] == 0x23 && !Self.spreadsheetErrors.contains { ahead.starts(with: $0) }
+      if isComment, readsHashRows, readCompleteRow() { return true }
       // A Markdown fence is left over from pasting.
       guard !isComment, ahead[0] != 0x60 || !ahead.starts(with: "```".utf8) else {
         try rows.skipLine()
@@ -133,6 +147,18 @@ public final class CSVReader {
       try rows.readRow()
       if rows.firstFilled() != nil { return true }
     }
+    return false
+  }
+
+  /// Consumes the next row only if it has all fields, and a digit after the first.
+  private func readCompleteRow() -> Bool {
+    let start = rows.mark
+    if (try? rows.readRow()) != nil, rows.count >= header.names.count,
+      (1..<rows.count).contains(where: { rows.bytes($0).contains(where: \.isDigit) })
+    {
+      return true
+    }
+    rows.rewind(to: start)
     return false
   }
 
@@ -206,6 +232,7 @@ public final class CSVReader {
   private func checkWidth() throws(CSVError) {
     let (width, named): (Int, Int) = (rows.count - offset, header.names.count)
     firstWidth = firstWidth ?? width
+    if unnamedLine == nil, rows.firstFilled(from: named + offset) != nil { unnamedLine = line }
     if width == named || width == header.width { return }
     if width > named, width == firstWidth, rows.firstFilled(from: named + offset) == nil { return }
     let hint: String = width > named && isCommaSeparated ? "; a value that contains a comma needs quotes" : ""

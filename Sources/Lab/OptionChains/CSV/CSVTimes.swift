@@ -21,6 +21,8 @@ public struct CSVTimes {
   /// Neighbouring rows usually repeat a time.
   private var lastText: [UInt8] = []
   private var last: Time?
+  /// Expiries recur in any order.
+  private var parsed: [[UInt8]: Time] = [:]
 
   /// Unless `order` is given, the first rows of `columns` decide it. While it is open, an ambiguous date is an error.
   public init(_ reader: CSVReader, columns: [Int], order: DateOrder = .unknown) {
@@ -36,9 +38,10 @@ public struct CSVTimes {
     let bytes: UnsafeBufferPointer<UInt8> = reader.bytes(column)
     if let last, lastText.count == bytes.count, lastText.elementsEqual(bytes) { return last }
     if let time: Timestamp = Self.unixTime(bytes) { return Time(time: time) }
-    let time: Time = try parse(column)
-    lastText.removeAll(keepingCapacity: true)
-    lastText += bytes
+    let text = Array(bytes)
+    let time: Time = if let known = parsed[text] { known } else { try parse(column) }
+    if parsed.count >= 256 { parsed = [:] }
+    (parsed[text], lastText) = (time, text)
     last = time
     return time
   }

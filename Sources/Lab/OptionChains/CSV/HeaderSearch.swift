@@ -20,8 +20,8 @@ struct HeaderSearch {
     var best: (header: CSVHeader, missing: Int)?
     var firstFault: CSVError?
     var dataLines: [UInt8: Int] = [:]
-    var searched: Int = 0
-    while searched < rows.limits.headerLines, try rows.skipEmptyLines() {
+    var searched: [Int] = []
+    while searched.count < rows.limits.headerLines, try rows.skipEmptyLines() {
       let start: RowStream.Mark = rows.mark
       var isBlank: Bool = false
       for separator in separators {
@@ -36,13 +36,14 @@ struct HeaderSearch {
         isBlank = rows.firstFilled() == nil
         if isBlank { break }
         if looksLikeData { dataLines[separator] = dataLines[separator] ?? rows.line }
-        let header: CSVHeader = CSVHeader(line: rows.line, fields: rows.texts, separator: separator)
+        var header: CSVHeader = CSVHeader(line: rows.line, fields: rows.texts, separator: separator)
+        header.titleLines = searched
         let lacking: Int = missing(header)
         if lacking < best?.missing ?? .max { best = (header, lacking) }
         if lacking == 0 { return try checked(header, dataLine: dataLines[separator]) }
       }
       try rows.skipLine()
-      if !isBlank { searched += 1 }
+      if !isBlank { searched.append(rows.line) }
     }
     if let firstFault, best?.header.names.count ?? 0 <= 1 { throw firstFault }
     return best?.header

@@ -17,8 +17,8 @@ final class RowStream {
   }
   /// While set, the window does not move: the rows end where the buffered text does.
   var isHeld: Bool = false
-  /// Called whenever more text has been read, with the number of bytes so far.
-  var onRead: (Int) -> Void = { _ in }
+  /// Called whenever more text has been read.
+  var onRead: () -> Void = {}
 
   /// The current row's first line, from 1, and its number of fields.
   private(set) var line: Int = 0
@@ -91,7 +91,7 @@ final class RowStream {
     guard textBytes <= limits.textBytes else {
       throw CSVError("\(path): the text is longer than the limit of \(ByteSize.format(Int64(limits.textBytes)))")
     }
-    onRead(textBytes)
+    onRead()
   }
 
   private var rowEnd: Int { min(end, position + limits.rowBytes + 2) }

@@ -25,13 +25,14 @@ final class UTF16Source: ByteSource {
     return count
   }
 
-  /// Only the last chunk can have an odd length. Its last byte is dropped.
+  /// Only the last chunk can have an odd length. Half a character becomes U+FFFD, so a cut number is no number.
   private func convert(_ bytes: [UInt8]) {
     var units: [UInt16] = lead.map { [$0] } ?? []
     for index in stride(from: 0, to: bytes.count - 1, by: 2) {
       let unit: UInt16 = UInt16(bytes[index]) << 8 | UInt16(bytes[index + 1])
       units.append(isLittleEndian ? unit.byteSwapped : unit)
     }
+    if bytes.count % 2 == 1, bytes[bytes.count - 1] > 0x20 { units.append(0xfffd) }
     lead = units.last.map(UTF16.isLeadSurrogate) == true ? units.removeLast() : nil
     output = Array(String(decoding: units, as: UTF16.self).utf8)[...]
   }

@@ -62,6 +62,13 @@ public enum ObservationLine {
       volatilities: [], time: time)
   }
 
+  /// The keys whose values `parse` does not read.
+  public static func unusedKeys(in bytes: [UInt8]) -> [String] {
+    guard let line = try? Fields(bytes) else { return [] }
+    let used = ["underlying", "time"] + (surfaceKeys.contains { line[$0] != nil } ? surfaceKeys : ["price"])
+    return line.members.keys.filter { line[$0] != nil && !used.contains($0) }.sorted()
+  }
+
   private static let surfaceKeys: [String] = ["expiry", "forward", "volatilities"]
 
   /// The members of a line. Null counts as absent.

@@ -13,6 +13,45 @@ extension NetworkTests {
       try page.expect("Backtests", /BTC covered call +1 +100\.00% +0\.[23]\d/)
     }
 
+    /// A long future and a put without an expiry, on one row for each snapshot.
+    private func backtest(_ path: [(hour: Int, index: Int)], _ options: String...) throws -> Program.Result {
+      let folder = try #require(TemporaryFolder())
+      defer { folder.remove() }
+      let rows = path.map { "\(1_775_556_000 + $0.hour * 3_600),BTC-24APR32-70000-C,,,\($0.index),0.55\n" }
+      folder.write(
+        "c", "timestamp,instrument_name,bid_price,ask_price,futures_price,implied_volatility\n" + rows.joined())
+      folder.write("p", "portfolio,kind,days,strike,quantity\n#1,future,30,,1\nleap,put,3000,90%,-1\n")
+      let files = [folder.path("c"), "--portfolios", folder.path("p"), "--column", "mark_price=none"]
+      return Program.run(["risk", "backtest"] + files + options)
+    }
+
+    @Test func theBacktestNamesGapsAndUntestedPortfolios() throws {
+      let path = [(hour: 0, index: 70_000), (24, 70_000), (52, 45_000), (76, 45_000)]
+      let shown = try backtest(path)
+      #expect(shown.output.contains(/BTC #1 +3 +66\.66%/) && shown.output.contains("-35.7%"), shown.summary)
+      let report = try backtest(path, "--json").json
+      #expect(report["gaps"][0]["hours"].integer == 28 && report["untested"][0]["portfolio"].text == "leap")
+    }
+
+    @Test func aLongHistoryIsNotThinned() throws {
+      let result = try backtest((0..<1_900).map { (hour: 24 * $0, index: $0 == 901 ? 45_000 : 70_000) }, "--json")
+      #expect(result.json["trials"].integer == 1_899 && result.json["breaches"].integer == 1, result.summary)
+    }
+
+    @Test func noRowOrKeyIsSilentlyIgnored() throws {
+      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let folder = try #require(TemporaryFolder())
+      defer { folder.remove() }
+      folder.write(
+        "m", "move,underlying,spot,volatility,days\n#1 crash,all,-50%,40%,0\nCrash,BTC,-9%,0,0\ncrash,ETH,N/A,0,0\n")
+      let result = devnet.ask(["risk", "stress", "--moves", folder.path("m")])
+      #expect(result.json["moves"].list.count == 3 && result.json["notes"].list.count == 3, result.summary)
+      #expect(result.error.contains("counts as zero"))
+      let fed = devnet.ask(["oracle", "publish"], input: #"{"underlying":"BTC","price":1,"time":1,"unit":"EUR"}"#)
+      #expect(fed.error.contains("\"unit\" is not used"), fed.summary)
+    }
+
     @Test func theRouteAndTheDashboardShowALoss() throws {
       let devnet = try Devnet(["--validators", "1", "--dashboard"], nodes: 1)
       defer { devnet.tearDown() }

@@ -44,6 +44,25 @@ import Testing
     #expect(reading.summary.notes.contains("chain.csv: left out 1 row without underlying_price"))
   }
 
+  @Test func aHistoryCarriesNoUnderlyingThroughItsGap() throws {
+    let other = table.changing(.name) { $0.replacing("BTC", with: "ETH") }
+    let rows = (table.rows + other.rows).map { update($0) } + other.rows.map { update($0, after: 7_200) }
+    let reading = try Reading(Self.header + rows.joined(), format { $0.isHistory = true })
+    #expect(reading.snapshots.map { $0.expiries.map(\.underlying) } == [[0, 1], [1]])
+    #expect(reading.summary.unusedColumns.contains("delta"))
+  }
+
+  @Test func progressCoversAllFiles() throws {
+    let scratch = Scratch()
+    defer { withExtendedLifetime(scratch) {} }
+    let paths = [0.0, 60].map {
+      scratch.write(Array((Self.header + update(table.rows[4], after: $0)).utf8), as: "f\($0)")
+    }
+    var lines: [String] = []
+    _ = try ChainReader.read(paths, progress: { lines.append($0) }, take: { _ in })
+    #expect(lines.prefix(2) == ["50 %, file 1 of 2, 0 rows", "100 %, file 2 of 2, 1 row"])
+  }
+
   @Test func choosesOneMarketOfEachWantedUnderlying() throws {
     let linear = table.inDollars().changing(.name) { $0.replacing("BTC", with: "BTC_USDC") }
     let foreign = table.changing(.name) { _ in "XRP_USDC-24APR26-1d8-C" }.changing(.strike) { _ in "1.8" }
@@ -97,6 +116,7 @@ import Testing
     limits.rows = 100
     let thinned = try Reading(text, format { $0.sampledSnapshots = 5 }, limits: limits)
     #expect(thinned.snapshots.map(\.time) == quarters && thinned.options.count == 40)
+    #expect(try Reading(text, format { $0.isHistory = true }, limits: limits).snapshots.map(\.time).sorted() == times)
     let fixed = format { $0.interval = Duration64.minute }
     #expect(refusal { try Reading(text, fixed, limits: limits) }.hasSuffix("give a longer --interval"))
     limits.instruments = 9

@@ -17,17 +17,69 @@ import Testing
 
   private func portfolios(_ rows: String) throws -> [ModelPortfolio] {
     let scratch = try ScratchDirectory()
-    return try withExtendedLifetime(scratch) { try ModelPortfolio.read(try scratch.write("f", header + rows)) }
+    return try withExtendedLifetime(scratch) { try ModelPortfolio.read(try scratch.write("f", header + rows)) { _ in } }
   }
 
   @Test func theWorstLossWithinTheDayCounts() throws {
     let report = try run([(0, 100_000), (12, 70_000), (24, 100_000)], portfolios("a,future,30,,1"))
-    #expect([report.windows, report.trials, report.breaches] == [2, 2, 1])
-    #expect(report.coverage == 0.5)
+    #expect([report.windows, report.trials, report.breaches] == [2, 1, 1])
+    #expect(report.coverage == 0)
     // The margin is 18 % for the price range, 1 % for delta and 50 USD for size.
     let loss = report.worstLossOverMargin * 19_050
     #expect(abs(loss - 30_000) < 1)
-    #expect(report.notes.contains { $0.contains("1 of 2 windows short") })
+    #expect(report.inconclusive == 1 && !report.isUpperBound)
+  }
+
+  /// Holds a long future through prices at these minutes.
+  private func hold(
+    _ path: [(minute: Int64, index: Double)], symbols: [String] = ["BTC"],
+    edit: (inout [MarketSnapshot]) -> Void = { _ in }
+  ) throws -> BacktestReport {
+    var snapshots = path.map { FlatMarket.snapshot($0.index, hour: $0.minute / 60) }
+    for place in path.indices { snapshots[place].time += path[place].minute % 60 * Duration64.minute }
+    edit(&snapshots)
+    return try Backtest.run(
+      Recording(symbols: symbols, snapshots: snapshots), portfolios: portfolios("a,future,30,,1"),
+      version: newestProtocolVersion)
+  }
+
+  @Test(arguments: [70_000.0, 140_000.0]) func aSpikeBetweenTwoOpeningsCounts(to index: Double) throws {
+    #expect(try hold([(0, 100_000), (10, index), (20, 100_000), (1_440, 100_000)]).breaches > 0)
+  }
+
+  @Test(arguments: [false, true]) func aLegWhoseQuotesVanishOrFreezeFollowsTheIndex(freezes: Bool) throws {
+    let report = try hold([(0, 100_000), (720, 70_000), (1_440, 100_001)]) {
+      if freezes { $0[1].expiries[1].forward = 100_000 } else { $0[1].expiries = [] }
+    }
+    #expect([report.trials, report.breaches] == [1, 1])
+    #expect(report.notes.contains("BTC a: left out of 1 of 2 windows for lack of a fitting expiry"))
+  }
+
+  @Test func anotherUnderlyingFillsNoGap() throws {
+    let report = try hold([(0, 100_000), (1_440, 1), (2_880, 50_000), (4_320, 50_001)], symbols: ["BTC", "ETH"]) {
+      for place in $0.indices { $0[place].index.append(3_000) }
+      $0[1].index[0] = nil
+      $0[1].expiries = []
+    }
+    #expect(report.gaps.map(\.move) == [-0.5])
+    #expect([report.trials, report.breaches] == [2, 1])
+    #expect(report.untested.map(\.underlying) == ["ETH"])
+  }
+
+  @Test func aWindowLastsTheWholeDayWhereItCan() throws {
+    let report = try run([(0, 100_000), (23, 89_000), (26, 78_000)], portfolios("a,future,30,,1"))
+    #expect([report.trials, report.breaches] == [1, 1])
+    #expect(try hold([(0, 100_000), (60, 99_000)]).isUpperBound)
+  }
+
+  @Test func interpolatingASettlementHidesNoBreach() throws {
+    #expect(try run([(0, 100_000), (24, 60_000)], portfolios("a,future,0,,1")).breaches == 1)
+  }
+
+  @Test func emptyAndRepeatedPortfoliosStayOutOfTheTotals() throws {
+    let rows = "a,future,30,,1\nb,future,30,,1\nc,future,30,,1\nc,future,30,,-1"
+    let report = try run([(0, 100_000), (24, 99_000)], portfolios(rows))
+    #expect([report.portfolios.count, report.trials] == [3, 1])
   }
 
   @Test func anExpiredLegKeepsItsSettlementValue() throws {
@@ -55,6 +107,7 @@ import Testing
     ("a,future,7,90%,1", "strike"), ("a,put,7,1,0.0015", "quantity"), ("a,put,7,1,1e30", "quantity"),
   ])
   func aBadLegIsRefusedWithItsLine(row: String, cause: String) throws {
-    #expect(try FlatMarket.refusal(of: header + row, by: ModelPortfolio.read).hasPrefix("f:2: \(cause)"))
+    let error = try FlatMarket.refusal(of: header + row) { try ModelPortfolio.read($0) { _ in } }
+    #expect(error.hasPrefix("f:2: \(cause)"))
   }
 }

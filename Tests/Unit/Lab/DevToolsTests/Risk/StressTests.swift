@@ -121,7 +121,29 @@ import Testing
       WhatIf.Move(underlying: 0, spot: -300_000, volatility: 400_000, time: Duration64.day / 2),
       WhatIf.Move(underlying: 1, spot: -450_000),
     ]
-    #expect(try StressMove.read(path, symbols: ["BTC", "ETH"]).map(\.changes) == [expected])
+    var warnings: [String] = []
+    let moves = try StressMove.read(path, symbols: ["BTC", "ETH"]) { warnings.append($0) }
+    #expect(moves.map(\.changes) == [expected])
+    #expect(warnings.count { $0.hasSuffix("not as the value in the row for all") } == 2)
+  }
+
+  @Test(arguments: [
+    ("@#1 crash,all,-50%,40%,0\ncalm,all,1%,0,0", 2, "is read as a name"),
+    ("@#1 crash,all,-50%\ncalm,all,1%,0,0", 1, "skipped 1 comment row, starting at line 2"),
+    ("crash,all,-50%,40%,0\n@calm,all,1%,0,0", 1, "skipped 1 line above the header"),
+    ("@Flash crash,BTC,-50%,0,0\nflash-crash,ETH,-50%,0,0", 2, "is a separate move"),
+    ("@by -5,all,N/A,0,0\nby 5,all,5%,,", 2, "counts as zero"),
+    ("skew,@1,a,all,1%,0,0", 1, "columns not used: skew"),
+    ("move,underlying,spot,volatility,days,\na,all,1%,0,0,5", 1, "columns without a name"),
+  ])
+  func whatMayWeakenAMoveGetsOneWarning(text: String, count: Int, warning: String) throws {
+    let scratch = try ScratchDirectory()
+    defer { withExtendedLifetime(scratch) {} }
+    var warnings: [String] = []
+    let path = try scratch.write("f", text.replacing("@", with: header))
+    let moves = try StressMove.read(path, symbols: ["BTC", "ETH"]) { warnings.append($0) }
+    #expect(moves.count == count)
+    #expect(warnings.map { $0.contains(warning) } == [true], "\(warnings)")
   }
 
   @Test(arguments: [
@@ -130,7 +152,7 @@ import Testing
   ])
   func aBadMoveIsRefusedWithItsLine(row: String, cause: String) throws {
     let error = try FlatMarket.refusal(of: header + "a,all,1%,0,0\n" + row) {
-      try StressMove.read($0, symbols: ["BTC"])
+      try StressMove.read($0, symbols: ["BTC"]) { _ in }
     }
     #expect(error.hasPrefix("f:3: \(cause)"))
   }

@@ -1,0 +1,64 @@
+// The results of one portfolio in one underlying, in constant memory.
+
+import OptionChains
+import Platform
+import Primitives
+
+/// One portfolio, opened at one snapshot.
+struct Trial {
+  /// Why the data cannot show that a day's loss was covered.
+  enum Doubt: String, CaseIterable {
+    case short = "the data cuts the window short of a day"
+    case gap = "the window spans a gap of over 27 hours"
+    case unquoted = "an expiry's quotes were missing, so its forward followed the index"
+    case settlement = "an expiry may have settled at the index of the snapshot before or after it"
+  }
+
+  let window: ClosedRange<Timestamp>
+  let margin: Amount
+  /// The largest so far.
+  var loss: Amount = 0
+  var doubt: Doubt?
+
+  var isBreach: Bool { loss > margin }
+  var ratio: Double { Double(loss) / Double(max(1, margin)) }
+}
+
+struct TrialTally {
+  let portfolio: String
+  let underlying: String
+  /// Why the portfolio stays out of the totals, if it does.
+  var exclusion: String?
+  /// Windows in which the chain lacked an expiry.
+  var unopened: Int = 0
+  /// Trials with an expiry far beyond its term.
+  var stretched: Int = 0
+  private(set) var opened: Int = 0
+  private(set) var breaches: Int = 0
+  private(set) var doubts: [Trial.Doubt: (trials: Int, breaches: Int)] = [:]
+  private(set) var margins: Int128 = 0
+  private(set) var worst: Trial?
+
+  /// Trials in doubt that showed no breach.
+  var inconclusive: Int { doubts.values.reduce(0) { $0 + $1.trials - $1.breaches } }
+  var hasFullTrial: Bool { opened > doubts.values.reduce(0) { $0 + $1.trials } }
+
+  mutating func add(_ trial: Trial) {
+    opened += 1
+    margins += Int128(trial.margin)
+    if trial.isBreach { breaches += 1 }
+    if trial.ratio > worst?.ratio ?? -1 { worst = trial }
+    guard let doubt = trial.doubt else { return }
+    doubts[doubt, default: (0, 0)].trials += 1
+    if trial.isBreach { doubts[doubt]?.breaches += 1 }
+  }
+
+  var notes: [String] {
+    var notes = exclusion.map { ["left out of the totals, because \($0)"] } ?? []
+    if unopened > 0 {
+      notes.append("left out of \(unopened) of \(opened + unopened) windows for lack of a fitting expiry")
+    }
+    if stretched > 0 { notes.append("an expiry is over twice as far as its term in \(counted(stretched, "trial"))") }
+    return notes.map { "\(underlying) \(portfolio): \($0)" }
+  }
+}
