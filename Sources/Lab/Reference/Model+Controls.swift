@@ -45,6 +45,13 @@ extension Model {
       && 2 * cover(held(by: firm.id), after: nil, scope: scope).maintenance > cover(firm).maintenance
   }
 
+  func isUnderUnconfirmedRaise(_ firm: Firm) -> Bool {
+    firm.usable.contains { id in
+      let age = controls.begun[id.underlying]?[.margin].map { state.timestamp - $0 } ?? .max
+      return age < 61 * 60 * Self.second || measures(.margin, id.underlying).contains { $0.source == .riskManager }
+    }
+  }
+
   /// HALT-2
   mutating func changeMeasure(_ change: MeasureChange, signer: PublicKey) throws(Rejection) {
     let isAuthority = signer == inForce.listingAuthority
@@ -111,9 +118,19 @@ extension Model {
     controls.measures.removeAll { $0 == entry }
     state.emit(.measure(MeasureEvent(how, entry)))
     // HALT-7
-    let underlying = entry.measure.underlying
+    let (underlying, wasHalt) = (entry.measure.underlying, entry.measure.kind == .halt)
+    guard how != .confirmed, !isHalted(underlying) else { return }
+    if wasHalt { reopen(underlying) }
+    for order in state.orders.values.sorted(by: { $0.id < $1.id }) where order.instrument.underlying == underlying {
+      let isContinuous = [.open, .postOnly, .reduceOnly].contains(state.instruments[order.instrument]?.state)
+      guard isContinuous, value(of: order.instrument) != nil, edge(order) < 0 else { continue }
+      if wasHalt || order.remaining > closable(order) { remove(order, .band) }
+    }
+  }
+
+  private mutating func reopen(_ underlying: UnderlyingID) {
     let span = max(inForce.trading.outageAuction, inForce.trading.volatilityAuction)
-    guard entry.measure.kind == .halt, !isHalted(underlying), span > 0 else { return }
+    guard span > 0 else { return }
     for id in state.instruments.keys.sorted() where id.underlying == underlying && state.combos[id] == nil {
       let endsSooner = state.auctions[id].map { $0.until < state.timestamp + span } ?? false
       if state.instruments[id]?.state == .open || endsSooner { callAuction(id, .called, lasting: span) }

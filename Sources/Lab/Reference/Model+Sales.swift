@@ -41,8 +41,10 @@ extension Model {
       case .debt(let debt): min(debt, margin / 10, Int128(funds))
       }
     let rising = margin * discount(after: state.liquidations[firm.id]?.turns ?? 0) / Self.million
-    return Sale(
-      firm: firm, cause: cause, margin: margin, offer: cause == .gradual ? min(limit, rising) : limit, limit: limit)
+    var offer = cause == .gradual ? min(limit, rising) : limit
+    // HALT-8
+    if isUnderUnconfirmedRaise(firm) { offer = min(offer, margin * discount(after: 0) / Self.million) }
+    return Sale(firm: firm, cause: cause, margin: margin, offer: offer, limit: limit)
   }
 
   /// The share of every position, in millionths, whose transfer for its part of `whole` ends the shortfall.

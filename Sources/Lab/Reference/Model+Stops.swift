@@ -108,9 +108,10 @@ extension Model {
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
+    let waits = isMostlyRestricted(firm) || isUnderUnconfirmedRaise(firm) && old.turns >= inForce.liquidation.bookTurns
     if debt > 0 {
       entry.insolventTurns += 1
-    } else if !isVictim, old.turns == 0 || !isMostlyRestricted(firm) {
+    } else if !isVictim, old.turns == 0 || !waits {
       entry.turns += 1
     }
     state.liquidations[id] = entry

@@ -14,6 +14,8 @@ struct Change {
   /// The tear-up of each contract is a change of its own.
   var torn: InstrumentID?
   var means: Means = .payment
+  /// The liquidation fee, which no buyer earns.
+  var fee: Amount = 0
   /// The gap loss that closing fills have removed.
   private var removed: Amount = 0
   /// The margin that the forced account's free fills have added. A tear-up of those lots would have added it too.
@@ -89,8 +91,8 @@ struct Change {
   }
 
   /// Promise 5, for an account that is not in debt.
-  func checkSaleCost(of party: Party, percent: Int64, _ prices: Prices, _ card: Scorecard) {
-    let cost = prices.equity(before[party]) - prices.equity(after[party])
+  func checkSaleCost(of party: Party, percent: Int64, besides fee: Amount = 0, _ prices: Prices, _ card: Scorecard) {
+    let cost = prices.equity(before[party]) - prices.equity(after[party]) - fee
     guard prices.equity(before[party]) >= 0, before[party].lots != after[party].lots, cost > 0 else { return }
     let freed = prices.margin(before[party]).maintenance - prices.margin(after[party]).maintenance + added
     card.note(

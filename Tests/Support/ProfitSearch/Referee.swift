@@ -33,6 +33,9 @@ struct Referee {
   private var lostHedge: Set<Party> = []
   /// What each account held when this block's latest cure of it began.
   private var cured: [Party: Holdings] = [:]
+  /// Accounts whose turn in this block began under a raise.
+  private var raised: Set<Party> = []
+  private var measures: MeasureWatch = MeasureWatch()
   private var funding: [Amount] = Party.all.map(\.capital)
   private var othersPaid: Amount = 0
 
@@ -70,6 +73,9 @@ struct Referee {
         begin(turn.account)
         isTearingUp = turn.stage == .tearUp
         if turn.stage == .backstop, let party = Party(turn.account) { cured[party] = holdings[party] }
+        if let party = Party(turn.account), MeasureWatch.isRaised(holdings[party], prices, in: venue) {
+          raised.insert(party)
+        }
         // A closed book's pool is sold whether or not it has lost a hedge.
         if turn.account == Party.pool.id, turn.stage == .book || turn.stage == .auction { victims.remove(.pool) }
       case .positionMoved(let from, _, _, _, _, _) where from != change.forced?.id:
@@ -87,6 +93,7 @@ struct Referee {
     }
     endChange(next: nil, later: [], venue)
     endBlock(venue, hasPrices: hasPrices)
+    measures.follow(events, prices, in: venue, card)
     allowances = published
   }
 
@@ -129,6 +136,7 @@ struct Referee {
     case .transfer(let from, let to, let amount):
       credit(from, -amount)
       credit(to, amount)
+      if to == SystemAccount.insurance.id, from == change.forced?.id { change.fee += amount }
       if to == SystemAccount.insurance.id, let debtor = Party(from), debtor != change.forced,
         amount <= defaults[debtor].paidByOthers
       {
@@ -214,12 +222,16 @@ struct Referee {
     defaults[party].closingCost +=
       max(0, paid - prices.equity(holdings[party])) - max(0, paid - prices.equity(change.before[party]))
     if paid == 0 { change.checkSaleCost(of: party, percent: victims.contains(party) ? 1 : 30, prices, card) }
+    if paid == 0, MeasureWatch.isRaised(change.before[party], prices, in: venue) {
+      change.checkSaleCost(of: party, percent: MeasureWatch.offerPercent, besides: change.fee, prices, card)
+    }
     guard change.isTearUp else { return }
     func isUnchanged(_ order: OrderID) -> Bool {
       !later.contains { if case .book(let entry) = $0.kind { entry.order == order } else { false } }
     }
     change.checkBook(
-      of: party, percent: torn.contains(party) ? 1 : 30, unsure: steps.unsureGain(of: party, holdings[party], prices),
+      of: party, percent: torn.contains(party) ? 1 : raised.contains(party) ? MeasureWatch.offerPercent : 30,
+      unsure: steps.unsureGain(of: party, holdings[party], prices),
       since: cured[party] ?? change.before[party],
       in: venue, isUnchanged: isUnchanged, prices, card)
   }
@@ -253,7 +265,7 @@ struct Referee {
     let equities = holdings.map(prices.equity)
     steps.checkCharges(equities: equities, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
-    (torn, victims, unsound, cured) = ([], [], [], [:])
+    (torn, victims, unsound, raised, cured) = ([], [], [], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {
       if hasPrices, equities[party] < 0, wasPriced[party], !steps.awaitsStep(party, holdings[party]) {

@@ -40,6 +40,7 @@ extension ClearingHouse {
       if measure.kind == .margin { adopt(new) } else { terms = new }
       emit(.measure(event))
       if wasHalted, !terms.controls.halts(measure.underlying) { reopen(measure.underlying) }
+      if event.state == .lifted || event.state == .lapsed { cancelStaleOrders(after: measure) }
     }
     storeControls()
   }
@@ -59,6 +60,23 @@ extension ClearingHouse {
         callAuction(number, .called, until: until)
       }
     }
+  }
+
+  /// HALT-7: the mark has passed these orders while their owners may have been unable to move them.
+  private mutating func cancelStaleOrders(after measure: Measure) {
+    var stale: [OrderID] = []
+    for (id, number) in marks.numbers where id.underlying == measure.underlying && !record(of: number).state.mayCross {
+      guard let mark = marks[number].price else { continue }
+      for side in [Side.buy, .sell] {
+        for level in orderBooks[number, side].levels where side.sign * (level.price - mark) > 0 {
+          for order in level.queue {
+            let closable = -side.sign * portfolios.held(order.account, number)
+            if measure.kind == .halt || order.remaining > closable { stale.append(order.id) }
+          }
+        }
+      }
+    }
+    cancelOrders(stale, .band)
   }
 
   /// HALT-9: a crossed book cannot trade continuously, so it waits for the anchor's next word.

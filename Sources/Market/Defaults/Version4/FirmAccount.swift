@@ -1,5 +1,6 @@
 // STOP-2: an account as far as the house may act on it, which is at the last usable prices.
 
+import Governance
 import Ledger
 import Primitives
 
@@ -75,6 +76,17 @@ struct FirmAccount: DefaultRules {
     }
     let part = portfolios.cover(account, in: restricted, .maintenance, findsStop: false).maintenance
     return restricted != 0 && part > cover(findsStop: false).maintenance / 2
+  }
+
+  /// HALT-8: whether the risk manager alone may have kept makers out of a book in which it has to close.
+  var isUnderUnconfirmedRaise: Bool {
+    let controls = terms.controls
+    // A second is enough to empty a book, so every raise counts for the longest time, and a minute for makers to return.
+    let horizon = totals.timestamp.saturatingAdding(RiskControls.cooldown - RiskControls.lifetime - Duration64.minute)
+    return usable.contains { controls.cooldownEnd(of: .margin, in: self[$0].id.underlying) ?? .min > horizon }
+      || controls.measures.contains {
+        $0.source == .riskManager && $0.measure.kind == .margin && underlyings >> $0.measure.underlying & 1 != 0
+      }
   }
 
   /// It keeps no position, whatever its equity.

@@ -41,11 +41,11 @@ struct ForcedSale: DefaultRules {
       limit = min(debt, share(100_000), cash(.houseCapital).saturatingAdding(cash(.insurance)))
     }
     if Mutant.has(.salePriceUnlimited) { limit = self.margin }
-    offer = limit
+    offer = firm.isUnderUnconfirmedRaise ? min(limit, share(rules.discountStart)) : limit
     guard case .gradual(let turns) = cause else { return }
     let turn = min(max(0, Int64(turns) - rules.bookTurns), rules.auctionTurns)
     offer = min(
-      limit, share(rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns))
+      offer, share(rules.discountStart + (rules.discountEnd - rules.discountStart) * turn / rules.auctionTurns))
   }
 
   /// A sale is judged by the maintenance margin alone.

@@ -178,7 +178,8 @@ struct StopRules: DefaultRules {
     let (rules, turns) = (terms.liquidation, record.turns)
     record.stage = turns >= rules.bookTurns || cover.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     record.acted = house.round
-    let raisesOffer = !isVictim && (turns == 0 || !firm.isMostlyRestricted)
+    let waits = firm.isMostlyRestricted || turns >= rules.bookTurns && firm.isUnderUnconfirmedRaise
+    let raisesOffer = !isVictim && (turns == 0 || !waits)
     if debt > 0 { record.insolventTurns &+= 1 } else if raisesOffer { record.turns &+= 1 }
     tables.liquidations.put(record, for: firm.key)
     if !isUrgent {

@@ -140,6 +140,50 @@ extension Market {
     #expect(market.house.instrument(Market.option(100_000))?.state == .halted)
   }
 
+  @Test(arguments: Measure.Kind.allCases)
+  func `HALT-7: an order that its owner could not move does not trade at its old price`(kind: Measure.Kind) {
+    let market = Market.managed()
+    let passed = market.order(alice, .buy, future, 100, at: 99_900)?.id ?? 0
+    market.order(alice, .buy, future, 100, at: 98_000)
+    market.ask(impose(kind, by: kind == .margin ? 400 : 0, seconds: 2))
+    market.price(99_000)
+    let move = AmendOrder(order: .order(passed), quantity: 0, price: usd(98_900))
+    #expect(market.act(alice, .amend(move)).rejection != nil)
+    market.price(99_000, after: 2 * second)
+    #expect(market.order(carol, .sell, future, 100, at: 99_900)?.state == .open)
+    #expect(market.order(carol, .sell, future, 100, at: 98_000)?.state == .filled)
+  }
+
+  /// Only Carol is left to buy, although her raise has just lapsed. Two percent of the maintenance margin is less than 0.24 USD a lot.
+  @Test(arguments: [false, true], [false, true])
+  func `HALT-8: until a quorum confirms a raise, no buyer earns more than the first offer`(
+    isBackstop: Bool, isConfirmed: Bool
+  ) {
+    let market = Market.managed()
+    let bid = PlaceOrder(instrument: future, side: .buy, quantity: 5_000, price: usd(75_500))
+    #expect(market.act(carol, isBackstop ? .backstop(limit: usd(200_000)) : .place(bid)).rejection == nil)
+    market.ask(impose(.margin, by: 400, seconds: 1))
+    if isConfirmed { market.vote(.measure(impose(.margin, by: 400))) }
+    for _ in 0..<2 { market.price(77_000) }
+    let gain = (market.account(carol)?.margin.equity ?? 0) - usd(250_000)
+    #expect((gain > market.position(carol, future) * 240_000) == isConfirmed)
+    #expect(market.position(alice, future) < 5_000)
+  }
+
+  @Test
+  func `HALT-8, RAISE-3: the offer waits in a raise, and a bidder needs the usual margin but can take no cash out`() {
+    let market = Market.managed()
+    market.ask(impose(.margin, by: 400))
+    for _ in 0..<7 { market.price(82_000) }
+    #expect(market.house.tables.liquidations[AccountKey(AccountID(alice))]?.turns == 3)
+    let bid = Action.bid(LiquidationBid(account: AccountID(alice), share: 1_000_000, leastReward: 0))
+    market.act(carol, .transfer(to: AccountID(Market.authority), amount: usd(180_000)))
+    #expect(market.act(carol, bid).rejection == .insufficientMargin)
+    market.act(Market.authority, .transfer(to: AccountID(carol), amount: usd(50_000)))
+    #expect(market.act(carol, bid).rejection == nil)
+    #expect(market.act(carol, .transfer(to: AccountID(bob), amount: 1)).rejection == .insufficientMargin)
+  }
+
   @Test(arguments: [Measure.Kind.halt, .reduceOnly])
   func `HALT-8: nobody earns from a holder who cannot close, and the stop level still applies`(kind: Measure.Kind) {
     let market = Market.managed()
