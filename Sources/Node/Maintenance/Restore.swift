@@ -10,13 +10,6 @@ import Primitives
 import Storage
 
 extension Backup {
-  /// What the path of a replaced ledger ends in: the time, or a later second if another restore has taken it.
-  static func suffix(forFormer ledger: String) -> String {
-    var second = Clock.wall / Duration64.second
-    while FileAccess.exists("\(ledger).before-\(second)") { second += 1 }
-    return ".before-\(second)"
-  }
-
   /// Puts a copy in the place of a stopped node's ledger, after reading it whole, with the history that it names, and holding
   /// its certificate against the genesis. What was there is kept beside it, but for the journal: that stays the node's. Gives the
   /// manifest, that path, and what could not be restored.
@@ -70,7 +63,7 @@ extension Backup {
     var kept: String?
     if FileAccess.exists(ledger) {
       let isOfThisChain = try refuseIfRunning(ledger, node)
-      let old = ledger + suffix(forFormer: ledger)
+      let old = ledger + SetAside.suffix(".before-", for: ledger)
       try FileAccess.move(ledger, to: old)
       kept = old
       // SERVICE-1: or the node could prune a service's blocks before that reports again.

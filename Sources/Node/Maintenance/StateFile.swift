@@ -254,14 +254,14 @@ public enum StateFile {
       try LedgerState.resume(state, into: store, genesis: node.genesis, scheme: .ed25519)
       head = try store.head()
     }
-    let suffix = Backup.suffix(forFormer: ledger)
+    let shares = home + "/" + SecretsFile.name
+    let suffix = SetAside.suffix(".before-", for: ledger, shares)
     var kept: String?
     if FileAccess.exists(ledger) {
       try FileAccess.move(ledger, to: ledger + suffix)
       kept = ledger + suffix
     }
     // Shares of the former chain's key are of no use in this one.
-    let shares = home + "/" + SecretsFile.name
     if FileAccess.exists(shares) { try FileAccess.move(shares, to: shares + suffix) }
     try FileAccess.move(fresh, to: ledger)
     return (head?.height ?? 0, head?.stateRoot ?? .zero, kept, !isFirst)

@@ -30,7 +30,7 @@ public struct SecretsFile {
       return try load()
     } catch {
       guard access(path, R_OK) == 0 else { throw error }
-      let aside: String = "\(path).damaged-\(Clock.wall / Duration64.second)"
+      let aside = path + SetAside.suffix(".damaged-", for: path)
       try FileAccess.move(path, to: aside)
       log.warning(
         "starting without a key share; delete the damaged file, which may still hold secrets",

@@ -296,7 +296,7 @@ public final class StateKeeper: @unchecked Sendable {
     try AccountHistoryFile(ledger: ledger).park()
     var kept: String?
     if keepsFormer, let head = former.head, head > genesis.base {
-      let path = "\(ledger)/before-\(Clock.wall / Duration64.second)"
+      let path = ledger + SetAside.suffix("/before-", for: ledger)
       try FileAccess.move(database, to: path)
       kept = path
     }
