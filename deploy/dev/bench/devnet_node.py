@@ -51,8 +51,8 @@ class DevnetNode:
             raise BenchError(f"{self.home.name} answered {path} with {status}: {reply[:400].decode()}")
         return reply
 
-    async def read(self, path: str) -> Any:
-        return json.loads(await self.fetch(f"{path}?consistency=local"))
+    async def read(self, path: str, *parameters: str) -> Any:
+        return json.loads(await self.fetch("&".join([f"{path}?consistency=local", *parameters])))
 
     async def events(self, topic: str, name: str, after: int) -> AsyncGenerator[Any, None]:
         """The events of one name after a height. Resumes a stream that the node ends for being behind."""

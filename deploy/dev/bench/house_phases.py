@@ -54,6 +54,24 @@ class HousePhases:
         await asyncio.sleep(63 - now.second)
         return await self._cancel_during("report", write()) | peak
 
+    async def ranking(self) -> Figures:
+        """Of all accounts by margin use, through every page."""
+        first: Figures = {}
+
+        async def read() -> None:
+            began = time.monotonic()
+            page = await self._node.read("/v1/accounts", "limit=1000", "sort=marginUse")
+            first["rankingFirstPageSeconds"] = time.monotonic() - began
+            listed = [entry["account"] for entry in page["accounts"]]
+            while page["next"]:
+                page = await self._node.read("/v1/accounts", "limit=1000", f"cursor={page['next']}")
+                listed += [entry["account"] for entry in page["accounts"]]
+            if not self._house.accounts <= len(set(listed)) == len(listed):
+                raise BenchError(f"the list has {len(listed):,} entries for {len(set(listed)):,} accounts")
+
+        await self._prepare()
+        return await self._cancel_during("ranking", read()) | first
+
     async def fall(self) -> Figures:
         house = self._house
         leveraged = {key_of(account).public for account in range(0, house.accounts, LEVERAGED_EVERY)}

@@ -18,7 +18,7 @@ from house_phases import Figures, HousePhases
 from population import CLOCK_START, Population
 from systems import BenchError, say
 
-PHASES: tuple[str, ...] = ("steady", "report", "fall", "restart", "expiry")
+PHASES: tuple[str, ...] = ("steady", "report", "ranking", "fall", "restart", "expiry")
 
 
 def parse_options() -> argparse.Namespace:
@@ -27,8 +27,9 @@ def parse_options() -> argparse.Namespace:
     systems.add_accounts_option(parser)
     parser.add_argument(
         "--phases",
-        default=",".join(phase for phase in PHASES if phase != "report"),
-        help=f"some of {','.join(PHASES)}, in this order (default: all but report); or continents, on four validators",
+        default=",".join(phase for phase in PHASES if phase not in ("report", "ranking")),
+        help=f"some of {','.join(PHASES)}, in this order (default: all but report and ranking); "
+        "or continents, on four validators",
     )
     parser.add_argument("--protected", action="store_true", help="start the devnet with --protected")
     parser.add_argument("--scrape", action="store_true", help="read /metrics, and so Cover 2, while cancels are timed")
