@@ -2,7 +2,7 @@
 
 public import ClearingModel
 public import Platform
-import Primitives
+public import Primitives
 
 /// An instrument passes if it meets every condition that was given.
 public struct InstrumentFilter: Hashable, Sendable {
@@ -53,6 +53,11 @@ public struct InstrumentFilter: Hashable, Sendable {
     if let maxStrike, !isOption || id.strike > maxStrike { return false }
     guard let states else { return true }
     return state().map(states.contains) ?? false
+  }
+
+  /// For what concerns a whole expiry or, without one, a whole underlying.
+  public func matches(_ underlying: UnderlyingID, expiry time: Timestamp?) -> Bool {
+    underlyings?.contains(underlying) != false && time.flatMap { expiry?.contains($0) } != false
   }
 
   private mutating func set(

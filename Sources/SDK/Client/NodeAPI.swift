@@ -26,6 +26,8 @@ public struct NodeAPI: Sendable {
   public let pin: NetworkPin?
   /// The time for the nonces and expiries of the requests that this signs.
   public var now: @Sendable () -> Timestamp = { Clock.wall }
+  /// Hears the names of a read's parameters that had no effect.
+  public var onIgnored: @Sendable (String) -> Void = { _ in }
   /// False for a caller that cannot use a stale state, so that no hint suggests one.
   public var suggestsLocalReads: Bool = true
 
@@ -85,6 +87,7 @@ public struct NodeAPI: Sendable {
       }
       throw refusal.failure
     }
+    if let names = reply.ignoredParameters { onIgnored(names) }
     return reply.body
   }
 

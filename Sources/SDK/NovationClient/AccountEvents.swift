@@ -36,99 +36,27 @@ public struct AccountEvent: Sendable, Hashable {
 /// It reconnects by itself, and misses and repeats nothing. It ends when the task is cancelled, and throws if the node stays
 /// unavailable for the client's timeout.
 public struct AccountEvents: AsyncSequence, Sendable {
-  fileprivate typealias Connection = AsyncThrowingStream<ServerSentEvent, any Error>
-
   /// Reads the events in order.
   public struct AsyncIterator: AsyncIteratorProtocol {
-    fileprivate let source: Source
-    fileprivate var connection: Connection.Iterator
-    fileprivate var cursor: String
+    fileprivate var reader: ResumingStream.Reader
 
     /// The next event; nil once the task is cancelled.
     public mutating func next() async throws(NovationError) -> AccountEvent? {
-      // Connections that break before they deliver anything share one deadline.
-      var retries: Retries?
-      while !Task.isCancelled {
-        if let received: ServerSentEvent = try? await connection.next() {
-          retries = nil
-          if let event: AccountEvent = try take(received) { return event }
-          continue
-        }
-        var attempts: Retries = retries ?? Retries(timeout: source.timeout)
-        do throws(NovationError) {
-          guard await attempts.wait() else { throw .unreachable("the event stream keeps breaking") }
-          connection = try await source.open(after: cursor, &attempts).makeAsyncIterator()
-        } catch {
-          if !Task.isCancelled { throw error }
-        }
-        retries = attempts
-      }
-      return nil
-    }
-
-    private mutating func take(_ received: ServerSentEvent) throws(NovationError) -> AccountEvent? {
-      cursor = received.id ?? cursor
-      do throws(MalformedField) {
-        return try AccountEvent(received)
-      } catch {
-        throw NovationError(error)
-      }
+      try await reader.next(AccountEvent.init)
     }
   }
 
-  fileprivate struct Source: Sendable {
-    let client: HTTPClient
-    let target: String
-    let timeout: Duration
-
-    func open(after cursor: String, _ retries: inout Retries) async throws(NovationError) -> Connection {
-      while true {
-        let failure: NovationError
-        var isTemporary: Bool = true
-        var requested: Duration?
-        do throws(ClientError) {
-          switch try await client.events(
-            target, after: cursor, withPositions: true, timeout: .seconds(retries.secondsLeft))
-          {
-          case .events(let connection): return connection
-          case .refused(let reply):
-            failure = NovationError(refusal: reply)
-            isTemporary = reply.status == 429 || reply.status >= 500
-            requested = reply.retryAfter.map { .seconds($0) }
-          }
-        } catch {
-          failure = NovationError(reading: error)
-        }
-        guard isTemporary, await retries.wait(atLeast: requested) else { throw failure }
-      }
-    }
-  }
-
-  fileprivate let source: Source
-  fileprivate let connection: Connection
-  fileprivate let cursor: String
+  fileprivate let stream: ResumingStream
 
   /// Call it once.
-  public func makeAsyncIterator() -> AsyncIterator {
-    AsyncIterator(source: source, connection: connection.makeAsyncIterator(), cursor: cursor)
-  }
+  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(reader: stream.reader()) }
 }
 
 extension NodeClient {
   /// Subscribes to an account's orders and fills: those after the `cursor` of an earlier event, or else those after this
   /// call returns. To continue from an `Account`, pass its `height` as the cursor.
   public func events(of account: String, after cursor: String? = nil) async throws(NovationError) -> AccountEvents {
-    guard cursor?.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) != false, cursor != "" else {
-      throw .invalid("the cursor is neither an event's nor a height")
-    }
-    let id = try Self.id(of: account)
-    let source: AccountEvents.Source = AccountEvents.Source(
-      client: api.client, target: RequestPath("stream").with("topics", "account").with("account", id).description,
-      timeout: timeout)
-    // A fixed start lets even the first connection break without a gap.
-    let start: String
-    if let cursor { start = cursor } else { start = String(try await height()) }
-    var retries = Retries(timeout: timeout)
-    return AccountEvents(source: source, connection: try await source.open(after: start, &retries), cursor: start)
+    let path = RequestPath("stream").with("topics", "account").with("account", try Self.id(of: account))
+    return AccountEvents(stream: try await ResumingStream(path, on: self, after: cursor))
   }
 }

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import systems
 import table
+from chain_greeks import ChainGreeks
 from continents import Continents
 from house_phases import Figures, HousePhases
 from population import CLOCK_START, Population
@@ -29,7 +30,7 @@ def parse_options() -> argparse.Namespace:
         "--phases",
         default=",".join(phase for phase in PHASES if phase not in ("report", "ranking")),
         help=f"some of {','.join(PHASES)}, in this order (default: all but report and ranking); "
-        "or continents, on four validators",
+        "or continents, on four validators; or greeks, with subscribers to an option chain",
     )
     parser.add_argument("--protected", action="store_true", help="start the devnet with --protected")
     parser.add_argument("--scrape", action="store_true", help="read /metrics, and so Cover 2, while cancels are timed")
@@ -38,8 +39,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     options.is_distant = options.phases == "continents"
     options.phases = options.phases.split(",")
-    if not options.is_distant and not set(options.phases) <= set(PHASES):
-        parser.error(f"--phases takes some of {', '.join(PHASES)}, or continents alone")
+    if options.phases not in (["continents"], ["greeks"]) and not set(options.phases) <= set(PHASES):
+        parser.error(f"--phases takes some of {', '.join(PHASES)}, or continents or greeks alone")
     options.executable = options.executable.resolve()
     return options
 
@@ -60,13 +61,17 @@ async def measure(options: argparse.Namespace, directory: Path) -> Figures:
     house = Population(options.executable, directory, options.accounts, options.history)
     continents, phases = Continents(house), HousePhases(house, options.scrape)
     steps = [getattr(phases, name) for name in PHASES if name in options.phases] or [continents.measure]
+    if options.phases == ["greeks"]:
+        chain = ChainGreeks(house)
+        await chain.list_options()
+        steps = [chain.measure]
     async with continents.linked() if options.is_distant else contextlib.nullcontext(), asyncio.TaskGroup() as tasks:
         prices = tasks.create_task(house.move_prices())
-        figures = shown(await build(house))
+        figures = {} if options.phases == ["greeks"] else {"accounts": house.accounts, **shown(await build(house))}
         for step in steps:
             figures |= shown(await step())
         prices.cancel()
-    return {"accounts": house.accounts, **figures}
+    return figures
 
 
 def first_cause(error: BaseException) -> str:

@@ -242,6 +242,7 @@ HOUSES: tuple[House, ...] = (
     House("house", "", LARGE_FIGURES),
     House("protectedSmall", "--protected --scrape --phases=steady", ("steadyP99",), 2000),
     House("protected", "--protected --scrape", LARGE_FIGURES),
+    House("greeks", "--phases=greeks", ("readP50", "unreadP50"), 1000),
     House("distant", "--phases=continents", ("roundTripsP99", "finalityP99", "readP99"), 20_000),
 )
 

@@ -100,6 +100,10 @@ class Population:
             change = max(change["id"] for change in (await first.read("/v1/validators"))["changes"])
             await self._command("validator", "approve", str(change), *signer)
 
+    async def list_options(self, names: Sequence[str]) -> None:
+        signer = f"--key={self._directory}/keys/authority.key", f"--socket={self.nodes[0].socket}"
+        await self._command("instrument", "add", *names, "--tick=5", "--lot=0.01", *signer)
+
     async def send(self, key: Key, actions: Sequence[bytes], node: int = 0) -> bytes:
         """The receipt of a transaction that has to execute. A stall makes prices stale, so that is tried again."""
         deadline = time.monotonic() + 60

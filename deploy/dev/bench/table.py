@@ -127,6 +127,7 @@ TARGETS: tuple[Target, ...] = (
     Target("expiries", "complete streams of 500", ("complete500", "new"), None, ">=", Fraction(500)),
     against_own("expiries", "  observer's cores against 50", "cores500", "cores50", "<=", Fraction(10)),
     against_own("expiries", "  observer's MB against 50", "memory500", "memory50", "<=", Fraction(10)),
+    against_own("greeks", "cancel p50, Greeks read or not", "greeks.readP50", "greeks.unreadP50", "<=", Fraction(5, 4)),
     against_own("gateway", "tx/s, gateway against direct", "gateway", "direct", ">=", Fraction(7, 10)),
     against_second("venue", "cancel p50, 50 subscribers, ms", "cancelP50", "<=", Fraction(1, 10)),
     against_second("venue", "cancel p99, 50 subscribers, ms", "cancelP99", "<=", Fraction(1, 5)),

@@ -10,6 +10,8 @@ struct SocketOption: ParsableArguments {
   private static let standardSocket: String = "/run/novation/novation.sock"
   /// Made once, by `validate`, so that a command's requests share a connection and its handshake.
   private static let remoteClient: Mutex<HTTPClient?> = Mutex(nil)
+  /// A live view repeats its request.
+  private static let lastIgnored: Mutex<String> = Mutex("")
 
   @Option(
     name: .customLong("socket"),
@@ -34,9 +36,15 @@ struct SocketOption: ParsableArguments {
   var socket: String? { url == nil ? socketPath ?? Self.named ?? Self.standardSocket : nil }
 
   var api: NodeAPI {
-    if let socket { return NodeAPI(socket: socket) }
-    guard let client = Self.remoteClient.withLock({ $0 }) else { preconditionFailure("options are validated first") }
-    return NodeAPI(client: client)
+    guard let client = socket.map({ HTTPClient(socket: $0) }) ?? Self.remoteClient.withLock({ $0 }) else {
+      preconditionFailure("options are validated first")
+    }
+    var api = NodeAPI(client: client)
+    api.onIgnored = { names in
+      guard Self.lastIgnored.withLock({ exchange(&$0, with: names) }) != names else { return }
+      Terminal.error.line("warning: the node ignored \(names), as unknown, repeated or not applicable")
+    }
+    return api
   }
 
   /// The PEM certificates to trust for an https:// node; nil for the system's.

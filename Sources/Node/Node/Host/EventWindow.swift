@@ -31,6 +31,16 @@ public struct StreamBlock: Sendable {
 
   public var height: Height { header.height }
   public var hasPrices: Bool { events.contains { if case .price = $0.kind { true } else { false } } }
+
+  /// Whether it has an event of the topic `instruments`.
+  public var changesInstruments: Bool {
+    events.contains {
+      switch $0.kind {
+      case .listed, .stateChanged, .auctionCalled, .measure, .expirySettled: true
+      default: false
+      }
+    }
+  }
 }
 
 /// The newest blocks, without a gap. Old ones go when there are too many, or too many events in them.
@@ -81,10 +91,19 @@ public enum StreamItem: Sendable {
   case certificate(GroupCertificate)
 }
 
+/// The state that a new stream's events change.
+public struct StreamSnapshot: Sendable {
+  public var books: [BookView] = []
+  public var instruments: [InstrumentView] = []
+  public var measures: [ActiveMeasure] = []
+
+  public init() {}
+}
+
 /// How a stream begins.
 public enum StreamStart: Sendable {
-  /// With these blocks and then what follows; or with these books, as they are after `height`, and what follows.
-  case accepted(subscriber: UInt64, backlog: [StreamBlock], books: [BookView], height: Height)
+  /// With these blocks and then what follows; or with this snapshot, taken after `height`, and what follows.
+  case accepted(subscriber: UInt64, backlog: [StreamBlock], snapshot: StreamSnapshot?, height: Height)
   case full
   /// It begins before what is kept in memory.
   case gone

@@ -79,18 +79,18 @@ extension ReplicaHost {
   }
 
   /// Calls `deliver` on the loop with everything that becomes final, until it returns false: after the blocks from `from`
-  /// on, or after the books as `books` finds them now. Nothing is ever called unless the stream is accepted.
+  /// on, or after the state as `snapshot` finds it now. Nothing is ever called unless the stream is accepted.
   /// `speculates`: also with what is executed and not final.
   public func subscribe(
-    limit: Int, from: Height?, speculates: Bool, books: (@Sendable (Replica) -> [BookView])?,
+    limit: Int, from: Height?, speculates: Bool, snapshot: (@Sendable (Replica) -> StreamSnapshot)?,
     deliver: @escaping @Sendable (StreamItem) -> Bool
   ) async -> StreamStart {
     let accept: @Sendable (inout Replica) -> StreamStart = { [self] replica in
       hub.subscribe(
         limit: limit, from: from, speculates: speculates, height: replica.finalHeight,
-        books: { books?(replica) ?? [] }, deliver: deliver)
+        snapshot: { snapshot?(replica) }, deliver: deliver)
     }
-    return (try? await books == nil ? readSpeculative(accept) : readLocal(accept)) ?? .full
+    return (try? await snapshot == nil ? readSpeculative(accept) : readLocal(accept)) ?? .full
   }
 
   /// Counts a stream that reads the ledger before it subscribes; nil if too many are open.

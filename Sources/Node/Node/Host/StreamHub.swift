@@ -37,7 +37,7 @@ final class StreamHub {
 
   /// See `ReplicaHost.subscribe`. `height`: of the last final block.
   func subscribe(
-    limit: Int, from: Height?, speculates: Bool, height: Height, books: () -> [BookView],
+    limit: Int, from: Height?, speculates: Bool, height: Height, snapshot: () -> StreamSnapshot?,
     deliver: @escaping @Sendable (StreamItem) -> Bool
   ) -> StreamStart {
     guard count < limit else { return .full }
@@ -48,7 +48,7 @@ final class StreamHub {
       guard from >= first, let kept = window.blocks(from: from) else { return .gone }
       backlog = kept
     }
-    let found = from == nil ? books() : []
+    let found = from == nil ? snapshot() : nil
     newest += 1
     // What is known to the replica may have yet to be told.
     subscribers[newest] = { item in
@@ -59,7 +59,7 @@ final class StreamHub {
       speculators.insert(newest)
       for block in told.blocks where block.header.height > height { _ = deliver(.speculation(.executed(block))) }
     }
-    return .accepted(subscriber: newest, backlog: backlog, books: found, height: height)
+    return .accepted(subscriber: newest, backlog: backlog, snapshot: found, height: height)
   }
 
   /// A place for a stream that reads the ledger before it subscribes; nil if too many are open.

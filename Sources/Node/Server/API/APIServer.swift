@@ -27,7 +27,7 @@ struct APIServer: Sendable {
   let history: HistoryService
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
-  let catalog: InstrumentCatalog = InstrumentCatalog()
+  let catalog: InstrumentCatalog
   let explainer: ReceiptExplainer = ReceiptExplainer()
   let encoder: StreamEncoder
   let broadcaster: StreamBroadcaster

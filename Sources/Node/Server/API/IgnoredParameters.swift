@@ -1,4 +1,4 @@
-// Names the query parameters that a route does not take. Refusing them would break programs that earlier releases answered.
+// Names the query parameters that have no effect. Refusing them would break programs that earlier releases answered.
 
 import HTTPTypes
 import Hummingbird
@@ -15,9 +15,15 @@ struct IgnoredParameters {
 
   /// Nil if there are none, or no route has matched.
   init?(of request: Request, route path: String?) {
-    guard request.uri.query != nil, let taken = path.flatMap({ Route.parameters[$0] }) else { return nil }
-    let unknown = request.uri.queryParameters.lazy.map(\.key).filter { !$0.isEmpty && !taken.contains($0) }
-    names = Set(unknown.prefix(Self.namesMax).map(Self.plain)).sorted()
+    guard request.uri.query != nil, let path, var taken = Route.parameters[path] else { return nil }
+    if Route.costs[path] == .stream { taken.subtract(StreamRequest.unusedParameters(of: request)) }
+    let query = request.uri.queryParameters
+    // Of a repeated parameter, only the first value counts.
+    let used = Dictionary(query.lazy.filter { [taken] in taken.contains($0.key) }.map { ($0.key, $0.value) }) {
+      first, _ in first
+    }
+    let ignored = query.filter { !$0.key.isEmpty && used[$0.key] != $0.value }
+    names = Set(ignored.prefix(Self.namesMax).map { Self.plain($0.key) }).sorted()
     if names.isEmpty { return nil }
   }
 

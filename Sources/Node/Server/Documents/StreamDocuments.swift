@@ -19,6 +19,17 @@ struct PriceEventDocument: Codable, Sendable {
   var height: UInt64
 }
 
+struct InstrumentEventDocument: Encodable, Sendable {
+  var instrument: String
+  var underlying: String
+  var expiry: String
+  var kind: String
+  @Nullable var strike: String?
+  /// "listed", or the new state of its record.
+  var state: String
+  var height: UInt64
+}
+
 struct CertificateEventDocument: Codable, Sendable {
   var height: UInt64
   var view: UInt64

@@ -24,7 +24,7 @@ extension OrderQuery {
   ) throws(APIError) -> @Sendable (OrderEntry) -> Bool {
     do {
       let terms: InstrumentFilter = try InstrumentFilter(underlyings: underlyings) {
-        $0 == .state ? nil : query[$0.rawValue[...]].map { String($0) }
+        $0 == .state ? nil : query.text(of: $0)
       }
       let only: InstrumentID? = try query["instrument"].map {
         try InstrumentName.resolve(String($0), underlyings: underlyings)
@@ -75,7 +75,7 @@ extension FlatDictionary<Substring, Substring> {
 extension Request {
   /// A date or time in the query.
   func time(_ name: Substring) throws(APIError) -> TypedTime? {
-    guard let text = uri.queryParameters[name] else { return nil }
+    guard let text = uri.queryParameters.timeText(name) else { return nil }
     do {
       return try TypedTime(text)
     } catch {

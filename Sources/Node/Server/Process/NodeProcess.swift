@@ -116,13 +116,15 @@ public struct NodeProcess: Sendable {
     let history: HistoryService = HistoryService(host: host, genesis: genesis, configuration: configuration, log: log)
     do {
       let encoder = StreamEncoder { host.underlyings.all }
+      let catalog = InstrumentCatalog()
       let broadcaster = StreamBroadcaster(
-        loop: streamGroup.next(), encoder: encoder, seats: APIServer.broadcastSeats(configuration),
+        loop: streamGroup.next(), encoder: encoder, sampler: GreeksSampler(host: host, catalog: catalog),
+        seats: APIServer.broadcastSeats(configuration),
         idleTimeout: configuration.limits.idleTimeout)
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
         past: PastTrades(host.store, through: works.height),
-        history: history, log: log, encoder: encoder, broadcaster: broadcaster,
+        history: history, log: log, catalog: catalog, encoder: encoder, broadcaster: broadcaster,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
         })

@@ -3,9 +3,11 @@
 import APIModel
 import Clearing
 import Execution
+import Governance
 import HTTPTypes
 import History
 import Hummingbird
+import Ledger
 import Node
 import Platform
 import Primitives
@@ -17,19 +19,23 @@ extension APIServer {
     let wanted: StreamTopics = asked.wanted
     if wanted.account != nil { try await requireHistory(from: asked.from) }
     let feed: StreamFeed = StreamFeed(asked, broadcaster: broadcaster)
-    let books: (@Sendable (Replica) -> [BookView])? =
-      wanted.has("books") || wanted.has("orders")
-      ? { @Sendable replica in Self.snapshots(of: wanted, in: replica) } : nil
-    let start: StreamStart = await host.subscribe(
-      limit: streamsMax, from: asked.from, speculates: asked.speculates, books: books, deliver: feed.deliver)
+    let snapshot: (@Sendable (Replica) -> StreamSnapshot)? =
+      wanted.topics.isDisjoint(with: ["books", "orders", "instruments"])
+      ? nil : { @Sendable [catalog] replica in Self.snapshot(of: wanted, in: replica, catalog) }
+    var start: StreamStart = await host.subscribe(
+      limit: streamsMax, from: asked.from, speculates: asked.speculates, snapshot: snapshot, deliver: feed.deliver)
+    if case .gone = start, !wanted.needsEveryBlock {
+      start = await host.subscribe(
+        limit: streamsMax, from: nil, speculates: false, snapshot: nil, deliver: feed.deliver)
+    }
     switch start {
-    case .accepted(let subscriber, let backlog, let books, let height):
+    case .accepted(let subscriber, let backlog, let snapshot, let height):
       let slot: StreamSlot = host.slot(of: subscriber)
       return response(to: asked, from: asked.from ?? height + 1) { writer in
         defer { slot.release() }
-        let events: StreamEvents = writer.events
-        try await writer.begin(snapshots: books.lazy.map { events.snapshot($0, height: height) })
-        try await writer.write(backlog)
+        let pieces = snapshot.map { writer.events.pieces(of: $0, height: height) } ?? []
+        try await writer.begin(snapshots: pieces.lazy.map { $0() })
+        if wanted.needsEveryBlock { try await writer.write(backlog) } else { writer.skip(to: height + 1) }
         try await follow(feed, with: &writer)
       }
     case .gone:
@@ -91,7 +97,7 @@ extension APIServer {
     while true {
       try Task.checkCancellation()
       let start: StreamStart = await host.subscribe(
-        limit: .max, from: past.height, speculates: asked.speculates, books: nil, deliver: feed.deliver)
+        limit: .max, from: past.height, speculates: asked.speculates, snapshot: nil, deliver: feed.deliver)
       switch start {
       case .accepted(let subscriber, let backlog, _, _): return (host.slot(of: subscriber), backlog)
       case .gone:
@@ -110,19 +116,23 @@ extension APIServer {
   }
 
   private func follow(_ feed: StreamFeed, with writer: inout StreamWriter) async throws {
+    if let sampler = feed.sampler { writer.beginGreeks(from: sampler) }
     if let seat = feed.seat { return try await writer.broadcast(from: seat) }
     try await writeGreeks(with: &writer)
     try await feed.run { entry in
-      guard case .item(let item) = entry else { return try await writer.tick() }
+      guard case .item(let item) = entry else {
+        if let chain = feed.sampler?.latest { try await writer.write(chain) }
+        return try await writer.tick()
+      }
       try await writer.write(item)
       if case .block(let block) = item, block.hasPrices { try await writeGreeks(with: &writer) }
     }
   }
 
-  /// Of the newest state, after every block that has prices.
+  /// Of named instruments in the newest state, after every block that has prices.
   private func writeGreeks(with writer: inout StreamWriter) async throws {
     let events: StreamEvents = writer.events
-    guard events.wanted.has("greeks") else { return }
+    guard events.wanted.has("greeks"), !events.wanted.hasChainGreeks else { return }
     let greeks = try await host.readLocal { replica in
       events.wanted.instruments.compactMap { replica.clearing.greeks($0) }.map {
         InstrumentGreeksDocument(
@@ -133,9 +143,26 @@ extension APIServer {
     try await writer.write(greeks.flatMap(events.event))
   }
 
-  private static func snapshots(of wanted: StreamTopics, in replica: Replica) -> [BookView] {
-    wanted.instruments.isEmpty
-      ? replica.clearing.books(where: wanted.concerns)
-      : wanted.instruments.filter(wanted.concerns).compactMap { replica.clearing.book($0, depth: .max) }
+  private static func snapshot(of wanted: StreamTopics, in replica: Replica, _ catalog: InstrumentCatalog)
+    -> StreamSnapshot
+  {
+    var snapshot = StreamSnapshot()
+    if wanted.has("books") || wanted.has("orders") {
+      snapshot.books =
+        wanted.instruments.isEmpty
+        ? replica.clearing.books(where: wanted.concerns)
+        : wanted.instruments.filter(wanted.concerns).compactMap { replica.clearing.book($0, depth: .max) }
+    }
+    guard wanted.has("instruments") else { return snapshot }
+    let records = replica.clearing.tables.instruments
+    for var view in catalog.views(of: replica.clearing, root: replica.finalRoot) where wanted.concerns(view.id) {
+      // Events change the record's state. None would end the halt that stale prices add to it.
+      view.state = records[view.id]?.state ?? view.state
+      snapshot.instruments.append(view)
+    }
+    snapshot.measures = replica.clearing.terms.controls.measures.filter {
+      wanted.concerns($0.measure.underlying, expiry: nil)
+    }
+    return snapshot
   }
 }

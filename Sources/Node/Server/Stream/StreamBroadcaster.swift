@@ -28,9 +28,10 @@ final class StreamBroadcaster: @unchecked Sendable {
 
   private final class Group {
     let events: StreamEvents
+    let isQuiet: Bool
     var members: [StreamMember] = []
 
-    init(_ events: StreamEvents) { self.events = events }
+    init(_ events: StreamEvents) { (self.events, isQuiet) = (events, events.wanted.isQuiet) }
   }
 
   /// A stream that is further behind than this ends, and its client resumes it.
@@ -42,15 +43,22 @@ final class StreamBroadcaster: @unchecked Sendable {
   /// there are many clients, and wait for nothing where there are few.
   private static let restFactor: Int64 = 9
   private static let restMax: Instant = 50 * Duration64.millisecond
+  /// The most that quiet streams count as work. The sampler paces their Greeks, and a long rest would delay the books.
+  private static let quietWorkMax: Instant = Duration64.millisecond / 2
   /// Until a full socket is tried again.
   private static let retryPause: Instant = 10 * Duration64.millisecond
+  /// So many blocks in `inbox` wake the thread, whatever they hold.
+  private static let inboxMax: Int = 128
 
+  let sampler: GreeksSampler
   private let loop: any EventLoop
   private let encoder: StreamEncoder
   private let idleTimeout: Instant
   private let seatsMax: Int
   private let seats: Mutex<(taken: Int, newest: UInt64)> = Mutex((0, 0))
   private let delivered: Atomic<Height> = Atomic(0)
+  private let announced: Atomic<Height> = Atomic(0)
+  private let inbox: Mutex<[StreamBlock]> = Mutex([])
 
   /// Consecutive.
   private var blocks: Deque<EncodedBlock> = []
@@ -62,8 +70,10 @@ final class StreamBroadcaster: @unchecked Sendable {
   private var isRetryScheduled: Bool = false
   private var isTicking: Bool = false
 
-  init(loop: any EventLoop, encoder: StreamEncoder, seats: Int, idleTimeout: Instant) {
+  init(loop: any EventLoop, encoder: StreamEncoder, sampler: GreeksSampler, seats: Int, idleTimeout: Instant) {
     (self.loop, self.encoder, seatsMax, self.idleTimeout) = (loop, encoder, seats, idleTimeout)
+    self.sampler = sampler
+    _ = sampler.watch { [weak self] in self?.wake() }
   }
 
   // MARK: From any thread
@@ -78,12 +88,25 @@ final class StreamBroadcaster: @unchecked Sendable {
     return id.map { Seat(id: $0, of: self) }
   }
 
-  /// On the replica's loop, once for each stream with a seat. Only the first call for a block does anything.
-  func deliver(_ item: StreamItem) {
-    guard case .block(let block) = item, delivered.exchange(block.height, ordering: .relaxed) != block.height else {
-      return
+  /// On the replica's loop, once for each stream with a seat. While all streams are quiet, a block of orders wakes no thread.
+  func deliver(_ block: StreamBlock, isQuiet: Bool) {
+    var isUrgent = !isQuiet
+    if delivered.exchange(block.height, ordering: .relaxed) != block.height {
+      let waiting = inbox.withLock { inbox in
+        inbox.append(block)
+        return inbox.count
+      }
+      isUrgent = isUrgent || waiting >= Self.inboxMax || block.changesInstruments
     }
-    loop.execute { [self] in add(block) }
+    if isUrgent, announced.exchange(block.height, ordering: .relaxed) != block.height { wake() }
+  }
+
+  private func wake() {
+    guard seats.withLock({ $0.taken }) > 0 else { return }
+    loop.execute { [self] in
+      scheduleFlush()
+      startTicking()
+    }
   }
 
   /// Writes the blocks from `cursor` on, until the client falls behind, the task is cancelled or the node stops. Returns the
@@ -140,6 +163,7 @@ final class StreamBroadcaster: @unchecked Sendable {
   }
 
   private func tick() {
+    if !isFlushScheduled { flush() }
     let (now, silence) = (Clock.monotonic, StreamWriter.silence(idleTimeout: idleTimeout))
     for member in groups.values.flatMap(\.members) {
       member.tick(silence: silence, at: now)
@@ -157,8 +181,6 @@ final class StreamBroadcaster: @unchecked Sendable {
     if blocks.last?.block.height != block.height - 1 { (blocks, events) = ([], 0) }
     blocks.append(encoder.shared(block))
     events += block.events.count
-    scheduleFlush()
-    startTicking()
   }
 
   private func scheduleFlush() {
@@ -169,20 +191,26 @@ final class StreamBroadcaster: @unchecked Sendable {
 
   private func flush() {
     isFlushScheduled = false
-    let began = Clock.threadTime
+    for block in inbox.withLock({ exchange(&$0, with: []) }) { add(block) }
     var (ended, isWaiting) = ([UInt64](), false)
-    for group in groups.values {
+    func flush(_ group: Group) {
+      let chain = group.events.wanted.hasChainGreeks ? sampler.latest : nil
       var chunks: [StreamCursor: (chunk: StreamChunk, end: StreamCursor)] = [:]
       for member in group.members {
-        if !write(to: member, group.events, sharing: &chunks) { ended.append(member.id) }
+        if !write(to: member, group.events, chain, sharing: &chunks) { ended.append(member.id) }
         isWaiting = isWaiting || !member.isReady
       }
     }
+    let began = Clock.threadTime
+    for group in groups.values where !group.isQuiet { flush(group) }
+    let worked = Clock.threadTime - began
+    for group in groups.values where group.isQuiet { flush(group) }
+    let counted = min(Clock.threadTime - began, worked + Self.quietWorkMax)
+    restsUntil = Clock.monotonic + min(Self.restFactor * counted, Self.restMax)
     for id in ended { remove(id) }
     while blocks.count > 1, blocks.count > Self.blocksMax || events > Self.eventsMax {
       events -= blocks.removeFirst().block.events.count
     }
-    restsUntil = Clock.monotonic + min(Self.restFactor * (Clock.threadTime - began), Self.restMax)
     guard isWaiting, !isRetryScheduled else { return }
     isRetryScheduled = true
     loop.scheduleTask(in: .nanoseconds(Self.retryPause)) { [self] in
@@ -193,29 +221,36 @@ final class StreamBroadcaster: @unchecked Sendable {
 
   /// Writes until the member has every block or its socket is full. False if its stream cannot go on.
   private func write(
-    to member: StreamMember, _ events: StreamEvents,
+    to member: StreamMember, _ events: StreamEvents, _ chain: ChainGreeks?,
     sharing chunks: inout [StreamCursor: (chunk: StreamChunk, end: StreamCursor)]
   ) -> Bool {
     let now = Clock.monotonic
     member.resume(at: now)
-    guard let first = blocks.first?.block.height else { return !member.isBroken }
-    while member.isReady, (first..<first + Height(blocks.count)).contains(member.cursor.next) {
+    let first = blocks.first?.block.height ?? member.cursor.next
+    if member.cursor.next < first {
+      guard !events.wanted.needsEveryBlock else { return false }
+      member.skip(to: first)
+    }
+    while member.isReady, member.cursor.next < first + Height(blocks.count) || chain.map(member.cursor.lacks) == true {
       let position = member.cursor.position
-      let next = chunks[position] ?? chunk(from: position, first: first, events)
+      let next = chunks[position] ?? chunk(from: position, first: first, events, chain)
       chunks[position] = next
       member.write(next.chunk, until: next.end, at: now)
     }
-    return !member.isBroken && member.cursor.next >= first
+    return !member.isBroken
   }
 
-  private func chunk(from position: StreamCursor, first: Height, _ events: StreamEvents)
+  /// The Greeks follow the block of their height.
+  private func chunk(from position: StreamCursor, first: Height, _ events: StreamEvents, _ chain: ChainGreeks?)
     -> (chunk: StreamChunk, end: StreamCursor)
   {
     var (cursor, text) = (position, [UInt8]())
     for block in blocks.dropFirst(Int(position.next - first)) {
+      if let chain, chain.height < cursor.next { cursor.advance(over: chain, events, into: &text) }
       cursor.advance(over: block, own: nil, events, into: &text)
-      if text.count >= Self.chunkBytes { break }
+      if text.count >= Self.chunkBytes { return (StreamChunk(text), cursor) }
     }
+    if let chain { cursor.advance(over: chain, events, into: &text) }
     return (StreamChunk(text), cursor)
   }
 }

@@ -6,12 +6,20 @@ import Node
 import Primitives
 
 struct StreamCursor: Hashable {
+  private enum Greeks: Hashable {
+    case unwanted
+    /// The client lacks every expiry, and must get none from before this height.
+    case lacking(since: Height)
+    case known(Height)
+  }
+
   /// The first block that the client does not have completely.
   private(set) var next: Height
   /// The last event that the client has of that block.
   private var partial: String?
   /// The last `id` written to this stream.
   private var written: String?
+  private var greeks: Greeks = .unwanted
 
   init(next: Height, after partial: String?) {
     self.next = next
@@ -19,7 +27,34 @@ struct StreamCursor: Hashable {
   }
 
   /// Equal for all streams that lack the same events.
-  var position: StreamCursor { StreamCursor(next: next, after: partial) }
+  var position: StreamCursor {
+    var position = self
+    position.written = nil
+    return position
+  }
+
+  /// Passes over the blocks before `height`, which have nothing for this stream.
+  mutating func skip(to height: Height) {
+    if height > next { (next, partial) = (height, nil) }
+  }
+
+  mutating func beginGreeks() { greeks = .lacking(since: max(next, 1) - 1) }
+
+  func lacks(_ chain: ChainGreeks) -> Bool {
+    switch greeks {
+    case .unwanted: false
+    case .lacking(let height): chain.height >= height
+    case .known(let height): chain.height > height
+    }
+  }
+
+  /// Appends the expiries that the client lacks.
+  mutating func advance(over chain: ChainGreeks, _ events: StreamEvents, into text: inout [UInt8]) {
+    guard lacks(chain) else { return }
+    let known: Height? = if case .known(let height) = greeks { height } else { nil }
+    chain.append(changedAfter: known, events, to: &text)
+    greeks = .known(chain.height)
+  }
 
   /// Appends the block's events that the client lacks.
   mutating func advance(over block: EncodedBlock, own: AccountUpdate?, _ events: StreamEvents, into text: inout [UInt8])
@@ -34,7 +69,7 @@ struct StreamCursor: Hashable {
 
   /// The stream gets the text over which `other` advanced from this one's position.
   mutating func follow(_ other: StreamCursor) {
-    (next, partial, written) = (other.next, other.partial, other.written ?? written)
+    (next, partial, greeks, written) = (other.next, other.partial, other.greeks, other.written ?? written)
   }
 
   /// The `id` line of the position; nil if the client has it already.

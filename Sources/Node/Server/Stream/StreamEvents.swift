@@ -16,8 +16,11 @@ import Threshold
 struct StreamTopics: Hashable, Sendable {
   static let names: Set<String> = [
     "blocks", "trades", "books", "orders", "marks", "settlements", "margin", "liquidations", "certificates", "greeks",
-    "sealing", "account", "interchain", "private", "governance",
+    "sealing", "account", "interchain", "private", "governance", "instruments",
   ]
+  /// The topics that each kind of filter narrows.
+  static let byInstrument: [String] = ["trades", "books", "orders", "account", "instruments", "greeks"]
+  static let byAccount: [String] = ["account", "interchain", "private"]
   /// Instruments that may be named.
   static let instrumentsMax = 64
 
@@ -31,12 +34,24 @@ struct StreamTopics: Hashable, Sendable {
   /// Limits the topics `interchain` and `private` to the events of one account.
   var party: AccountID?
 
-  /// Certificates and greeks have no id, so a stream of nothing else has nothing to resume.
-  var isResumable: Bool { !topics.isSubset(of: ["certificates", "greeks"]) }
+  /// Certificates and the Greeks of named instruments have no id, so a stream of nothing else has nothing to resume.
+  var isResumable: Bool { hasChainGreeks || !topics.isSubset(of: ["certificates", "greeks"]) }
+  var hasChainGreeks: Bool { instruments.isEmpty && has("greeks") }
+  /// A chain's newest Greeks replace all that a client has missed.
+  var needsEveryBlock: Bool { topics.count > 1 || !hasChainGreeks }
+  /// Whether ordinary orders and cancels give it no event.
+  var isQuiet: Bool { topics.isSubset(of: ["greeks", "instruments"]) }
 
   func has(_ topic: String) -> Bool { topics.contains(topic) }
   func concerns(_ instrument: InstrumentID) -> Bool {
     (instruments.isEmpty || instruments.contains(instrument)) && filter.matches(instrument, state: nil)
+  }
+
+  /// For what concerns a whole expiry or, without one, a whole underlying.
+  func concerns(_ underlying: UnderlyingID, expiry: Timestamp?) -> Bool {
+    guard filter.matches(underlying, expiry: expiry) else { return false }
+    return instruments.isEmpty
+      || instruments.contains { $0.underlying == underlying && $0.expiry == expiry ?? $0.expiry }
   }
 }
 
@@ -46,6 +61,8 @@ struct StreamEvents: Sendable {
     let block: EncodedBlock
     var events: [StreamEvent] = []
   }
+
+  private static let snapshotInstrumentsMax: Int = 256
 
   let encoder: StreamEncoder
   let wanted: StreamTopics
@@ -100,8 +117,29 @@ struct StreamEvents: Sendable {
   /// Greeks follow from a state and not from a block, so they have no id to resume from either.
   func event(of greeks: InstrumentGreeksDocument) -> [UInt8] { Self.text("greeks", Self.json(greeks)) }
 
-  /// A book as it is after the block of `height`. It has no id: whoever has not had all of them begins anew.
-  func snapshot(_ book: BookView, height: Height) -> [UInt8] {
+  /// The state after the block of `height`, to be encoded as the client reads it. The events have no id: whoever has not had all
+  /// of them begins anew.
+  func pieces(of state: StreamSnapshot, height: Height) -> [@Sendable () -> [UInt8]] {
+    var pieces: [@Sendable () -> [UInt8]] = []
+    for first in stride(from: 0, to: state.instruments.count, by: Self.snapshotInstrumentsMax) {
+      pieces.append { snapshot(state.instruments[first...].prefix(Self.snapshotInstrumentsMax), height: height) }
+    }
+    if wanted.has("instruments") { pieces.append { snapshot(state.measures, height: height) } }
+    for book in state.books { pieces.append { snapshot(book, height: height) } }
+    return pieces
+  }
+
+  private func snapshot(_ instruments: ArraySlice<InstrumentView>, height: Height) -> [UInt8] {
+    let list = encoder.write { writer in instruments.map { writer.instrument($0) } }
+    return Self.text("instrumentSnapshot", Self.json("{\"height\":\(height),\"instruments\":[", list, "]}"))
+  }
+
+  private func snapshot(_ measures: [ActiveMeasure], height: Height) -> [UInt8] {
+    let list = measures.map { Self.json(MeasureDocument($0, underlyings: underlyings)) }
+    return Self.text("measureSnapshot", Self.json("{\"height\":\(height),\"measures\":[", list, "]}"))
+  }
+
+  private func snapshot(_ book: BookView, height: Height) -> [UInt8] {
     var text: [UInt8] = []
     if wanted.has("books") {
       let data = encoder.write { writer in
@@ -199,7 +237,8 @@ struct StreamEvents: Sendable {
         PriceEventDocument(
           underlying: name(underlying), expiry: expiry == 0 ? nil : ISO8601.format(expiry), round: round,
           price: money(price), height: height), to: &list)
-    case .expirySettled(let underlying, let expiry, let price, _, let positions) where wanted.has("settlements"):
+    case .expirySettled(let underlying, let expiry, let price, _, let positions)
+    where wanted.has("settlements") || wanted.has("instruments") && wanted.concerns(underlying, expiry: expiry):
       add(
         "settlement", id,
         SettlementEventDocument(
@@ -218,7 +257,12 @@ struct StreamEvents: Sendable {
           height: height), to: &list)
     case .marketChange(let event) where wanted.has("governance") || wanted.has("margin") && event.change.concernsMargin:
       add("marketChange", id, MarketChangeDocument(event, height: height, underlyings: underlyings), to: &list)
-    case .measure(let event) where wanted.has("governance") || wanted.has("margin"):
+    case .listed(let instrument): add(instrument, became: "listed", id, to: &list)
+    case .stateChanged(let instrument, let state): add(instrument, became: "\(state)", id, to: &list)
+    case .auctionCalled(let instrument, _, _): add(instrument, became: "auction", id, to: &list)
+    case .measure(let event)
+    where wanted.has("governance") || wanted.has("margin")
+      || wanted.has("instruments") && wanted.concerns(event.entry.measure.underlying, expiry: nil):
       add("measure", id, MeasureDocument(event, height: height, underlyings: underlyings), to: &list)
     case .interchain(let event) where wanted.has("interchain") && (wanted.party ?? event.account) == event.account:
       add("\(event.kind)", id, InterchainEventDocument(event, height: height), to: &list)
@@ -230,6 +274,20 @@ struct StreamEvents: Sendable {
       }
       if wanted.has("liquidations") { addLiquidation(event, id, height, to: &list) }
     }
+  }
+
+  private func add(
+    _ instrument: InstrumentID, became state: @autoclosure () -> String, _ id: String, to list: inout List
+  ) {
+    guard wanted.has("instruments"), wanted.concerns(instrument), let kind = instrument.kind else { return }
+    let height = list.block.block.height
+    add(
+      "instrument", id,
+      InstrumentEventDocument(
+        instrument: name(instrument), underlying: name(instrument.underlying),
+        expiry: ISO8601.format(instrument.expiry),
+        kind: kind.name, strike: kind.isOption ? money(instrument.strike) : nil, state: state(), height: height),
+      to: &list)
   }
 
   private func addLiquidation(_ event: Event, _ id: String, _ height: Height, to list: inout List) {

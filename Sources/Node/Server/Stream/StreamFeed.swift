@@ -8,6 +8,7 @@ import ServiceLifecycle
 struct StreamFeed: Sendable {
   enum Entry: Sendable {
     case item(StreamItem)
+    /// Time has passed, or there are new Greeks.
     case tick
   }
 
@@ -16,22 +17,28 @@ struct StreamFeed: Sendable {
 
   /// With a seat, the broadcaster gets the blocks in place of the queue.
   let seat: StreamBroadcaster.Seat?
+  /// Nil unless the stream has a chain's Greeks.
+  let sampler: GreeksSampler?
+  private let isQuiet: Bool
   private let request: StreamRequest
   private let entries: AsyncStream<Entry>
   private let continuation: AsyncStream<Entry>.Continuation
 
   init(_ request: StreamRequest, broadcaster: StreamBroadcaster) {
     seat = request.isMarketData ? broadcaster.reserve() : nil
+    sampler = request.wanted.hasChainGreeks ? broadcaster.sampler : nil
+    isQuiet = request.wanted.isQuiet
     self.request = request
     (entries, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.backlogMax))
   }
 
   /// False when the stream is over. A block moves the position even if it has no wanted event.
   func deliver(_ item: StreamItem) -> Bool {
-    if let seat {
-      seat.broadcaster.deliver(item)
-      return true
+    if case .block(let block) = item {
+      sampler?.note(block)
+      seat?.broadcaster.deliver(block, isQuiet: isQuiet)
     }
+    guard seat == nil else { return true }
     switch item {
     case .block where request.wanted.topics == ["certificates"]: return true
     case .speculation where !request.speculates: return true
@@ -52,6 +59,10 @@ struct StreamFeed: Sendable {
       }
     }
     defer { timer.cancel() }
+    let watcher = sampler?.watch { [continuation] in continuation.yield(.tick) }
+    defer { if let watcher { sampler?.unwatch(watcher) } }
+    // The first sample may have come already.
+    if watcher != nil { continuation.yield(.tick) }
     try await withGracefulShutdownHandler {
       for await entry in entries { try await handle(entry) }
     } onGracefulShutdown: { [continuation] in

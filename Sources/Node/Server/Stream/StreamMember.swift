@@ -37,6 +37,8 @@ final class StreamMember {
   /// Whether all that was written has left.
   var isReady: Bool { unsent.isEmpty && !isBroken }
 
+  func skip(to height: Height) { cursor.skip(to: height) }
+
   /// Only if `isReady`. `end` is the cursor after the chunk.
   func write(_ chunk: StreamChunk, until end: StreamCursor, at now: Instant) {
     cursor.follow(end)

@@ -24,11 +24,31 @@ struct StreamRequest: Sendable {
   }
 
   /// Whether the stream has nothing but what follows from final blocks alone, which is the same for everybody.
-  var isMarketData: Bool { !speculates && wanted.topics.isDisjoint(with: ["account", "certificates", "greeks"]) }
+  var isMarketData: Bool {
+    !speculates && wanted.topics.isDisjoint(with: ["account", "certificates"])
+      && wanted.has("greeks") == wanted.hasChainGreeks
+  }
+
+  /// The parameters that none of the request's topics uses.
+  static func unusedParameters(of request: Request) -> [Substring] {
+    var topics = topicNames(request)
+    guard topics.isSubset(of: StreamTopics.names) else { return [] }
+    let hasNames = request.uri.queryParameters["instruments"]?.contains { $0 != "," } == true
+    var unused: [Substring] = topics.isDisjoint(with: StreamTopics.byInstrument) ? ["instruments"] : []
+    if hasNames { topics.remove("greeks") }
+    if topics.isDisjoint(with: StreamTopics.byInstrument) { unused += ["underlying", "expiry"] }
+    if topics.isDisjoint(with: StreamTopics.byAccount) { unused.append("account") }
+    if topics.isSubset(of: ["certificates"]) { unused.append("from") }
+    return unused
+  }
+
+  private static func topicNames(_ request: Request) -> Set<String> {
+    Set((request.uri.queryParameters["topics"] ?? "blocks,trades").split(separator: ",").map(String.init))
+  }
 
   private static func topics(_ request: Request, _ underlyings: [UnderlyingTerms]) throws(APIError) -> StreamTopics {
     let query = request.uri.queryParameters
-    let topics = Set((query["topics"] ?? "blocks,trades").split(separator: ",").map(String.init))
+    let topics = topicNames(request)
     guard !topics.isEmpty, topics.isSubset(of: StreamTopics.names) else {
       throw .malformed(
         "unknown topic in \"\(topics.sorted().joined(separator: ",").prefix(80))\"",
@@ -46,11 +66,8 @@ struct StreamRequest: Sendable {
           hint: "Omit instruments to receive all of them, or narrow them by underlying and expiry.")
       }
     }
-    guard !topics.contains("greeks") || !instruments.isEmpty else {
-      throw .malformed("the greeks topic needs a list of instruments", hint: "Add instruments=NAME,NAME.")
-    }
     let followsAccount: Bool = topics.contains("account")
-    let limited: String? = ["account", "interchain", "private"].first(where: topics.contains)
+    let limited: String? = StreamTopics.byAccount.first(where: topics.contains)
     guard let limited, followsAccount || query["account"] != nil else {
       return StreamTopics(topics: topics, instruments: instruments)
     }

@@ -52,6 +52,19 @@ struct StreamWriter {
     try await writePosition()
   }
 
+  mutating func skip(to height: Height) { cursor.skip(to: height) }
+
+  mutating func beginGreeks(from sampler: GreeksSampler) {
+    cursor.beginGreeks()
+    sampler.refresh()
+  }
+
+  mutating func write(_ chain: ChainGreeks) async throws {
+    var text: [UInt8] = []
+    cursor.advance(over: chain, events, into: &text)
+    try await write(text)
+  }
+
   /// Leaves the stream to the broadcaster until it ends.
   mutating func broadcast(from seat: StreamBroadcaster.Seat) async throws {
     guard let connection = HTTPConnection.current else { throw StreamBroadcaster.Interrupted() }

@@ -131,7 +131,7 @@ struct JSONBuffer: ~Copyable {
   }
 
   /// The text of `Decimal.format`, as a string.
-  private mutating func decimal(_ value: Int64?, scale: Int) {
+  mutating func decimal(_ value: Int64?, scale: Int) {
     guard let value else { return literal("null") }
     begin(reserving: 24 + scale)
     put("\"")

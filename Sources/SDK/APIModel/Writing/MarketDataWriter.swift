@@ -3,6 +3,7 @@
 
 public import ClearingModel
 import Platform
+import Pricing
 public import Primitives
 
 public struct MarketDataWriter: ~Copyable {
@@ -107,6 +108,40 @@ public struct MarketDataWriter: ~Copyable {
     lots("volume", view.volume)
     json.close("}")
     return Array(json.bytes)
+  }
+
+  /// The data of the stream event `expiryGreeks`, without its height.
+  public mutating func greeks(of key: FeedKey, forward: Price?, _ rows: [GreeksRow]) -> [UInt8] {
+    json.removeAll()
+    json.open("{")
+    string("underlying", underlyings.symbol(of: key.underlying))
+    string("expiry", ISO8601.format(key.expiry))
+    money("forward", forward)
+    json.key("instruments")
+    json.open("[")
+    for row in rows {
+      json.open("{")
+      json.key("instrument")
+      json.literal(encoded: names.quoted(row.id))
+      string("state", row.state == .open ? "open" : String(describing: row.state))
+      money("tick", row.tick)
+      lots("lot", row.lot)
+      money("markPrice", row.mark)
+      decimal("volatility", row.volatility, scale: 9)
+      decimal("delta", row.values?.delta, scale: TheoreticalPrice.deltaScale)
+      decimal("gamma", row.values?.gamma, scale: TheoreticalPrice.gammaScale)
+      decimal("vegaPerPoint", row.values?.vegaPerPoint, scale: TheoreticalPrice.vegaScale)
+      decimal("thetaPerDay", row.values?.thetaPerDay, scale: TheoreticalPrice.thetaPerDayScale)
+      json.close("}")
+    }
+    json.close("]")
+    json.close("}")
+    return Array(json.bytes)
+  }
+
+  private mutating func decimal(_ key: StaticString, _ value: Int64?, scale: Int) {
+    json.key(key)
+    json.decimal(value, scale: scale)
   }
 
   private mutating func money(_ key: StaticString, _ value: Int64?) {

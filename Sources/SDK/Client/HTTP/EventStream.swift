@@ -3,11 +3,12 @@
 import APIModel
 import NIOCore
 import NIOHTTP1
+import Platform
 
 /// What a request for events was answered with.
 public enum EventStreamReply: Sendable {
   case events(AsyncThrowingStream<ServerSentEvent, any Error>)
-  /// The node refused, with this reply.
+  /// The node refused, with this reply. A stream whose filters it ignores counts as refused, with status 400.
   case refused(HTTPReply)
 }
 
@@ -15,6 +16,9 @@ public enum EventStreamReply: Sendable {
 final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   /// Events that may wait for a slow reader; one that falls further behind is cut off and must resume.
   static let backlog = 100_000
+  private static let backlogBytes: Int = 64 << 20
+  /// The Greeks of an expiry that has all of a market's instruments fit.
+  private static let eventBytesMax: Int = 8 << 20
 
   let promise: EventLoopPromise<EventStreamReply>
   private let errorLimit: Int
@@ -22,9 +26,11 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   private let continuation: AsyncThrowingStream<ServerSentEvent, any Error>.Continuation
   private var parser: ServerSentEventParser
   private var refusal: HTTPReply?
+  /// The size of each event that waits, and their sum.
+  private var waiting: (sizes: CircularBuffer<Int>, bytes: Int) = ([], 0)
 
   init(channel: any Channel, errorLimit: Int, withPositions: Bool) {
-    parser = ServerSentEventParser(withPositions: withPositions)
+    parser = ServerSentEventParser(limit: Self.eventBytesMax, withPositions: withPositions)
     promise = channel.eventLoop.makePromise()
     self.errorLimit = errorLimit
     (stream, continuation) = AsyncThrowingStream.makeStream(bufferingPolicy: .bufferingOldest(Self.backlog))
@@ -34,7 +40,14 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   func head(_ head: HTTPResponseHead) {
     let type = head.headers.first(name: "Content-Type")
     if head.status == .ok, MediaType.essence(of: type) == MediaType.eventStream {
-      promise.succeed(.events(stream))
+      guard let names = HTTPReply(head).ignoredParameters else { return promise.succeed(.events(stream)) }
+      let error: JSONValue = [
+        "code": "ignoredParameters", "message": .string("these topics cannot be filtered by \(names)"),
+        "hint": "Omit the filter, or choose a topic that takes it.",
+      ]
+      let body = JSONText.render(JSONValue.object(["error": error]), pretty: false)
+      promise.succeed(.refused(HTTPReply(status: 400, body: Array(body.utf8))))
+      continuation.finish()
     } else {
       refusal = HTTPReply(head)
     }
@@ -44,10 +57,16 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
     if refusal != nil { return collect(bytes) }
     var events: [ServerSentEvent] = []
     guard parser.read(bytes, into: &events) else { return stop(.malformed("an event is too long")) }
-    for event in events {
-      if case .dropped = continuation.yield(event) { return stop(.connectionLost) }
-    }
-    return true
+    return events.allSatisfy(enqueue) || stop(.connectionLost)
+  }
+
+  /// False if the reader is gone or too far behind.
+  private func enqueue(_ event: ServerSentEvent) -> Bool {
+    guard case .enqueued(let room) = continuation.yield(event) else { return false }
+    waiting.sizes.append(event.data.utf8.count)
+    waiting.bytes += event.data.utf8.count
+    while waiting.sizes.count > Self.backlog - room, let size = waiting.sizes.popFirst() { waiting.bytes -= size }
+    return waiting.bytes <= Self.backlogBytes
   }
 
   private func collect(_ bytes: [UInt8]) -> Bool {

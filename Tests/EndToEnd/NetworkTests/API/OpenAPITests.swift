@@ -36,6 +36,24 @@ import Testing
     #expect(routes.subtracting(described) == [], "served, and not described")
   }
 
+  /// `x-listeners` is the only place that says so, and follows from the route's exposure.
+  @Test func namesTheListenersOfEachRoute() throws {
+    let served: [Substring: [String]] = [
+      "socket": ["socket"], "testNetworkSocket": ["socket"], "readOnlyListener": ["readOnly"],
+      "operators": ["socket", "readOnly"], "everyone": ["socket", "readOnly", "trading"],
+    ]
+    let routes = Package.text("Sources/Node/Server/API/Routes.swift")
+      .matches(of: /Route\(\s*\.(\w+),\s*"([^"]+)"(?:,\s*\.(\w+))?/)
+    try #require(!routes.isEmpty)
+    for (_, method, path, exposure) in routes.map(\.output) {
+      let listeners = try #require(served[exposure ?? "socket"]).filter { method == "get" || $0 != "readOnly" }
+      let operation = api.document["paths"][String(path)][String(method)]
+      #expect(operation["x-listeners"].list.map(\.text) == listeners, "\(path)")
+      let prose = operation["summary"].text + operation["description"].text
+      #expect(!prose.contains("socket") && !prose.contains("listener"), "\(path)")
+    }
+  }
+
   @Test func theReaderRefusesWhatItDoesNotKnow() {
     for text in [
       "a: |\n  b", "a: b: c", "a: 'b'", "a:\n", "a: {b: c}", "a: 1\na: 2", "a: \"b", "a: 1\n   b: 2",
@@ -142,7 +160,8 @@ extension NetworkTests {
         ("/v1/transactions/{hash}", "/v1/transactions/\(zero)?atLeast=4611686018427387903", 503),
         ("/v1/certificates/{height}", "/v1/certificates/latest?atLeast=4611686018427387903", 503),
         ("/v1/oracle", "/v1/oracle?proof=true", 400), ("/v1/instruments", "/v1/instruments?proof=true", 400),
-        ("/v1/blocks/{height}", "/v1/blocks/0?proof=true", 400), ("/v1/stream", "/v1/stream?topics=greeks", 400),
+        ("/v1/blocks/{height}", "/v1/blocks/0?proof=true", 400),
+        ("/v1/stream", "/v1/stream?topics=greeks&underlying=NONE", 400),
         ("/v1/books/{name}", "/v1/books/BTC-1JAN70?proof=true", 400),
         ("/v1/accounts/{id}", "/v1/accounts/\(devnet.account("alice"))?instrument=NONE", 404),
         ("/v1/stream", "/v1/stream?topics=weather", 400), ("/v1/stream", "/v1/stream?consistency=linearizable", 400),
