@@ -1,7 +1,5 @@
 """Sends a transaction until its outcome is known. ANSWER-3 of docs/spec/protocol/bounds.md: it is never guessed."""
 
-from datetime import datetime, timedelta
-
 from ._documents import Receipt, parse
 from ._errors import NotSent, ProofError, ReadError, malformed_as
 from ._failover import Attempts, Pool
@@ -10,14 +8,11 @@ from ._outcomes import Rejected, Unknown
 from ._transaction import Transaction
 from ._trees import require
 from ._verifier import Verifier, inclusion_of
-from ._wire import EPOCH
 
 # By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
 _TURNED_AWAY: frozenset[int] = frozenset({301, 307, 308, 401, 407, 413, 429})
-_HISTORY_MISSING: str = "This node's history does not cover the transaction's validity period."
 # Anybody can submit a copy of a transaction that has executed, and prove that the copy was rejected like this.
-_REJECTIONS_OF_NONCES: frozenset[str] = frozenset({"nonceUsed", "nonceOutOfWindow"})
-_REJECTIONS_OF_COPIES: frozenset[str] = _REJECTIONS_OF_NONCES | {"expired"}
+_REJECTIONS_OF_COPIES: frozenset[str] = frozenset({"nonceUsed", "nonceOutOfWindow", "expired"})
 # These leave the client ID free, and anybody can get the first ones for an imitation of a transaction.
 _REJECTIONS_AT_ADMISSION: frozenset[str] = _REJECTIONS_OF_COPIES | {
     "malformed",
@@ -40,25 +35,21 @@ class Sender:
         """`is_new`: nobody else has had these bytes, so only this call's attempts can execute them."""
         attempts = Attempts(self._pool)
         may_execute = not is_new
-        # The nodes that have shown a block after the expiry. One of 0.2.0 says `expired` by its clock alone.
-        past_expiry: set[Node] = set()
         async for node in attempts:
             try:
                 receipt = await self._attempt(node, transaction, proof, attempts.patience)
-                if may_execute and receipt.rejection in _REJECTIONS_OF_NONCES:
+                is_doubtful = may_execute and _may_be_of_copy(receipt)
+                if is_doubtful and receipt.document["error"].get("neverExecutes") != transaction.hash:
                     message = f"{node.name}: a copy was rejected as {receipt.rejection}"
                     raise Failure(message, "unknown", is_temporary=False)
             except Failure as failure:
                 may_execute = may_execute or not _is_refusal(failure)
-                is_expired = failure.code == "expired" and _is_from_node(failure)
-                # The node has the blocks up to the expiry, and the transaction is in none of them.
-                has_lapsed = is_expired and node in past_expiry and not _lacks_history(failure)
-                if has_lapsed or (_is_from_node(failure) and not failure.is_temporary and not may_execute):
-                    raise NotSent(failure.message, failure.code) from None
-                if is_expired and node not in past_expiry and await _has_passed(node, transaction, attempts.patience):
-                    past_expiry.add(node)
-                # A node that is only behind will be able to tell.
-                failure.is_temporary = failure.is_temporary or is_expired
+                if _is_from_node(failure):
+                    is_settled = failure.error.get("neverExecutes") == transaction.hash
+                    if is_settled or not (may_execute or failure.is_temporary):
+                        raise NotSent(failure.message, failure.code) from None
+                    # A node that is only behind will be able to tell.
+                    failure.is_temporary = failure.is_temporary or failure.code == "expired"
                 attempts.failed(node, failure)
                 continue
             if receipt.duplicate_of and transaction.is_sealed:
@@ -80,6 +71,7 @@ class Sender:
                 # Only a repeated client ID is answered with the receipt of another transaction.
                 is_own = receipt.transaction == transaction.hash
                 may_repeat = transaction.has_client_id and not transaction.is_sealed
+                may_repeat = may_repeat and receipt.rejection not in _REJECTIONS_AT_ADMISSION
                 require(is_own or may_repeat, "this is the receipt of another transaction")
                 if proof and not receipt.document.get("proof"):
                     raise Failure(f"{node.name}: the receipt has no proof yet", "notCertified", is_temporary=True)
@@ -96,35 +88,23 @@ def _check_proof(receipt: Receipt, sent: Transaction, verifier: Verifier) -> Non
         signed = inclusion_of(receipt.document).get("signed")
         first = Transaction(bytes.fromhex(signed)) if signed else sent
         require(first.hash == receipt.transaction and sent.repeats(first), "this is the receipt of another transaction")
-        require(receipt.rejection not in _REJECTIONS_AT_ADMISSION, "this is the rejection of another transaction")
     require(
-        receipt.rejection not in _REJECTIONS_OF_COPIES or receipt.envelope is not None,
+        not _may_be_of_copy(receipt),
         f"a copy was rejected as {receipt.rejection}, but the transaction may have executed before",
     )
 
 
-async def _has_passed(node: Node, transaction: Transaction, seconds: int) -> bool:
-    """Whether the node's ledger has a block after the transaction's expiry."""
-    try:
-        with malformed_as(ReadError, "the block"):
-            block = parse(await node.fetch(Request("/v1/blocks/latest", {"consistency": "local"}), seconds + 1))
-            microseconds = (datetime.fromisoformat(block["timestamp"]) - EPOCH) // timedelta(microseconds=1)
-    except (Failure, ReadError):
-        return False
-    return microseconds * 1000 > transaction.expiry
+def _may_be_of_copy(receipt: Receipt) -> bool:
+    return receipt.rejection in _REJECTIONS_OF_COPIES and receipt.envelope is None
 
 
 def _is_refusal(failure: Failure) -> bool:
     """Whether this attempt certainly does not execute the transaction."""
     if failure.hint is None:
-        return failure.is_unsent or failure.status in _TURNED_AWAY or failure.code == "needsTLS"
+        return failure.is_unsent or failure.status in _TURNED_AWAY
     return _is_from_node(failure) or (failure.status == 503 and failure.code in ("noLane", "noQuorum"))
 
 
 def _is_from_node(failure: Failure) -> bool:
     """Whether it is a node's own 4xx."""
     return failure.hint is not None and 400 <= failure.status < 500
-
-
-def _lacks_history(failure: Failure) -> bool:
-    return _HISTORY_MISSING in (failure.hint or "")

@@ -2,19 +2,23 @@
 
 import Foundation
 import NovationClient
+import TestSupport
 import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct OutcomeTableTests {
-    private static let root: String = #filePath.components(separatedBy: "/").dropLast(5).joined(separator: "/")
-    private let table: JSON = JSON(TemporaryFolder.contents(of: root + "/Tests/EndToEnd/outcomes.json"))
+    private let table: JSON
+
+    init() throws {
+      table = try #require(JSON.parse(TemporaryFolder.contents(of: PackageRoot.path("Tests/EndToEnd/outcomes.json"))))
+    }
 
     @Test func `ANSWER-3: the specification shows the table`() {
       let lines = table["rows"].list.map { row in
         let statuses = row["statuses"].list.map(\.integer).filter { $0 > 0 }.map { String($0) }.joined(separator: ", ")
         return "| \(row["reply"].text) | \(statuses) | \(row["new"].text) | \(row["resent"].text) |\n"
       }
-      let page = TemporaryFolder.contents(of: Self.root + "/docs/spec/protocol/bounds.md")
+      let page = TemporaryFolder.contents(of: PackageRoot.path("docs/spec/protocol/bounds.md"))
       #expect(page.contains("--- |\n" + lines.joined() + "\n"))
     }
 
