@@ -1,18 +1,18 @@
-# The HTTP API of a node, on its Unix socket. Tests/EndToEnd/NetworkTests checks a running node against this file.
+# The HTTP API of a node. Tests/EndToEnd/NetworkTests checks a running node against this file.
 openapi: "3.1.0"
 info:
   title: Novation node
   version: "0.4.0"
   summary: "The read, write and event API of a Novation node."
-  description: "HTTP/1.1 with JSON over the node's Unix socket. Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Query parameters that a route does not take are named in the Ignored-Parameters header, and in a list ignoredParameters of a successful JSON reply. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
+  description: "HTTP/1.1 with JSON. Each operation's x-listeners names where it is served: socket (the Unix socket), readOnly (api.listen) and trading (trading.listen). Amounts, prices and quantities are decimal strings. Hashes, keys and signatures are lower-case hexadecimal, and times are ISO 8601 in UTC. JSON keys may be added but are never renamed. Query parameters that a route does not take, that are repeated with another value, or that none of a stream's topics uses are named in the Ignored-Parameters header, and in a list ignoredParameters of a successful JSON reply. In a time, + is a space or the sign of an offset. Every GET route also answers HEAD. A request over TCP needs exactly one Host header. One with an Upgrade header is answered in HTTP/1.1, with Connection: close. HTTP/1.0 and Expect: 100-continue are supported; any other expectation gets 417 (expectationFailed). The request line and each header are limited to 16 KiB, their total to 32 KiB, and the number of headers to 100. A request beyond these limits gets 400, and the connection is closed. The node also closes a connection if the client reads nothing of a response for limits.idle_timeout (1 minute), or sends nothing for that long outside an event stream. The node's configuration limits connections, bodies, requests and streams."
   license:
     name: Apache-2.0
     identifier: Apache-2.0
 servers:
   - url: "http://localhost"
-    description: "The host name is ignored, because clients connect to the Unix socket: /run/novation/novation.sock, unless api.socket is set. If api.listen is set, that address also serves the read routes and the dashboard."
+    description: "The host name is ignored, because clients connect to the Unix socket: /run/novation/novation.sock, unless api.socket is set. If api.listen is set, that address serves the operations marked readOnly."
   - url: "https://node.example.org"
-    description: "A trading listener (trading.listen) behind a TLS proxy. It serves the public reads, the stream, what-if margin and transactions, with limits for each client. Operators' reads and actions get 403 (operatorOnly), and the routes that take prices do not exist. See docs/spec/operations/http.md."
+    description: "A trading listener (trading.listen) behind a TLS proxy. It serves the operations marked trading, with limits for each client. Operators' reads and actions get 403 (operatorOnly), and the other routes do not exist. See docs/spec/operations/http.md."
 tags:
   - name: reads
     description: "State at the height given in the response."
@@ -26,8 +26,9 @@ paths:
   /:
     get:
       operationId: getDashboard
+      x-listeners: [readOnly]
       tags: [operation]
-      summary: "The dashboard (read-only listener only)"
+      summary: "The dashboard"
       responses:
         "200":
           description: "An HTML page."
@@ -46,6 +47,7 @@ paths:
   /v1/status:
     get:
       operationId: getStatus
+      x-listeners: [socket, readOnly, trading]
       tags: [operation]
       summary: "The node's identity and status"
       responses:
@@ -64,6 +66,7 @@ paths:
   /v1/genesis:
     get:
       operationId: getGenesis
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The network's genesis, with the market terms that are in force"
       parameters:
@@ -93,6 +96,7 @@ paths:
   /v1/accounts:
     get:
       operationId: listAccounts
+      x-listeners: [socket, readOnly]
       tags: [operation]
       summary: "All accounts with their equity and margin, in pages"
       parameters:
@@ -142,6 +146,7 @@ paths:
   /v1/accounts/{id}:
     get:
       operationId: getAccount
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Balances, positions, open orders and margin of an account"
       parameters:
@@ -183,6 +188,7 @@ paths:
   /v1/accounts/{id}/orders:
     get:
       operationId: getOrderHistory
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An account's past and present orders"
       description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none."
@@ -265,6 +271,7 @@ paths:
   /v1/accounts/{id}/pnl:
     get:
       operationId: getProfit
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An account's realised and unrealised P&L"
       description: "From the node's own index of final blocks. It answers 503 indexing while the index catches up, and 404 historyOff if it keeps none."
@@ -299,6 +306,7 @@ paths:
   /v1/accounts/{id}/greeks:
     get:
       operationId: getAccountGreeks
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Greeks of an account's positions, and their sums by underlying"
       parameters:
@@ -326,6 +334,7 @@ paths:
   /v1/accounts/{id}/survival:
     get:
       operationId: getAccountSurvival
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The chance that an account's buffer lasts until a hedge or a liquidation is final"
       description: "Advice from this node's own latencies, which changes no margin. See docs/spec/market/survival.md."
@@ -362,6 +371,7 @@ paths:
   /v1/instruments:
     get:
       operationId: listInstruments
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The instruments that pass every filter given"
       parameters:
@@ -393,6 +403,7 @@ paths:
   /v1/instruments/{name}:
     get:
       operationId: getInstrument
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "One instrument"
       parameters:
@@ -421,6 +432,7 @@ paths:
   /v1/instruments/{name}/greeks:
     get:
       operationId: getInstrumentGreeks
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Greeks of one long contract"
       parameters:
@@ -448,6 +460,7 @@ paths:
   /v1/combos:
     get:
       operationId: listCombos
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "All combos with their legs and best prices"
       parameters:
@@ -472,6 +485,7 @@ paths:
   /v1/books/{name}:
     get:
       operationId: getBook
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The order book of an instrument, best price first"
       parameters:
@@ -500,6 +514,7 @@ paths:
   /v1/books/{name}/orders:
     get:
       operationId: getBookOrders
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The order book of an instrument, order by order"
       parameters:
@@ -535,6 +550,7 @@ paths:
   /v1/trades/{name}:
     get:
       operationId: listTrades
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The trades of an instrument, also after it has expired"
       description: "The latest 200 trades of a listed instrument need no history index. While a node has none, or that is catching up, a first page has only those of them that pass the filters, and its cursor gets 404 historyOff or 503 indexing."
@@ -567,6 +583,7 @@ paths:
   /v1/candles/{name}:
     get:
       operationId: listCandles
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Candles of an instrument's trades, or of an underlying's index price"
       description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. Intervals are in block time and aligned to midnight UTC. One without a trade or price has no candle. since and until select whole candles."
@@ -605,6 +622,7 @@ paths:
   /v1/ticker/{name}:
     get:
       operationId: getTicker
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The last 24 hours of an instrument's trades, or of an underlying's index price"
       description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one."
@@ -633,6 +651,7 @@ paths:
   /v1/settlements/{name}:
     get:
       operationId: listSettlements
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Past settlement prices of an underlying, or of an instrument's expiry"
       description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. since and until select by expiry."
@@ -665,6 +684,7 @@ paths:
   /v1/orders/{id}:
     get:
       operationId: getOrder
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An open order"
       description: "404 once it has left the book. /v1/orders/{id}/history has an order in any state."
@@ -694,6 +714,7 @@ paths:
   /v1/orders/{id}/history:
     get:
       operationId: getAnyOrder
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An order in any state"
       description: "From the node's history index: 503 indexing while that catches up, and 404 historyOff without one. For a client ID, use /v1/accounts/{id}/orders."
@@ -722,6 +743,7 @@ paths:
   /v1/withdrawals:
     get:
       operationId: getWithdrawals
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Open withdrawals, for the custodian that pays them"
       parameters:
@@ -747,6 +769,7 @@ paths:
   /v1/withdrawals/{number}:
     get:
       operationId: getWithdrawal
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An open withdrawal; with proof, the authorisation to pay it"
       parameters:
@@ -775,6 +798,7 @@ paths:
   /v1/listing-rules:
     get:
       operationId: getListingRules
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The rules for listing new expiries and strikes automatically"
       parameters:
@@ -799,6 +823,7 @@ paths:
   /v1/parameters:
     get:
       operationId: getParameters
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Network and market parameters, and the protocol versions that the chain has run"
       parameters:
@@ -823,6 +848,7 @@ paths:
   /v1/oracle:
     get:
       operationId: getOracle
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Index prices, forwards and volatilities"
       parameters:
@@ -847,6 +873,7 @@ paths:
   /v1/liquidations:
     get:
       operationId: listLiquidations
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "Accounts in liquidation, and the funds that back the market"
       parameters:
@@ -871,6 +898,7 @@ paths:
   /v1/validators:
     get:
       operationId: listValidators
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The validators"
       parameters:
@@ -895,6 +923,7 @@ paths:
   /v1/keys:
     get:
       operationId: getKeys
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The group key, the successions by which it replaced earlier keys, and the coin and sealing keys"
       parameters:
@@ -919,6 +948,7 @@ paths:
   /v1/validators/refusal:
     get:
       operationId: getRefusal
+      x-listeners: [socket, readOnly]
       tags: [operation]
       summary: "Show a change, and check whether proposing, approving or withdrawing it would be rejected now"
       parameters:
@@ -955,6 +985,7 @@ paths:
   /v1/reliability:
     get:
       operationId: getReliability
+      x-listeners: [socket, readOnly, trading]
       tags: [operation]
       summary: "Distributed System Reliability: the share of orders that are final by a deadline, observed and predicted"
       parameters:
@@ -978,6 +1009,7 @@ paths:
   /v1/tuning:
     get:
       operationId: getTuning
+      x-listeners: [socket, readOnly]
       tags: [operation]
       summary: "This node's timer and batch settings, and the measurements behind them"
       responses:
@@ -998,6 +1030,7 @@ paths:
   /v1/reliability/{underlying}:
     get:
       operationId: getChainReliability
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An underlying's on-chain reliability record and outage add-on"
       description: "Without a record the answer has no deadlines and an add-on of zero, and status says why. A proof is then refused: with 404 before the first index price, and with 409 under protocol version 1."
@@ -1034,6 +1067,7 @@ paths:
   /v1/sealing:
     get:
       operationId: getSealing
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The key, terms and queue of sealed orders"
       description: "Check the proof and its age before sealing to the key (spec/proofs.md). Without a key, reason says why, and the proof shows that there is none."
@@ -1060,6 +1094,7 @@ paths:
   /v1/links:
     get:
       operationId: listLinks
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The links to other networks"
       parameters:
@@ -1084,6 +1119,7 @@ paths:
   /v1/links/{id}:
     get:
       operationId: getLink
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "A link, with its unsettled packets and parcels"
       parameters:
@@ -1122,6 +1158,7 @@ paths:
   /v1/shards:
     get:
       operationId: listShards
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An anchor's shards, or a shard's link to its anchor"
       parameters:
@@ -1152,6 +1189,7 @@ paths:
   /v1/shards/{id}:
     get:
       operationId: getShard
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "A shard, with its vault, bonds and checkpoints"
       parameters:
@@ -1190,6 +1228,7 @@ paths:
   /v1/private-books:
     get:
       operationId: listPrivateBooks
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The private books, and the queue of their batches"
       parameters:
@@ -1214,6 +1253,7 @@ paths:
   /v1/private-books/{book}:
     get:
       operationId: getPrivateBook
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "A private book with its seats"
       parameters:
@@ -1242,6 +1282,7 @@ paths:
   /v1/private-books/{book}/seats/{seat}:
     get:
       operationId: getSeat
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "A seat with its commitments"
       parameters:
@@ -1276,6 +1317,7 @@ paths:
   /v1/private-books/{book}/sheet:
     get:
       operationId: getSheet
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The prices and deposits that a book's next batch is proven against"
       parameters:
@@ -1304,9 +1346,10 @@ paths:
   /v1/records:
     post:
       operationId: readRecords
+      x-listeners: [socket, trading]
       tags: [reads]
       summary: "Any records of one state, by table and key; changes nothing"
-      description: "The bodies are binary (spec/http.md). At most 4096 names, and 8 MiB in the answer. Not on the read-only listener."
+      description: "The bodies are binary (spec/http.md). At most 4096 names, and 8 MiB in the answer."
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -1346,6 +1389,7 @@ paths:
   /v1/blocks:
     get:
       operationId: listRawBlocks
+      x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "The proposals and batches of consecutive final blocks"
       description: "The answer is binary (spec/http.md)."
@@ -1390,6 +1434,7 @@ paths:
   /v1/blocks/{height}:
     get:
       operationId: getBlock
+      x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "A final block"
       parameters:
@@ -1418,6 +1463,7 @@ paths:
   /v1/transactions/{hash}:
     get:
       operationId: getTransaction
+      x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "The receipt of a final transaction"
       parameters:
@@ -1446,6 +1492,7 @@ paths:
   /v1/certificates/{height}:
     get:
       operationId: getCertificate
+      x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "The certificate that covers a height"
       parameters:
@@ -1474,6 +1521,7 @@ paths:
   /v1/events:
     get:
       operationId: listEvents
+      x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "Events that moved cash or positions, by height and without gaps"
       description: "Events in chain order, read from the ledger on disk. The field next gives the height for the next page. A height that the ledger lacks is an error and is never skipped."
@@ -1506,6 +1554,7 @@ paths:
   /v1/heights:
     get:
       operationId: findHeight
+      x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The first block at or after a time"
       description: "A binary search of this node's ledger, by block time."
@@ -1534,6 +1583,7 @@ paths:
   /v1/stream:
     get:
       operationId: stream
+      x-listeners: [socket, readOnly, trading]
       tags: [operation]
       summary: "Server-sent events for final blocks"
       description: "Every node sends the same bytes for the same block. A stream starts now, at the height in from, or after the event in Last-Event-ID. It has no gaps, and can start as far back as the node retains blocks. Without from, the books topic starts with a bookSnapshot of each book that has orders, or of those listed in instruments. Each later book event replaces the levels that it lists, and quantity 0 removes a level. The orders topic is the market-by-order equivalent: an orderSnapshot of each book, then one orders event per block, with consecutive heights. Each order in it replaces the one with the same number, and quantity 0 removes it."
@@ -1548,7 +1598,7 @@ paths:
         - name: instruments
           in: query
           required: false
-          description: "Limit trades, books, orders, greeks and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit these topics except greeks, to any number of instruments."
+          description: "Limit the topics trades, books, orders, instruments, greeks and account to these instruments: a comma-separated list of at most 64. The filters underlying and expiry limit the same topics, to any number of instruments, but not the Greeks of named ones. No other topic is limited."
           schema:
             type: string
         - $ref: "#/components/parameters/FilterUnderlying"
@@ -1575,7 +1625,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); settlement (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance and margin (Measure); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start and after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent), in the topic instruments; settlement, in the topics settlements and instruments (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks is sent when an expiry has changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -1599,6 +1649,7 @@ paths:
   /v1/transactions:
     post:
       operationId: submitTransaction
+      x-listeners: [socket, trading]
       tags: [writes]
       summary: "Submit a signed transaction"
       description: "Submission is idempotent: the same bytes execute at most once, and a retry returns the original receipt."
@@ -1652,6 +1703,7 @@ paths:
   /v1/margin/what-if:
     post:
       operationId: askMargin
+      x-listeners: [socket, trading]
       tags: [reads]
       summary: "What-if margin of an account; changes nothing"
       description: "Applies hypothetical trades and resting orders, and then a market move. The engine computes the result on the state that a read would see."
@@ -1687,8 +1739,9 @@ paths:
   /v1/risk/stress:
     post:
       operationId: runStressTest
+      x-listeners: [socket]
       tags: [reads]
-      summary: "Stress test of all accounts; changes nothing (Unix socket only)"
+      summary: "Stress test of all accounts; changes nothing"
       description: "See docs/risk.md. One test runs at a time and one may wait; further requests get 429."
       parameters:
         - $ref: "#/components/parameters/Consistency"
@@ -1720,8 +1773,9 @@ paths:
   /v1/oracle/feeds:
     get:
       operationId: listFeeds
+      x-listeners: [socket]
       tags: [reads]
-      summary: "The underlyings and expiries that a feeder should price (Unix socket only)"
+      summary: "The underlyings and expiries that a feeder should price"
       responses:
         "200":
           description: "From this node's newest state, which may not be final."
@@ -1740,8 +1794,9 @@ paths:
   /v1/oracle/lines:
     post:
       operationId: publishLines
+      x-listeners: [socket]
       tags: [writes]
-      summary: "Submit feeder prices for this validator to sign, as JSON lines (Unix socket only)"
+      summary: "Submit feeder prices for this validator to sign, as JSON lines"
       description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. Each line is validated separately. Lines that are malformed, unlisted, stale, early or wild (outliers) are rejected and counted. At most 1024 lines."
       requestBody:
         required: true
@@ -1769,8 +1824,9 @@ paths:
   /v1/duties:
     post:
       operationId: reportDuty
+      x-listeners: [socket]
       tags: [operation]
-      summary: "Tell the node what a service on its machine needs of it (Unix socket only)"
+      summary: "Tell the node what a service on its machine needs of it"
       description: "Shard signers and attesters send this several times a second. See SERVICE-1 to SERVICE-3 in docs/spec/networks/shards.md."
       requestBody:
         required: true
@@ -1826,6 +1882,7 @@ paths:
   /v1/test/observations:
     post:
       operationId: publishObservations
+      x-listeners: [socket]
       tags: [writes]
       summary: "Set the prices that this validator publishes (test networks only)"
       requestBody:
@@ -1858,6 +1915,7 @@ paths:
   /metrics:
     get:
       operationId: getMetrics
+      x-listeners: [socket, readOnly]
       tags: [operation]
       summary: "Metrics in the Prometheus text format"
       responses:
@@ -1878,6 +1936,7 @@ paths:
   /healthz:
     get:
       operationId: getHealth
+      x-listeners: [socket, readOnly, trading]
       tags: [operation]
       summary: "Liveness check"
       responses:
@@ -1896,6 +1955,7 @@ paths:
   /readyz:
     get:
       operationId: getReadiness
+      x-listeners: [socket, readOnly, trading]
       tags: [operation]
       summary: "Readiness check: the node can reach a quorum, is in sync and, if it is a validator, holds its share of the group key"
       responses:
@@ -2177,7 +2237,7 @@ components:
       name: topics
       in: query
       required: false
-      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, governance, certificates and greeks. greeks covers the instruments listed in instruments."
+      description: "A comma-separated list of blocks, trades, books, orders, marks, settlements, margin, liquidations, account, sealing, interchain, private, governance, certificates, instruments and greeks. greeks covers whole expiries, or only the instruments listed in instruments."
       schema:
         type: string
         default: "blocks,trades"
@@ -5295,6 +5355,108 @@ components:
           $ref: "#/components/schemas/Decimal"
         thetaPerDay:
           $ref: "#/components/schemas/Decimal"
+    InstrumentEvent:
+      type: object
+      description: "A listing, or a change of an option's or future's own state."
+      required: [instrument, underlying, expiry, kind, strike, state, height]
+      properties:
+        instrument:
+          type: string
+        underlying:
+          type: string
+        expiry:
+          $ref: "#/components/schemas/Time"
+        kind:
+          type: string
+        strike:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        state:
+          description: "listed, or the new state. settling means expired."
+          type: string
+        height:
+          type: integer
+    InstrumentSnapshot:
+      type: object
+      description: "Up to 256 instruments. Their states leave out measures and stale prices."
+      required: [height, instruments]
+      properties:
+        height:
+          type: integer
+        instruments:
+          type: array
+          items:
+            $ref: "#/components/schemas/Instrument"
+    MeasureSnapshot:
+      type: object
+      description: "The measures in force. It follows the last instrumentSnapshot."
+      required: [height, measures]
+      properties:
+        height:
+          type: integer
+        measures:
+          type: array
+          items:
+            $ref: "#/components/schemas/Measure"
+    ExpiryGreeks:
+      type: object
+      description: "Every instrument of one expiry. It replaces the last such event."
+      required: [height, underlying, expiry, forward, instruments]
+      properties:
+        height:
+          type: integer
+        underlying:
+          type: string
+        expiry:
+          $ref: "#/components/schemas/Time"
+        forward:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        instruments:
+          type: array
+          items:
+            $ref: "#/components/schemas/MarkedInstrument"
+    MarkedInstrument:
+      type: object
+      description: "The mark and Greeks of one long contract. They are null without a price, and once it has expired."
+      required: [instrument, state, tick, lot, markPrice, volatility, delta, gamma, vegaPerPoint, thetaPerDay]
+      properties:
+        instrument:
+          type: string
+        state:
+          description: "With the effects of the underlying's measures and of stale prices."
+          type: string
+        tick:
+          $ref: "#/components/schemas/Decimal"
+        lot:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        volatility:
+          description: "The mark's annual implied volatility; 0 for a future."
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        delta:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        gamma:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        vegaPerPoint:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        thetaPerDay:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
     InstrumentGreeks:
       type: object
       required: [greeks, height, stateRoot, consistency]

@@ -286,7 +286,7 @@ struct StreamEvents: Sendable {
       InstrumentEventDocument(
         instrument: name(instrument), underlying: name(instrument.underlying),
         expiry: ISO8601.format(instrument.expiry),
-        kind: kind.name, strike: kind.isOption ? money(instrument.strike) : nil, state: state(), height: height),
+        kind: "\(kind)", strike: kind.isOption ? money(instrument.strike) : nil, state: state(), height: height),
       to: &list)
   }
 
