@@ -204,9 +204,9 @@ extension APIServer {
     if wait == .proven, let height = document.height, let index = document.index {
       document.proof = try await receiptProof(height, Int(index))
     } else if document.status == "rejected", document.sealed == nil,
-      RejectionCode.ofCopies.contains(where: { $0.name == document.error?.code })
+      [RejectionCode.nonceUsed, .expired].contains(where: { $0.name == document.error?.code })
     {
-      // `storedReceipt` has ruled out an earlier use. No proof can show that.
+      // `storedReceipt` has ruled out an earlier use, which no proof can. A nonce outside the window may still enter it.
       let hash = document.transaction
       document.error?.neverExecutes = hash
     }
