@@ -1,53 +1,145 @@
 """Trade on a Novation network, and verify its proofs. The manual is docs/python.md."""
 
-from ._actions import Action, Amend, Cancel, CreateCombo, Lease, MassQuote, Place, Quote, RawAction, Transfer, Withdraw
+from ._account_actions import (
+    AcceptPositions,
+    Backstop,
+    CancelWithdrawal,
+    Delegate,
+    Fund,
+    LiquidationBid,
+    OpenSubAccount,
+    Revoke,
+    SetMarginMode,
+    Transfer,
+    TransferPositions,
+    Withdraw,
+)
+from ._actions import (
+    Action,
+    Amend,
+    Cancel,
+    CreateCombo,
+    Lease,
+    MassQuote,
+    Place,
+    Protect,
+    Quote,
+    RawAction,
+    Unprotect,
+    Volatility,
+)
 from ._address import address
 from ._book import Level, OrderBook
-from ._client import Client
-from ._documents import Account, Event, Fill, Holdings, Instrument, Order, OrderResult, Position, Receipt
-from ._errors import InvalidInput, NotSent, NovationError, ProofError, ReadError, Rejected, Unknown
+from ._client import AsyncClient, Client
+from ._documents import Account, Event, Fill, Holdings, Order, OrderResult, Position, Receipt
+from ._errors import InvalidInput, NotSent, NovationError, ProofError, ReadError
+from ._instrument import Instrument
+from ._interchain_actions import (
+    LinkAccept,
+    LinkCollect,
+    LinkConcede,
+    LinkLimit,
+    LinkOpen,
+    LinkSend,
+    SeatDeposit,
+    SeatNotice,
+    ShardClaim,
+    ShardDeposit,
+    ShardForceCancel,
+    ShardForceReduce,
+    ShardForceWithdraw,
+    ShardWithdraw,
+    SwapClaim,
+    SwapLock,
+    SwapRefund,
+)
 from ._key import Key
-from ._stream import Stream
-from ._trader import Trader
+from ._outcomes import Rejected, Unknown
+from ._rfq import FirmQuote, Negotiate
+from ._stream import AsyncStream, Stream
+from ._trader import AsyncTrader, Trader
 from ._transaction import Transaction
+from ._triggers import OneCancelsOther, OneTriggersOther, Stop, TakeProfit, Trigger
 from ._verifier import Proven, Verifier
+from ._what_if import Move
 
 __all__ = [
+    "AcceptPositions",
     "Account",
     "Action",
     "Amend",
+    "AsyncClient",
+    "AsyncStream",
+    "AsyncTrader",
+    "Backstop",
     "Cancel",
+    "CancelWithdrawal",
     "Client",
     "CreateCombo",
+    "Delegate",
     "Event",
     "Fill",
+    "FirmQuote",
+    "Fund",
     "Holdings",
     "Instrument",
     "InvalidInput",
     "Key",
     "Lease",
     "Level",
+    "LinkAccept",
+    "LinkCollect",
+    "LinkConcede",
+    "LinkLimit",
+    "LinkOpen",
+    "LinkSend",
+    "LiquidationBid",
     "MassQuote",
+    "Move",
+    "Negotiate",
     "NotSent",
     "NovationError",
+    "OneCancelsOther",
+    "OneTriggersOther",
+    "OpenSubAccount",
     "Order",
     "OrderBook",
     "OrderResult",
     "Place",
     "Position",
     "ProofError",
+    "Protect",
     "Proven",
     "Quote",
     "RawAction",
     "ReadError",
     "Receipt",
     "Rejected",
+    "Revoke",
+    "SeatDeposit",
+    "SeatNotice",
+    "SetMarginMode",
+    "ShardClaim",
+    "ShardDeposit",
+    "ShardForceCancel",
+    "ShardForceReduce",
+    "ShardForceWithdraw",
+    "ShardWithdraw",
+    "Stop",
     "Stream",
+    "SwapClaim",
+    "SwapLock",
+    "SwapRefund",
+    "TakeProfit",
     "Trader",
     "Transaction",
     "Transfer",
+    "TransferPositions",
+    "Trigger",
     "Unknown",
+    "Unprotect",
     "Verifier",
+    "Volatility",
     "Withdraw",
     "address",
 ]

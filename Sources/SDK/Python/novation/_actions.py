@@ -1,24 +1,27 @@
-"""The actions of a transaction. Prices and amounts are in dollars, and quantities in contracts."""
+"""The actions on orders and quotes. Prices and amounts are in dollars, and quantities in contracts."""
 
 import struct
+import warnings
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass
+from dataclasses import KW_ONLY, dataclass, replace
 from datetime import datetime
-from typing import Any, Literal, get_args
+from typing import Any, Literal, Self, get_args
 
-from ._address import account_bytes
 from ._errors import InvalidInput, malformed_as
+from ._instrument import Instrument
 from ._names import Names, expiry_of
 from ._wire import (
+    CONTRACTS,
+    DOLLARS,
     SECONDS,
     Amount,
     choice,
     counted,
+    from_units,
     lots,
     money,
     optional_id,
-    sized,
     timestamp,
     to_units,
     unsigned,
@@ -55,6 +58,46 @@ def _instrument(name: str, names: Names) -> bytes:
     return struct.pack("<Q", names.id(name))
 
 
+def positive(amount: Amount, places: int, name: str) -> bytes:
+    if (units := to_units(amount, places, name)) <= 0:
+        raise InvalidInput(f"{name} must be positive, not {amount}")
+    return struct.pack("<q", units)
+
+
+def positive_or_none(amount: Amount | None, places: int, name: str, meaning: str) -> bytes:
+    """For a field in which the network gives 0 another `meaning`. Only None asks for that, never a computed 0."""
+    if amount is None:
+        return bytes(8)
+    if to_units(amount, places, name) == 0:
+        raise InvalidInput(f"{name} must be positive, not 0; None {meaning}")
+    return positive(amount, places, name)
+
+
+def by_instrument(amounts: Mapping[str, Amount], places: int, what: str, names: Names) -> bytes:
+    rows = sorted((names.id(name), to_units(amount, places, what)) for name, amount in amounts.items())
+    return counted([struct.pack("<Qq", *row) for row in rows])
+
+
+def encode_legs(legs: Mapping[str, int], names: Names) -> bytes:
+    first = min(legs, key=names.id)
+    if to_units(legs[first], 0, "ratio") <= 0:
+        raise InvalidInput(f"the ratio of {first} must be positive: negate all ratios, and trade the other side")
+    return by_instrument(legs, 0, "ratio", names)
+
+
+def _label(number: int) -> bytes:
+    if number == 0:
+        raise InvalidInput("label must not be 0")
+    return unsigned(number, 4, "label")
+
+
+@dataclass(frozen=True)
+class Volatility:
+    """An option's price as an annual implied volatility: 0.65 is 65 %. The network reprices the resting order."""
+
+    value: Amount
+
+
 @dataclass(frozen=True)
 class Place(Action):
     """A limit order in a contract or a combo.
@@ -65,7 +108,7 @@ class Place(Action):
     instrument: str
     side: Side
     quantity: Amount
-    price: Amount
+    price: Amount | Volatility
     _: KW_ONLY
     time_in_force: TimeInForce = "gtc"
     good_till: datetime | int | None = None
@@ -77,13 +120,50 @@ class Place(Action):
     label: int | None = None
     display: Amount | None = None
 
+    @classmethod
+    def market(
+        cls,
+        contract: Instrument,
+        side: Side,
+        quantity: Amount,
+        around: Amount,
+        *,
+        slippage: Amount = "0.01",
+        reduce_only: bool = False,
+        client_id: int | None = None,
+    ) -> Self:
+        """An `ioc` order whose limit is worse than the price `around` by the fraction `slippage`, in whole ticks."""
+        if not isinstance(contract, Instrument):
+            raise InvalidInput("a market order needs the tick: give client.instrument(name) in place of the name")
+        ppm, price, tick = (
+            to_units(slippage, 6, "slippage"),
+            to_units(around, DOLLARS, "price"),
+            to_units(contract.tick, DOLLARS, "tick"),
+        )
+        if not 0 <= ppm < 10**6:
+            raise InvalidInput(f"slippage must be a fraction from 0 to below 1, not {slippage}")
+        if price <= 0:
+            raise InvalidInput(f"a market order needs a positive price, not {around}")
+        room = price * ppm // 10**6 // tick
+        ticks = -(-price // tick) + room if side == "buy" else max(1, price // tick - room)
+        limit = from_units(ticks * tick, DOLLARS)
+        return cls(
+            contract.name, side, quantity, limit, time_in_force="ioc", reduce_only=reduce_only, client_id=client_id
+        )
+
     def _encode(self, names: Names) -> bytes:
+        if isinstance(self.price, Volatility):
+            return bytes([41]) + replace(self, price=0)._order(names) + positive(self.price.value, 6, "volatility")
+        return b"\0" + self._order(names)
+
+    def _order(self, names: Names) -> bytes:
+        if isinstance(self.price, Volatility):
+            raise InvalidInput("a triggered or linked order needs a price in dollars")
         if self.slide and not self.post_only:
             raise InvalidInput("slide needs post_only")
         flags = (self.post_only, self.reduce_only, self.display is not None, self.slide, self.label is not None)
         return (
-            b"\0"
-            + _instrument(self.instrument, names)
+            _instrument(self.instrument, names)
             + choice(self.side, get_args(Side), "side")
             + lots(self.quantity, "quantity")
             + money(self.price, "price")
@@ -92,8 +172,8 @@ class Place(Action):
             + bytes([sum(1 << bit for bit, is_set in enumerate(flags) if is_set)])
             + choice(self.self_trade, get_args(SelfTrade), "self_trade")
             + optional_id(self.client_id)
-            + (b"" if self.label is None else unsigned(self.label, 4, "label"))
-            + (b"" if self.display is None else lots(self.display, "display"))
+            + (b"" if self.label is None else _label(self.label))
+            + (b"" if self.display is None else positive(self.display, CONTRACTS, "display"))
         )
 
     def _end(self) -> bytes:
@@ -131,7 +211,7 @@ class Cancel(Action):
             "expiry": (5, lambda name: _expiry(name, names)),
             "side": (6, lambda side: choice(side, get_args(Side), "side")),
             "quotes": (7, lambda _: b""),
-            "label": (8, lambda number: unsigned(number, 4, "label")),
+            "label": (8, _label),
             "triggers": (30, lambda _: b""),
         }
         given = [(name, value) for name, value in vars(self).items() if value is not None and value is not False]
@@ -153,12 +233,12 @@ def _expiry(name: str, names: Names) -> bytes:
 
 @dataclass(frozen=True, kw_only=True)
 class Amend(Action):
-    """Changes the order with the ID `order` or `client_id`. `quantity` is the new remainder; 0 keeps it."""
+    """Changes the order with the ID `order` or `client_id`. `quantity` is the new remainder; None keeps it."""
 
     order: int | None = None
     client_id: int | None = None
     price: Amount
-    quantity: Amount = 0
+    quantity: Amount | None = None
 
     def _encode(self, names: Names) -> bytes:
         if self.order is not None and self.client_id is None:
@@ -167,7 +247,8 @@ class Amend(Action):
             target = b"\1" + unsigned(self.client_id, 8, "client_id")
         else:
             raise InvalidInput("Amend takes exactly one of order and client_id")
-        return b"\2" + target + lots(self.quantity, "quantity") + money(self.price, "price")
+        quantity = positive_or_none(self.quantity, CONTRACTS, "quantity", "keeps it, and Cancel removes the order")
+        return b"\2" + target + quantity + money(self.price, "price")
 
 
 @dataclass(frozen=True)
@@ -203,12 +284,60 @@ def _side(side: tuple[Amount, Amount] | None) -> bytes:
 
 @dataclass(frozen=True)
 class Lease(Action):
-    """A dead man's switch: cancels all the account's orders if it sends nothing for `seconds`. 0 ends the lease."""
+    """A dead man's switch: cancels all the account's orders if it sends nothing for `seconds`. None ends it."""
 
-    seconds: Amount
+    seconds: Amount | None
 
     def _encode(self, names: Names) -> bytes:
-        return struct.pack("<Bq", 15, to_units(self.seconds, SECONDS, "seconds"))
+        span = 0 if self.seconds is None else to_units(self.seconds, SECONDS, "seconds")
+        if span == 0 and self.seconds is not None:
+            warnings.warn("Lease(0) disarms the switch and cancels nothing; write Lease(None)", stacklevel=1)
+        return struct.pack("<Bq", 15, span)
+
+
+@dataclass(frozen=True)
+class Protect(Action):
+    """Market maker protection: pulls the quotes in an underlying when their fills within `window` reach a limit.
+
+    The limits are contracts, net delta, net vega in dollars per point, and fills. New quotes are then rejected for
+    `freeze`, or with None until the next `Protect`, which also resets the counts. Both times are in seconds.
+    """
+
+    underlying: str
+    _: KW_ONLY
+    window: Amount
+    quantity: Amount | None = None
+    delta: Amount | None = None
+    vega: Amount | None = None
+    trades: int | None = None
+    freeze: Amount | None = None
+
+    def _encode(self, names: Names) -> bytes:
+        if self.trades == 0:
+            raise InvalidInput("trades must be positive, not 0; None sets no limit")
+        limits = (
+            positive_or_none(self.quantity, CONTRACTS, "quantity", "sets no limit")
+            + positive_or_none(self.delta, CONTRACTS, "delta", "sets no limit")
+            + positive_or_none(self.vega, DOLLARS, "vega", "sets no limit")
+            + unsigned(0 if self.trades is None else self.trades, 4, "trades")
+        )
+        if not any(limits):
+            raise InvalidInput("Protect needs one of quantity, delta, vega and trades; Unprotect removes the limits")
+        freeze = positive_or_none(self.freeze, SECONDS, "freeze", "freezes until the next Protect")
+        return (
+            bytes([14, names.underlying(self.underlying)]) + positive(self.window, SECONDS, "window") + limits + freeze
+        )
+
+
+@dataclass(frozen=True)
+class Unprotect(Action):
+    """Removes an underlying's protection."""
+
+    underlying: str
+
+    def _encode(self, names: Names) -> bytes:
+        # Any valid window, with no limits.
+        return struct.pack("<BBq36x", 14, names.underlying(self.underlying), 10**SECONDS)
 
 
 @dataclass(frozen=True)
@@ -218,44 +347,14 @@ class CreateCombo(Action):
     legs: Mapping[str, int]
 
     def _encode(self, names: Names) -> bytes:
-        legs = sorted((names.id(name), to_units(ratio, 0, "ratio")) for name, ratio in self.legs.items())
-        if not 2 <= len(legs) <= 8:
-            raise InvalidInput(f"a combo has 2 to 8 legs, not {len(legs)}")
-        if legs[0][1] <= 0:
-            first = names.name(legs[0][0])
-            raise InvalidInput(f"the ratio of {first} must be positive: negate all ratios, and trade the other side")
-        return bytes([16]) + counted([struct.pack("<Qq", *leg) for leg in legs])
-
-
-@dataclass(frozen=True)
-class Transfer(Action):
-    """Moves cash to the account with the ID or address `to`."""
-
-    to: str
-    amount: Amount
-
-    def _encode(self, names: Names) -> bytes:
-        return b"\6" + account_bytes(self.to, "to") + money(self.amount, "amount")
-
-
-@dataclass(frozen=True)
-class Withdraw(Action):
-    """Requests a payout. `source` is an index in `custody.sources` of the genesis."""
-
-    amount: Amount
-    destination: str
-    source: int = 0
-
-    def _encode(self, names: Names) -> bytes:
-        if not isinstance(self.destination, str) or not 1 <= len(self.destination.encode()) <= 128:
-            raise InvalidInput("destination must be a str of 1 to 128 bytes")
-        fields = money(self.amount, "amount") + sized(self.destination.encode())
-        return b"\4" + fields if self.source == 0 else bytes([210]) + fields + unsigned(self.source, 1, "source")
+        if not 2 <= len(self.legs) <= 8:
+            raise InvalidInput(f"a combo has 2 to 8 legs, not {len(self.legs)}")
+        return bytes([16]) + encode_legs(self.legs, names)
 
 
 @dataclass(frozen=True)
 class RawAction(Action):
-    """Any other action: its tag and fields as docs/spec/market/transactions.md gives them."""
+    """An action as bytes: its tag and fields as docs/spec/market/transactions.md gives them."""
 
     data: bytes
 

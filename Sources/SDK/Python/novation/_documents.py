@@ -3,14 +3,18 @@
 import json
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from datetime import datetime
 from decimal import Decimal
+from functools import cached_property
 from typing import Any, Self, TypeVar
 
 from ._actions import Side
 from ._errors import ReadError, malformed_as
+from ._model import Document as Document
+from ._model import Model
+from ._model import decimal as decimal
+from .models.accounts import AccountDetails
+from .models.events import EVENT_TYPES
 
-Document = dict[str, Any]
 T = TypeVar("T")
 
 
@@ -21,46 +25,8 @@ def parse(text: bytes) -> Document:
     return document
 
 
-def decimal(text: str) -> Decimal:
-    # The exponent is within that of a double: 1e999999999 as an int would fill the memory.
-    if not isinstance(text, str) or not (value := Decimal(text)).is_finite() or abs(value.adjusted()) > 400:
-        raise ValueError(f"{text!r} is not a decimal string")
-    return value
-
-
 def _optional(read: Callable[[Any], T], value: object) -> T | None:
     return None if value is None else read(value)
-
-
-@dataclass(frozen=True)
-class Instrument:
-    """A listed future or option. A price is None while there is none."""
-
-    name: str
-    underlying: str
-    kind: str
-    expiry: datetime
-    state: str
-    tick: Decimal
-    lot: Decimal
-    strike: Decimal | None
-    mark_price: Decimal | None
-    index: Decimal | None
-    best_bid: Decimal | None
-    best_ask: Decimal | None
-
-    @classmethod
-    def read(cls, row: Document) -> Self:
-        return cls(
-            row["name"],
-            row["underlying"],
-            row["kind"],
-            datetime.fromisoformat(row["expiry"]),
-            row["state"],
-            decimal(row["tick"]),
-            decimal(row["lot"]),
-            *(_optional(decimal, row[key]) for key in ("strike", "markPrice", "index", "bestBid", "bestAsk")),
-        )
 
 
 @dataclass(frozen=True)
@@ -204,6 +170,12 @@ class Account:
         stop = decimal(document["margin"]["stopLevel"]) if "stopLevel" in document["margin"] else None
         return cls(int(document["height"]), Holdings.read(document), equity, initial, maintenance, document, stop)
 
+    @cached_property
+    def details(self) -> AccountDetails:
+        """Triggers, protections, delegated keys and the rest. No proof covers them."""
+        with malformed_as(ReadError, "the account"):
+            return AccountDetails.read(self.document)
+
 
 @dataclass(frozen=True)
 class Event:
@@ -212,6 +184,12 @@ class Event:
     name: str
     document: Document
     cursor: str | None
+
+    @cached_property
+    def value(self) -> Model | None:
+        """The document as its class in `novation.models`. None for an event that is newer than this package."""
+        with malformed_as(ReadError, f"the event {self.name}"):
+            return EVENT_TYPES[self.name].read(self.document) if self.name in EVENT_TYPES else None
 
     @property
     def fill(self) -> Fill | None:

@@ -12,6 +12,8 @@ _FUTURE, _CALL, _PUT, _COMBO = range(4)
 # Names leave out this hour of expiry.
 _USUAL_HOUR: int = 8
 _HOUR: timedelta = timedelta(hours=1)
+# Twice what a market can list at once.
+_REMEMBERED_MAX: int = 40_000
 _NAME: re.Pattern[str] = re.compile(
     r"(?P<symbol>\w+)-(?:COMBO-(?P<combo>\d{1,10})"
     r"|(?P<day>\d\d?)(?P<month>[A-Z]{3})(?P<year>\d\d)(?:T(?P<hour>\d\d))?"
@@ -24,6 +26,7 @@ class Names:
 
     def __init__(self, underlyings: Sequence[str]) -> None:
         self._symbols: tuple[str, ...] = tuple(underlyings[:256])
+        self._ids: dict[str, int] = {}
 
     def underlying(self, symbol: str) -> int:
         if symbol not in self._symbols:
@@ -33,10 +36,15 @@ class Names:
 
     def id(self, name: str) -> int:
         """Accepts only the spelling that nodes print. The instrument need not be listed."""
+        if isinstance(name, str) and (known := self._ids.get(name)) is not None:
+            return known
         match = _NAME.fullmatch(name) if isinstance(name, str) else None
         if match and (terms := _terms(match)) is not None:
             number = self.underlying(match["symbol"]) << 56 | terms
             if self.name(number) == name:
+                if len(self._ids) >= _REMEMBERED_MAX:
+                    self._ids.clear()
+                self._ids[name] = number
                 return number
         raise InvalidInput(
             f"{name!r} is not an instrument name such as BTC-27MAR26, BTC-27MAR26-90000-C or BTC-COMBO-7"

@@ -1,5 +1,6 @@
 """Decodes proven bytes into the values that the node's documents print."""
 
+import struct
 from typing import get_args
 
 from ._actions import Side
@@ -7,7 +8,8 @@ from ._documents import Document, Fill, Order, OrderResult, Position, Receipt
 from ._errors import ProofError
 from ._names import Names
 from ._rejections import REJECTION_CODES
-from ._wire import CONTRACTS, DOLLARS, Reader, from_units
+from ._wire import CONTRACTS, DOLLARS, Reader, from_units, time_of
+from .models import HashLock
 
 _ORDER_STATES: tuple[str, ...] = ("open", "filled", "cancelled", "rejected", "waiting")
 _ENVELOPE_STATES: tuple[str, ...] = ("opened", "dropped", "abandoned", "refused")
@@ -43,6 +45,22 @@ def order(key: bytes, value: bytes, names: Names) -> Order:
         quantity=from_units(quantity, CONTRACTS),
         remaining=from_units(remaining, CONTRACTS),
     )
+
+
+def hash_locks(answer: bytes) -> list[HashLock]:
+    """From the answer of `POST /v1/records` for one record of table 81."""
+    reader = Reader(answer)
+    rows = struct.iter_unpack("<32s32s32sqq8x", reader.sized()[4:]) if reader.integer("52xB") else ()
+    return [
+        HashLock(
+            hash=lock.hex(),
+            payer=payer.hex(),
+            recipient=to.hex(),
+            amount=from_units(amount, DOLLARS),
+            refund_from=time_of(time),
+        )
+        for lock, payer, to, amount, time in rows
+    ]
 
 
 def receipt(outcome: bytes, block: BlockRecord, document: Document) -> Receipt:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import partial
 from typing import TypeVar
 
-from ._actions import Action, CreateCombo, encode_actions
+from ._actions import Action, CreateCombo, Side, encode_actions
 from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation
 from ._client import AsyncClient, Client
@@ -18,9 +18,10 @@ from ._key import Key
 from ._outcomes import Rejected, Unknown
 from ._process import ProcessLocal
 from ._queries import Queries
+from ._rfq import FirmQuote, read_quote, sign_quote
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._transaction import Header, Transaction
-from ._wire import to_units
+from ._wire import Amount, to_units
 
 T = TypeVar("T")
 
@@ -109,6 +110,25 @@ class Trading:
 
     async def _perform(self, call: Callable[[], Awaitable[T]]) -> T:
         return await self._client._perform(call)
+
+    def firm_quote(
+        self,
+        taker: str,
+        legs: str | Mapping[str, int],
+        side: Side,
+        quantity: Amount,
+        price: Amount,
+        *,
+        lifetime: float = 30,
+    ) -> FirmQuote:
+        """Signs an offer of one instrument, or of legs by ratio. It cannot be withdrawn for `lifetime` seconds."""
+        header, ratios = self._header(False, None, lifetime), {legs: 1} if isinstance(legs, str) else legs
+        return sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
+
+    @operation
+    async def read_quote(self, text: str | bytes) -> FirmQuote:
+        """Checks the signature of a firm quote's `text`. Whether its maker can honour it shows only in `Negotiate`."""
+        return read_quote(text, self._client.chain_id, self._client._names)
 
     def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
         if not self._client._is_connected:

@@ -32,7 +32,7 @@ def to_units(amount: Amount, places: int, name: str) -> int:
         raise InvalidInput(f"{name} {amount!r} is not a number")
     if not value:
         return 0
-    if value.copy_abs() > from_units(2**63 - 1, places):
+    if value.adjusted() + places >= 18 and value.copy_abs() > from_units(2**63 - 1, places):
         raise InvalidInput(f"{name} {value} is too large")
     # The exponent is checked first, because the ratio of 1e-999999999 would fill the memory.
     if value.adjusted() >= -places:
@@ -75,6 +75,10 @@ def timestamp(time: datetime, name: str) -> bytes:
     if not isinstance(time, datetime) or time.utcoffset() is None or not 1970 < time.year < 2262:
         raise InvalidInput(f"{name} must be a datetime with a time zone, between 1971 and 2261")
     return struct.pack("<q", (time - EPOCH) // timedelta(microseconds=1) * 1000)
+
+
+def time_of(nanoseconds: int) -> datetime:
+    return EPOCH + timedelta(microseconds=nanoseconds // 1000)
 
 
 def hex32(text: str, name: str) -> bytes:

@@ -1,0 +1,34 @@
+"""A contract's terms and prices."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from decimal import Decimal
+from typing import Self
+
+from ._model import Document, read_fields
+
+
+@dataclass(frozen=True)
+class Instrument:
+    """A listed future or option. A price is None while there is none."""
+
+    name: str
+    underlying: str
+    kind: str
+    expiry: datetime
+    state: str
+    tick: Decimal
+    lot: Decimal
+    strike: Decimal | None
+    mark_price: Decimal | None
+    index: Decimal | None
+    best_bid: Decimal | None
+    best_ask: Decimal | None
+    last_price: Decimal | None = None
+    volume: Decimal | None = None
+    open_interest: Decimal | None = None
+    settlement_price: Decimal | None = None
+
+    @classmethod
+    def read(cls, row: Document) -> Self:
+        return cls(**read_fields(cls, row))
