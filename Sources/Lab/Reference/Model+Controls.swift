@@ -121,11 +121,13 @@ extension Model {
     let (underlying, wasHalt) = (entry.measure.underlying, entry.measure.kind == .halt)
     guard how != .confirmed, !isHalted(underlying) else { return }
     if wasHalt { reopen(underlying) }
-    for order in state.orders.values.sorted(by: { $0.id < $1.id }) where order.instrument.underlying == underlying {
+    let stale = state.orders.values.filter { order in
       let isContinuous = [.open, .postOnly, .reduceOnly].contains(state.instruments[order.instrument]?.state)
-      guard isContinuous, value(of: order.instrument) != nil, edge(order) < 0 else { continue }
-      if wasHalt || order.remaining > closable(order) { remove(order, .band) }
+      guard order.instrument.underlying == underlying, isContinuous, value(of: order.instrument) != nil, edge(order) < 0
+      else { return false }
+      return wasHalt || stillClosable(order.side, order.instrument, portfolio(order.account)) < 0
     }
+    for order in stale.sorted(by: { $0.id < $1.id }) { remove(order, .band) }
   }
 
   private mutating func reopen(_ underlying: UnderlyingID) {

@@ -70,8 +70,8 @@ extension ClearingHouse {
       for side in [Side.buy, .sell] {
         for level in orderBooks[number, side].levels where side.sign * (level.price - mark) > 0 {
           for order in level.queue {
-            let closable = -side.sign * portfolios.held(order.account, number)
-            if measure.kind == .halt || order.remaining > closable { stale.append(order.id) }
+            let lots = portfolios.lots(order.account, number)
+            if measure.kind == .halt || lots.open(side) > -side.sign * lots.quantity { stale.append(order.id) }
           }
         }
       }

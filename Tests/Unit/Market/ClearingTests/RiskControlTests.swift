@@ -154,6 +154,16 @@ extension Market {
     #expect(market.order(carol, .sell, future, 100, at: 98_000)?.state == .filled)
   }
 
+  @Test(arguments: [1, 2]) func `HALT-7: closing orders outlast reduce-only, unless together they open a position`(
+    count: Int
+  ) {
+    let market = Market.managed()
+    for _ in 0..<count { #expect(market.order(alice, .sell, future, 6_000, at: 99_900)?.state == .open) }
+    market.ask(impose(.reduceOnly, seconds: 1))
+    market.price(after: 2 * second)
+    #expect(market.house.tables.orders.count == (count == 1 ? 1 : 0))
+  }
+
   /// Only Carol is left to buy, although her raise has just lapsed. Two percent of the maintenance margin is less than 0.24 USD a lot.
   @Test(arguments: [false, true], [false, true])
   func `HALT-8: until a quorum confirms a raise, no buyer earns more than the first offer`(
