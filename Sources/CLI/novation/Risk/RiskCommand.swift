@@ -50,6 +50,7 @@ struct StressCommand: AsyncParsableCommand {
     try query.socket.requireSocket()
     var question: [String: JSONValue] = ["top": .integer(Int64(top))]
     var notes: [String] = []
+    defer { for note in notes { Terminal.warn(printable(note)) } }
     if let moves {
       let genesis = try await query.socket.api.read(RequestPath("genesis"), timeout: query.timeout.timeout.duration)
       let symbols = (genesis["underlyings"]?.array ?? []).compactMap(\.string)
@@ -64,7 +65,6 @@ struct StressCommand: AsyncParsableCommand {
       answer = .object(members)
     }
     query.print(answer) { StressView.render($0, top: top, $1) }
-    for note in notes { Terminal.warn(printable(note)) }
   }
 
   private static func document(_ move: StressMove, _ symbols: [String]) -> JSONValue {
@@ -108,13 +108,15 @@ struct BacktestCommand: ParsableCommand {
 
   func run() throws {
     var notes: [String] = []
+    // An error must not lose what the report would have said.
+    defer { for note in notes { Terminal.warn(printable(note)) } }
     let tested = try portfolios.map { try ModelPortfolio.read($0) { notes.append($0) } } ?? ModelPortfolio.standard
     var layout = try format.resolve()
     (layout.isHistory, layout.sampledSnapshots) = (true, .max)
     let progress = Progress("backtest")
     defer { progress.finish() }
     var recording = try OptionChainReader.read(chains, format: layout) { progress.update("reading \($0)") }
-    recording.notes = notes + recording.notes
+    recording.notes = exchange(&notes, with: []) + recording.notes
     let report = try Backtest.run(recording, portfolios: tested, version: protocolVersion) {
       progress.update(done: $0, of: $1, "snapshots")
     }

@@ -97,8 +97,9 @@ public struct BacktestReport: Encodable, Sendable {
     isUpperBound = isBound && inconclusive > 0
     coverage = Double(trials - breaches) / Double(trials)
     worstLossOverMargin = all.compactMap { $0.worst?.ratio }.max() ?? 0
+    let byMove = gaps.sorted { abs($0.move ?? 0) > abs($1.move ?? 0) }
     self.notes =
-      gaps.map(\.note) + Trial.Doubt.allCases.compactMap { Self.note(on: $0, in: distinct) } + omissions + notes
+      byMove.map(\.note) + Trial.Doubt.allCases.compactMap { Self.note(on: $0, in: distinct) } + omissions + notes
   }
 
   private static func note(on doubt: Trial.Doubt, in tallies: [TrialTally]) -> String? {

@@ -51,14 +51,18 @@ struct PriceHistory {
     let steps = zip(points, points.dropFirst()).map {
       (span: $0.time...$1.time, move: Optional($1.index / $0.index - 1))
     }
-    let usual = steps.map { $0.span.upperBound - $0.span.lowerBound }.sorted().quantile(perMille: 500) ?? 0
-    let longest = min(Self.day.upperBound, max(usual / 4 * 7, 10 * Duration64.minute))
-    let inner = steps.filter { $0.span.upperBound - $0.span.lowerBound > longest }
-    func edge(_ from: Timestamp, _ to: Timestamp) -> [BacktestReport.Gap] {
-      to - from > longest / 2 ? [BacktestReport.Gap(symbol, from...to, move: nil)] : []
+    let lengths = steps.map { $0.span.upperBound - $0.span.lowerBound }
+    func longest(near place: Int) -> Int64 {
+      let usual = lengths.prefix(place + 11).suffix(21).sorted().quantile(perMille: 500) ?? 0
+      return min(Self.day.upperBound, max(usual / 4 * 7, 10 * Duration64.minute))
     }
-    return edge(whole.lowerBound, first.time) + inner.map { BacktestReport.Gap(symbol, $0.span, move: $0.move) }
-      + edge(last.time, whole.upperBound)
+    let inner = steps.indices.filter { lengths[$0] > longest(near: $0) }.map { steps[$0] }
+    func edge(_ from: Timestamp, _ to: Timestamp, near place: Int) -> [BacktestReport.Gap] {
+      to - from > longest(near: place) / 2 ? [BacktestReport.Gap(symbol, from...to, move: nil)] : []
+    }
+    return edge(whole.lowerBound, first.time, near: 0)
+      + inner.map { BacktestReport.Gap(symbol, $0.span, move: $0.move) }
+      + edge(last.time, whole.upperBound, near: steps.count)
   }
 
   /// The first snapshot 24 to 27 hours later, or else the last before those, or else the first after them.

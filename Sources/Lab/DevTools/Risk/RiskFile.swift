@@ -45,6 +45,9 @@ struct RiskFile {
     }
     if let line = reader.asides[.units]?.line { throw CSVError(path: path, line: line, "the row has no numbers") }
     guard reader.rowCount > 0 else { throw CSVError(path: path, line: header.line, "no rows follow the header") }
+    if hasRow, reader.text(0).hasPrefix("#") {
+      warn(reader.error(column: 0, "is read as a name, not as a comment").description)
+    }
     if !hasRow { for note in reader.notes { warn("\(path): \(note)") } }
     return hasRow
   }
@@ -65,7 +68,6 @@ struct RiskFile {
         error(column, "is a separate \(column) from \"\(printable(other))\"; spell them alike to join them").description
       )
     }
-    if name.hasPrefix("#") { warn(error(column, "is read as a name, not as a comment").description) }
     spellings[key, default: []].append(name)
     return name
   }

@@ -150,10 +150,10 @@ public final class CSVReader {
     return false
   }
 
-  /// Consumes the next row only if it has all fields, and a digit after the first.
+  /// Consumes the next row only if it has the header's fields, and a digit after the first.
   private func readCompleteRow() -> Bool {
     let start = rows.mark
-    if (try? rows.readRow()) != nil, rows.count >= header.names.count,
+    if (try? rows.readRow()) != nil, rows.count >= header.names.count, rows.firstFilled(from: header.width) == nil,
       (1..<rows.count).contains(where: { rows.bytes($0).contains(where: \.isDigit) })
     {
       return true
