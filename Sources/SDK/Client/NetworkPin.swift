@@ -48,6 +48,12 @@ public struct NetworkPin: Sendable {
 
   /// A repeated client ID is answered with the receipt of the first transaction.
   private static func repeats(_ transaction: Transaction, _ receipt: JSONValue) -> Bool {
+    // These leave the client ID free, and anybody can get them for an imitation of a transaction.
+    let ofImitations: [RejectionCode] = [
+      .malformed, .badSignature, .wrongChain, .notAuthorized, .unknownAccount, .duplicateClientId,
+    ]
+    let code = receipt["status"] == "rejected" ? receipt["error"]?["code"]?.string : nil
+    guard !ofImitations.contains(where: { $0.name == code }) else { return false }
     let inclusion = receipt["proof"]?["earlierReceipt"] ?? receipt["proof"]?["receipt"]
     guard transaction.clientID != nil, let text = inclusion?["signed"]?.string,
       let bytes = Hex.decode(text), let first = try? WireReader.decode(Transaction.self, from: bytes)

@@ -19,11 +19,6 @@ enum SubmissionVerdict {
   /// By their definition the request was not carried out. Proxies also give 403, 404 and 405 in place of a lost reply.
   private static let turnedAway: Set<Int> = [301, 307, 308, 401, 407, 413, 429]
   private static let receiptStates: [JSONValue] = ["final", "rejected", "accepted", "queued"]
-  /// These leave the client ID free, and anybody can get them for an imitation of a transaction.
-  private static let ofImitations: [RejectionCode] =
-    RejectionCode.ofCopies + [
-      .malformed, .badSignature, .wrongChain, .notAuthorized, .unknownAccount, .duplicateClientId,
-    ]
 
   init(_ reply: HTTPReply, to hash: Digest) {
     let document = JSONText.parse(JSONValue.self, reply.body)
@@ -48,7 +43,7 @@ enum SubmissionVerdict {
     guard !isOwn || code != nil, let sent = try? WireReader.decode(Transaction.self, from: bytes) else { return nil }
     guard isOwn else {
       // Only a repeated client ID is answered with the receipt of another transaction.
-      let mayRepeat = sent.clientID != nil && sent.envelope == nil && !ofImitations.contains { $0.name == code }
+      let mayRepeat = sent.clientID != nil && sent.envelope == nil
       return mayRepeat ? nil : "the node sent another transaction's receipt"
     }
     guard !isFirstAttempt, let copy = RejectionCode.ofCopies.first(where: { $0.name == code }),

@@ -71,7 +71,6 @@ class Sender:
                 # Only a repeated client ID is answered with the receipt of another transaction.
                 is_own = receipt.transaction == transaction.hash
                 may_repeat = transaction.has_client_id and not transaction.is_sealed
-                may_repeat = may_repeat and receipt.rejection not in _REJECTIONS_AT_ADMISSION
                 require(is_own or may_repeat, "this is the receipt of another transaction")
                 if proof and not receipt.document.get("proof"):
                     raise Failure(f"{node.name}: the receipt has no proof yet", "notCertified", is_temporary=True)
@@ -88,6 +87,7 @@ def _check_proof(receipt: Receipt, sent: Transaction, verifier: Verifier) -> Non
         signed = inclusion_of(receipt.document).get("signed")
         first = Transaction(bytes.fromhex(signed)) if signed else sent
         require(first.hash == receipt.transaction and sent.repeats(first), "this is the receipt of another transaction")
+        require(receipt.rejection not in _REJECTIONS_AT_ADMISSION, "this is the rejection of another transaction")
     require(
         not _may_be_of_copy(receipt),
         f"a copy was rejected as {receipt.rejection}, but the transaction may have executed before",
