@@ -7,6 +7,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 python_package=(--network-script Tests/EndToEnd/Python/run.sh)
+released_python=(--network-script Tests/Compatibility/Release/python.sh)
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 scripts=()
 for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Reference; do
@@ -61,7 +62,7 @@ release() {
   deploy/build.sh
   compile quick "$(quick_targets)"
   NOVATION_EXECUTABLE=$PWD/.build/novation run --only <(echo '^NetworkTests\.') "${python_package[@]}" \
-    "${debian_package[@]}" "$@"
+    "${released_python[@]}" "${debian_package[@]}" "$@"
 }
 
 full() {
@@ -72,7 +73,8 @@ full() {
     NOVATION_TAKER=$(deploy/dev/example-package.sh)
     export NOVATION_TAKER
   fi
-  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${debian_package[@]}" "${scripts[@]}" "$@"
+  NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${released_python[@]}" \
+    "${debian_package[@]}" "${scripts[@]}" "$@"
 }
 
 case ${1:-} in

@@ -71,7 +71,8 @@ class OutcomeTests(unittest.TestCase):
         client = self.net.client(str(path))
         bob = self.net.trader("bob", client)
         path.unlink()
-        client._pool.nodes[0]._http._transport.close()
+        node: Any = client._pool.nodes[0]
+        node._http._transport.close()
         client._pool.timeout = 0.2
         with self.assertRaises(NotSent) as caught:
             bob.submit(self.payment)

@@ -1,6 +1,7 @@
 """What the package exports is a promise to other programs. This reads its source, and starts no node."""
 
 import ast
+import copy
 import re
 import unittest
 from collections.abc import Iterator
@@ -39,6 +40,33 @@ def declarations(node: ast.stmt) -> Iterator[str]:
             yield ast.unparse(node)
 
 
+def flattened(node: ast.stmt, hidden: dict[str, ast.ClassDef]) -> ast.stmt:
+    """A class with the members of its `hidden` bases in place of their names, and each operation in its own form."""
+    if not isinstance(node, ast.ClassDef):
+        return node
+    node = copy.deepcopy(node)
+    bases, node.bases = node.bases, []
+    is_blocking = "Blocking" in map(ast.unparse, bases)
+    for base in bases:
+        if (parent := hidden.get(ast.unparse(base))) is None:
+            node.bases.append(base)
+        elif parent.name not in ("Blocking", "Asynchronous"):
+            bases += parent.bases
+            overridden = {getattr(member, "name", None) for member in node.body}
+            for member in copy.deepcopy(parent.body):
+                # An overridden constructor still declares attributes.
+                if isinstance(member, ast.FunctionDef | ast.AsyncFunctionDef) and member.name in overridden:
+                    member.name = "_overridden"
+                node.body.append(member)
+    for index, member in enumerate(node.body):
+        if isinstance(member, ast.AsyncFunctionDef) and decorators(member) == "@operation ":
+            member.decorator_list = []
+            if len(member.args.posonlyargs) == 1:
+                member.args.args.insert(0, member.args.posonlyargs.pop())
+            node.body[index] = ast.FunctionDef(**vars(member)) if is_blocking else member
+    return node
+
+
 def surface(modules: dict[str, str]) -> set[str]:
     """What `__init__` imports and lists in `__all__`, and the aliases and constants that those declarations name."""
     trees = {module: ast.parse(source).body for module, source in modules.items()}
@@ -54,7 +82,10 @@ def surface(modules: dict[str, str]) -> set[str]:
     imports = [node for node in trees["__init__"] if isinstance(node, ast.ImportFrom)]
     homes = {alias.name: node.module for node in imports for alias in node.names}
     exported = ast.literal_eval(values["__init__", "__all__"])
-    lines = {f"{name}: {text}" for name in exported for text in declarations(defined[homes[name], name])}
+    classes = (node for node in defined.values() if isinstance(node, ast.ClassDef))
+    hidden = {node.name: node for node in classes if node.name not in exported}
+    whole = {name: flattened(defined[homes[name], name], hidden) for name in exported if homes[name]}
+    lines = {f"{name}: {text}" for name, node in whole.items() for text in declarations(node)}
     named = set(re.findall(r"\w+", " ".join(lines)))
     return lines | {f"{name} = {ast.unparse(value)}" for (_, name), value in values.items() if name in named}
 

@@ -85,7 +85,7 @@ class TableTests(unittest.TestCase):
 
     def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
         targets = table.select(table.ROWS, ["0.3.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "scrub"})
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "greeks", "python", "scrub"})
         self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
@@ -105,7 +105,7 @@ class TableTests(unittest.TestCase):
             mock.patch("systems.devnet"),
             mock.patch("systems.etcd"),
             mock.patch("scrub.switched"),
-            mock.patch("systems.large_house"),
+            mock.patch("systems.script_figures"),
             mock.patch.object(session, "bench") as bench,
             mock.patch("systems.ledger_bytes"),
             mock.patch("time.sleep"),
@@ -130,6 +130,7 @@ class TableTests(unittest.TestCase):
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
         measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
         measured |= {f"{house.name}.{figure}" for house in measure.HOUSES for figure in house.figures}
+        measured |= {"requoteCores", "requotes"}
         self.assertEqual(measured | {"puts", "stored"}, {figure for figure, _ in table.needed(table.TARGETS)})
 
     def test_the_table_fits_80_columns(self) -> None:

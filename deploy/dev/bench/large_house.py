@@ -74,10 +74,6 @@ async def measure(options: argparse.Namespace, directory: Path) -> Figures:
     return figures
 
 
-def first_cause(error: BaseException) -> str:
-    return first_cause(error.exceptions[0]) if isinstance(error, BaseExceptionGroup) else str(error) or repr(error)
-
-
 def main() -> None:
     options = parse_options()
     for number in systems.STOP_SIGNALS:
@@ -92,7 +88,7 @@ def main() -> None:
         with systems.devnet(options.executable, options.dir.resolve(), *words) as directory:
             print(json.dumps(asyncio.run(measure(options, directory))))
     except* (BenchError, OSError, EOFError) as errors:
-        sys.exit(f"bench: {first_cause(errors)}")
+        sys.exit(f"bench: {systems.first_cause(errors)}")
 
 
 if __name__ == "__main__":

@@ -311,6 +311,7 @@ class Session:
     def measure_once(self) -> None:
         """The figures that are not repeated in each round."""
         self.measure_scrub()
+        self.measure_requotes()
         self.measure_disk("second")
         for system in CURRENT:
             self.measure_network(FILLED, system)
@@ -326,10 +327,18 @@ class Session:
         words = [f"--accounts={house.accounts or self.accounts}", *house.options.split()]
         name = f"{system}, house.sh {' '.join(words)}"
         say(f"  {name}")
-        report = systems.large_house(self.executables[system], self.directory, *words)
+        report = systems.script_figures("house.sh", self.executables[system], self.directory, *words)
         self.reports.append({"run": name, "report": report})
         for figure in house.figures:
             self.samples[f"{house.name}.{figure}", system].append(report[figure])
+
+    def measure_requotes(self) -> None:
+        if ("requoteCores", "new") not in self.wanted:
+            return
+        say("  new, requote.sh")
+        report = systems.script_figures("requote.sh", self.executables["new"], self.directory)
+        self.reports.append({"run": "new, requote.sh", "report": report})
+        self.record("Python", "new", {"requoteCores": report["cores"], "requotes": report["optionsPerSecond"]})
 
     def measure_network(self, network: Network, system: str) -> None:
         phases = [phase for phase in network.phases if any((name, system) in self.wanted for name in phase.figures)]

@@ -23,6 +23,10 @@ class BenchError(Exception):
     """The comparison cannot give a figure that can be trusted."""
 
 
+def first_cause(error: BaseException) -> str:
+    return first_cause(error.exceptions[0]) if isinstance(error, BaseExceptionGroup) else str(error) or repr(error)
+
+
 def say(text: str) -> None:
     print(text, file=sys.stderr, flush=True)
 
@@ -59,9 +63,9 @@ def add_accounts_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--accounts", type=accounts, default=HOUSE_ACCOUNTS, metavar="N", help=meaning)
 
 
-def large_house(executable: Path, parent: Path, *options: str) -> dict[str, float]:
-    """The figures of house.sh, which has its own deadlines and progress. It is not killed, as it stops its devnet."""
-    command = [str(Path(__file__).with_name("house.sh")), str(executable), f"--dir={parent}", *options]
+def script_figures(script: str, executable: Path, parent: Path, *options: str) -> dict[str, float]:
+    """The figures of a script, which has its own deadlines and progress. It is not killed, as it stops its devnet."""
+    command = [str(Path(__file__).with_name(script)), str(executable), f"--dir={parent}", *options]
     with subprocess.Popen(command, stdout=subprocess.PIPE, start_new_session=True) as process:
         try:
             output = process.communicate()[0]

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 import httpx
 
+from ._calls import run_blocking
 from ._endpoint import Endpoint
 from ._node import Node, Reply, Request
 from ._process import ProcessLocal
@@ -14,6 +15,10 @@ class BlockingNode(Node):
     def __init__(self, endpoint: Endpoint) -> None:
         super().__init__(endpoint)
         self._clients: ProcessLocal[httpx.Client] = ProcessLocal()
+
+    def __del__(self) -> None:
+        # A process pool unpickles a client for every task, and nobody closes those.
+        run_blocking(self._disconnect())
 
     @staticmethod
     async def sleep(seconds: float) -> None:

@@ -1,6 +1,8 @@
 """The exceptions that any module can raise. Those that hold a transaction or its receipt are in `_outcomes`."""
 
+import inspect
 import struct
+import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
 
@@ -42,6 +44,14 @@ class NotSent(NovationError):
     def __init__(self, message: str, code: str) -> None:
         super().__init__(message)
         self.code: str = code
+
+
+def warn(message: str) -> None:
+    """At the line that called this package."""
+    frame, level = inspect.currentframe(), 1
+    while frame and frame.f_globals.get("__package__") == __package__:
+        frame, level = frame.f_back, level + 1
+    warnings.warn(message, stacklevel=level)
 
 
 @contextmanager

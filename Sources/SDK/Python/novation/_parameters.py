@@ -1,13 +1,11 @@
 """Keyword arguments as query parameters, and what to do about those that a node ignored."""
 
-import inspect
 import re
-import warnings
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 
-from ._errors import InvalidInput
+from ._errors import InvalidInput, warn
 
 Parameter = str | int | Decimal | date | Sequence[str | int | Decimal | date] | None
 
@@ -22,7 +20,7 @@ def query_of(parameters: Mapping[str, Parameter]) -> dict[str, str]:
         if value is not None:
             key, text = _key(name), _text(name, value)
             if not text.strip(", "):
-                _warn(f"{name} is empty, which may select everything: give None to leave it out")
+                warn(f"{name} is empty, which may select everything: give None to leave it out")
             if query.setdefault(key, text) != text:
                 raise InvalidInput(f"{key} is given in two spellings, with different values")
     return query
@@ -36,15 +34,7 @@ def report_ignored(path: str, ignored: Collection[str], given: Iterable[str], to
     names = ", ".join(repr(spelling.get(key, key)) for key in ignored)
     if not _OPTIONS.union(tolerated).issuperset(ignored):
         raise InvalidInput(f"the node does not apply {names} to this request: see {path} in docs/openapi.yaml")
-    _warn(f"the node ignored {names} in this request to {path}")
-
-
-def _warn(message: str) -> None:
-    """At the line that called this package."""
-    frame, level = inspect.currentframe(), 1
-    while frame and frame.f_globals.get("__package__") == __package__:
-        frame, level = frame.f_back, level + 1
-    warnings.warn(message, stacklevel=level)
+    warn(f"the node ignored {names} in this request to {path}")
 
 
 def _key(name: str) -> str:
