@@ -8,11 +8,12 @@ import shutil
 import subprocess
 import tempfile
 import time
+import unittest
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TypeVar
 
-from novation import Action, Client, Key, NotSent, Receipt, Rejected, Trader
+from novation import Action, Client, Key, NotSent, OpenSubAccount, Receipt, Rejected, Trader, Transfer
 
 T = TypeVar("T")
 
@@ -66,7 +67,8 @@ class Devnet:
         self._clients: list[Client] = []
         with Client(self.socket, timeout=PATIENCE) as client:
             self.group_key: str = until(lambda: client.get("/v1/status")["groupKey"], "the group key")
-            until(lambda: any(row.mark_price for row in client.instruments(expiry="22APR26", kind="call")), "marks")
+            if "--no-instruments" not in options:
+                until(lambda: any(row.mark_price for row in client.instruments(expiry="22APR26", kind="call")), "marks")
 
     def stop(self) -> None:
         if self.folder.exists():
@@ -89,6 +91,18 @@ class Devnet:
 
     def trader(self, name: str, client: Client) -> Trader:
         return Trader(client, Key.load(self.key_file(name)))
+
+    def new_account(self, owner: str, client: Client, cash: int) -> Trader:
+        """A funded sub-account that nothing else uses."""
+        key = Key.load(self.key_file(owner))
+        number = len(client.account(key.public).details.sub_accounts) + 1
+        execute(Trader(client, key), OpenSubAccount(number), Transfer(key.sub_account(number), cash))
+        return Trader(client, key, key.sub_account(number))
+
+
+def require_optimised() -> None:
+    if Path(os.environ["NOVATION_EXECUTABLE"]).resolve().parent.name == "quick":
+        raise unittest.SkipTest("it belongs to make test-release")
 
 
 @functools.cache

@@ -1,5 +1,6 @@
 """Trade on a Novation network, and verify its proofs. The manual is docs/python.md."""
 
+from . import models
 from ._account_actions import (
     AcceptPositions,
     Backstop,
@@ -142,4 +143,5 @@ __all__ = [
     "Volatility",
     "Withdraw",
     "address",
+    "models",
 ]

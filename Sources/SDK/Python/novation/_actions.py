@@ -1,14 +1,13 @@
 """The actions on orders and quotes. Prices and amounts are in dollars, and quantities in contracts."""
 
 import struct
-import warnings
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 from datetime import datetime
 from typing import Any, Literal, Self, get_args
 
-from ._errors import InvalidInput, malformed_as
+from ._errors import InvalidInput, malformed_as, warn
 from ._instrument import Instrument
 from ._names import Names, expiry_of
 from ._wire import (
@@ -132,7 +131,7 @@ class Place(Action):
         reduce_only: bool = False,
         client_id: int | None = None,
     ) -> Self:
-        """An `ioc` order whose limit is worse than the price `around` by the fraction `slippage`, in whole ticks."""
+        """An `ioc` order. Its limit is the first tick that reaches `around`, and up to the fraction `slippage` more."""
         if not isinstance(contract, Instrument):
             raise InvalidInput("a market order needs the tick: give client.instrument(name) in place of the name")
         ppm, price, tick = (
@@ -291,7 +290,7 @@ class Lease(Action):
     def _encode(self, names: Names) -> bytes:
         span = 0 if self.seconds is None else to_units(self.seconds, SECONDS, "seconds")
         if span == 0 and self.seconds is not None:
-            warnings.warn("Lease(0) disarms the switch and cancels nothing; write Lease(None)", stacklevel=1)
+            warn("Lease(0) disarms the switch and cancels nothing; write Lease(None)")
         return struct.pack("<Bq", 15, span)
 
 

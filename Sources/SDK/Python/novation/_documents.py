@@ -4,7 +4,6 @@ import json
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from decimal import Decimal
-from functools import cached_property
 from typing import Any, Self, TypeVar
 
 from ._actions import Side
@@ -12,14 +11,17 @@ from ._errors import ReadError, malformed_as
 from ._model import Document as Document
 from ._model import Model
 from ._model import decimal as decimal
+from ._process import cached_property
 from .models.accounts import AccountDetails
 from .models.events import EVENT_TYPES
 
 T = TypeVar("T")
 
+_DECODER: json.JSONDecoder = json.JSONDecoder(parse_float=decimal)
+
 
 def parse(text: bytes) -> Document:
-    document = json.loads(text, parse_float=decimal)
+    document = _DECODER.decode(text.decode())
     if not isinstance(document, dict):
         raise ValueError("not a JSON object")
     return document

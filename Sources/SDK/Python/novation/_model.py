@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, fields
 from datetime import datetime
 from decimal import Decimal
-from functools import cache
+from functools import cache, lru_cache
 from types import NoneType
 from typing import Any, Literal, Self, dataclass_transform, get_args, get_origin
 
@@ -13,9 +13,12 @@ Document = dict[str, Any]
 Read = Callable[[Any], Any]
 
 
+# Sizes, ticks and zeros recur in almost every row.
+@lru_cache(maxsize=1024)
 def decimal(text: str) -> Decimal:
+    is_short = isinstance(text, str) and len(text) <= 1000
     # The exponent is within that of a double: 1e999999999 as an int would fill the memory.
-    if not isinstance(text, str) or not (value := Decimal(text)).is_finite() or abs(value.adjusted()) > 400:
+    if not is_short or not (value := Decimal(text)).is_finite() or abs(value.adjusted()) > 400:
         raise ValueError(f"{text!r} is not a decimal string")
     return value
 
@@ -74,4 +77,8 @@ class Model(_Received):
 
     @classmethod
     def read(cls, document: Document) -> Self:
-        return cls(**read_fields(cls, document), document=document)
+        # The constructor of a frozen dataclass takes as long as reading the fields.
+        model, values = object.__new__(cls), read_fields(cls, document)
+        values["document"] = document
+        object.__setattr__(model, "__dict__", values)
+        return model

@@ -193,7 +193,7 @@ class Queries(Session):
     ) -> models.LedgerEvents:
         """Fills and all else that moved cash or positions, between two heights. Continue `from_` its `next`."""
         return await self._query(
-            "/v1/events", models.LedgerEvents.read, from_=from_, to=to, account=_id(account), types=types
+            "/v1/events", models.LedgerEvents.read, from_=from_, to=to, account=_optional_id(account), types=types
         )
 
     @operation
@@ -271,17 +271,21 @@ class Queries(Session):
     @operation
     async def link(self, link: str, *, account: str | None = None, **options: Unpack[ReadOptions]) -> models.Link:
         """A link with its unsettled packets and parcels, or only those of `account`."""
-        return await self._query(f"/v1/links/{_segment(link)}", models.Link.read, account=_id(account), **options)
+        return await self._query(
+            f"/v1/links/{_segment(link)}", models.Link.read, account=_optional_id(account), **options
+        )
 
     @operation
     async def shards(self, *, owner: str | None = None, **options: Unpack[ReadOptions]) -> models.Shards:
         """An anchor's shards; or on a shard, what has been sent home."""
-        return await self._query("/v1/shards", models.Shards.read, owner=_id(owner), **options)
+        return await self._query("/v1/shards", models.Shards.read, owner=_optional_id(owner), **options)
 
     @operation
     async def shard(self, shard: str, *, owner: str | None = None, **options: Unpack[ReadOptions]) -> models.Shard:
         """By name or chain ID, with what it has `paid` to `owner`."""
-        return await self._query(f"/v1/shards/{_segment(shard)}", models.Shard.read, owner=_id(owner), **options)
+        return await self._query(
+            f"/v1/shards/{_segment(shard)}", models.Shard.read, owner=_optional_id(owner), **options
+        )
 
     @operation
     async def private_books(self, **options: Unpack[ReadOptions]) -> list[models.PrivateBookSummary]:
@@ -319,8 +323,12 @@ def _each(read: Callable[[Document], T], key: str) -> Callable[[Document], list[
     return lambda document: list(map(read, document[key]))
 
 
-def _id(account: str | None) -> str | None:
-    return None if account is None else account_bytes(account, "account").hex()
+def _id(account: str) -> str:
+    return account_bytes(account, "account").hex()
+
+
+def _optional_id(account: str | None) -> str | None:
+    return None if account is None else _id(account)
 
 
 def _segment(value: str | int) -> str:

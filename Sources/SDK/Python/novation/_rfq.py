@@ -76,6 +76,9 @@ def read_quote(text: str | bytes, chain_id: str, names: Names) -> FirmQuote:
             VerifyKey(data[64:96]).verify(_DOMAIN + data[:-64], data[-64:])
         except BadSignatureError:
             raise InvalidInput("the firm quote has an invalid signature") from None
+        # An underlying that is new to the client fails here, so that the client learns it.
+        for leg in json.loads(text)["legs"]:
+            names.id(leg["instrument"])
         if not json.loads(quote.text).items() <= json.loads(text).items():
             raise InvalidInput("the firm quote differs from what its maker signed")
         return quote
