@@ -3,8 +3,16 @@
 import inspect
 import struct
 import warnings
-from collections.abc import Iterator
-from contextlib import contextmanager
+
+_WRONG_SHAPE: tuple[type[Exception], ...] = (
+    LookupError,
+    TypeError,
+    ValueError,
+    ArithmeticError,
+    AttributeError,
+    RecursionError,
+    struct.error,
+)
 
 
 class NovationError(Exception):
@@ -54,13 +62,17 @@ def warn(message: str) -> None:
     warnings.warn(message, stacklevel=level)
 
 
-@contextmanager
-def malformed_as(kind: type[NovationError], what: str) -> Iterator[None]:
+class malformed_as:
     """Reports what goes wrong while reading data of the wrong shape as `kind`."""
-    try:
-        yield
-    except (LookupError, TypeError, ValueError, ArithmeticError, AttributeError, RecursionError, struct.error) as error:
-        if isinstance(error, kind):
-            raise
-        message = f"{what} is malformed: {type(error).__name__}: {error}"
-        raise (ReadError(message, "badResponse") if kind is ReadError else kind(message)) from None
+
+    def __init__(self, kind: type[NovationError], what: str) -> None:
+        self._kind: type[NovationError] = kind
+        self._what: str = what
+
+    def __enter__(self) -> None:
+        return None
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        if error is not None and isinstance(error, _WRONG_SHAPE) and not isinstance(error, self._kind):
+            message = f"{self._what} is malformed: {type(error).__name__}: {error}"
+            raise (ReadError(message, "badResponse") if self._kind is ReadError else self._kind(message)) from None

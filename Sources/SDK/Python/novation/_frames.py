@@ -1,6 +1,7 @@
 """The server-sent events of one connection."""
 
 from collections import deque
+from collections.abc import Iterator
 
 from ._node import REPLY_BYTES_MAX, Failure, Node, Reply
 
@@ -15,10 +16,10 @@ class Frames:
         self._whole: deque[bytes] = deque()
         self._rest: bytearray = bytearray()
 
-    @property
-    def has_arrived(self) -> bool:
-        """Whether `next` returns without waiting."""
-        return bool(self._whole)
+    def arrived(self) -> Iterator[Frame]:
+        """Takes the frames that need no waiting."""
+        while self._whole:
+            yield _fields(self._whole.popleft())
 
     async def next(self) -> Frame:
         """Only whole frames. Raises `Failure` at the end of the connection."""
@@ -32,8 +33,16 @@ class Frames:
             if (end := self._rest.rfind(b"\n\n", searched)) >= 0:
                 self._whole.extend(bytes(self._rest[:end]).split(b"\n\n"))
                 del self._rest[: end + 2]
-        lines = (line.partition(b":") for line in self._whole.popleft().split(b"\n"))
-        return {name: value.removeprefix(b" ") for name, _, value in lines if name}
+        return _fields(self._whole.popleft())
 
     async def close(self) -> None:
         await self._reply.close()
+
+
+def _fields(text: bytes) -> Frame:
+    frame = {}
+    for line in text.split(b"\n"):
+        name, _, value = line.partition(b":")
+        if name:
+            frame[name] = value.removeprefix(b" ")
+    return frame

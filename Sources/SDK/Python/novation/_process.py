@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, cast
 from weakref import WeakSet
 
 T = TypeVar("T")
@@ -31,6 +31,20 @@ class ProcessLocal(Generic[T]):
         """Racing threads get the same value. There is no lock, because a child could inherit it held."""
         value = self.get()
         return self._by_process.setdefault(os.getpid(), make()) if value is None else value
+
+
+class cached_property(Generic[T]):
+    """Up to Python 3.11, that of functools takes one lock for all instances, which a child could inherit held."""
+
+    def __init__(self, compute: Callable[[Any], T]) -> None:
+        self._compute: Callable[[Any], T] = compute
+        self.__doc__ = compute.__doc__
+
+    def __get__(self, instance: object, owner: type) -> T:
+        if instance is None:
+            return cast(T, self)
+        value = instance.__dict__[self._compute.__name__] = self._compute(instance)
+        return value
 
 
 _LIVE: WeakSet[ProcessLocal[Any]] = WeakSet()

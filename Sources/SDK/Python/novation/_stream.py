@@ -32,7 +32,8 @@ class Stream:
         return self
 
     def __next__(self) -> Event:
-        run_blocking(self._subscription.fill())
+        if not self._subscription.pending:
+            run_blocking(self._subscription.fill())
         if self._subscription.is_closed:
             raise StopIteration
         return self._subscription.pending.popleft()

@@ -141,9 +141,7 @@ class Subscription:
             while not (frame := await frames.next()):
                 if time.monotonic() > deadline:
                     return False
-            self._take(frame)
-            while frames.has_arrived:
-                self._take(await frames.next())
+            self._take(frame, *frames.arrived())
         except Failure as failure:
             if failure.is_silent:
                 return False
