@@ -18,6 +18,7 @@ from novation import (
     InvalidInput,
     Key,
     NotSent,
+    ReadError,
     Trader,
     Transfer,
 )
@@ -107,9 +108,13 @@ class AsyncTests(unittest.IsolatedAsyncioTestCase):
         with self.assertRaisesRegex(NotSent, "closed"):
             await self.bob.submit(Cancel(label=1))
 
-    async def test_a_client_connects_at_its_first_call(self) -> None:
-        client = AsyncClient(self.net.socket, timeout=PATIENCE)
+    async def test_a_client_connects_at_its_first_call_even_after_a_failure(self) -> None:
+        path = self.net.folder / "late.sock"
+        client = AsyncClient(path, timeout=PATIENCE)
         self.addAsyncCleanup(client.close)
+        with self.assertRaises(ReadError):
+            await client
+        path.symlink_to(self.net.socket)
         bob = AsyncTrader(client, self.key)
         self.assertRaisesRegex(InvalidInput, "async with", bob.sign, Cancel(label=1))
         self.assertIsNone((await bob.submit(Cancel(label=1), lifetime=PATIENCE)).rejection)

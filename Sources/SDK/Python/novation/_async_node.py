@@ -85,8 +85,9 @@ class AsyncNode(Node):
             await http.aclose()
             raise
 
-    async def _disconnect(self) -> None:
-        await self._connections().close()
+    async def disconnect(self) -> None:
+        if (connections := self._local.pop()) and connections.loop is asyncio.get_running_loop():
+            await connections.close()
 
 
 class _AsyncReply:

@@ -18,7 +18,7 @@ class BlockingNode(Node):
 
     def __del__(self) -> None:
         # A process pool unpickles a client for every task, and nobody closes those.
-        run_blocking(self._disconnect())
+        run_blocking(self.disconnect())
 
     @staticmethod
     async def sleep(seconds: float) -> None:
@@ -36,7 +36,7 @@ class BlockingNode(Node):
         http = self._http
         return _BlockingReply(http.send(request.build(http, seconds), stream=True))
 
-    async def _disconnect(self) -> None:
+    async def disconnect(self) -> None:
         if http := self._clients.pop():
             http.close()
 

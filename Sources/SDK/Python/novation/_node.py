@@ -90,12 +90,12 @@ class Node(ABC):
     async def _send(self, request: Request, seconds: float) -> Reply: ...
 
     @abstractmethod
-    async def _disconnect(self) -> None:
+    async def disconnect(self) -> None:
         """Closes only this process's connections."""
 
     async def close(self) -> None:
         self._is_closed = True
-        await self._disconnect()
+        await self.disconnect()
 
     async def fetch(self, request: Request, seconds: float) -> bytes:
         return await self._body(await self.open(request, seconds), seconds)

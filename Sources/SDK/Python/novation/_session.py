@@ -90,7 +90,8 @@ class Session:
         try:
             await self._connect()
         except BaseException:
-            await self._close()
+            for node in self._pool.nodes:
+                await node.disconnect()
             raise
 
     async def _connect(self) -> None:
