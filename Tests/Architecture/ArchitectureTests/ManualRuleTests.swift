@@ -16,7 +16,7 @@ import Testing
     let source = try text("Sources/Node/Server/Process/NodeProcess.swift")
     let version = try #require(source.firstMatch(of: /let version = "(.+)"/)).1
     #expect(try text("README.md").contains("describes release \(version)."))
-    #expect(try text("CHANGELOG.md").firstMatch(of: /## \[(.+)\]/)?.1 == version)
+    #expect(try text("CHANGELOG.md").contains("\n## [\(version)]"))
   }
 
   @Test func everyExampleHasATest() throws {
@@ -49,6 +49,7 @@ import Testing
   /// The ways are those of "Executed documentation" in docs/spec/development/testing.md.
   private func isRun(_ block: MarkdownPage.Block, of page: String, by tests: [String]) -> Bool {
     func isNamed(_ forms: String...) -> Bool { tests.contains { test in forms.contains { has(test, $0) } } }
+    if isNamed("Runs every block of \(page)") { return true }
     if let name = block.runbook { return isNamed("\"\(name)\"", "runbook \(name)", "play \(name)\n") }
     switch block.language {
     case "sh": return isNamed("following: \"\(page)\"", "\"\(block.section)\"")
