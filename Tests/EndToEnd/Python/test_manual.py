@@ -20,7 +20,7 @@ class ManualTests(unittest.TestCase):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (folder / "novation").symlink_to(Path(os.environ["NOVATION_EXECUTABLE"]).resolve())
         self.addCleanup(
-            subprocess.run, [folder / "novation", "devnet", "down", "--dir", folder / "d"], capture_output=True
+            subprocess.run, [f"{folder}/novation", "devnet", "down", f"--dir={folder}/d"], capture_output=True
         )
         path = f"{folder}:{Path(sys.executable).parent}:{os.environ['PATH']}"
         environment = {

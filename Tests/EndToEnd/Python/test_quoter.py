@@ -56,7 +56,7 @@ class QuoterTests(unittest.TestCase):
         start = START - timedelta(seconds=10 * CLOCK_RATE)
         self.net = net = Devnet("--no-instruments", "--clock-start", start.isoformat(), "--clock-rate", str(CLOCK_RATE))
         self.addCleanup(net.stop)
-        replay = ("replay", *chain_files(folder), "--underlying=ETH", f"--dir={net.folder}/d")
+        replay = ("replay", *map(str, chain_files(folder)), "--underlying=ETH", f"--dir={net.folder}/d")
         layout = () if RECORDED.is_dir() else ("--column", "futures_price=forward")
         self.replay = self.start(os.environ["NOVATION_EXECUTABLE"], *replay, *layout, stdout=subprocess.DEVNULL)
         self.client = net.client(net.socket)
