@@ -15,11 +15,11 @@ public struct LiquidationParameters: Hashable, Sendable {
   /// Equity below which the auction begins at once, and the backstop, of the maintenance margin.
   public var auctionBelow: Int64 = 670_000
   public var backstopBelow: Int64 = 330_000
-  /// Turns on the book alone, before the auction (LIQ-3).
+  /// Turns on the book alone, before the auction (STOP-5, STOP-7).
   public var bookTurns: Int64 = 3
-  /// Turns of auction, before the backstop (LIQ-3, LIQ-6).
+  /// Turns of auction, before the backstop (STOP-5).
   public var auctionTurns: Int64 = 60
-  /// Further turns before the tear-up (LIQ-3).
+  /// Further turns in the survival estimate (DSR-9). Before version 4, a tear-up follows them.
   public var lastTurns: Int64 = 30
   /// What a bidder receives: from and to which share of the maintenance margin.
   public var discountStart: Int64 = 20_000
