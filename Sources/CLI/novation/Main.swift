@@ -50,7 +50,6 @@ struct Novation: AsyncParsableCommand {
         name: "Query",
         subcommands: [
           StatusCommand.self, TopCommand.self, BookCommand.self, TradesCommand.self, ChainCommand.self,
-          StreamCommand.self,
           ProfitCommand.self, QueryCommand.self, ReliabilityCommand.self, PriceCommand.self, VerifyCommand.self,
           ExportCommand.self,
         ]),

@@ -14,14 +14,40 @@ struct OrderWatchCommand: AsyncParsableCommand {
       """)
 
   @OptionGroup var options: HistoryOptions
-  @OptionGroup var stream: StreamOptions
+  @Option(help: "Only this instrument; may be repeated.") var instrument: [String] = []
+  @Option(help: "Start at this height. (default: the next block)") var from: UInt64?
+  @Option(help: "Start after the event with this ID.") var after: String?
+  @Option(help: "Exit after this many events. (default: no limit)") var count: UInt64?
   @Flag(help: "Print one JSON document for each event.") var json: Bool = false
+
+  func validate() throws {
+    if from != nil, after != nil { throw ValidationError("Give --from or --after, not both.") }
+    if count == 0 { throw ValidationError("--count is 0, but must be at least 1.") }
+    if let after, after.wholeMatch(of: /[0-9]{1,20}(\.[a-z0-9]{1,20}){0,3}/) == nil {
+      throw ValidationError("--after must be an event ID, such as 1200.fill.0.")
+    }
+  }
 
   func run() async throws {
     let path: RequestPath = RequestPath("stream").with("topics", "account").with("account", try options.accountID().hex)
-    try await stream.follow(path, on: options.socket) { event in
-      guard !json else { return Terminal.output.line(JSONText.render(event, pretty: false)) }
-      Terminal.output.show(Self.line(event, isFill: event.text("event") == "fill") + "\n")
+      .with("instruments", instrument.isEmpty ? nil : instrument.joined(separator: ","))
+      .with("from", from.map { String($0) })
+    var subscription: EventSubscription = EventSubscription(target: path.description, after: after)
+    var shown: UInt64 = 0
+    var reported: String? = ""
+    try await subscription.follow(options.socket.api.client) { failure in
+      if failure?.message != reported { Terminal.error.line(failure.map { "retrying: \($0.message)" } ?? "watching") }
+      reported = failure?.message
+    } take: { event in
+      guard var members = JSONText.parse(JSONValue.self, Array(event.data.utf8))?.object else { return true }
+      if json {
+        (members["event"], members["eventId"]) = (.string(event.event ?? ""), .string(event.id ?? ""))
+        Terminal.output.line(JSONText.render(JSONValue.object(members), pretty: false))
+      } else {
+        Terminal.output.show(Self.line(.object(members), isFill: event.event == "fill") + "\n")
+      }
+      shown += 1
+      return shown < count ?? .max && !Terminal.isOutputOver
     }
   }
 
