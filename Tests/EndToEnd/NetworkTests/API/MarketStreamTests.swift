@@ -1,5 +1,6 @@
 // The streams that a maker quotes from, and filters that have no effect.
 
+import Client
 import Foundation
 import NovationClient
 import TestSupport
@@ -56,8 +57,6 @@ extension NetworkTests {
         let resumed = try Subscription(devnet.socket(node), query, after: events[0].id)
         #expect(try resumed.read { $0.id == events[3].id } == Array(events[1...]))
       }
-      let line = devnet.ask(["stream", "instruments", "--expiry", "22APR26", "--after", events[1].id, "--count", "1"])
-      #expect(line.json["eventId"].text == events[2].id, line.summary)
     }
 
     /// The first expiry is in its settlement window. A stream with `certificates` has a task in place of the broadcaster.
@@ -123,7 +122,7 @@ extension NetworkTests {
       #expect(events[0].name == "expiryGreeks" && events[0].data["height"].integer > 250)
     }
 
-    @Test func filtersAreAppliedOrNamed() throws {
+    @Test func filtersAreAppliedOrNamed() async throws {
       let devnet = try start()
       defer { devnet.tearDown() }
       for (query, names) in [
@@ -137,8 +136,11 @@ extension NetworkTests {
         let answer = Answer(Array(socket.text(until: "\r\n\r\n").utf8))
         #expect(answer.status == 200 && answer.headers["ignored-parameters", default: ""] == names, "\(query)")
       }
-      let refused = devnet.ask(["stream", "marks", "--underlying", "BTC"])
-      #expect(refused.code == 1 && refused.error.contains("filtered by underlying"), refused.summary)
+      let reply = try await HTTPClient(socket: devnet.socket(0)).events("/v1/stream?topics=marks&underlying=BTC")
+      let code: String? = if case .refused(let refusal) = reply { NodeAPI.refusal(refusal).code } else { nil }
+      #expect(code == "ignoredParameters")
+      let warned = devnet.ask(["query", "instrument", "BTC", "--underlying", "ETH"])
+      #expect(warned.code == 0 && warned.error.contains("ignored underlying"), warned.summary)
 
       for time in ["2026-04-01+08:00", "2026-04-01T09:00+01:00", "2026-04-01+09:00%2B01:00", "1+Apr+2026"] {
         let found = devnet.api(0).get("/v1/instruments?underlying=BTC&kind=future&expiry=\(time)").json["instruments"]
