@@ -35,7 +35,7 @@ extension NetworkTests {
       try page.expect("Submit transactions", /"status" *: *"final"/)
       try page.expect("Read state", /"price":"2500\.000000"/)
       try page.expect("Stream market data", /event: bookSnapshot/)
-      try page.expect("Stream market data", /"event":"expiryGreeks"/)
+      try page.expect("Stream market data", /event: expiryGreeks/)
       try page.expect("Verify proofs", /orders\.0\.price/)
     }
 
