@@ -52,7 +52,7 @@ import Testing
     if isNamed("Runs every block of \(page)") { return true }
     if let name = block.runbook { return isNamed("\"\(name)\"", "runbook \(name)", "play \(name)\n") }
     switch block.language {
-    case "sh": return isNamed("following: \"\(page)\"", "\"\(block.section)\"")
+    case "sh": return isNamed("following: \"\(page)\"") || (!block.section.isEmpty && isNamed("\"\(block.section)\""))
     case "text": return !block.lines.contains { $0.prefixMatch(of: /(?:novation|sudo|make)\s/) != nil }
     case "swift", "python":
       let lines = block.lines.filter { !$0.hasPrefix("import ") }
