@@ -45,7 +45,7 @@ class OutcomeTableTests(unittest.IsolatedAsyncioTestCase):
             self.enterContext(patch(f"novation._failover.{name}", 2 * PATIENCE))
 
     async def check(self, client: Client | AsyncClient, trader: Trader | AsyncTrader) -> None:
-        asyncio.get_running_loop().set_debug(False)
+        asyncio.get_running_loop().slow_callback_duration = PATIENCE
         for row in TABLE["rows"]:
             options = {"sealed": row.get("sealed", False), "client_id": 7 if row.get("clientId") else None}
             for status in row["statuses"]:
