@@ -82,7 +82,7 @@ extension NetworkTests {
     }
 
     @Test func theLibrarySeesAHaltAnExpiryAndItsSettlement() async throws {
-      let devnet = try start(at: "2026-03-25T07:59:50Z")
+      let devnet = try start(at: "2026-03-25T07:59:45Z")
       defer { devnet.tearDown() }
       let name = "BTC-25MAR26-100001-C"
       let events = try await NodeClient(.socket(devnet.socket(0))).marketEvents(underlying: "BTC", expiry: "25MAR26")
@@ -139,8 +139,11 @@ extension NetworkTests {
       let reply = try await HTTPClient(socket: devnet.socket(0)).events("/v1/stream?topics=marks&underlying=BTC")
       let code: String? = if case .refused(let refusal) = reply { NodeAPI.refusal(refusal).code } else { nil }
       #expect(code == "ignoredParameters")
-      let warned = devnet.ask(["query", "instrument", "BTC", "--underlying", "ETH"])
-      #expect(warned.code == 0 && warned.error.contains("ignored underlying"), warned.summary)
+      try await confirmation { heard in
+        var api = NodeAPI(socket: devnet.socket(0))
+        api.onIgnored = { if $0 == "underlyng" { heard() } }
+        _ = try await api.read(RequestPath("instruments").with("underlyng", "ETH"), timeout: .seconds(30))
+      }
 
       for time in ["2026-04-01+08:00", "2026-04-01T09:00+01:00", "2026-04-01+09:00%2B01:00", "1+Apr+2026"] {
         let found = devnet.api(0).get("/v1/instruments?underlying=BTC&kind=future&expiry=\(time)").json["instruments"]
