@@ -88,7 +88,7 @@ class AsyncTests(unittest.IsolatedAsyncioTestCase):
     async def test_a_breaking_stream_with_cancelled_waits_misses_and_repeats_nothing(self) -> None:
         proxy = FaultyProxy(self.net.socket)
         self.addCleanup(proxy.stop)
-        proxy.stream_bytes = 1500
+        proxy.stream_bytes = 500
         events: list[Event] = []
         async with (await self.connect(proxy.url)).stream("blocks", after=1) as blocks, asyncio.timeout(PATIENCE):
             while proxy.streams < 4:

@@ -58,7 +58,7 @@ class FilterTests(unittest.TestCase):
 
     def test_listings_and_a_chain_s_greeks_resume_after_a_break(self) -> None:
         proxy, name = self.proxy(), "ETH-1APR26-3456-C"
-        proxy.stream_bytes = 40_000
+        proxy.stream_bytes = 20_000
         filters: dict[str, Any] = {"underlying": "ETH", "expiry": "1APR26"}
         terms = ("--key", self.net.key_file("authority"), "--socket", self.net.socket, "--timeout", "3m")
         with self.net.client(proxy.url).stream("instruments", "greeks", **filters) as events:
