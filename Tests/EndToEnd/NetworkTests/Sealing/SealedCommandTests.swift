@@ -74,8 +74,10 @@ extension NetworkTests {
       return answer
     }
 
-    private static func rejection(_ code: String) -> Answer {
-      reply(422, #"{"transaction": "00", "status": "rejected", "error": {"code": "\#(code)", "message": "No."}}"#)
+    private static func rejection(_ code: String, of bytes: [UInt8]) -> Answer {
+      let hash = TransactionCheck.hash(of: bytes).hex
+      return reply(
+        422, #"{"transaction": "\#(hash)", "status": "rejected", "error": {"code": "\#(code)", "message": "No."}}"#)
     }
 
     @Test func `SEAL-2: every kind of order trades and shows the node only an envelope`() throws {
@@ -133,7 +135,7 @@ extension NetworkTests {
     @Test(arguments: ["badPrice", "outsideBand", "badQuantity", "insufficientMargin", "marginCall", "badAmount"])
     func `SEAL-2: a made-up rejection draws the same requests whatever was sealed`(code: String) throws {
       let proxy = try RecordingProxy(to: devnet.api(0)) { request, forward in
-        request.path == "/v1/transactions" ? Self.rejection(code) : forward()
+        request.path == "/v1/transactions" ? Self.rejection(code, of: request.body) : forward()
       }
       defer { proxy.stop() }
       var seen: Set<[String]> = []
