@@ -58,7 +58,7 @@ class Session:
     async def send(self, transaction: Transaction, *, proof: bool = False) -> Receipt:
         """Sends a transaction that was signed earlier, as `Trader.submit` does.
 
-        It may have been sent before, so `NotSent` comes only when a node knows that it has expired unexecuted.
+        It may have been sent before, so `NotSent` comes only when a node knows that it never executes.
         """
         return await self._sender.send(transaction, proof=proof, is_new=False)
 

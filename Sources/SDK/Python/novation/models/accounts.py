@@ -6,10 +6,7 @@ from decimal import Decimal
 
 from .._actions import Side
 from .._model import Model
-from .market import (
-    Coverage,
-    Greeks,
-)
+from .market import Coverage, Greeks
 
 
 class MarkedPosition(Model):

@@ -4,9 +4,7 @@ from datetime import datetime
 from decimal import Decimal
 
 from .._model import Model
-from .accounts import (
-    Holding,
-)
+from .accounts import Holding
 
 
 class HashLock(Model):
