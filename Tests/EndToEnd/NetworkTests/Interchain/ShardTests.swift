@@ -66,8 +66,7 @@ extension NetworkTests {
       #expect(devnet.shard["vault"].decimal == 99_000)
     }
 
-    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
-    func thePageForcesAWithdrawalAndExitsFromAHaltedShard() throws {
+    @Test func thePageForcesAWithdrawalAndExitsFromAHaltedShard() throws {
       let page = try ManualPage(
         following: "docs/shards.md", before: Self.withoutWatcher, adding: Self.mistakes)
       try page.expect("Deposit and trade", /BTC-22APR26-100000-C +2 +0 +filled +buy/)
