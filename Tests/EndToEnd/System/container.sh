@@ -79,14 +79,21 @@ boot() {
 # In the machine whose init is $leader.
 inside() { nsenter --target "$leader" --all -- /usr/bin/env -i -C /root PATH=/usr/sbin:/usr/bin HOME=/root "$@"; }
 
-# What the manual marks with this name, as it stands there; NAME=VALUE arguments are what its reader knows.
+# What the manual marks with this name, as it stands there.
+block() {
+  awk -v mark="<!-- runbook: $1 -->" \
+    '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/*.md docs/spec/*/*.md
+}
+
+# Runs that block; NAME=VALUE arguments are what its reader knows.
+# The file /root/edited is what the reader saves in an editor.
 runbook() {
   local name=$1 script
   shift
-  script=$(awk -v mark="<!-- runbook: $name -->" \
-    '$0 == mark { found = 1; next } /^```/ && found { found++; next } found == 3 { exit } found == 2' docs/*.md docs/spec/*/*.md)
+  script=$(block "$name")
   [ -n "$script" ] || refuse "the manual has no runbook \"$name\""
-  printf 'sudo() { "$@"; }\nssh() { shift; "$@"; }\n%s\n' "$script" | inside env "$@" bash -euo pipefail 2>&1
+  printf 'sudo() { "$@"; }\nssh() { shift; "$@"; }\nsudoedit() { cp edited "$@"; }\n%s\n' "$script" |
+    inside env "$@" bash -euo pipefail 2>&1
 }
 
 now() { date +%s%N; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plays four operators who set a network up by docs/running-a-node.md: four containers with a real systemd each, joined by a
-# bridge, with nothing but the package and the page's runbooks. Then one host loses its power and comes back. Exit code 77
-# means skipped, as with test-systemd.sh.
+# bridge, with nothing but the package and the page's runbooks. Then one host loses its power and comes back, and a fifth
+# joins as an observer behind nginx. Exit code 77 means skipped, as with test-systemd.sh.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 source "$PWD/Tests/EndToEnd/System/container.sh"
 prepare
@@ -92,4 +92,26 @@ say "delta is back by itself"
 runbook host-upgrade "PACKAGE=/packages/${package##*/}" >>"$log"
 until_true 60 in_sync 3
 say "delta is upgraded"
+runbook host-backup
+[ -n "$(inside find /var/lib/novation-backup/ -type f -size +0)" ] || refuse "delta has no backup"
+
+say "an observer joins, and serves traders through nginx"
+machine "$package"
+machines+=("$root")
+chroot "$root" apt-get install --yes --no-install-recommends nginx >>"$log" 2>&1
+cp "${machines[0]}/root/genesis.json" "$root/root/"
+start_host 4
+inside ln -s /packages .build
+runbook host-install >>"$log"
+runbook observer "CHAIN=$chain" >>"$log"
+until_true 60 above "$((height + 3))"
+expect "the fifth host's role" "$(field $socket role)" observer
+block trading-listener >>"$root/etc/novation/novation.toml"
+inside systemctl restart novation
+tls=/etc/ssl/novation
+inside mkdir $tls
+inside openssl req -x509 -newkey ed25519 -nodes -subj /CN=observer -addext subjectAltName=IP:127.0.0.1 \
+  -keyout $tls/privkey.pem -out $tls/fullchain.pem 2>>"$log"
+runbook nginx HOST=127.0.0.1
+until_true 60 inside novation chain BTC --node https://127.0.0.1 --ca-file $tls/fullchain.pem
 say "${bold}passed${plain}"

@@ -48,8 +48,11 @@ options shard-sign-shard0 7483 "--socket $NOVATION_SOCKET --genesis /srv/net/sha
 options shard-attest-shard0 7484 "--socket $NOVATION_SOCKET --listen $attester --from http://$signer"
 options watch-shard0 7485 "--socket $NOVATION_SOCKET --from http://$attester"
 options prove-0 7486 "--socket $NOVATION_SOCKET --every 2s"
+mv /etc/novation/watch-shard0.env /root/edited
 END
 
+runbook watcher NAME=shard0
+expect "the watcher's unit" "$(property novation-watch@shard0 UnitFileState)" enabled
 inside systemctl enable --now --quiet "${units[@]}"
 for place in "${!units[@]}"; do until_true 60 is_ready "$place"; done
 until_true 90 exceeds accepted "$(($(accepted) + 10))"
