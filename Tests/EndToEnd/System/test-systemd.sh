@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plays the operator on a real systemd: boots a minimal Debian in a container without a network, installs the package in it
 # and does what the manual says, as written there, with four nodes; then kills, hangs, upgrades under load, backs
-# up, restores, reloads during a state sync, removes and purges. Needs root, debootstrap and systemd-nspawn; a machine that
+# up, restores, reloads during a state sync, reports, removes and purges. Needs root, debootstrap and systemd-nspawn; a machine that
 # cannot boot a container gets exit code 77, which means skipped. `make test-systemd` builds the package first.
 #
 #   PREVIOUS=old.deb Tests/EndToEnd/System/test-systemd.sh    upgrades from that package; else from this one under an older version
@@ -224,6 +224,30 @@ done
 if inside test -e /run/novation/novation.sock; then refuse "a stopped novation.service left its socket"; fi
 say "novation.service restarted and stopped: the instances keep their sockets"
 
+# MARK: the daily report
+
+# A third network, whose first day ends after a second.
+inside bash -euo pipefail >>"$log" 2>&1 <<'END'
+cd /etc/novation
+identity=$(novation init --service --instance day --listen 127.0.0.1:7482 --json | sed -n 's/.*"publicKey" *: *"\([0-9a-f]*\)".*/\1/p')
+novation genesis create day.json --name day --network test --clock-start 2026-03-25T23:59:59Z \
+  --custodian "$(cat /root/alice.account)" --listing-authority "$(cat /root/bob.account)"
+novation genesis add day.json --validator day --key "$identity" --address 127.0.0.1:7482
+chgrp novation day.json && chmod 0640 day.json
+sed -i 's/genesis\.json"/day.json"/' day.toml
+systemctl start novation@day
+END
+until_true 60 inside novation report daily --config /etc/novation/day.toml --into /root/reports
+# The timer makes up for a run that it missed.
+inside touch -d '2 days ago' /var/lib/systemd/timers/stamp-novation-report@day.timer
+inside systemctl enable --now --quiet novation-report@day.timer
+report=/var/lib/novation-report/day/2026-03-25
+has_reported() { inside test -d "$report" && [ "$(inside systemctl is-active novation-report@day)" = inactive ]; }
+until_true 90 has_reported
+expect "the report's owner" "$(inside stat -c '%U %a' "$report/summary.csv")" "novation 600"
+inside diff -r /root/reports/2026-03-25 "$report" || refuse "the timer's report differs from the command's"
+say "the timer wrote the daily report beside a running node"
+
 # MARK: remove and purge
 
 enabled() { inside find /etc/systemd/system /run/systemd/system -type l -name 'novation*' -printf '%f\n' | sort | xargs; }
@@ -237,12 +261,13 @@ expect "enabled after removal" "$(enabled)" novation-feeder.service
 expect "running after removal" \
   "$(inside systemctl list-units --plain --no-legend --state=active 'novation*' | cut -d ' ' -f 1 | xargs)" novation-feeder.service
 expect "units after removal" "$(inside systemctl list-units --plain --no-legend 'novation@*' | wc -l)" 0
-expect "keys after removal" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 6
+expect "keys after removal" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 7
 inside dpkg -P novation >>"$log" 2>&1
-expect "keys after purging" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 6
-expect "ledgers after purging" "$(inside sh -c 'ls /var/lib/novation/*/ledger/state/ledger.mdb | wc -l')" 5
+expect "keys after purging" "$(inside sh -c 'ls /etc/novation/*.key | wc -l')" 7
+expect "ledgers after purging" "$(inside sh -c 'ls /var/lib/novation/*/ledger/state/ledger.mdb | wc -l')" 6
+inside test -s "$report/summary.csv" || refuse "purging deleted a report"
 expect "timer stamps after purging" "$(inside find /var/lib/systemd/timers -name '*novation*')" ""
-inside sh -c 'rm -r /etc/novation /var/lib/novation /var/lib/novation-backup'
+inside sh -c 'rm -r /etc/novation /var/lib/novation /var/lib/novation-backup /var/lib/novation-report'
 inside dpkg -i "$new" >>"$log" 2>&1
 inside systemctl enable --quiet novation@a novation-backup@a.timer
 inside dpkg -P novation >>"$log" 2>&1
