@@ -14,6 +14,12 @@ struct WatchOptions: ParsableArguments {
 
   var isLive: Bool { watch && !json && Terminal.output.isInteractive }
 
+  func validate() {
+    if !watch, count != nil || interval.duration != .seconds(1) {
+      Terminal.warn("--count and --interval have no effect without --watch")
+    }
+  }
+
   /// Shows what `look` finds, once or until the end.
   func run(_ look: () async throws -> JSONValue, _ render: (JSONValue, Style) -> String) async throws {
     guard watch else { return show(try await look(), render, pretty: true) }

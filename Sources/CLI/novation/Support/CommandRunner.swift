@@ -17,7 +17,9 @@ enum CommandRunner {
   private static func result(of root: any AsyncParsableCommand.Type) async -> Int32 {
     do {
       let typed: [String] = PathArguments.expanded(Array(CommandLine.arguments.dropFirst()))
-      var command = try root.parseAsRoot(TypedCommandLine.normalised(typed, root: root))
+      let words = try TypedCommandLine.normalised(typed, root: root)
+      var command = try root.parseAsRoot(words)
+      RepeatedOptions.warn(in: words, of: type(of: command))
       if var asynchronous = command as? any AsyncParsableCommand {
         try await asynchronous.run()
       } else {

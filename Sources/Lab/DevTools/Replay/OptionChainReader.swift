@@ -22,7 +22,10 @@ public enum OptionChainReader {
         (chain: ChainSnapshot) in
         var expiries: [RecordedExpiry] = chain.expiries.compactMap { recorded($0, at: chain.time) }
         withoutSurface += chain.expiries.count - expiries.count
-        for place in expiries.indices where format.isHistory { expiries[place].options = [] }
+        for place in expiries.indices where format.isHistory {
+          expiries[place].volatilitySum = expiries[place].options.compactMap(\.volatility).reduce(0, +)
+          expiries[place].options = []
+        }
         if format.isHistory || !expiries.isEmpty {
           snapshots.append(MarketSnapshot(time: chain.time, index: chain.index, expiries: expiries))
         }

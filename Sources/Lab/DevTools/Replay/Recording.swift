@@ -26,6 +26,8 @@ public struct RecordedExpiry: Sendable, Equatable {
   public var pillars: [Double]
   /// Ascending by strike, calls first.
   public var options: [RecordedOption]
+  /// A history keeps this in place of its options, to tell whether their volatilities change.
+  var volatilitySum: Double?
 }
 
 public struct MarketSnapshot: Sendable, Equatable {

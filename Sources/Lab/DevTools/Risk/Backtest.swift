@@ -97,7 +97,7 @@ public struct Backtest {
       if trial.window.upperBound == point.time { tallies[open[index].portfolio].add(trial) }
     }
     open.removeAll { $0.trial.window.upperBound == point.time }
-    if opens { try start(opening, over: point.time...history.windowEnd(from: place), in: house, at: marks) }
+    if opens { try start(opening, from: place, in: house, at: marks) }
   }
 
   /// An expiry without quotes keeps its last smile, and its forward moves with the index.
@@ -113,11 +113,13 @@ public struct Backtest {
   }
 
   private mutating func start(
-    _ opening: [[WhatIf.Trade]?], over window: ClosedRange<Timestamp>, in house: ClearingHouse,
+    _ opening: [[WhatIf.Trade]?], from place: Int, in house: ClearingHouse,
     at marks: [InstrumentID: Price]
   ) throws(ReplayError) {
+    let window = history.points[place].time...history.windowEnd(from: place)
     let length = window.upperBound - window.lowerBound
-    let doubt: Trial.Doubt? = PriceHistory.day.contains(length) ? nil : length < Duration64.day ? .short : .gap
+    var doubt: Trial.Doubt? = PriceHistory.day.contains(length) ? nil : length < Duration64.day ? .short : .gap
+    if history.isFrozen(from: place, to: window.upperBound) { doubt = .frozen }
     for (number, trades) in opening.enumerated() {
       guard let trades, let cost = value(of: trades, at: marks) else {
         tallies[number].unopened += 1

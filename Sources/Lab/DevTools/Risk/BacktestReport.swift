@@ -21,7 +21,7 @@ public struct BacktestReport: Encodable, Sendable {
 
     /// Nil without a trial that counts.
     fileprivate init?(_ tally: TrialTally, countsInconclusive: Bool) {
-      trials = tally.opened - (countsInconclusive ? 0 : tally.inconclusive)
+      trials = tally.opened - (countsInconclusive ? tally.frozen : tally.inconclusive)
       guard trials > 0, let worst = tally.worst else { return nil }
       (portfolio, underlying, breaches) = (tally.portfolio, tally.underlying, tally.breaches)
       coverage = Double(trials - breaches) / Double(trials)
@@ -60,7 +60,7 @@ public struct BacktestReport: Encodable, Sendable {
       (portfolio, underlying) = (tally.portfolio, tally.underlying)
       reason =
         tally.opened > 0
-        ? "all its trials are inconclusive"
+        ? tally.frozen == tally.opened ? "its prices are frozen" : "all its trials are inconclusive"
         : tally.unopened > 0 ? "the chains lack the expiries that it needs" : "it needs two snapshots"
     }
 
@@ -71,10 +71,11 @@ public struct BacktestReport: Encodable, Sendable {
   public let windows: Int
   public let trials: Int
   public let breaches: Int
+  /// Zero without trials.
   public let coverage: Double
   public let worstLossOverMargin: Double
   public let portfolios: [Row]
-  /// Trials that showed no breach in incomplete data. They are among `trials` only if `isUpperBound`.
+  /// Trials that showed no breach in incomplete data. If `isUpperBound`, those whose prices move are among `trials`.
   public let inconclusive: Int
   /// No trial had a full day of data, so the true coverage may be lower.
   public let isUpperBound: Bool
@@ -91,11 +92,13 @@ public struct BacktestReport: Encodable, Sendable {
     untested = all.filter { row($0) == nil }.map(Untested.init)
     let omissions = untested.map(\.note) + all.filter { $0.opened > 0 }.flatMap(\.notes)
     trials = distinct.compactMap(row).reduce(0) { $0 + $1.trials }
-    guard trials > 0 else { throw ReplayError(printable((omissions + notes).joined(separator: "; "))) }
+    guard distinct.contains(where: { $0.opened > 0 }) else {
+      throw ReplayError(printable((omissions + notes).joined(separator: "; ")))
+    }
     breaches = distinct.reduce(0) { $0 + $1.breaches }
     inconclusive = distinct.reduce(0) { $0 + $1.inconclusive }
-    isUpperBound = isBound && inconclusive > 0
-    coverage = Double(trials - breaches) / Double(trials)
+    isUpperBound = isBound && trials > breaches
+    coverage = Double(trials - breaches) / Double(max(1, trials))
     worstLossOverMargin = all.compactMap { $0.worst?.ratio }.max() ?? 0
     let byMove = gaps.sorted { abs($0.move ?? 0) > abs($1.move ?? 0) }
     self.notes =
@@ -114,7 +117,8 @@ public struct BacktestReport: Encodable, Sendable {
   public func render(style: Style) -> String {
     // Both are rounded against the margin, so that a breach always shows.
     func covered(_ breaches: Int, of trials: Int) -> TextTable.Cell {
-      TextTable.Cell(
+      guard trials > 0 else { return TextTable.Cell("unknown, because prices are frozen", .yellow) }
+      return TextTable.Cell(
         Decimal.format(Int64((trials - breaches) * 10_000 / trials), scale: 2) + "%", breaches > 0 ? .red : nil)
     }
     func ratio(_ value: Double) -> TextTable.Cell {
@@ -150,7 +154,7 @@ public struct BacktestReport: Encodable, Sendable {
     if breaches > 0, portfolios.count > 1, let lowest = portfolios.min(by: { $0.coverage < $1.coverage }) {
       facts.add("lowest coverage", covered(lowest.breaches, of: lowest.trials))
     }
-    facts.add("worst loss/margin", ratio(worstLossOverMargin))
+    if trials > 0 { facts.add("worst loss/margin", ratio(worstLossOverMargin)) }
     for note in notes { facts.add("note", note) }
     return table.render(style: style) + "\n" + facts.render(style: style)
   }

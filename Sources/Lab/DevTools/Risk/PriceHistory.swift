@@ -11,12 +11,16 @@ struct PriceHistory {
     let index: Double
     /// Ascending, and all of underlying 0.
     var expiries: [RecordedExpiry]
+    /// How long the index, or every forward, has been unchanged.
+    var age: Int64 = 0
 
     var snapshot: MarketSnapshot { MarketSnapshot(time: time, index: [index], expiries: expiries) }
   }
 
   /// The lengths of window that count as a day.
   static let day: ClosedRange<Int64> = (21 * Duration64.hour)...(27 * Duration64.hour)
+  /// Older prices could leave less than the shortest `day` of a window.
+  private static let ageMax: Int64 = Duration64.day - day.lowerBound
 
   let symbol: String
   private(set) var points: [Point] = []
@@ -40,8 +44,7 @@ struct PriceHistory {
       }
     }
     note(split, "used only the first of an expiry's rows, which lie far apart in the files,")
-    let repeats = zip(points, points.dropFirst()).filter { $0.index == $1.index }
-    note(repeats.map(\.1.time), "the index is unchanged, which overstates coverage if the feed was stale,")
+    findRepeats()
     dropFrozenExpiries()
   }
 
@@ -72,6 +75,13 @@ struct PriceHistory {
     return (later.first { $0.time - start >= Duration64.day } ?? later.last ?? points[place + 1]).time
   }
 
+  /// Whether prices are unchanged throughout the window, or too old at one of its snapshots.
+  func isFrozen(from place: Int, to end: Timestamp) -> Bool {
+    points[place...].prefix { $0.time <= end }.contains {
+      $0.age > Self.ageMax || $0.time == end && $0.age >= end - points[place].time
+    }
+  }
+
   /// Where trials open: every 50 minutes, before a gap of over 27 hours, and at each new high or low by 2 % in between.
   var openings: Set<Int> {
     let spacing = 50 * Duration64.minute
@@ -100,6 +110,21 @@ struct PriceHistory {
     let likely = from.index + (to.index - from.index) * share
     let isKnown = min(expiry - from.time, to.time - expiry) <= Limits.settlementWindow
     return isKnown ? [likely] : [likely, from.index, to.index]
+  }
+
+  private mutating func findRepeats() {
+    var sameVolatilities: [Timestamp] = []
+    for place in points.indices.dropFirst() {
+      let (last, point) = (points[place - 1], points[place])
+      let pairs = point.expiries.compactMap { new in last.expiries.first { $0.expiry == new.expiry }.map { ($0, new) } }
+      if point.index == last.index || !pairs.isEmpty && pairs.allSatisfy({ $0.forward == $1.forward }) {
+        points[place].age = last.age + (point.time - last.time)
+      } else if !pairs.isEmpty, pairs.allSatisfy({ $0.volatilitySum != nil && $0.volatilitySum == $1.volatilitySum }) {
+        sameVolatilities.append(point.time)
+      }
+    }
+    note(points.filter { $0.age > 0 }.map(\.time), "the index or every forward is unchanged, as with a stale feed,")
+    note(sameVolatilities, "every volatility is unchanged, which overstates options' coverage if they were stale,")
   }
 
   /// A forward that stands still while the index moves by 2 % is no quote.

@@ -11,8 +11,7 @@ struct RiskFile {
   private let columns: [String: Int]
   private let warn: (String) -> Void
   private var numbers: CSVNumbers
-  /// The names so far, under what is left of them without case, spaces and hyphens.
-  private var spellings: [String: [String]] = [:]
+  private var spellings: SimilarNames = SimilarNames()
 
   /// Every column is required, so that a misspelt one cannot pass for an empty one.
   init(_ path: String, texts: [String], numbers: [String], warn: @escaping (String) -> Void) throws {
@@ -34,6 +33,10 @@ struct RiskFile {
     self.warn = warn
     let unused = header.names(besides: Array(columns.values))
     if !unused.isEmpty { warn("\(path):\(header.line): columns not used: \(unused.joined(separator: ", "))") }
+    for name in numbers.compactMap({ columns[$0] }).map({ header.names[$0] })
+    where name.contains(where: { "([".contains($0) }) && !name.contains("%") {
+      warn("\(path):\(header.line): the unit in \"\(printable(String(name.prefix(40))))\" is not used")
+    }
     self.numbers = CSVNumbers(reader, columns: numbers.compactMap { columns[$0] })
   }
 
@@ -61,21 +64,12 @@ struct RiskFile {
     guard (1...StressMove.nameMax).contains(name.utf8.count) else {
       throw error(column, "must be a name of 1 to \(StressMove.nameMax) bytes")
     }
-    let key = Self.key(name)
-    guard !spellings[key, default: []].contains(name) else { return name }
-    if let other = spellings[key]?.first {
+    if let other = spellings.add(name) {
       warn(
         error(column, "is a separate \(column) from \"\(printable(other))\"; spell them alike to join them").description
       )
     }
-    spellings[key, default: []].append(name)
     return name
-  }
-
-  /// A minus sign before a digit stays.
-  private static func key(_ name: String) -> String {
-    let letters = name.lowercased().filter { $0 != " " && $0 != "_" }
-    return String(zip(letters, letters.dropFirst() + " ").filter { $0.0 != "-" || $0.1.isNumber }.map(\.0))
   }
 
   /// Nil for an empty cell.

@@ -10,6 +10,7 @@ struct Trial {
   enum Doubt: String, CaseIterable {
     case short = "the data cuts the window short of a day"
     case gap = "the window spans a gap of over 27 hours"
+    case frozen = "prices are frozen for over 3 hours, or for the whole window"
     case unquoted = "an expiry's quotes were missing, so its forward followed the index"
     case settlement = "an expiry may have settled at the index of the snapshot before or after it"
   }
@@ -41,6 +42,8 @@ struct TrialTally {
 
   /// Trials in doubt that showed no breach.
   var inconclusive: Int { doubts.values.reduce(0) { $0 + $1.trials - $1.breaches } }
+  /// The inconclusive trials on frozen prices, which do not even give an upper bound.
+  var frozen: Int { doubts[.frozen].map { $0.trials - $0.breaches } ?? 0 }
   var hasFullTrial: Bool { opened > doubts.values.reduce(0) { $0 + $1.trials } }
 
   mutating func add(_ trial: Trial) {

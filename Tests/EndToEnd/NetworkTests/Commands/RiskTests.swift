@@ -28,14 +28,22 @@ extension NetworkTests {
     @Test func theBacktestNamesGapsAndUntestedPortfolios() throws {
       let path = [(hour: 0, index: 70_000), (24, 70_000), (52, 45_000), (76, 45_000)]
       let shown = try backtest(path)
-      #expect(shown.output.contains(/BTC #1 +3 +66\.66%/) && shown.output.contains("-35.7%"), shown.summary)
+      #expect(shown.output.contains(/BTC #1 +1 +0\.00%/) && shown.output.contains("-35.7%"), shown.summary)
       let report = try backtest(path, "--json").json
       #expect(report["gaps"][0]["hours"].integer == 28 && report["untested"][0]["portfolio"].text == "leap")
     }
 
     @Test func aLongHistoryIsNotThinned() throws {
-      let result = try backtest((0..<1_900).map { (hour: 24 * $0, index: $0 == 901 ? 45_000 : 70_000) }, "--json")
+      let result = try backtest((0..<1_900).map { (hour: 24 * $0, index: $0 == 901 ? 45_000 : 70_000 + $0) }, "--json")
       #expect(result.json["trials"].integer == 1_899 && result.json["breaches"].integer == 1, result.summary)
+      #expect(result.output.contains("every volatility is unchanged"))
+    }
+
+    @Test func aFrozenFeedAndARepeatedOptionAreNamed() throws {
+      let path = [(hour: 0, index: 70_000), (24, 70_000)]
+      let shown = try backtest(path, "--protocol-version=2", "--protocol-version", "3", "--column", "currency=none")
+      #expect(shown.code == 0 && shown.output.contains(/coverage +unknown/), shown.summary)
+      #expect(shown.error.contains("--protocol-version is given more than once") && !shown.error.contains("--column"))
     }
 
     @Test func noRowOrKeyIsSilentlyIgnored() throws {
@@ -50,6 +58,7 @@ extension NetworkTests {
       #expect(result.error.contains("counts as zero"))
       let fed = devnet.ask(["oracle", "publish"], input: #"{"underlying":"BTC","price":1,"time":1,"unit":"EUR"}"#)
       #expect(fed.error.contains("\"unit\" is not used"), fed.summary)
+      #expect(devnet.ask(["chain", "BTC", "--count", "2"]).error.contains("no effect without --watch"))
     }
 
     @Test func theRouteAndTheDashboardShowALoss() throws {

@@ -55,6 +55,20 @@ import Testing
     #expect(report.notes.contains("BTC a: left out of 1 of 2 windows for lack of a fitting expiry"))
   }
 
+  @Test(arguments: [60, 1_440] as [Int64], [false, true])
+  func aFrozenFeedGivesNoCoverage(minutes: Int64, indexMoves: Bool) throws {
+    let report = try hold([(0, 100_000), (minutes, 100_000)]) { if indexMoves { $0[1].index = [100_010] } }
+    #expect([report.trials, report.inconclusive] == [0, 1])
+    #expect(report.coverage == 0 && !report.isUpperBound)
+    #expect(report.untested.map(\.reason) == ["its prices are frozen"])
+  }
+
+  @Test(arguments: [(180, 2), (181, 1)] as [(Int64, Int)])
+  func aWindowWithAFreezeOfOverThreeHoursDoesNotCount(minutes: Int64, trials: Int) throws {
+    let report = try hold([(0, 100_000), (600, 99_000), (600 + minutes, 99_000), (1_440, 98_000), (2_880, 97_000)])
+    #expect([report.trials, report.breaches] == [trials, 0])
+  }
+
   @Test func anotherUnderlyingFillsNoGap() throws {
     let report = try hold([(0, 100_000), (1_440, 1), (2_880, 50_000), (4_320, 50_001)], symbols: ["BTC", "ETH"]) {
       for place in $0.indices { $0[place].index.append(3_000) }
