@@ -4,35 +4,43 @@ import Ledger
 import Pricing
 public import Primitives
 
-extension ClearingHouse {
-  /// Nil if there is no such option or future, or no price of it. A combo has none of its own: see its legs.
+extension ExpiryMarket {
+  /// Of an instrument of this expiry. Nil for a combo, and for an option without a surface.
   public func greeks(_ id: InstrumentID) -> InstrumentGreeks? {
-    guard !id.isCombo, let kind = id.kind, let record = tables.instruments[id], !record.state.hasExpired,
-      let market = market(FeedKey(id.underlying, id.expiry))
-    else { return nil }
+    guard !id.isCombo, let kind = id.kind else { return nil }
     guard kind.isOption else {
       return InstrumentGreeks(
-        instrument: id, forward: market.forward, volatility: 0, remaining: market.remaining,
-        values: Self.byIndex(.forward(market.forward), market.forecast))
+        instrument: id, forward: forward, volatility: 0, remaining: remaining,
+        values: byIndex(.forward(forward)))
     }
-    guard !market.pillars.isEmpty else { return nil }
-    let volatility = market.volatility(lnStrike: FixedMath.lnQ56(id.strike))
+    guard !pillars.isEmpty else { return nil }
+    let volatility = volatility(lnStrike: FixedMath.lnQ56(id.strike))
     let values = TheoreticalPrice.evaluate(
-      kind == .call ? .call : .put, forward: market.forward, strike: id.strike, nanoseconds: market.horizon,
+      kind == .call ? .call : .put, forward: forward, strike: id.strike, nanoseconds: horizon,
       volatility: volatility)
     return InstrumentGreeks(
-      instrument: id, forward: market.forward, volatility: volatility, remaining: market.remaining,
-      values: Self.byIndex(values, market.forecast))
+      instrument: id, forward: forward, volatility: volatility, remaining: remaining,
+      values: byIndex(values))
   }
 
   /// MARK-1: turns sensitivities to the expected settlement price and its horizon into those to the index and to time.
-  private static func byIndex(_ values: TheoreticalPrice, _ forecast: SettlementForecast?) -> TheoreticalPrice {
+  private func byIndex(_ values: TheoreticalPrice) -> TheoreticalPrice {
     guard let forecast else { return values }
     var values: TheoreticalPrice = values
     values.delta = forecast.open(values.delta)
     values.gamma = forecast.open(forecast.open(values.gamma))
     values.thetaPerYear = forecast.open(forecast.open(values.thetaPerYear))
     return values
+  }
+}
+
+extension ClearingHouse {
+  /// Nil if there is no such option or future, or no price of it. A combo has none of its own: see its legs.
+  public func greeks(_ id: InstrumentID) -> InstrumentGreeks? {
+    guard let record = tables.instruments[id], !record.state.hasExpired,
+      let market = market(FeedKey(id.underlying, id.expiry))
+    else { return nil }
+    return market.greeks(id)
   }
 
   /// Nil if there is no such account.

@@ -2,7 +2,6 @@
 
 import APIModel
 import Clearing
-import Pricing
 import Primitives
 import Synchronization
 
@@ -77,22 +76,10 @@ private final class ExpiryGreeks: Sendable {
     }
   }
 
-  /// The values of `ClearingHouse.greeks`, which needs the engine and builds the market anew for each instrument.
   private static func priced(_ row: GreeksRow, in market: ExpiryMarket?) -> GreeksRow {
-    guard let market, row.mark != nil, let kind = row.id.kind else { return row }
-    var (row, values, volatility) = (row, TheoreticalPrice.forward(market.forward), Int64(0))
-    if kind.isOption {
-      guard !market.pillars.isEmpty else { return row }
-      volatility = market.volatility(lnStrike: FixedMath.lnQ56(row.id.strike))
-      values = TheoreticalPrice.evaluate(
-        kind == .call ? .call : .put, forward: market.forward, strike: row.id.strike, nanoseconds: market.horizon,
-        volatility: volatility)
-    }
-    // MARK-1
-    if let forecast = market.forecast {
-      (values.delta, values.gamma) = (forecast.open(values.delta), forecast.open(forecast.open(values.gamma)))
-    }
-    (row.volatility, row.values) = (volatility, values)
+    guard row.mark != nil, let greeks = market?.greeks(row.id) else { return row }
+    var row = row
+    (row.volatility, row.values) = (greeks.volatility, greeks.values)
     return row
   }
 }
