@@ -50,5 +50,12 @@ import Testing
     #expect(run.breaches == [])
   }
 
+  @Test func theRefereeNoticesAHouseThatIgnoresAMeasure() {
+    #expect(MeasureDrill.halt(isFaulty: false) + MeasureDrill.raise(isFaulty: false) == [])
+    #expect(MeasureDrill.halt(isFaulty: true).map(\.kind) == ["HALT-7: an order keeps its old price after a halt"])
+    let kinds = MeasureDrill.raise(isFaulty: true).map(\.kind)
+    #expect(kinds.contains("5: a forced fill costs more than 2 % of the margin freed"))
+  }
+
   @Test(arguments: ["", "0.!", "zzzzzz.1"]) func textThatIsNoPlanIsRefused(text: String) { #expect(Plan(text) == nil) }
 }

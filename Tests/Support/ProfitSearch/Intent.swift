@@ -212,11 +212,7 @@ struct Intent {
     let raise: UInt16 = kind == .margin ? gene.pick(.price, [Measure.raisePercentMax, 50, 1]) : 0
     let change = MeasureChange.impose(
       Measure(kind, of: id.underlying, raisePercent: raise, reason: ""), seconds: gene.pick(.side, [0, 0, 2, 6, 30]))
-    let appointment = [
-      Command(role: Role.validators[0], [.proposeChange(.market(.role(.riskManager, Party.alice.key)))]),
-      Command(role: Role.validators[1], [.approveChange(1)]), Referee.divider,
-    ]
-    return (venue.house.terms.controls.manager == nil ? appointment : [], Command(.alice, [.measure(change)]))
+    return (venue.house.terms.controls.manager == nil ? Command.appointment : [], Command(.alice, [.measure(change)]))
   }
 
   private func port(_ system: PortRequest.System, _ call: PortCall, by sender: Party? = nil) -> Script {

@@ -30,6 +30,14 @@ struct Command {
   }
 
   init(role: PublicKey, _ actions: [Action]) { (signer, account, self.actions) = (role, AccountID(role), actions) }
+
+  /// In a block each, they make Alice the risk manager.
+  static var appointment: [Command] {
+    [
+      Command(role: Role.validators[0], [.proposeChange(.market(.role(.riskManager, Party.alice.key)))]),
+      Command(role: Role.validators[1], [.approveChange(1)]), Referee.divider,
+    ]
+  }
 }
 
 final class Venue {
