@@ -32,6 +32,7 @@ extension ClearingHouse {
     // 4. Claims, liquidation before version 4, and the other systems' deadlines.
     liquidate(.liquidate)
     pass(.begin, to: interchain)
+    if block.holdsAnyAccount { PayoutHold.collectDebts(in: &self) }
     block.firstOfCommands = totals.nextEvent
     // 5. Observations, money and cancels.
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
@@ -102,6 +103,7 @@ extension ClearingHouse {
     block.open(height: input.height, time: time, parent: totals.height, sealingKey: input.sealing.key)
     (block.timeBefore, block.roundsBefore) = (totals.timestamp, totals.rounds)
     block.isHeld = PayoutHold(tables.sources) != nil
+    block.holdsAnyAccount = !tables.payoutDebts.isEmpty || block.isHeld
     if input.detectsOutages { measureOutage() }
     result.outcomes.reserveCapacity(input.transactions.count)
     portfolios.beginBlock()

@@ -65,7 +65,8 @@ extension RejectionCode {
     case .badProof, .wrongPeer: "Fetch the records again from a node of the network that the link or shard names."
     case .alreadyRelayed: "Nothing is lost: another relayer was first."
     case .outOfSequence: "Deliver the earlier ones first; `novation link relay` keeps the order."
-    case .tooEarly: "Try again later. A resumed chain opens with `novation reconcile finish`; see `novation status`."
+    case .tooEarly:
+      "Try again later. A resumed chain opens with `novation reconcile finish`, but an account that it left in debt can only deposit, or close with --reduce-only within 1 % of the mark; see `novation status`."
     case .overAllowance: "Send less, or wait: the allowance refills evenly over a day."
     case .unknownLock: "The lock may have been claimed or refunded; `novation export interchain` shows which."
     case .badPreimage: "Give the 32-byte secret, not its hash."

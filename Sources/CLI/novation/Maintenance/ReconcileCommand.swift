@@ -49,7 +49,7 @@ struct ReconcileCommand: AsyncParsableCommand {
   struct Payout: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "payout", abstract: "Debit a withdrawal that was requested in a dropped block and paid.",
-      discussion: "The house's fee account pays what the account cannot.")
+      discussion: "The house's fee account advances what the account cannot pay. From version 4, the account owes it.")
     @OptionGroup var booking: Booking
     @Option(help: "Funding source that paid, as named in the genesis. (default: the first)") var source: String?
     @OptionGroup var signing: SigningOptions
@@ -72,8 +72,9 @@ struct ReconcileCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "correction", abstract: "Credit an account from the house's fee account, or debit it.",
       discussion: """
-        For a dropped swap or link transfer that another network has completed: debit one party with --amount=-500, as \
-        far as it has free cash, and credit the other. Number the corrections from 1.
+        For a dropped swap or link transfer that another network has completed: debit one party with --amount=-500, \
+        and credit the other. A debit takes free cash. From version 4, the account owes the rest, and a credit first cancels \
+        what it owes. Number the corrections from 1.
         """)
     @OptionGroup var booking: Booking
     @OptionGroup var signing: SigningOptions

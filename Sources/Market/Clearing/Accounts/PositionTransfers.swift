@@ -12,6 +12,7 @@ extension ClearingHouse {
     }
     guard receiver != account else { throw Rejection(.sameAccount) }
     guard mayTakeBack(account) else { throw Rejection(.limitReached) }
+    try tables.payoutDebts.requireNone(of: transfer.account)
     for party in [account, receiver] { try checkHealth(party) }
     var margins: [MarginBefore] = []
     var check = SolvencyCheck()

@@ -1,7 +1,7 @@
 // RESUME-5 to RESUME-7: on a resumed chain, cash stays where it is until the custodian has booked what the dropped blocks did outside.
 //
 // Only a genesis begins a hold. Its state is two records of sources that no genesis can name, so it needs no table of its own
-// and works under every protocol version.
+// and works under every protocol version. From version 4, it goes on for an account until that has paid its debits (`PayoutDebts`).
 
 import Ledger
 import Primitives
@@ -54,13 +54,27 @@ struct PayoutHold {
   // MARK: The closed market
 
   /// RESUME-6: refuses what could hand cash to somebody else or tie it up. Even an order that only reduces can, by its price.
-  @inline(never) static func admit(_ action: Action) throws(Rejection) {
+  @inline(never) static func admit(_ action: Action, of account: AccountIndex, in house: inout ClearingHouse)
+    throws(Rejection)
+  {
+    if !house.block.isHeld {
+      if house.tables.payoutDebts[house.portfolios[account].id] == 0 { return }
+      if case .place(let order) = action, closesNearMark(order, in: &house) { return }
+    }
     switch action {
     case .place, .placeInVolatility, .amend, .quote, .trigger, .linked, .negotiate, .createCombo, .bid, .transfer,
       .transferPositions, .acceptPositions, .setMarginMode, .postBond, .fund(1...):
       if !Mutant.has(.holdLetsCashMove) { throw Rejection(.tooEarly) }
     default: break
     }
+  }
+
+  /// RESUME-7: a debtor can close, and so passes on at most 1 % of a position's mark.
+  private static func closesNearMark(_ order: PlaceOrder, in house: inout ClearingHouse) -> Bool {
+    guard order.reduceOnly, !order.instrument.isCombo, let number = house.marks.numbers[order.instrument],
+      let mark = house.marks[number].price
+    else { return false }
+    return order.side == .sell ? order.price >= mark - mark / 100 : order.price <= mark + mark / 100
   }
 
   /// RESUME-6: in each block of the hold. Nobody can trade, so the grace after an outage (LIQ-2) has not begun to run.
@@ -108,11 +122,16 @@ struct PayoutHold {
     case .finish: Self.end(in: &house)
     case .correction(_, let id, let amount):
       let account = try book(step, amount, for: id, in: &house)
-      let moved = amount > 0 ? amount : -free(upTo: -amount, of: account, in: &house)
-      Self.payFromFees(moved, to: account, in: &house)
+      if amount > 0 {
+        let credit = house.tables.payoutDebts.reduce(by: amount, for: id)
+        Self.payFromFees(credit, to: account, in: &house)
+      } else {
+        let part = demand(-amount, of: account, in: &house)
+        Self.payFromFees(-part, to: account, in: &house)
+      }
     case .payout(let source, let number, let id, let amount):
       let account = try book(step, -amount, for: id, in: &house)
-      let missing = amount - free(upTo: amount, of: account, in: &house)
+      let missing = amount - demand(amount, of: account, in: &house)
       Self.payFromFees(missing, to: account, in: &house)
       house.portfolios.move(amount, from: account, to: .external)
       house.totals.withdrawals &+= amount
@@ -142,9 +161,8 @@ struct PayoutHold {
     return account
   }
 
-  /// What the account can pay of `amount`, if necessary without its new withdrawals and its orders. Its positions keep their
-  /// margin, so that no other trader bears the loss.
-  private func free(upTo amount: Amount, of account: AccountIndex, in house: inout ClearingHouse) -> Amount {
+  /// Returns what the account can pay of `amount`, if necessary without its new withdrawals and its orders. It owes the rest.
+  private func demand(_ amount: Amount, of account: AccountIndex, in house: inout ClearingHouse) -> Amount {
     if Self.spareCash(of: account, in: &house) < amount {
       let id = house.portfolios[account].id
       for (number, record) in house.withdrawals(from: firstNew, limit: .max) where record.account == id {
@@ -155,7 +173,28 @@ struct PayoutHold {
       let orders = house.portfolios.orders(of: account).flatMap(\.ids)
       house.cancelOrders(orders, .margin)
     }
-    var part = min(amount, Self.spareCash(of: account, in: &house))
+    let part = Self.payable(of: amount, by: account, in: &house)
+    house.tables.payoutDebts.add(amount - part, for: house.portfolios[account].id, under: house.rules)
+    return part
+  }
+
+  /// RESUME-7: in the first block of each round, debtors pay what they can.
+  static func collectDebts(in house: inout ClearingHouse) {
+    guard house.round(at: house.totals.timestamp) > house.round(at: house.block.timeBefore) else { return }
+    for id in house.tables.payoutDebts.debtors {
+      guard let account = house.portfolios.find(id), house.pricesPermit(.irreversible, account: account) else {
+        continue
+      }
+      let part = payable(of: house.tables.payoutDebts[id], by: account, in: &house)
+      guard part > 0 else { continue }
+      house.tables.payoutDebts.reduce(by: part, for: id)
+      payFromFees(-part, to: account, in: &house)
+    }
+  }
+
+  /// Positions keep their margin, so that no other trader bears the loss.
+  private static func payable(of amount: Amount, by account: AccountIndex, in house: inout ClearingHouse) -> Amount {
+    var part = min(amount, spareCash(of: account, in: &house))
     while part > 0, (try? house.requireSolvency(of: account, paying: part, withRaise: false)) == nil { part /= 2 }
     return part
   }

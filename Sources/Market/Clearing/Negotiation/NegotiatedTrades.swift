@@ -94,6 +94,7 @@ extension ClearingHouse {
     guard let maker = portfolios.find(quote.maker) else { throw Rejection(.unknownAccount) }
     guard !isSameOwner(maker, taker) else { throw Rejection(.selfTrade) }
     try permit(quote)
+    try tables.payoutDebts.requireNone(of: quote.maker)
     guard quote.expiry >= totals.timestamp else { throw Rejection(.expired) }
     guard use.quantity > 0, use.quantity <= quote.quantity, use.quantity.isMultiple(of: package.lot),
       use.quantity <= Limits.maxOrderQuantity / package.weight

@@ -85,6 +85,10 @@ extension HousePort {
   {
     var hasMoved = false
     defer { if !hasMoved { chargeTransfer(positions: lines.count, between: [giver, taker]) } }
+    // RESUME-7: an emptied parcel only brings a debtor value.
+    for party in mayBeCalled ? [giver] : [giver, taker] {
+      try house.tables.payoutDebts.requireNone(of: house.portfolios[party].id)
+    }
     var margins: [MarginBefore] = []
     // RAISE-2: here a raise binds as the outage add-on does, so that a pool can always lower its risk.
     var check = SolvencyCheck(withRaise: false)

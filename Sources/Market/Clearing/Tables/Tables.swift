@@ -61,6 +61,8 @@ public struct ClearingTables: StateTables {
   public var reversals: DepositReversals = DepositReversals()
   /// Table 117.
   public var signers: OrderSigners = OrderSigners()
+  /// Table 118.
+  public var payoutDebts: PayoutDebts = PayoutDebts()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
@@ -76,7 +78,7 @@ public struct ClearingTables: StateTables {
       visitor.list(&listingRules), visitor.list(&ranges), visitor.list(&cooldowns), visitor.list(&instantOutflow),
       visitor.list(&outages), visitor.list(&seals), visitor.list(&keyExpiries), visitor.list(&controls),
       visitor.list(&stopNotice),
-      visitor.list(&reversals), visitor.list(&signers)
+      visitor.list(&reversals), visitor.list(&signers), visitor.list(&payoutDebts)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }

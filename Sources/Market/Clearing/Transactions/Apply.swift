@@ -116,7 +116,7 @@ extension ClearingHouse {
           }
           try permit(transaction.actions[place], terms, account: account)
         }
-        if block.isHeld { try PayoutHold.admit(transaction.actions[place]) }
+        if block.holdsAnyAccount { try PayoutHold.admit(transaction.actions[place], of: account, in: &self) }
         if isShard { try checkOnShard(transaction.actions[place]) }
         if let amend {
           try self.amend(amend, at: at, account: account)

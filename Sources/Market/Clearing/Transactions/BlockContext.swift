@@ -18,6 +18,8 @@ struct BlockContext: Sendable {
   var wasMarketStopped: Bool = false
   /// RESUME-6: the block began during the hold.
   var isHeld: Bool = false
+  /// RESUME-7: that, or the hold goes on for a debtor.
+  var holdsAnyAccount: Bool = false
   /// The block's own height and time. While a sealed batch executes, the engine's are those of the closing block.
   private(set) var height: Height = 0
   private(set) var time: Timestamp = 0

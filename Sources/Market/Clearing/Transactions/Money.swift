@@ -89,6 +89,7 @@ extension ClearingHouse {
   mutating func requireMargin(
     _ account: AccountIndex, without amount: Amount, for use: PriceUse = .irreversible, withRaise: Bool = true
   ) throws(Rejection) {
+    try tables.payoutDebts.requireNone(of: portfolios[account].id)
     guard !tables.defaults.owesWaterfall(portfolios[account].key) else { throw Rejection(.insufficientMargin) }
     guard pricesPermit(use, account: account) else { throw Rejection(.stalePrice) }
     if Mutant.has(.payoutUnchecked) { return }

@@ -32,7 +32,7 @@ public enum NodeWarnings {
       replica.clearing.holdsPayouts
         ? "trades, transfers and payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`"
         : nil,
-      slowBuild(network: info.genesis.market.network),
+      debts(replica.clearing.tables.payoutDebts), slowBuild(network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
         unready(
@@ -47,6 +47,15 @@ public enum NodeWarnings {
       warnings.append("\(home)/ledger/\(name) is a quarantined damaged ledger: run `novation doctor`")
     }
     return warnings.compactMap { $0 }
+  }
+
+  /// RESUME-7
+  private static func debts(_ debts: PayoutDebts) -> String? {
+    let debtors = debts.debtors
+    guard !debtors.isEmpty else { return nil }
+    let named = debtors.prefix(8).map { "\($0.hex) owes \(MarketParameter.Unit.money.format(debts[$0])) USD" }
+    return "accounts that are held until they pay for dropped blocks (\(debtors.count)): "
+      + named.joined(separator: ", ")
   }
 
   /// What becomes of a validator that may have forgotten its votes. Others have to tell it n - f views, so with f = 0 one more

@@ -18,6 +18,7 @@ private struct Resumed {
   let hasSources: Bool
   var alice: Signer { network.traders[0] }
   var bob: Signer { network.traders[1] }
+  var debt: Amount { network.house.tables.payoutDebts[bob.account] }
 
   init(hasSources: Bool = false, version: ProtocolVersion = newestProtocolVersion, attempt: UInt8? = 1) {
     self.hasSources = hasSources
@@ -137,7 +138,65 @@ private struct Resumed {
       chain.send(.correction(number: 1, account: friend, amount: $0))
     }
     #expect(results == [.badAmount, nil, .duplicateReference])
+    #expect(chain.debt == dollars(150))
+    #expect(chain.send(.correction(number: 2, account: chain.bob.account, amount: dollars(150))) == nil)
+    #expect(chain.debt == 0 && network.cash(chain.bob.account) == 0)
     #expect(network.cash(SystemAccount.fees.id) == 0 && network.violations() == [])
+  }
+
+  /// In the dropped blocks, Bob closed his future and withdrew nearly everything.
+  @Test func `RESUME-7 Margin that was paid out is not paid again`() {
+    let chain = Resumed(attempt: nil)
+    let (network, bob, friend, future) = (chain.network, chain.bob, chain.alice, chain.network.market.future)
+    func order(_ side: Side, at usd: Int64, reduceOnly: Bool = true) -> Action {
+      .place(PlaceOrder(instrument: future, side: side, quantity: 1_000, price: dollars(usd), reduceOnly: reduceOnly))
+    }
+    #expect(network.trade(future, lots: 1_000, buyer: bob, seller: friend) == nil)
+    network.resume { $0.resumeAttempt = 1 }
+    #expect(chain.payout(2, 999_000) == nil && chain.send(.finish) == nil)
+    network.restart()
+    network.advance(by: Duration64.second)
+    let debt = chain.debt
+    #expect(debt > dollars(15_000))
+    #expect(network.send(order(.sell, at: 98_000), by: bob) == .tooEarly)
+    #expect(network.send(order(.sell, at: 100_000, reduceOnly: false), by: bob) == .tooEarly)
+    let short = PositionTransfer(
+      account: bob.account, positions: [MovedPosition(instrument: future, quantity: -1_000)], cash: -debt)
+    #expect(network.send(.transferPositions(short), by: friend) == .tooEarly)
+    var quote = FirmQuote(
+      chain: network.chain, signer: bob.publicKey, taker: friend.account,
+      legs: [ComboLeg(instrument: future, ratio: 1)],
+      side: .sell, price: dollars(98_000), quantity: 1_000, number: Nonce.make(time: network.clock.now, random: 1),
+      expiry: network.clock.now + Duration64.second)
+    quote.signature = bob.sign(quote.signingBytes)
+    #expect(network.send(.negotiate([QuoteUse(quote: quote, quantity: 1_000)]), by: friend) == .tooEarly)
+    #expect(network.send(order(.buy, at: 100_000), by: friend) == nil)
+    #expect(network.send(order(.sell, at: 99_500), by: bob) == nil && network.lots(bob.account, future) == 0)
+    #expect(chain.withdraw(15_000, by: bob) != nil)
+    network.advance(by: Duration64.second)
+    #expect(chain.debt == 0 && network.cash(SystemAccount.fees.id) >= 0)
+    #expect(network.cash(bob.account) <= dollars(1_000) && chain.withdraw(500, by: bob) == nil)
+    #expect(network.violations() == [])
+  }
+
+  /// A stake, a vault and a seat return cash as this lock does.
+  @Test(arguments: [3, newestProtocolVersion])
+  func `RESUME-7 From version 4, cash that returns after the hold pays the debit`(version: ProtocolVersion) {
+    let chain = Resumed(version: version, attempt: nil)
+    let (network, bob) = (chain.network, chain.bob)
+    let lock = SwapAction.lock(
+      recipient: chain.alice.account, hash: .zero, amount: dollars(500), duration: Duration64.second)
+    #expect(network.send(lock.request, by: bob) == nil)
+    network.resume { $0.resumeAttempt = 1 }
+    #expect(chain.payout(2, 999_700) == nil)
+    #expect(chain.send(.correction(number: 1, account: bob.account, amount: -dollars(100))) == nil)
+    #expect(chain.send(.finish) == nil)
+    network.advance(by: 3 * Duration64.second)
+    #expect(network.send(SwapAction.refund(owner: bob.account, hash: .zero).request, by: bob) == nil)
+    #expect((chain.withdraw(500, by: bob) == nil) == (version == 3))
+    network.advance(by: Duration64.second)
+    #expect(network.cash(SystemAccount.fees.id) == dollars(version == 3 ? -200 : 100))
+    #expect(chain.debt == 0 && network.violations() == [])
   }
 
   @Test func `RESUME-6 A swap's deadline runs during the hold, and a withdrawal's delay does not`() {
