@@ -69,7 +69,7 @@ struct PayoutHold {
     }
   }
 
-  /// RESUME-7: a debtor can close, and so passes on at most 1 % of a position's mark.
+  /// RESUME-7: a debtor can close, but not at a price that hands its margin to a friend.
   private static func closesNearMark(_ order: PlaceOrder, in house: inout ClearingHouse) -> Bool {
     guard order.reduceOnly, !order.instrument.isCombo, let number = house.marks.numbers[order.instrument],
       let mark = house.marks[number].price

@@ -32,6 +32,7 @@ extension HousePort {
       try house.requireDutyFee(amount, account)
     } else {
       guard !holdsPayouts else { throw Rejection(.tooEarly) }
+      try house.tables.payoutDebts.requireNone(of: payer)
       try requireSpare(amount, account)
     }
     let payee = try payee(of: duty)
@@ -101,7 +102,6 @@ extension ClearingHouse {
   mutating func requireDutyFee(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
     guard waivesPricesForDuties else { return try requireFree(amount, account) }
     try checkFree(account, amount)
-    try tables.payoutDebts.requireNone(of: portfolios[account].id)
     let owes = tables.defaults.owesWaterfall(portfolios[account].key)
     guard !owes, portfolios.requirement(account).base.excess >= amount else { throw Rejection(.insufficientMargin) }
     try requireSolvency(of: account, paying: amount, as: .onDuty, withRaise: false)
