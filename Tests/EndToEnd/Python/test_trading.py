@@ -115,6 +115,18 @@ class NodeTests(unittest.TestCase):
         with self.assertRaises(InvalidInput):
             Client("ftp://localhost")
 
+    def test_seconds_take_any_form_of_amount_and_wrong_types_are_named(self) -> None:
+        seconds: Any
+        for seconds in ("120", Decimal(120), 120.0):
+            with Client(self.net.socket, timeout=seconds) as client, patch("time.time_ns", lambda: 0):
+                signed = self.net.trader("alice", client).sign(Cancel(label=1), lifetime=seconds)
+            self.assertEqual(signed.expiry, 120 * 10**9)
+        for wrong in ("30s", "nan", timedelta(seconds=30), 10**400):
+            self.assertRaisesRegex(InvalidInput, "timeout", Client, self.net.socket, timeout=wrong)
+            self.assertRaisesRegex(InvalidInput, "lifetime", self.alice.submit, Cancel(label=1), lifetime=wrong)
+        self.assertRaisesRegex(InvalidInput, "Transaction", self.client.send, signed.data)
+        self.assertRaisesRegex(InvalidInput, "legs", self.alice.combo, ["BTC-1APR26", "BTC-22APR26"])
+
     def test_an_encrypted_delegated_key_trades_but_cannot_withdraw(self) -> None:
         password, path = self.net.folder / "password", self.net.folder / "bot.key"
         password.write_text("correct hörse battery\r\nignored\n", encoding="utf-8-sig")

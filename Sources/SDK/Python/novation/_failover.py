@@ -39,13 +39,13 @@ class Pool:
     async def sleep(self, seconds: float) -> None:
         await self._nodes[0].sleep(seconds)
 
-    async def check_chain(self, node: Node, seconds: float) -> None:
+    async def check_chain(self, node: Node, seconds: float, *, again: bool = False) -> None:
         """Before a node's first use. Without a pinned chain ID, the first node that answers sets it."""
-        if node in self._checked:
+        if node in self._checked and not again:
             return
         try:
             with malformed_as(ReadError, f"{node.name}: the genesis"):
-                genesis = parse(await node.fetch(Request("/v1/genesis"), seconds))
+                genesis = parse(await node.fetch(Request("/v1/genesis", {"consistency": "local"}), seconds))
                 chain_id = hex32(genesis["chainId"], "chainId").hex()
         except ReadError as error:
             raise Failure(str(error), error.code, is_temporary=False, is_unsent=True) from None
@@ -54,6 +54,7 @@ class Pool:
             raise replace(failure, is_unsent=True, status=0, hint=None, error={}) from None
         self.chain_id = self.chain_id or chain_id
         if chain_id != self.chain_id:
+            self._checked.discard(node)
             message = f"{node.name} serves the chain {chain_id}, not {self.chain_id}"
             raise Failure(message, "wrongChain", is_temporary=False, is_unsent=True)
         self._checked.add(node)
@@ -74,6 +75,8 @@ class Attempts:
         self._ready: dict[Node, float] = dict.fromkeys(pool.nodes, 0)
         # The nodes whose turn in this round is still to come.
         self._turns: list[Node] = list(self._ready)
+        # A node's word that it lacks what is read. It makes this round the last.
+        self._missing: ReadError | None = None
         self.last_failure: Failure = Failure("no time was left to ask a node", "unreachable", True, is_unsent=True)
 
     def __aiter__(self) -> Self:
@@ -87,7 +90,7 @@ class Attempts:
                     return node
             backoff = min(_PAUSE_SECONDS_MIN * 2 ** min(self._round, 6), _PAUSE_SECONDS_MAX) * random.uniform(0.5, 1)
             resume = max(time.monotonic() + backoff, min(self._ready.values(), default=self._deadline))
-            if resume >= self._deadline:
+            if self._missing or resume >= self._deadline:
                 raise StopAsyncIteration
             await self._pool.sleep(max(0, resume - time.monotonic()))
             self._round += 1
@@ -107,8 +110,11 @@ class Attempts:
         else:
             self._ready.pop(node, None)
 
-    async def read(self, ask: Callable[[Node, float], Awaitable[T]]) -> T:
-        """The first answer that `ask` gets from a node within the given seconds, and accepts."""
+    async def read(self, ask: Callable[[Node, float], Awaitable[T]], *, is_prunable: bool = False) -> T:
+        """The first answer that `ask` gets from a node within the given seconds, and accepts.
+
+        `is_prunable`: if a node does not find it, the rest of the round's nodes are still asked.
+        """
         unproven: ProofError | None = None
         async for node in self:
             try:
@@ -121,8 +127,11 @@ class Attempts:
             except ReadError as error:
                 self.failed(node, Failure(str(error), error.code, is_temporary=False))
             except Failure as failure:
-                # Every node would say the same.
-                if failure.hint is not None and (failure.status == 400 or failure.code == "notFound"):
+                if failure.hint is None or (failure.status != 400 and failure.code != "notFound"):
+                    self.failed(node, failure)
+                elif is_prunable and failure.code == "notFound":
+                    self._missing = ReadError(failure.message, failure.code)
+                else:
+                    # Every node would say the same.
                     raise ReadError(failure.message, failure.code) from None
-                self.failed(node, failure)
-        raise unproven or ReadError(self.last_failure.message, self.last_failure.code)
+        raise self._missing or unproven or ReadError(self.last_failure.message, self.last_failure.code)

@@ -21,9 +21,12 @@ from ._sending import Sender
 from ._transaction import Transaction
 from ._trees import require
 from ._verifier import UNDERLYINGS_REQUEST, Verifier, combo_request
-from ._wire import hex32
+from ._wire import duration, hex32
 
 T = TypeVar("T")
+
+# What a pruned node does not find here, another node may have.
+_PRUNABLE: re.Pattern[str] = re.compile(r"/v1/((blocks|certificates|transactions)/|orders/\w+/history)")
 
 
 class Session:
@@ -38,6 +41,7 @@ class Session:
     ) -> None:
         if not nodes or not all(isinstance(node, str | os.PathLike) for node in nodes):
             raise InvalidInput("give each node as an argument: a URL or the path of a Unix socket")
+        timeout = duration(timeout, "timeout")
         if not 1 <= timeout <= 86_400:
             raise InvalidInput("timeout must be from 1 to 86,400 seconds")
         pinned_chain = None if chain_id is None else hex32(chain_id, "chain_id").hex()
@@ -60,6 +64,8 @@ class Session:
 
         It may have been sent before, so `NotSent` comes only when a node knows that it never executes.
         """
+        if not isinstance(transaction, Transaction):
+            raise InvalidInput("send takes a Transaction: that of Trader.sign, or Transaction(data) for stored bytes")
         return await self._sender.send(transaction, proof=proof, is_new=False)
 
     @operation
@@ -157,7 +163,7 @@ class Session:
         async def ask(node: Node, seconds: float) -> T:
             return read(await node.fetch(request, seconds))
 
-        return await Attempts(self._pool).read(ask)
+        return await Attempts(self._pool).read(ask, is_prunable=bool(_PRUNABLE.match(request.path)))
 
     async def _read_underlyings(self) -> list[str]:
         """With the list in another order, a node could have an order signed for another underlying."""

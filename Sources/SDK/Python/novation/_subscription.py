@@ -102,8 +102,11 @@ class Subscription:
             failure.hint = None
             raise
 
-    async def _connect(self, node: Node, _seconds: float) -> set[str]:
+    async def _connect(self, node: Node, seconds: float) -> set[str]:
         """Gives the parameters that the node ignores."""
+        if self._cursor or self._ignored is not None:
+            # The node may have come back with another chain, where a cursor means something else.
+            await self._pool.check_chain(node, seconds, again=True)
         headers = {"Last-Event-ID": self._cursor} if self._cursor else {}
         reply = await node.open(Request(_PATH, self._query, headers=headers), _SILENCE_SECONDS)
         frames = Frames(node, reply)

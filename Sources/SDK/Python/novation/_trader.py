@@ -13,7 +13,7 @@ from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation
 from ._client import AsyncClient, Client
 from ._documents import Document, Receipt
-from ._errors import InvalidInput, NotSent, ProofError, ReadError
+from ._errors import InvalidInput, NotSent, ProofError, ReadError, malformed_as
 from ._key import Key
 from ._outcomes import Rejected, Unknown
 from ._process import ProcessLocal
@@ -21,7 +21,7 @@ from ._queries import Queries
 from ._rfq import FirmQuote, read_quote, sign_quote
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._transaction import Header, Transaction
-from ._wire import Amount, to_units
+from ._wire import Amount, duration, to_units
 
 T = TypeVar("T")
 
@@ -86,7 +86,8 @@ class Trading:
         If the client has a group key, the combo's legs are verified.
         """
         names = self._client._names
-        ratios = {names.id(name): to_units(ratio, 0, "ratio") for name, ratio in legs.items()}
+        with malformed_as(InvalidInput, "legs"):
+            ratios = {names.id(name): to_units(ratio, 0, "ratio") for name, ratio in legs.items()}
         wanted = {names.name(number): ratio for number, ratio in ratios.items()}
 
         def find(page: Document) -> str | None:
@@ -133,6 +134,7 @@ class Trading:
     def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
         if not self._client._is_connected:
             raise InvalidInput("signing needs a connected client: use `async with client` or `await client` first")
+        lifetime = duration(lifetime, "lifetime")
         # A nonce is valid for 180 s.
         if not 0 < lifetime <= 180:
             raise InvalidInput("lifetime must be more than 0 and at most 180 seconds")

@@ -43,6 +43,14 @@ def to_units(amount: Amount, places: int, name: str) -> int:
     raise InvalidInput(f"{name} {value} has more than {places} decimal places")
 
 
+def duration(seconds: float | Amount, name: str) -> float:
+    """For a time limit, which need not be exact."""
+    try:
+        return float(seconds)
+    except (TypeError, ValueError, OverflowError):
+        raise InvalidInput(f"{name} must be a number of seconds, not {seconds!r}") from None
+
+
 def from_units(units: int, places: int) -> Decimal:
     return Decimal(f"{units}e-{places}")
 
