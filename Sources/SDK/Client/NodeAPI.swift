@@ -15,8 +15,8 @@ public struct NodeAPI: Sendable {
     public var failure: CommandFailure?
     /// The pause that the server asked for before another attempt.
     public var retryAfter: Duration?
-    /// The code with which this attempt was refused, even if an earlier one leaves the outcome unknown.
-    public var refusalCode: String?
+    /// How this attempt was refused, even if an earlier one leaves the outcome unknown.
+    public var refusal: (receipt: JSONValue, failure: CommandFailure)?
     /// Whether sending the same bytes to this node again can have another result.
     public var isWorthRepeating: Bool = false
   }
@@ -168,7 +168,8 @@ public struct NodeAPI: Sendable {
     -> Submission
   {
     let (code, failure) = refusal(reply)
-    var result = Submission(receipt: receipt(hash, "rejected", code: code, failure), failure: failure)
+    let rejected = receipt(hash, "rejected", code: code, failure)
+    var result = Submission(receipt: rejected, failure: failure)
     if case .unknown = verdict {
       result = unknown(hash, failure.message)
     } else {
@@ -178,7 +179,7 @@ public struct NodeAPI: Sendable {
           hash, "\(failure.message); if it was sent before, that attempt may have executed",
           isWorthRepeating: code == "expired")
       }
-      result.refusalCode = code
+      result.refusal = (rejected, failure)
       if [429, 503].contains(reply.status) { result.isWorthRepeating = true }
     }
     result.retryAfter = reply.retryAfter.map { .seconds($0) }

@@ -50,12 +50,14 @@ struct SubmitCommand: AsyncParsableCommand {
   }
 
   private func submit(_ signed: SignedTransaction, for chain: Digest) async throws -> NodeAPI.Submission {
-    let result = try await options.submit(signed)
-    guard result.refusalCode == "malformed", let terms = try? await options.terms(), terms.chain != chain else {
-      return result
+    var result = try await options.submit(signed)
+    if let refusal = result.refusal, refusal.receipt["error"]?["code"]?.string == "malformed",
+      let terms = try? await options.terms(), terms.chain != chain
+    {
+      // No attempt can have executed it on the chain that the command names.
+      (result.receipt, result.failure) = (refusal.receipt, refusal.failure)
     }
-    // No attempt can have executed it on the network that the command names.
-    return try await options.submit(signed, isFirstAttempt: true)
+    return result
   }
 
   private func signAndSubmit(_ document: JSONValue, _ name: String) async throws {

@@ -69,7 +69,9 @@ extension NetworkTests {
         #expect(direct.code == 1 && direct.json["error"]["code"].text == code, direct.summary)
         #expect(stripped.code == 4, stripped.summary)
       }
-      #expect(submit(foreign.wireBytes).code == 1)
+      let elsewhere = submit(foreign.wireBytes, to: proxy.socket)
+      #expect(elsewhere.code == 1 && elsewhere.json["status"].text == "rejected", elsewhere.summary)
+      #expect(proxy.takeRequests().filter { $0.body == foreign.wireBytes }.count == 1)
     }
 
     @Test func answer1_answer2_nodesRefuseOnlyWhatCannotExecute() throws {
