@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from local_network import PATIENCE, ROOT, Devnet, execute, require_optimised, run, until
-from novation import Order, Place
+from novation import Negotiate, Order, Place
 from novation.models import LedgerEvent
 from test_examples import ENVIRONMENT, PACKAGE, pip
 
@@ -61,7 +61,8 @@ class QuoterTests(unittest.TestCase):
         self.replay = self.start(os.environ["NOVATION_EXECUTABLE"], *replay, *layout, stdout=subprocess.DEVNULL)
         self.client = net.client(net.socket)
         self.taker = net.new_account("maker1", self.client, 10**7)
-        self.maker = net.new_account("maker2", self.client, 10**7).account
+        self.desk = net.new_account("maker2", self.client, 10**7)
+        self.maker = self.desk.account
         self.log = folder / "fills"
         command = folder / "venv/bin/python", shutil.copy(ROOT / "docs/examples/quoter.py", folder)
         patterns = ["ETH-*"] if SECONDS else [f"{expiry}-*" for expiry in (EXPIRING, LASTING, NEW)]
@@ -98,6 +99,12 @@ class QuoterTests(unittest.TestCase):
         )
         return any(fill["maker"] == self.maker for fill in execute(self.taker, order).document["fills"])
 
+    def negotiate(self, quote: Order) -> tuple[int, str, Decimal]:
+        """Fills the maker even if its lease has run out, or others quote better. Returns what it should print."""
+        size = Decimal("0.02")
+        offer = self.desk.firm_quote(self.taker.account, quote.instrument, "buy", size, quote.price, lifetime=120)
+        return execute(self.taker, Negotiate([offer])).height, quote.instrument, size
+
     def printed(self) -> list[tuple[int, str, Decimal]]:
         lines = [line.split() for line in self.log.read_text().split("\n")[:-1]]
         return [(int(cursor.split(".")[0]), name, Decimal(change)) for cursor, name, change, *_ in lines]
@@ -122,10 +129,11 @@ class QuoterTests(unittest.TestCase):
         self.net.command("instrument", "resume", "ETH", *authority)
         self.wait(lambda: self.take(LASTING), "a fill after the halt")
 
+        quote = max(until(lambda: self.quotes(LASTING), "quotes"), key=lambda order: order.price)
         # The maker is paused, so that this fill falls between two of its connections.
         self.quoter.send_signal(signal.SIGSTOP)
         os.kill(self.net.nodes[-1]["pid"], signal.SIGKILL)
-        self.wait(lambda: self.take(LASTING) or not self.quotes(LASTING), "a fill without a connection")
+        missed = self.negotiate(quote)
         self.quoter.send_signal(signal.SIGCONT)
 
         self.wait(lambda: self.take(NEW), "a fill in a new listing")
@@ -145,5 +153,6 @@ class QuoterTests(unittest.TestCase):
             for row in events
             if row.quantity
         ]
+        self.assertEqual(self.printed().count(missed), 1)
         self.assertIn("settlement", {event.type for event in events})
         self.assertCountEqual([fill for fill in self.printed() if fill[0] <= last], booked)

@@ -162,7 +162,8 @@ private final class Subscription {
   }
 
   private let socket: Socket
-  private var unread: Data = Data()
+  private var parser: ServerSentEventParser = ServerSentEventParser()
+  private var unread: [ServerSentEvent] = []
 
   init(_ path: String, _ query: String, after id: String = "") throws {
     socket = try #require(Socket(unix: path))
@@ -174,17 +175,14 @@ private final class Subscription {
     let deadline = Moment.now + Timeout.hang
     var events: [Event] = []
     while true {
-      guard let end = unread.range(of: Data("\n\n".utf8)) else {
+      while unread.isEmpty {
         let bytes = socket.receive(seconds: deadline - Moment.now) { _ in true }.bytes
-        try #require(!bytes.isEmpty, "the event did not come, among \(events.count) others")
-        unread += bytes
-        continue
+        // The response's headers are unknown fields to the parser.
+        let fits = parser.read(bytes, into: &unread)
+        try #require(fits && !bytes.isEmpty, "the event did not come, among \(events.count) others")
       }
-      let lines = String(decoding: unread[..<end.lowerBound], as: UTF8.self).split(separator: "\n")
-      unread = Data(unread[end.upperBound...])
-      func field(_ name: String) -> String { String(lines.first { $0.hasPrefix(name) }?.dropFirst(name.count) ?? "") }
-      guard !field("event: ").isEmpty else { continue }
-      let event = Event(id: field("id: "), name: field("event: "), data: try #require(JSON.parse(field("data: "))))
+      let next = unread.removeFirst()
+      let event = Event(id: next.id ?? "", name: next.event ?? "", data: try #require(JSON.parse(next.data)))
       events.append(event)
       if isLast(event) { return events }
     }
