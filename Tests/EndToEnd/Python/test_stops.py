@@ -22,7 +22,7 @@ class StopTests(unittest.TestCase):
         stop = f"order place --market --stop 98000 --side sell --quantity 3 --instrument {names[1]} --key alice"
         net.command(*stop.split(), "--socket", net.socket)
         self.assertEqual(len(client.account(alice.account).details.triggers), 2)
-        forward = {"forward": "97800", "volatilities": ["0.6"] * 9}
+        forward: dict[str, object] = {"forward": "97800", "volatilities": ["0.6"] * 9}
         prices: list[dict[str, object]] = [
             {"price": "97800"},
             *({"expiry": client.instrument(name).expiry.isoformat(), **forward} for name in names),
