@@ -4,9 +4,6 @@ import Testing
 
 /// The README and the pages directly under docs/ are short, name this release, and have a test for every example.
 @Suite struct ManualRuleTests {
-  /// The most blocks that a page may have without a test. They build the project or measure it for minutes.
-  private static let untested: [String: Int] = ["README.md": 1, "docs/quick-start.md": 1, "docs/benchmarks.md": 4]
-
   @Test func theManualHasAtMost35000Words() throws {
     let words = try pages().map { try text($0).utf8.split { $0 <= UInt8(ascii: " ") }.count }.reduce(0, +)
     #expect((1...35_000).contains(words), "move details to docs/spec")
@@ -21,13 +18,13 @@ import Testing
 
   @Test func everyExampleHasATest() throws {
     let tests = try sources(in: "Tests/EndToEnd").filter { has($0, "docs/") || has($0, "runbook") }
-    let programs = try sources(in: "docs/examples")
+    let programs = try sources(in: "docs/examples") + [text(".ci/run")]
     var runners = tests
     for page in try ["README.md"] + pages() {
       let own = tests.filter { has($0, page) || $0.hasPrefix("#!/usr/bin/env bash") }
       let blocks = MarkdownPage(try text(page)).blocks
       let missed = blocks.filter { !isRun($0, of: page, by: own + programs) }
-      #expect(missed.count <= Self.untested[page] ?? 0, "no test runs \(page): \(missed.compactMap(\.lines.first))")
+      #expect(missed.isEmpty, "no test runs \(page): \(missed.compactMap(\.lines.first))")
       runners += blocks.filter { $0.language == "sh" }.map { $0.lines.joined() }
     }
     for name in try FileManager.default.contentsOfDirectory(atPath: PackageRoot.path("docs/examples")) {
@@ -39,6 +36,7 @@ import Testing
   @Test(arguments: [
     ("```sh\nls", #"following: "a.md""#), ("## A\n### B\n```sh\nls", "\"## A\""),
     ("<!-- runbook: a -->\n```\nls", "play a\n"), ("```python\nimport b\nf()\ng()", "  f()\n\n  g()\n"),
+    ("```\nmake a  # first\nmake b", "\"make a\"\nmake b\n"),
   ])
   func aBlockWithoutItsTestIsNoticed(page: String, test: String) {
     let blocks = MarkdownPage(page + "\n```\n```\nls\n```\n```text\nnovation status\n```").blocks
@@ -57,7 +55,11 @@ import Testing
     case "swift", "python":
       let lines = block.lines.filter { !$0.hasPrefix("import ") }
       return tests.contains { test in lines.allSatisfy { has(test, $0) } }
-    default: return false
+    default:
+      return block.lines.allSatisfy { line in
+        guard let command = line.wholeMatch(of: /(make [a-z-]+)(?: +#.*)?/)?.1 else { return false }
+        return isNamed("\n\(command)\n", "\"\(command)\"")
+      }
     }
   }
 
