@@ -59,7 +59,7 @@ class Queries(Session):
     async def receipt(self, transaction: str, *, proof: bool = False) -> Receipt | None:
         """The receipt of the transaction with this hash, also of a rejected one. With `proof` as for `account`.
 
-        None does not show that it failed: it may not be final yet, or the nodes may have pruned its block.
+        None does not show that it failed: it may not be final yet, or no node that answered has kept its block.
         """
 
         def read(document: Document) -> Receipt | None:
