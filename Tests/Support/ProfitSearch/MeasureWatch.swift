@@ -16,7 +16,8 @@ struct MeasureWatch {
   static func isRaised(_ holdings: Holdings, _ prices: Prices, in venue: Venue) -> Bool {
     let controls = venue.house.terms.controls
     return holdings.held.contains {
-      prices.isUsable[$0] && controls.hasRecentRaise(of: prices.contracts[$0].underlying, at: venue.time)
+      guard let end = controls.cooldownEnd(of: .margin, in: prices.contracts[$0].underlying) else { return false }
+      return prices.isUsable[$0] && venue.time - (end - RiskControls.cooldown) < 61 * Duration64.minute
     }
   }
 

@@ -2,7 +2,7 @@
 
 import Governance
 import Ledger
-public import Primitives
+import Primitives
 
 struct FirmAccount: DefaultRules {
   let access: HouseAccess
@@ -81,7 +81,9 @@ struct FirmAccount: DefaultRules {
   /// HALT-8: whether the risk manager alone may have kept makers out of a book in which it has to close.
   var isUnderUnconfirmedRaise: Bool {
     let controls = terms.controls
-    return usable.contains { controls.hasRecentRaise(of: self[$0].id.underlying, at: totals.timestamp) }
+    // A second is enough to empty a book, so every raise counts for the longest time, and a minute for makers to return.
+    let horizon = totals.timestamp.saturatingAdding(RiskControls.cooldown - RiskControls.lifetime - Duration64.minute)
+    return usable.contains { controls.cooldownEnd(of: .margin, in: self[$0].id.underlying) ?? .min > horizon }
       || controls.measures.contains {
         $0.source == .riskManager && $0.measure.kind == .margin && underlyings >> $0.measure.underlying & 1 != 0
       }
@@ -119,13 +121,5 @@ struct FirmAccount: DefaultRules {
     }
     let loss = (0..<Marks.scenarios).map { slot in -sum { change(of: $0, in: slot) } }
     return payoffs.reduce(firm, max) - firm + loss.reduce(0, max)
-  }
-}
-
-extension RiskControls {
-  /// HALT-8: a second is enough to empty a book, so an unconfirmed raise counts for the longest time, and a minute for makers to return.
-  public func hasRecentRaise(of underlying: UnderlyingID, at now: Timestamp) -> Bool {
-    cooldownEnd(of: .margin, in: underlying) ?? .min
-      > now.saturatingAdding(Self.cooldown - Self.lifetime - Duration64.minute)
   }
 }

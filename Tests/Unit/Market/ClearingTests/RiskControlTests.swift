@@ -164,13 +164,6 @@ extension Market {
     #expect(market.house.tables.orders.count == (count == 1 ? 1 : 0))
   }
 
-  @Test func `HALT-8: a raise of any length counts for 61 minutes`() {
-    let market = Market.managed()
-    market.ask(impose(.margin, by: 400, seconds: 1))
-    let end = market.house.timestamp + 61 * Duration64.minute
-    #expect([end - 1, end].map { market.controls.hasRecentRaise(of: 0, at: $0) } == [true, false])
-  }
-
   /// Only Carol is left to buy, although her raise has just lapsed. Two percent of the maintenance margin is less than 0.24 USD a lot.
   @Test(arguments: [false, true], [false, true])
   func `HALT-8: until a quorum confirms a raise, no buyer earns more than the first offer`(
