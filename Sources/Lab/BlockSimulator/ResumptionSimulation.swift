@@ -39,6 +39,14 @@ package final class ResumptionSimulation {
     return simulation.violations + simulation.network.violations()
   }
 
+  /// RESUME-7: a thief closes a position and withdraws its margin in the lost blocks, and tries both again after the hold.
+  package static func runWithDebtor(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> [String] {
+    let simulation = ResumptionSimulation(seed: seed, version: version)
+    simulation.loseClose(by: simulation.thieves[0])
+    simulation.repeatClose(by: simulation.thieves[0])
+    return simulation.violations + simulation.network.violations()
+  }
+
   private init(seed: UInt64, version: ProtocolVersion) {
     dice = Dice(SeededRandom(seed: seed))
     hasSources = seed % 2 == 1
@@ -67,11 +75,7 @@ package final class ResumptionSimulation {
     let height = network.height
     missed = payAuthorised().map { payment($0.number) }
     for thief in thieves { withdraw(dice.number(in: dollars(900_000)...dollars(1_000_000)), by: thief) }
-    for (number, record) in payAuthorised() {
-      let step = ReconciliationStep.payout(
-        source: 0, withdrawal: number, account: record.account, amount: record.amount)
-      missed.append(.attest(step.attestation))
-    }
+    missed += payAuthorised().map { payout($0.number, $0.record) }
     let amount = dice.number(in: 1...dollars(1_000))
     let deposit: Action =
       hasSources
@@ -89,7 +93,7 @@ package final class ResumptionSimulation {
     network.indexPrices[0] = dollars(86_000)
     withdraw(dollars(200), by: saver)
     while !missed.isEmpty {
-      for thief in thieves { attack(by: thief) }
+      for thief in thieves { attack(by: thief, for: dollars(100_001)...dollars(200_000)) }
       network.advance(by: VirtualClock.stride)
       require(payAuthorised().isEmpty, "RESUME-6: a withdrawal was authorised during the hold")
       let step = missed.remove(at: dice.number(in: 0...missed.count - 1))
@@ -108,19 +112,52 @@ package final class ResumptionSimulation {
     network.advance(by: Self.grace - Duration64.second)
     require(network.lots(exposed.account, future) == 1_000, "RESUME-6: a trader who could not act was liquidated")
     payAuthorised()
-    for trader in thieves + [accomplice, saver] {
-      let (has, due) = (network.cash(trader.account), balances[trader.account, default: 0])
-      require(has == due, "RESUME-7: an account has \(has), but \(due) by the bank's books")
-    }
+    for trader in thieves + [accomplice, saver] { checkBalance(of: trader) }
     perform(.transfer(to: accomplice.account, amount: 1), by: saver)
     network.advance(by: 4 * VirtualClock.stride)
     require(network.lots(exposed.account, future) < 1_000, "RESUME-6: liquidation has not begun after the grace")
   }
 
+  // MARK: Phases with a debtor
+
+  private func loseClose(by thief: Signer) {
+    require(network.trade(future, lots: 1_000, buyer: thief, seller: maker) == nil, "the first trade failed")
+    let height = network.height
+    require(sell(by: thief, to: maker, at: 100_000) == nil, "the first close failed")
+    balances[thief.account] = network.cash(thief.account)
+    withdraw(network.cash(thief.account) - dice.number(in: 0...dollars(1_000)), by: thief)
+    missed = payAuthorised().map { payout($0.number, $0.record) }
+    network.resume(after: height) { $0.resumeAttempt = 1 }
+    for step in missed + [.attest(ReconciliationStep.finish.attestation)] { book(step) }
+    require(network.cash(SystemAccount.fees.id) < 0, "the house has advanced nothing")
+  }
+
+  private func repeatClose(by thief: Signer) {
+    network.restart()
+    require(sell(by: thief, to: accomplice, at: 98_000) == .tooEarly, "RESUME-7: a debtor could sell cheaply")
+    require(sell(by: thief, to: maker, at: 100_000) == nil, "RESUME-7: a debtor could not close")
+    // The margin is free now, and is collected only in the next round.
+    attack(by: thief, for: dollars(2_000)...dollars(3_000))
+    network.makeBlock()
+    network.advance(by: Duration64.second)
+    network.rollBack()
+    network.makeBlock()
+    require(payAuthorised().isEmpty, "RESUME-7: margin was paid out twice")
+    checkBalance(of: thief)
+    require(network.cash(SystemAccount.fees.id) >= 0, "RESUME-7: the house has paid for a thief")
+  }
+
   // MARK: Traders
 
-  private func attack(by thief: Signer) {
-    let amount = dice.number(in: dollars(100_001)...dollars(200_000))
+  private func sell(by seller: Signer, to buyer: Signer, at usd: Int64) -> RejectionCode? {
+    perform(.place(order(.buy, at: usd)), by: buyer)
+    var close = order(.sell, at: usd)
+    (close.timeInForce, close.reduceOnly) = (.ioc, true)
+    return network.send(.place(close), by: seller)
+  }
+
+  private func attack(by thief: Signer, for amounts: ClosedRange<Amount>) {
+    let amount = dice.number(in: amounts)
     let ways: [Action] = [
       .transfer(to: accomplice.account, amount: amount), .place(order(.buy, at: 101_000)), lock(amount),
       .fund(amount: amount),
@@ -164,9 +201,19 @@ package final class ResumptionSimulation {
     hasSources ? .attest(.payment(withdrawal: number, paid: true)) : .closeWithdrawal(number: number, paid: true)
   }
 
+  private func payout(_ number: UInt64, _ record: WithdrawalRecord) -> Action {
+    let step = ReconciliationStep.payout(source: 0, withdrawal: number, account: record.account, amount: record.amount)
+    return .attest(step.attestation)
+  }
+
   private func book(_ action: Action) {
     for signer in hasSources ? network.validators : [network.custodian] { network.submit(action, by: signer) }
     network.makeBlock()
+  }
+
+  private func checkBalance(of trader: Signer) {
+    let (has, due) = (network.cash(trader.account), balances[trader.account, default: 0])
+    require(has == due, "RESUME-7: an account has \(has), but \(due) by the bank's books")
   }
 
   private func require(_ condition: Bool, _ violation: String) { if !condition { violations.append(violation) } }

@@ -26,6 +26,11 @@ import Testing
     #expect(ResumptionSimulation.run(seed: seed, version: version) == [])
   }
 
+  @Test func `RESUME-7 From version 4, the margin of a lost close is paid once`() {
+    for seed: UInt64 in [1, 2] { #expect(ResumptionSimulation.runWithDebtor(seed: seed) == []) }
+    #expect(ResumptionSimulation.runWithDebtor(seed: 2, version: 3).contains("RESUME-7: margin was paid out twice"))
+  }
+
   @Test(arguments: [MemberConduct.honest, .silent]) func aPrivateBookPaysItsClients(conduct: MemberConduct) {
     var options = WorldOptions(seed: 1, books: BookOptions(members: [conduct]))
     options.faultySteps = 30

@@ -71,8 +71,8 @@ struct PayoutHold {
 
   /// RESUME-7: a debtor can close, but not at a price that hands its margin to a friend.
   private static func closesNearMark(_ order: PlaceOrder, in house: inout ClearingHouse) -> Bool {
-    guard order.reduceOnly, !order.instrument.isCombo, let number = house.marks.numbers[order.instrument],
-      let mark = house.marks[number].price
+    guard order.reduceOnly, order.timeInForce.isImmediate, !order.instrument.isCombo,
+      let number = house.marks.numbers[order.instrument], let mark = house.marks[number].price
     else { return false }
     return order.side == .sell ? order.price >= mark - mark / 100 : order.price <= mark + mark / 100
   }
@@ -205,12 +205,12 @@ struct PayoutHold {
     return max(0, min(house.portfolios.cash(account), excess))
   }
 
+  /// A debit is a negative transfer, because history and statements book a transfer to the fee account as a fee.
   private static func payFromFees(_ amount: Amount, to account: AccountIndex, in house: inout ClearingHouse) {
     guard amount != 0 else { return }
-    let (from, to): (AccountIndex, AccountIndex) = amount > 0 ? (.fees, account) : (account, .fees)
-    let (payer, payee) = (house.portfolios[from].id, house.portfolios[to].id)
-    house.portfolios.move(abs(amount), from: from, to: to)
-    house.emit(.transfer(from: payer, to: payee, amount: abs(amount)))
+    let payee = house.portfolios[account].id
+    house.portfolios.move(amount, from: .fees, to: account)
+    house.emit(.transfer(from: SystemAccount.fees.id, to: payee, amount: amount))
   }
 
   // MARK: The end

@@ -1,6 +1,6 @@
 // What an operator should know about a node that runs, each as a sentence.
 
-import Clearing
+public import Clearing
 import Consensus
 import Execution
 public import Governance
@@ -50,7 +50,7 @@ public enum NodeWarnings {
   }
 
   /// RESUME-7
-  private static func debts(_ debts: PayoutDebts) -> String? {
+  public static func debts(_ debts: PayoutDebts) -> String? {
     let debtors = debts.debtors
     guard !debtors.isEmpty else { return nil }
     let named = debtors.prefix(8).map { "\($0.hex) owes \(MarketParameter.Unit.money.format(debts[$0])) USD" }

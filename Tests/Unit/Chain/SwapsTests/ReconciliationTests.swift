@@ -148,8 +148,11 @@ private struct Resumed {
   @Test func `RESUME-7 Margin that was paid out is not paid again`() {
     let chain = Resumed(attempt: nil)
     let (network, bob, friend, future) = (chain.network, chain.bob, chain.alice, chain.network.market.future)
-    func order(_ side: Side, at usd: Int64, reduceOnly: Bool = true) -> Action {
-      .place(PlaceOrder(instrument: future, side: side, quantity: 1_000, price: dollars(usd), reduceOnly: reduceOnly))
+    func order(_ side: Side, at usd: Int64, _ force: TimeInForce = .ioc, reduceOnly: Bool = true) -> Action {
+      .place(
+        PlaceOrder(
+          instrument: future, side: side, quantity: 1_000, price: dollars(usd), timeInForce: force,
+          reduceOnly: reduceOnly))
     }
     #expect(network.trade(future, lots: 1_000, buyer: bob, seller: friend) == nil)
     network.resume { $0.resumeAttempt = 1 }
@@ -160,6 +163,7 @@ private struct Resumed {
     #expect(debt > dollars(15_000))
     #expect(network.send(order(.sell, at: 98_000), by: bob) == .tooEarly)
     #expect(network.send(order(.sell, at: 100_000, reduceOnly: false), by: bob) == .tooEarly)
+    #expect(network.send(order(.sell, at: 100_000, .gtc), by: bob) == .tooEarly)
     let short = PositionTransfer(
       account: bob.account, positions: [MovedPosition(instrument: future, quantity: -1_000)], cash: -debt)
     #expect(network.send(.transferPositions(short), by: friend) == .tooEarly)
@@ -170,13 +174,21 @@ private struct Resumed {
       expiry: network.clock.now + Duration64.second)
     quote.signature = bob.sign(quote.signingBytes)
     #expect(network.send(.negotiate([QuoteUse(quote: quote, quantity: 1_000)]), by: friend) == .tooEarly)
-    #expect(network.send(order(.buy, at: 100_000), by: friend) == nil)
+    #expect(network.send(order(.buy, at: 100_000, .gtc), by: friend) == nil)
     #expect(network.send(order(.sell, at: 99_500), by: bob) == nil && network.lots(bob.account, future) == 0)
-    #expect(chain.withdraw(15_000, by: bob) != nil)
+    #expect(chain.withdraw(15_000, by: bob) == .tooEarly)
     network.advance(by: Duration64.second)
     #expect(chain.debt == 0 && network.cash(SystemAccount.fees.id) >= 0)
     #expect(network.cash(bob.account) <= dollars(1_000) && chain.withdraw(500, by: bob) == nil)
     #expect(network.violations() == [])
+  }
+
+  @Test func `RESUME-7 A debt survives a second resumption`() {
+    let chain = Resumed()
+    #expect(chain.payout(2, 1_000_300) == nil && chain.send(.finish) == nil)
+    chain.network.resume { $0.resumeAttempt = 1 }
+    #expect(chain.send(.correction(number: 1, account: chain.bob.account, amount: -dollars(50))) == nil)
+    #expect(chain.debt == dollars(350) && chain.network.violations() == [])
   }
 
   /// A stake, a vault and a seat return cash as this lock does.

@@ -2,10 +2,12 @@
 
 import Clearing
 import Governance
+import Ledger
 import Node
 import Platform
 import Primitives
 import Testing
+import Wire
 
 @Suite struct NodeWarningsTests {
   @Test func clock1_anIgnoredJumpIsSaid() {
@@ -21,6 +23,21 @@ import Testing
     }
     let warning = NodeWarnings.chainAhead(blockTime: now + 2 * Duration64.day, now: now)
     #expect(warning?.hasPrefix("the chain is ahead of the clock by 172800 s") == true)
+  }
+
+  @Test func `RESUME-7 Debtors are counted, and eight are named`() throws {
+    var debts = PayoutDebts()
+    #expect(NodeWarnings.debts(debts) == nil)
+    let accounts = (1...9 as ClosedRange<UInt64>).map { AccountID(PublicKey(words: (7, 0, 0, $0))) }
+    var amount = WireWriter()
+    amount.write(Amount(12_250_001))
+    for account in accounts.reversed() {
+      var load = LoadRecord(table: TableID(118), key: AccountKey(account).wireBytes, value: amount.bytes)
+      debts.visit(&load)
+    }
+    let warning = try #require(NodeWarnings.debts(debts))
+    #expect(warning.contains("(9): \(accounts[0].hex) owes"))
+    #expect(warning.hasSuffix("\(accounts[7].hex) owes 12.250001 USD"))
   }
 
   @Test func aClockOutOfStepIsSaid() {
