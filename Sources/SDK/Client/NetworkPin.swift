@@ -82,8 +82,15 @@ extension NodeAPI {
     return (genesis, records[name]?.decode(MarketAmendments.self)?.terms(over: genesis.market) ?? founding)
   }
 
+  /// Whether nothing signed for `chain` can have affected this network. A resumed chain does not name all its predecessors.
+  public func isUnrelated(to chain: Digest, timeout: Duration) async throws(CommandFailure) -> Bool {
+    let document = try await read(RequestPath("genesis").with("proof", "true"), timeout: timeout)
+    let genesis = try await genesis(in: document, under: pin, timeout: timeout)
+    return genesis.chain != chain && genesis.resume == nil
+  }
+
   /// The genesis of the pinned network. The chain ID is its hash, and a certificate ties that to the group key.
-  private func genesis(in document: JSONValue, under pin: NetworkPin, timeout: Duration) async throws(CommandFailure)
+  private func genesis(in document: JSONValue, under pin: NetworkPin?, timeout: Duration) async throws(CommandFailure)
     -> Genesis
   {
     guard let bytes = document["bytes"]?.string.flatMap({ Hex.decode($0) }),
@@ -91,6 +98,7 @@ extension NodeAPI {
     else {
       throw CommandFailure(.failed, "the node does not prove its genesis", hint: "use another node, or a newer one")
     }
+    guard let pin else { return genesis }
     let chain: Digest = genesis.chain
     guard let pinned: Digest = pin.chain else {
       _ = try await proven(RequestPath("certificates", "latest"), .certificate, chain: chain, timeout: timeout)

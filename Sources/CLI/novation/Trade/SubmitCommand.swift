@@ -52,9 +52,8 @@ struct SubmitCommand: AsyncParsableCommand {
   private func submit(_ signed: SignedTransaction, for chain: Digest) async throws -> NodeAPI.Submission {
     var result = try await options.submit(signed)
     if let refusal = result.refusal, refusal.receipt["error"]?["code"]?.string == "malformed",
-      let terms = try? await options.terms(), terms.chain != chain
+      (try? await options.api().isUnrelated(to: chain, timeout: options.timeout.timeout.duration)) == true
     {
-      // No attempt can have executed it on the chain that the command names.
       (result.receipt, result.failure) = (refusal.receipt, refusal.failure)
     }
     return result

@@ -1,9 +1,13 @@
 // A network that has lost half of its validators goes on: the commands of "Halt and resume" in docs/recovery.md, exactly
 // as they stand there, with money, positions and orders that were there before.
 
+import Clearing
 import Foundation
 import Glibc
+import Primitives
+import Sodium
 import Testing
+import Wire
 
 extension NetworkTests {
   @Suite(.serialized) struct ResumeTests {
@@ -108,10 +112,23 @@ extension NetworkTests {
       #expect(Moment.wait { names.allSatisfy { api($0).height >= goal } }, logs())
       let height = names.map { api($0).status["storedHeight"].integer }.min() ?? 0
       #expect(Set(names.map { api($0).get("/v1/blocks/\(height)").json["stateRoot"].text }).count == 1)
+      try submitForFormerChain(former.status["chainId"].text)
       // A second time it is refused: this node may have voted.
       let again = novation(["restore", "--config", "\(directory)/next1/novation.toml", "--state", "\(directory)/state"])
       #expect(again.code == 1, again.summary)
       try loseTheDisk(of: "next3")
+    }
+
+    /// ANSWER-3: it may have executed there, and so have its effect in this chain's state.
+    private func submitForFormerChain(_ chain: String) throws {
+      let (key, now) = (try SigningKey.read("\(directory)/keys/alice.key"), Timestamp(time(nil)) * Duration64.second)
+      var transaction = Transaction(
+        chain: try #require(Digest(hex: chain)), signer: key.publicKey, nonce: Nonce.make(time: now, random: 1),
+        expiry: now + Duration64.minute, actions: [.cancel(.all)])
+      transaction.signature = key.sign(transaction.signingBytes)
+      let bytes = Hex.encode(transaction.wireBytes)
+      let result = try run("echo \(bytes) | novation submit - --json --socket $D/next1/novation.sock")
+      #expect(result.code == 4 && result.json["status"].text == "unknown", result.summary)
     }
 
     /// No trace is left of what the node has said on this chain, so it must not take itself for new.
