@@ -59,7 +59,8 @@ area("Market") {
   // Daily books, derived from final blocks
   module("Statements", uses: ["Clearing"])
   tests("Pricing", "Outage", "History", uses: ["AllocationCounter"])
-  tests("Clearing", uses: ["AllocationCounter", "LargeHouses"])
+  // SwiftPM compiles from Z to A. Under an earlier letter, this large target would be left to compile alone at the end.
+  tests("Engine", uses: ["AllocationCounter", "LargeHouses"])
 }
 area("Ordering") {
   // Voting, and the leader election of the fallback

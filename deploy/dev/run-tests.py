@@ -2,7 +2,7 @@
 """Runs built Swift tests as several processes, and checks that every selected test ran or was expected to skip.
 
 Suites that start nodes mostly wait, and they block their threads while they do, so each gets a process of its own.
-The other test targets only compute. Until those suites are done, they run at the lowest priority.
+Every other target gets one. Those that only compute run at the lowest priority, until the others are done.
 """
 
 import argparse
@@ -33,11 +33,14 @@ WAITING: tuple[str, ...] = (
     "ShardServicesTests.",
     "TextFuzzTests.",
 )
+# A process takes a second to find its tests, so only these are worth one for each suite.
+BY_SUITE: str = "NetworkTests."
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (
     "MutantTests",
     "SimulatorTests",
     "ReplicaTests",
+    "EngineTests",
     "/ValidatorTests",
     "/SessionTests",
     "/ThresholdTests",
@@ -60,9 +63,13 @@ LONGEST: tuple[str, ...] = (
     "/RetentionTests",
     "/PathTests",
     "/FrozenNodeTests",
+    "/SignerTests",
+    "/ShardTests",
+    "/run.sh",
     "/StandstillTests",
     "/TwoLivesTests",
-    ".RecordedFallTests",
+    "NodeTests",
+    "DevToolsTests",
     ".PeerNetworkTests",
 )
 JOB_SECONDS_MAX: int = 3600
@@ -212,14 +219,14 @@ def swift_jobs(arguments: argparse.Namespace) -> list[Job]:
     for test in select(listing.splitlines(), arguments):
         target: str = test.partition(".")[0]
         suite: str = test.partition("`")[0].rpartition("/")[0]
-        groups[suite if test.startswith(WAITING) and suite else target].add(test)
+        groups[suite if test.startswith(BY_SUITE) and suite else target].add(test)
     jobs: list[Job] = []
     for name, tests in groups.items():
         is_waiting: bool = min(tests).startswith(WAITING)
         # One argument cannot hold the names of a large target's tests, so the shorter list is given.
         others = {test for test in listing.splitlines() if test.startswith(f"{name}.")} - tests
         options = ["--filter", any_of(tests)]
-        if not is_waiting and len(others) < len(tests):
+        if not name.startswith(BY_SUITE) and len(others) < len(tests):
             options = ["--filter", any_of({f"{name}."}), *(["--skip", any_of(others)] if others else [])]
         if is_waiting or arguments.serial:
             options.append("--no-parallel")

@@ -172,7 +172,7 @@ extension Replica {
 
   /// What follows from the last final block: whose shares stayed away, and which nonces are missing.
   mutating func attendToKeys(at now: Moment, into effects: inout [Effect]) {
-    guard system.keys.settings.isOn else { return }
+    guard executor.system.keys.settings.isOn else { return }
     let (height, view) = (finalHeight, consensus.view)
     // Asked after every step, and mostly nothing has moved.
     if certifier.hasAttended(to: height, view: view) { return }

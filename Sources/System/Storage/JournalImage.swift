@@ -6,6 +6,7 @@ public import Primitives
 public struct JournalImage: Sendable {
   /// Unit in which a disk writes or loses what is not synced yet.
   public static let sectorBytes = JournalFormat.sector
+  private static let emptyChunk: [UInt8] = Array(repeating: 0, count: JournalFormat.chunk)
 
   /// The whole file; free to be damaged.
   public var bytes: [UInt8]
@@ -21,7 +22,7 @@ public struct JournalImage: Sendable {
     identity = JournalFormat.identity(owner: owner, generation: generation)
     bytes = JournalFormat.header(owner: owner, generation: generation)
     end = bytes.count
-    bytes.append(contentsOf: repeatElement(0, count: JournalFormat.chunk))
+    bytes += Self.emptyChunk
     append(records)
   }
 
@@ -30,7 +31,7 @@ public struct JournalImage: Sendable {
     let start = end
     for group in JournalFormat.groups(of: records) {
       let written = JournalFormat.group(group, sequence: sequence, identity: identity, offset: end)
-      while end + written.count > bytes.count { bytes.append(contentsOf: repeatElement(0, count: JournalFormat.chunk)) }
+      while end + written.count > bytes.count { bytes += Self.emptyChunk }
       bytes.replaceSubrange(end..<end + written.count, with: written)
       end += written.count
       sequence += 1

@@ -24,8 +24,7 @@ final class FrozenRelease: Sendable {
 
   init(_ version: ProtocolVersion) throws {
     folder = try #require(TemporaryFolder())
-    let archive: String = Package.path("Tests/Compatibility/Recorded/release-\(version)/networks.tar.xz")
-    let result: Program.Result = Program.runTool(["tar", "-xJf", archive, "-C", folder.directory])
+    let result = Program.runTool([Package.path("Tests/Compatibility/unpack.sh"), "\(version)", folder.directory])
     try #require(result.code == 0, "unpacking needs tar and xz: \(result.summary)")
   }
 

@@ -56,8 +56,8 @@ final class FrozenFiles {
 
   private static func unpack(_ names: [String], of version: ProtocolVersion) throws -> TemporaryDirectory {
     let (folder, tar) = (TemporaryDirectory(), Process())
-    tar.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    tar.arguments = ["tar", "-xJf", "\(recordings)/release-\(version)/networks.tar.xz", "-C", folder.path] + names
+    tar.executableURL = URL(fileURLWithPath: PackageRoot.path("Tests/Compatibility/unpack.sh"))
+    tar.arguments = ["\(version)", folder.path] + names
     try tar.run()
     tar.waitUntilExit()
     try #require(tar.terminationStatus == 0, "unpacking needs tar and xz")

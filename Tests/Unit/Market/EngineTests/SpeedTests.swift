@@ -1,5 +1,5 @@
 // How fast the engine is, in processor time, printed and not judged:
-// NOVATION_MEASURE=1 swift test -c release --filter ClearingTests.SpeedTests
+// NOVATION_MEASURE=1 swift test -c release --filter EngineTests.SpeedTests
 
 import AllocationCounter
 import Clearing
