@@ -183,7 +183,7 @@ area("Lab") {
   tests("Reference", "Training", uses: ["FuzzTargets", "History", "LargeHouses", "RandomMarkets"])
   // The CSV reader, and the layouts and units of recorded option chains
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
-  let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator", "UnixSignals"]
+  let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator"]
   // Devnet, replay and the margin backtest
   module("DevTools", uses: devnet + ["OptionChains", "SmileFit", "Stress"], .unoptimised)
   // The load generator, the measurements of `bench`, and a proxy that delays or breaks loopback links
@@ -191,11 +191,17 @@ area("Lab") {
   tests("OptionChains", "DevTools", uses: ["FuzzTargets", "History", "RandomMarkets"])
 }
 area("CLI") {
-  // The command line, grouped by audience
-  module(
-    "novation", uses: ["ArgumentParser", "Benchmarks", "Feeder", "Maintenance", "Reports", "Server"], .unoptimised,
-    as: .executable
-  )
+  // Parsing, exit codes, signing and sending, and the options and views that commands share
+  module("CommandKit", uses: ["ArgumentParser", "ServiceRuntime", "Shards", "UnixSignals"], .unoptimised)
+  // Orders, accounts, keys, queries and history
+  module("TraderCommands", uses: ["CommandKit", "Maintenance", "Server"], .unoptimised)
+  // Swaps, links, shards and private books
+  module("InterchainCommands", uses: ["BookWallet", "CommandKit", "InterchainServices"], .unoptimised)
+  let tools = ["Benchmarks", "Feeder", "Maintenance", "Reports"]
+  // Nodes, validators, risk, maintenance, devnets and benchmarks
+  module("OperatorCommands", uses: tools + ["CommandKit", "Server"], .unoptimised)
+  // The entry point and the manual pages
+  module("novation", uses: ["InterchainCommands", "OperatorCommands", "TraderCommands"], .unoptimised, as: .executable)
 }
 
 testFolder("Support") {

@@ -1,10 +1,14 @@
-// The executable: command line only, one file a command.
+// The executable: it starts the process and assembles the commands.
 
+import CommandKit
 import ArgumentParser
 import Glibc
+import InterchainCommands
+import OperatorCommands
 import Platform
 import Primitives
 import Server
+import TraderCommands
 
 #if MUTANTS
   #error("The checked build has bugs compiled in on purpose, so it has no executable.")
@@ -38,35 +42,10 @@ struct Novation: AsyncParsableCommand {
       """,
     version: NodeProcess.version,
     groupedSubcommands: [
-      CommandGroup(
-        name: "Trade",
-        subcommands: [
-          OrderCommand.self, CancelCommand.self, ComboCommand.self, QuoteCommand.self, RFQCommand.self,
-          LeaseCommand.self, SubmitCommand.self, AccountCommand.self, TransferCommand.self,
-          WithdrawCommand.self, SwapCommand.self, LinkCommand.self, ShardCommand.self, PrivateCommand.self,
-          LiquidationCommand.self, FundCommand.self, KeyCommand.self,
-        ]),
-      CommandGroup(
-        name: "Query",
-        subcommands: [
-          StatusCommand.self, TopCommand.self, BookCommand.self, TradesCommand.self, ChainCommand.self,
-          ProfitCommand.self, QueryCommand.self, ReliabilityCommand.self, PriceCommand.self, VerifyCommand.self,
-          ExportCommand.self,
-        ]),
-      CommandGroup(
-        name: "Operate",
-        subcommands: [
-          InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
-          InstrumentCommand.self, OracleCommand.self, TuneCommand.self, RiskCommand.self, ReportCommand.self,
-        ]),
-      CommandGroup(
-        name: "Maintenance",
-        subcommands: [
-          DoctorCommand.self, BackupCommand.self, SnapshotCommand.self, RestoreCommand.self, PruneCommand.self,
-          ExportStateCommand.self, ReconcileCommand.self, ManualCommand.self,
-        ]),
-      CommandGroup(
-        name: "Develop",
-        subcommands: [DevnetCommand.self, ReplayCommand.self, BenchCommand.self, SimulateCommand.self]),
+      CommandGroup(name: "Trade", subcommands: TraderMenu.trade + InterchainMenu.all),
+      CommandGroup(name: "Query", subcommands: TraderMenu.query),
+      CommandGroup(name: "Operate", subcommands: OperatorMenu.operate),
+      CommandGroup(name: "Maintenance", subcommands: OperatorMenu.maintenance + [ManualCommand.self]),
+      CommandGroup(name: "Develop", subcommands: OperatorMenu.develop),
     ])
 }

@@ -1,0 +1,78 @@
+// The options of every command that reads state.
+
+package import ArgumentParser
+package import Client
+package import Platform
+
+/// How fresh, and with what proof.
+package struct QueryOptions: ParsableArguments {
+  enum Consistency: String, WordArgument { case linearizable, causal, local, speculative }
+
+  @OptionGroup package var socket: SocketOption
+  @Option(
+    help: """
+      linearizable includes everything final before the request; causal includes everything up to --at-least; \
+      local may be stale; speculative includes executed blocks that may still be rolled back.
+      """)
+  var consistency = Consistency.linearizable
+  @Option(help: "Require state at this height or later.") var atLeast: UInt64?
+  @Flag(help: "Include a proof where one is available; see `novation verify`.") package var proof = false
+  @OptionGroup package var timeout: TimeoutOption
+  @OptionGroup package var json: JSONFlag
+
+  package init() {}
+
+  package func read(_ path: RequestPath) async throws -> JSONValue {
+    try await socket.api.read(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
+  }
+
+  /// The same, waiting for the node's history index if necessary.
+  package func readHistory(_ path: RequestPath) async throws -> JSONValue {
+    try await socket.api.readHistory(state(path).with("proof", proof ? "true" : nil), timeout: timeout.timeout.duration)
+  }
+
+  /// The answer to a question about the same state that a read would see.
+  package func ask(_ path: RequestPath, _ question: JSONValue) async throws -> JSONValue {
+    try await socket.api.ask(state(path), question, timeout: timeout.timeout.duration)
+  }
+
+  private func state(_ path: RequestPath) -> RequestPath {
+    path.with("consistency", consistency.rawValue).with("atLeast", atLeast.map { String($0) })
+  }
+
+  /// The document as JSON, or as `render` shows it to people.
+  package func print(_ document: JSONValue, _ render: (JSONValue, Style) -> String) {
+    if json.json {
+      Terminal.output.line(JSONText.render(document))
+      return
+    }
+    let style = Terminal.output.style
+    Terminal.output.show(render(document, style))
+    if let height = document["height"]?.integer, let consistency = document["consistency"]?.string {
+      Terminal.output.line(style(.dim, "at height \(height), \(consistency)"))
+    }
+  }
+
+  package func print(_ document: JSONValue, _ render: (Style) -> String) { print(document) { render($1) } }
+}
+
+extension NodeAPI {
+  /// A node builds its index on the first request, which can take minutes. The timeout is for each answer.
+  package func readHistory(_ path: RequestPath, timeout: Duration) async throws -> JSONValue {
+    let progress: Progress = Progress("indexing")
+    defer { progress.finish() }
+    while true {
+      let reply: HTTPReply
+      do {
+        reply = try await sendPatiently(.get(path.description), timeout + .seconds(9))
+      } catch {
+        throw NodeAPI.failure(error)
+      }
+      if reply.status == 200, let document = JSONText.parse(JSONValue.self, reply.body) { return document }
+      let refusal: (code: String, failure: CommandFailure) = NodeAPI.refusal(reply)
+      guard refusal.code == "indexing" else { throw refusal.failure }
+      progress.update(refusal.failure.message)
+      try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+}

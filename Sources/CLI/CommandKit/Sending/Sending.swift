@@ -1,0 +1,169 @@
+// What every command does that signs and submits: terms of the network, signature, wait, receipt, exit code.
+
+import APIModel
+package import ArgumentParser
+package import Clearing
+package import Client
+package import Platform
+package import Primitives
+import Sodium
+
+/// Where to send, and how long to wait for what.
+package struct SubmitOptions: ParsableArguments {
+  @OptionGroup package var socket: SocketOption
+  @OptionGroup package var pin: PinOptions
+  @OptionGroup package var timeout: TimeoutOption
+  @OptionGroup package var json: JSONFlag
+  @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") package var noWait = false
+  @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") package var proven = false
+  @OptionGroup var lowPrice: LowPriceFlag
+
+  package init() {}
+
+  package func validate() throws {
+    if noWait && proven { throw ValidationError("--no-wait and --proven cannot be used together.") }
+  }
+
+  package var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
+
+  /// The node's API, with the pinned group key if there is one.
+  package func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI {
+    var api = try pin.api(socket, isSealed: isSealed)
+    api.suggestsLocalReads = false
+    return api
+  }
+
+  package func terms(isSealed: Bool = false) async throws(CommandFailure) -> NetworkTerms {
+    try await NetworkTerms.load(from: api(isSealed: isSealed), timeout: timeout.timeout.duration)
+  }
+
+  package func submit(_ transaction: SignedTransaction, isFirstAttempt: Bool = false) async throws(CommandFailure)
+    -> NodeAPI.Submission
+  {
+    try await api().submit(
+      transaction.bytes, hash: transaction.hash, wait: wait, timeoutSeconds: timeout.timeout.value,
+      isFirstAttempt: isFirstAttempt)
+  }
+
+  /// Signs the actions and submits them: in an envelope if `seal` says so, and then in no other way.
+  package func submit(
+    _ actions: [Action], key: any KeyHolder, account: AccountID?, mode: TransactionMode, clientID: UInt64?,
+    terms: NetworkTerms, seal: SealOptions?
+  ) async throws -> NodeAPI.Submission {
+    if actions.contains(where: \.tag.isForOperators) { try socket.requireSocket() }
+    let endpoint: Endpoint = socket.api.client.endpoint
+    if !endpoint.usesTLS, !endpoint.isLoopback {
+      Terminal.error.line(
+        Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
+    }
+    if let seal, seal.sealed {
+      return try await seal.submit(
+        actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
+    }
+    // Not for sealed actions: the node would learn of them from the questions.
+    if !lowPrice.allowLowPrice {
+      try await CoinPriceCheck(api: socket.api, terms: terms, account: account ?? AccountID(key.publicKey))
+        .check(actions)
+    }
+    let lifetime: Int64 = timeout.timeout.value * Duration64.second
+    var result = try await submit(
+      terms.sign(actions, with: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime),
+      isFirstAttempt: true)
+    if let failure = await missingVote(of: key.publicKey, behind: result.rejection, of: actions, terms: terms) {
+      result.failure = failure
+    }
+    return result
+  }
+
+  /// Prints the receipt, and throws what the exit code shall say. `adding`: what a command has to say beside a receipt
+  /// that is no refusal.
+  package func report(
+    _ submission: NodeAPI.Submission, figures: RejectionFigures? = nil,
+    adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }
+  ) async throws {
+    var result: NodeAPI.Submission = submission
+    if result.failure == nil, let members = result.receipt.object {
+      result.receipt = .object(members.merging(adding(result.receipt)) { $1 })
+    }
+    if json.json {
+      Terminal.output.line(JSONText.render(result.receipt))
+    } else {
+      Terminal.output.show(ReceiptView.render(result.receipt, style: Terminal.output.style))
+    }
+    if var failure = result.failure ?? ReceiptView.refusal(result.receipt) {
+      if let sentence = await figures?.sentence(for: result.receipt) {
+        failure.message = HumanText.advise(failure.message, printable(sentence))
+        if figures?.replacesHint == true { failure.hint = nil }
+      }
+      throw failure
+    }
+    if let reason = Terminal.outputFailure {
+      throw CommandFailure(
+        .unknown, "the transaction is \(result.receipt.text("status")), but its receipt cannot be written: \(reason)",
+        hint: "see `novation query transaction \(printable(result.receipt.text("transaction")))`")
+    }
+  }
+}
+
+/// For which account a key signs.
+package struct PrincipalOption: ParsableArguments {
+  @Option(
+    help: "Act for an account that has delegated to this key: a key name, an address or an ID.")
+  package var onBehalfOf: String?
+  @Option(help: "Number of the sub-account to act for. (default: the main account)") package var subaccount: UInt8?
+
+  package init() {}
+
+  package func validate() throws {
+    if let subaccount, !(1...Limits.maxSubAccounts).contains(subaccount) {
+      throw ValidationError("--subaccount is \(subaccount), but must be from 1 to \(Limits.maxSubAccounts).")
+    }
+  }
+
+  package func account(socket: String?, key: PublicKey) throws -> AccountID? {
+    let main = try onBehalfOf.map { try KeyLocator(socket: socket).account($0) }
+    guard let subaccount else { return main }
+    return AccountID(subAccount: subaccount, of: main ?? AccountID(key))
+  }
+}
+
+/// The same with a key of one's own.
+package struct SigningOptions: ParsableArguments {
+  @OptionGroup package var key: KeyOption
+  @OptionGroup package var principal: PrincipalOption
+  @OptionGroup package var submit: SubmitOptions
+
+  package init() {}
+
+  package var duration: Duration { submit.timeout.timeout.duration }
+
+  /// That the key signs for, without opening the key.
+  package func account() throws -> AccountID {
+    let socket = submit.socket.socket
+    let key = try KeyLocator(socket: socket).publicKey(key.key)
+    return try principal.account(socket: socket, key: key) ?? AccountID(key)
+  }
+
+  package func terms() async throws -> NetworkTerms { try await submit.terms() }
+
+  /// Signs what `actions` makes of the network's terms, and submits it. `hints` replace the node's.
+  package func send(
+    mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
+    hints: [RejectionCode: String] = [:],
+    adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
+  ) async throws {
+    let opened = try key.open(socket: submit.socket.socket)
+    let terms = try await submit.terms(isSealed: seal?.sealed == true)
+    let actions: [Action] = try actions(terms)
+    let account: AccountID? = try principal.account(socket: submit.socket.socket, key: opened.publicKey)
+    var result = try await submit.submit(
+      actions, key: opened, account: account, mode: mode, clientID: clientID, terms: terms, seal: seal)
+    if let hint = result.rejection.flatMap({ hints[$0] }) { result.failure?.hint = hint }
+    try await submit.report(
+      result,
+      figures: RejectionFigures(
+        api: submit.socket.api, terms: terms, account: account ?? AccountID(opened.publicKey), actions: actions,
+        isSealed: seal?.sealed == true),
+      adding: adding)
+  }
+}

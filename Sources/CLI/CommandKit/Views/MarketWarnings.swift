@@ -1,0 +1,32 @@
+// A node's sentences about underlyings that cannot be traded, as the first lines of a screen.
+
+package import Client
+package import Platform
+
+/// Empty for a node of a release that does not tell.
+package struct MarketWarnings {
+  package let sentences: [String]
+
+  package init(_ sentences: [String]) { self.sentences = sentences }
+
+  /// About one underlying, or about all.
+  package init(status: JSONValue?, underlying: String? = nil) {
+    guard let underlying else {
+      sentences = status?["marketWarnings"]?.array?.compactMap(\.string) ?? []
+      return
+    }
+    let entry = status?["underlyings"]?.array?.first { $0.text("name") == underlying }
+    sentences = entry?["warning"]?.string.map { [$0] } ?? []
+  }
+
+  /// For a command that asks about something else, and must not fail for want of these.
+  package init(asking api: NodeAPI, underlying: String? = nil) async {
+    self.init(status: try? await api.read(RequestPath("status"), timeout: .seconds(2)), underlying: underlying)
+  }
+
+  /// Wrapped already, so that a screen can count its lines.
+  package func render(_ style: Style) -> String {
+    let lines = sentences.map { style(.red, "warning:") + " " + printable($0) + "\n" }
+    return TextLayout.fit(lines.joined(), width: style.width)
+  }
+}

@@ -1,0 +1,33 @@
+// The outage add-on (DSR-7) as people read it.
+
+package import Platform
+import Primitives
+
+package enum OutageAddOnView {
+  package static func percent(_ ppm: Int64) -> String { HumanText.decimal(Decimal.format(ppm, scale: 4)) + " %" }
+
+  /// Whether a `margin` document has an add-on above zero.
+  package static func isCharged(_ margin: JSONValue?) -> Bool { amount(margin, "outageAddOn") > 0 }
+
+  package static func addOn(_ margin: JSONValue?) -> String { text(amount(margin, "outageAddOn")) }
+
+  /// The excess less the add-on: what new risk and withdrawals may use.
+  package static func available(_ margin: JSONValue?) -> String {
+    text(Amount(clamping: Int128(amount(margin, "excess")) - Int128(amount(margin, "outageAddOn"))))
+  }
+
+  package static func add(_ margin: JSONValue?, to facts: inout Facts) {
+    facts.add("outage add-on", addOn(margin))
+    guard isCharged(margin) else { return }
+    let left: String = available(margin)
+    facts.add("available", TextTable.Cell(left + " for new risk and withdrawals", left.hasPrefix("-") ? .red : nil))
+  }
+
+  private static func amount(_ margin: JSONValue?, _ key: String) -> Amount {
+    Decimal.parse(margin?.text(key) ?? "", scale: Decimal.moneyScale) ?? 0
+  }
+
+  private static func text(_ amount: Amount) -> String {
+    HumanText.decimal(Decimal.format(amount, scale: Decimal.moneyScale))
+  }
+}

@@ -1,0 +1,183 @@
+// A receipt as people read it.
+
+import Clearing
+package import Platform
+import Primitives
+
+package enum ReceiptView {
+  package static func render(_ receipt: JSONValue, style: Style) -> String {
+    let status = receipt["status"]?.string ?? "unknown"
+    var facts = Facts()
+    facts.add("status", TextTable.Cell(status, colour(status)))
+    if let reason = receipt["error"]?["message"]?.string { facts.add("reason", printable(reason)) }
+    facts.add("transaction", receipt["transaction"]?.string)
+    facts.add("duplicate of", receipt["duplicateOf"]?.string.map(printable))
+    if let sealed: JSONValue = receipt["sealed"], sealed != .null {
+      facts.add("sealed", progress(of: sealed))
+      facts.add("sealing fee", fee(of: sealed))
+    }
+    if receipt["fills"]?.array?.isEmpty == false, let fee = receipt["fee"]?.string {
+      facts.add("trading fee", printable(HumanText.decimal(fee)) + " USD")
+    }
+    if let height = receipt["height"]?.integer {
+      facts.add("height", "\(height), index \(receipt["index"]?.integer ?? 0)")
+    }
+    facts.add("state root", receipt["stateRoot"]?.string)
+    if let proof = receipt["proof"], proof != .null {
+      facts.add("proven by", "certificate of height \(proof["height"]?.integer ?? 0)")
+    }
+    let withdrawals = (receipt["withdrawals"]?.array ?? []).compactMap(\.scalarText)
+    if !withdrawals.isEmpty { facts.add("withdrawal", withdrawals.joined(separator: ", ")) }
+    let combos = (receipt["combos"]?.array ?? []).compactMap(\.string)
+    if !combos.isEmpty { facts.add("combo", combos.joined(separator: ", ")) }
+    let legs = (receipt["legs"]?.array ?? []).map { "\($0.text("ratio")) \($0.text("instrument"))" }
+    if !legs.isEmpty { facts.add("legs", legs.joined(separator: ", ")) }
+    warn(of: receipt, in: &facts)
+    if let note = receipt["note"]?.string { facts.add("note", note) }
+    return facts.render(style: style) + orders(receipt, style) + fills(receipt, style) + refused(receipt, style)
+  }
+
+  private static func warn(of receipt: JSONValue, in facts: inout Facts) {
+    let accounts = (receipt["newAccounts"]?.array ?? []).compactMap(\.string)
+    for account in accounts { facts.add("new account", TextTable.Cell(printable(account), .yellow)) }
+    if !accounts.isEmpty { facts.add("if mistyped", "undo the deposit with `novation attest reverse`") }
+    guard let orders = receipt["remaining"]?["orders"]?.integer, let stops = receipt["remaining"]?["triggers"]?.integer
+    else { return }
+    func count(_ number: Int64, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
+    let older = receipt["remaining"]?["unattributed"]?.integer ?? 0
+    let left = "\(count(orders, "order")) and \(count(stops, "stop")) of this key remain"
+    if orders > 0 || stops > 0 {
+      facts.add("still open", TextTable.Cell(left + "; repeat with --cancel-orders", .yellow))
+    } else if older == 0 {
+      facts.add("still open", left)
+    }
+    guard older > 0 else { return }
+    let advice = " from before protocol version 4, perhaps this key's; see `novation order list`"
+    facts.add("remaining", TextTable.Cell(count(older, "order") + advice, .yellow))
+  }
+
+  /// How far an envelope has come.
+  private static func progress(of sealed: JSONValue) -> String {
+    var steps: [String] = ["queued", "closed", "opened"].compactMap { step in
+      sealed[step + "Height"]?.integer.map { "\(step) at \($0)" }
+    }
+    switch sealed.text("state") {
+    case "dropped": steps.append("dropped unread")
+    case "refused": steps.append("refused unread")
+    case "abandoned": steps.append("abandoned; it may have been read")
+    default: break
+    }
+    return steps.joined(separator: ", ")
+  }
+
+  private static func fee(of sealed: JSONValue) -> String {
+    guard Decimal.parse(sealed.text("fee"), scale: Decimal.moneyScale) != 0 else { return "none" }
+    return printable(HumanText.decimal(sealed.text("fee"))) + (sealed.text("state") == "queued" ? " USD, held" : " USD")
+  }
+
+  /// What of a best-effort transaction was not done. Orders say so themselves.
+  private static func refused(_ receipt: JSONValue, _ style: Style) -> String {
+    guard let actions = receipt["refused"]?.array, !actions.isEmpty else { return "" }
+    var table = TextTable([.init("REJECTED"), .init("REASON")])
+    for action in actions {
+      table.add([
+        TextTable.Cell("action \(action["action"]?.integer ?? 0)"),
+        TextTable.Cell(printable(action["error"]?["message"]?.string ?? "")),
+      ])
+    }
+    return "\n" + table.render(style: style)
+  }
+
+  private static func colour(_ status: String) -> Style.Colour {
+    switch status {
+    case "final": .green
+    case "rejected": .red
+    default: .yellow
+    }
+  }
+
+  private static func orders(_ receipt: JSONValue, _ style: Style) -> String {
+    guard let orders = receipt["orders"]?.array, !orders.isEmpty else { return "" }
+    var columns: [TextTable.Column] = [
+      .init("ORDER"), .init("INSTRUMENT", priority: .high), .init("FILLED", .decimal),
+      .init("REMAINING", .decimal), .init("STATE", priority: .high),
+    ]
+    var fields = ["id", "instrument", "filled", "remaining", "state"]
+    if orders.contains(where: { !$0.text("side").isEmpty }) {
+      columns.insert(.init("SIDE"), at: 2)
+      fields.insert("side", at: 2)
+    }
+    if orders.contains(where: { !$0.text("price").isEmpty }) {
+      columns.append(.init("RESTING PRICE", .decimal))
+      fields.append("price")
+    }
+    if orders.contains(where: { !$0.text("error").isEmpty }) {
+      columns.append(.init("REASON"))
+      fields.append("error")
+    }
+    if orders.contains(where: { !$0.text("clientId").isEmpty }) {
+      columns.append(.init("CLIENT ID", priority: .low))
+      fields.append("clientId")
+    }
+    var table = TextTable(
+      columns, pipeOrder: ["ORDER", "INSTRUMENT", "FILLED", "REMAINING", "STATE", "RESTING PRICE", "REASON"])
+    for order in orders {
+      // One that was refused was never given an id.
+      table.add(
+        fields.map { field in
+          let text = order.text(field)
+          switch field {
+          case "id": return TextTable.Cell(text == "0" ? "-" : text)
+          case "filled", "remaining", "price": return TextTable.Cell(HumanText.decimal(text))
+          default: return TextTable.Cell(text)
+          }
+        })
+    }
+    return "\n" + table.render(style: style)
+  }
+
+  private static func fills(_ receipt: JSONValue, _ style: Style) -> String {
+    guard let fills = receipt["fills"]?.array, !fills.isEmpty else { return "" }
+    let columns: [TextTable.Column] = [
+      .init("FILL", priority: .high), .init("SIDE"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
+      .init("FEE", .decimal), .init("MAKER", priority: .low),
+    ]
+    var table = TextTable(columns, pipeOrder: ["FILL", "PRICE", "QUANTITY", "MAKER"])
+    for fill in fills {
+      table.add([
+        TextTable.Cell(fill.text("instrument")), TextTable.Cell(fill.text("side")),
+        TextTable.Cell(HumanText.decimal(fill.text("price"))), TextTable.Cell(HumanText.decimal(fill.text("quantity"))),
+        TextTable.Cell(HumanText.decimal(fill.text("fee"))), TextTable.Cell(HumanText.short(fill.text("maker"))),
+      ])
+    }
+    return "\n" + table.render(style: style)
+  }
+}
+
+extension ReceiptView {
+  /// What the exit code says where the transaction was executed, but none of the orders in it was taken.
+  static func refusal(_ receipt: JSONValue) -> CommandFailure? {
+    let orders = withoutPrevented(receipt["orders"]?.array ?? [])
+    guard let first = orders.first, orders.allSatisfy(isRefused),
+      let code = RejectionCode.allCases.first(where: { $0.name == first.text("error") })
+    else { return nil }
+    return CommandFailure(.failed, "order in \(printable(first.text("instrument"))) rejected: \(code.message)")
+  }
+
+  /// An immediate order that found nobody to trade with was taken, and has ended as it should.
+  private static func isRefused(_ order: JSONValue) -> Bool {
+    let (state, error) = (order.text("state"), order.text("error"))
+    return state != "open" && !error.isEmpty && !(state == "cancelled" && error == RejectionCode.cannotFill.name)
+      && Decimal.parse(order.text("filled"), scale: Decimal.quantityScale) == 0
+  }
+
+  /// Leaves out the resting orders that self-trade prevention cancelled (rule 15): each stands after a newer one that met it.
+  private static func withoutPrevented(_ orders: [JSONValue]) -> [JSONValue] {
+    var newest: UInt64 = 0
+    return orders.filter { order in
+      let id = UInt64(order.text("id")) ?? 0
+      defer { newest = max(newest, id) }
+      return id >= newest || order.text("state") != "cancelled" || order.text("error") != RejectionCode.selfTrade.name
+    }
+  }
+}

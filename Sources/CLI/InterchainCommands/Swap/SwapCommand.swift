@@ -1,0 +1,148 @@
+// `novation swap`, and its subcommands that move dollars.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Interchain
+import Platform
+import Primitives
+import Sodium
+
+struct SwapCommand: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "swap", abstract: "Exchange dollars for coins on another chain, atomically.",
+    discussion: """
+      The dollar payer locks cash to the hash of a secret. The other party checks that lock and locks coins to the \
+      same hash. Claiming the coins reveals the secret, which then claims the dollars. See docs/swaps.md.
+
+        novation swap lock --to bob --amount 500 --secret-file swap.secret --key alice
+        novation swap claim --payer alice --secret-file revealed.secret --key bob
+      """,
+    subcommands: [
+      Lock.self, SwapListCommand.self, SwapCheckCommand.self, SwapScriptCommand.self, Claim.self, Refund.self,
+    ]
+  )
+
+  struct Lock: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "lock", abstract: "Lock cash for a recipient until a deadline.")
+    @Option(help: "Recipient: a key name, a sub-account such as bob/1, or an account ID.") var to: String
+    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @Option(help: "New file for the secret, which this command chooses.", completion: .file()) var secretFile: String?
+    @Option(help: "SHA-256 hash of a secret that the other party chose.") var hash: HashArgument?
+    @Option(name: .customLong("for"), help: "Time until a refund is possible, up to 30d.") var span: String = "48h"
+    @OptionGroup var signing: SigningOptions
+
+    private var duration: Timestamp? { TimeSpan.parse(span).flatMap { SwapLocks.durations.contains($0) ? $0 : nil } }
+
+    func validate() throws {
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+      if (secretFile == nil) == (hash == nil) { throw ValidationError("Give either --secret-file or --hash.") }
+      if duration == nil { throw ValidationError("--for must be from 1s to 30d, such as 48h.") }
+    }
+
+    func run() async throws {
+      let recipient: AccountID = try KeyLocator(socket: signing.submit.socket.socket).account(to)
+      var locked: Digest = .zero
+      try await signing.send(adding: { _ in ["hash": .string(locked.hex)] }) { _ in
+        // Last of all, so that a wrong key or an unreachable node leaves no file behind.
+        locked = try hash?.value ?? SwapSecret.create(at: secretFile ?? "")
+        let lock: SwapAction = .lock(recipient: recipient, hash: locked, amount: amount.value, duration: duration ?? 0)
+        return [.port(lock.request)]
+      }
+      if !signing.submit.json.json { Terminal.output.line("hash \(locked.hex)") }
+    }
+  }
+
+  struct Claim: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "claim", abstract: "Pay a lock to its recipient by publishing the secret.",
+      discussion: """
+        If the secret is not public yet, give --amount and the network's key. Nothing is then sent unless a proof \
+        shows that the lock pays you that amount and has time left.
+        """)
+    @Option(help: "Owner of the lock: a key name or a main account's ID.") var payer: String
+    @Option(help: "File with the secret, as 64 hexadecimal digits.", completion: .file()) var secretFile: String
+    @Option(help: "USD that the lock must hold at least.") var amount: MoneyArgument?
+    @Option(help: "The recipient that the lock must name. (default: the signing account)") var to: String?
+    @Option(help: "Time that must be left on the lock. (default: 1h)") var atLeast: String?
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      guard let amount else {
+        if to != nil || atLeast != nil { throw ValidationError("--to and --at-least need --amount.") }
+        return
+      }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+      if signing.submit.noWait { throw ValidationError("--amount and --no-wait cannot be used together.") }
+      if signing.submit.pin.given == nil {
+        throw ValidationError("With --amount, give the network's key with --group-key or --trust.")
+      }
+      if let atLeast, TimeSpan.parse(atLeast) == nil {
+        throw ValidationError("--at-least must be a duration, such as 1h.")
+      }
+    }
+
+    /// Even a rejected claim publishes the secret, so every check comes before it is sent.
+    func run() async throws {
+      let locator = KeyLocator(socket: signing.submit.socket.socket)
+      let owner = try locator.account(payer)
+      let secret = try SwapSecret.read(from: secretFile)
+      let hash: Digest = SHA256.hash(secret.bytes)
+      let claim: Action = .port(SwapAction.claim(owner: owner, hash: hash, preimage: secret).request)
+      guard let amount else {
+        try await requireLock(hash, of: owner)
+        try await signing.send { _ in [claim] }
+        return
+      }
+      let recipient: AccountID = try to.map { try locator.account($0) } ?? signing.account()
+      let terms = SwapTerms(
+        recipient: recipient, amount: amount.value, atLeast: atLeast ?? "1h",
+        hint: "this command sent nothing; keep the secret to yourself")
+      let api = try signing.submit.api()
+      let proven = try await terms.prove(hash, of: owner, api: api, timeout: signing.duration)
+      // The node has the secret from here on, and must not be believed about the payment.
+      var signing = signing
+      signing.submit.proven = true
+      try await signing.send { _ in
+        // Last of all, because the key's password prompt can take any time.
+        try terms.check(proven, at: Clock.wall)
+        return [claim]
+      }
+    }
+
+    private func requireLock(_ hash: Digest, of owner: AccountID) async throws {
+      let locks = try await signing.submit.api().swapLocks(of: owner, timeout: signing.duration)
+      guard locks.contains(where: { $0.hash == hash }) else {
+        throw CommandFailure(
+          .failed, "the payer has no open lock for the secret in \(printable(secretFile)), whose hash is \(hash.hex)",
+          hint: "this command sent nothing, but an earlier claim may have settled it; see `novation swap list`")
+      }
+    }
+  }
+
+  struct Refund: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "refund", abstract: "Return a lock to its payer after the deadline.")
+    @Option(help: "The lock's hash.") var hash: HashArgument
+    @Option(help: "Owner of the lock: a key name or a main account's ID. (default: the key's)") var payer: String?
+    @OptionGroup var signing: SigningOptions
+
+    func run() async throws {
+      let locator: KeyLocator = KeyLocator(socket: signing.submit.socket.socket)
+      let owner: AccountID =
+        try payer.map { try locator.account($0) } ?? AccountID(try locator.publicKey(signing.key.key))
+      try await signing.send { _ in [.port(SwapAction.refund(owner: owner, hash: hash.value).request)] }
+    }
+  }
+}
+
+struct HashArgument: TypedArgument {
+  let value: Digest
+
+  init(typed text: String) throws(TypedValueError) {
+    guard let value = Digest(hex: text) else { throw TypedValueError(text, "is not 64 hexadecimal digits") }
+    self.value = value
+  }
+}

@@ -1,0 +1,61 @@
+// `novation swap script`.
+
+import CommandKit
+import ArgumentParser
+import Interchain
+import Platform
+import Primitives
+
+struct SwapScriptCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "script", abstract: "Print the script and address that lock coins to a hash.",
+    discussion: "It needs no node. Both parties run it with the same values, and must get the same address.")
+  @Option(help: "SHA-256 hash of the secret.") var hash: HashArgument
+  @Option(help: "Address of the key that claims the coins with the secret.") var claim: KeyAddressArgument
+  @Option(help: "Address of the key that takes them back after the deadline.") var refund: KeyAddressArgument
+  @Option(help: "The deadline, such as 2026-03-26T09:00:00Z.") var refundAt: TimeArgument
+  @OptionGroup var json: JSONFlag
+
+  func run() throws {
+    guard claim.value.prefix == refund.value.prefix else {
+      throw ValidationError("--claim and --refund are addresses of different chains.")
+    }
+    let seconds: Int64 = refundAt.value / Duration64.second
+    guard let lock = CoinLock(hash: hash.value, claim: claim.value, refund: refund.value, refundTime: seconds) else {
+      throw ValidationError("--refund-at must be between 1986 and 2105.")
+    }
+    warnIfSoon(seconds * Duration64.second)
+    if json.json {
+      let document: JSONValue = [
+        "address": .string(lock.address.description), "script": .string(Hex.encode(lock.script)),
+        "hash": .string(hash.value.hex), "claimAddress": .string(claim.value.description),
+        "refundAddress": .string(refund.value.description), "refundTime": .integer(seconds),
+      ]
+      return Terminal.output.line(JSONText.render(document))
+    }
+    var facts: Facts = Facts()
+    facts.add("address", lock.address.description)
+    facts.add("refund", "after \(ISO8601.format(seconds * Duration64.second))")
+    facts.add("script", Hex.encode(lock.script))
+    Terminal.output.show(facts.render(style: Terminal.output.style))
+  }
+
+  /// Not an error, because a refund needs the script after its deadline. spend_swap.py has the same three hours.
+  private func warnIfSoon(_ deadline: Timestamp) {
+    let now = Clock.wall
+    guard deadline < now + 3 * Duration64.hour else { return }
+    let state = deadline <= now ? "has passed" : "is less than 3 hours away"
+    Terminal.warn("the refund time \(ISO8601.format(deadline)) \(state); do not lock coins or reveal the secret")
+  }
+}
+
+struct KeyAddressArgument: TypedArgument {
+  let value: SegwitAddress
+
+  init(typed text: String) throws(TypedValueError) {
+    guard let value = SegwitAddress(text), value.program.count == 20 else {
+      throw TypedValueError(text, "is not a key's bech32 address, such as ltc1q... or bc1q..., or has a typing error")
+    }
+    self.value = value
+  }
+}

@@ -1,0 +1,93 @@
+// `novation export-state` and `novation genesis resume`: how a network goes on that has lost more validators than it may.
+
+import CommandKit
+import APIModel
+import ArgumentParser
+import Execution
+import Maintenance
+import Platform
+import Primitives
+
+struct ExportStateCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "export-state", abstract: "Export a stopped node's last certified state, to resume the chain from it.",
+    discussion: """
+      Use this when a network has stalled permanently or all validator keys must be replaced; see \
+      docs/recovery.md. The file contains every record, the block and the votes that certified it. `novation \
+      verify` checks it, and `novation genesis resume` creates a genesis from it.
+      """)
+
+  @Option(help: "Configuration file of the node.", completion: .file()) var config: String
+  @Option(help: "File to write; it must not exist.", completion: .file()) var out: String
+  @Option(help: "Export the last certified state before this time instead, for a chain that is ahead of the clocks.")
+  var before: TimeArgument?
+  @Option(
+    help: """
+      With --before: execute the blocks from this backup, or from the state that the chain resumed from. (default: from the \
+      genesis)
+      """, completion: .file())
+  var from: String?
+  @Flag(help: "With --before: write the file even though the later blocks contain payments.")
+  var dropPayments: Bool = false
+  @OptionGroup var json: JSONFlag
+
+  func validate() throws {
+    guard from == nil || before != nil else { throw ValidationError("--from needs --before") }
+    guard !dropPayments || before != nil else { throw ValidationError("--drop-payments needs --before") }
+  }
+
+  func run() throws {
+    let report = try explained {
+      try StateFile.export(
+        configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments)
+    }
+    if json.json {
+      Terminal.output.line(JSONText.render(report))
+    } else {
+      Terminal.output.show(report.render(style: Terminal.output.style))
+    }
+    guard !dropPayments, report.droppedPayments?.isEmpty == false else { return }
+    throw CommandFailure(
+      .failed, "nothing was written, because others may have acted on the payments in the later blocks",
+      hint: "keep this list to reconcile them as docs/recovery.md describes, and add --drop-payments")
+  }
+}
+
+struct GenesisResume: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "resume", abstract: "Create a genesis that resumes from an exported state.",
+    discussion: """
+      The market parameters are copied from the former genesis; what the validators changed since comes with the \
+      state. Add the validators with `novation genesis add`. \
+      Each operator should check the state independently with `novation verify` before starting with the new \
+      genesis.
+      """)
+
+  @Argument(help: "File to write.") var file: String
+  @Option(help: "The exported state.", completion: .file()) var from: String
+  @Option(help: "Genesis of the former chain.", completion: .file()) var former: String
+  @Option(help: "Name of the network. (default: unchanged)") var name: String?
+  @Option(help: "Public key of a new custodian. (default: unchanged)") var custodian: String?
+  @Option(help: "Public key of a new listing authority. (default: unchanged)") var listingAuthority: String?
+  @Flag(help: "Replace an existing file.") var force = false
+  @Option(help: "Raise this by one for each resumed chain that has run since the state and is lost too.")
+  var attempt: UInt8 = 1
+  @OptionGroup var json: JSONFlag
+
+  func run() throws {
+    let report = try explained {
+      let state = try StateFile.load(from)
+      let made = try GenesisFile.resume(
+        state.resumePoint, former: try GenesisFile.load(former), name: name,
+        custodian: custodian.map { try PublicKey.spelledOut($0) },
+        listingAuthority: listingAuthority.map { try PublicKey.spelledOut($0) }, attempt: attempt)
+      try made.save(to: file, replacing: force)
+      return ResumptionReport(state)
+    }
+    Terminal.error.line(
+      "created \(printable(file)); add validators with `novation genesis add \(printable(file)) ...`")
+    Terminal.error.line("if a lost chain has already resumed from this state or a later one, raise --attempt")
+    if json.json { return Terminal.output.line(JSONText.render(["resumption": report])) }
+    Terminal.error.write(report.render(style: Terminal.error.style))
+  }
+}

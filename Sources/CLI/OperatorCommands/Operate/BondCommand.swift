@@ -1,0 +1,40 @@
+// `novation validator bond post|release`: the collateral of a validator's key (rules G1 to G5).
+
+import CommandKit
+import ArgumentParser
+import Clearing
+
+extension ValidatorCommand {
+  struct Bond: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "bond", abstract: "Manage a validator's bond, which is slashed for proven misbehaviour.",
+      subcommands: [Post.self, Release.self])
+
+    struct Post: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        commandName: "post", abstract: "Post a bond from the key's own account.",
+        discussion: "The bond is locked while the key belongs to a validator, and for the evidence window afterwards.")
+      @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+      @OptionGroup var signing: SigningOptions
+
+      func validate() throws {
+        if amount.value <= 0 { throw ValidationError("The amount is \(amount), but must be above zero.") }
+      }
+
+      func run() async throws { try await signing.send { _ in [.postBond(amount: amount.value)] } }
+    }
+
+    struct Release: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        commandName: "release", abstract: "Release a bond after the evidence window has ended.")
+      @Argument(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+      @OptionGroup var signing: SigningOptions
+
+      func validate() throws {
+        if amount.value <= 0 { throw ValidationError("The amount is \(amount), but must be above zero.") }
+      }
+
+      func run() async throws { try await signing.send { _ in [.releaseBond(amount: amount.value)] } }
+    }
+  }
+}

@@ -1,0 +1,62 @@
+// `novation validator safe-to-stop`: whether the network can do without this node now (SHARE-7).
+
+import CommandKit
+import ArgumentParser
+import Client
+import Platform
+
+extension ValidatorCommand {
+  struct SafeToStop: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "safe-to-stop", abstract: "Check whether this node can be stopped without stalling the network.",
+      discussion: """
+        Exits with 0 if the node is an observer, or if the other validators keep the voting quorum and the \
+        signing threshold without it. Otherwise exits with 1 and the reason, or with 3 if the node does not \
+        respond. The check reserves nothing, so operators must still take turns.
+        """)
+    private static let pollInterval: Duration = .milliseconds(200)
+
+    @Option(help: "Retry until it is safe, for at most this long: 1s to 5m, such as 60 or 2m.")
+    var wait: Seconds?
+    @OptionGroup var socket: SocketOption
+    @OptionGroup var timeout: TimeoutOption
+    @OptionGroup var json: JSONFlag
+
+    func run() async throws {
+      try socket.requireSocket()
+      let verdict: JSONValue = try await lastVerdict()
+      let reason: String = printable(verdict.text("reason"))
+      if json.json { Terminal.output.line(JSONText.render(verdict)) }
+      guard verdict["safe"]?.bool == true else {
+        throw CommandFailure(
+          .failed, "not safe to stop: \(reason)",
+          hint: wait == nil ? "retry with --wait 60" : "see `novation validator status`")
+      }
+      if !json.json { Terminal.output.line("safe to stop: \(reason)") }
+    }
+
+    /// The first positive verdict, or the last one before `wait` ends. A node that is starting is waited for as well.
+    private func lastVerdict() async throws -> JSONValue {
+      let deadline: ContinuousClock.Instant = ContinuousClock.now + (wait?.duration ?? Duration.zero)
+      while true {
+        do throws(CommandFailure) {
+          let verdict: JSONValue = try await ask()
+          if verdict["safe"]?.bool == true || ContinuousClock.now >= deadline { return verdict }
+        } catch {
+          guard error.code == .unreachable, ContinuousClock.now < deadline else { throw error }
+        }
+        try await Task.sleep(for: Self.pollInterval)
+      }
+    }
+
+    private func ask() async throws(CommandFailure) -> JSONValue {
+      let status: JSONValue = try await socket.api.read(RequestPath("status"), timeout: timeout.timeout.duration)
+      guard let verdict = status["safeToStop"] else {
+        throw CommandFailure(
+          .failed, "this node runs a release that cannot tell whether it is safe to stop",
+          hint: "check in `novation validator status` that all other validators are connected")
+      }
+      return verdict
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// `novation start`: a node in the foreground; what the systemd unit runs.
+
+import CommandKit
+import ArgumentParser
+import Node
+import Platform
+import Primitives
+import Server
+
+struct StartCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "start", abstract: "Run a node in the foreground.",
+    discussion: "Stops on SIGTERM or SIGINT. Messages go to standard error.")
+
+  @Option(help: "Configuration file.") var config: String
+  @Flag(help: "Check the configuration, genesis, identity and ledger, print one line and exit.") var check = false
+  @Flag(help: "With --check: print one JSON document.") var json = false
+  @Option(help: ArgumentHelp("Publish a synthetic market from this seed; test networks only.", visibility: .hidden))
+  var syntheticSeed: UInt64?
+  @Option(
+    help: ArgumentHelp("Advertise this protocol version; test networks only.", visibility: .hidden))
+  var claimedVersion: UInt32?
+
+  @Option(
+    help: ArgumentHelp("Simulated clock offset in seconds; test networks only.", visibility: .hidden))
+  var clockAhead: Int32 = 0
+
+  func validate() throws {
+    if json, !check { throw ValidationError("--json needs --check; to change the log format, set log.format.") }
+  }
+
+  func run() async throws {
+    if !check { ProcessLog.start() }
+    let node = try explained {
+      try NodeSetup(
+        configurationPath: config, syntheticSeed: syntheticSeed, claimedVersion: claimedVersion,
+        clockError: Int64(clockAhead) * Duration64.second)
+    }
+    if check {
+      let found = try explained { try node.check() }
+      for warning in node.pathWarnings {
+        Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
+      }
+      return Terminal.output.line(json ? JSONText.render(found) : printable(found.description))
+    }
+    do {
+      try await NodeProcess(node).run()
+    } catch {
+      throw CommandFailure(.failed, "\(error)")
+    }
+  }
+}

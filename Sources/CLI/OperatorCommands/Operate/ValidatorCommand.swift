@@ -1,0 +1,53 @@
+// `novation validator list|status`: who decides, how they are doing, and what is about to change.
+
+import CommandKit
+import ArgumentParser
+import Client
+import Platform
+
+struct ValidatorCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "validator", abstract: "Inspect the validator set, and decide changes by quorum.",
+    discussion: """
+      One validator proposes a change and a quorum approves it, each signing with its voting key: its operator \
+      key, or without one its identity key. The group key \
+      is reshared to the new set in the next epoch, and the new set takes over in the epoch after that. See \
+      docs/validator-changes.md, and docs/governance.md for changes of the market.
+      """,
+    subcommands: [
+      List.self, Status.self, SafeToStop.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
+      NameOperator.self, Nominate.self, Dismiss.self, Rejoin.self, Bond.self,
+    ])
+
+  struct List: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List validators with their states, addresses and keys.",
+      discussion:
+        """
+        PROTOCOL is the newest version that each node advertises. A node that is too old halts before a \
+        scheduled upgrade activates.
+        """
+    )
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      query.print(try await query.read(RequestPath("validators")), ValidatorView.list)
+    }
+  }
+
+  struct Status: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "status",
+      abstract: "Show quorums, the group key, validator health as seen by this node, and pending changes.",
+      discussion: """
+        VOTES counts votes in the certificates of recent blocks. A certificate contains only the votes that \
+        arrived first, so the slowest validator of a healthy set has few. ROUND TRIP is the kernel's measurement \
+        of the peer connection.
+        """)
+    @Argument(help: "Name, index or public key. (default: all)") var validator: String?
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      query.print(
+        try await ValidatorView.selected(validator, of: query.read(RequestPath("validators"))), ValidatorView.status)
+    }
+  }
+}

@@ -1,0 +1,117 @@
+// `novation risk halt|reduce-only|margin`: the risk manager's commands, and what other commands for measures share with them.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Governance
+import Platform
+import Primitives
+
+extension RiskCommand {
+  struct Target: ParsableArguments {
+    @Argument(help: "Underlying, such as BTC.") var underlying: String
+    @OptionGroup var measure: MeasureOptions
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if measure.reason?.isEmpty != false { throw ValidationError("Give a --reason, which all traders will see.") }
+      try measure.span?.require(in: Duration64.second...RiskControls.lifetime, "--for")
+    }
+
+    func impose(_ kind: Measure.Kind, raise: RaiseArgument? = nil) async throws {
+      _ = try await signing.measuresInForce()
+      try await signing.send(for: underlying) { measure.imposing(kind, on: $0, raisePercent: raise?.percent ?? 0) }
+    }
+  }
+
+  struct Halt: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "halt", abstract: "Halt an underlying, as the risk manager; orders stay, and can be cancelled.")
+    @OptionGroup var target: Target
+
+    func run() async throws { try await target.impose(.halt) }
+  }
+
+  struct ReduceOnly: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "reduce-only", abstract: "Accept only reducing orders in an underlying, as the risk manager.")
+    @OptionGroup var target: Target
+
+    func run() async throws { try await target.impose(.reduceOnly) }
+  }
+
+  struct Margin: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "margin", abstract: "Raise an underlying's initial margin, as the risk manager.",
+      discussion: "The raise binds new risk and withdrawals at once. It liquidates nobody.")
+    @OptionGroup var target: Target
+    @Argument(help: "What to add to the initial margin, such as 50%.") var raise: RaiseArgument
+
+    func run() async throws { try await target.impose(.margin, raise: raise) }
+  }
+}
+
+struct RaiseArgument: TypedArgument {
+  let percent: UInt16
+
+  init(typed text: String) throws(TypedValueError) {
+    let ppm = try PercentArgument(typed: text).value
+    guard ppm.isMultiple(of: 10_000), let percent = UInt16(exactly: ppm / 10_000),
+      (1...Measure.raisePercentMax).contains(percent)
+    else { throw TypedValueError(text, "is not a whole percentage from 1% to \(Measure.raisePercentMax)%") }
+    self.percent = percent
+  }
+}
+
+struct MeasureOptions: ParsableArguments {
+  @Option(help: "Why, in one line that all traders will see.") var reason: String?
+  @Option(
+    name: .customLong("for"),
+    help: ArgumentHelp(
+      "How long it lasts, such as 15m. (default: 1h for the risk manager, otherwise until it is lifted)",
+      valueName: "duration"), transform: SpanArgument.read)
+  var span: SpanArgument?
+
+  var isEmpty: Bool { reason == nil && span == nil }
+
+  func validate() throws {
+    if let fault = Measure(.halt, of: 0, reason: reason ?? "").fault {
+      throw ValidationError("--reason is invalid: \(fault).")
+    }
+    try span?.require(in: Duration64.second...365 * Duration64.day, "--for")
+  }
+
+  func imposing(
+    _ kind: Measure.Kind, on underlying: UnderlyingID, raisePercent: UInt16 = 0, defaultReason: String = ""
+  ) -> MeasureChange {
+    .impose(
+      Measure(kind, of: underlying, raisePercent: raisePercent, reason: reason ?? defaultReason),
+      seconds: UInt32(clamping: (span?.value ?? 0) / Duration64.second))
+  }
+}
+
+extension SigningOptions {
+  /// Nil if the network's protocol version has no measures.
+  func measuresIfSupported() async throws -> MeasuresInForce? {
+    try submit.socket.requireSocket()
+    let status = try await submit.socket.api.read(RequestPath("status"), timeout: duration)
+    let version = ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1)
+    return version < ActionTag.measure.since ? nil : MeasuresInForce(status: status)
+  }
+
+  func measuresInForce() async throws -> MeasuresInForce {
+    if let measures = try await measuresIfSupported() { return measures }
+    throw CommandFailure(
+      .failed, "the risk manager and measures with a reason or an end need protocol version \(ActionTag.measure.since)",
+      hint: "nothing was sent; until the upgrade, the listing authority can run `novation instrument halt UNDERLYING`")
+  }
+
+  /// Sends a change, and then shows what is in force for its underlying.
+  func send(for symbol: String, _ change: (UnderlyingID) -> MeasureChange) async throws {
+    try await send { terms in [.measure(change(try terms.underlying(symbol)))] }
+    guard !submit.json.json, !submit.noWait else { return }
+    let measures = await MeasuresInForce(asking: submit.socket.api).with("underlying", symbol.uppercased())
+    Terminal.output.write(measures.render(Terminal.output.style))
+  }
+}

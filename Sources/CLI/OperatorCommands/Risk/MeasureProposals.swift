@@ -1,0 +1,93 @@
+// `novation validator propose risk-manager|confirm|lift`: a quorum's part in the controls.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Governance
+import Platform
+import Primitives
+
+extension ValidatorCommand.Propose {
+  struct RiskManager: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "risk-manager", abstract: "Appoint, replace or remove the risk manager.",
+      discussion: "`novation risk --help` lists what that key can do.")
+    @Argument(help: "The new public key, or none.") var publicKey: String
+    @OptionGroup var options: ProposalOptions
+
+    func run() async throws {
+      let key =
+        publicKey == "none"
+        ? PublicKey.zero : try PublicKey(argument: publicKey, socket: options.signing.submit.socket.socket)
+      _ = try await options.signing.measuresInForce()
+      try await options.propose(.market(.role(.riskManager, key)), try await options.validators())
+    }
+  }
+
+  struct MeasureChoice: ParsableArguments {
+    enum Kind: String, WordArgument { case halt, reduceOnly, margin }
+
+    @Argument(help: "Underlying, such as BTC.") var underlying: String
+    @Argument(help: "Which measure. (default: the only one in force)") var kind: Kind?
+    @OptionGroup var options: ProposalOptions
+
+    /// The chosen measure, with its document if such a one is in force from this source, or for nil from any.
+    func resolve(source: String?) async throws -> (underlying: UnderlyingID, kind: Measure.Kind, inForce: JSONValue?) {
+      let symbol = underlying.uppercased()
+      let found = try await options.signing.measuresInForce().with("underlying", symbol).with("source", source)
+        .with("kind", kind?.rawValue).documents
+      let id = try await options.signing.terms().underlying(underlying)
+      let names = kind.map { [$0.rawValue] } ?? found.map { $0.text("kind") }
+      let kinds = Measure.Kind.allCases.filter { names.contains("\($0)") }
+      guard kinds.count == 1 else {
+        throw CommandFailure(
+          .failed,
+          "\(printable(symbol)) has \(kinds.isEmpty ? "no" : "more than one") \(source == nil ? "" : "unconfirmed ")measure",
+          hint: "nothing was sent; see `novation status`, and name one: halt, reduce-only or margin")
+      }
+      return (id, kinds[0], found.first)
+    }
+
+    func propose(_ change: MeasureChange) async throws {
+      try await options.propose(.market(.measure(change)), try await options.validators())
+    }
+  }
+
+  struct Confirm: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "confirm", abstract: "Confirm a measure of the risk manager, or impose a new one.",
+      discussion: "The reason and the raise are the risk manager's, unless you give others.")
+    @OptionGroup var choice: MeasureChoice
+    @Option(help: "What to add to the initial margin, such as 50%.") var raise: RaiseArgument?
+    @OptionGroup var measure: MeasureOptions
+
+    func run() async throws {
+      let (underlying, kind, inForce) = try await choice.resolve(source: "riskManager")
+      guard inForce != nil || measure.reason != nil else {
+        throw CommandFailure(
+          .failed, "the risk manager has no such measure in force",
+          hint: "nothing was sent; give --reason to impose a new one")
+      }
+      let percent = raise?.percent ?? UInt16(clamping: inForce?["raisePercent"]?.integer ?? 0)
+      guard (percent > 0) == (kind == .margin) else {
+        throw CommandFailure(
+          .failed, kind == .margin ? "a new margin measure needs --raise" : "only a margin measure takes --raise",
+          hint: "nothing was sent")
+      }
+      try await choice.propose(
+        measure.imposing(kind, on: underlying, raisePercent: percent, defaultReason: inForce?.text("reason") ?? ""))
+    }
+  }
+
+  struct Lift: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "lift", abstract: "Lift a measure, whoever imposed it.")
+    @OptionGroup var choice: MeasureChoice
+
+    func run() async throws {
+      let (underlying, kind, _) = try await choice.resolve(source: nil)
+      try await choice.propose(.lift(underlying: underlying, kind: kind))
+    }
+  }
+}

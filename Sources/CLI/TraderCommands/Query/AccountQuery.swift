@@ -1,0 +1,64 @@
+// `novation query account`: one account, or the list of all.
+
+import CommandKit
+import ArgumentParser
+import Client
+import Platform
+import Primitives
+
+struct AccountQuery: AsyncParsableCommand {
+  enum Order: String, WordArgument {
+    case opened
+    case marginUse = "margin-use"
+  }
+
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "account", abstract: "Show an account's balances, positions, orders and margin, or list all accounts.",
+    discussion: "Margin use is initial margin divided by equity. A node's trading listener does not list accounts.")
+  @Argument(help: "Key name, address or account ID. (default: list all)") var account: String?
+  @Option(help: "List the oldest or the highest margin use first. (default: opened)") var sort: Order?
+  @Option(help: "Number of accounts to list, from 1 to 1000. (default: 200)") var limit: Int?
+  @Option(help: "Continue an earlier listing at the cursor that it printed.") var cursor: String?
+  @OptionGroup var query: QueryOptions
+
+  func validate() throws {
+    if account != nil, sort != nil || limit != nil || cursor != nil {
+      throw ValidationError("--sort, --limit and --cursor apply to the list: omit the account.")
+    }
+    if account == nil, query.proof { throw ValidationError("--proof covers one account: name it.") }
+    if let limit, !(1...1_000).contains(limit) {
+      throw ValidationError("--limit is \(limit), but must be from 1 to 1000.")
+    }
+  }
+
+  func run() async throws {
+    guard let account else {
+      let path = RequestPath("accounts").with("sort", sort.map { "\($0)" }).with("limit", limit.map { String($0) })
+      let page = try await Progress.awaitingNode("accounts") { try await query.read(path.with("cursor", cursor)) }
+      return query.print(page, Self.list)
+    }
+    // People send money to the address, so it is not taken from the node.
+    let id = try KeyLocator(socket: query.socket.socket).account(account)
+    var members = try await query.account(id.hex).object ?? [:]
+    members["address"] = .string(id.address)
+    query.print(.object(members), AccountView.render)
+  }
+
+  private static func list(_ page: JSONValue, _ style: Style) -> String {
+    let amounts = ["balance", "equity", "initial", "maintenance"]
+    let figures: [TextTable.Column] = amounts.map { .init($0.uppercased(), .decimal) }
+    var table = TextTable([.init("ADDRESS"), .init("MARGIN USE", .right, priority: .high)] + figures)
+    for row in page["accounts"]?.array ?? [] {
+      let use = TextTable.Cell(percentage(row.text("marginUse")), row.text("excess").hasPrefix("-") ? .red : nil)
+      let cells: [TextTable.Cell] = amounts.map { .init(HumanText.decimal(row.text($0))) }
+      table.add([.init(row.text("address")), use] + cells)
+    }
+    return table.render(style: style)
+      + (page["next"]?.string.map { "more accounts: --cursor \(printable($0))\n" } ?? "")
+  }
+
+  private static func percentage(_ use: String) -> String {
+    guard let millionths = Decimal.parse(use, scale: 6) else { return "no equity" }
+    return Decimal.format(millionths / 100, scale: 2) + "%"
+  }
+}

@@ -1,0 +1,194 @@
+// `novation query margin` and `novation query greeks`.
+
+import CommandKit
+import APIModel
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+import Primitives
+
+extension QueryCommand {
+  struct Margin: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "margin", abstract: "Show an account's portfolio margin, or run a what-if scenario.",
+      discussion: """
+        The --what-if file describes a scenario in JSON. Every part is optional, and they apply in this order: a \
+        cash deposit, immediate trades (at the mark price if none is given), new resting orders, and market moves:
+          {"cash": "1000",
+           "positions": [{"instrument": "BTC-27MAR26", "quantity": "-0.5",
+                          "price": "97000"}],
+           "orders": [{"instrument": "BTC-27MAR26-100000-C", "side": "sell",
+                       "quantity": "1", "price": "2500"}],
+           "moves": [{"underlying": "BTC", "spot": "-10%", "volatility": "5%",
+                      "days": "1"}]}
+        The node evaluates it on final state with the same code that checks orders, and changes nothing.
+        """)
+    @Argument(help: "Key name, address or account ID.") var account: String
+    @Option(help: "Scenario file, or - for standard input.", completion: .file()) var whatIf: String?
+    @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if query.proof { throw ValidationError("Margin is computed on request and has no proof: omit --proof.") }
+    }
+
+    func run() async throws {
+      var question: [String: JSONValue] = [:]
+      if let whatIf { question = try Self.read(whatIf) }
+      let moves: [String] = try (question["moves"]?.array ?? []).enumerated().map { try Self.describe($1, at: $0) }
+      let account = try KeyLocator(socket: query.socket.socket).account(self.account).hex
+      question["account"] = .string(account)
+      let answer = try await query.ask(RequestPath("margin", "what-if"), .object(question))
+      query.print(answer) { MarginReport.render($0, isSupposed: whatIf != nil, moves: moves, $1) }
+    }
+
+    /// A move as it will be read. Warns of what looks like a percentage without its sign.
+    private static func describe(_ move: JSONValue, at place: Int) throws(CommandFailure) -> String {
+      var parts: [String] = []
+      for (key, unit) in [("spot", "%"), ("volatility", " points")] {
+        guard let text: String = move[key]?.string else { continue }
+        do {
+          let change: Int64 = try TypedDecimal.fraction(text, scale: 6)
+          if (try? TypedDecimal.change(text)) == nil {
+            Terminal.warn(BareFraction.warning("moves[\(place)].\(key)", text, millionths: change))
+          }
+          parts.append("\(key) \(change > 0 ? "+" : "")\(HumanText.decimal(Decimal.format(change, scale: 4)))\(unit)")
+        } catch {
+          throw CommandFailure(.failed, "moves[\(place)].\(key): \(error)")
+        }
+      }
+      if let days: Int64 = try? TypedDecimal.days(move.text("days")) {
+        parts.append("days " + HumanText.decimal(Decimal.format(days, scale: 9)))
+      }
+      return move.text("underlying").uppercased() + " " + parts.joined(separator: ", ")
+    }
+
+    /// Checked here, where errors can name the file's lines. Numbers go to the node as exact decimal strings.
+    private static func read(_ file: String) throws -> [String: JSONValue] {
+      let input: InputFile = try InputFile(file, limit: WhatIfDocument.bytesMax)
+      do {
+        return JSONValue.members(of: try JSONText.read(WhatIfDocument.self, strictly: input.bytes))
+      } catch {
+        throw CommandFailure(.failed, "\(input.name): \(error)", hint: "see `novation query margin --help`")
+      }
+    }
+  }
+
+  struct Greeks: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "greeks", abstract: "Show delta, gamma, vega and theta for an instrument or a portfolio.",
+      discussion: """
+        Greeks use the same pricing model and volatility surface as margin. vega is per 1.00 of volatility and \
+        theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given. An account's Greeks are summed \
+        over its positions.
+        """)
+    @Argument(help: "An instrument such as BTC-27MAR26-100000-C, a key name or an account ID.")
+    var subject: String
+    @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if query.proof { throw ValidationError("Greeks are computed on request and have no proof: omit --proof.") }
+    }
+
+    func run() async throws {
+      let keys = KeyLocator(socket: query.socket.socket)
+      if let account = AccountID.resemblesAddress(subject) ? try keys.account(subject) : try? keys.account(subject) {
+        query.print(try await query.read(RequestPath("accounts", account.hex, "greeks")), GreeksView.account)
+      } else {
+        let document = try await query.read(RequestPath("instruments", subject, "greeks"))
+        query.print(document) { GreeksView.table([document["greeks"] ?? .null], $0) }
+      }
+    }
+  }
+}
+
+enum MarginReport {
+  /// Nil before protocol version 4.
+  static func stopLevel(_ margin: JSONValue?) -> String? { margin?["stopLevel"]?.string.map { HumanText.decimal($0) } }
+
+  /// Nil unless a margin notice is running.
+  static func notice(_ margin: JSONValue?) -> String? {
+    guard let margin, let amount = margin["announcedMaintenance"]?.string else { return nil }
+    return "maintenance \(HumanText.decimal(amount)) from \(margin.text("noticeEnd"))"
+  }
+
+  static func render(_ answer: JSONValue, isSupposed: Bool, moves: [String], _ style: Style) -> String {
+    var facts = Facts()
+    facts.add("account", answer["account"]?.string)
+    guard isSupposed else {
+      facts.add("margin mode", answer["before"]?["mode"]?.string)
+      for name in ["equity", "initial", "maintenance", "excess"] {
+        facts.add(name, HumanText.decimal(answer["before"]?.text(name) ?? ""))
+      }
+      facts.add("stop level", stopLevel(answer["before"]))
+      OutageAddOnView.add(answer["before"], to: &facts)
+      facts.add("margin notice", notice(answer["before"]))
+      return facts.render(style: style)
+    }
+    for move in moves { facts.add("move", TextTable.Cell(move)) }
+    let covered = answer["covered"]?.bool == true
+    facts.add(
+      "covered", TextTable.Cell(covered ? "yes" : "no: equity is below the initial margin", covered ? .green : .red))
+    if covered, answer["coversOutageAddOn"]?.bool == false {
+      facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
+    }
+    facts.add("fees", HumanText.decimal(answer.text("fees")))
+    facts.add("margin notice", notice(answer["after"]))
+    var table = TextTable([.init(""), .init("NOW", .decimal), .init("WHAT-IF", .decimal)])
+    for name in ["equity", "initial", "maintenance", "excess"] {
+      table.add([
+        TextTable.Cell(name), TextTable.Cell(HumanText.decimal(answer["before"]?.text(name) ?? "")),
+        TextTable.Cell(HumanText.decimal(answer["after"]?.text(name) ?? "")),
+      ])
+    }
+    let margins: [JSONValue?] = [answer["before"], answer["after"]]
+    let levels = margins.compactMap(stopLevel)
+    if levels.count == margins.count { table.add((["stop level"] + levels).map { TextTable.Cell($0) }) }
+    if margins.contains(where: OutageAddOnView.isCharged) {
+      table.add((["outage add-on"] + margins.map(OutageAddOnView.addOn)).map { TextTable.Cell($0) })
+      table.add((["available"] + margins.map(OutageAddOnView.available)).map { TextTable.Cell($0) })
+    }
+    let positions = answer["positions"]?.array ?? []
+    return facts.render(style: style) + "\n" + table.render(style: style)
+      + (positions.isEmpty ? "" : "\n" + AccountView.positions(positions, style))
+  }
+}
+
+enum GreeksView {
+  private static let columns = ["delta", "gamma", "vegaPerPoint", "thetaPerDay"]
+
+  static func account(_ document: JSONValue, _ style: Style) -> String {
+    let positions = document["positions"]?.array ?? []
+    guard !positions.isEmpty else { return "no positions\n" }
+    var totals = TextTable([
+      .init("TOTAL"), .init("DELTA", .decimal), .init("DELTA USD", .decimal), .init("GAMMA", .decimal),
+      .init("VEGA/POINT", .decimal), .init("THETA/DAY", .decimal),
+    ])
+    for total in document["totals"]?.array ?? [] {
+      totals.add(
+        [TextTable.Cell(total.text("underlying"))]
+          + ["delta", "deltaValue", "gamma", "vegaPerPoint", "thetaPerDay"].map {
+            TextTable.Cell(HumanText.decimal(total.text($0)))
+          })
+    }
+    return table(positions, style) + "\n" + totals.render(style: style)
+  }
+
+  static func table(_ list: [JSONValue], _ style: Style) -> String {
+    var table = TextTable([
+      .init("INSTRUMENT"), .init("QUANTITY", .decimal, priority: .low), .init("PRICE", .decimal, priority: .low),
+      .init("VOLATILITY", .decimal, priority: .low),
+      .init("DAYS", .decimal, priority: .low), .init("DELTA", .decimal), .init("GAMMA", .decimal),
+      .init("VEGA/POINT", .decimal),
+      .init("THETA/DAY", .decimal),
+    ])
+    for greeks in list {
+      table.add(
+        [TextTable.Cell(greeks.text("instrument"))]
+          + (["quantity", "price", "volatility", "days"] + columns).map {
+            TextTable.Cell(HumanText.decimal(greeks.text($0)))
+          })
+    }
+    return table.render(style: style)
+  }
+}

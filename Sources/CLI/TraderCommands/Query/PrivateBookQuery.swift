@@ -1,0 +1,38 @@
+// `novation query private-book`.
+
+import CommandKit
+import ArgumentParser
+import Client
+import Platform
+
+struct PrivateBookQuery: AsyncParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "private-book", abstract: "Show what is public about a private book, or list them all.",
+    discussion: "With --proof --json, prints a proof of the book, seat or sheet for `novation verify`.")
+
+  @Argument(help: "Number of the book. (default: all)") var book: UInt8?
+  @Option(help: "Show this seat, with its commitments.") var seat: UInt32?
+  @Flag(help: "Show the sheet that the next batch is proven against.") var sheet: Bool = false
+  @OptionGroup var query: QueryOptions
+
+  func validate() throws {
+    if book == nil, seat != nil || sheet || query.proof {
+      throw ValidationError("--seat, --sheet and --proof apply to one book: give its number.")
+    }
+    if seat != nil, sheet { throw ValidationError("Give either --seat or --sheet.") }
+  }
+
+  func run() async throws {
+    guard let book: String = book.map({ String($0) }) else {
+      return query.print(try await query.read(RequestPath("private-books")), PrivateBookQueryView.list)
+    }
+    if let seat {
+      query.print(
+        try await query.read(RequestPath("private-books", book, "seats", String(seat))), PrivateBookQueryView.seat)
+    } else if sheet {
+      query.print(try await query.read(RequestPath("private-books", book, "sheet")), PrivateBookQueryView.sheet)
+    } else {
+      query.print(try await query.read(RequestPath("private-books", book)), PrivateBookQueryView.book)
+    }
+  }
+}

@@ -1,0 +1,268 @@
+// `novation query ...`: state, from any node.
+
+import CommandKit
+import Clearing
+import ArgumentParser
+import Client
+import Platform
+import Primitives
+
+struct QueryCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "query", abstract: "Show accounts, P&L, portfolio margin, Greeks, blocks and other state.",
+    subcommands: [
+      AccountQuery.self, Position.self, Margin.self, Greeks.self, Order.self, Book.self, Instrument.self, Trade.self,
+      CandlesQuery.self, TickerQuery.self, SettlementQuery.self,
+      Block.self, TransactionQuery.self,
+      CertificateQuery.self, KeysQuery.self, Validator.self, Oracle.self, Liquidations.self, Withdrawal.self,
+      ListingRules.self,
+      ParametersQuery.self, ReliabilityQuery.self, SurvivalQuery.self, SealingQuery.self, PrivateBookQuery.self,
+    ])
+
+  struct Position: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "position", abstract: "Show an account's positions and unrealised P&L.")
+    @Argument(help: "Key name, address or account ID.") var account: String
+    @Argument(help: "Show only this instrument.") var instrument: String?
+    @Option(name: .customLong("instrument"), help: ArgumentHelp("The same, as an option.", valueName: "instrument"))
+    var only: String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
+    @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if instrument != nil, only != nil { throw ValidationError("Give the instrument once.") }
+    }
+
+    func run() async throws {
+      let document = try await query.account(account, instrument: instrument ?? only, filter: filter)
+      query.print(document.keeping(["account", "positions", "height", "stateRoot", "consistency", "proof"])) {
+        AccountView.positions($0["positions"]?.array ?? [], $1)
+      }
+    }
+  }
+
+  struct Order: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "order", abstract: "Show an open order, or all those of an account.",
+      discussion: "`novation order show` also finds a filled or cancelled order.")
+    @Argument(help: "Order ID, key name or account ID.") var subject: String
+    @Option(help: "Of an account's orders, show only those in this instrument.") var instrument: String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
+    @OptionGroup var query: QueryOptions
+
+    /// An account ID may have only decimal digits too, but it has 64 of them.
+    private var id: UInt64? { subject.count < 64 ? UInt64(subject) : nil }
+
+    func validate() throws {
+      if id != nil, instrument != nil || !filter.isEmpty {
+        throw ValidationError("Filters apply to the orders of an account, not to an order ID.")
+      }
+      if id == nil, !AccountID.resemblesAddress(subject),
+        (try? KeyLocator(socket: query.socket.socket).account(subject)) == nil
+      {
+        throw ValidationError("\"\(subject)\" is not an order ID, a key name or an account ID.")
+      }
+    }
+
+    func run() async throws {
+      guard let id else { return try await query.printOrders(of: subject, instrument: instrument, filter: filter) }
+      let document = try await query.read(RequestPath("orders", String(id)))
+      query.print(document) { AccountView.orders(document["order"].map { [$0] } ?? [], $0) }
+    }
+  }
+
+  struct Book: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "book", abstract: "Show an instrument's order book.")
+    @OptionGroup var book: BookArguments
+    @OptionGroup var query: QueryOptions
+    func run() async throws { query.print(try await query.read(book.path), MarketView.book) }
+  }
+
+  struct Instrument: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "instrument", abstract: "Show one instrument, or list those that pass the filters.")
+    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C, or an underlying. (default: all)") var instrument:
+      String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
+    @OptionGroup var query: QueryOptions
+
+    private var symbol: String? { instrument.flatMap { InstrumentName.isSymbol($0.uppercased()) ? $0 : nil } }
+    private var name: String? { symbol == nil ? instrument : nil }
+
+    func validate() throws {
+      if instrument == "" { throw ValidationError("The instrument name is empty: omit it to list all instruments.") }
+      if name == nil, query.proof { throw ValidationError("--proof covers one instrument: give its name.") }
+      if name != nil, !filter.isEmpty { throw ValidationError("Give either an instrument or filters.") }
+      if symbol != nil, filter.underlying != nil { throw ValidationError("Give the underlying once.") }
+    }
+
+    func run() async throws {
+      if let name {
+        let document = try await query.read(RequestPath("instruments", name))
+        await show([document["instrument"] ?? document], of: document)
+      } else {
+        let document = try await query.read(filter.narrow(RequestPath("instruments").with("underlying", symbol)))
+        await show(document["instruments"]?.array ?? [], of: document)
+      }
+    }
+
+    /// With the measures for their underlyings, which a proof does not cover.
+    private func show(_ instruments: [JSONValue], of document: JSONValue) async {
+      let symbols = Set(instruments.map { $0.text("underlying") })
+      let all = query.proof ? MeasuresInForce(status: nil) : await MeasuresInForce(asking: query.socket.api)
+      let measures = all.filter { symbols.contains($0.text("underlying")) }
+      var members = document.object
+      if !measures.documents.isEmpty { members?["measures"] = .array(measures.documents) }
+      query.print(members.map(JSONValue.object) ?? document) {
+        MarketView.instruments(instruments, $0) + measures.render($0)
+      }
+    }
+  }
+
+  struct Trade: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "trade", abstract: "Show an instrument's trades, newest first.")
+    @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
+    @OptionGroup var page: PageOptions
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      query.print(try await query.readHistory(page.narrow(RequestPath("trades", instrument))), page.trades)
+    }
+  }
+
+  struct Block: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "block", abstract: "Show a block.")
+    @Argument(help: "Height, or latest.") var height = HeightArgument.latest
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      query.print(try await query.read(RequestPath("blocks", height.text)), ChainView.block)
+    }
+  }
+
+  struct TransactionQuery: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "transaction", abstract: "Show a transaction's receipt.")
+    @Argument(help: "Transaction hash (64 hexadecimal digits).") var hash: String
+    @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if Digest(hex: hash) == nil { throw ValidationError("\"\(hash)\": expected 64 hexadecimal digits.") }
+    }
+
+    func run() async throws {
+      let document = try await query.read(RequestPath("transactions", hash))
+      let receipt = document.completedReceipt ?? document
+      query.print(receipt) { ReceiptView.render(receipt, style: $0) }
+    }
+  }
+
+  struct CertificateQuery: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "certificate", abstract: "Show the certificate that proves the state at a height.")
+    @Argument(help: "Height, or latest.") var height = HeightArgument.latest
+    @Flag(help: "Include the validators' individual votes, which can be verified with the genesis alone.") var votes =
+      false
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      let path = RequestPath("certificates", height.text).with("votes", votes ? "true" : nil)
+      query.print(try await query.read(path), ChainView.certificate)
+    }
+  }
+
+  struct Validator: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "validator", abstract: "Show validators' keys, votes, key shares and latencies.")
+    @Argument(help: "Name, index or public key. (default: all)") var validator: String?
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      query.print(
+        try await ValidatorView.selected(validator, of: query.read(RequestPath("validators"))), ValidatorView.status)
+    }
+  }
+
+  struct Liquidations: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "liquidations", abstract: "Show accounts in liquidation and the default waterfall's funds.")
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      query.print(try await query.read(RequestPath("liquidations")), MarketView.liquidations)
+    }
+  }
+
+  struct Withdrawal: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "withdrawal", abstract: "Show one open withdrawal, or list all.",
+      discussion:
+        "With --proof --json, prints the proof that a custodian verifies before paying; see docs/api-and-proofs.md.")
+    @Argument(help: "Withdrawal number. (default: all)") var number: UInt64?
+    @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if number == nil, query.proof { throw ValidationError("--proof covers one withdrawal: give its number.") }
+    }
+
+    func run() async throws {
+      guard let number else {
+        let document = try await query.read(RequestPath("withdrawals"))
+        return query.print(document) { MarketView.withdrawals(document["withdrawals"]?.array ?? [], $0) }
+      }
+      let document = try await query.read(RequestPath("withdrawals", String(number)))
+      query.print(document) { MarketView.withdrawals([document], $0) }
+    }
+  }
+
+  struct ListingRules: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "listing-rules", abstract: "Show the rules that list new expiries and strikes.")
+    @OptionGroup var query: QueryOptions
+    func run() async throws { query.print(try await query.read(RequestPath("listing-rules")), MarketView.listingRules) }
+  }
+
+  struct Oracle: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "oracle", abstract: "Show index prices and implied volatility surfaces.")
+    @OptionGroup var query: QueryOptions
+    func run() async throws {
+      let oracle = try await query.read(RequestPath("oracle"))
+      let market = query.json.json ? MarketWarnings([]) : await MarketWarnings(asking: query.socket.api)
+      query.print(oracle) { market.render($1) + MarketView.oracle($0, $1) }
+    }
+  }
+}
+
+/// A height or "latest".
+struct HeightArgument: ExpressibleByArgument, CustomStringConvertible {
+  let text: String
+  static let latest = HeightArgument(text: "latest")
+
+  private init(text: String) { self.text = text }
+
+  init?(argument: String) {
+    let argument: String = argument.lowercased()
+    guard argument == "latest" || UInt64(argument).map({ $0 < ordinalLimit }) == true else { return nil }
+    text = argument
+  }
+
+  var description: String { text }
+  var defaultValueDescription: String { text }
+}
+
+extension QueryOptions {
+  /// The account of a key's name or of 64 hexadecimal digits, of its positions and orders those in one instrument if given.
+  func account(
+    _ name: String, instrument: String? = nil, filter: InstrumentFilterOptions? = nil
+  ) async throws -> JSONValue {
+    let id = try KeyLocator(socket: socket.socket).account(name)
+    let path: RequestPath = RequestPath("accounts", id.hex).with("instrument", instrument)
+    return try await read(filter?.narrow(path) ?? path)
+  }
+
+  func printOrders(of name: String, instrument: String?, filter: InstrumentFilterOptions) async throws {
+    let document: JSONValue = try await account(name, instrument: instrument, filter: filter)
+    print(document.keeping(["account", "orders", "triggers", "height", "stateRoot", "consistency", "proof"])) {
+      let triggers: [JSONValue] = $0["triggers"]?.array ?? []
+      return AccountView.orders($0["orders"]?.array ?? [], $1)
+        + (triggers.isEmpty ? "" : "\n" + AccountView.triggers(triggers, $1))
+    }
+  }
+}

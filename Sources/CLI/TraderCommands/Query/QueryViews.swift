@@ -1,0 +1,379 @@
+// Answers of the API as people read them.
+
+import CommandKit
+import Clearing
+import Platform
+import Primitives
+
+private func money(_ document: JSONValue, _ key: String) -> TextTable.Cell {
+  TextTable.Cell(HumanText.decimal(document.text(key)))
+}
+
+private func plain(_ document: JSONValue, _ key: String) -> TextTable.Cell { TextTable.Cell(document.text(key)) }
+
+private func time(_ document: JSONValue, _ key: String) -> TextTable.Cell {
+  TextTable.Cell(HumanText.time(document.text(key)))
+}
+
+/// Buy and sell, gain and loss.
+private func sided(_ text: String) -> TextTable.Cell {
+  switch text {
+  case "buy": TextTable.Cell(text, .green)
+  case "sell": TextTable.Cell(text, .red)
+  default: TextTable.Cell(text)
+  }
+}
+
+enum AccountView {
+  static func render(_ account: JSONValue, _ style: Style) -> String {
+    var facts = Facts()
+    facts.add("account", account["account"]?.string)
+    facts.add("address", account["address"]?.string)
+    if let owner = account["owner"]?.string {
+      facts.add("sub-account", "\(account.text("subAccount")) of \(owner)")
+    }
+    let own = (account["subAccounts"]?.array ?? []).map { $0.text("number") }
+    if !own.isEmpty { facts.add("sub-accounts", own.joined(separator: " ")) }
+    for (currency, amount) in (account["balances"]?.object ?? [:]).sorted(by: { $0.key < $1.key }) {
+      facts.add("balance", "\(HumanText.decimal(amount.scalarText ?? "")) \(currency)")
+    }
+    if let margin = account["margin"] {
+      facts.add("margin mode", margin["mode"]?.string)
+      for name in ["equity", "initial", "maintenance"] { facts.add(name, money(margin, name)) }
+      facts.add("stop level", MarginReport.stopLevel(margin))
+      let excess = HumanText.decimal(margin.text("excess"))
+      facts.add("excess", TextTable.Cell(excess, excess.hasPrefix("-") ? .red : nil))
+      OutageAddOnView.add(margin, to: &facts)
+      facts.add("margin notice", MarginReport.notice(margin))
+    }
+    if let fees = account["fees"] {
+      facts.add(
+        "fees",
+        "tier \(fees.text("tier")): taker \(fees.text("takerPpm")), maker \(fees.text("makerPpm")) ppm of the index")
+      // Nothing is counted where the market has no tiers.
+      if HumanText.decimal(fees.text("turnover")) != "0" { facts.add("fee-tier turnover", money(fees, "turnover")) }
+    }
+    if let lease = account["lease"], lease != .null {
+      facts.add("dead man's switch", "\(lease.text("span")), until \(HumanText.time(lease.text("until")))")
+    }
+    if let solvency = account["proof"]?["solvency"] {
+      facts.add("total liabilities", money(solvency, "owed"))
+      facts.add("total assets", money(solvency, "held"))
+    }
+    var text = facts.render(style: style)
+    if let list = account["positions"]?.array, !list.isEmpty { text += "\n" + positions(list, style) }
+    if let list = account["orders"]?.array, !list.isEmpty { text += "\n" + orders(list, style) }
+    if let list = account["triggers"]?.array, !list.isEmpty { text += "\n" + triggers(list, style) }
+    if let list = account["delegations"]?.array, !list.isEmpty { text += "\n" + delegations(list, style) }
+    if let list = account["acceptances"]?.array, !list.isEmpty { text += "\n" + acceptances(list, style) }
+    if let list = account["protections"]?.array, !list.isEmpty { text += "\n" + protections(list, style) }
+    return text
+  }
+
+  /// What quotes have traded of each limit, and whether they are refused.
+  static func protections(_ protections: [JSONValue], _ style: Style) -> String {
+    var table = TextTable([
+      .init("MM PROTECTION"), .init("WINDOW"), .init("TRADED"), .init("NET DELTA"), .init("NET VEGA"), .init("FILLS"),
+      .init("STATE", priority: .high),
+    ])
+    for protection in protections {
+      func used(_ name: String) -> TextTable.Cell {
+        let used = HumanText.decimal(protection["used"]?.text(name) ?? "")
+        let limit = HumanText.decimal(protection.text(name))
+        return TextTable.Cell(limit.isEmpty ? used : "\(used) of \(limit)")
+      }
+      let isFrozen = protection["isFrozen"]?.bool == true
+      let end = protection["frozenUntil"]?.string.map { "until \(HumanText.time($0))" } ?? "until reset"
+      table.add([
+        plain(protection, "underlying"), plain(protection, "window"), used("quantity"), used("delta"), used("vega"),
+        used("trades"), isFrozen ? TextTable.Cell("frozen " + end, .red) : TextTable.Cell("active", .green),
+      ])
+    }
+    return table.render(style: style)
+  }
+
+  static func acceptances(_ acceptances: [JSONValue], _ style: Style) -> String {
+    var table = TextTable([.init("EXPECTED TRANSFER"), .init("FROM"), .init("CASH", .decimal), .init("UNTIL")])
+    for acceptance in acceptances {
+      let positions = (acceptance["positions"]?.array ?? []).map { "\($0.text("quantity")) \($0.text("instrument"))" }
+      table.add([
+        TextTable.Cell(positions.joined(separator: ", ")), plain(acceptance, "from"), money(acceptance, "cash"),
+        time(acceptance, "until"),
+      ])
+    }
+    return table.render(style: style)
+  }
+
+  static func delegations(_ delegations: [JSONValue], _ style: Style) -> String {
+    var table = TextTable([
+      .init("DELEGATED TO"), .init("SCOPE"), .init("UNTIL HEIGHT", .right), .init("UNDERLYINGS"),
+      .init("MAX NOTIONAL", .decimal), .init("EXPIRES"),
+    ])
+    for delegation in delegations {
+      func list(_ name: String) -> String {
+        (delegation[name]?.array ?? []).compactMap(\.string).joined(separator: ", ")
+      }
+      let traded = list("underlyings")
+      table.add([
+        plain(delegation, "key"), TextTable.Cell(list("scope")),
+        delegation["until"]?.integer == Int64(Delegation.anyHeight)
+          ? TextTable.Cell("any") : plain(delegation, "until"),
+        TextTable.Cell(traded.isEmpty ? "all" : traded), money(delegation, "orderNotional"),
+        TextTable.Cell(delegation["expiresAt"]?.string.map { HumanText.time($0) } ?? ""),
+      ])
+    }
+    return table.render(style: style)
+  }
+
+  static func positions(_ positions: [JSONValue], _ style: Style) -> String {
+    guard !positions.isEmpty else { return "no positions\n" }
+    var table = TextTable([
+      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE PRICE", .decimal), .init("MARK", .decimal),
+      .init("UNREALISED P&L", .decimal),
+    ])
+    for position in positions {
+      table.add([
+        plain(position, "instrument"), money(position, "quantity"), money(position, "averagePrice"),
+        money(position, "markPrice"), gain(position),
+      ])
+    }
+    return table.render(style: style)
+  }
+
+  /// What closing the position at the mark would bring beyond what it was opened for, fees aside.
+  private static func gain(_ position: JSONValue) -> TextTable.Cell {
+    guard let average = Decimal.parse(position.text("averagePrice"), scale: Decimal.moneyScale),
+      let mark = Decimal.parse(position.text("markPrice"), scale: Decimal.moneyScale),
+      let lots = Decimal.parse(position.text("quantity"), scale: Decimal.quantityScale)
+    else { return "" }
+    let gain = Int64(clamping: (Int128(mark) - Int128(average)) * Int128(lots) / 1000)
+    return TextTable.Cell(
+      HumanText.decimal(Decimal.format(gain, scale: Decimal.moneyScale)), gain < 0 ? .red : gain > 0 ? .green : nil)
+  }
+
+  static func orders(_ orders: [JSONValue], _ style: Style) -> String {
+    guard !orders.isEmpty else { return "no open orders\n" }
+    // What few orders have.
+    let special = [("shown", "DISPLAYED"), ("volatility", "VOLATILITY")].filter { name, _ in
+      orders.contains { !$0.text(name).isEmpty }
+    }
+    var table = TextTable(
+      [
+        .init("ORDER"), .init("INSTRUMENT"), .init("SIDE"), .init("PRICE", .decimal), .init("REMAINING", .decimal),
+        .init("FILLED", .decimal), .init("UNTIL"), .init("ONLY", priority: .low),
+        .init("CLIENT ID", priority: .low), .init("LABEL", priority: .low),
+      ] + special.map { TextTable.Column($0.1, .decimal, priority: .low) })
+    for order in orders {
+      table.add(
+        [
+          plain(order, "id"), plain(order, "instrument"), sided(order.text("side")), money(order, "price"),
+          money(order, "remaining"), money(order, order["totalFilled"] == nil ? "filled" : "totalFilled"),
+          TextTable.Cell(
+            order["goodTill"]?.string.map(HumanText.time) ?? order["untilHeight"]?.integer.map { "height \($0)" }
+              ?? order.text("timeInForce")),
+          TextTable.Cell(
+            [("reduceOnly", "reduce"), ("postOnly", "post")].filter { order[$0.0]?.bool == true }.map(\.1)
+              .joined(separator: ", ")),
+          plain(order, "clientId"), plain(order, "label"),
+        ] + special.map { money(order, $0.0) })
+    }
+    return table.render(style: style)
+  }
+}
+
+extension AccountView {
+  static func triggers(_ triggers: [JSONValue], _ style: Style) -> String {
+    var table = TextTable([
+      .init("TRIGGER"), .init("INSTRUMENT"), .init("WHEN"), .init("LEVEL", .decimal), .init("SIDE"),
+      .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("LINKED TO"),
+    ])
+    for trigger in triggers {
+      let when = "\(trigger.text("source")) \(trigger.text("when") == "atOrAbove" ? ">=" : "<=")"
+      let links = ["parent", "partner"].compactMap { trigger[$0]?.string }.joined(separator: ", ")
+      table.add([
+        plain(trigger, "id"), plain(trigger, "instrument"), TextTable.Cell(when), money(trigger, "level"),
+        sided(trigger.text("side")), money(trigger, "price"), money(trigger, "quantity"), TextTable.Cell(links),
+      ])
+    }
+    return table.render(style: style)
+  }
+}
+
+enum MarketView {
+  /// Bids left, asks right, best first; by prices, or order by order.
+  static func book(_ book: JSONValue, _ style: Style) -> String {
+    let bids = book["bids"]?.array ?? []
+    let asks = book["asks"]?.array ?? []
+    let isByOrder = (bids + asks).first?["order"] != nil
+    let columns: [TextTable.Column] = [
+      .init("BID QUANTITY", .decimal), .init("BID", .decimal), .init("ASK", .decimal), .init("ASK QUANTITY", .decimal),
+    ]
+    var table = TextTable(
+      isByOrder ? [.init("BID ORDER", .right)] + columns + [.init("ASK ORDER", .right)] : columns)
+    for row in 0..<max(bids.count, asks.count) {
+      let bid = row < bids.count ? bids[row] : .null
+      let ask = row < asks.count ? asks[row] : .null
+      let cells = [
+        money(bid, "quantity"), TextTable.Cell(HumanText.decimal(bid.text("price")), .green),
+        TextTable.Cell(HumanText.decimal(ask.text("price")), .red), money(ask, "quantity"),
+      ]
+      table.add(isByOrder ? [plain(bid, "order")] + cells + [plain(ask, "order")] : cells)
+    }
+    let body = bids.isEmpty && asks.isEmpty ? "no orders\n" : table.render(style: style)
+    return style(.bold, printable(book.text("instrument"))) + "\n" + body
+  }
+
+  static func instruments(_ instruments: [JSONValue], _ style: Style) -> String {
+    guard !instruments.isEmpty else { return "no instruments\n" }
+    // A list stays at one line for each instrument; a single instrument shows everything.
+    let detail: TextTable.Priority = instruments.count > 1 ? .optional : .low
+    let columns: [TextTable.Column] = [
+      .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal),
+      .init("MARK", .decimal), .init("SETTLEMENT PRICE", .decimal, priority: .low), .init("OPEN INTEREST", .decimal),
+      .init("LAST", .decimal, priority: detail), .init("VOLUME", .decimal, priority: detail),
+      .init("TICK", .decimal, priority: detail), .init("LOT", .decimal, priority: detail),
+      .init("INDEX", .decimal, priority: detail), .init("EXPIRY", priority: detail),
+    ]
+    var table = TextTable(
+      columns, pipeOrder: ["INSTRUMENT", "STATE", "BID", "ASK", "LAST", "MARK", "INDEX", "SETTLEMENT PRICE", "VOLUME"])
+    let figures: [String] = [
+      "bestBid", "bestAsk", "markPrice", "settlementPrice", "openInterest", "lastPrice", "volume", "tick", "lot",
+      "index",
+    ]
+    for instrument in instruments {
+      table.add(
+        [plain(instrument, "name"), state(of: instrument)] + figures.map { money(instrument, $0) }
+          + [plain(instrument, "expiry")])
+    }
+    return table.render(style: style)
+  }
+
+  private static func state(of instrument: JSONValue) -> TextTable.Cell {
+    TextTable.Cell(instrument.text("state"), instrument.text("state") == "open" ? .green : .yellow)
+  }
+
+  static func combos(_ document: JSONValue, _ style: Style) -> String {
+    let combos = document["combos"]?.array ?? []
+    guard !combos.isEmpty else { return "no combos\n" }
+    var table = TextTable([
+      .init("COMBO"), .init("LEGS", priority: .low), .init("MARK", .decimal), .init("BID", .decimal),
+      .init("ASK", .decimal),
+      .init("IMPLIED BID", .decimal), .init("IMPLIED ASK", .decimal),
+    ])
+    for combo in combos {
+      let legs = (combo["legs"]?.array ?? []).map { "\($0["ratio"]?.integer ?? 0) \($0.text("instrument"))" }
+      table.add([
+        plain(combo, "name"), TextTable.Cell(legs.joined(separator: ", ")), money(combo, "markPrice"),
+        money(combo, "bestBid"), money(combo, "bestAsk"), money(combo, "impliedBid"), money(combo, "impliedAsk"),
+      ])
+    }
+    return table.render(style: style)
+  }
+
+  static func trades(_ document: JSONValue, _ style: Style) -> String {
+    let trades = document["trades"]?.array ?? []
+    guard !trades.isEmpty else { return "no trades\n" }
+    let hasLegs: Bool = trades.contains { !$0.text("combo").isEmpty }
+    var table = TextTable(
+      [
+        .init("TIME"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("HEIGHT", .right),
+      ] + (hasLegs ? [.init("LEG OF")] : []))
+    for trade in trades {
+      table.add(
+        [
+          time(trade, "time"), sided(trade.text("takerSide")), money(trade, "price"), money(trade, "quantity"),
+          plain(trade, "height"),
+        ] + (hasLegs ? [plain(trade, "combo")] : []))
+    }
+    return table.render(style: style)
+  }
+
+  static func liquidations(_ document: JSONValue, _ style: Style) -> String {
+    var facts = Facts()
+    let funds = document["funds"] ?? .null
+    facts.add("insurance fund", HumanText.decimal(funds.text("insurance")))
+    func against(_ required: String) -> String { " of \(HumanText.decimal(funds.text(required))) required" }
+    facts.add("house capital", HumanText.decimal(funds.text("houseCapital")) + against("houseRequired"))
+    facts.add("default fund", HumanText.decimal(funds.text("defaultFund")) + against("required"))
+    facts.add("claims", HumanText.decimal(funds.text("claims")))
+    facts.add("earned fees", funds["earnedFees"]?.string.map { HumanText.decimal($0) })
+    let entries = document["liquidations"]?.array ?? []
+    guard !entries.isEmpty else { return facts.render(style: style) + "No accounts are in liquidation.\n" }
+    var table = TextTable([
+      .init("ACCOUNT"), .init("STAGE"), .init("EQUITY", .decimal), .init("MAINTENANCE", .decimal),
+      .init("REWARD", .decimal),
+    ])
+    for entry in entries {
+      table.add([
+        plain(entry, "account"), plain(entry, "stage"), money(entry, "equity"), money(entry, "maintenance"),
+        money(entry, "reward"),
+      ])
+    }
+    return facts.render(style: style) + table.render(style: style)
+  }
+
+  static func oracle(_ oracle: JSONValue, _ style: Style) -> String {
+    var text = ""
+    for underlying in oracle["underlyings"]?.array ?? [] {
+      let index = HumanText.decimal(underlying.text("index"))
+      text += style(.bold, printable(underlying.text("name"))) + "  \(printable(index.isEmpty ? "no price" : index))"
+      let time = printable(HumanText.time(underlying.text("time")))
+      let confidence = printable(HumanText.decimal(underlying.text("confidence")))
+      let (now, next) = (underlying.text("priceRange"), underlying.text("nextPriceRange"))
+      let range = printable(now + (next == now ? "" : ", next \(next)"))
+      text += style(.dim, "  round \(underlying.text("round"))  \(time)") + "\n"
+      text += style(.dim, "confidence \(confidence)  range \(range)") + "\n"
+      text += expiries(underlying["expiries"]?.array ?? [], style) + "\n"
+    }
+    return text.isEmpty ? "No prices yet.\n" : text
+  }
+
+  private static func expiries(_ expiries: [JSONValue], _ style: Style) -> String {
+    guard !expiries.isEmpty else { return "" }
+    var table = TextTable([
+      .init("EXPIRY"), .init("FORWARD", .decimal), .init("ATM VOLATILITY", .decimal), .init("CONFIDENCE", .decimal),
+      .init("SURFACE"),
+    ])
+    for expiry in expiries {
+      let volatilities = expiry["volatilities"]?.array ?? []
+      let middle = volatilities.isEmpty ? "" : volatilities[volatilities.count / 2].scalarText ?? ""
+      let fault = expiry["surface"]?.text("fault") ?? ""
+      let surface = fault.isEmpty ? "interpolated" : fault == "none" ? "fitted" : "degraded: \(fault)"
+      table.add([
+        plain(expiry, "expiry"), money(expiry, "forward"), TextTable.Cell(HumanText.decimal(middle)),
+        money(expiry, "confidence"), TextTable.Cell(printable(surface)),
+      ])
+    }
+    return table.render(style: style)
+  }
+}
+
+enum ChainView {
+  static func block(_ block: JSONValue, _ style: Style) -> String {
+    var facts = Facts()
+    for (name, key) in [
+      ("height", "height"), ("hash", "hash"), ("parent", "parent"), ("state root", "stateRoot"), ("time", "timestamp"),
+      ("view", "view"), ("leader", "leader"), ("leader by", "leaderBy"),
+    ] { facts.add(name, block[key]?.scalarText) }
+    let transactions = block["transactions"]?.array ?? []
+    facts.add("transactions", "\(transactions.count)")
+    return facts.render(style: style) + transactions.map { "  \(printable($0.scalarText ?? ""))\n" }.joined()
+  }
+
+  static func certificate(_ certificate: JSONValue, _ style: Style) -> String {
+    var facts = Facts()
+    for (name, key) in [
+      ("height", "height"), ("state root", "stateRoot"), ("header hash", "headerHash"), ("chain", "chainId"),
+      ("group key", "groupKey"), ("signature", "signature"), ("message", "message"),
+    ] { facts.add(name, certificate[key]?.scalarText) }
+    let votes = certificate["votes"]?.array ?? []
+    guard !votes.isEmpty else { return facts.render(style: style) }
+    var table = TextTable([.init("VALIDATOR", .right), .init("KEY"), .init("SIGNATURE")])
+    for vote in votes {
+      table.add([
+        plain(vote, "validator"), plain(vote, "publicKey"), TextTable.Cell(HumanText.short(vote.text("signature"))),
+      ])
+    }
+    return facts.render(style: style) + "\n" + table.render(style: style)
+  }
+}

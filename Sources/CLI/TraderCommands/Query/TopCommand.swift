@@ -1,0 +1,50 @@
+// `novation top`: a screen about one node that is drawn again and again.
+
+import CommandKit
+import ArgumentParser
+import Client
+import Platform
+import Primitives
+
+struct TopCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "top", abstract: "Monitor rates, finality, validators and prices live; press q to quit.")
+  @OptionGroup var socket: SocketOption
+  @Option(help: "Refresh interval, from 1s to 5m.") var interval = Seconds(value: 1)
+  @Flag(help: "Print one screen and exit; implied when the output is not a terminal.") var once = false
+  @OptionGroup var json: JSONFlag
+
+  func run() async throws {
+    let api = socket.api
+    var view = TopView()
+    view.add(try await look(api))
+    guard !once, !json.json, Terminal.output.isInteractive else {
+      // Rates need two looks.
+      try await Task.sleep(for: interval.duration)
+      view.add(try await look(api))
+      if json.json { return Terminal.output.line(JSONText.render(view.document)) }
+      Terminal.output.show(view.render(LiveScreen.size(), style: Terminal.output.style))
+      return
+    }
+    let screen = LiveScreen()
+    defer { screen.close() }
+    while true {
+      screen.draw(view.render(LiveScreen.size(), style: Terminal.output.style))
+      if await screen.isEnded(within: interval.duration) { return }
+      do {
+        view.add(try await look(api))
+      } catch let failure as CommandFailure {
+        view.lost(failure.message)
+      }
+    }
+  }
+
+  private func look(_ api: NodeAPI) async throws -> TopView.Look {
+    func read(_ noun: String) async throws -> JSONValue {
+      try await api.read(RequestPath(noun).with("consistency", "local"), timeout: .seconds(3))
+    }
+    return TopView.Look(
+      at: Clock.monotonic, status: try await read("status"), validators: try await read("validators"),
+      oracle: try await read("oracle"), liquidations: try await read("liquidations"))
+  }
+}

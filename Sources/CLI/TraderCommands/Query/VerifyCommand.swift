@@ -1,0 +1,100 @@
+// `novation verify`: a certificate, receipt or account checked offline.
+
+import CommandKit
+import APIModel
+import ArgumentParser
+import Maintenance
+import Platform
+import Primitives
+import Verifier
+
+struct VerifyCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "verify", abstract: "Verify a certificate, receipt or state proof offline.",
+    discussion: """
+      PROOF is the output of `novation query ... --proof --json`, or - for standard input. Each field is \
+      recomputed from bytes that the validators signed. Any mismatch fails the check, and fields that cannot be \
+      verified are listed. With --genesis, the validators' individual votes are also verified if the document has \
+      them (`novation query certificate HEIGHT --votes --json`); --group-key is then optional.
+
+      PROOF may also be a file from `novation export-state`. Its state root is recomputed and checked against the \
+      votes, using each of --genesis, --group-key and --config that you give.
+
+      PROOF may also be a batch from `novation private prove --out`. Its clients' signatures, totals and range \
+      proofs are checked against the certified records in the file. That does not show that it was committed.
+
+      With --trust, the chain ID and group key come from a file that this command keeps up to date. The first run \
+      creates it from --chain and --group-key. With --successions (`novation query keys --json`), the file \
+      follows a group key replacement signed by a quorum of its pinned validators, provided that the pin is at \
+      most a day old. Otherwise, confirm the new key out of band and pass it as --group-key. Custodians should \
+      always confirm out of band.
+      """)
+
+  @Argument(help: "Proof file, or - for standard input.") var proof: String
+  @Option(help: "Chain id that you trust. Required unless the --trust file exists.") var chain: String?
+  @Option(help: "Group public key that you trust.") var groupKey: String?
+  @Option(name: [.customLong("genesis"), .customLong("validators")], help: "The network's genesis.json.")
+  var genesis: String?
+  @Option(help: "For an exported state: configuration file of a stopped node whose ledger you trust.") var config:
+    String?
+  @Option(help: ArgumentHelp("File that pins the chain, its group key and its validators.", valueName: "file"))
+  var trust: String?
+  @Option(help: ArgumentHelp("Output of `novation query keys --json`. Needs --trust.", valueName: "file"))
+  var successions: String?
+  @Flag(help: "Print one JSON document.") var json = false
+
+  func validate() throws {
+    guard chain != nil || trust != nil else { throw ValidationError("Missing expected argument '--chain <chain>'") }
+    guard chain.map({ Digest(hex: $0) != nil }) ?? true else {
+      throw ValidationError("--chain is \"\(chain ?? "")\", but must be 64 hexadecimal digits.")
+    }
+    guard groupKey.map({ PublicKey(hex: $0) != nil }) ?? true else {
+      throw ValidationError("--group-key must be 64 hexadecimal digits, as `novation status` prints it.")
+    }
+    guard successions == nil || trust != nil else { throw ValidationError("--successions needs --trust") }
+    guard groupKey != nil || genesis != nil || config != nil || trust != nil else {
+      throw ValidationError("Give --group-key, or --genesis to verify the validators' votes.")
+    }
+  }
+
+  func run() throws {
+    let bytes = try explained {
+      TextEncoding.utf8(
+        proof == "-"
+          ? try FileAccess.read(descriptor: 0, name: "standard input", limit: ProofVerifier.bytesMax)
+          : try FileAccess.read(
+            proof, limit: StateFile.isOne(path: proof) ? StateFile.bytesMax : ProofVerifier.bytesMax))
+    }
+    let givenChain: Digest? = self.chain.flatMap { Digest(hex: $0) }
+    let givenKey: PublicKey? = self.groupKey.flatMap { PublicKey(hex: $0) }
+    var pin = try explained {
+      try trust.map { try StoredPin(at: $0, chain: givenChain, confirmedKey: givenKey, successions: successions) }
+    }
+    let (chain, groupKey) = (pin?.trust.chain ?? givenChain ?? .zero, pin?.trust.groupKey ?? givenKey)
+    if StateFile.isOne(bytes) { return try verifyState(bytes, chain: chain, groupKey: groupKey) }
+    guard groupKey != nil || genesis != nil else {
+      throw CommandFailure(
+        .usage, "--config applies only to an exported state, which \(proof) is not: give --group-key or --genesis")
+    }
+    let report = try explained {
+      let verifier = try ProofVerifier(
+        chain: chain, groupKey: groupKey, genesis: try genesis.map { try GenesisFile.read($0) })
+      return try pin?.verify(bytes, with: verifier) ?? verifier.verify(bytes)
+    }
+    if json {
+      Terminal.output.line(JSONText.render(report))
+    } else {
+      Terminal.output.show(report.render(style: Terminal.output.style))
+    }
+  }
+
+  private func verifyState(_ bytes: [UInt8], chain: Digest, groupKey: PublicKey?) throws {
+    let report = try explained {
+      try StateFile.verify(
+        bytes, name: proof, chain: chain, genesis: try genesis.map { try GenesisFile.read($0) }, groupKey: groupKey,
+        configurationPath: config)
+    }
+    if json { return Terminal.output.line(JSONText.render(report)) }
+    Terminal.output.show(report.render(style: Terminal.output.style))
+  }
+}

@@ -1,0 +1,123 @@
+// Commands that show something once, or again and again with --watch.
+
+import CommandKit
+import ArgumentParser
+import Client
+import Platform
+import Primitives
+
+struct WatchOptions: ParsableArguments {
+  @OptionGroup var socket: SocketOption
+  @Flag(help: "Keep refreshing; press q to quit.") var watch = false
+  @Option(help: "Refresh interval, from 1s to 5m.") var interval = Seconds(value: 1)
+  @Option(help: "With --watch: exit after this many updates. (default: no limit)") var count: UInt64?
+  @Flag(help: "Print JSON: one document, or one per line with --watch.") var json = false
+
+  var isLive: Bool { watch && !json && Terminal.output.isInteractive }
+
+  func validate() {
+    if !watch, count != nil || interval.duration != .seconds(1) {
+      Terminal.warn("--count and --interval have no effect without --watch")
+    }
+  }
+
+  /// Shows what `look` finds, once or until the end.
+  func run(_ look: () async throws -> JSONValue, _ render: (JSONValue, Style) -> String) async throws {
+    guard watch else { return show(try await look(), render, pretty: true) }
+    guard isLive else {
+      var shown: UInt64 = 0
+      while shown < count ?? .max, !Terminal.isOutputOver {
+        if shown > 0 { try await Task.sleep(for: interval.duration) }
+        show(try await look(), render, pretty: false)
+        shown += 1
+      }
+      return
+    }
+    var last = try await look()
+    var trouble = ""
+    let screen = LiveScreen()
+    defer { screen.close() }
+    var shown: UInt64 = 0
+    while shown < count ?? .max {
+      let style = Terminal.output.style
+      screen.draw(render(last, style) + trouble)
+      shown += 1
+      if await screen.isEnded(within: interval.duration) { return }
+      do {
+        last = try await look()
+        trouble = ""
+      } catch let failure as CommandFailure {
+        trouble = style(.red, "no response:") + " " + printable(failure.message) + "\n"
+      }
+    }
+  }
+
+  private func show(_ document: JSONValue, _ render: (JSONValue, Style) -> String, pretty: Bool) {
+    if json {
+      Terminal.output.line(JSONText.render(document, pretty: pretty))
+    } else {
+      Terminal.output.show(render(document, Terminal.output.style))
+    }
+  }
+
+  /// State of this node, which is what market data is.
+  func read(_ path: RequestPath) async throws -> JSONValue {
+    try await socket.api.read(path.with("consistency", "local"), timeout: .seconds(5))
+  }
+}
+
+/// Which book, and how much of it.
+struct BookArguments: ParsableArguments {
+  @Argument(help: "Instrument, such as BTC-27MAR26-100000-C.") var instrument: String
+  @Option(help: "Price levels per side, from 1 to 1000.") var depth = 15
+  @Flag(help: "List individual orders in time priority.") var orders = false
+
+  func validate() throws {
+    if !(1...1000).contains(depth) { throw ValidationError("--depth is \(depth), but must be from 1 to 1000.") }
+  }
+
+  var path: RequestPath {
+    (orders ? RequestPath("books", instrument, "orders") : RequestPath("books", instrument))
+      .with("depth", String(depth))
+  }
+}
+
+struct BookCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "book", abstract: "Show an instrument's order book, once or live.")
+  @OptionGroup var book: BookArguments
+  @OptionGroup var options: WatchOptions
+
+  func run() async throws {
+    let path = book.path
+    try await options.run({ try await options.read(path) }) { book, style in
+      MarketView.book(book, style)
+        + style(.dim, "at height \(book["height"]?.integer ?? 0), local") + "\n"
+    }
+  }
+}
+
+struct ChainCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "chain",
+    abstract: "Show the option chain: bids, asks, marks, implied volatility, open interest and Greeks.",
+    discussion: """
+      Implied volatility (IV) and Greeks are derived from mark prices with the model of `novation price`. Greeks \
+      are per contract, with vega per volatility point and theta per day. Open interest (OI) is in contracts. Calls and \
+      puts are side by side if the terminal is wide enough.
+      """)
+  @Argument(help: "Underlying, such as BTC.") var underlying: String
+  @Option(help: "An expiry such as 27MAR26 or 2026-03-27, or all. (default: the nearest)")
+  var expiry: String?
+  @OptionGroup var options: WatchOptions
+
+  func run() async throws {
+    try await options.run({
+      let instruments = try await options.read(RequestPath("instruments").with("underlying", underlying))
+      let oracle = try await options.read(RequestPath("oracle"))
+      let market = await MarketWarnings(asking: options.socket.api, underlying: underlying.uppercased())
+      return try OptionChain(instruments: instruments, oracle: oracle, warnings: market.sentences).document(
+        underlying.uppercased(), expiry: expiry?.uppercased())
+    }) { OptionChainView.render($0, $1) }
+  }
+}

@@ -1,0 +1,114 @@
+// `novation key delegate` and `novation key revoke`: keys that trade for an account, with limits and an end.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+import Primitives
+
+enum ScopeArgument: String, WordArgument {
+  case cancel, trade, transfer, withdraw
+
+  var scope: DelegationScope {
+    DelegationScope.names.first { $0.name == rawValue }?.scope ?? []
+  }
+}
+
+extension KeyCommand {
+  struct Delegate: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "delegate", abstract: "Authorise another key to sign for your account, with limits and an expiry.",
+      discussion: """
+        Delegating to the same key again replaces its terms. The holder uses the key with --on-behalf-of \
+        YOUR_ACCOUNT. A key that can trade can also lose money, so set limits and avoid granting the withdraw \
+        scope.
+
+          novation key delegate bot --scope trade --underlying BTC --order-notional 50000 --for 30d --key alice
+        """)
+    @Argument(help: "Key name, address or public key.") var delegate: String
+    @Option(parsing: .upToNextOption, help: "Permissions: cancel, trade, transfer, withdraw.")
+    var scope: [ScopeArgument] = [.trade]
+    @Option(parsing: .upToNextOption, help: "Underlyings that the key may trade. (default: all)") var underlying:
+      [String] = []
+    @Option(help: "Maximum notional of one order at the index price, in USD.") var orderNotional: MoneyArgument?
+    @Option(
+      name: .customLong("for"), help: "Time from now for which the delegation is valid, such as 30d.",
+      transform: SpanArgument.read)
+    var lifetime: SpanArgument?
+    @Option(help: "Number of blocks from now for which the delegation is valid.") var blocks: UInt64?
+    @Option(help: "Last block height at which the delegation is valid.") var untilHeight: UInt64?
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if [lifetime != nil, blocks != nil, untilHeight != nil].count(where: { $0 }) != 1 {
+        throw ValidationError("Give exactly one of --blocks and --until-height, or --for.")
+      }
+      try lifetime?.require(in: Duration64.second...3_650 * Duration64.day, "--for")
+      if let blocks, blocks == 0 { throw ValidationError("--blocks is 0, but must be above zero.") }
+      if let orderNotional, orderNotional.value <= 0 {
+        throw ValidationError("--order-notional is \(orderNotional), but must be above zero; omit it for no limit.")
+      }
+    }
+
+    func run() async throws {
+      let key = try KeyCommand.publicKey(delegate, signing)
+      let until = try await end()
+      try await signing.send { terms in
+        let places = try Set(underlying.map { try terms.underlying($0) }).sorted()
+        return [
+          .delegate(
+            Delegation(
+              key: key, scope: scope.reduce(into: []) { $0.formUnion($1.scope) }, until: until, underlyings: places,
+              orderNotional: orderNotional?.value ?? 0), expiresAt: lifetime.map { Clock.wall + $0.value })
+        ]
+      }
+    }
+
+    private func end() async throws -> Height {
+      guard let blocks else { return untilHeight ?? Delegation.anyHeight }
+      return try await signing.submit.api().height(timeout: signing.duration).saturatingAdding(blocks)
+    }
+  }
+
+  struct Revoke: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "revoke", abstract: "Revoke a delegated key.",
+      discussion:
+        """
+        The revocation takes effect before any order or payment that the key sends in the same block. The key's \
+        open orders, quotes and stops remain unless you cancel them, and the receipt counts them. They are those \
+        that it was the last to place or amend. Each sub-account has its own delegations; name it with --subaccount.
+
+          novation key revoke bot --cancel-orders --key alice
+        """
+    )
+    @Argument(help: "Key name, address or public key.") var delegate: String
+    @Flag(help: "Also cancel the key's orders, quotes and stops, even if it was revoked before or has expired.")
+    var cancelOrders: Bool = false
+    @Flag(help: "Also cancel all orders and stops of the account. Before protocol version 4, orders name no key.")
+    var cancelAll: Bool = false
+    @OptionGroup var signing: SigningOptions
+
+    func run() async throws {
+      let key = try KeyCommand.publicKey(delegate, signing)
+      if cancelAll { return try await signing.send { _ in [.revoke(key), .cancel(.all)] } }
+      if cancelOrders { try await requireSigners() }
+      try await signing.send { _ in [.revoke(key, cancelsOrders: cancelOrders)] }
+    }
+
+    private func requireSigners() async throws {
+      let status = try await signing.submit.socket.api.read(RequestPath("status"), timeout: signing.duration)
+      guard let version = status["protocolVersion"]?.integer,
+        !ProtocolRules(version: ProtocolVersion(clamping: version)).recordsOrderSigners
+      else { return }
+      throw CommandFailure(
+        .failed, "the key was not revoked: under protocol version \(version), orders do not name their key",
+        hint: "use --cancel-all, which cancels all of the account's orders, or omit --cancel-orders")
+    }
+  }
+
+  private static func publicKey(_ text: String, _ signing: SigningOptions) throws -> PublicKey {
+    PublicKey(words: try KeyLocator(socket: signing.submit.socket.socket).account(text).words)
+  }
+}

@@ -1,0 +1,89 @@
+// `novation transfer` and `novation withdraw`.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+import Primitives
+
+struct TransferCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "transfer", abstract: "Transfer cash or positions to another account.",
+    discussion: """
+      Positions move atomically at their mark prices, and both accounts must meet their margin afterwards. \
+      Another owner must first authorise exactly this transfer with `novation account accept`.
+
+        novation transfer --to alice/1 --amount 5000 --key alice
+        novation transfer --to alice/1 --position BTC-27MAR26-100000-C:-0.5 --position BTC-27MAR26:0.5 --key alice
+      """)
+  @Option(help: "Recipient: a key name, a sub-account such as alice/1, an address or an account ID.") var to: String
+  @Option(help: "USD, at most 6 decimals. With positions, negative if the recipient pays: --amount=-200")
+  var amount: MoneyArgument?
+  @Option(help: "Position as INSTRUMENT:CONTRACTS, negative for a short; repeatable.", transform: PositionArgument.read)
+  var position: [PositionArgument] = []
+  @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
+  @OptionGroup var signing: SigningOptions
+
+  func validate() throws {
+    if position.isEmpty {
+      guard let amount else { throw ValidationError("Give --amount or --position.") }
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+    }
+  }
+
+  func run() async throws {
+    let account = try KeyLocator(socket: signing.submit.socket.socket).account(to)
+    let cash = amount?.value ?? 0
+    try await signing.send(clientID: clientId) { terms in
+      guard !position.isEmpty else { return [.transfer(to: account, amount: cash)] }
+      return [.transferPositions(try PositionArgument.transfer(position, account: account, cash: cash, terms))]
+    }
+  }
+}
+
+struct WithdrawCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "withdraw", abstract: "Request or cancel a cash withdrawal.",
+    discussion: """
+      The amount is debited immediately. Once the withdrawal is authorised, `novation query withdrawal NUMBER \
+      --proof --json` prints the proof that the custodian needs to pay it. Large withdrawals are authorised after \
+      a delay. An unpaid withdrawal is refunded.
+
+        novation withdraw --amount 500 --destination "DE02 1203 0000 0000 2020 51" --key alice
+        novation withdraw cancel 7 --key alice
+      """,
+    subcommands: [Request.self, Cancel.self], defaultSubcommand: Request.self)
+
+  struct Request: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "request", abstract: "Request a withdrawal.")
+    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @Option(help: "Payout address in the funding source's format, at most 128 bytes.") var destination: String
+    @Option(help: "Funding source that pays, as named in the genesis. (default: the first)") var source: String?
+    @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+      guard (1...Limits.maxDestination).contains(destination.utf8.count) else {
+        throw ValidationError(
+          "--destination has \(destination.utf8.count) bytes, but must have 1 to \(Limits.maxDestination).")
+      }
+    }
+
+    func run() async throws {
+      try await signing.send(clientID: clientId) { terms in
+        [.withdraw(amount: amount.value, destination: Array(destination.utf8), source: try terms.source(source))]
+      }
+    }
+  }
+
+  struct Cancel: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "cancel", abstract: "Cancel a withdrawal that is not yet authorised.")
+    @Argument(help: "Withdrawal number.") var number: UInt64
+    @OptionGroup var signing: SigningOptions
+
+    func run() async throws { try await signing.send { _ in [.cancelWithdrawal(number: number)] } }
+  }
+}

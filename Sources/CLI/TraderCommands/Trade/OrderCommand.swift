@@ -1,0 +1,267 @@
+// `novation order place|cancel|amend|list`.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+import Primitives
+
+struct OrderCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "order", abstract: "Place, cancel, amend and list orders: limit, market, stop, iceberg.",
+    subcommands: [
+      Place.self, Cancel.self, Amend.self, List.self, OrderShowCommand.self, OrderHistoryCommand.self,
+      OrderWatchCommand.self,
+    ])
+
+  enum TimeInForceArgument: String, WordArgument { case gtc, ioc, fok, gtt, auctionOnly }
+  enum SelfTradeArgument: String, WordArgument { case cancelMaker, cancelTaker, cancelBoth, decrement }
+
+  struct Place: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "place", abstract: "Place a limit, market, stop, take-profit or iceberg order.",
+      discussion:
+        """
+        Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
+        or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
+        cancels the other. With --market as well, it then trades at once within --protection of the trigger price, \
+        and any rest is cancelled.
+        """
+    )
+
+    @Option(help: "buy or sell.") var side: SideArgument
+    @Option(help: "Instrument, such as BTC-27MAR26-100000-C or BTC-27MAR26.") var instrument: String
+    @Option(help: "Contracts, at most 3 decimals.") var quantity: QuantityArgument
+    @Option(help: "Limit price in USD per contract, such as 2000.5. A combo's may be negative.")
+    var price: MoneyArgument?
+    @Option(
+      help:
+        "Price an option in annual implied volatility instead of USD, such as 65% or 0.65. The price is pegged to it.")
+    var volatility: VolatilityArgument?
+    @Option(help: "gtc, ioc, fok, auctionOnly, or gtt with --good-till.") var timeInForce = TimeInForceArgument.gtc
+    @Option(help: "End of a gtt order: a time, a last day (UTC), or a duration from now such as 15m.")
+    var goodTill: String?
+    @Option(help: "Last block height at which the order may trade; replaces --time-in-force.")
+    var untilHeight: UInt64?
+    @Flag(help: "Reject the order if it would take liquidity.") var postOnly = false
+    @Flag(help: "Like --post-only, but reprice a crossing order to the best price that does not cross.")
+    var postOnlySlide = false
+    @Flag(help: "Only reduce the position.") var reduceOnly = false
+    @Option(help: "Self-trade prevention: cancelMaker, cancelTaker, cancelBoth or decrement.")
+    var selfTrade = SelfTradeArgument.cancelMaker
+    @Option(clientID: "Client order ID; a second order with the same ID is rejected.") var clientId: UInt64?
+    @Option(help: "Number that groups orders, so that they can be cancelled together.") var label: UInt32?
+    @OptionGroup(title: "Market orders") var market: MarketOptions
+    @OptionGroup(title: "Stop, take-profit and iceberg orders") var triggers: TriggerOptions
+    @OptionGroup(title: SealOptions.title) var seal: SealOptions
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      try seal.validate(with: signing.submit)
+      if (timeInForce == .gtt) != (goodTill != nil) {
+        throw ValidationError("--good-till and --time-in-force gtt must be used together.")
+      }
+      if untilHeight != nil, timeInForce != .gtc {
+        throw ValidationError("--until-height sets the time in force: omit --time-in-force \(timeInForce.rawValue).")
+      }
+      if label == 0 { throw ValidationError("--label is 0, but must be above zero.") }
+      if quantity.value <= 0 { throw ValidationError("--quantity is \(quantity), but must be above zero.") }
+      if [price != nil, volatility != nil, market.market].count(where: { $0 }) != 1 {
+        throw ValidationError("Give exactly one of --price, --volatility and --market.")
+      }
+      if market.market, force != .gtc || postOnly || postOnlySlide || triggers.oco {
+        throw ValidationError("--market trades immediately: omit the time in force, post-only and --oco options.")
+      }
+      if volatility != nil, triggers.isWaiting {
+        throw ValidationError("--volatility cannot be used with --stop or --take-profit.")
+      }
+      if postOnly || postOnlySlide, timeInForce == .ioc || timeInForce == .fok {
+        throw ValidationError(
+          "--post-only needs an order that can rest in the book, which \(timeInForce.rawValue) cannot.")
+      }
+      if let price, price.value < 0, !instrument.uppercased().contains("COMBO") {
+        throw ValidationError("--price is \(price), but only a combo's price may be negative.")
+      }
+      _ = try end()
+    }
+
+    private var force: TimeInForce { untilHeight == nil ? TimeInForce(name: timeInForce.rawValue) ?? .gtc : .gth }
+
+    private func end() throws -> Int64 {
+      if let untilHeight { return Int64(clamping: untilHeight) }
+      guard let goodTill else { return 0 }
+      let now: Timestamp = Clock.wall
+      if let span: Int64 = TimeSpan.parse(goodTill) { return now.saturatingAdding(span) }
+      let time: TypedTime
+      do {
+        time = try TypedTime(goodTill)
+      } catch {
+        throw ValidationError("--good-till \(error). It may also be a duration such as 15m.")
+      }
+      guard time.hasTimeOfDay || time.end > now else {
+        throw ValidationError(
+          "--good-till \(goodTill) is a day that has ended. Orders expire in real time, which is now "
+            + "\(ISO8601.format(now - now % Duration64.second)): give a later date and time of day, or a duration such as 15m."
+        )
+      }
+      return time.end
+    }
+
+    func run() async throws {
+      let end = try end()
+      let (side, force) = (side == .buy ? Side.buy : .sell, market.market ? .ioc : force)
+      var price = price?.value ?? 0
+      var limits: StopMarketLimits?
+      if market.market, triggers.isWaiting, !triggers.oto {
+        limits = try await market.limits(in: instrument, watching: triggers.source, by: signing, isSealed: seal.sealed)
+      } else if market.market {
+        price = try await market.price(side, instrument, by: signing, isSealed: seal.sealed)
+      }
+      if triggers.iceberg?.value == 0 { Terminal.warn("--iceberg 0 shows the whole order") }
+      let note: [String: JSONValue] = limits.map { ["note": .string(triggers.note(side, $0))] } ?? [:]
+      try await signing.send(seal: seal, adding: { $0["proof"]?.object == nil ? note : [:] }) { terms in
+        let instrument = try terms.instrument(instrument)
+        guard volatility == nil || instrument.kind?.isOption == true else {
+          throw CommandFailure(.failed, "\(self.instrument) is not an option", hint: "give --price, not --volatility")
+        }
+        let order = PlaceOrder(
+          instrument: instrument, side: side, quantity: quantity.value, price: price,
+          timeInForce: force, goodTill: end, postOnly: postOnly || postOnlySlide, slides: postOnlySlide,
+          reduceOnly: reduceOnly, selfTrade: SelfTradePrevention(name: selfTrade.rawValue) ?? .cancelMaker,
+          clientID: clientId, label: label ?? 0, display: triggers.iceberg?.value ?? 0)
+        guard let volatility else { return [triggers.action(order, limits: limits)] }
+        return [.placeInVolatility(VolatilityOrder(order: order, volatility: volatility.value))]
+      }
+    }
+  }
+
+  struct Cancel: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "cancel", abstract: "Cancel one order or mass-cancel many.")
+    @OptionGroup var selection: CancelSelection
+    @OptionGroup(title: SealOptions.title) var seal: SealOptions
+    @OptionGroup var signing: SigningOptions
+    func validate() throws { try seal.validate(with: signing.submit) }
+    func run() async throws { try await selection.send(signing, seal) }
+  }
+
+  struct Amend: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "amend", abstract: "Change an order's price, its remaining quantity, or both.",
+      discussion: "Reducing the quantity at the same price keeps the order's queue priority.")
+    @Argument(help: "Order ID.") var id: UInt64?
+    @Option(clientID: "Select the order by its client order ID instead.") var clientId: UInt64?
+    @Option(help: "New remaining quantity in contracts. (default: unchanged)") var quantity: QuantityArgument?
+    @Option(help: "New price in USD per contract; a combo's may be negative: --price=-5 (default: unchanged)")
+    var price: MoneyArgument?
+    @OptionGroup(title: SealOptions.title) var seal: SealOptions
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      try seal.validate(with: signing.submit)
+      if (id == nil) == (clientId == nil) { throw ValidationError("Give either an order ID or --client-id.") }
+      if quantity == nil, price == nil { throw ValidationError("Give --quantity, --price or both.") }
+      if let quantity, quantity.value <= 0 {
+        throw ValidationError("--quantity is \(quantity), but must be above zero.")
+      }
+    }
+
+    func run() async throws {
+      let reference: OrderReference = id.map { .order($0) } ?? .client(clientId ?? 0)
+      let price = if let price { price.value } else { try await presentPrice() }
+      try await signing.send(seal: seal) { _ in
+        [.amend(AmendOrder(order: reference, quantity: quantity?.value ?? 0, price: price))]
+      }
+    }
+
+    private func presentPrice() async throws -> Price {
+      let orders: [JSONValue] = try await signing.submit.api(isSealed: seal.sealed)
+        .openOrders(of: try signing.account(), timeout: signing.duration)
+      let order = orders.first {
+        id.map { String($0) } == $0.text("id") || clientId != nil && clientId.map { String($0) } == $0.text("clientId")
+      }
+      guard let price = order.flatMap({ Decimal.parse($0.text("price"), scale: Decimal.moneyScale) }) else {
+        throw CommandFailure(
+          .failed, "the account has no open order with ID \(id ?? clientId ?? 0)", hint: "see `novation order list`")
+      }
+      return price
+    }
+  }
+
+  struct List: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List an account's open orders and triggers.")
+    @Argument(help: "Key name, address or account ID.") var account: String?
+    @Option(help: "Use this key's account instead; no password is needed.", completion: .file()) var key: String?
+    @Option(help: "Show only this instrument.") var instrument: String?
+    @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
+    @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if (account == nil) == (key == nil) { throw ValidationError("Give either an account or --key.") }
+    }
+
+    func run() async throws {
+      var name = account ?? ""
+      if let key { name = try KeyLocator(socket: query.socket.socket).publicKey(key).hex }
+      try await query.printOrders(of: name, instrument: instrument, filter: filter)
+    }
+  }
+}
+
+/// Which orders a cancellation means.
+struct CancelSelection: ParsableArguments {
+  @Argument(help: "Order ID.") var id: UInt64?
+  @Option(clientID: "Cancel the order with this client order ID.") var clientId: UInt64?
+  @Option(help: "Cancel all orders with this label.") var label: UInt32?
+  @Option(help: "Cancel all orders in this instrument.") var instrument: String?
+  @Option(help: "Cancel all orders on this underlying, such as BTC.") var underlying: String?
+  @Option(help: "Cancel all orders of one expiry, such as BTC-27MAR26, or 27MAR26 with --underlying.")
+  var expiry: String?
+  @Option(help: "Cancel all orders on one side: buy or sell.") var side: SideArgument?
+  @Flag(help: "Cancel all quotes.") var quotes = false
+  @Flag(help: "Cancel all stop and take-profit orders that have not triggered.") var triggers = false
+  @Flag(help: "Cancel all of the account's orders.") var all = false
+
+  func validate() throws {
+    let isDate: Bool = expiry.map { (try? TypedTime($0)) != nil } ?? false
+    if let expiry, isDate, underlying == nil {
+      throw ValidationError("--expiry \(expiry) needs --underlying, such as --underlying BTC.")
+    }
+    let given = [
+      id != nil, clientId != nil, label != nil, instrument != nil, underlying != nil && !isDate, expiry != nil,
+      side != nil, quotes, triggers, all,
+    ].count { $0 }
+    if given != 1 {
+      throw ValidationError(
+        """
+        Give exactly one of: an order ID, --client-id, --label, --instrument, --underlying, --expiry, --side, \
+        --quotes, --triggers, --all.
+        """)
+    }
+    if label == 0 { throw ValidationError("--label is 0, but must be above zero.") }
+  }
+
+  func send(_ signing: SigningOptions, _ seal: SealOptions) async throws {
+    // Where one order is named, the engine refuses if there is none.
+    let nothing: [String: JSONValue] = ["note": .string("no \(triggers ? "triggers" : "orders") to cancel")]
+    try await signing.send(
+      seal: seal, adding: { $0["status"] == "final" && $0["orders"]?.array?.isEmpty == true ? nothing : [:] }
+    ) { terms in [.cancel(try selector(terms))] }
+  }
+
+  private func selector(_ terms: NetworkTerms) throws -> CancelSelector {
+    if let id { return .order(id) }
+    if let clientId { return .client(clientId) }
+    if let label { return .label(label) }
+    if let instrument { return .instrument(try terms.instrument(instrument)) }
+    if let expiry {
+      let future = try terms.instrument(underlying.map { "\($0)-\(expiry)" } ?? expiry)
+      return .expiry(future.underlying, future.expiry)
+    }
+    if let underlying { return .underlying(try terms.underlying(underlying)) }
+    if let side { return .side(side == .buy ? .buy : .sell) }
+    return quotes ? .quotes : triggers ? .triggers : .all
+  }
+}

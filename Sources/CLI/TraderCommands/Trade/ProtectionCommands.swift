@@ -1,0 +1,142 @@
+// `novation liquidation` and `novation fund`: what others do for the market when an account is in liquidation.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+
+struct LiquidationCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "liquidation", abstract: "Bid in liquidation auctions or act as a backstop.",
+    discussion: "`novation query liquidations` lists the accounts in liquidation and the current rewards.",
+    subcommands: [Bid.self, Backstop.self])
+
+  struct Bid: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "bid",
+      abstract: "Take over a share of an account's positions at mark prices, for the current reward.",
+      discussion: """
+        The bid fills only as far as needed to restore the account's margin. Your own margin must cover the \
+        positions.
+        """)
+    @Option(help: "Account in liquidation: a key name or account ID.") var account: String
+    @Option(help: "Percentage of each position to take over, such as 50 or 12.5%. (default: 100)") var percent: Share?
+    @Option(help: "Reject the bid if the reward for your share is below this amount in USD.") var leastReward:
+      MoneyArgument?
+    @OptionGroup var signing: SigningOptions
+
+    /// In 1e-6.
+    struct Share: TypedArgument {
+      let value: Int64
+
+      /// A bare number is a percentage, unless it is below 1 and so may be a fraction.
+      init(typed text: String) throws(TypedValueError) {
+        let number: TypedNumber = try TypedNumber(text)
+        value =
+          number.unit.isEmpty && number.double >= 1
+          ? try number.scaled(by: 4) : try TypedDecimal.percentage(text, scale: 6)
+        guard (1...1_000_000).contains(value) else { throw TypedValueError(text, "must be above 0% and at most 100%") }
+      }
+    }
+
+    func run() async throws {
+      let debtor = try KeyLocator(socket: signing.submit.socket.socket).account(account)
+      try await signing.send { _ in
+        [
+          .bid(
+            LiquidationBid(account: debtor, share: percent?.value ?? 1_000_000, leastReward: leastReward?.value ?? 0))
+        ]
+      }
+    }
+  }
+
+  struct Backstop: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "backstop", abstract: "Offer to take over positions that the auction does not sell.",
+      discussion: "Backstop providers receive the positions pro rata at mark prices, with the maximum reward.")
+    @Option(help: "Maximum maintenance margin, in USD, to take from one account in one round; 0 cancels the offer.")
+    var limit: MoneyArgument
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if limit.value < 0 { throw ValidationError("--limit is \(limit), but must not be negative.") }
+    }
+
+    func run() async throws {
+      try await signing.send { _ in [.backstop(limit: limit.value)] }
+    }
+  }
+}
+
+struct FundCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "fund", abstract: "Contribute to the mutual default fund, or pay into the house's own funds.",
+    subcommands: [Contribute.self, Withdraw.self, Insurance.self, HouseCapital.self])
+
+  struct Contribute: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "contribute", abstract: "Pay into the default fund.",
+      discussion: """
+        Contributions cover default losses after the house capital and the insurance fund. In a default, members \
+        may be assessed once more for the same amount.
+        """)
+    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+    }
+
+    func run() async throws { try await signing.send { _ in [.fund(amount: amount.value)] } }
+  }
+
+  struct Withdraw: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "withdraw",
+      abstract: "Withdraw a contribution after its notice period, unless a pending loss could reach it.")
+    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+    }
+
+    func run() async throws { try await signing.send { _ in [.fund(amount: 0 - amount.value)] } }
+  }
+
+  /// GOV-6
+  struct Gift: ParsableArguments {
+    @Option(help: "USD, at most 6 decimals.") var amount: MoneyArgument
+    @Option(clientID: "Idempotency key of your choice, which makes a retry safe.") var clientId: UInt64?
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws {
+      if amount.value <= 0 { throw ValidationError("--amount is \(amount), but must be above zero.") }
+    }
+
+    func send(to fund: SystemAccount) async throws {
+      let version = try await signing.submit.api().read(RequestPath("parameters"), timeout: signing.duration)
+      guard version["protocolVersion"]?.integer ?? 0 >= 3 else {
+        throw CommandFailure(.failed, "this needs protocol version 3", hint: "nothing was sent")
+      }
+      try await signing.send(clientID: clientId) { _ in [.transfer(to: fund.id, amount: amount.value)] }
+    }
+  }
+
+  struct Insurance: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "insurance", abstract: "Pay into the insurance fund. The money never comes back.")
+    @OptionGroup var gift: Gift
+
+    func run() async throws { try await gift.send(to: .insurance) }
+  }
+
+  struct HouseCapital: AsyncParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "house-capital", abstract: "Pay into the house's capital. The money never comes back.")
+    @OptionGroup var gift: Gift
+
+    func run() async throws { try await gift.send(to: .houseCapital) }
+  }
+}

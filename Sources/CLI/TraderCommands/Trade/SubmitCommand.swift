@@ -1,0 +1,80 @@
+// `novation submit`: canonical bytes that are signed already, or actions in JSON to sign.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+import Primitives
+import Sodium
+
+struct SubmitCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "submit", abstract: "Submit a transaction from a file.",
+    discussion: """
+      The file contains either a signed transaction in its canonical encoding (raw or hexadecimal) or, with \
+      --key, JSON actions to sign:
+        {"mode": "allOrNothing", "actions": [
+          {"type": "place", "instrument": "BTC-27MAR26-100000-C", "side": "buy",
+           "quantity": "0.5", "price": "1250.25", "postOnly": true},
+          {"type": "cancel", "order": "17"}]}
+      An action's type is \(ActionDocument.types). The type link places linked orders, such as a bracket. What \
+      `novation link` sends to another network has the type interchain.
+
+      A signed transaction may have been sent before. If this attempt is refused, its outcome is therefore unknown \
+      (exit code 4), unless the node shows that it never executes.
+
+      With --sealed, the file contains JSON actions of the types place, trigger, link, amend and cancel, or a signed \
+      envelope. The document's own clientId and mode stay public.
+      """)
+
+  @Argument(help: "File, or - for standard input.", completion: .file()) var file: String
+  @Option(help: "Key to sign JSON actions with.", completion: .file()) var key: String?
+  @OptionGroup var password: PasswordOption
+  @OptionGroup var principal: PrincipalOption
+  @OptionGroup(title: SealOptions.title) var seal: SealOptions
+  @OptionGroup var options: SubmitOptions
+
+  func validate() throws { try seal.validate(with: options) }
+
+  func run() async throws {
+    let input: InputFile = try InputFile(file, limit: SubmitFile.bytesMax)
+    switch try SubmitFile(input.bytes, name: input.name) {
+    case .actions(let document): try await signAndSubmit(document, input.name)
+    case .signed(let decoded, let bytes):
+      let signed: SignedTransaction = SignedTransaction(bytes: bytes)
+      try await options.report(
+        seal.sealed
+          ? try await seal.submit(signed, decoded: decoded, from: input.name, options)
+          : try await submit(signed, for: decoded.chain))
+    }
+  }
+
+  private func submit(_ signed: SignedTransaction, for chain: Digest) async throws -> NodeAPI.Submission {
+    var result = try await options.submit(signed)
+    if let refusal = result.refusal, refusal.receipt["error"]?["code"]?.string == "malformed",
+      (try? await options.api().isUnrelated(to: chain, timeout: options.timeout.timeout.duration)) == true
+    {
+      (result.receipt, result.failure) = (refusal.receipt, refusal.failure)
+    }
+    return result
+  }
+
+  private func signAndSubmit(_ document: JSONValue, _ name: String) async throws {
+    guard let key else {
+      throw CommandFailure(.usage, "\(name) contains unsigned JSON actions: give --key to sign them")
+    }
+    var access = KeyOption()
+    access.key = key
+    access.password = password
+    let opened = try access.open(socket: options.socket.socket)
+    let terms = try await options.terms(isSealed: seal.sealed)
+    let actions = try ActionDocument(document, terms: terms)
+    for warning in MisleadingValues.warnings(in: document) { Terminal.warn(warning) }
+    try await options.report(
+      try await options.submit(
+        actions.actions, key: opened,
+        account: try principal.account(socket: options.socket.socket, key: opened.publicKey),
+        mode: actions.mode, clientID: actions.clientID, terms: terms, seal: seal))
+  }
+}

@@ -1,0 +1,93 @@
+// Stops, take-profits, linked orders and icebergs of `novation order place`.
+
+import CommandKit
+import ArgumentParser
+import Clearing
+import Client
+import Platform
+import Primitives
+
+struct TriggerOptions: ParsableArguments {
+  enum SourceArgument: String, WordArgument { case mark, index }
+
+  @Option(help: "Stop price in USD: place the order when the price falls to it (sell) or rises to it (buy).")
+  var stop: MoneyArgument?
+  @Option(help: "Take-profit price in USD: place the order when the price rises to it (sell) or falls to it (buy).")
+  var takeProfit: MoneyArgument?
+  @Option(
+    help:
+      "Price that triggers watch: mark, or the underlying's index (directions reverse for a put)."
+  )
+  var trigger = SourceArgument.mark
+  @Flag(
+    help:
+      "One-cancels-other: place the order now, with a --stop or --take-profit that shares its quantity.")
+  var oco = false
+  @Flag(help: "One-triggers-other (bracket): place the order now; --stop and --take-profit close what it fills.")
+  var oto = false
+  @Option(
+    help: "With --oco or --oto: limit price, in USD per contract, of the triggered ioc orders."
+  )
+  var triggerPrice: MoneyArgument?
+  @Option(help: "Iceberg order: display only this many contracts at a time.") var iceberg: QuantityArgument?
+
+  var isWaiting: Bool { stop != nil || takeProfit != nil }
+  var source: TriggerSource { trigger == .mark ? .mark : .index }
+
+  func validate() throws {
+    let triggers = [stop, takeProfit].compactMap { $0 }.count
+    if oco, oto { throw ValidationError("--oco and --oto cannot be used together.") }
+    if oco, triggers != 1 { throw ValidationError("--oco needs exactly one of --stop and --take-profit.") }
+    if oto, triggers == 0 { throw ValidationError("--oto needs --stop or --take-profit.") }
+    if (oco || oto) != (triggerPrice != nil) {
+      throw ValidationError("--trigger-price is required with --oco or --oto, and is not allowed without them.")
+    }
+  }
+
+  /// Tells the sender of a stop-market order its worst prices.
+  func note(_ side: Side, _ limits: StopMarketLimits) -> String {
+    let parts = [("stop", stop), ("take-profit", takeProfit)].compactMap { name, level -> String? in
+      guard let level else { return nil }
+      let limit = HumanText.decimal(Decimal.format(limits.limit(side, at: level.value), scale: Decimal.moneyScale))
+      return "the \(name) \(side == .buy ? "buys" : "sells") at \(limit) or better"
+    }
+    return parts.joined(separator: ", and ") + "; any rest is cancelled"
+  }
+
+  /// The order itself, or what waits to place it. `limits` replace the price of what waits.
+  func action(_ order: PlaceOrder, limits: StopMarketLimits?) -> Action {
+    var order = order
+    order.display = iceberg?.value ?? 0
+    var exit = order
+    if oco || oto {
+      exit.price = triggerPrice?.value ?? 0
+      (exit.timeInForce, exit.goodTill, exit.postOnly, exit.slides) = (.ioc, 0, false, false)
+      (exit.clientID, exit.display) = (nil, 0)
+    }
+    if oto {
+      exit.side = order.side.opposite
+      exit.reduceOnly = true
+    }
+    var triggers: [TriggerOrder] = []
+    if let stop { triggers.append(make(exit, at: stop.value, isStop: true)) }
+    if let takeProfit { triggers.append(make(exit, at: takeProfit.value, isStop: false)) }
+    if let limits {
+      for index in triggers.indices { triggers[index].order.price = limits.limit(exit.side, at: triggers[index].level) }
+    }
+    if oco { return .linked(LinkedOrders(kind: .oneCancelsOther, order: order, triggers: triggers)) }
+    if oto { return .linked(LinkedOrders(kind: .oneTriggersOther, order: order, triggers: triggers)) }
+    guard let first = triggers.first else { return .place(order) }
+    guard triggers.count == 2 else { return .trigger(first) }
+    // One client id is for one order.
+    triggers[1].order.clientID = nil
+    return .linked(LinkedOrders(kind: .oneCancelsOther, order: nil, triggers: triggers))
+  }
+
+  /// A stop to sell watches for a fall, one to buy for a rise. A put gains when the index falls.
+  private func make(_ order: PlaceOrder, at level: Price, isStop: Bool) -> TriggerOrder {
+    let isInverse = trigger == .index && order.instrument.kind == .put
+    let rises = (order.side == .buy) == (isStop != isInverse)
+    return TriggerOrder(
+      order: order, source: source, condition: rises ? .atOrAbove : .atOrBelow, level: level)
+  }
+}
