@@ -44,7 +44,8 @@ public struct OpenOrders: Sendable {
     if order.side == .buy { buys &+= lots &- before } else { sells &+= lots &- before }
     if order.quote, order.side == .buy { bidQuote = lots == 0 ? 0 : id }
     if order.quote, order.side == .sell { askQuote = lots == 0 ? 0 : id }
-    if count == 0 { entries.removeAll(keepingCapacity: entries.capacity <= 64) }
+    // Room for 64 orders is kept. An array doubles whatever the allocator gave it, so that room can be almost twice as much.
+    if count == 0 { entries.removeAll(keepingCapacity: entries.capacity < 128) }
     if entries.count > 2 * count { entries.removeAll { $0.lots == 0 } }
     return before
   }
