@@ -111,6 +111,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case delayedWithdrawalPaid, signedAccountReversed, revokedKeyKeepsStops
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
+  case unpaidDebitForgiven
   // Repair.
   case repairTrustsOnePeer
   // Risk controls.

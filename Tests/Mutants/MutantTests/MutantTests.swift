@@ -263,6 +263,7 @@ extension Mutant {
     case .withdrawalIgnoresHeaderTime: .script { CustodyScenario.withdrawalInWaitingBlock.violation() }
     case .resumedPayoutNotHeld, .lostPayoutRepeatable: .script { CustodyScenario.resumption.violation() }
     case .resumedNumbersRepeat, .holdLetsCashMove, .holdLetsHouseLiquidate: .script { resumptionAmongThieves() }
+    case .unpaidDebitForgiven: .script { resumptionWithDebtor() }
     case .repairTrustsOnePeer: .script { repairAmongLiars() }
     case .delayedWithdrawalPaid: .script { CorrectionScenario.lateLimits.violation() }
     case .signedAccountReversed: .script { CorrectionScenario.claimedAccounts.violation() }

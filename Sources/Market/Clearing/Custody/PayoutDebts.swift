@@ -20,11 +20,11 @@ public struct PayoutDebts: StateTables {
 
   /// Before anything of value leaves an account.
   func requireNone(of id: AccountID) throws(Rejection) {
-    guard isEmpty || self[id] == 0 || Mutant.has(.holdLetsCashMove) else { throw Rejection(.tooEarly) }
+    guard isEmpty || self[id] == 0 else { throw Rejection(.tooEarly) }
   }
 
   mutating func add(_ amount: Amount, for id: AccountID, under rules: ProtocolRules) {
-    guard amount > 0, rules.includes(table.since) else { return }
+    guard amount > 0, rules.includes(table.since), !Mutant.has(.unpaidDebitForgiven) else { return }
     table.put(DebtRecord(amount: self[id].saturatingAdding(amount)), for: AccountKey(id))
   }
 
