@@ -193,15 +193,13 @@ area("Lab") {
 area("CLI") {
   // Parsing, exit codes, signing and sending, and the options and views that commands share
   module("CommandKit", uses: ["ArgumentParser", "ServiceRuntime", "Shards", "UnixSignals"], .unoptimised)
-  // Orders, accounts, keys, queries and history
-  module("TraderCommands", uses: ["CommandKit", "Maintenance", "Server"], .unoptimised)
-  // Swaps, links, shards and private books
-  module("InterchainCommands", uses: ["BookWallet", "CommandKit", "InterchainServices"], .unoptimised)
-  let tools = ["Benchmarks", "Feeder", "Maintenance", "Reports"]
+  let shared = ["CommandKit", "Maintenance", "Server"]
+  // Orders, accounts, keys, queries, swaps, links, shards and private books
+  module("TraderCommands", uses: shared + ["BookWallet", "InterchainServices"], .unoptimised)
   // Nodes, validators, risk, maintenance, devnets and benchmarks
-  module("OperatorCommands", uses: tools + ["CommandKit", "Server"], .unoptimised)
+  module("OperatorCommands", uses: shared + ["Benchmarks", "Feeder", "Reports"], .unoptimised)
   // The entry point and the manual pages
-  module("novation", uses: ["InterchainCommands", "OperatorCommands", "TraderCommands"], .unoptimised, as: .executable)
+  module("novation", uses: ["OperatorCommands", "TraderCommands"], .unoptimised, as: .executable)
 }
 
 testFolder("Support") {
@@ -290,7 +288,9 @@ struct Module {
   }
 
   /// Arithmetic seldom changes, and is too slow to run without optimisation.
-  private var isArithmetic: Bool { path.contains(/^Sources.(Base|Crypto|Market.Pricing|Analytics.Reliability)/) }
+  private var isArithmetic: Bool {
+    path.hasPrefix("Sources/Base") || ["Curve", "Pricing", "Reliability", "ZeroKnowledge"].contains(name)
+  }
 
   private var optimising: [String] {
     // Line tables are enough for backtraces and profiles, and quicker to compile and link than full debug information.

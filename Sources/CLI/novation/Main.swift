@@ -3,7 +3,6 @@
 import CommandKit
 import ArgumentParser
 import Glibc
-import InterchainCommands
 import OperatorCommands
 import Platform
 import Primitives
@@ -42,7 +41,7 @@ struct Novation: AsyncParsableCommand {
       """,
     version: NodeProcess.version,
     groupedSubcommands: [
-      CommandGroup(name: "Trade", subcommands: TraderMenu.trade + InterchainMenu.all),
+      CommandGroup(name: "Trade", subcommands: TraderMenu.trade),
       CommandGroup(name: "Query", subcommands: TraderMenu.query),
       CommandGroup(name: "Operate", subcommands: OperatorMenu.operate),
       CommandGroup(name: "Maintenance", subcommands: OperatorMenu.maintenance + [ManualCommand.self]),

@@ -1,16 +1,17 @@
 // A position as it is typed.
 
-package import Clearing
-package import Client
-package import Platform
-package import Primitives
+import Clearing
+import Client
+import CommandKit
+import Platform
+import Primitives
 
 /// Contracts of one instrument: BTC-27MAR26-100000-C:0.5, with a minus for a short position.
-package struct PositionArgument: TypedArgument {
-  package var instrument: String
-  package var quantity: Quantity
+struct PositionArgument: TypedArgument {
+  var instrument: String
+  var quantity: Quantity
 
-  package init(typed text: String) throws(TypedValueError) {
+  init(typed text: String) throws(TypedValueError) {
     guard let colon: String.Index = text.lastIndex(of: ":") else {
       throw TypedValueError(text, "is not INSTRUMENT:CONTRACTS, such as BTC-27MAR26-100000-C:-0.5")
     }
@@ -23,7 +24,7 @@ package struct PositionArgument: TypedArgument {
     guard quantity != 0 else { throw TypedValueError(text, "has a quantity of zero") }
   }
 
-  package static func transfer(
+  static func transfer(
     _ positions: [PositionArgument], account: AccountID, cash: Amount, _ terms: NetworkTerms
   ) throws(CommandFailure) -> PositionTransfer {
     var moved: [MovedPosition] = []

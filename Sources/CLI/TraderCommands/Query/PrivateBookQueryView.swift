@@ -1,10 +1,11 @@
 // The documents of private books, for people.
 
-package import Platform
+import CommandKit
+import Platform
 import Primitives
 
-package enum PrivateBookQueryView {
-  package static func list(_ document: JSONValue, _ style: Style) -> String {
+enum PrivateBookQueryView {
+  static func list(_ document: JSONValue, _ style: Style) -> String {
     let books: [JSONValue] = document["books"]?.array ?? []
     guard !books.isEmpty else { return "no private books\n" }
     var table: TextTable = TextTable([
@@ -21,7 +22,7 @@ package enum PrivateBookQueryView {
     return table.render(style: style)
   }
 
-  package static func book(_ document: JSONValue, _ style: Style) -> String {
+  static func book(_ document: JSONValue, _ style: Style) -> String {
     let book: JSONValue = document["privateBook"] ?? .null
     var facts: Facts = Facts()
     facts.add("book", cell(book, "number"))
@@ -51,7 +52,7 @@ package enum PrivateBookQueryView {
       + (seats.isEmpty ? "" : "\n" + self.seats(seats, style))
   }
 
-  package static func seat(_ document: JSONValue, _ style: Style) -> String {
+  static func seat(_ document: JSONValue, _ style: Style) -> String {
     let commitments: JSONValue = document["commitments"] ?? .null
     var facts: Facts = Facts()
     facts.add("cash", cell(commitments, "cash"))
@@ -64,7 +65,7 @@ package enum PrivateBookQueryView {
     return seats([document["seat"] ?? .null], style) + "\n" + facts.render(style: style)
   }
 
-  package static func sheet(_ document: JSONValue, _ style: Style) -> String {
+  static func sheet(_ document: JSONValue, _ style: Style) -> String {
     let sheet: JSONValue = document["sheet"] ?? .null
     var facts: Facts = Facts()
     facts.add("sheet", cell(sheet, "number"))
