@@ -14,10 +14,13 @@ extension Model {
     }
     amended.controls = inForce.controls
     guard amended == inForce else { return "terms: engine \(engine.terms), model \(inForce)" }
-    if let difference = totalsDifference(engine) ?? sealingDifference(engine) { return difference }
-    return moneyDifference(engine) ?? orderDifference(engine) ?? waitingDifference(engine)
-      ?? marketDifference(engine) ?? defaultDifference(engine) ?? ownerDifference(engine) ?? custodyDifference(engine)
-      ?? outageDifference(engine) ?? marginDifference(&engine) ?? gapDifference(engine)
+    for part in [
+      totalsDifference, sealingDifference, moneyDifference, orderDifference, waitingDifference, marketDifference,
+      defaultDifference, ownerDifference, custodyDifference, outageDifference,
+    ] {
+      if let difference = part(engine) { return difference }
+    }
+    return marginDifference(&engine) ?? gapDifference(engine)
   }
 
   private func totalsDifference(_ engine: ClearingHouse) -> String? {
