@@ -11,7 +11,7 @@ novation=${NOVATION_EXECUTABLE:-.build/bin/novation}
 [ -x "$novation" ] || refuse "no $novation: run make demo"
 seed=${SEED:-1}
 # An hour of market a second leaves a quick build on a busy machine time for each snapshot. Two days then take a minute.
-clock_start=2026-01-05T00:00:00Z
+clock_start=2026-01-05T08:00:00Z
 clock_rate=3600
 
 # A line of the replay's report, without its name.

@@ -17,16 +17,16 @@ public enum Tape {
   static let crashLength = 5 * Duration64.hour
   static let crashDepth = 0.16
 
-  /// The clock that suits, and the market time between the network's start and the first snapshot: ten real seconds for
-  /// starting nodes and funding.
+  /// The clock that suits.
   static let clockStart = "2026-01-05T00:00:00Z"
   static let clockRate: Int64 = 7_200
-  static let lead = 20 * Duration64.hour
   static let rates: ClosedRange<Int64> = 600...14_400
 
   /// When the tape begins on a network: at its proper place, or where that has passed, at the next full interval.
-  static func first(_ clock: MarketClock, now: Timestamp) -> Timestamp {
-    let proper = clock.start + lead
+  package static func first(_ clock: MarketClock, now: Timestamp) -> Timestamp {
+    // Ten real seconds for starting nodes and funding, in whole intervals. A faster clock keeps the tape of the one that suits.
+    let lead = 10 * Duration64.second * min(clock.rate, clockRate)
+    let proper = clock.start + (lead + interval - 1) / interval * interval
     let market = clock.market(at: now + 2 * Duration64.second)
     guard market > proper else { return proper }
     return proper + ((market - proper) / interval + 1) * interval

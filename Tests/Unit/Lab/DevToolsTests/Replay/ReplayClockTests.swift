@@ -72,6 +72,14 @@ import Testing
     #expect(fit.fault(hasty, now: 0)?.contains("once a second") == true)
   }
 
+  @Test(arguments: [(600, 24), (3_600, 12), (7_200, 10), (14_400, 5)] as [(Int64, Int64)])
+  func tapeOpensSoonAtEveryRate(rate: Int64, seconds: Int64) {
+    let clock = MarketClock(genesis: 0, start: first, rate: rate)
+    let opening = clock.real(at: Tape.first(clock, now: 0))
+    #expect(opening == seconds * Duration64.second)
+    #expect(clock.real(at: Tape.first(clock, now: opening)) > opening + 2 * Duration64.second)
+  }
+
   @Test func tapeIsReproducibleAndFalls() throws {
     let start = try #require(ISO8601.parse("2026-01-05T00:00:00Z"))
     let begin = start + 20 * Duration64.hour
