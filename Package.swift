@@ -71,8 +71,7 @@ area("Ordering") {
   module("Gossip", uses: ["Sodium", "Wire"])
   // Measures load and network conditions, and chooses timer and batch settings from them
   module("Tuning", uses: ["Pricing"])
-  tests("Election", "Coin", "CommitteeKey", "Tuning")
-  tests("Consensus", "Gossip", code: .optimised)
+  tests("Election", "Coin", "CommitteeKey", "Tuning", "Consensus", "Gossip")
 }
 area("Chain") {
   // Genesis, blocks and receipts, and the actions and records of swaps, links, shards and private books
@@ -92,7 +91,7 @@ area("Chain") {
   // Wires the cores together as a validator or an observer
   module("Replica", uses: ["StateSync", "Tuning"])
   tests("Swaps", "Links", "Shards", "Books", "Segments", uses: ["BlockSimulator", "Simulator"])
-  tests("Replica", uses: ["Storage"], code: .optimised)
+  tests("Replica", uses: ["ReplicaCluster", "Storage"])
 }
 area("Analytics") {
   // Probe schedule and log, intervals and latency prediction
@@ -207,6 +206,7 @@ testFolder("Support") {
   module("AllocationCounter", as: .c)
   module("DiskRecorder", as: .c)
   module("CrashProbe", uses: ["DiskRecorder", "Storage"], as: .executable)
+  module("ReplicaCluster", uses: ["Replica"])
   module("RandomMarkets", uses: ["Reference"])
   module("LargeHouses", uses: ["Clearing"], .unoptimised)
   module("ProfitSearch", uses: ["Clearing"])

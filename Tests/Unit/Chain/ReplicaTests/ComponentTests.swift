@@ -6,6 +6,7 @@ import Execution
 import Gossip
 import Ledger
 import Primitives
+import ReplicaCluster
 import Sodium
 import StateSync
 import Testing

@@ -4,6 +4,7 @@ import Clearing
 import Execution
 import Ledger
 import Primitives
+import ReplicaCluster
 import Testing
 import Wire
 

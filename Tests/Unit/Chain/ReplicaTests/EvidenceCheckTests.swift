@@ -6,6 +6,7 @@ import Execution
 import Gossip
 import Governance
 import Primitives
+import ReplicaCluster
 import Sodium
 import Testing
 import Wire

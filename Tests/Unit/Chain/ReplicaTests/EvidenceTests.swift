@@ -1,5 +1,6 @@
 // Misbehaviour on whole replicas: noticed, reported, punished once, and the same on every node (rules J1 to J9).
 
+import ReplicaCluster
 import TestSupport
 import Clearing
 import Consensus

@@ -4,6 +4,7 @@ import Execution
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 
 /// STORE-3: the ledger follows the journal at a distance.

@@ -1,6 +1,7 @@
 // Whole replicas heal themselves: who is dead gives its place to who stands by, and nobody else does (H1 to H9 of
 // docs/spec/protocol/validators.md).
 
+import ReplicaCluster
 import TestSupport
 import Clearing
 import Execution

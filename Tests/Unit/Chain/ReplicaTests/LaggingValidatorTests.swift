@@ -3,6 +3,7 @@
 import Clearing
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 
 struct LaggingValidatorTests {

@@ -2,6 +2,7 @@ import Clearing
 import Execution
 import Ledger
 import Primitives
+import ReplicaCluster
 import Sodium
 import Testing
 

@@ -2,6 +2,7 @@
 
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 import Wire
 

@@ -4,6 +4,7 @@ import Gossip
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 
 /// What a node may go on from after its disk was lost, restored or cut short.

@@ -7,6 +7,7 @@ import Gossip
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Sodium
 import Testing
 import Wire

@@ -7,6 +7,7 @@ import Governance
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 import Wire
 

@@ -7,6 +7,7 @@ import Execution
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Sodium
 import StateSync
 import Testing

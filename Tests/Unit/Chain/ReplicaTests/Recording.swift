@@ -9,6 +9,7 @@ import Gossip
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Sodium
 import Storage
 import TestSupport

@@ -6,6 +6,7 @@ import Execution
 import Gossip
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 
 @Suite struct RegressionScenarioTests {

@@ -1,3 +1,4 @@
+import ReplicaCluster
 import TestSupport
 import Clearing
 import Consensus

@@ -8,6 +8,7 @@ import Gossip
 import Governance
 import Ledger
 import Primitives
+import ReplicaCluster
 import SealQueue
 import Sodium
 import Testing

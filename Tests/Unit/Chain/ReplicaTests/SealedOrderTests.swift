@@ -9,6 +9,7 @@ import Governance
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import SealQueue
 import Sodium
 import StateSync

@@ -8,6 +8,7 @@ import Governance
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Sodium
 import StateSync
 import Testing

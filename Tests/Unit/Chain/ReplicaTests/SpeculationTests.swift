@@ -6,6 +6,7 @@ import Execution
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Testing
 
 @Suite struct SpeculationTests {

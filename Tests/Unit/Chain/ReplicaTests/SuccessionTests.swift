@@ -10,6 +10,7 @@ import Governance
 import Ledger
 import Primitives
 import Replica
+import ReplicaCluster
 import Sodium
 import TestSupport
 import Testing

@@ -1,6 +1,7 @@
 // Random networks: crashes, restarts, loss and partitions, then calm. Whatever happened, all agree, nothing
 // acknowledged is lost, and the chain goes on.
 
+import ReplicaCluster
 import TestSupport
 import Clearing
 import Consensus

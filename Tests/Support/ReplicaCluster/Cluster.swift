@@ -1,107 +1,109 @@
 // Replicas on a virtual network with virtual time: small and deterministic, for tests of the composition. Crash, restart
 // and partition work on the same journal and ledger that a host would keep.
 
-import Clearing
-import Consensus
-import Execution
+package import Clearing
+package import Consensus
+package import Execution
 import Gossip
-import Governance
-import Ledger
-import Primitives
-import Replica
-import Sodium
-import StateSync
+package import Governance
+package import Ledger
+package import Primitives
+package import Replica
+package import Sodium
+package import StateSync
 import Threshold
 import Wire
 
-final class Cluster {
-  struct Event {
-    var at: Instant
-    var order: UInt64
-    var node: Int
-    var life: Int
-    var input: Input
+package final class Cluster {
+  package struct Event {
+    package var at: Instant
+    package var order: UInt64
+    package var node: Int
+    package var life: Int
+    package var input: Input
   }
 
-  final class Node {
-    var replica: Replica?
+  package final class Node {
+    package var replica: Replica?
     /// Whether there is a replica: to ask itself would copy all of it, and this is asked for each event.
     fileprivate(set) var isUp = false
-    var life = 0
+    package var life = 0
     /// Of the program that it was started with.
-    var newestVersion = newestProtocolVersion
-    var journal: [JournalRecord] = []
-    var store = InMemoryStore()
-    var receipts: [UInt64: Receipt] = [:]
-    var refusals: [UInt64: Refusal] = [:]
-    var undecided: Set<UInt64> = []
-    var ready: Set<UInt64> = []
-    var finalized: [FinalizedBlock] = []
-    var proven: Height = 0
-    var certified: Height = 0
-    var secrets: SecretBytes?
-    var halted: String?
+    package var newestVersion = newestProtocolVersion
+    package var journal: [JournalRecord] = []
+    package var store = InMemoryStore()
+    package var receipts: [UInt64: Receipt] = [:]
+    package var refusals: [UInt64: Refusal] = [:]
+    package var undecided: Set<UInt64> = []
+    package var ready: Set<UInt64> = []
+    package var finalized: [FinalizedBlock] = []
+    package var proven: Height = 0
+    package var certified: Height = 0
+    package var secrets: SecretBytes?
+    package var halted: String?
     /// The disk does not finish any commit.
-    var isDiskStuck = false
-    var stuckCommit: Input?
+    package var isDiskStuck = false
+    package var stuckCommit: Input?
     /// Nothing that the journal is given becomes durable.
-    var isJournalStuck = false
-    var wake: Instant = .max
+    package var isJournalStuck = false
+    package var wake: Instant = .max
     /// Rules that peers broke, as this node says.
-    var reports: [String] = []
+    package var reports: [String] = []
     /// Until when it does not listen to a validator that forges signatures.
-    var rests: [(peer: ValidatorIndex, until: Instant)] = []
+    package var rests: [(peer: ValidatorIndex, until: Instant)] = []
     /// Why validators ended the session with it.
-    var dismissals: [String] = []
-    var shelf = CheckpointShelf()
+    package var dismissals: [String] = []
+    package var shelf = CheckpointShelf()
     /// A state that it fetches.
-    var fetched: InMemoryArchive?
+    package var fetched: InMemoryArchive?
     /// Begun with a state so many times.
-    var adoptions = 0
+    package var adoptions = 0
     /// Blocks that the ledger keeps.
-    var keptBlocks: Height = .max
+    package var keptBlocks: Height = .max
     /// Latest broadcasts.
-    var sent: [PeerMessage] = []
-    var committee: Committee? { replica?.inPlace(\.committee) }
+    package var sent: [PeerMessage] = []
+    package var committee: Committee? { replica?.inPlace(\.committee) }
     /// Of its last final block; 0 while it is down.
-    var height: Height { replica?.inPlace(\.finalHeight) ?? 0 }
+    package var height: Height { replica?.inPlace(\.finalHeight) ?? 0 }
+
+    package init() {}
   }
 
-  let genesis: Genesis
-  private(set) var identities: [Signer]
+  package let genesis: Genesis
+  package private(set) var identities: [Signer]
   /// The nodes after them are observers, and their places the numbers by which validators know them.
-  let validators: Int
-  var nodes: [Node] = []
-  var queue: [Event] = []
-  var now: Instant = 1_000_000_000
-  var order: UInt64 = 0
-  var random: SeededRandom
+  package let validators: Int
+  package var nodes: [Node] = []
+  package var queue: [Event] = []
+  package var now: Instant = 1_000_000_000
+  package var order: UInt64 = 0
+  package var random: SeededRandom
   /// Probability of loss in thousandths.
-  var loss: UInt64 = 0
-  var isCut: (Int, Int) -> Bool = { _, _ in false }
+  package var loss: UInt64 = 0
+  package var isCut: (Int, Int) -> Bool = { _, _ in false }
   /// How many times longer than usual messages take between two nodes.
-  var slowness: (Int, Int) -> Instant = { _, _ in 1 }
+  package var slowness: (Int, Int) -> Instant = { _, _ in 1 }
   /// What a sender holds a message back, besides; nil for one that it does not send.
-  var heldBack: (PeerMessage, Int, Int) -> Instant? = { _, _, _ in 0 }
+  package var heldBack: (PeerMessage, Int, Int) -> Instant? = { _, _, _ in 0 }
   /// What becomes of a message on its way from one node to another; nil where it does not arrive.
-  var forge: (PeerMessage, Int, Int) -> PeerMessage? = { message, _, _ in message }
-  let wallOrigin: Timestamp
+  package var forge: (PeerMessage, Int, Int) -> PeerMessage? = { message, _, _ in message }
+  package let wallOrigin: Timestamp
   /// How far every node's time is ahead.
-  var clockError: Int64 = 0
+  package var clockError: Int64 = 0
 
-  static func key(_ number: UInt8) -> PublicKey {
+  package static func key(_ number: UInt8) -> PublicKey {
     SigningKey(seed: [UInt8](repeating: number, count: 32))?.publicKey ?? .zero
   }
-  static let custodian: UInt8 = 200
-  static let authority: UInt8 = 201
+  package static let custodian: UInt8 = 200
+  package static let authority: UInt8 = 201
 
-  var settings = ReplicaSettings()
+  package var settings = ReplicaSettings()
   /// So few that a small state has many chunks.
-  static let recordsPerChunk = 8
+  package static let recordsPerChunk = 8
 
   /// CKPT-3: of nodes that start from now on.
-  var catchUpBy = CatchUpBy.blocks
-  var trustedGroupKey: PublicKey?
+  package var catchUpBy = CatchUpBy.blocks
+  package var trustedGroupKey: PublicKey?
 
   private func settings(of node: Int) -> ReplicaSettings {
     var settings = settings
@@ -111,7 +113,7 @@ final class Cluster {
     return settings
   }
 
-  init(
+  package init(
     validators: Int = 4, seed: UInt64 = 1, listings: [Listing] = [], settings: ReplicaSettings = ReplicaSettings(),
     epochBlocks: UInt64 = 0, accounts: Int = 4, version: ProtocolVersion = newestProtocolVersion,
     parameters: [ParameterValue] = []
@@ -139,7 +141,7 @@ final class Cluster {
   }
 
   /// Validators that are not there yet: whoever makes it gives it nodes and starts them.
-  init(stopped genesis: Genesis) {
+  package init(stopped genesis: Genesis) {
     self.genesis = genesis
     random = SeededRandom(seed: 8)
     validators = genesis.validators.count
@@ -148,7 +150,7 @@ final class Cluster {
   }
 
   /// A network that goes on from a state under another genesis, at a later time.
-  init(resuming genesis: Genesis, from state: ExportedState, after former: Cluster) throws {
+  package init(resuming genesis: Genesis, from state: ExportedState, after former: Cluster) throws {
     self.genesis = genesis
     random = SeededRandom(seed: 7)
     validators = genesis.validators.count
@@ -163,7 +165,7 @@ final class Cluster {
   }
 
   /// A node that follows; returns its place.
-  @discardableResult func addObserver() -> Int {
+  @discardableResult package func addObserver() -> Int {
     nodes.append(Node())
     identities.append(.standIn(Self.key(UInt8(150 + nodes.count))))
     start(nodes.count - 1)
@@ -171,7 +173,7 @@ final class Cluster {
   }
 
   /// Opens a session between two observers, which the first one dialled.
-  func link(_ caller: Int, to called: Int) {
+  package func link(_ caller: Int, to called: Int) {
     for (node, peer) in [(caller, called), (called, caller)] {
       let number = number(of: peer, at: node)
       let isDialled = node == caller
@@ -187,10 +189,10 @@ final class Cluster {
     one != other && [one, other].contains { $0 < validators || nodes[$0].replica?.index != nil }
   }
 
-  func key(_ node: Int) -> PublicKey { identities[node].publicKey }
+  package func key(_ node: Int) -> PublicKey { identities[node].publicKey }
 
   /// By which number `node` knows `peer` at present: its place in the committee, or an observer's.
-  func number(of peer: Int, at node: Int) -> ValidatorIndex {
+  package func number(of peer: Int, at node: Int) -> ValidatorIndex {
     guard let committee = nodes[node].committee else { return ValidatorIndex(peer) }
     if let place = committee.keys.firstIndex(of: key(peer)) { return ValidatorIndex(place) }
     return ValidatorIndex(committee.n + (peer >= validators ? peer - validators : Self.formerValidators + peer))
@@ -206,10 +208,10 @@ final class Cluster {
     return place >= Self.formerValidators ? place - Self.formerValidators : validators + place
   }
 
-  var moment: Moment { Moment(monotonic: now, wall: wallOrigin + now + clockError) }
+  package var moment: Moment { Moment(monotonic: now, wall: wallOrigin + now + clockError) }
 
   /// Starts a node from what it kept.
-  func start(_ index: Int, amnesiac: Bool = false) {
+  package func start(_ index: Int, amnesiac: Bool = false) {
     let node = nodes[index]
     node.life += 1
     node.newestVersion = settings.newestVersion
@@ -311,18 +313,18 @@ final class Cluster {
   }
 
   /// Memory is lost; journal and ledger stay.
-  func crash(_ index: Int) {
+  package func crash(_ index: Int) {
     nodes[index].replica = nil
     nodes[index].isUp = false
   }
 
-  func push(_ node: Int, _ input: Input, after delay: Instant) {
+  package func push(_ node: Int, _ input: Input, after delay: Instant) {
     order += 1
     queue.append(Event(at: now + delay, order: order, node: node, life: nodes[node].life, input: input))
   }
 
   /// Runs for a span of virtual time, or until `done`. Returns whether it was done.
-  @discardableResult func run(for span: Instant, until done: () -> Bool = { false }) -> Bool {
+  @discardableResult package func run(for span: Instant, until done: () -> Bool = { false }) -> Bool {
     let end = now + span
     while now < end {
       if done() { return true }
@@ -425,7 +427,7 @@ final class Cluster {
   }
 
   /// Of the newest block of a ledger; nil where none can be made of that.
-  static func checkpoint(
+  package static func checkpoint(
     of store: any LedgerStore, into archive: any StateArchive, recordsPerChunk: Int = recordsPerChunk
   ) throws -> Checkpoint {
     var records: [RecordChange] = []
@@ -473,7 +475,7 @@ final class Cluster {
   // MARK: Clients
 
   /// A signed transaction of one of the funded traders (100, 101, ...) or of the custodian or authority.
-  func transaction(_ trader: UInt8, _ actions: [Action], mode: TransactionMode = .bestEffort) -> [UInt8] {
+  package func transaction(_ trader: UInt8, _ actions: [Action], mode: TransactionMode = .bestEffort) -> [UInt8] {
     let key = Self.key(trader)
     var transaction = Transaction(
       chain: genesis.chain, signer: key, nonce: Nonce.make(time: moment.wall, random: random.next()),
@@ -482,37 +484,37 @@ final class Cluster {
     return transaction.wireBytes
   }
 
-  func sent(by node: Int) -> [PeerMessage] { nodes[node].sent }
+  package func sent(by node: Int) -> [PeerMessage] { nodes[node].sent }
 
   private var nextTicket: UInt64 = 0
 
-  @discardableResult func submit(_ bytes: [UInt8], to node: Int) -> UInt64 {
+  @discardableResult package func submit(_ bytes: [UInt8], to node: Int) -> UInt64 {
     nextTicket += 1
     let input = TransactionCheck.run(bytes, chain: genesis.chain, scheme: .standIn)
     push(node, .submit(bytes: bytes, input, ticket: nextTicket), after: 0)
     return nextTicket
   }
 
-  func read(at node: Int) -> UInt64 {
+  package func read(at node: Int) -> UInt64 {
     nextTicket += 1
     push(node, .read(ticket: nextTicket), after: 0)
     return nextTicket
   }
 
   /// A stored block with the certificate that made its order final, which the ledger need not keep (STORE-1).
-  func orderedBlock(of node: Int, at height: Height) -> FinalBlock? {
+  package func orderedBlock(of node: Int, at height: Height) -> FinalBlock? {
     guard let stored = try? nodes[node].store.block(at: height), var block = FinalBlock(stored) else { return nil }
     block.certificate = nodes[node].finalized.last { $0.header.height == height }?.certificate ?? block.certificate
     return block
   }
 
-  var heights: [Height] { nodes.map(\.height) }
-  func root(_ node: Int, at height: Height) -> Digest? {
+  package var heights: [Height] { nodes.map(\.height) }
+  package func root(_ node: Int, at height: Height) -> Digest? {
     nodes[node].finalized.last { $0.header.height == height }?.executed.stateRoot
   }
 }
 
 extension Replica {
   /// Reads without copying the whole replica first, as a getter of an optional one does.
-  mutating func inPlace<R>(_ read: (Replica) -> R) -> R { read(self) }
+  package mutating func inPlace<R>(_ read: (Replica) -> R) -> R { read(self) }
 }
