@@ -61,8 +61,11 @@ error_ppm=$(figure 'settled within' | sed -n 's/^\([0-9,]*\) ppm.*/\1/p' | tr -d
 [ "$error_ppm" -le 10000 ] || refuse "a settlement price is more than 1 % from the tape's last half hour"
 
 say "a sealed order, which no validator can read until its place is final"
+# On a busy machine the session can begin a day later, with other expiries.
+future=$("$novation" query instruments --socket "$directory/node0/novation.sock" --underlying BTC --kind future |
+  grep -o '^BTC-[0-9A-Z]*' | tail -n 1)
 "$novation" order place --sealed --socket "$directory/node0/novation.sock" --key "$directory/keys/alice.key" \
-  --side buy --quantity 0.01 --instrument BTC-6APR26 --market
+  --side buy --quantity 0.01 --instrument "$future" --market
 
 say "the network afterwards"
 "$novation" devnet status --dir "$directory"

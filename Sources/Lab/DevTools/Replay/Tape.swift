@@ -24,7 +24,7 @@ public enum Tape {
 
   /// When the tape begins on a network: at its proper place, or where that has passed, at the next full interval.
   package static func first(_ clock: MarketClock, now: Timestamp) -> Timestamp {
-    // Ten real seconds for starting nodes and funding, in whole intervals. A faster clock keeps the tape of the one that suits.
+    // Ten real seconds for starting nodes and funding, rounded up to an interval, and no more market time than at `clockRate`.
     let lead = 10 * Duration64.second * min(clock.rate, clockRate)
     let proper = clock.start + (lead + interval - 1) / interval * interval
     let market = clock.market(at: now + 2 * Duration64.second)
