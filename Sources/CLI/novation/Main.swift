@@ -1,7 +1,7 @@
 // The executable: it starts the process and assembles the commands.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Glibc
 import OperatorCommands
 import Platform

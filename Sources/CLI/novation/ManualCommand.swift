@@ -1,7 +1,7 @@
 // `novation manual`: manual pages, made from the same descriptions as the help.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Platform
 import Server
 

@@ -1,9 +1,9 @@
 // `--sealed` and its options, and what to show while waiting.
 
 package import ArgumentParser
+import ChainModel
 package import Clearing
 package import Client
-import ChainModel
 package import Platform
 package import Primitives
 import Sodium

@@ -1,9 +1,8 @@
 // `novation bench --shard`.
 
-import CommandKit
 import ArgumentParser
 import Benchmarks
-import DevTools
+import CommandKit
 import Platform
 
 extension BenchCommand {

@@ -1,8 +1,8 @@
 // `novation bench`: load on a running network, and what it bears.
 
-import CommandKit
 import ArgumentParser
 import Benchmarks
+import CommandKit
 import DevTools
 import Execution
 import Platform

@@ -1,7 +1,7 @@
 // The options of `novation replay` and `novation risk backtest` that describe their files.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import OptionChains
 import Platform
 import Primitives

@@ -1,7 +1,7 @@
 // `novation devnet trade` and `novation devnet overdraw`: many trades, and a fraud, in a private book of a local network.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import DevTools
 import Platform
 import Primitives

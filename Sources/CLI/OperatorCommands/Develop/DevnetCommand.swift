@@ -1,7 +1,7 @@
 // `novation devnet`: a local network of real processes.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import DevTools
 import Node
 import Platform

@@ -1,8 +1,8 @@
 // `novation devnet forge`: a fraud on a local shard, to see the dispute that follows.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import DevTools
 import Platform
 import Primitives

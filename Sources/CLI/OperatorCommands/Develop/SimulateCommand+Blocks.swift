@@ -1,7 +1,7 @@
 // `novation simulate --interchain`, `--private` and `--combined`: runs that go block by block, without consensus.
 
-import CommandKit
 import BlockSimulator
+import CommandKit
 import Platform
 import Primitives
 import Training

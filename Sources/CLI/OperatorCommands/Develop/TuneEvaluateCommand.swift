@@ -1,9 +1,8 @@
 // `novation tune evaluate`: compares a tuning model with its rivals in the withheld regimes.
 
-import CommandKit
 import ArgumentParser
 import Benchmarks
-import DevTools
+import CommandKit
 import Node
 import Platform
 import Training

@@ -1,7 +1,7 @@
 // `novation tune train`: trains a tuning model in the simulator, and compares it with the shipped one.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Glibc
 import Node
 import Platform

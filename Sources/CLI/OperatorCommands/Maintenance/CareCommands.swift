@@ -1,7 +1,7 @@
 // `novation doctor`, `backup`, `snapshot`, `restore`, `prune`: care of a node's ledger.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Maintenance
 import Platform
 import Primitives

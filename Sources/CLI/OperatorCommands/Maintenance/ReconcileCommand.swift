@@ -1,9 +1,9 @@
 // `novation reconcile`: the custodian's steps on a resumed chain (RESUME-7).
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,8 +1,8 @@
 // `novation export-state` and `novation genesis resume`: how a network goes on that has lost more validators than it may.
 
-import CommandKit
 import APIModel
 import ArgumentParser
+import CommandKit
 import Execution
 import Maintenance
 import Platform

@@ -1,8 +1,8 @@
 // `novation validator bond post|release`: the collateral of a validator's key (rules G1 to G5).
 
-import CommandKit
 import ArgumentParser
 import Clearing
+import CommandKit
 
 extension ValidatorCommand {
   struct Bond: AsyncParsableCommand {

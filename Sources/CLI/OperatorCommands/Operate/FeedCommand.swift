@@ -1,7 +1,7 @@
 // `novation oracle feed`: live prices for a validator; what novation-oracle.service runs.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Feeder
 import Platform
 import Primitives

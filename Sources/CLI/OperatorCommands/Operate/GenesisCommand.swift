@@ -1,10 +1,10 @@
 // `novation genesis`: what all nodes of a network agree on before its first block.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Execution
 import Governance
 import Platform

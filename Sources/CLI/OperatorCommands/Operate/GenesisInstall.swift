@@ -1,8 +1,8 @@
 // `novation genesis install`: checks a genesis and puts it where `novation init` told the node to look.
 
-import CommandKit
 import APIModel
 import ArgumentParser
+import CommandKit
 import Execution
 import Node
 import Platform

@@ -1,7 +1,7 @@
 // `novation init`: a node's key and configuration, ready to edit.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Feeder
 import Node
 import Platform

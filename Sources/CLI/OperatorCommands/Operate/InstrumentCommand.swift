@@ -1,10 +1,10 @@
 // `novation instrument`: the work of the listing authority.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Governance
 import Platform
 import Primitives

@@ -1,9 +1,9 @@
 // `novation validator propose parameter|underlying|custodian|listing-authority|payment` (VER-8, GOV-1 to GOV-7).
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Governance
 import Platform
 import Primitives

@@ -1,8 +1,8 @@
 // `novation validator operator-key` and `validator propose operator-key` (OPERATOR-2, OPERATOR-3).
 
-import CommandKit
 import ArgumentParser
 import Clearing
+import CommandKit
 import Governance
 import Platform
 import Primitives

@@ -1,8 +1,8 @@
 // `novation oracle`: how real prices come in. `publish` takes them from a feeder of the operator's own.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Glibc
 import Node
 import Platform

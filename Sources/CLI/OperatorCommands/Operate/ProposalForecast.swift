@@ -1,7 +1,7 @@
 // `novation validator propose --dry-run`: what a change would mean for quorums, finality and reliability.
 
-import CommandKit
 import Clearing
+import CommandKit
 import Consensus
 import Governance
 import Platform

@@ -1,8 +1,8 @@
 // `novation validator safe-to-stop`: whether the network can do without this node now (SHARE-7).
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 extension ValidatorCommand {

@@ -1,8 +1,8 @@
 // `novation validator nominate|dismiss|rejoin`: who may take the place of a validator that fails (rules H7 to H10).
 
-import CommandKit
 import ArgumentParser
 import Clearing
+import CommandKit
 import Governance
 import Platform
 import Primitives

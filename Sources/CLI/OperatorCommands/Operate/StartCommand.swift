@@ -1,7 +1,7 @@
 // `novation start`: a node in the foreground; what the systemd unit runs.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Node
 import Platform
 import Primitives

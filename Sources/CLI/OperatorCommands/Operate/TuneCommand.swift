@@ -1,8 +1,8 @@
 // `novation tune`: the learned timer and batch settings.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 struct TuneCommand: AsyncParsableCommand {

@@ -1,9 +1,9 @@
 // `novation validator propose|approve|withdraw|retire|rotate-key`: how operators change who decides (rules V1 to V8).
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Consensus
 import Governance
 import Platform

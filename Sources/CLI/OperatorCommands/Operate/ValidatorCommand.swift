@@ -1,8 +1,8 @@
 // `novation validator list|status`: who decides, how they are doing, and what is about to change.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 struct ValidatorCommand: AsyncParsableCommand {

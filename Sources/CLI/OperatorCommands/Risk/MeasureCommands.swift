@@ -1,9 +1,9 @@
 // `novation risk halt|reduce-only|margin`: the risk manager's commands, and what other commands for measures share with them.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Governance
 import Platform
 import Primitives

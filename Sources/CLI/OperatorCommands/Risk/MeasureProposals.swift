@@ -1,9 +1,9 @@
 // `novation validator propose risk-manager|confirm|lift`: a quorum's part in the controls.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Governance
 import Platform
 import Primitives

@@ -1,9 +1,9 @@
 // `novation risk stress` and `novation risk backtest`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import DevTools
 import OptionChains
 import Platform

@@ -1,8 +1,8 @@
-// What the commands on a node's history share: which account or page, and reads that wait for the node's index.
+// What the commands on a node's history share: which account or page.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,8 +1,8 @@
 // `novation order history` and `order show`: orders, closed ones included.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

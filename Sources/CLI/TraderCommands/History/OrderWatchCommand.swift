@@ -1,8 +1,8 @@
 // `novation order watch`: an account's orders and fills as they become final.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,8 +1,8 @@
 // `novation query candles`, `ticker` and `settlement`: past prices, from the node's history index.
 
 public import ArgumentParser
-import CommandKit
 import Client
+import CommandKit
 import History
 import Platform
 import Primitives

@@ -1,8 +1,8 @@
 // `novation pnl`: an account's realised and unrealised profit and loss.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

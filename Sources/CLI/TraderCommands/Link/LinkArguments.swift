@@ -1,9 +1,9 @@
-// How the link commands name a link, a network and a second node, and how they sign and report.
+// How the link commands name a link and a network, and how they sign and report.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import InterchainServices
 import Platform

@@ -1,8 +1,8 @@
 // `novation link`: the command group, and the commands that only read.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,9 +1,9 @@
 // `novation link accept`, `collect` and `concede`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import Platform
 import Primitives

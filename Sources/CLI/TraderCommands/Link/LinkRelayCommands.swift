@@ -1,10 +1,10 @@
 // `novation link relay`, which novation-relay@.service runs, and the two proofs that anybody may submit by hand.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import InterchainServices
 import Platform

@@ -1,9 +1,9 @@
 // `novation link send` and `novation link wait`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import Platform
 import Primitives

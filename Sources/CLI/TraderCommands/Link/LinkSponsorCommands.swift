@@ -1,9 +1,9 @@
 // `novation link open` and `novation link limit`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import InterchainServices
 import Platform

@@ -1,8 +1,8 @@
 // Follows a packet on its source network, from the transaction that sent it to its settlement.
 
-import CommandKit
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import InterchainServices
 import Platform

@@ -1,8 +1,8 @@
 // What positions will be worth and need in a parcel (LINK-6), from a node's what-if margin.
 
-import CommandKit
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import Platform
 import Primitives

@@ -1,11 +1,11 @@
 // The arguments that the commands of private books share.
 
-import CommandKit
 import ArgumentParser
 import BookWallet
 import Books
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import ZeroKnowledge

@@ -1,8 +1,8 @@
 // `novation private`: the command group, and the commands that only read.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 
 struct PrivateCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

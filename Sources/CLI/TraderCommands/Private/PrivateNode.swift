@@ -1,11 +1,11 @@
 // The node from which a command reads a private book, and the wallets that go with it.
 
-import CommandKit
 import ArgumentParser
 import BookWallet
 import Books
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import Sodium

@@ -1,10 +1,10 @@
 // ZK-3: the commands that make, sign and record the files that member and client exchange.
 
-import CommandKit
 import ArgumentParser
 import BookWallet
 import Books
 import Client
+import CommandKit
 import Glibc
 import Platform
 import Primitives

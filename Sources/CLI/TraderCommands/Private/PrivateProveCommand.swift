@@ -1,11 +1,11 @@
 // `novation private prove`: sheet, proof, submission and outcome of a batch, once or again and again.
 
-import CommandKit
 import ArgumentParser
 import BookWallet
 import Books
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import ServiceRuntime

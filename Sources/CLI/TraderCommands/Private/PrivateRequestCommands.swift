@@ -1,11 +1,11 @@
 // The commands of private books that send one request and need no openings.
 
-import CommandKit
 import ArgumentParser
 import BookWallet
 import Books
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import ZeroKnowledge

@@ -1,10 +1,10 @@
 // The commands that use a seat's committed openings: `check`, `open` and `claim`.
 
-import CommandKit
 import ArgumentParser
 import BookWallet
 import Books
 import Client
+import CommandKit
 import Platform
 import Primitives
 import ZeroKnowledge

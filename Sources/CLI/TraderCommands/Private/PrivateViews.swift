@@ -1,10 +1,10 @@
 // An offer and a seat, as people read them.
 
-import CommandKit
 import BookWallet
 import Books
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import ZeroKnowledge

@@ -1,8 +1,8 @@
 // `novation query account`: one account, or the list of all.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,9 +1,9 @@
 // `novation export trades|settlements|fees|statement|interchain`: CSV or JSON of what the ledger holds.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,7 +1,7 @@
 // The blocks of an export, from the heights, dates or times in --from and --to.
 
-import CommandKit
 import Client
+import CommandKit
 import Platform
 import Primitives
 

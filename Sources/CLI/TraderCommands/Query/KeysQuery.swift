@@ -1,8 +1,8 @@
 // `novation query keys`: the group key, its successions, and the committee keys.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 struct KeysQuery: AsyncParsableCommand {

@@ -1,10 +1,10 @@
 // `novation query margin` and `novation query greeks`.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

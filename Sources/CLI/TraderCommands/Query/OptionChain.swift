@@ -1,7 +1,7 @@
 // An option chain from what a node tells of instruments and prices: marks, and what they imply.
 
-import CommandKit
 import APIModel
+import CommandKit
 import Platform
 import Pricing
 import Primitives

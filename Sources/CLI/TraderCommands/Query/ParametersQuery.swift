@@ -1,8 +1,8 @@
 // `novation query parameters`.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 struct ParametersQuery: AsyncParsableCommand {

@@ -1,7 +1,7 @@
 // `novation price`: theoretical price and Greeks, by the arithmetic the chain uses.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Platform
 import Pricing
 import Primitives

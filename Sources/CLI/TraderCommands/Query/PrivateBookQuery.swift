@@ -1,8 +1,8 @@
 // `novation query private-book`.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 struct PrivateBookQuery: AsyncParsableCommand {

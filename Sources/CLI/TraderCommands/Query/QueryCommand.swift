@@ -1,9 +1,9 @@
 // `novation query ...`: state, from any node.
 
-import CommandKit
-import Clearing
 import ArgumentParser
+import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

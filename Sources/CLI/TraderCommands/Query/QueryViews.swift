@@ -1,7 +1,7 @@
 // Answers of the API as people read them.
 
-import CommandKit
 import Clearing
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,8 +1,8 @@
 // `novation reliability`: how many orders are final in time, and what that depends on.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Server
 

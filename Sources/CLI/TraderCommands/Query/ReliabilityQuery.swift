@@ -1,8 +1,8 @@
 // `novation query reliability`: the chain's own record. `novation reliability` shows what one node has measured.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

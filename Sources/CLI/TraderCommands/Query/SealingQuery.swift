@@ -1,9 +1,9 @@
 // `novation query sealing`.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 
 struct SealingQuery: AsyncParsableCommand {

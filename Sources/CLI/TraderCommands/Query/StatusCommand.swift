@@ -1,9 +1,9 @@
 // `novation status`: one screen about one node.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Client
+import CommandKit
 import Node
 import Platform
 import Primitives

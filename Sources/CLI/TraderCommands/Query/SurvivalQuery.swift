@@ -1,9 +1,9 @@
 // `novation query survival`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Glibc
 import Platform
 import Primitives

@@ -1,8 +1,8 @@
 // `novation top`: a screen about one node that is drawn again and again.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,8 +1,8 @@
 // `novation trades`: the last trades of an instrument, or all trades as they become final.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 import Synchronization

@@ -1,8 +1,8 @@
 // `novation verify`: a certificate, receipt or account checked offline.
 
-import CommandKit
 import APIModel
 import ArgumentParser
+import CommandKit
 import Maintenance
 import Platform
 import Primitives

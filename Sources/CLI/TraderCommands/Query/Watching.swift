@@ -1,8 +1,8 @@
 // Commands that show something once, or again and again with --watch.
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,10 +1,10 @@
 // `novation shard genesis|register|approve|bond`: from a genesis file to an open shard (SHARD-1).
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Execution
 import Platform
 import Primitives

@@ -1,10 +1,10 @@
 // `novation shard deposit|withdraw|force`: what a trader sends to a shard, or asks of it (SHARD-3).
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import Shards

@@ -1,8 +1,8 @@
 // `novation shard challenge`: asks the anchor's validators to replay a checkpoint's segment (SHARD-8).
 
-import CommandKit
 import APIModel
 import ArgumentParser
+import CommandKit
 import Platform
 import Primitives
 import Shards

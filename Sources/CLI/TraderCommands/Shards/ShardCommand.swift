@@ -1,10 +1,10 @@
 // `novation shard`: networks that trade under their own consensus while an anchor keeps the money.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import Shards

@@ -1,10 +1,10 @@
 // `novation shard exit`: claims from a shard's vault what it owes an owner (SHARD-3, SHARD-11).
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import InterchainServices
 import Platform
 import Primitives

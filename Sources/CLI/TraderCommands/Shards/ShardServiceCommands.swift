@@ -1,9 +1,9 @@
 // `novation shard sign`, `attest` and `watch`: the long-running processes of a shard, and their replay child.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Client
+import CommandKit
 import Execution
 import InterchainServices
 import Platform

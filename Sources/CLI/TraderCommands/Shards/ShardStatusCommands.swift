@@ -1,9 +1,9 @@
 // `novation shard status|wait`: what an anchor knows of its shards.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,9 +1,9 @@
 // `novation swap`, and its subcommands that move dollars.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import Platform
 import Primitives

@@ -1,10 +1,10 @@
 // `novation swap list` and `novation swap check`.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Interchain
 import Ledger
 import Platform

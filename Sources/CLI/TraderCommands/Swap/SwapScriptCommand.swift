@@ -1,7 +1,7 @@
 // `novation swap script`.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 import Interchain
 import Platform
 import Primitives

@@ -1,9 +1,9 @@
 // `novation account sub open|list|id` and `novation account accept`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,7 +1,7 @@
 // The keys of `ssh-agent`, as `novation key list --agent` and `key show agent:NAME` print them.
 
-import CommandKit
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,7 +1,7 @@
 // `novation cancel`: the same as `novation order cancel`, for when it has to be quick.
 
-import CommandKit
 import ArgumentParser
+import CommandKit
 
 struct CancelCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

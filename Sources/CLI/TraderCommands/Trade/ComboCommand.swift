@@ -1,9 +1,9 @@
 // `novation combo create|place|cancel|list`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,9 +1,9 @@
 // `novation key delegate` and `novation key revoke`: keys that trade for an account, with limits and an end.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

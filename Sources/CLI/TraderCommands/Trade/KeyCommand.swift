@@ -1,8 +1,8 @@
 // `novation key new|list|show|import|export`: the keystore. (`delegate` and `revoke` have a file of their own.)
 
-import CommandKit
 import ArgumentParser
 import Client
+import CommandKit
 import Glibc
 import Platform
 import Primitives

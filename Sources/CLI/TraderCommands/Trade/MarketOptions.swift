@@ -1,9 +1,9 @@
 // Market orders of `novation order place`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

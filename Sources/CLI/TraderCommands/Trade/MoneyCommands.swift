@@ -1,9 +1,9 @@
 // `novation transfer` and `novation withdraw`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

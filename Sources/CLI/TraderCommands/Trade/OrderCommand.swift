@@ -1,9 +1,9 @@
 // `novation order place|cancel|amend|list`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

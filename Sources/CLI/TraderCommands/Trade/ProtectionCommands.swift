@@ -1,9 +1,9 @@
 // `novation liquidation` and `novation fund`: what others do for the market when an account is in liquidation.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 
 struct LiquidationCommand: AsyncParsableCommand {

@@ -1,9 +1,9 @@
 // `novation quote set|protect` and `novation lease`: what market makers use.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 

@@ -1,10 +1,10 @@
 // `novation rfq quote|show|take`: prices asked for and given outside the books.
 
-import CommandKit
 import APIModel
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import Sodium

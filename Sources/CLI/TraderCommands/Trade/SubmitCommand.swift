@@ -1,9 +1,9 @@
 // `novation submit`: canonical bytes that are signed already, or actions in JSON to sign.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 import Sodium

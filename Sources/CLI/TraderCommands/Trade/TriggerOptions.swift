@@ -1,9 +1,9 @@
 // Stops, take-profits, linked orders and icebergs of `novation order place`.
 
-import CommandKit
 import ArgumentParser
 import Clearing
 import Client
+import CommandKit
 import Platform
 import Primitives
 
