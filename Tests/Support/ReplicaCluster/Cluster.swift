@@ -26,7 +26,7 @@ package final class Cluster {
   package final class Node {
     package var replica: Replica?
     /// Whether there is a replica: to ask itself would copy all of it, and this is asked for each event.
-    fileprivate(set) var isUp = false
+    package fileprivate(set) var isUp = false
     package var life = 0
     /// Of the program that it was started with.
     package var newestVersion = newestProtocolVersion
