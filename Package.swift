@@ -71,7 +71,8 @@ area("Ordering") {
   module("Gossip", uses: ["Sodium", "Wire"])
   // Measures load and network conditions, and chooses timer and batch settings from them
   module("Tuning", uses: ["Pricing"])
-  tests("Election", "Coin", "CommitteeKey", "Tuning", "Consensus", "Gossip")
+  tests("Election", "Coin", "CommitteeKey", "Tuning", "Consensus")
+  tests("Gossip", code: .optimised)
 }
 area("Chain") {
   // Genesis, blocks and receipts, and the actions and records of swaps, links, shards and private books
