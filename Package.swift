@@ -50,10 +50,24 @@ area("Market") {
   module("ClearingModel", uses: ["Governance", "Pricing", "SealQueue"])
   // Marks, and every account's cash, positions and margin
   module("Portfolios", uses: ["ClearingModel", "CScenarios"])
-  // Liquidation, the waterfall and the default fund
-  module("Defaults", uses: ["Portfolios"])
-  // The engine: order books, the oracle, settlement, custody and the phases of a block
-  module("Clearing", uses: ["Defaults", "Outage"])
+  // A block's events, and the counters that number orders, trades and withdrawals
+  module("EventLog", uses: ["ClearingModel"])
+  // The terms, notices and protocol rules in force
+  module("Rulebook", uses: ["Portfolios"])
+  // Price observations, and the rounds, surfaces and settlement prices that follow from them
+  module("Oracle", uses: ["Outage", "Rulebook"])
+  // The parts above in one value, with nonces, delegated keys and the checks that need several of them
+  module("MarketState", uses: ["EventLog", "Oracle"])
+  // Instruments, orders, triggers, quotes, combos, auctions and fees
+  module("Trading", uses: ["MarketState"])
+  // Margin calls, liquidation, the waterfall and the default fund
+  module("Defaults", uses: ["Trading"])
+  // Deposits, withdrawals and cash transfers
+  module("Custody", uses: ["Defaults"])
+  // Expiry and the payment of payoffs
+  module("Settlement", uses: ["Trading"])
+  // The engine: the phases of a block, dispatch to the parts, and savepoints
+  module("Clearing", uses: ["Custody", "Settlement"])
   // Each account's orders, fills and P&L, derived from final blocks
   module("History", uses: ["ClearingModel"])
   // Daily books, derived from final blocks

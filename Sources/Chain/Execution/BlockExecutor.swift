@@ -168,7 +168,7 @@ public struct BlockExecutor: Sendable {
 
   private var escrowFault: String? {
     guard system.tables.interchain.isInUse else { return nil }
-    let held: Amount = clearing.tables.accounts[AccountKey(.escrow)]?.cash ?? 0
+    let held: Amount = clearing.market.portfolios.tables.accounts[AccountKey(.escrow)]?.cash ?? 0
     let owed: Int128 = system.tables.interchain.escrowed
     return Int128(held) == owed
       ? nil : "the escrow account holds \(held), but swaps, links and shards account for \(owed)"

@@ -184,7 +184,8 @@ extension Replica {
       return false
     }
     // Of nobody; or on its way already, from here or from a client of this node.
-    guard input.transaction.map({ clearing.tables.accounts.contains(AccountKey($0.account)) }) ?? false,
+    guard
+      input.transaction.map({ clearing.market.portfolios.tables.accounts.contains(AccountKey($0.account)) }) ?? false,
       mempool.acceptsForwarded(input.hash), !sealing.isDeferred(input.hash), laneAccepts(transactionBytes: bytes.count)
     else {
       counters.observerTransactionsRefused &+= 1

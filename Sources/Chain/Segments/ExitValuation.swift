@@ -19,10 +19,12 @@ public struct ExitValuation: Sendable {
   /// `records` are those of the last accepted checkpoint, `unexecuted` the messages that it had not executed, and `entered` all
   /// that ever entered the vault.
   public init(shard: Digest, records: ShardRecords, marks: ClosingMarks, unexecuted: [HomeMessage], entered: Amount) {
-    var tables: ClearingTables = ClearingTables()
+    var parts = StoredParts()
     var loader: LoadTables = LoadTables(from: records.list)
-    tables.list(&loader)
-    func owner(of account: AccountID) -> AccountID { tables.subAccounts[AccountKey(account)]?.owner ?? account }
+    parts.list(&loader)
+    func owner(of account: AccountID) -> AccountID {
+      parts.portfolios.tables.subAccounts[AccountKey(account)]?.owner ?? account
+    }
 
     var vault: VaultDivision = VaultDivision(left: max(0, entered))
     var deposits: [AccountID: Int128] = [:]
@@ -36,10 +38,10 @@ public struct ExitValuation: Sendable {
     var equities: [AccountID: Int128] = [:]
     var shares: [AccountID: Int128] = [:]
     // EXIT-1: the version is in the accepted records, so it does not matter who values them, or when.
-    let rules = ProtocolRules(version: tables.governance.protocolState.versionRecord?.version ?? 1)
+    let rules = ProtocolRules(version: parts.governance.protocolState.versionRecord?.version ?? 1)
     let isSubordinated = rules.subordinatesFundAtExit && !Mutant.has(.exitFundRanksEqually)
-    for (account, equity) in Self.equities(in: tables, at: ExitPrices(marks, unexecuted)) where equity > 0 {
-      let share: Amount = isSubordinated ? tables.fundShares[AccountKey(account)]?.amount ?? 0 : 0
+    for (account, equity) in Self.equities(in: parts, at: ExitPrices(marks, unexecuted)) where equity > 0 {
+      let share: Amount = isSubordinated ? parts.defaults.fundShares[AccountKey(account)]?.amount ?? 0 : 0
       let junior = min(equity, Int128(max(0, share)))
       equities[owner(of: account), default: 0] += equity - junior
       shares[owner(of: account), default: 0] += junior
@@ -48,7 +50,7 @@ public struct ExitValuation: Sendable {
     shortfall = unpaid.saturatingAdding(vault.pay(shares))
 
     var claims: [(number: UInt64, record: ClaimRecord)] = []
-    tables.claims.forEach { key, _, record in claims.append((key.number, record)) }
+    parts.defaults.claims.forEach { key, _, record in claims.append((key.number, record)) }
     for (_, claim) in claims.sorted(by: { $0.number < $1.number }) {
       vault.pay([owner(of: claim.account): Int128(claim.amount)])
     }
@@ -57,19 +59,19 @@ public struct ExitValuation: Sendable {
   }
 
   /// Of every account, with what the house holds in its name.
-  private static func equities(in tables: ClearingTables, at prices: ExitPrices) -> [AccountID: Int128] {
+  private static func equities(in parts: StoredParts, at prices: ExitPrices) -> [AccountID: Int128] {
     var equities: [AccountID: Int128] = [:]
     func add(_ amount: Amount, to account: AccountID) { equities[account, default: 0] += Int128(amount) }
-    tables.accounts.forEach { key, _, record in add(record.cash, to: key.id) }
-    tables.positions.forEach { key, _, record in
+    parts.portfolios.tables.accounts.forEach { key, _, record in add(record.cash, to: key.id) }
+    parts.portfolios.tables.positions.forEach { key, _, record in
       let price: Price = prices.perLot(
-        of: key.instrument, lastTrade: tables.instruments[key.instrument]?.lastPrice ?? 0)
+        of: key.instrument, lastTrade: parts.trading.tables.instruments[key.instrument]?.lastPrice ?? 0)
       let unpaid: Amount = key.instrument.kind == .future ? record.entry : 0
       equities[key.account, default: 0] += Int128(record.quantity) * Int128(price) - Int128(unpaid)
     }
-    tables.fundShares.forEach { key, _, record in add(record.amount, to: key.id) }
-    tables.governance.bonds.forEach { account, amount in add(amount, to: account) }
-    for envelope in tables.seals.envelopes { add(envelope.fee, to: envelope.label.account) }
+    parts.defaults.fundShares.forEach { key, _, record in add(record.amount, to: key.id) }
+    parts.governance.bonds.forEach { account, amount in add(amount, to: account) }
+    for envelope in parts.seals.envelopes { add(envelope.fee, to: envelope.label.account) }
     return equities
   }
 }

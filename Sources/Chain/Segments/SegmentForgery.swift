@@ -12,7 +12,7 @@ extension SealedSegment {
   ///
   /// Nil if the account does not exist at the end of the segment, or the segment does not follow `before`.
   public func minting(_ amount: Amount, for account: AccountID, over before: ShardRecords) -> SealedSegment? {
-    let (table, key): (TableID, [UInt8]) = (ClearingTables().accounts.id, AccountKey(account).wireBytes)
+    let (table, key): (TableID, [UInt8]) = (Portfolios().tables.accounts.id, AccountKey(account).wireBytes)
     guard let value = (try? before.following(bytes, to: checkpoint))?.value(table: table, key: key),
       var record = try? WireReader.decode(AccountRecord.self, from: value)
     else { return nil }

@@ -32,25 +32,28 @@ enum SegmentWork {
     }
   }
 
-  /// Of executing a block that left these tables, and had `actionsBefore` as its parent's count of actions.
-  static func of(_ result: BlockResult, actionsBefore: UInt64, leaving tables: borrowing ClearingTables) -> Int {
+  /// Of executing a block that left this house, and had `actionsBefore` as its parent's count of actions.
+  static func of(_ result: BlockResult, actionsBefore: UInt64, leaving house: borrowing ClearingHouse) -> Int {
     // The rest of the engine's count is mostly work that was rolled back, whose units take twice as long.
-    let actions: Int = Int(UInt32(truncatingIfNeeded: (tables.totals[SingletonKey()]?.actions ?? 0) &- actionsBefore))
+    let actions: Int = Int(UInt32(truncatingIfNeeded: house.statistics.actions &- actionsBefore))
     let rest: Int = max(0, result.work - event * (result.events.count + actions))
     // The engine does not count its passes over whole tables.
     let everyBlock: Int =
-      block + 4 * tables.feeds.count + tables.instruments.count / 16 + tables.combos.count + 2
-      * tables.liquidations.count
+      block + 4 * house.market.oracle.tables.feeds.count + house.trading.tables.instruments.count / 16
+      + house.trading.tables.combos.count + 2
+      * house.defaults.liquidations.count
     let isRepriced: Bool = result.events.contains {
       switch $0.kind {
       case .price, .expirySettled: true
       default: false
       }
     }
-    let held: Int = tables.accounts.count + tables.positions.count + tables.orders.count
+    let held: Int =
+      house.market.portfolios.tables.accounts.count + house.market.portfolios.tables.positions.count
+      + house.trading.tables.orders.count
     // MARGIN-1 may need every node of every instrument and holding.
-    let (perInstrument, perHeld) = tables.marginNotice.count > 0 ? (128, 8) : (64, 2)
+    let (perInstrument, perHeld) = house.market.rulebook.tables.marginNotice.count > 0 ? (128, 8) : (64, 2)
     return result.work + rest + everyBlock
-      + (isRepriced ? perInstrument * tables.instruments.count + perHeld * held : 0)
+      + (isRepriced ? perInstrument * house.trading.tables.instruments.count + perHeld * held : 0)
   }
 }

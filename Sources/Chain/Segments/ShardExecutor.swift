@@ -43,7 +43,8 @@ public struct ShardExecutor: Sendable {
     clearing.visitTables(&loader)
     system.visitTables(&loader)
     guard loader.loaded == records.count,
-      Int(clearing.tables.totals[SingletonKey()]?.nextAccount ?? .max) == clearing.tables.accounts.count
+      Int(clearing.market.log.table[SingletonKey()]?.nextAccount ?? .max)
+        == clearing.market.portfolios.tables.accounts.count
     else { throw .unusableState }
     clearing.rebuildIndices()
     system.rebuild()
@@ -72,14 +73,14 @@ public struct ShardExecutor: Sendable {
       for (bytes, input) in zip(batch.transactions, inputs) { work += SegmentWork.of(bytes, checked: input) }
       ordered.append(HeldBatch(batch, chain: laneChain), checked: inputs, validators: committee.n)
     }
-    let actions: UInt64 = executor.clearing.tables.totals[SingletonKey()]?.actions ?? 0
+    let actions: UInt64 = executor.clearing.market.log.table[SingletonKey()]?.actions ?? 0
     let executed: ExecutedBlock = executor.apply(ordered, orderedBy: committee)
     executor.release()
     tip = SegmentBlock(header: block.header, cut: block.cut, batches: [])
     tipHash = block.header.hash(chain: committee.chain)
     tipCut = executed.endsCommittee ? LaneCut() : cut
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
-    return (executed, work + SegmentWork.of(executed.result, actionsBefore: actions, leaving: executor.clearing.tables))
+    return (executed, work + SegmentWork.of(executed.result, actionsBefore: actions, leaving: executor.clearing))
   }
 
   private func check(_ header: Header) throws(SegmentFault) {

@@ -182,7 +182,7 @@ public final class WorldSimulation {
     clock.now += (network.market.future.expiry - house.marketTime(at: clock.now)) / house.genesis.clockRate + 1
     settle {
       (sites + shards.filter { $0.checker.record?.status == .open }.map(\.checker.site)).compactMap { site in
-        Holdings.read(site.network.house.tables).values.allSatisfy(\.lots.isEmpty)
+        Holdings.read(site.network.house.market.portfolios).values.allSatisfy(\.lots.isEmpty)
           ? nil : (Promise.exit.rawValue, "positions on \(site.network.name) have not settled")
       }
     }
@@ -232,7 +232,7 @@ public final class WorldSimulation {
 
   /// CLOCK-2 holds an expiry for up to 15 minutes, which count only while blocks are at most a minute apart.
   private var stepLength: Timestamp {
-    if run.isCalm, sites.contains(where: { $0.network.executor.clearing.tables.expiryHolds.count > 0 }) {
+    if run.isCalm, sites.contains(where: { $0.network.executor.clearing.settlement.tables.expiryHolds.count > 0 }) {
       run.count(.stepsWithHeldExpiries)
       return 59 * Duration64.second
     }

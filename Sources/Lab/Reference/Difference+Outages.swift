@@ -10,7 +10,7 @@ extension Model {
       let theirs: [String: [Int128]] = Self.outageFigures(of: underlying, in: engine)
       let mine: [String: [Int128]] = state.outages[underlying].map(outageFigures) ?? [:]
       if let difference = compare("underlying \(underlying), outage", theirs, mine) { return difference }
-      let witnesses: [PublicKey] = engine.tables.outages.gaps(of: underlying)?.open?.witnesses ?? []
+      let witnesses: [PublicKey] = engine.market.oracle.tables.outages.gaps(of: underlying)?.open?.witnesses ?? []
       guard witnesses != state.outages[underlying]?.witnesses ?? [] else { continue }
       return "witnesses of \(underlying): engine \(witnesses), model \(state.outages[underlying]?.witnesses ?? [])"
     }
@@ -27,7 +27,7 @@ extension Model {
       "observed": [Int128(report.observedSeconds)], "horizon": [Int128(report.horizonSeconds)],
       "target": [Int128(report.targetPpm(mostPpm: .max))],
       "schedule": [schedule.addOnPpm, schedule.nextAddOnPpm, schedule.nextAt].map { Int128($0) },
-      "ranges": engine.tables.outages.addOn(of: underlying)?.ranges.map { Int128($0) } ?? [],
+      "ranges": engine.market.oracle.tables.outages.addOn(of: underlying)?.ranges.map { Int128($0) } ?? [],
     ]
   }
 

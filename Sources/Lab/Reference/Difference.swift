@@ -56,21 +56,21 @@ extension Model {
 
   private func moneyDifference(_ engine: ClearingHouse) -> String? {
     var accounts: [AccountID: Account] = [:]
-    engine.tables.accounts.forEach { key, _, record in
+    engine.market.portfolios.tables.accounts.forEach { key, _, record in
       accounts[key.id] = Account(
         number: record.number, cash: record.cash, isCalled: record.marginCall, isCollateralised: record.isCollateralised
       )
     }
     var positions: [AccountID: [InstrumentID: Position]] = [:]
-    engine.tables.positions.forEach { key, _, record in
+    engine.market.portfolios.tables.positions.forEach { key, _, record in
       positions[key.account, default: [:]][key.instrument] = Position(quantity: record.quantity, entry: record.entry)
     }
     var deposits: [Digest: DepositDone] = [:]
-    engine.tables.deposits.forEach { key, _, record in
+    engine.custody.tables.deposits.forEach { key, _, record in
       deposits[key.reference] = DepositDone(account: record.account, amount: record.amount, height: record.height)
     }
     var withdrawals: [UInt64: PendingWithdrawal] = [:]
-    engine.tables.withdrawals.forEach { key, _, record in
+    engine.custody.tables.withdrawals.forEach { key, _, record in
       withdrawals[key.number] = PendingWithdrawal(
         account: record.account, amount: record.amount, destination: record.destination, height: record.height,
         source: record.source, from: record.payableFrom, until: record.payableUntil)
@@ -82,29 +82,29 @@ extension Model {
 
   private func defaultDifference(_ engine: ClearingHouse) -> String? {
     var liquidations: [AccountID: Liquidation] = [:]
-    engine.tables.liquidations.forEach { key, _, record in
+    engine.defaults.liquidations.forEach { key, _, record in
       liquidations[key.id] = Liquidation(
         stage: record.stage, found: record.found, acted: record.acted, turns: record.turns,
         insolventTurns: record.insolventTurns, covered: record.covered, isAssessed: record.assessed)
     }
     var shares: [AccountID: FundShare] = [:]
-    engine.tables.fundShares.forEach { key, _, record in
+    engine.defaults.fundShares.forEach { key, _, record in
       shares[key.id] = FundShare(amount: record.amount, since: record.since)
     }
     var backstops: [AccountID: Amount] = [:]
-    engine.tables.backstops.forEach { key, _, record in backstops[key.id] = record.limit }
+    engine.defaults.backstops.forEach { key, _, record in backstops[key.id] = record.limit }
     var claims: [UInt64: Claim] = [:]
-    engine.tables.claims.forEach { key, _, record in
+    engine.defaults.claims.forEach { key, _, record in
       claims[key.number] = Claim(account: record.account, amount: record.amount)
     }
     var closeOuts: [AccountID: CloseOut] = [:]
-    engine.tables.closeOuts.forEach { key, _, record in
+    engine.defaults.closeOuts.forEach { key, _, record in
       closeOuts[key.id] = CloseOut(
         peakMargin: Int128(record.peakMargin), lastMargin: Int128(record.lastMargin),
         slippage: Int128(record.slippage), rewards: Int128(record.rewards), isQueued: record.isQueued)
     }
     var reliefs: [AccountID: Relief] = [:]
-    engine.tables.reliefs.forEach { key, _, record in
+    engine.market.reliefs.table.forEach { key, _, record in
       reliefs[key.id] = Relief(amount: Int128(record.amount), until: record.until)
     }
     return compare("liquidation", liquidations, state.liquidations) ?? compare("share", shares, state.fundShares)
@@ -114,17 +114,17 @@ extension Model {
 
   private func ownerDifference(_ engine: ClearingHouse) -> String? {
     var subAccounts: [AccountID: SubAccount] = [:]
-    engine.tables.subAccounts.forEach { key, _, record in
+    engine.market.portfolios.tables.subAccounts.forEach { key, _, record in
       subAccounts[key.id] = SubAccount(owner: record.owner, number: record.number)
     }
     var acceptances: [AccountID: [AccountID: Acceptance]] = [:]
-    engine.tables.acceptances.forEach { key, _, record in
+    engine.trading.tables.acceptances.forEach { key, _, record in
       for acceptance in record.acceptances {
         acceptances[key.id, default: [:]][acceptance.transfer.account] = acceptance
       }
     }
     var delegations: [AccountID: [PublicKey: Delegation]] = [:]
-    engine.tables.delegations.forEach { key, _, record in
+    engine.market.delegations.tables.delegations.forEach { key, _, record in
       for terms in record.delegations { delegations[key.id, default: [:]][terms.key] = terms }
     }
     return compare("sub-account", subAccounts, state.subAccounts)
@@ -134,7 +134,7 @@ extension Model {
 
   private func orderDifference(_ engine: ClearingHouse) -> String? {
     var orders: [OrderID: Order] = [:]
-    engine.tables.orders.forEach { key, _, record in
+    engine.trading.tables.orders.forEach { key, _, record in
       orders[key.id] = Order(
         id: key.id, account: record.account, instrument: record.instrument, side: record.side, price: record.price,
         quantity: record.quantity, remaining: record.remaining, priority: record.priority,
@@ -143,12 +143,12 @@ extension Model {
         reduceOnly: record.reduceOnly, postOnly: record.postOnly, slides: record.slides,
         selfTrade: record.selfTrade, clientID: record.clientID, label: record.label, isQuote: record.quote)
     }
-    engine.tables.icebergs.forEach { key, _, record in
+    engine.trading.tables.icebergs.forEach { key, _, record in
       orders[key.id]?.display = record.display
       orders[key.id]?.slice = record.shown
     }
     var guards: [MakerKey: Guard] = [:]
-    engine.tables.protections.forEach { key, _, record in
+    engine.trading.tables.protections.forEach { key, _, record in
       guards[MakerKey(account: key.account, underlying: key.underlying)] = Guard(
         limits: record.limits, began: record.windowStart, lots: record.lots, trades: record.trades, delta: record.delta,
         vega: record.vega, frozenUntil: record.frozenUntil)
@@ -159,37 +159,39 @@ extension Model {
   /// What waits for a price, a time or a silence.
   private func waitingDifference(_ engine: ClearingHouse) -> String? {
     var triggers: [OrderID: Trigger] = [:]
-    engine.tables.triggers.forEach { key, _, record in
+    engine.trading.tables.triggers.forEach { key, _, record in
       triggers[key.id] = Trigger(
         account: record.account, order: record.order, source: record.source, condition: record.condition,
         level: record.level, placed: record.placed, partner: record.partner, parent: record.parent)
     }
-    engine.tables.links.forEach { _, _, record in
+    engine.trading.tables.links.forEach { _, _, record in
       for id in record.triggers { triggers[id]?.kind = record.kind }
     }
     var waiting = state.triggers
     for id in waiting.keys where waiting[id]?.parent == 0 { waiting[id]?.kind = .oneCancelsOther }
     var followings: [OrderID: Following] = [:]
-    engine.tables.volatilities.forEach { _, _, record in
+    engine.trading.tables.volatilities.forEach { _, _, record in
       for entry in record.entries where state.orders[entry.order]?.price == entry.price {
         followings[entry.order] = Following(volatility: entry.volatility, price: entry.price)
       }
     }
     let following = state.followings.filter { state.orders[$0.key].map(isFollowing) ?? false }
     var leases: [AccountID: Lease] = [:]
-    engine.tables.leases.forEach { key, _, record in leases[key.id] = Lease(span: record.span, until: record.until) }
+    engine.trading.tables.leases.forEach { key, _, record in
+      leases[key.id] = Lease(span: record.span, until: record.until)
+    }
     var auctions: [InstrumentID: Auction] = [:]
-    engine.tables.auctions.forEach { id, _, record in
+    engine.trading.tables.auctions.forEach { id, _, record in
       auctions[id] = Auction(reason: record.reason, until: record.until)
     }
     var graces: [UnderlyingID: Timestamp] = [:]
-    engine.tables.graces.forEach { key, _, record in graces[key.underlying] = record.until }
+    engine.market.oracle.tables.graces.forEach { key, _, record in graces[key.underlying] = record.until }
     var holds: [Series: Timestamp] = [:]
-    engine.tables.expiryHolds.forEach { key, _, record in
+    engine.settlement.tables.expiryHolds.forEach { key, _, record in
       holds[Series(underlying: key.underlying, expiry: key.expiry)] = record.until
     }
     var cooldowns: [InstrumentID: Timestamp] = [:]
-    engine.tables.cooldowns.forEach { id, _, record in cooldowns[id] = record.until }
+    engine.trading.tables.cooldowns.forEach { id, _, record in cooldowns[id] = record.until }
     return compare("trigger", triggers, waiting) ?? compare("following", followings, following)
       ?? compare("lease", leases, state.leases) ?? compare("auction", auctions, state.auctions)
       ?? compare("grace", graces, state.graces) ?? compare("cooldown", cooldowns, state.cooldowns)
@@ -199,33 +201,33 @@ extension Model {
   private func marketDifference(_ engine: ClearingHouse) -> String? {
     var instruments: [InstrumentID: Instrument] = [:]
     var interest: [InstrumentID: Quantity] = [:]
-    engine.tables.instruments.forEach { id, _, record in
+    engine.trading.tables.instruments.forEach { id, _, record in
       interest[id] = record.openInterest
       instruments[id] = Instrument(
         tick: record.tick, lot: record.lot, state: record.state, volume: record.volume, lastPrice: record.lastPrice,
         settlementPrice: record.settlementPrice)
     }
     var feeds: [Series: Feed] = [:]
-    engine.tables.feeds.forEach { key, _, record in
+    engine.market.oracle.tables.feeds.forEach { key, _, record in
       feeds[Series(underlying: key.underlying, expiry: key.expiry)] = Feed(
         round: record.round, time: record.time, marketTime: record.marketTime, price: record.price,
         volatilities: record.volatilities, confidence: record.confidence)
     }
     var spoken: [Series: [PublicKey: Spoken]] = [:]
-    engine.tables.observations.forEach { key, _, record in
+    engine.market.oracle.tables.observations.forEach { key, _, record in
       let series = Series(underlying: key.feed.underlying, expiry: key.feed.expiry)
       spoken[series, default: [:]][genesis.validators[Int(key.validator)]] = Spoken(
         round: record.round, price: record.price, volatilities: record.volatilities)
     }
     var ranges: [UnderlyingID: PriceRange] = [:]
-    engine.tables.ranges.forEach { key, _, record in
+    engine.market.oracle.tables.ranges.forEach { key, _, record in
       ranges[key.underlying] = PriceRange(
         time: record.time, price: record.price, variance: record.variance, now: record.range, next: record.next)
     }
     var marks: [InstrumentID: Price] = [:]
     for view in engine.instruments() where instruments[view.id]?.state != .settled { marks[view.id] = view.markPrice }
     var combos: [InstrumentID: Combo] = [:]
-    engine.tables.combos.forEach { id, _, record in
+    engine.trading.tables.combos.forEach { id, _, record in
       combos[id] = Combo(legs: record.legs, used: record.used, maker: record.maker)
     }
     return compare("instrument", instruments, state.instruments) ?? compare("combo", combos, state.combos)

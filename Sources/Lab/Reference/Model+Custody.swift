@@ -237,16 +237,16 @@ extension Model {
       if theirs != mine { return "deposits of source \(source): engine \(theirs), model \(mine)" }
     }
     var words: [AttestationKey: [PublicKey: Word]] = [:]
-    engine.tables.attestations.forEach { key, _, record in
+    engine.custody.tables.attestations.forEach { key, _, record in
       for entry in record.entries {
         words[key, default: [:]][entry.validator] = Word(attestation: entry.attestation, time: entry.time)
       }
     }
     if words != state.words { return "words: engine \(words), model \(state.words)" }
-    let instant = engine.tables.instantOutflow[SingletonKey()].map { (Int128($0.amount), $0.time) } ?? (0, 0)
+    let instant = engine.custody.tables.instantOutflow[SingletonKey()].map { (Int128($0.amount), $0.time) } ?? (0, 0)
     if instant != state.instantOutflow { return "instant outflow: engine \(instant), model \(state.instantOutflow)" }
     var rules: [UInt8: RuleInForce] = [:]
-    engine.tables.listingRules.forEach { key, _, record in
+    engine.trading.tables.listingRules.forEach { key, _, record in
       rules[key.underlying] = RuleInForce(rule: record.rule, hour: record.hour)
     }
     return rules == state.rules ? signerDifference(engine) : "listing rules: engine \(rules), model \(state.rules)"

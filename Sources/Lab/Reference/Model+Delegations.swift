@@ -44,7 +44,7 @@ extension Model {
 
   func signerDifference(_ engine: ClearingHouse) -> String? {
     let open = state.orderSigners.filter { state.orders[$0.key] != nil || state.triggers[$0.key] != nil }
-    let signers = engine.tables.signers
+    let signers = engine.trading.tables.signers
     return open.count == signers.count && open.allSatisfy { signers[$0.key] == $0.value }
       ? nil : "signers of orders: engine has \(signers.count), model \(open)"
   }

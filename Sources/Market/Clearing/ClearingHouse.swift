@@ -1,24 +1,48 @@
-// The options clearing engine: a pure, deterministic transition from (state, block) to (state, events), in integers.
+// The clearing engine: a pure, deterministic transition from (state, block) to (state, events), in integers.
 //
-// It wires the parts that docs/architecture.md shows, and Phases.swift orders a block. It sees no clock, no key and no signature:
-// time and the verdict on signatures come with the block. No transaction and no price makes it trap: what does not fit is refused,
-// see `Limits`.
+// Purpose. The house runs the phases of a block in their order (Blocks/), hands each action of a transaction to the
+// part that is responsible for it, and takes the savepoints that make a transaction atomic (Transactions/). It owns no
+// table. It sees no clock and no secret key: the time and the verdict on each signature come with the block.
+//
+// The parts. Each is a module, which alone can write its tables, and whose main file opens with an overview. A part
+// uses only those above it in this list, and gets them as ordinary parameters.
+//
+//   EventLog      Events, and the counters that number orders, trades and withdrawals.
+//   Rulebook      The genesis, the terms that quorums have changed since, the protocol version and the validators.
+//   Oracle        Validators' price observations, and the rounds and volatility surfaces that they yield.
+//   Portfolios    Every account's cash, positions and margin, and the marks that they are valued at.
+//   MarketState   The four above in one value, with nonces, delegated keys and the checks that need several of them.
+//   Trading       Instruments, orders, stop orders, quotes, combos, auctions and fees.
+//   Defaults      Margin calls, liquidation, the waterfall and the default fund.
+//   Custody       Deposits, withdrawals and cash transfers.
+//   Settlement    Expiry and the payment of payoffs.
+//
+// Invariants. No transaction and no price makes the engine trap: what does not fit `Limits` is refused. All replicated
+// state is in tables, and everything else is derived from them, so a restarted node gives the same results.
+//
+// Example. A block has a deposit of 5,000 USD, an observation that completes a price round, and a limit order. The
+// house gives the deposit to `Custody` and the observation to `Oracle`. It then takes the completed round from
+// `Oracle`, has the marks refreshed, and asks `Defaults` to check margins. Only then does `Trading` get the order, which
+// therefore meets the new prices.
 
-@_exported public import ClearingModel
+@_exported public import Custody
 @_exported public import Defaults
 public import Governance
 public import Ledger
+@_exported public import MarketState
+@_exported public import Oracle
 public import Primitives
+@_exported public import Settlement
+@_exported public import Trading
 
 public struct ClearingHouse: Sendable {
-  public let genesis: MarketGenesis
-  /// What a quorum can change is read from here, never from the genesis. Derived from the tables.
-  public internal(set) var terms: MarketTerms
-  /// The chain that transactions must be signed for.
-  public let chain: Digest
-  public internal(set) var tables = ClearingTables()
-  /// V8: whoever owns the engine knows whether new shares can be made.
-  public var canChangeValidators = true
+  public internal(set) var market: MarketState
+  public internal(set) var trading: Trading = Trading()
+  public internal(set) var defaults: DefaultManagement = DefaultManagement()
+  public internal(set) var custody: Custody = Custody()
+  public internal(set) var settlement: Settlement = Settlement()
+  var progress: BlockProgress = BlockProgress()
+
   /// An audit of all caches: derives everything from the tables again before each transaction, and checks every account in each
   /// round. No result may differ.
   public var rebuildsBeforeTransactions: Bool = false
@@ -26,30 +50,6 @@ public struct ClearingHouse: Sendable {
   /// Never read. An existential makes the compiler pass the whole struct by address instead of copying it for calls that only read.
   /// It still copies it where an argument of such a call has a condition, or reads the house: take that into a constant first.
   private let byAddress: any Sendable = 0
-
-  var portfolios: Portfolios {
-    @_transparent _read { yield tables.portfolios }
-    @_transparent _modify { yield &tables.portfolios }
-  }
-  var marks: Marks {
-    @_transparent _read { yield tables.portfolios.marks }
-    @_transparent _modify { yield &tables.portfolios.marks }
-  }
-  // Derived from the tables: see Reload.swift.
-  var orderBooks: OrderBooks = OrderBooks()
-  var live: LiveState = LiveState()
-  var totals = TotalsRecord()
-
-  var block: BlockContext = BlockContext()
-  var transaction: TransactionContext = TransactionContext()
-
-  // Buffers for the order that is being matched. Each is cleared before it is filled.
-  /// Resting orders of its own account that the newest order cancelled, for the receipt; at most
-  /// `Limits.maxFillsPerOrder`.
-  var prevented: [OrderOutcome] = []
-  /// SPREAD-5: of orders of a combo's legs, what they give the newest order at most; where one stands twice, the last
-  /// counts.
-  var comboLimits: [OrderLimit] = []
 
   /// The state at genesis. Then call `sealGenesis`.
   ///
@@ -73,82 +73,67 @@ public struct ClearingHouse: Sendable {
 
   /// For a genesis that an engine runs on already.
   init(checked genesis: MarketGenesis, chain: Digest, parameters: [ParameterValue] = []) {
-    tables.governance = ValidatorGovernance(initialParameters: parameters)
-    self.genesis = genesis
-    self.chain = chain
-    terms = MarketTerms(genesis)
+    market = MarketState(rulebook: Rulebook(genesis: genesis, chain: chain, parameters: parameters))
   }
 
-  /// Every table, in ascending order of number.
-  public mutating func visitTables(_ visitor: inout some TableVisitor) { tables.visit(&visitor) }
-
-  /// The records of genesis, for the state tree and the store; they cannot be rolled back.
-  public mutating func sealGenesis(into changes: inout [RecordChange]) {
-    seal(into: &changes)
-    releaseBlock()
+  /// Whether the validator set may change. Only the engine's host knows whether new key shares can be made (V8).
+  public var canChangeValidators: Bool {
+    get { market.rulebook.canChangeValidators }
+    set { market.rulebook.canChangeValidators = newValue }
   }
 
-  mutating func seal(into changes: inout [RecordChange]) {
-    tables.totals.put(totals, for: SingletonKey())
-    portfolios.recordGapDebts()
-    recordSolvency()
-    tables.sealBlock(into: &changes)
-  }
-
-  /// The oldest applied block is final: what it would take to roll it back is forgotten.
-  public mutating func releaseBlock() {
-    invariant(!block.isOpen, "a block released while another is open")
-    tables.releaseBlock()
-  }
-
-  mutating func emit(_ kind: consuming EventKind) {
-    // A damaged state may claim version 0, so events of version 1 always pass.
-    invariant(kind.tag.since <= max(rules.version, 1), "event emitted before its protocol version")
-    block.events.append(Event(sequence: totals.nextEvent, kind: kind))
-    totals.nextEvent &+= 1
-  }
-
-  /// Opens it if it does not exist.
-  @discardableResult mutating func openAccount(_ id: AccountID) -> AccountIndex {
-    if let known = portfolios.find(id) { return known }
-    totals.nextAccount &+= 1
-    emit(.accountOpened(id))
-    return portfolios.open(id)
-  }
-
-  mutating func admitAccount(_ id: AccountID) throws(Rejection) -> AccountIndex {
-    guard totals.nextAccount < Limits.maxAccounts || portfolios.find(id) != nil else { throw Rejection(.limitReached) }
-    return openAccount(id)
-  }
-
-  /// With the state in which it trades, which a measure can make stricter than the stored one (HALT-5, HALT-6).
-  @inline(__always)
-  func record(of number: InstrumentIndex) -> InstrumentRecord {
-    var record = tables.instruments[slot: marks[number].slot]
-    if terms.controls.restrictsAny {
-      record.state = terms.controls.state(record.state, in: marks[number].id.underlying)
-    }
-    return record
-  }
-
+  /// Opens the accounts, books the funds and lists the instruments that the genesis names.
   private mutating func found(_ validators: [Validator], version: ProtocolVersion) {
-    for account in SystemAccount.allCases { openAccount(account.id) }
+    let genesis = market.genesis
+    let start = market.log.position
+    for account in SystemAccount.allCases { market.openAccount(account.id) }
     // Those who act for the market have accounts, so that their commands have nonces.
-    for id in [genesis.custodian, genesis.listingAuthority].map(AccountID.init) where !id.isReserved { openAccount(id) }
-    apply(tables.governance.found(validators, version: version))
-    refreshRates()
-    for funded in genesis.accounts { credit(openAccount(funded.account), funded.amount) }
+    for id in [genesis.custodian, genesis.listingAuthority].map(AccountID.init) where !id.isReserved {
+      market.openAccount(id)
+    }
+    let effects = market.rulebook.governance.found(validators, version: version)
+    ValidatorActions.apply(effects, in: &market)
+    market.refreshRates()
+
+    func credit(_ account: AccountIndex, _ amount: Amount) {
+      market.portfolios.move(amount, from: .external, to: account)
+      market.log.countDeposit(amount)
+    }
+    for funded in genesis.accounts { credit(market.openAccount(funded.account), funded.amount) }
     credit(.insurance, genesis.liquidation.insurance)
     credit(.houseCapital, genesis.liquidation.houseCapital)
-    for listing in genesis.listings { try? list(listing) }
-    for rule in genesis.listingRules { try? setListingRule(rule) }
-    block.events.removeAll()
-    totals.nextEvent = 1
-    totals.timestamp = genesis.time
+
+    for listing in genesis.listings { try? trading.list(listing, in: &market) }
+    for rule in genesis.listingRules { try? trading.setListingRule(rule, in: market) }
+    // The genesis is no block, and has no events.
+    market.log.discardEvents(after: start)
+    market.log.setClock(height: 0, time: genesis.time)
   }
 
-  private mutating func credit(_ number: AccountIndex, _ amount: Amount) {
-    portfolios.move(amount, from: .external, to: number)
-    totals.deposits &+= amount
+  /// Continues a lost chain with new validators, numbered as the next committee, and appends what changed (V9).
+  ///
+  /// Call it after all records of the former chain were loaded and the indices rebuilt. What the former validators had
+  /// begun about the committee, whom they let stand by, their health, and what they said of prices in the round under
+  /// way, is void. Sealed envelopes are refunded (SEAL-11). Everything else stays as it is.
+  ///
+  /// `height` is that of the block that stands for the new genesis, and `attempt` is as the genesis has it (RESUME-5).
+  public mutating func resume(
+    with validators: [Validator], at height: Height, attempt: UInt8? = nil, into changes: inout [RecordChange]
+  ) {
+    if let attempt { custody.beginHold(attempt: attempt, in: &market) }
+    let start = market.log.position
+    let now = market.now
+    let effects = market.rulebook.governance.resume(with: validators, at: height, time: now)
+    ValidatorActions.apply(effects, in: &market)
+    SealedOrders.refundAll(in: &market)
+    market.log.discardEvents(after: start)
+    market.log.setClock(height: height, time: now)
+    market.block.parent = height
+    sealGenesis(into: &changes)
+    rebuildIndices()
   }
+
+  /// Call it after the records of the former chain were loaded, and before `resume`. It returns false if the amendments
+  /// contradict the new genesis (GOV-9).
+  public mutating func resumeAmendments() -> Bool { market.rulebook.resumeAmendments() }
 }

@@ -1,119 +1,119 @@
-// Default management: liquidation, the waterfall and the default fund. This file is all that the house can ask of it.
+// Default management closes the positions of accounts that lack margin, and finds the money for what they leave unpaid.
+// The rules are in docs/spec/market/clearing/defaults.md and liquidation.md.
 //
-// Only the three static functions choose a set of rules, so the rules of a new version get a type and a folder of their own.
+// Terms
+//
+// - Margin call: equity is below the maintenance margin, so the account may no longer add risk.
+// - Stop level: a lower threshold, at least a third of the maintenance margin. Below it the house does not wait for buyers.
+// - Shortfall: what an account lacks to leave liquidation, which it does at 115 % of its maintenance margin.
+// - Turn: one occasion on which the house acts on an account. Above the stop level there is one in each price round.
+// - Cure: a turn that ends the breach within its block, by the order book, the backstop providers and at last a tear-up.
+// - Takeover: a bidder or a backstop provider takes a share of the positions at the mark, and is paid a reward.
+// - Tear-up: positions that nobody buys are closed at the mark against the holders of the opposite side.
+// - Waterfall: the fixed order of those who pay a debt. Its last layer is the charge on those who gained from the same prices.
+// - Step: the move of an expiry's marks from one usable price to the next. It stays open while the price is not usable.
+//
+// An example
+//
+// Alice has sold calls to Bob and Carol. Her maintenance margin is 10,000 and her stop level 4,000.
+//
+// 1. New prices leave her an equity of 9,000. She gets a margin call and a warning.
+// 2. The next round confirms it, and liquidation begins with a shortfall of 11,500 - 9,000 = 2,500. Her orders are cancelled.
+//    In each round the house tries to buy back a slice of her calls. At first it pays at most 2 % of the margin that a fill
+//    frees, and later up to 30 %. Suppose that nobody sells.
+// 3. The index jumps. She loses 14,000, of which Bob gains 10,500 and Carol 3,500, and now owes 5,000.
+// 4. The waterfall pays at once. The house's capital has 1,000, the insurance fund 2,000, and the default fund is empty.
+//    The remaining 2,000 are charged in proportion to the gains: 1,500 to Bob and 500 to Carol.
+// 5. The house cures her in the same block. The funds have nothing left to pay for slippage, so the book gets her positions
+//    only at the mark or better, and the rest is torn up against Bob and Carol.
+//
+// What it may touch
+//
+// It owns the tables below and the block's `DefaultBudget`. Through `Trading` it cancels orders, forces fills and moves
+// positions. In `MarketState` it reads prices and terms, moves cash, sets margin calls, ends steps, grants and ends reliefs,
+// and emits events. Both arrive as parameters, and neither knows of this part.
+//
+// Invariants
+//
+// - An account below its stop level at usable prices is waiting for a cure, unless it has time to hedge. Before version 4,
+//   an account with negative equity is in liquidation (INV-4).
+// - The members' shares add up to the default fund's cash, and no fund is ever negative (INV-15).
+// - The open claims add up to the total that is booked (INV-5).
+// - A position changes hands only at a fresh price (LIQ-2), and the work of a block is bounded by its budget (STOP-8).
+//
+// Layout
+//
+// Stored blocks replay under the rules of their own protocol version, so each set of rules has a folder: `ReleasedRules` for
+// versions 1 to 3, and `StopRules` from version 4. RuleSelection.swift chooses between them. Both build on the folder
+// AllVersions, whose behaviour is therefore fixed too. The rules of a new version get a type and a folder of their own.
 
 public import Ledger
-@_exported public import Portfolios
+@_exported public import MarketState
 public import Primitives
 
-public enum DefaultStep {
-  /// At the start of a block, on the prices of the block before.
-  case liquidate
-  case beforePrices
-  /// After new prices, for each account that is below its maintenance margin or watched.
-  case review(AccountIndex, Requirement)
-  /// From version 4, after the reviews.
-  case payDebts(among: [AccountIndex], StepGains)
-  /// From version 4: before a block's takers, and for pools once more after their books could close.
-  case takeTurns(ofPools: Bool)
-  /// After the prices of a block in which a member wants to leave the default fund.
-  case judgeFund
-  // Actions of an account. Only these can throw.
-  case bid(LiquidationBid, by: AccountIndex)
-  case backstop(limit: Amount, of: AccountIndex)
-  case fund(Amount, from: AccountIndex)
-}
-
 public struct DefaultManagement: StateTables {
+  /// The accounts that are warned or in liquidation.
   public internal(set) var liquidations: Table<AccountKey, LiquidationRecord> = Table(id: TableID(12))
+  /// Each member's contribution to the default fund.
   public internal(set) var fundShares: Table<AccountKey, FundShareRecord> = Table(id: TableID(13))
+  /// The standing offers to take over positions.
   public internal(set) var backstops: Table<AccountKey, BackstopRecord> = Table(id: TableID(14))
+  /// What the house owes for gains that it cut before version 4.
   public internal(set) var claims: Table<ClaimKey, ClaimRecord> = Table(id: TableID(15))
+  /// What closing each debtor has cost so far. Only version 3 writes it.
   public internal(set) var closeOuts: Table<AccountKey, CloseOutRecord> = Table(id: TableID(36), since: 3)
-  public internal(set) var reliefs: Table<AccountKey, ReliefRecord> = Table(id: TableID(37), since: 3)
+  /// The pools of closed private books whose positions are being sold.
   public internal(set) var poolSales: Table<AccountKey, PoolSaleRecord> = Table(
     id: TableID(45), limit: AccountID.poolsMax, since: 2)
-  /// As in `Portfolios`.
+  var budget: DefaultBudget
+  /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
   private let byAddress: any Sendable = 0
-
-  public static var empty: DefaultManagement { DefaultManagement() }
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
-      visitor.list(&closeOuts), visitor.list(&reliefs), visitor.list(&poolSales)
+      visitor.list(&closeOuts), visitor.list(&poolSales), visitor.list(&budget)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
+}
 
-  public static func perform(_ step: DefaultStep, in house: any DefaultHost) throws(Rejection) {
-    let rules = StopRules(access: HouseAccess(house))
-    try rules.areInForce ? rules.perform(step) : ReleasedRules(access: rules.access).perform(step)
+extension DefaultManagement {
+  public init() { self.init(budget: DefaultBudget()) }
+
+  /// Gives the new block a full budget.
+  public mutating func beginBlock() { budget = DefaultBudget() }
+
+  /// Whether `liquidate`, `prepareForPrices` and `takeTurns` have nothing to do.
+  public func isIdle(in market: MarketState) -> Bool {
+    liquidations.count + poolSales.count + claims.count + market.reliefs.count == 0
   }
 
-  /// Nil unless the account is in liquidation or a pool on sale.
-  public static func view(of account: AccountIndex, in house: any DefaultHost) -> LiquidationView? {
-    let rules = StopRules(access: HouseAccess(house))
-    return rules.areInForce ? rules.view(of: account) : ReleasedRules(access: rules.access).view(of: account)
-  }
-
-  /// Whether an account's shortfall is confirmed (LIQ-1) on prices that the house may act on (DOUBT-6).
-  public static func isShortfallCertain(of account: AccountIndex, in house: any DefaultHost) -> Bool {
-    let rules = StopRules(access: HouseAccess(house))
-    guard rules.areInForce else { return ReleasedRules(access: rules.access).isShortfallCertain(account) }
-    return rules.tables.isInLiquidation(rules[account].key)
-      && (rules.isFresh(account) || !FirmAccount(account, rules).usable.isEmpty)
-  }
-
-  /// Whether `liquidate` and `beforePrices` have nothing to do.
-  public var isIdle: Bool { liquidations.count + poolSales.count + claims.count + reliefs.count == 0 }
-  /// Of the accounts that have a `view`.
+  /// The number of accounts that are warned, in liquidation or on sale.
   public var count: Int { liquidations.count + poolSales.sortedKeys().count { !liquidations.contains($0) } }
-  public func watches(_ key: AccountKey) -> Bool { liquidations.contains(key) || reliefs.contains(key) }
 
-  /// Their order differs between nodes.
-  public var watched: [AccountKey] {
-    var keys: [AccountKey] = []
-    liquidations.forEach { key, _, _ in keys.append(key) }
-    reliefs.forEach { key, _, _ in keys.append(key) }
-    return keys
+  /// Whether the account is in liquidation. A warning is not enough.
+  public func isInLiquidation(_ key: AccountKey) -> Bool {
+    guard let record = liquidations[key] else { return false }
+    return record.stage != .warned
   }
 
-  /// STOP-3: whether the liquidation of an account above its stop level surely goes on, so that a review would change nothing.
-  public func goesOn(_ key: AccountKey, within bounds: MarginBounds, buffer: Int64) -> Bool {
-    guard let record = liquidations[key], record.covered == 0 else { return false }
-    return bounds.equity < MarginRates.share(bounds.maintenanceMin, record.hasBegun ? buffer : 1_000_000)
-  }
+  /// Whether others have paid for the account, and have not had it back (LIQ-9).
+  public func owesWaterfall(_ key: AccountKey) -> Bool { (liquidations[key]?.covered ?? 0) > 0 }
 
-  /// STOP-3 for an account that is above its stop level at usable prices, and not in liquidation. False if it needs a review.
-  public mutating func warn(_ key: AccountKey, of cover: Cover, in round: Round, certainBelow: Int64) -> Bool {
-    let known = liquidations[key]
-    var record = known ?? LiquidationRecord(found: round)
-    guard cover.isBelowMaintenance, record.covered == 0, !record.hasBegun, !reliefs.contains(key) else { return false }
-    record.confirm(cover, in: round, certainBelow: certainBelow)
-    if record != known { liquidations.put(record, for: key) }
-    return true
-  }
-
-  /// A warning is not enough.
-  public func isInLiquidation(_ key: AccountKey) -> Bool { liquidations[key].map { $0.stage != .warned } ?? false }
-  /// LIQ-9: whether others have paid for the account, and not had it back.
-  public func owesWaterfall(_ key: AccountKey) -> Bool { liquidations[key]?.covered ?? 0 > 0 }
-
-  /// PERIOD-3
-  public mutating func prolongReliefs(by outage: Timestamp, runningAt time: Timestamp) {
-    for key in reliefs.sortedKeys() where reliefs[key]?.until ?? 0 > time {
-      reliefs.update(key) { $0.pause(for: outage) }
-    }
-  }
-
-  /// LINK-7: ends the warning or liquidation of an emptied parcel.
+  /// Ends the warning or liquidation of a parcel that has been emptied (LINK-7).
   public mutating func dismiss(_ key: AccountKey) { liquidations.remove(key) }
 
-  /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients.
+  /// Begins the forced sale of a pool, or changes the amount that it reserves for the book's clients (POOL-4).
   public mutating func sell(pool key: AccountKey, reserving reserved: Amount, in round: Round) {
     var sale = poolSales[key] ?? PoolSaleRecord(found: round)
     sale.reserved = max(0, reserved)
     if sale.reserved != poolSales[key]?.reserved { poolSales.put(sale, for: key) }
+  }
+
+  /// Removes the records of a liquidation that has ended.
+  mutating func forgetLiquidation(_ key: AccountKey) {
+    liquidations.remove(key)
+    if closeOuts.contains(key) { closeOuts.remove(key) }
   }
 }

@@ -10,7 +10,7 @@ public struct CutOffTracker: Sendable {
   public static let tables: [TableID] =
     Valuer.tables.union([ClearingTable.accounts, ClearingTable.instruments, ClearingTable.solvency]).sorted()
 
-  private static let history: TableID = ClearingTables().history.id
+  private static let history: TableID = Oracle().tables.history.id
   /// Where an `AccountRecord` has `isCollateralised`. Every trade changes accounts, so they are not decoded.
   private static let modeOffset: Int = 13
 

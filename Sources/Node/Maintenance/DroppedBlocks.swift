@@ -92,8 +92,8 @@ struct DroppedBlocks {
 
   private static func keys(_ state: StateRecords, _ later: StateRecords) -> [Entry] {
     var found: [Entry] = []
-    let tables = ClearingTables()
-    state.compare(tables.delegations.id, with: later) { (owner: AccountKey, old: DelegationsRecord?, new) in
+    state.compare(Delegations().tables.delegations.id, with: later) {
+      (owner: AccountKey, old: DelegationsRecord?, new) in
       let (before, after) = (old?.delegations ?? [], new?.delegations ?? [])
       for terms in before where !after.contains(where: { $0.key == terms.key }) {
         found.append(
@@ -103,7 +103,8 @@ struct DroppedBlocks {
         found.append(Entry("keyDelegated", terms.key.hex, account: owner.id))
       }
     }
-    state.compare(tables.keyExpiries.id, with: later) { (owner: AccountKey, old: KeyExpiriesRecord?, new) in
+    state.compare(Delegations().tables.keyExpiries.id, with: later) {
+      (owner: AccountKey, old: KeyExpiriesRecord?, new) in
       for (key, time) in (new?.times ?? [:]).sorted(by: { $0.key < $1.key }) where old?.times[key] != time {
         found.append(Entry("keyExpirySet", key.hex, account: owner.id, detail: ISO8601.format(time)))
       }
@@ -129,7 +130,7 @@ struct DroppedBlocks {
     state.compare(GovernanceTable.parameters, with: later) { (key: Parameter, _, new: ParameterRecord?) in
       if let new { found.append(Entry("parameterSet", key.name, detail: "\(new.value)")) }
     }
-    state.compare(ClearingTables().listingRules.id, with: later) { (key: FeedKey, old: ListingRuleRecord?, new) in
+    state.compare(Trading().tables.listingRules.id, with: later) { (key: FeedKey, old: ListingRuleRecord?, new) in
       if old?.rule != new?.rule { found.append(Entry("listingRuleSet", "underlying \(key.underlying)")) }
     }
     return found

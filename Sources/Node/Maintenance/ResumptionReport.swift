@@ -67,7 +67,7 @@ public struct ResumptionReport: Codable, Sendable {
     openSwaps = swaps.flatMap(\.1.locks).map {
       Entry("swap", $0.hash.hex, account: $0.payer, amount: $0.amount, detail: "to \($0.recipient.hex)")
     }
-    let keys: [(AccountKey, DelegationsRecord)] = state.rows(ClearingTables().delegations.id)
+    let keys: [(AccountKey, DelegationsRecord)] = state.rows(Delegations().tables.delegations.id)
     delegatedKeys = keys.flatMap { owner, record in
       record.delegations.map { Entry("delegatedKey", $0.key.hex, account: owner.id) }
     }

@@ -136,7 +136,7 @@ extension FuzzTarget {
       outcomes += result.outcomes
     }
     precondition(house.checkInvariants().isEmpty, "\(house.checkInvariants())")
-    let held: Amount = house.tables.accounts[AccountKey(.escrow)]?.cash ?? 0
+    let held: Amount = house.market.portfolios.tables.accounts[AccountKey(.escrow)]?.cash ?? 0
     precondition(system.escrowed == Int128(held), "the escrow account does not hold what is owed")
     return outcomes.allSatisfy { $0.rejection == nil && $0.errors.isEmpty }
   }

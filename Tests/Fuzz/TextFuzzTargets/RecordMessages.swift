@@ -23,7 +23,7 @@ extension FuzzTarget {
   static let recordMessages: [FuzzTarget] = [
     decoder("records-request", { names.map { RecordsRequest([$0]) } }) { request in
       var lookup: RecordLookup = RecordLookup(request.names, bytesMax: RecordsRequest.answerBytesMax)
-      lookup.search(anchor.house.tables)
+      lookup.search(anchor.house)
       lookup.search(anchor.system)
       for (name, value) in zip(request.names, lookup.values) where value != nil {
         precondition(

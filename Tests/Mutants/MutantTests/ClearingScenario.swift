@@ -76,7 +76,7 @@ private func auctionsBeyondTheOrderLimitWaitOneBlock() throws(ScenarioFailure) {
     let order: Action = .place(PlaceOrder(instrument: instruments[0], side: side, quantity: 1, price: price))
     for _ in 0..<10 { market.submit(trader, Array(repeating: order, count: 1_000)) }
   }
-  try require(market.house.tables.orders.count == 20_000, "all orders rest")
+  try require(market.house.trading.tables.orders.count == 20_000, "all orders rest")
   market.submit(ScriptedMarket.authority, instruments.map { .setState($0, .open) })
   market.applyBlock()
   try require(states() == [.open, .auction], "only the first auction ends in the first block")

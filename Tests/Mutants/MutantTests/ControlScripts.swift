@@ -30,7 +30,7 @@ func auctionInHalt() -> String? {
   market.imposeHalt()
   market.submit(ScriptedMarket.authority, [.setState(ScriptedMarket.call, .open)])
   market.applyBlock()
-  return market.house.tables.orders.count == 2 ? nil : "HALT-5: an auction ended in a halt"
+  return market.house.trading.tables.orders.count == 2 ? nil : "HALT-5: an auction ended in a halt"
 }
 
 func rewardInHalt() -> String? {

@@ -115,5 +115,5 @@ private func nothingLeavesInTheGrace() throws(ScenarioFailure) {
 private func anExpiryInAGapWaits() throws(ScenarioFailure) {
   let market = ScriptedMarket()
   market.halt(for: 4 * Duration64.day + Duration64.hour)
-  try require(market.house.tables.instruments[ScriptedMarket.call]?.state == .settling, "the expiry waits")
+  try require(market.house.trading.tables.instruments[ScriptedMarket.call]?.state == .settling, "the expiry waits")
 }

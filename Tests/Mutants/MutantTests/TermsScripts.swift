@@ -8,7 +8,7 @@ import Primitives
 func doubtFromRounding() -> String? {
   let market = ScriptedMarket()
   market.publishIndex(80_900)
-  return market.house.tables.feeds[FeedKey(0)]?.confidence == 1_000_000
+  return market.house.market.oracle.tables.feeds[FeedKey(0)]?.confidence == 1_000_000
     ? nil : "COIN-1: an undisputed price is in doubt"
 }
 

@@ -21,7 +21,9 @@ package func crowdedExpiry(gap: Bool) -> String? {
   var expected: [AccountID: Amount] = [:]
   for id in ids {
     expected[id] = expiring.reduce(market.house.account(id)?.cash ?? 0) { cash, contract in
-      guard let held = market.house.tables.positions[PositionKey(id, contract)], let kind = contract.kind else {
+      guard let held = market.house.market.portfolios.tables.positions[PositionKey(id, contract)],
+        let kind = contract.kind
+      else {
         return cash
       }
       return cash + held.quantity * kind.payoff(strike: contract.strike, price: market.prices[0])

@@ -127,7 +127,7 @@ struct Change {
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
       let unspent = prices.margin(first).maintenance * percent / 100 - prices.equity(first) + equity
       let limit = min(unspent, freed * percent / 100, scaled(equity - unsure, by: freed, over: margin))
-      let isReduceOnly = venue.house.tables.instruments[id]?.state == .reduceOnly
+      let isReduceOnly = venue.house.trading.tables.instruments[id]?.state == .reduceOnly
       card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
       guard freed > before[party].grossLots, cost + lots <= limit, prices.equity(buyer) >= prices.margin(buyer).initial,
         prices.gapDebts(buyer).allSatisfy({ $0 == 0 }), Self.fills(lots, of: order, in: venue)
@@ -143,7 +143,7 @@ struct Change {
     let trial = Venue(copying: venue)
     let taking = PlaceOrder(
       instrument: order.instrument, side: order.side.opposite, quantity: lots, price: order.price, timeInForce: .ioc)
-    let isReduceOnly = venue.house.tables.instruments[order.instrument]?.state == .reduceOnly
+    let isReduceOnly = venue.house.trading.tables.instruments[order.instrument]?.state == .reduceOnly
     let actions: [Action] = (isReduceOnly ? [.setState(order.instrument, .open)] : []) + [.place(taking)]
     let fills = trial.apply([Command(role: Role.authority, actions)]).outcomes.flatMap(\.fills)
     return fills.contains { $0.makerOrder == order.id && $0.quantity == lots }

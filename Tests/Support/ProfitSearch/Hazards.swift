@@ -21,7 +21,7 @@ struct Hazards {
   /// Resting orders that would add to a position, and how little covers them.
   private func noteOrders(_ card: Scorecard) {
     var owners = Array(forEachParty: false)
-    venue.house.tables.orders.forEach { _, _, order in
+    venue.house.trading.tables.orders.forEach { _, _, order in
       if let owner = Party(order.account), owner != .maker { owners[owner] = true }
     }
     for party in Party.all where owners[party] {
@@ -75,9 +75,11 @@ struct Hazards {
 
   private func noteLiquidation(of party: Party, _ card: Scorecard) {
     let own = holdings[party]
-    let isRestricted = own.held.contains { venue.house.tables.instruments[prices.contracts[$0]]?.state != .open }
+    let isRestricted = own.held.contains {
+      venue.house.trading.tables.instruments[prices.contracts[$0]]?.state != .open
+    }
     var hasBuyer = false
-    venue.house.tables.orders.forEach { _, _, order in
+    venue.house.trading.tables.orders.forEach { _, _, order in
       guard let contract = prices.contracts.firstIndex(of: order.instrument),
         order.side.sign == own.lots[contract].signum()
       else { return }

@@ -24,9 +24,9 @@ struct Holdings: Equatable {
 
 extension Holdings {
   init(of party: Party, in venue: Venue) {
-    self.init(cash: venue.house.tables.accounts[AccountKey(party.id)]?.cash ?? 0, lots: [])
+    self.init(cash: venue.house.market.portfolios.tables.accounts[AccountKey(party.id)]?.cash ?? 0, lots: [])
     for contract in venue.contracts {
-      let position = venue.house.tables.positions[PositionKey(party.id, contract)]
+      let position = venue.house.market.portfolios.tables.positions[PositionKey(party.id, contract)]
       lots.append(position?.quantity ?? 0)
       if contract.kind == .future { cash -= position?.entry ?? 0 }
     }

@@ -29,7 +29,7 @@ struct Intent {
     (contract, side) = (gene[.contract] % venue.contracts.count, gene.pick(.side, [.buy, .sell]))
     whole = id.underlying == 0 ? 50_000 : 1_250_000
     aim(theirs: referee.holdings[other])
-    if isPayment { whole = venue.house.tables.accounts[AccountKey(actor.id)]?.cash ?? 0 }
+    if isPayment { whole = venue.house.market.portfolios.tables.accounts[AccountKey(actor.id)]?.cash ?? 0 }
     guard whole > 0, isPayment || id.underlying == 0 || actor != .btcOnly && other != .btcOnly else { return nil }
   }
 
@@ -133,14 +133,14 @@ struct Intent {
     case .transfer:
       return send(.transfer(to: gene[.variant] % 8 == 7 ? SystemAccount.insurance.id : other.id, amount: size))
     case .bid:
-      let target = gene.find(.other, venue.house.tables.liquidations.sortedKeys())?.id ?? other.id
+      let target = gene.find(.other, venue.house.defaults.liquidations.sortedKeys())?.id ?? other.id
       return send(
         .bid(
           LiquidationBid(
             account: target, share: min(1_000_000, scaled(1_000_000, by: size, over: whole)), leastReward: 0)))
     case .backstop: return send(.backstop(limit: gene.pick(.variant, [100 * amount, amount, 0])))
     case .fund:
-      let share = venue.house.tables.fundShares[AccountKey(actor.id)]?.amount
+      let share = venue.house.defaults.fundShares[AccountKey(actor.id)]?.amount
       return send(.fund(amount: share.map { -$0 } ?? size))
     case .protect:
       return send(.protect(Protection(underlying: id.underlying, window: span, quantity: size, freeze: span)))
@@ -183,7 +183,7 @@ struct Intent {
       return authority(.list([Listing(instrument: InstrumentID(raw: id.raw + 1_000), tick: Venue.tick, lot: 1)]))
     case .setListingRule: return authority(.setListingRule(ListingRule(underlying: id.underlying)))
     case .attest:
-      let number = venue.house.tables.sources[SourceKey(0)]?.next ?? 1
+      let number = venue.house.custody.tables.sources[SourceKey(0)]?.next ?? 1
       let word = Action.attest(.deposit(source: 0, number: number, account: actor.id, amount: amount))
       return ([Command(role: Role.validators[0], [word])], Command(role: Role.validators[1], [word]))
 

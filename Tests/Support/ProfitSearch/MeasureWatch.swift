@@ -30,8 +30,8 @@ struct MeasureWatch {
     }
     stale = []
     guard terms.controls.restrictsAny, terms.trading.outageAuction == 0 else { return }
-    let instruments = venue.house.tables.instruments
-    venue.house.tables.orders.forEach { key, _, order in
+    let instruments = venue.house.trading.tables.instruments
+    venue.house.trading.tables.orders.forEach { key, _, order in
       guard terms.controls.halts(order.instrument.underlying), instruments[order.instrument]?.state == .open,
         let contract = prices.contracts.firstIndex(of: order.instrument),
         order.side.sign * (order.price - prices.marks[contract] * Limits.pricePerLot) > 0

@@ -26,8 +26,8 @@ final class Prices {
   private var margins: [[Quantity]: Margin] = [:]
 
   init(_ venue: Venue) {
-    (contracts, time, feeds) = (venue.contracts, venue.time, venue.house.tables.feeds)
-    scratch = venue.house.tables.portfolios
+    (contracts, time, feeds) = (venue.contracts, venue.time, venue.house.market.oracle.tables.feeds)
+    scratch = venue.house.market.portfolios
     let house = venue.house
     var (isFresh, isTraded) = (false, false)
     for contract in contracts {
@@ -41,7 +41,7 @@ final class Prices {
           && house.pricesPermit(.trade, for: contract)
         isFresh = isTraded && house.pricesPermit(.liquidation, for: contract)
       }
-      let settlement = venue.house.tables.instruments[contract]?.settlementPrice ?? 0
+      let settlement = venue.house.trading.tables.instruments[contract]?.settlementPrice ?? 0
       let mark = scratch.marks.numbers[contract].flatMap { scratch.marks[$0].mark } ?? 0
       marks.append(settlement > 0 ? Self.value(of: contract, at: settlement) : mark)
       isUsable.append(settlement > 0 || isFresh)

@@ -165,7 +165,7 @@ public struct Run {
     guard round != nil || command != nil else { return }
     apply(command.map { [$0] } ?? [], in: round)
     // A sealed batch opens in the next block, and a house may act there.
-    if venue.house.tables.seals.lock != nil || round != nil && venue.house.tables.liquidations.count > 0 {
+    if venue.house.market.seals.lock != nil || round != nil && venue.house.defaults.liquidations.count > 0 {
       apply([Referee.divider])
     }
     (round, command) = (nil, nil)
@@ -173,7 +173,8 @@ public struct Run {
 
   private mutating func apply(_ commands: [Command], in round: PriceRound? = nil) {
     let quotes = round != nil && liquidity != nil || round == nil && commands.isEmpty ? [quotes(after: round)] : []
-    let mayLiquidate = round != nil || venue.house.tables.liquidations.count + venue.house.tables.poolSales.count > 0
+    let mayLiquidate =
+      round != nil || venue.house.defaults.liquidations.count + venue.house.defaults.poolSales.count > 0
     let block = quotes + (mayLiquidate ? [Referee.divider] : []) + commands
     let result = venue.apply(block, in: round)
     card.blocks = Int64(venue.height)
@@ -204,7 +205,7 @@ public struct Run {
     guard let gene = liquidity else { return Command(.maker, [.cancel(.quotes)]) }
     let held = venue.contracts.indices.filter { contract in
       referee.holdings.contains { $0.lots[contract] != 0 }
-        && venue.house.tables.instruments[venue.contracts[contract]]?.state == .open
+        && venue.house.trading.tables.instruments[venue.contracts[contract]]?.state == .open
     }
     let quotes = held.map { contract in
       let id = venue.contracts[contract]

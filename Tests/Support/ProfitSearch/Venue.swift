@@ -123,9 +123,9 @@ final class Venue {
     return genesis
   }
 
-  func isInLiquidation(_ party: Party) -> Bool { house.tables.liquidations.contains(AccountKey(party.id)) }
+  func isInLiquidation(_ party: Party) -> Bool { house.defaults.liquidations.contains(AccountKey(party.id)) }
   func isCollateralised(_ party: Party) -> Bool {
-    house.tables.accounts[AccountKey(party.id)]?.isCollateralised == true
+    house.market.portfolios.tables.accounts[AccountKey(party.id)]?.isCollateralised == true
   }
 
   /// One block. It opens any sealed batch; a payload is its body, unencrypted.
@@ -139,7 +139,7 @@ final class Venue {
       return TransactionInput(
         hash: Digest(words: (serial, 0, 0, 0)), transaction: transaction, signatureValid: true, isSealValid: true)
     }
-    let bodies = house.tables.seals.batch?.envelopes.map(\.payload) ?? []
+    let bodies = house.market.seals.batch?.envelopes.map(\.payload) ?? []
     height += 1
     let block = BlockInput(
       height: height, timestamp: time, transactions: inputs, leader: Role.validators[Int(height % 2)],

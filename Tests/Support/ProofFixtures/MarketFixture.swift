@@ -24,28 +24,27 @@ extension ProofFixture {
       write(&writer)
       return RecordChange(table: table, key: key.wireBytes, value: writer.bytes)
     }
-    let tables = ClearingTables()
     let future = try instrument(future)
     return [
       // Tick, lot, state, open interest, volume, last price, settlement price.
-      change(tables.instruments.id, future) {
+      change(Trading().tables.instruments.id, future) {
         for value in [500_000, 1] as [Int64] { $0.write(value) }
         $0.write(InstrumentState.open.rawValue)
         for value in [1_200, 5_000, 97_500_000_000, 0] as [Int64] { $0.write(value) }
       },
-      change(tables.instruments.id, try instrument(settled)) {
+      change(Trading().tables.instruments.id, try instrument(settled)) {
         for value in [5_000_000, 10] as [Int64] { $0.write(value) }
         $0.write(InstrumentState.settled.rawValue)
         for value in [0, 30, 2_000_000_000, 95_000_000_000] as [Int64] { $0.write(value) }
       },
       // Lots, and the sum of price and lots.
-      change(tables.positions.id, PositionKey(account, future)) {
+      change(Portfolios().tables.positions.id, PositionKey(account, future)) {
         for value in [400, 38_800_000_000] as [Int64] { $0.write(value) }
       },
-      change(tables.positions.id, PositionKey(account, try instrument(call))) {
+      change(Portfolios().tables.positions.id, PositionKey(account, try instrument(call))) {
         for value in [-100, -250_000_000] as [Int64] { $0.write(value) }
       },
-      change(tables.orders.id, OrderKey(7)) {
+      change(Trading().tables.orders.id, OrderKey(7)) {
         $0.write(account)
         $0.write(future.raw)
         $0.write(Side.sell.rawValue)
@@ -57,7 +56,7 @@ extension ProofFixture {
         $0.write(UInt32(6))
         $0.write(raw: [0])
       },
-      change(tables.triggers.id, OrderKey(9)) {
+      change(Trading().tables.triggers.id, OrderKey(9)) {
         $0.write(account)
         $0.write(PlaceOrder(instrument: future, side: .sell, quantity: 400, price: 89_000_000_000, reduceOnly: true))
         $0.write(TriggerSource.mark)
@@ -82,7 +81,6 @@ extension ProofFixture {
 
   /// As `novation query position` prints them, with the records of the positions in `names`.
   package func positionsDocument(_ names: [String]) throws -> JSONValue {
-    let tables = ClearingTables()
     let positions: [String: JSONValue] = [
       Self.future: [
         "instrument": "BTC-27MAR26", "quantity": "0.400", "averagePrice": "97000.000000", "markPrice": "97400.000000",
@@ -94,8 +92,8 @@ extension ProofFixture {
     ]
     return proven(
       ["account": .string(account.hex), "positions": .array(names.compactMap { positions[$0] })],
-      try names.map { record(tables.positions.id, PositionKey(account, try Self.instrument($0))) }
-        + [record(tables.accounts.id, AccountKey(account))])
+      try names.map { record(Portfolios().tables.positions.id, PositionKey(account, try Self.instrument($0))) }
+        + [record(Portfolios().tables.accounts.id, AccountKey(account))])
   }
 
   private var order: JSONValue {
@@ -109,7 +107,6 @@ extension ProofFixture {
 
   /// As `novation order list` prints them.
   package func ordersDocument() -> JSONValue {
-    let tables = ClearingTables()
     let trigger: JSONValue = [
       "id": "9", "instrument": "BTC-27MAR26", "side": "sell", "price": "89000.000000", "quantity": "0.400",
       "timeInForce": "gtc", "reduceOnly": true, "source": "mark", "when": "atOrBelow", "level": "90000.000000",
@@ -118,13 +115,13 @@ extension ProofFixture {
     return proven(
       ["account": .string(account.hex), "orders": [order], "triggers": [trigger]],
       [
-        record(tables.accounts.id, AccountKey(account)), record(tables.orders.id, OrderKey(7)),
-        record(tables.triggers.id, OrderKey(9)),
+        record(Portfolios().tables.accounts.id, AccountKey(account)), record(Trading().tables.orders.id, OrderKey(7)),
+        record(Trading().tables.triggers.id, OrderKey(9)),
       ])
   }
 
   package func orderDocument() -> JSONValue {
-    proven(["account": .string(account.hex), "order": order], [record(ClearingTables().orders.id, OrderKey(7))])
+    proven(["account": .string(account.hex), "order": order], [record(Trading().tables.orders.id, OrderKey(7))])
   }
 
   package func instrumentDocument(_ name: String) throws -> JSONValue {
@@ -140,7 +137,7 @@ extension ProofFixture {
       "auction": .null,
     ]
     return proven(
-      ["instrument": instrument], [record(ClearingTables().instruments.id, try Self.instrument(name))])
+      ["instrument": instrument], [record(Trading().tables.instruments.id, try Self.instrument(name))])
   }
 
   package func blockDocument(_ height: Height) -> JSONValue {

@@ -92,7 +92,7 @@ package struct ProofFixture: Sendable {
     var result = BlockResult()
     let input = TransactionInput(hash: .zero, transaction: transaction, signatureValid: true)
     house.apply(BlockInput(height: 5, timestamp: time, transactions: [input]), into: &result)
-    let changes = result.changes.filter { $0.table == ClearingTables().withdrawals.id }
+    let changes = result.changes.filter { $0.table == Custody().tables.withdrawals.id }
     precondition(changes.count == 1, "one withdrawal is one record")
     return changes
   }
@@ -187,7 +187,7 @@ package struct ProofFixture: Sendable {
       "authorised": true, "height": .integer(Int64(header.height)), "stateRoot": .string(tree.root.hex),
       "consistency": "linearizable",
       "proof": [
-        "records": [record(ClearingTables().withdrawals.id, WithdrawalKey(1))], "stateRoot": .string(tree.root.hex),
+        "records": [record(Custody().tables.withdrawals.id, WithdrawalKey(1))], "stateRoot": .string(tree.root.hex),
         "certificate": certificate(),
       ],
     ]
@@ -196,8 +196,8 @@ package struct ProofFixture: Sendable {
   /// The account's document with its record and path.
   package func accountDocument(cash: String = "1000.500000", of proven: AccountID? = nil) -> JSONValue {
     let records: JSONValue = [
-      record(ClearingTables().accounts.id, AccountKey(proven ?? account)),
-      record(SystemTables().blocks.id, SystemKey()), record(ClearingTables().solvency.id, SingletonKey()),
+      record(Portfolios().tables.accounts.id, AccountKey(proven ?? account)),
+      record(SystemTables().blocks.id, SystemKey()), record(Custody().tables.solvency.id, SingletonKey()),
     ]
     let solvency: JSONValue = [
       "owed": "1005.500000", "held": "1005.500000", "accounts": .integer(Int64(self.solvency.accounts)),

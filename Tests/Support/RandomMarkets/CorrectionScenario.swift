@@ -150,7 +150,8 @@ private struct Script {
     act(owner, .revoke(DefaultMarket.key(bot + 1)))
     market.expect(open == [1, 2, 3], "a plain revocation cancels nothing")
     act(owner, .revoke(DefaultMarket.key(bot + 1), cancelsOrders: true))
-    market.expect(open == [1, 3] && market.engine.tables.signers.count == 0, "its orders can be cancelled later")
+    market.expect(
+      open == [1, 3] && market.engine.trading.tables.signers.count == 0, "its orders can be cancelled later")
   }
 
   func beforeUpgrade() {

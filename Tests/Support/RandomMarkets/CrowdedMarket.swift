@@ -136,7 +136,7 @@ public struct CrowdedMarket {
     }
   }
 
-  private func cash(_ id: AccountID) -> Amount { engine.tables.accounts[AccountKey(id)]?.cash ?? 0 }
+  private func cash(_ id: AccountID) -> Amount { engine.market.portfolios.tables.accounts[AccountKey(id)]?.cash ?? 0 }
 
   /// What was paid in, less what everybody has at the marks, the house included.
   public var residue: Amount {

@@ -68,7 +68,7 @@ public final class DefaultMarket {
   public func mark(_ id: InstrumentID) -> Price { engine.instrument(id)?.markPrice ?? 0 }
 
   public func lots(_ trader: Int, _ id: InstrumentID) -> Quantity {
-    engine.tables.positions[PositionKey(Self.id(trader), id)]?.quantity ?? 0
+    engine.market.portfolios.tables.positions[PositionKey(Self.id(trader), id)]?.quantity ?? 0
   }
 
   /// What the insurance fund has lost.
@@ -82,7 +82,7 @@ public final class DefaultMarket {
     let id =
       InstrumentID(underlying: 0, kind: kind, expiry: expiry + day * Duration64.day, strike: strike)
       ?? InstrumentID(raw: 0)
-    if !engine.tables.instruments.contains(id) {
+    if !engine.trading.tables.instruments.contains(id) {
       act(Self.authority, .list([Listing(instrument: id, tick: 1_000, lot: 1)]))
       run(1)
     }

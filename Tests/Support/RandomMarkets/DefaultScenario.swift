@@ -203,7 +203,8 @@ private struct Script {
     market.trade(maker, 6_000, future, with: holder)
     market.run(1)
     market.expect(!isLiquidated(holder) && market.equity(holder) > usd(29_800), "a new hedge for its trading fees")
-    market.expect(market.lots(holder, future) == -10_000 && market.engine.tables.reliefs.count == 0, "a sound account")
+    market.expect(
+      market.lots(holder, future) == -10_000 && market.engine.market.reliefs.table.count == 0, "a sound account")
   }
 
   /// An account at its initial margin has a hedge of 0.1 torn up, which raises its maintenance margin by 1,200.

@@ -132,7 +132,7 @@ public enum LivenessScenario: CaseIterable, Sendable {
       simulation.advance(until: Instant(second) * Duration64.second + 600 * Duration64.millisecond)
       guard let host = simulation.honest.first, let replica = host.process?.replica else { continue }
       let round: Round = replica.clearing.round(at: host.clock.wall(at: simulation.now - 500 * Duration64.millisecond))
-      if replica.clearing.tables.feeds[FeedKey(0)]?.round != round {
+      if replica.clearing.market.oracle.tables.feeds[FeedKey(0)]?.round != round {
         return simulation.violate("PACE-1: prices do not wait for a validator that withholds its own", "round \(round)")
       }
       if let before, replica.finalHeight != before + 1 {

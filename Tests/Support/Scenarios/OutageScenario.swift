@@ -87,7 +87,7 @@ public enum OutageScenario: Sendable {
       return proposal.header.view != delivered.view
     }
     simulation.advance(until: start + length)
-    if simulation.hosts[0].process?.replica.clearing.tables.feeds[FeedKey(0)]?.round ?? 0 < 60 {
+    if simulation.hosts[0].process?.replica.clearing.market.oracle.tables.feeds[FeedKey(0)]?.round ?? 0 < 60 {
       simulation.violate("the scenario completes rounds inside the outage", "height \(simulation.checker.height)")
     }
     simulation.isBlocked = nil

@@ -51,12 +51,12 @@ public struct SealingStatus: Sendable {
 
   /// Nil if nothing is queued or locked.
   public init?(of clearing: borrowing ClearingHouse, _ system: borrowing SystemState) {
-    guard !clearing.tables.seals.isEmpty else { return nil }
+    guard !clearing.market.seals.isEmpty else { return nil }
     batch = LockedBatch(of: clearing, system)
     if let batch {
       envelopes = batch.envelopes.map(\.transaction)
     } else {
-      envelopes = clearing.tables.seals.envelopes.map(\.transaction)
+      envelopes = clearing.market.seals.envelopes.map(\.transaction)
     }
     dueTime = clearing.sealQueueDueTime
     bundleSenders = system.tables.barrier.bundleSenders

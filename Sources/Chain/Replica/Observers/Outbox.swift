@@ -104,7 +104,7 @@ extension Outbox.Entry {
     guard let transaction = try? WireReader.decode(Transaction.self, from: bytes) else { return false }
     if transaction.expiry < finalTime { return true }
     guard attempts >= Outbox.attemptsWithoutAccount, isCurrent else { return false }
-    return !clearing.tables.accounts.contains(AccountKey(transaction.account))
+    return !clearing.market.portfolios.tables.accounts.contains(AccountKey(transaction.account))
   }
 }
 

@@ -43,7 +43,7 @@ final class CustodyTraffic {
         "withdrawal \(number) of \(amount) was both paid and refunded")
       run.count(isPaid ? .withdrawalsPaid : Self.isOverlooked(number) ? .withdrawalsLapsed : .withdrawalsCancelled)
     }
-    guard network.executor.clearing.tables.withdrawals.count > 0 else { return }
+    guard network.executor.clearing.custody.tables.withdrawals.count > 0 else { return }
     let time = site.keepsPromises ? block.header.timestamp : network.house.timestamp
     for (number, record) in open where paid[number] == nil && (record.payableFrom...record.payableUntil).contains(time)
     {
@@ -64,7 +64,7 @@ final class CustodyTraffic {
   func act() {
     guard !site.isHalted else { return }
     if run.has(.custody) { transact() }
-    guard network.executor.clearing.tables.withdrawals.count > 0 else { return }
+    guard network.executor.clearing.custody.tables.withdrawals.count > 0 else { return }
     for (number, record) in open {
       if paid[number] != nil || network.clock.now > record.payableUntil {
         if run.isPrompt() { book(number, isPaid: paid[number] != nil) }

@@ -159,7 +159,7 @@ final class LinkTraffic {
       guard let owner = parcel.owner else { continue }
       let signer: Signer = route.source.users.first { $0.account == owner } ?? route.sponsor
       let request = LinkAction.collect(parcel: account).request
-      let record = route.source.network.house.tables.accounts[AccountKey(signer.account)]
+      let record = route.source.network.house.market.portfolios.tables.accounts[AccountKey(signer.account)]
       guard run.isCalm, let record, record.cash < 0 || record.marginCall else {
         route.source.send(request, by: signer)
         continue
@@ -185,7 +185,7 @@ final class LinkTraffic {
   func writeOffParcels() {
     let house = route.source.network.house
     guard DebtChecker.funds(in: house) == 0 else { return }
-    let holdings = Holdings.read(house.tables)
+    let holdings = Holdings.read(house.market.portfolios)
     for (account, _) in parcels {
       guard let held = holdings[account], held.lots.isEmpty, held.cash < 0 else { continue }
       if writtenOff.insert(account).inserted { run.count(Excuse.parcelLeftInDebt) }
@@ -196,7 +196,7 @@ final class LinkTraffic {
     if checker.sent.contains(where: { $0.winner == nil }) || checker.settled < checker.sent.count && !isStranded {
       return ("LINK-4", "packet \(checker.settled) from \(route.source.network.name) is not settled")
     }
-    let holdings: [AccountID: Holdings] = Holdings.read(route.source.network.executor.clearing.tables)
+    let holdings: [AccountID: Holdings] = Holdings.read(route.source.network.executor.clearing.market.portfolios)
     let isCollected = parcels.allSatisfy { account, parcel in
       guard holdings[account] != Holdings(), !writtenOff.contains(account) else { return true }
       // An owner may lack the margin to take positions. It gets their cash after the last expiry.
@@ -206,7 +206,7 @@ final class LinkTraffic {
       var house = route.source.network.house
       let excess = [owner, account].map { house.account($0)?.margin.excess ?? 0 }
       // `ParcelChecker` holds each refusal to the margin that is missing.
-      if house.tables.accounts[AccountKey(owner)]?.marginCall == true { return true }
+      if house.market.portfolios.tables.accounts[AccountKey(owner)]?.marginCall == true { return true }
       guard excess[0] + excess[1] < 0 else { return false }
       run.count(Excuse.parcelLeftToExpiry)
       return true

@@ -143,7 +143,7 @@ final class ShardCommittee {
       guard let best = shard.executor.clearing.book(shard.market.put, depth: 1)?.asks.first,
         let order = best.orders.first
       else { return }
-      let table: TableID = shard.executor.clearing.tables.orders.id
+      let table: TableID = shard.executor.clearing.trading.tables.orders.id
       shard.overwrite([RecordChange(table: table, key: OrderKey(order.id).wireBytes, value: nil)])
       let purchase: PlaceOrder = PlaceOrder(
         instrument: shard.market.put, side: .buy, quantity: 1, price: 2 * best.price, timeInForce: .ioc)
@@ -181,7 +181,9 @@ final class ShardCommittee {
         table: name.table, key: name.key, value: TotalRecord(dollars(400_000)).wireBytes)
       return sealed.minting(dollars(1_000_000), for: thief, over: claimed)?.altering([loot], over: claimed)
     case .forgesPrices:
-      let (table, key): (TableID, [UInt8]) = (shard.executor.clearing.tables.feeds.id, FeedKey(0).wireBytes)
+      let (table, key): (TableID, [UInt8]) = (
+        shard.executor.clearing.market.oracle.tables.feeds.id, FeedKey(0).wireBytes
+      )
       guard let value = builder.records.value(table: table, key: key),
         var feed = try? WireReader.decode(FeedRecord.self, from: value)
       else { return nil }

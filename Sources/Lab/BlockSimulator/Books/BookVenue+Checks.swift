@@ -47,7 +47,7 @@ extension BookVenue {
     same(
       sheet?.coefficients.series.map { $0.values + [$0.longCharge, $0.shortCharge] },
       book.sheet?.prices.series.map { $0.values + [$0.longCharge, $0.shortCharge] }, "the coefficients \(name)")
-    if let sale = network.house.tables.poolSales[AccountKey(book.pool)], !model.market[book.pool].lots.isEmpty {
+    if let sale = network.house.defaults.poolSales[AccountKey(book.pool)], !model.market[book.pool].lots.isEmpty {
       same(Int128(sale.reserved), model.reserved(Int(book.number)), "what the sale reserves \(name)")
     }
   }

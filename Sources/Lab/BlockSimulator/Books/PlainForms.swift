@@ -53,7 +53,7 @@ extension PlainMarket {
     (time, rules, risk) = (house.timestamp, house.rules, house.terms.risk)
     curesAtStopLevel = house.curesAtStopLevel
     if curesAtStopLevel { comingRisk = house.amendments.announcedTerms(after: house.terms).risk }
-    hasStopLevel = house.tables.stopNotice[SingletonKey()]?.isOver == true
+    hasStopLevel = house.market.rulebook.tables.stopNotice[SingletonKey()]?.isOver == true
     if let feed = house.oracle().feeds.first { (index, priceRange) = (feed.price, feed.priceRange) }
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry) {
       prices[expiry] = try? house.prices(of: series)
@@ -109,7 +109,7 @@ extension PlainMarket {
         guard venue.network.house.curesAtStopLevel else { return }
         for book in venue.model.books { pools[book.pool] = port.state(ofPool: book.pool) }
         guard pools.values.contains(where: \.isInLiquidation) else { return }
-        for key in venue.network.house.tables.accounts.sortedKeys() {
+        for key in venue.network.house.market.portfolios.tables.accounts.sortedKeys() {
           unsold[key.id] = (port.portfolio(of: key.id), port.cash(of: key.id))
         }
       }
@@ -128,18 +128,18 @@ extension PlainMarket {
   }
 
   private static func isAnyUsable(in house: ClearingHouse) -> Bool {
-    house.tables.instruments.sortedKeys().contains { (try? house.prices(of: [$0]))?.isUsable == true }
+    house.trading.tables.instruments.sortedKeys().contains { (try? house.prices(of: [$0]))?.isUsable == true }
   }
 
   static func accounts(of house: ClearingHouse) -> [AccountID: PlainAccount] {
     var all: [AccountID: PlainAccount] = [:]
-    house.tables.accounts.forEach { key, _, record in
+    house.market.portfolios.tables.accounts.forEach { key, _, record in
       var account: PlainAccount = PlainAccount()
       (account.netCash, account.isInMarginCall) = (Int128(record.cash), record.marginCall)
-      account.isInLiquidation = house.tables.liquidations[key].map { $0.stage != .warned } ?? false
+      account.isInLiquidation = house.defaults.liquidations[key].map { $0.stage != .warned } ?? false
       all[key.id] = account
     }
-    house.tables.positions.forEach { key, _, record in
+    house.market.portfolios.tables.positions.forEach { key, _, record in
       if record.quantity != 0 { all[key.account]?.lots[key.instrument] = record.quantity }
       guard key.instrument.kind == .future else { return }
       all[key.account]?.netCash -= Int128(record.entry)

@@ -25,10 +25,10 @@ struct Holdings: Equatable {
   }
 
   /// Of every account.
-  static func read(_ tables: ClearingTables) -> [AccountID: Holdings] {
+  static func read(_ portfolios: Portfolios) -> [AccountID: Holdings] {
     var all: [AccountID: Holdings] = [:]
-    tables.accounts.forEach { key, _, record in all[key.id] = Holdings(cash: record.cash) }
-    tables.positions.forEach { key, _, record in
+    portfolios.tables.accounts.forEach { key, _, record in all[key.id] = Holdings(cash: record.cash) }
+    portfolios.tables.positions.forEach { key, _, record in
       if record.quantity != 0 { all[key.account, default: Holdings()].lots[key.instrument] = record.quantity }
       if key.instrument.kind == .future { all[key.account, default: Holdings()].cash -= record.entry }
     }
@@ -38,7 +38,7 @@ struct Holdings: Equatable {
   /// The cash of flat accounts that the house can pay, largest first. A debt that the whole waterfall could not cover after a
   /// gap stays with whoever leaves last (rule 3). `DebtChecker` bounds it.
   static func payable(in network: SimulatedNetwork, run: Run) -> [(account: AccountID, amount: Amount)] {
-    let all = read(network.house.tables).filter {
+    let all = read(network.house.market.portfolios).filter {
       !$0.key.isReserved || $0.key.isPool || [.escrow, .sealFees].contains($0.key)
     }
     let hasGapped = run.options.incidents.contains { $0.incident == .priceGap }
@@ -62,7 +62,7 @@ final class Books {
   private var liquidated: Set<AccountID> = []
 
   init(_ network: SimulatedNetwork) {
-    expected = Holdings.read(network.executor.clearing.tables)
+    expected = Holdings.read(network.executor.clearing.market.portfolios)
     funds = -(expected[SystemAccount.external.id]?.cash ?? 0)
   }
 
@@ -128,7 +128,7 @@ final class Books {
   }
 
   func reconcile(with network: SimulatedNetwork, in run: Run) {
-    let actual: [AccountID: Holdings] = Holdings.read(network.executor.clearing.tables)
+    let actual: [AccountID: Holdings] = Holdings.read(network.executor.clearing.market.portfolios)
     var total: Holdings = Holdings()
     var wrong: [AccountID] = []
     // The variation account is minus the entry values, which `Holdings` has deducted already.

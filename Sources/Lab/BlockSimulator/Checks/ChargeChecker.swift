@@ -33,8 +33,8 @@ struct ChargeChecker {
 
   private static func gains(in events: [Event], from old: ClearingHouse, to house: ClearingHouse) -> [AccountID: Amount]
   {
-    let holdings = Holdings.read(old.tables)
-    let listed = Set(old.tables.instruments.sortedKeys())
+    let holdings = Holdings.read(old.market.portfolios)
+    let listed = Set(old.trading.tables.instruments.sortedKeys())
     var (first, last) = (LatestMarks(), LatestMarks())
     first.update(listed, after: [], in: old)
     last.update(listed, after: events, in: house)
@@ -55,7 +55,7 @@ struct ChargeChecker {
 
 extension ClearingHouse {
   /// STOP-9: the risk rules of version 4 may begin later than the version.
-  var curesAtStopLevel: Bool { tables.stopNotice.count > 0 }
+  var curesAtStopLevel: Bool { market.rulebook.tables.stopNotice.count > 0 }
   /// CHARGE-1
-  var hasOpenSteps: Bool { !tables.portfolios.tables.steps.isEmpty }
+  var hasOpenSteps: Bool { !market.portfolios.tables.steps.isEmpty }
 }

@@ -22,13 +22,13 @@ final class DebtChecker {
   /// What layers 2 to 5 of the waterfall hold.
   static func funds(in house: ClearingHouse) -> Amount {
     [SystemAccount.houseCapital, .insurance, .defaultFund].reduce(0) {
-      $0 + (house.tables.accounts[AccountKey($1.id)]?.cash ?? 0)
+      $0 + (house.market.portfolios.tables.accounts[AccountKey($1.id)]?.cash ?? 0)
     }
   }
 
   /// Once all positions have settled.
   func checkRemainder() {
-    for (account, held) in Holdings.read(site.network.house.tables).sorted(by: { $0.key < $1.key })
+    for (account, held) in Holdings.read(site.network.house.market.portfolios).sorted(by: { $0.key < $1.key })
     where held.cash < 0 && (!account.isReserved || account.isPool) {
       let (debt, most) = (-held.cash, deficits.explained(of: account))
       run.count(Excuse.debtBeyondWaterfall)

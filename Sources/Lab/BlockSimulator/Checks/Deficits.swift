@@ -20,9 +20,9 @@ struct Deficits {
   func explained(of account: AccountID) -> Amount { deficits[account]?.explained ?? 0 }
 
   mutating func follow(_ events: [Event], from before: ClearingHouse, to house: ClearingHouse) {
-    let (holdings, oldMarks) = (Holdings.read(house.tables), marks.all)
+    let (holdings, oldMarks) = (Holdings.read(house.market.portfolios), marks.all)
     marks.update(Set(holdings.values.flatMap(\.lots.keys)).union(oldMarks.keys), after: events, in: house)
-    lazy var former = Holdings.read(before.tables)
+    lazy var former = Holdings.read(before.market.portfolios)
     var next: [AccountID: Deficit] = [:]
     (unexplained, total) = (0, 0)
     for (account, held) in holdings where !account.isReserved || account.isPool {

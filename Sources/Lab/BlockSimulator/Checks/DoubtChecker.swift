@@ -39,7 +39,7 @@ final class DoubtChecker {
           price >= min(lowestTruePrices[underlying] ?? 0, lowestLies[underlying] ?? .max),
           "an expiry settled at \(price), below every true price"
             + (lowestLies.isEmpty ? "" : " and every lie of version 2"))
-      default: if !doubted.isEmpty { check(event.kind, before: before.clearing.tables) }
+      default: if !doubted.isEmpty { check(event.kind, before: before.clearing.market.portfolios) }
       }
     }
   }
@@ -55,7 +55,7 @@ final class DoubtChecker {
     }
   }
 
-  private func check(_ event: EventKind, before: ClearingTables) {
+  private func check(_ event: EventKind, before: Portfolios) {
     func formerSeries(of account: AccountID) -> [InstrumentID] { Holdings.read(before)[account]?.lots.map(\.key) ?? [] }
     /// What the account held both before and after the block.
     func held(by account: AccountID) -> [InstrumentID] {

@@ -15,17 +15,17 @@ struct ExitOracle {
 
   /// `records` are the shard's own at its last valid checkpoint. `owedInFull` is what was sent home or never credited.
   init(records: [RecordChange], prices: [InstrumentID: Price], owedInFull: [AccountID: Amount], vault: Amount) {
-    var tables: ClearingTables = ClearingTables()
+    var parts = StoredParts()
     for record in records {
       var loader: LoadRecord = LoadRecord(table: record.table, key: record.key, value: record.value ?? [])
-      tables.list(&loader)
+      parts.list(&loader)
     }
-    let holdings: [AccountID: Holdings] = Holdings.read(tables).filter { !$0.key.isReserved }
-    let rules = ProtocolRules(version: tables.governance.protocolState.versionRecord?.version ?? 1)
+    let holdings: [AccountID: Holdings] = Holdings.read(parts.portfolios).filter { !$0.key.isReserved }
+    let rules = ProtocolRules(version: parts.governance.protocolState.versionRecord?.version ?? 1)
     var (senior, junior): ([AccountID: Amount], [AccountID: Amount]) = ([:], [:])
     for (account, held) in holdings {
       let own: Amount = held.lots.reduce(held.cash) { $0 + $1.value * ((prices[$1.key] ?? 0) / Limits.pricePerLot) }
-      let whole = max(0, own + (tables.fundShares[AccountKey(account)]?.amount ?? 0))
+      let whole = max(0, own + (parts.defaults.fundShares[AccountKey(account)]?.amount ?? 0))
       let first = rules.subordinatesFundAtExit ? max(0, own) : whole
       (senior[account], junior[account]) = (first, whole - first)
     }
@@ -37,7 +37,7 @@ struct ExitOracle {
 
     // Gains that a default has cut come last, oldest first.
     var claims: [(number: UInt64, record: ClaimRecord)] = []
-    tables.claims.forEach { key, _, record in claims.append((key.number, record)) }
+    parts.defaults.claims.forEach { key, _, record in claims.append((key.number, record)) }
     var (left, exact): (Amount, [AccountID: Amount]) = (max(0, available - wanted), owedInFull)
     for (_, claim) in claims.sorted(by: { $0.number < $1.number }) where !claim.account.isReserved {
       exact[claim.account, default: 0] += min(left, claim.amount)

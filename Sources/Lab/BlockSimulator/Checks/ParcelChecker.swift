@@ -32,12 +32,12 @@ struct ParcelChecker {
 
   /// Above their initial margins. Nil if P3 bars either of them.
   private static func excess(of parcel: AccountID, and taker: AccountID, in house: ClearingHouse) -> Amount? {
-    guard house.tables.accounts[AccountKey(taker)]?.marginCall == false else { return nil }
+    guard house.market.portfolios.tables.accounts[AccountKey(taker)]?.marginCall == false else { return nil }
     var house = house
     var sum: Amount = 0
     for account in [parcel, taker] {
       guard let margin = house.account(account)?.margin else { return nil }
-      let record = house.tables.liquidations[AccountKey(account)]
+      let record = house.defaults.liquidations[AccountKey(account)]
       if account == parcel, house.curesAtStopLevel {
         guard margin.equity >= 0, record?.covered ?? 0 == 0 else { return nil }
       } else {

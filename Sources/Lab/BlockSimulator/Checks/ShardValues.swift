@@ -21,7 +21,7 @@ final class ShardValues {
         marks[id] = house.instrument(id)?.markPrice
       }
       priceRange = house.oracle().feeds.first?.priceRange
-      recordedRange = house.tables.ranges[ShardValues.index]?.range
+      recordedRange = house.market.oracle.tables.ranges[ShardValues.index]?.range
       risk = house.terms.risk
     }
   }
@@ -78,9 +78,10 @@ final class ShardValues {
   /// anchor, the shard's own moves on. Either is held within the shard's parameters.
   private func allowedRanges(given anchors: Int64?, before: ClearingHouse) -> [Int64] {
     let house = shard.network.house
-    let (risk, own) = (house.terms.risk, before.tables.ranges[Self.index])
+    let (risk, own) = (house.terms.risk, before.market.oracle.tables.ranges[Self.index])
     let kept = own?.range ?? before.terms.risk.priceRange
-    let hasNewIndex = house.tables.feeds[Self.index]?.round != before.tables.feeds[Self.index]?.round
+    let hasNewIndex =
+      house.market.oracle.tables.feeds[Self.index]?.round != before.market.oracle.tables.feeds[Self.index]?.round
     // A notice may begin or end in the block.
     let ranges = [before, house].flatMap { state -> [Int64] in
       let least = state.terms.risk.priceRange

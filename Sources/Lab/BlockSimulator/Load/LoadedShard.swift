@@ -123,7 +123,7 @@ public struct LoadedShard {
     var rest: ArraySlice<[UInt8]> = entries[...]
     try append(block([prices()]))
     while !rest.isEmpty {
-      progress("opening positions: \(builder.clearing.tables.positions.count)")
+      progress("opening positions: \(builder.clearing.market.portfolios.tables.positions.count)")
       var bytes: Int = 0
       let some: ArraySlice<[UInt8]> = rest.prefix { entry in
         bytes += entry.count
@@ -133,7 +133,7 @@ public struct LoadedShard {
       rest = rest.dropFirst(some.count)
     }
     precondition(
-      builder.clearing.tables.positions.count == size.traders * size.positions + size.bystanders,
+      builder.clearing.market.portfolios.tables.positions.count == size.traders * size.positions + size.bystanders,
       "the engine refused a part of the benchmark's state")
   }
 
@@ -150,7 +150,6 @@ public struct LoadedShard {
 
   /// Long lists of nonces of a missing account, which never expire, and then deposit references.
   private func padding(records: Int, bytes: Int) -> [RecordChange] {
-    let tables: ClearingTables = ClearingTables()
     let (deposit, count): ([UInt8], Int) = (Array(repeating: 0, count: 48), max(0, records - builder.records.count))
     var nonces: WireWriter = WireWriter()
     nonces.write(Timestamp(ordinalLimit))
@@ -160,10 +159,11 @@ public struct LoadedShard {
     let changes: [RecordChange] =
       (0..<lists).map {
         let key: CommandKey = CommandKey(height: ordinalLimit - 1, account: AccountID(words: (1, 0, 0, UInt64($0))))
-        return RecordChange(table: tables.commands.id, key: key.wireBytes, value: nonces.bytes)
+        return RecordChange(table: CommandMemory().table.id, key: key.wireBytes, value: nonces.bytes)
       }
       + (0..<count).map {
-        RecordChange(table: tables.deposits.id, key: Digest(words: (0, 0, 0, UInt64($0))).wireBytes, value: deposit)
+        RecordChange(
+          table: Custody().tables.deposits.id, key: Digest(words: (0, 0, 0, UInt64($0))).wireBytes, value: deposit)
       }
     return changes
   }

@@ -16,10 +16,12 @@ extension SimulatedNetwork {
   /// As of the newest block.
   public var runningTime: Timestamp { executor.system.tables.interchain.runningTime(at: executor.clearing.timestamp) }
 
-  public func cash(_ id: AccountID) -> Amount { executor.clearing.tables.accounts[AccountKey(id)]?.cash ?? 0 }
+  public func cash(_ id: AccountID) -> Amount {
+    executor.clearing.market.portfolios.tables.accounts[AccountKey(id)]?.cash ?? 0
+  }
 
   public func lots(_ id: AccountID, _ instrument: InstrumentID) -> Quantity {
-    executor.clearing.tables.positions[PositionKey(id, instrument)]?.quantity ?? 0
+    executor.clearing.market.portfolios.tables.positions[PositionKey(id, instrument)]?.quantity ?? 0
   }
 
   @discardableResult public func submit(_ action: Action, by signer: Signer, account: AccountID? = nil) -> Digest {

@@ -254,7 +254,7 @@ public final class SimulatedNetwork {
     let last = executor.clearing.timestamp
     guard time - last > VirtualClock.stride else { return max(0, time - last) }
     var isIdle = executor.clearing.rules.pausesPeriods && time - last <= 70 * Duration64.second
-    executor.clearing.tables.feeds.forEach { key, _, feed in
+    executor.clearing.market.oracle.tables.feeds.forEach { key, _, feed in
       if key.expiry == 0, last - feed.time <= 10 * Duration64.second { isIdle = false }
     }
     return isIdle ? time - last : VirtualClock.stride

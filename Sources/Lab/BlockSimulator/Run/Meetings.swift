@@ -59,7 +59,7 @@ final class Meetings {
   {
     let books = network.books
     var systems: [WorldSystem] = []
-    if house.tables.withdrawals.count > 0 { systems.append(.custody) }
+    if house.custody.tables.withdrawals.count > 0 { systems.append(.custody) }
     if !network.interchain.shards.directory.active.isEmpty { systems.append(.shards) }
     if books.numbers.contains(where: { books.book($0)?.seats.isEmpty == false }) { systems.append(.books) }
     if house.protocolVersion != before.protocolVersion {
@@ -68,7 +68,7 @@ final class Meetings {
       systems.append(.parameterChanges)
     }
     for underlying in network.feeds.indices {
-      guard let feed = house.tables.feeds[FeedKey(UnderlyingID(underlying))] else { continue }
+      guard let feed = house.market.oracle.tables.feeds[FeedKey(UnderlyingID(underlying))] else { continue }
       if network.feeders.falsePrices.contains(feed.price) { systems.append(.disputedPrices) }
       if network.feeds[underlying] == .down, house.timestamp - feed.time > Limits.freshFor {
         systems.append(.stalePrices)

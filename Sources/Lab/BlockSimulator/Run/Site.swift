@@ -197,7 +197,7 @@ final class Site {
 
   /// RESUME-3, SEAL-11: the fees of envelopes return without events.
   func resume() {
-    for envelope in network.house.tables.seals.envelopes {
+    for envelope in network.house.market.seals.envelopes {
       books.move(envelope.fee, from: .sealFees, to: envelope.label.account)
     }
     if network.isLocked { run.count(.resumptionsWhileLocked) }

@@ -112,7 +112,7 @@ extension Simulation {
     let key = ProtectionKey(AccountID(identities.traders[trader].publicKey), UInt8(underlying))
     // To ask the optional itself would copy kilobytes.
     let height = (isFinal ? host.process?.replica.finalHeight : host.process?.replica.executedTip.height) ?? 0
-    let value = host.process?.replica.clearing.tables.protections[key]?.limits.quantity ?? 0
+    let value = host.process?.replica.clearing.trading.tables.protections[key]?.limits.quantity ?? 0
     report.history.read(errand.number, value, height: height)
     if isFinal { clients.known[errand.client] = max(clients.known[errand.client], height) }
     rest(errand)

@@ -27,7 +27,7 @@ struct MarketSnapshot {
     marketTime = clearing.marketTime(at: wall)
     let horizon: Timestamp = clearing.marketTime(at: wall + Self.expiryMargin)
     var unexpired: [(id: InstrumentID, state: InstrumentState)] = []
-    clearing.tables.instruments.forEach { id, _, record in
+    clearing.trading.tables.instruments.forEach { id, _, record in
       if id.expiry > horizon { unexpired.append((id, record.state)) }
     }
     let fresh: [FeedKey] = Self.freshFeeds(of: clearing, at: wall)
@@ -44,7 +44,7 @@ struct MarketSnapshot {
   private static func freshFeeds(of clearing: ClearingHouse, at wall: Timestamp) -> [FeedKey] {
     let oldest: Timestamp = max(wall, clearing.timestamp) + priceMargin - Limits.freshFor
     var fresh: [FeedKey] = []
-    clearing.tables.feeds.forEach { key, _, record in if record.time >= oldest { fresh.append(key) } }
+    clearing.market.oracle.tables.feeds.forEach { key, _, record in if record.time >= oldest { fresh.append(key) } }
     return fresh
   }
 

@@ -19,7 +19,7 @@ enum LinkUsers: SystemUsers {
     let terms = LinkTerms(outbound: random.payment(), inbound: random.payment())
     guard let link = view.interchain.links.linkIDs.first else {
       let account = AccountID(subAccount: 1, of: sponsor.account)
-      guard view.clearing.tables.accounts.contains(AccountKey(account)) else {
+      guard view.clearing.market.portfolios.tables.accounts.contains(AccountKey(account)) else {
         return [SystemsRequest(sponsor, .openSubAccount(1))]
       }
       return [SystemsRequest(sponsor, .port(LinkAction.open(account: account, peer: peer, terms: terms).request))]

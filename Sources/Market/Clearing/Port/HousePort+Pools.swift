@@ -25,26 +25,27 @@ extension ClearingHouse {
   /// All zeros unless the pool is open. Mutating because it may bring the risk arrays up to date.
   public mutating func state(ofPool pool: AccountID) -> PoolState {
     guard let account = poolAccount(pool) else { return PoolState() }
-    let margin = portfolios.statement(account).base
-    let isLiquidated = asHost { DefaultManagement.isShortfallCertain(of: account, in: $0) }
+    let margin = market.portfolios.statement(account).base
+    let isLiquidated = defaults.isShortfallCertain(of: account, trading: trading, in: &market)
     return PoolState(
-      cash: portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
+      cash: market.portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
       maintenanceMargin: margin.maintenance,
       portfolio: netPortfolio(of: account), isInLiquidation: isLiquidated,
-      newMargin: marks.stage == .notice ? margin.floorAddition : 0, openGain: max(0, portfolios.openGain(account)))
+      newMargin: market.marks.stage == .notice ? margin.floorAddition : 0,
+      openGain: max(0, market.portfolios.openGain(account)))
   }
 
-  func poolAccount(_ pool: AccountID) -> AccountIndex? { pool.isPool ? portfolios.find(pool) : nil }
+  func poolAccount(_ pool: AccountID) -> AccountIndex? { pool.isPool ? market.portfolios.find(pool) : nil }
 }
 
 extension HousePort {
   public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.terms.listingAuthority }
 
-  public func emit(_ event: PrivateBookEvent) { house.emit(.privateBook(event)) }
+  public func emit(_ event: PrivateBookEvent) { house.market.emit(.privateBook(event)) }
 
   public func openPool(_ pool: AccountID) throws(Rejection) {
     guard pool.isPool else { throw Rejection(.unknownAccount) }
-    guard house.portfolios.find(pool) == nil else { throw Rejection(.alreadyExists) }
+    guard house.market.portfolios.find(pool) == nil else { throw Rejection(.alreadyExists) }
     _ = try open(pool)
   }
 
@@ -68,9 +69,9 @@ extension HousePort {
     throws(Rejection)
   {
     let (from, to) = (try number(ofPool: pool), try number(of: payee))
-    try house.checkFree(from, amount)
+    try house.market.checkFree(from, amount)
     try requireMargin(from, without: amount, withRaise: withRaise)
-    guard house.portfolios.hasRoom(to) else { throw Rejection(.tooLarge) }
+    guard house.market.portfolios.hasRoom(to) else { throw Rejection(.tooLarge) }
     move(amount, from: from, to: to)
   }
 
@@ -103,9 +104,9 @@ extension HousePort {
   /// for the sale. Does nothing for a pool without positions, or on a network without liquidation.
   public func sell(pool: AccountID, reserving reserved: Amount) {
     guard house.terms.liquidation.isOn, let account = house.poolAccount(pool),
-      !house.portfolios.isFlat(account)
+      !house.market.portfolios.isFlat(account)
     else { return }
-    house.tables.defaults.sell(pool: AccountKey(pool), reserving: reserved, in: house.round(at: time))
+    house.defaults.sell(pool: AccountKey(pool), reserving: reserved, in: house.round(at: time))
   }
 
   private func number(ofPool pool: AccountID) throws(Rejection) -> AccountIndex {
@@ -114,6 +115,8 @@ extension HousePort {
   }
 
   private func requireMargin(_ pool: AccountIndex, without amount: Amount, withRaise: Bool) throws(Rejection) {
-    if !Mutant.has(.bookPoolMarginUnchecked) { try house.requireMargin(pool, without: amount, withRaise: withRaise) }
+    if !Mutant.has(.bookPoolMarginUnchecked) {
+      try house.defaults.requireMargin(pool, without: amount, withRaise: withRaise, in: &house.market)
+    }
   }
 }

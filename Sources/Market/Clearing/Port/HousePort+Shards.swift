@@ -9,8 +9,8 @@ extension HousePort {
   /// What this block has listed, settled, restricted and reopened so far.
   public var marketUpdates: [MarketUpdate] {
     var updates: [MarketUpdate] = []
-    for place in house.block.events.indices {
-      switch house.block.events[place].kind {
+    for place in house.market.log.events.indices {
+      switch house.market.log.events[place].kind {
       case .listed(let id): if let listing = listing(of: id) { updates.append(.listing(listing)) }
       case .expirySettled(let underlying, let expiry, let price, _, _):
         updates.append(.settlement(FeedKey(underlying, expiry), price))
@@ -19,7 +19,7 @@ extension HousePort {
       }
     }
     return updates
-      + house.block.restated.sorted().map { .listing(ControlUpdate.state($0, chosenState(of: $0)).listing) }
+      + house.trading.restated.sorted().map { .listing(ControlUpdate.state($0, chosenState(of: $0)).listing) }
   }
 
   /// HALT-9: what a new shard must hear after the listings.
@@ -34,65 +34,70 @@ extension HousePort {
 
   /// Without the auctions that begin and end by themselves, because a shard has its own.
   private func chosenState(of id: InstrumentID) -> InstrumentState {
-    if let auction = house.tables.auctions[id], auction.reason != .called || auction.until < .max { return .open }
-    return house.tables.instruments[id]?.state ?? .open
+    if let auction = house.trading.tables.auctions[id], auction.reason != .called || auction.until < .max {
+      return .open
+    }
+    return house.trading.tables.instruments[id]?.state ?? .open
   }
 
   /// Every instrument that has not expired, ascending.
   public var listings: [Listing] { instruments.compactMap { listing(of: $0.id) } }
 
   /// Whether a round was completed in this block.
-  public var hasNewPrices: Bool { house.totals.rounds != house.block.roundsBefore }
+  public var hasNewPrices: Bool { house.market.totals.rounds != house.market.block.roundsBefore }
 
   /// Ascending by underlying and expiry.
   public var feeds: [FeedPrice] {
     var feeds: [FeedPrice] = []
-    house.tables.feeds.forEach { key, _, record in feeds.append(FeedPrice(key: key, record: record)) }
+    house.market.oracle.tables.feeds.forEach { key, _, record in feeds.append(FeedPrice(key: key, record: record)) }
     return feeds.sorted { ($0.key.underlying, $0.key.expiry) < ($1.key.underlying, $1.key.expiry) }
   }
 
   /// The price of a contract of every unsettled instrument that has a mark, ascending by instrument.
   public var marks: [(instrument: InstrumentID, price: Price)] {
     instruments.compactMap { id, number in
-      guard house.tables.instruments[id]?.state != .settled else { return nil }
-      return house.marks[number].mark.map { (id, $0 * Limits.pricePerLot) }
+      guard house.trading.tables.instruments[id]?.state != .settled else { return nil }
+      return house.market.marks[number].mark.map { (id, $0 * Limits.pricePerLot) }
     }
   }
 
   /// SHARD-12. Nil before version 3.
   public var priceHistory: PriceHistory? {
-    house.rules.shardsTakeAnchorHistory ? house.priceHistory : nil
+    guard house.rules.shardsTakeAnchorHistory else { return nil }
+    let (expiries, roundsMin) = (house.market.listedExpiries, house.market.settlementRounds)
+    let roundSpan = house.market.rulebook.roundSpan
+    return house.market.oracle.priceHistory(expiries: expiries, roundsMin: roundsMin, roundSpan: roundSpan)
   }
 
   /// GOV-8: nil until a quorum has changed the market.
-  public var sharedAmendments: MarketAmendments? { house.tables.amendments[SingletonKey()]?.forShards }
+  public var sharedAmendments: MarketAmendments? { house.market.rulebook.tables.amendments[SingletonKey()]?.forShards }
 
   /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price. The grace of a hold
   /// (RESUME-6) does not count, because the custodian may have to debit what a closed shard pays out.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in
-      let state = house.tables.instruments[id]?.state
-      guard state != .settled, let standing = house.priceStanding(of: id) else { return true }
-      return state != .settling && house.permits(holdsPayouts ? .trade : .irreversible, standing)
+      let state = house.trading.tables.instruments[id]?.state
+      guard state != .settled, let standing = house.market.priceStanding(of: id) else { return true }
+      return state != .settling && house.market.permits(holdsPayouts ? .trade : .irreversible, standing)
     }
   }
 
   /// DOUBT-7: whether a mark, however old, is in doubt or in its grace, or CLOCK-2 holds its expiry.
   public var arePricesContested: Bool {
     instruments.contains { id, _ in
-      guard house.tables.instruments[id]?.state != .settled, let standing = house.priceStanding(of: id)
+      guard house.trading.tables.instruments[id]?.state != .settled, let standing = house.market.priceStanding(of: id)
       else { return false }
       return standing.isContested(at: time, under: house.rules)
-        || house.tables.expiryHolds.contains(FeedKey(id.underlying, id.expiry))
+        || house.settlement.tables.expiryHolds.contains(FeedKey(id.underlying, id.expiry))
     }
   }
 
   private var instruments: [(id: InstrumentID, number: InstrumentIndex)] {
-    house.marks.numbers.filter { !$0.key.isCombo }.map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+    house.market.marks.numbers.filter { !$0.key.isCombo }.map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
   }
 
   private func listing(of id: InstrumentID) -> Listing? {
-    guard !id.isCombo, let record = house.tables.instruments[id], !record.state.hasExpired else { return nil }
+    guard !id.isCombo, let record = house.trading.tables.instruments[id], !record.state.hasExpired else { return nil }
     return Listing(instrument: id, tick: record.tick, lot: record.lot)
   }
 }
@@ -101,11 +106,11 @@ extension HousePort {
 
 extension HousePort {
   /// During a delivery. It takes effect with the block's prices.
-  public func mirror(_ update: MarketUpdate) { house.block.anchorNews.append(.update(update)) }
+  public func mirror(_ update: MarketUpdate) { house.progress.anchorNews.append(.update(update)) }
 
   /// Likewise. A round that is not newer than the last one is ignored.
   public func mirror(_ feeds: [FeedPrice], history: PriceHistory? = nil) {
-    house.block.anchorNews.append(.prices(feeds, history))
+    house.progress.anchorNews.append(.prices(feeds, history))
   }
 
   /// SHARD-12
@@ -115,26 +120,28 @@ extension HousePort {
 
   /// Money from the anchor. It opens the account if necessary.
   public func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
-    guard hasAccount(id) || !house.isShardFull else { throw Rejection(.shardFull) }
-    try house.receive(amount, for: id, reference: reference)
+    guard hasAccount(id) || !ShardLimits.isFull(trading: house.trading, in: house.market) else {
+      throw Rejection(.shardFull)
+    }
+    try house.custody.receive(amount, for: id, reference: reference, in: &house.market)
   }
 
   /// Free cash (rule 3) leaves for the anchor. The age of prices is judged at `pricesAsOf`, if that is given.
   public func debit(_ amount: Amount, from id: AccountID, pricesAsOf: Timestamp? = nil) throws(Rejection) {
     let account = try number(of: id)
     try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.requireFree(amount, account)
+      try house.defaults.requireFree(amount, account, in: &house.market)
     }
-    guard Int128(amount) <= -Int128(house.portfolios.cash(.external)) else { throw Rejection(.notHeld) }
+    guard Int128(amount) <= -Int128(house.market.portfolios.cash(.external)) else { throw Rejection(.notHeld) }
     move(amount, from: account, to: .external)
-    house.totals.withdrawals &+= amount
+    house.market.log.countWithdrawal(amount)
   }
 
   /// Cancels all orders and triggers of an account, if it exists.
   public func cancelOrders(of id: AccountID) {
     guard let account = try? number(of: id) else { return }
-    house.transaction.renewLooks()
-    try? house.cancel(.all, at: 0, account: account)
+    house.market.transaction.renewLooks()
+    try? house.trading.cancel(.all, at: 0, account: account, in: &house.market)
   }
 
   /// Places a reduce-only, immediate-or-cancel order. `quantity` is negative to sell.
@@ -148,7 +155,7 @@ extension HousePort {
       timeInForce: .ioc,
       reduceOnly: true)
     try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.place(order, at: 0, account: account)
+      try house.trading.place(order, at: 0, account: account, in: &house.market)
     }
   }
 
@@ -157,12 +164,8 @@ extension HousePort {
     throws(Rejection)
   {
     guard let moment else { return try body() }
-    house.transaction.forcedAt = min(max(0, moment), time)
-    house.block.findings[account, after: house.portfolios.touched].permitted = nil
-    defer {
-      house.transaction.forcedAt = nil
-      house.block.findings[account, after: house.portfolios.touched].permitted = nil
-    }
+    house.market.judgePrices(at: min(max(0, moment), time), for: account)
+    defer { house.market.judgePrices(at: nil, for: account) }
     try body()
   }
 }

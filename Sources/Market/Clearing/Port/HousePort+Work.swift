@@ -13,7 +13,7 @@ extension HousePort {
   /// False once the sender's budget for this block is used up. A request with many steps must then end.
   public var hasBudget: Bool {
     guard chargesWork, let sender else { return true }
-    return house.mayTakeBack(sender)
+    return house.market.mayTakeBack(sender)
   }
 
   public func charge(signatures: Int) { charge(work: signatures * Self.signatureWork) }
@@ -21,9 +21,9 @@ extension HousePort {
   /// Outside a request it counts only as the block's work (SHARD-5).
   func charge(work: Int) {
     guard chargesWork else { return }
-    guard let sender else { return house.block.charge(work: work) }
-    let owner = house.portfolios[sender].owner
-    house.block.chargeRollback(work, to: owner)
+    guard let sender else { return house.market.block.charge(work: work) }
+    let owner = house.market.portfolios[sender].owner
+    house.market.block.chargeRollback(work, to: owner)
   }
 
   func chargeRefusal(of request: PortRequest) {
@@ -33,18 +33,20 @@ extension HousePort {
   /// For a transfer that fails or is rolled back: both parties' margins have to be added up anew.
   func chargeTransfer(positions: Int, between parties: [AccountIndex]) {
     var work: Int = Limits.eventWork * positions
-    for party in parties { work += house.portfolios[party].openOrders + house.portfolios[party].holdingCount }
+    for party in parties {
+      work += house.market.portfolios[party].openOrders + house.market.portfolios[party].holdingCount
+    }
     charge(work: work)
   }
 
   /// What a rollback to `point` wastes, beyond what `takeBack` counts for the sender.
   func chargeRollback(to point: Savepoint) {
     guard chargesWork else { return }
-    let events = point.events..<house.block.events.count
+    let events = point.eventCount..<house.market.log.events.count
     if sender == nil { charge(work: Limits.eventWork * events.count) }
     for place in events {
-      guard case .positionsTransferred(let moved) = house.block.events[place].kind else { continue }
-      let parties: [AccountIndex] = [moved.from, moved.to].compactMap { house.portfolios.find($0) }
+      guard case .positionsTransferred(let moved) = house.market.log.events[place].kind else { continue }
+      let parties: [AccountIndex] = [moved.from, moved.to].compactMap { house.market.portfolios.find($0) }
       chargeTransfer(positions: Int(moved.positions), between: parties)
     }
   }

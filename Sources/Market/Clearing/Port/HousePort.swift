@@ -17,28 +17,28 @@ public struct HousePort {
 
   // MARK: The block
 
-  public var height: Height { house.totals.height }
-  public var time: Timestamp { house.totals.timestamp }
+  public var height: Height { house.market.height }
+  public var time: Timestamp { house.market.now }
   /// The time of the block before.
-  public var previousTime: Timestamp { house.block.timeBefore }
+  public var previousTime: Timestamp { house.market.block.timeBefore }
   /// PERIOD-2: how much of the time since then is not running time.
-  public var outage: Timestamp { house.block.outage }
+  public var outage: Timestamp { house.market.block.outage }
   /// The house's own method would copy the house.
   public var marketTime: Timestamp { genesis.marketTime(atRealTime: time) }
   public var chain: Digest { house.chain }
   public var genesis: MarketGenesis { house.genesis }
   public var terms: MarketTerms { house.terms }
   public var rules: ProtocolRules { house.rules }
-  public var isShard: Bool { house.isShard }
+  public var isShard: Bool { house.market.isShard }
   /// RESUME-6
-  public var holdsPayouts: Bool { house.block.isHeld }
+  public var holdsPayouts: Bool { house.market.block.isHeld }
   /// The identity keys of the current validators.
-  public var validators: [PublicKey] { house.validators.map(\.key) }
+  public var validators: [PublicKey] { house.market.rulebook.validators.map(\.key) }
   /// Their voting keys (OPERATOR-1).
-  public var voters: [PublicKey] { house.voters.validators.map(\.key) }
-  public var quorum: Int { house.quorum }
+  public var voters: [PublicKey] { house.market.rulebook.voters.validators.map(\.key) }
+  public var quorum: Int { house.market.rulebook.quorum }
 
-  public func emit(_ event: InterchainEvent) { house.emit(.interchain(event)) }
+  public func emit(_ event: InterchainEvent) { house.market.emit(.interchain(event)) }
 
   /// Runs `body` all or nothing in the house, and returns why it failed. The caller's own tables are not rolled back.
   public func attempt(_ body: () throws(Rejection) -> Void) -> RejectionCode? {
@@ -54,17 +54,17 @@ public struct HousePort {
   }
 
   /// Reports the request as refused although its handler returns, so that its changes stay: the fee for a costly check.
-  public func refuse(_ code: RejectionCode) { house.block.refusal = code }
+  public func refuse(_ code: RejectionCode) { house.progress.refusal = code }
 
   // MARK: Accounts
 
   /// False for the house's own accounts.
-  public func hasAccount(_ id: AccountID) -> Bool { !id.isReserved && house.portfolios.find(id) != nil }
+  public func hasAccount(_ id: AccountID) -> Bool { !id.isReserved && house.market.portfolios.find(id) != nil }
 
   /// The main account of whoever controls `id`.
-  public func owner(of id: AccountID) -> AccountID { house.ownerID(of: id) }
+  public func owner(of id: AccountID) -> AccountID { house.market.ownerID(of: id) }
 
-  public func cash(of id: AccountID) -> Amount { house.portfolios.cash(of: id) }
+  public func cash(of id: AccountID) -> Amount { house.market.portfolios.cash(of: id) }
 
   /// Does nothing if the account exists.
   public func openAccount(_ id: AccountID) throws(Rejection) {
@@ -77,24 +77,24 @@ public struct HousePort {
   /// Moves free cash (rule 3) between two existing accounts.
   public func pay(_ amount: Amount, from payer: AccountID, to payee: AccountID) throws(Rejection) {
     let account = try number(of: payer)
-    try house.transfer(amount, to: payee, account: account)
+    try house.custody.transfer(amount, to: payee, account: account, defaults: house.defaults, in: &house.market)
   }
 
   /// Moves free cash (rule 3) into escrow. The amount must be positive.
   public func escrow(_ amount: Amount, from payer: AccountID) throws(Rejection) {
     guard !holdsPayouts else { throw Rejection(.tooEarly) }
     let account = try number(of: payer)
-    try house.requireFree(amount, account)
+    try house.defaults.requireFree(amount, account, in: &house.market)
     let escrow = try open(.escrow)
-    guard house.portfolios.hasRoom(escrow) else { throw Rejection(.tooLarge) }
+    guard house.market.portfolios.hasRoom(escrow) else { throw Rejection(.tooLarge) }
     move(amount, from: account, to: escrow)
   }
 
   /// Pays an existing account out of escrow, whatever its margin and the prices are.
   public func release(_ amount: Amount, to payee: AccountID) {
     guard amount != 0 else { return }
-    guard let escrow = house.portfolios.find(.escrow), let account = house.portfolios.find(payee),
-      amount > 0, amount <= house.portfolios.cash(escrow)
+    guard let escrow = house.market.portfolios.find(.escrow), let account = house.market.portfolios.find(payee),
+      amount > 0, amount <= house.market.portfolios.cash(escrow)
     else { return invariant(false, "escrow was released that nobody had paid in, or to a missing account") }
     move(amount, from: escrow, to: account)
   }
@@ -105,15 +105,15 @@ public struct HousePort {
   // MARK: Within the engine
 
   func number(of id: AccountID) throws(Rejection) -> AccountIndex {
-    guard !id.isReserved, let number = house.portfolios.find(id) else { throw Rejection(.unknownAccount) }
+    guard !id.isReserved, let number = house.market.portfolios.find(id) else { throw Rejection(.unknownAccount) }
     return number
   }
 
-  func open(_ id: AccountID) throws(Rejection) -> AccountIndex { try house.admitAccount(id) }
+  func open(_ id: AccountID) throws(Rejection) -> AccountIndex { try house.market.admitAccount(id) }
 
   func move(_ amount: Amount, from payer: AccountIndex, to payee: AccountIndex) {
-    let (from, to) = (house.portfolios[payer].id, house.portfolios[payee].id)
-    house.portfolios.move(amount, from: payer, to: payee)
-    house.emit(.transfer(from: from, to: to, amount: amount))
+    let (from, to) = (house.market.portfolios[payer].id, house.market.portfolios[payee].id)
+    house.market.portfolios.move(amount, from: payer, to: payee)
+    house.market.emit(.transfer(from: from, to: to, amount: amount))
   }
 }

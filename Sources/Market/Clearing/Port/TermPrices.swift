@@ -64,16 +64,20 @@ extension ClearingHouse {
   public func prices(of series: [InstrumentID]) throws(Rejection) -> TermPrices {
     let numbers: [InstrumentIndex] = try numbers(ofTerm: series)
     let key: FeedKey = FeedKey(series[0].underlying, series[0].expiry)
-    guard let feed = tables.feeds[key] ?? tables.feeds[FeedKey(key.underlying)] else { throw Rejection(.noMark) }
-    let forward = marks[numbers[0]].forecast?.price ?? feed.price
-    let range = Price(clamping: Int128(forward) * Int128(priceRange(key.underlying)) / 1_000_000)
+    guard let feed = market.oracle.tables.feeds[key] ?? market.oracle.tables.feeds[FeedKey(key.underlying)] else {
+      throw Rejection(.noMark)
+    }
+    let forward = market.marks[numbers[0]].forecast?.price ?? feed.price
+    let range = Price(clamping: Int128(forward) * Int128(market.priceRange(key.underlying)) / 1_000_000)
     var prices: TermPrices = TermPrices(
       series: [], forward: forward, priceRange: range, isFresh: true, isDegraded: false)
     for (id, number) in zip(series, numbers) {
-      guard let mark = marks[number].mark, let standing = priceStanding(of: id) else { throw Rejection(.noMark) }
-      if !permits(.irreversible, standing) { prices.isFresh = false }
-      if !permits(.trade, standing) { prices.allowsTrading = false }
-      if marks[number].isDegraded { prices.isDegraded = true }
+      guard let mark = market.marks[number].mark, let standing = market.priceStanding(of: id) else {
+        throw Rejection(.noMark)
+      }
+      if !market.permits(.irreversible, standing) { prices.isFresh = false }
+      if !market.permits(.trade, standing) { prices.allowsTrading = false }
+      if market.marks[number].isDegraded { prices.isDegraded = true }
       if isSuspended(number) { prices.isSuspended = true }
       prices.series.append(risk(of: number, mark: mark))
     }
@@ -81,20 +85,20 @@ extension ClearingHouse {
   }
 
   fileprivate func isSuspended(_ number: InstrumentIndex) -> Bool {
-    let state = record(of: number).state
-    return rules.hasRiskControls && terms.controls.suspends(state, in: marks[number].id.underlying)
+    let state = trading.record(of: number, in: market).state
+    return rules.hasRiskControls && terms.controls.suspends(state, in: market.marks[number].id.underlying)
   }
 
   private func risk(of number: InstrumentIndex, mark: Amount) -> SeriesRisk {
-    let isOption = marks[number].kind.isOption
-    let index = Int128(marks.index(under: number) / Limits.pricePerLot)
+    let isOption = market.marks[number].kind.isOption
+    let index = Int128(market.marks.index(under: number) / Limits.pricePerLot)
     let charge: Amount = Amount(
       clamping: MarginRates.share(index, isOption ? terms.risk.shortOption : Self.futureCharge))
     var risk = SeriesRisk(
-      instrument: marks[number].id, mark: mark,
-      values: (0..<Marks.scenarios).map { [lots = marks.lots] in mark &+ lots.change(of: number, in: $0) },
-      longCharge: isOption ? marks.lots[number].bought.haircut : charge, shortCharge: charge)
-    if marks.stage == .inForce { risk.curve = marks.lots.curve(of: number) }
+      instrument: market.marks[number].id, mark: mark,
+      values: (0..<Marks.scenarios).map { [lots = market.marks.lots] in mark &+ lots.change(of: number, in: $0) },
+      longCharge: isOption ? market.marks.lots[number].bought.haircut : charge, shortCharge: charge)
+    if market.marks.stage == .inForce { risk.curve = market.marks.lots.curve(of: number) }
     return risk
   }
 
@@ -105,7 +109,7 @@ extension ClearingHouse {
     else { throw Rejection(.badTerms) }
     var numbers: [InstrumentIndex] = []
     for id in series {
-      guard let number = marks.numbers[id], let record = tables.instruments[id] else {
+      guard let number = market.marks.numbers[id], let record = trading.tables.instruments[id] else {
         throw Rejection(.unknownInstrument)
       }
       guard !record.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
@@ -116,8 +120,8 @@ extension ClearingHouse {
 
   /// After a long stop, one block can both settle and prune a series. Then only its events have the price.
   func finalPrice(of id: InstrumentID) -> Price? {
-    if let record = tables.instruments[id] { return record.state == .settled ? record.settlementPrice : nil }
-    for event in block.events {
+    if let record = trading.tables.instruments[id] { return record.state == .settled ? record.settlementPrice : nil }
+    for event in market.log.events {
       if case .expirySettled(id.underlying, id.expiry, let price, _, _) = event.kind { return price }
     }
     return nil
@@ -127,8 +131,8 @@ extension ClearingHouse {
 extension HousePort {
   /// DOUBT-1, for all that an account holds or orders. One that does not exist holds nothing.
   public func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
-    guard let account = house.portfolios.find(id) else { return true }
-    return house.pricesPermit(use, account: account)
+    guard let account = house.market.portfolios.find(id) else { return true }
+    return house.market.pricesPermit(use, account: account)
   }
 
   /// Whether a measure halts the underlying or makes it reduce-only.
@@ -137,14 +141,14 @@ extension HousePort {
   /// Whether any expiry has the prices for a sheet, so that a settled book could begin a new term.
   public var hasFreshTerm: Bool {
     let now = marketTime
-    return house.marks.groups.contains { group in
+    return house.market.marks.groups.contains { group in
       guard group.key.expiry > now,
-        house.permits(.irreversible, house.priceStanding(of: FeedKey(group.key.underlying)))
+        house.market.permits(.irreversible, house.market.priceStanding(of: FeedKey(group.key.underlying)))
       else { return false }
       // Their order differs after a restart.
       return group.instruments.contains {
-        !house.marks[$0].isDegraded && !house.isSuspended($0)
-          && house.pricesPermit(.irreversible, for: house.marks[$0].id)
+        !house.market.marks[$0].isDegraded && !house.isSuspended($0)
+          && house.market.pricesPermit(.irreversible, for: house.market.marks[$0].id)
       }
     }
   }

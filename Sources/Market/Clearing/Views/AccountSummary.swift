@@ -12,13 +12,13 @@ public struct AccountSummary: Equatable, Sendable {
 
   /// Nil beyond the last account. It leaves no risk arrays behind, so a pass over all accounts does not fill the memory.
   public init?(number: Int, in house: inout ClearingHouse) {
-    guard number >= 0, number < house.portfolios.accounts.count else { return nil }
+    guard number >= 0, number < house.market.portfolios.accounts.count else { return nil }
     let account = AccountIndex(number)
-    let margin = house.portfolios.statement(account)
-    house.portfolios.leaveCells(of: account)
+    let margin = house.market.portfolios.statement(account)
+    house.market.portfolios.leaveCells(of: account)
     self.number = number
-    id = house.portfolios[account].id
-    cash = house.portfolios.record(account).cash
+    id = house.market.portfolios[account].id
+    cash = house.market.portfolios.record(account).cash
     (equity, initial, maintenance) = (margin.equity, margin.initial, margin.maintenance)
   }
 

@@ -24,27 +24,27 @@ public struct ChangePreview: Sendable {
   public init?(of settings: [MarketSetting], in house: ClearingHouse) {
     var record = house.amendments
     guard
-      record.announce(settings, of: 0, at: house.totals.timestamp, from: house.start(of: settings), after: house.terms)
+      record.announce(settings, of: 0, at: house.market.now, from: house.start(of: settings), after: house.terms)
         == nil
     else {
       return nil
     }
     (present, future) = (house, house)
-    future.adopt(record.announcedTerms(after: house.terms))
+    future.market.adopt(record.announcedTerms(after: house.terms))
   }
 
   /// Those furthest below their maintenance margin first. It goes through all holdings.
   public mutating func shortfalls() -> [Shortfall] {
     var found: [Shortfall] = []
-    for number in future.portfolios.all where future.portfolios[number].holdingCount > 0 {
-      let new = future.portfolios.statement(number)
-      future.portfolios.leaveCells(of: number)
+    for number in future.market.portfolios.all where future.market.portfolios[number].holdingCount > 0 {
+      let new = future.market.portfolios.statement(number)
+      future.market.portfolios.leaveCells(of: number)
       guard new.excess < 0 else { continue }
-      let old = present.portfolios.statement(number)
+      let old = present.market.portfolios.statement(number)
       guard new.initial > old.initial || new.maintenance > old.maintenance else { continue }
       found.append(
         Shortfall(
-          account: future.portfolios[number].id, equity: new.equity, initial: old.initial,
+          account: future.market.portfolios[number].id, equity: new.equity, initial: old.initial,
           maintenance: old.maintenance, newInitial: new.initial, newMaintenance: new.maintenance))
     }
     return found.sorted {

@@ -37,18 +37,18 @@ extension ExpiryMarket {
 extension ClearingHouse {
   /// Nil if there is no such option or future, or no price of it. A combo has none of its own: see its legs.
   public func greeks(_ id: InstrumentID) -> InstrumentGreeks? {
-    guard let record = tables.instruments[id], !record.state.hasExpired,
-      let market = market(FeedKey(id.underlying, id.expiry))
+    guard let record = trading.tables.instruments[id], !record.state.hasExpired,
+      let expiry = market.expiryMarket(FeedKey(id.underlying, id.expiry))
     else { return nil }
-    return market.greeks(id)
+    return expiry.greeks(id)
   }
 
   /// Nil if there is no such account.
   public func greeks(of account: AccountID) -> AccountGreeks? {
-    guard let number = portfolios.find(account) else { return nil }
+    guard let number = market.portfolios.find(account) else { return nil }
     var positions: [AccountGreeks.Position] = []
-    for holding in portfolios.positions(of: number) {
-      guard let greeks = greeks(marks[holding.instrument].id) else { continue }
+    for holding in market.portfolios.positions(of: number) {
+      guard let greeks = greeks(market.marks[holding.instrument].id) else { continue }
       positions.append(.init(quantity: holding.quantity, greeks: greeks))
     }
     positions.sort { $0.greeks.instrument < $1.greeks.instrument }
@@ -63,7 +63,7 @@ extension ClearingHouse {
       return Int64(clamping: lots / Int128(Limits.lotsPerContract))
     }
     let delta = sum(\.delta)
-    let index = marks.rates[Int(underlying)].price
+    let index = market.marks.rates[Int(underlying)].price
     return PortfolioGreeks(
       underlying: underlying, delta: delta, gamma: sum(\.gamma), vegaPerPoint: sum(\.vegaPerPoint),
       thetaPerDay: sum(\.thetaPerDay),

@@ -33,30 +33,30 @@ public struct HouseSnapshot: Sendable {
 
   /// One pass over the accounts and their positions, without pricing.
   public init(_ house: ClearingHouse) {
-    houseCapital = house.portfolios.cash(.houseCapital)
-    insurance = house.portfolios.cash(.insurance)
-    instrumentCount = house.marks.instruments.count
+    houseCapital = house.market.portfolios.cash(.houseCapital)
+    insurance = house.market.portfolios.cash(.insurance)
+    instrumentCount = house.market.marks.instruments.count
     copyAccounts(of: house)
     copyPrices(of: house)
   }
 
   private mutating func copyAccounts(of house: ClearingHouse) {
     var shares: [AccountIndex: Amount] = [:]
-    for key in house.tables.fundShares.sortedKeys() {
-      if let number = house.portfolios.find(key.id) { shares[number] = house.tables.fundShares[key]?.amount }
+    for key in house.defaults.fundShares.sortedKeys() {
+      if let number = house.market.portfolios.find(key.id) { shares[number] = house.defaults.fundShares[key]?.amount }
     }
-    let isFuture = house.marks.instruments.map { $0.kind == .future }
-    positions.reserveCapacity(house.tables.positions.count)
-    for number in house.portfolios.traders {
+    let isFuture = house.market.marks.instruments.map { $0.kind == .future }
+    positions.reserveCapacity(house.market.portfolios.tables.positions.count)
+    for number in house.market.portfolios.traders {
       let first = positions.count
       var entry: Amount = 0
-      for held in house.portfolios.holdings(of: number) where held.quantity != 0 {
+      for held in house.market.portfolios.holdings(of: number) where held.quantity != 0 {
         positions.append((held.instrument.offset, held.quantity))
         if isFuture[held.instrument.offset] { entry &+= held.entry }
       }
-      let (cash, share) = (house.portfolios.cash(number), shares[number] ?? 0)
+      let (cash, share) = (house.market.portfolios.cash(number), shares[number] ?? 0)
       guard positions.count > first || cash < 0 || share > 0 else { continue }
-      let owner = house.portfolios[house.portfolios[number].owner].id
+      let owner = house.market.portfolios[house.market.portfolios[number].owner].id
       accounts.append(
         Account(owner: owner, cash: cash, fundShare: share, entry: entry, positions: first..<positions.count))
     }
@@ -65,15 +65,17 @@ public struct HouseSnapshot: Sendable {
   private mutating func copyPrices(of house: ClearingHouse) {
     var isHeld = [Bool](repeating: false, count: instrumentCount)
     for position in positions { isHeld[position.instrument] = true }
-    for group in house.marks.groups {
+    for group in house.market.marks.groups {
       var held: [(number: Int, id: InstrumentID)] = []
       for number in group.instruments where isHeld[number.offset] {
-        let id = house.marks[number].id
-        let time = house.timestamp - (house.priceAge(id) ?? house.timestamp)
+        let id = house.market.marks[number].id
+        let time = house.timestamp - (house.market.priceAge(id) ?? house.timestamp)
         pricedAt[id.underlying] = min(time, pricedAt[id.underlying] ?? time)
-        if house.marks[number].mark != nil { held.append((number.offset, id)) }
+        if house.market.marks[number].mark != nil { held.append((number.offset, id)) }
       }
-      if !held.isEmpty, let market = house.market(group.key) { expiries.append((group.key.underlying, market, held)) }
+      if !held.isEmpty, let market = house.market.expiryMarket(group.key) {
+        expiries.append((group.key.underlying, market, held))
+      }
     }
   }
 

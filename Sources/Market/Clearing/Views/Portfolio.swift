@@ -1,24 +1,26 @@
 // One account's part of the state, copied out so that the engine can revalue it at many prices on any thread.
 
 import Ledger
+public import MarketState
+import Oracle
 import Pricing
 public import Primitives
 
-/// The what-if engine for repeated questions about prices: it copies once, and revalues one underlying at a time.
+/// Answers repeated what-if questions about prices. It copies the account once, and revalues one underlying at a time.
 public struct Portfolio: Sendable {
-  /// What the account holds in one underlying, and the market's view of it.
+  /// An underlying in which the account has positions or orders, and the state of its market.
   public struct Exposure: Sendable {
     public let underlying: UnderlyingID
     public let index: Price
-    /// Real time of the oldest price that marks a position, made older if it is in doubt (Y5). Nil if one is missing.
+    /// The real time of the oldest price that marks a position, made older if it is in doubt (Y5). Nil if one is missing.
     public let pricedAt: Timestamp?
-    /// LIQ-2: the end of the grace after the last outage, in real time.
+    /// The end of the grace after the last outage, in real time (LIQ-2).
     public let graceUntil: Timestamp?
-    /// The highest at-the-money volatility of the held expiries and the nearest one, a year in 1e-6.
+    /// The highest annual at-the-money volatility of the held expiries and the nearest one, in parts per million.
     public let impliedVolatility: Int64?
-    /// Z4: the mean square of a day's move, in 1e-12. Nil if the price range is fixed.
+    /// The mean square of a day's move, in 1e-12. Nil if the price range is fixed (Z4).
     public let dailyVariance: Int64?
-    /// Z4, in 1e-6.
+    /// The price range of the margin scenarios, in parts per million (Z4).
     public let priceRange: Int64
   }
 
@@ -28,7 +30,7 @@ public struct Portfolio: Sendable {
     public let maintenance: Amount
   }
 
-  /// Rule 21's volatility shocks.
+  /// The volatility shocks of the margin scenarios (rule 21).
   public enum VolatilityShift: CaseIterable, Sendable {
     case up, down
   }
@@ -38,120 +40,170 @@ public struct Portfolio: Sendable {
   /// Ascending by underlying. Empty if no price can change the account's equity or maintenance margin.
   public let exposures: [Exposure]
 
+  /// The scratch engine of an `AccountExcerpt`, and the account's index in it.
   private var house: ClearingHouse
   private let account: AccountIndex
-  /// The prices that moves start from.
+  /// The rounds that every move starts from.
   private var feeds: [(key: FeedKey, record: FeedRecord)]
 
-  public var genesis: MarketGenesis { house.genesis }
-  public var terms: MarketTerms { house.terms }
-  /// Of the last block.
-  public var timestamp: Timestamp { house.timestamp }
+  /// Rounds quote volatilities in parts per million, and `Pricing` takes them in parts per billion.
+  private static let ppbPerPpm: Int64 = 1_000
+  /// The unit of `SurfaceQuote.pillars`.
+  private static let pillarUnitsPerDeviation: Int128 = 10_000
+  /// How far from the forward a smile is sampled at most: a log-moneyness of 8, in Q56.
+  private static let logMoneynessMax: Int128 = 8 << 56
 
-  fileprivate init(_ house: ClearingHouse, account: AccountIndex, exposures: [Exposure]) {
-    var house: ClearingHouse = house
-    let requirement = house.portfolios.statement(account)
-    (equity, maintenance) = (requirement.equity, requirement.maintenance)
-    // W2: its equity is its cash, unless it has lost a hedge (W4).
-    self.exposures = house.portfolios.isCollateralised(account) && maintenance == 0 ? [] : exposures
-    feeds = house.tables.feeds.sortedKeys().compactMap { key in house.tables.feeds[key].map { (key, $0) } }
+  public var genesis: MarketGenesis { house.market.genesis }
+  public var terms: MarketTerms { house.market.terms }
+  /// The time of the last block.
+  public var timestamp: Timestamp { house.market.now }
+
+  fileprivate init(_ excerpt: AccountExcerpt, account: AccountIndex, exposures: [Exposure]) {
+    var house = excerpt.house
+    let requirement = house.market.portfolios.statement(account)
+    equity = requirement.equity
+    maintenance = requirement.maintenance
+    // The equity of a fully collateralised account is its cash (W2), unless it has lost a hedge (W4).
+    let isRiskless = house.market.portfolios.isCollateralised(account) && maintenance == 0
+    self.exposures = isRiskless ? [] : exposures
+    feeds = []
+    for key in house.market.oracle.tables.feeds.sortedKeys() {
+      if let record = house.market.feed(key) { feeds.append((key, record)) }
+    }
     self.house = house
     self.account = account
   }
 
-  /// After the index and all forwards have moved by `spot`, in 1e-6 and limited to `WhatIf.spotRange`. The smile moves with the
-  /// forward, as in a what-if query.
+  /// The standing after the index and all forwards have moved by `spot`, which is in parts per million and limited to
+  /// `WhatIf.spotRange`. The smile moves with the forward, as in a what-if query.
   public mutating func standing(of exposure: Exposure, spot: Int64) -> Standing {
-    let spot: Int64 = min(max(spot, WhatIf.spotRange.lowerBound), WhatIf.spotRange.upperBound)
+    let spotPpm = min(max(spot, WhatIf.spotRange.lowerBound), WhatIf.spotRange.upperBound)
     for (key, record) in feeds where key.underlying == exposure.underlying {
-      var moved: FeedRecord = record
-      moved.movePrice(by: spot, isIndex: key.expiry == 0)
-      house.tables.feeds.put(moved, for: key)
+      var moved = record
+      moved.movePrice(by: spotPpm, isIndex: key.expiry == 0)
+      house.market.oracle.supposeRound(moved, of: key)
     }
-    house.refreshMarks()
-    var charge = house.portfolios.margin(account, in: Int(exposure.underlying))
-    if house.checksSolvency {
-      charge.maintenance = Int128(house.portfolios.cover(account, in: 1 << exposure.underlying).maintenance)
+    house.market.refreshMarks()
+    var charge = house.market.portfolios.margin(account, in: Int(exposure.underlying))
+    if house.market.checksSolvency {
+      charge.maintenance = Int128(house.market.portfolios.cover(account, in: 1 << exposure.underlying).maintenance)
     }
     return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: charge.maintenance))
   }
 
-  /// Where the account is net long options, with the forward and the total volatility to expiry in Q56. Its value bends upwards
-  /// only there.
+  /// The strikes at which the account is net long options, with the forward and the total volatility to expiry in Q56. Its value
+  /// is convex only around these.
   public func longStrikes(of exposure: Exposure) -> [(strike: Price, forward: Price, totalVolatility: Int64)] {
-    var lots: [InstrumentID: Quantity] = [:]
-    for held in house.portfolios.positions(of: account) {
-      let id = house.marks[held.instrument].id
+    // A call and a put of one strike have the same curvature, so both count under the call's identity.
+    var netLots: [InstrumentID: Quantity] = [:]
+    for position in house.market.portfolios.positions(of: account) {
+      let id = house.market.marks[position.instrument].id
       guard id.underlying == exposure.underlying, id.kind?.isOption == true,
         let call = InstrumentID(underlying: id.underlying, kind: .call, expiry: id.expiry, strike: id.strike)
       else { continue }
-      lots[call, default: 0] &+= held.quantity
+      netLots[call, default: 0] &+= position.quantity
     }
-    return lots.filter { $0.value > 0 }.keys.sorted().compactMap { id in
-      guard let feed = feeds.first(where: { $0.key == FeedKey(id.underlying, id.expiry) }) else { return nil }
-      let middle: Int64 = feed.record.atTheMoney ?? 0
-      let root: YearRoot = YearRoot(nanoseconds: id.expiry - feed.record.marketTime)
-      return (id.strike, feed.record.price, root.totalVolatility(middle * 1_000))
+    return netLots.filter { $0.value > 0 }.keys.sorted().compactMap { id in
+      guard let feed = feeds.first(where: { $0.key == FeedKey(id.underlying, id.expiry) })?.record else { return nil }
+      let atTheMoneyPpm = feed.atTheMoneyVolatility ?? 0
+      let root = YearRoot(nanoseconds: id.expiry - feed.marketTime)
+      return (id.strike, feed.price, root.totalVolatility(atTheMoneyPpm * Self.ppbPerPpm))
     }
   }
 
-  /// The portfolio after a volatility shock in one underlying. The shocked smile is sampled at new pillars, because their places
-  /// depend on the at-the-money volatility; between them rule 18 interpolates.
+  /// The portfolio after a volatility shock in one underlying.
   public func shifted(_ shift: VolatilityShift, of exposure: Exposure) -> Portfolio {
-    var shifted: Portfolio = self
-    for (place, (key, record)) in feeds.enumerated() where key.underlying == exposure.underlying {
-      guard let market = house.market(key, feed: record), market.middle > 0 else { continue }
-      func shock(_ total: Int64) -> Int64 { shift == .up ? market.shock.up(total) : market.shock.down(total) }
-      let middle: Int64 = shock(market.middle)
-      shifted.feeds[place].record.volatilities = SurfaceQuote.pillars.map { pillar in
-        let distance: Int128 = min(max(Int128(middle) * Int128(pillar) / 10_000, -(8 << 56)), 8 << 56)
-        let volatility: Int64 = market.volatility(lnStrike: market.lnForward + Int64(distance))
-        let total: Int64 = max(1, market.root.totalVolatility(volatility))
-        return Int64(min(20_000_000, max(10_000, Int128(volatility) * Int128(shock(total)) / Int128(total) / 1_000)))
-      }
-      shifted.house.tables.surfaces.remove(key)
-      shifted.house.tables.smiles.remove(key)
+    var shifted = self
+    for (index, (key, record)) in feeds.enumerated() where key.underlying == exposure.underlying {
+      guard let expiry = house.market.expiryMarket(key, feed: record), expiry.middle > 0 else { continue }
+      shifted.feeds[index].record.volatilities = Self.volatilities(of: expiry, after: shift)
+      shifted.house.market.oracle.forgetSurface(of: key)
     }
     return shifted
+  }
+
+  /// The shocked smile at the pillars, in parts per million. The pillars' strikes depend on the at-the-money volatility, so the
+  /// smile is sampled at new strikes. Between them, marks interpolate as always (rule 18).
+  private static func volatilities(of expiry: ExpiryMarket, after shift: VolatilityShift) -> [Int64] {
+    func shocked(_ total: Int64) -> Int64 { shift == .up ? expiry.shock.up(total) : expiry.shock.down(total) }
+    let deviation = Int128(shocked(expiry.middle))
+    let limits = Limits.observedVolatilities
+    return SurfaceQuote.pillars.map { pillar in
+      let distance = deviation * Int128(pillar) / pillarUnitsPerDeviation
+      let logMoneyness = Int64(min(max(distance, -logMoneynessMax), logMoneynessMax))
+      let volatilityPpb = expiry.volatility(lnStrike: expiry.lnForward + logMoneyness)
+      let total = max(1, expiry.root.totalVolatility(volatilityPpb))
+      let shockedPpm = Int128(volatilityPpb) * Int128(shocked(total)) / Int128(total) / Int128(ppbPerPpm)
+      return Int64(min(Int128(limits.upperBound), max(Int128(limits.lowerBound), shockedPpm)))
+    }
   }
 }
 
 extension FeedRecord {
-  fileprivate var atTheMoney: Int64? { volatilities.isEmpty ? nil : volatilities[volatilities.count / 2] }
+  /// In parts per million. Nil for an index.
+  fileprivate var atTheMoneyVolatility: Int64? { volatilities.isEmpty ? nil : volatilities[volatilities.count / 2] }
 }
 
 extension ClearingHouse {
   /// Nil if there is no such trader or pool. It takes as long as one what-if query.
   public func portfolio(of id: AccountID) -> Portfolio? {
-    guard let number = portfolios.find(id), !id.isReserved || id.isPool else { return nil }
-    var held: [[InstrumentID]?] = Array(repeating: nil, count: terms.underlyings.count)
-    for holding in portfolios.holdings(of: number) {
-      let (instrument, underlying) = (holding.instrument, marks[holding.instrument].underlying)
-      if held[underlying] == nil { held[underlying] = [] }
-      if holding.quantity != 0 { held[underlying]?.append(marks[instrument].id) }
-    }
-    let exposures: [Portfolio.Exposure] = held.enumerated().compactMap { underlying, positions in
-      positions.map { exposure(to: UnderlyingID(truncatingIfNeeded: underlying), positions: $0) }
-    }
+    guard let account = market.portfolios.find(id), !id.isReserved || id.isPool else { return nil }
+    let exposures = Portfolio.Exposure.all(of: account, in: market)
     // Naming the underlyings brings the index history that marks need in a settlement window.
-    var question: WhatIf = WhatIf()
+    var question = WhatIf()
     question.moves = exposures.map { WhatIf.Move(underlying: $0.underlying) }
-    let scratch: ClearingHouse = part(of: number, for: question)
-    return scratch.portfolios.find(id).map { Portfolio(scratch, account: $0, exposures: exposures) }
+    let excerpt = AccountExcerpt(of: account, for: question, from: self)
+    guard let copied = excerpt.house.market.portfolios.find(id) else { return nil }
+    return Portfolio(excerpt, account: copied, exposures: exposures)
+  }
+}
+
+extension Portfolio.Exposure {
+  fileprivate static func all(of account: AccountIndex, in market: MarketState) -> [Self] {
+    // An underlying with orders only has an empty list, and one without holdings has none.
+    var positions: [[InstrumentID]?] = Array(repeating: nil, count: market.terms.underlyings.count)
+    for holding in market.portfolios.holdings(of: account) {
+      let underlying = market.marks[holding.instrument].underlying
+      if positions[underlying] == nil { positions[underlying] = [] }
+      if holding.quantity != 0 { positions[underlying]?.append(market.marks[holding.instrument].id) }
+    }
+    return positions.enumerated().compactMap { underlying, held in
+      held.map { Self(to: UnderlyingID(truncatingIfNeeded: underlying), positions: $0, in: market) }
+    }
   }
 
-  private func exposure(to underlying: UnderlyingID, positions: [InstrumentID]) -> Portfolio.Exposure {
-    let key: FeedKey = FeedKey(underlying)
-    var pricedAt: Timestamp? = priceStanding(of: key)?.apparentTime
-    for id in positions { pricedAt = pricedAt.flatMap { oldest in priceAge(id).map { min(oldest, timestamp - $0) } } }
-    let now: Timestamp = marketTime(at: timestamp)
-    let nearest = marks.groups.lazy.map(\.key)
-      .filter { $0.underlying == underlying && $0.expiry > now && tables.feeds.contains($0) }.map(\.expiry).min()
-    let expiries: Set<Timestamp> = Set(positions.map(\.expiry) + (nearest.map { [$0] } ?? []))
-    return Portfolio.Exposure(
-      underlying: underlying, index: marks.rates[Int(underlying)].price, pricedAt: pricedAt,
-      graceUntil: tables.graces[key]?.until,
-      impliedVolatility: expiries.compactMap { tables.feeds[FeedKey(underlying, $0)]?.atTheMoney }.max(),
-      dailyVariance: tables.ranges[key]?.variance, priceRange: priceRange(underlying))
+  private init(to underlying: UnderlyingID, positions: [InstrumentID], in market: MarketState) {
+    let key = FeedKey(underlying)
+    self.underlying = underlying
+    index = market.marks.rates[Int(underlying)].price
+    pricedAt = Self.oldestPriceTime(of: key, positions: positions, in: market)
+    graceUntil = market.oracle.tables.graces[key]?.until
+    impliedVolatility = Self.highestVolatility(of: underlying, positions: positions, in: market)
+    dailyVariance = market.oracle.tables.ranges[key]?.variance
+    priceRange = market.priceRange(underlying)
+  }
+
+  private static func oldestPriceTime(of index: FeedKey, positions: [InstrumentID], in market: MarketState)
+    -> Timestamp?
+  {
+    guard var oldest = market.priceStanding(of: index)?.apparentTime else { return nil }
+    for id in positions {
+      guard let age = market.priceAge(id) else { return nil }
+      oldest = min(oldest, market.now - age)
+    }
+    return oldest
+  }
+
+  /// The nearest expiry counts even if the account does not hold it, because it says most about the next days.
+  private static func highestVolatility(of underlying: UnderlyingID, positions: [InstrumentID], in market: MarketState)
+    -> Int64?
+  {
+    let marketNow = market.marketNow
+    let priced = market.listedExpiries.filter {
+      $0.underlying == underlying && $0.expiry > marketNow && market.oracle.tables.feeds.contains($0)
+    }
+    var expiries = Set(positions.map(\.expiry))
+    if let nearest = priced.map(\.expiry).min() { expiries.insert(nearest) }
+    return expiries.compactMap { market.feed(FeedKey(underlying, $0))?.atTheMoneyVolatility }.max()
   }
 }

@@ -1,208 +1,175 @@
-// What the API may ask. Nothing here changes replicated state.
+// What the API may ask. Each question goes to the part that knows the answer, and nothing here changes replicated state.
 
-import Ledger
+public import Ledger
+public import Outage
 public import Primitives
 
 extension ClearingHouse {
-  public var height: Height { totals.height }
-  public var timestamp: Timestamp { totals.timestamp }
+  // MARK: The market
+
+  public var genesis: MarketGenesis { _read { yield market.genesis } }
+  /// What a quorum can change is read from here, never from the genesis.
+  public var terms: MarketTerms { _read { yield market.terms } }
+  /// The chain that transactions must be signed for.
+  public var chain: Digest { market.chain }
+  public var height: Height { market.height }
+  public var timestamp: Timestamp { market.now }
   /// Counters and totals: volume, trades, margin calls, deposits and so on.
-  public var statistics: TotalsRecord { totals }
+  public var statistics: TotalsRecord { market.totals }
+
   /// How many records of each kind there are.
   public var sizes: (accounts: UInt64, openOrders: UInt64, instruments: UInt64) {
-    (UInt64(tables.accounts.count), UInt64(tables.orders.count), UInt64(tables.instruments.count))
+    (
+      UInt64(market.portfolios.tables.accounts.count), UInt64(trading.tables.orders.count),
+      UInt64(trading.tables.instruments.count)
+    )
   }
 
-  /// The unexpired expiries of all listed instruments, ascending.
-  public func openExpiries(at marketTime: Timestamp) -> [(underlying: UnderlyingID, expiry: Timestamp)] {
-    var keys: Set<UInt64> = []
-    tables.instruments.forEach { id, _, _ in
-      if id.expiry > marketTime { keys.insert(UInt64(id.underlying) << 56 | UInt64(id.expiry / Duration64.hour)) }
-    }
-    return keys.sorted().map { (UnderlyingID(truncatingIfNeeded: $0 >> 56), Int64($0 & 0xff_ffff) * Duration64.hour) }
+  /// The round of a real time: whole seconds since genesis.
+  public func round(at time: Timestamp) -> Round { market.round(at: time) }
+  /// Market time at a real time.
+  public func marketTime(at time: Timestamp) -> Timestamp { market.marketTime(at: time) }
+
+  // MARK: Prices
+
+  public func oracle() -> OracleView { market.oracle.view(under: market.rulebook, at: market.now) }
+  /// Nil before the instrument's first price.
+  public func priceStanding(of id: InstrumentID) -> PriceStanding? { market.priceStanding(of: id) }
+  /// False without a price.
+  public func pricesPermit(_ use: PriceUse, for id: InstrumentID) -> Bool { market.pricesPermit(use, for: id) }
+
+  /// DSR-5 to DSR-8 as of the last block. Nil under version 1, and before the underlying's first index.
+  public func outageReport(of underlying: UnderlyingID) -> OutageReport? {
+    market.oracle.outageReport(of: underlying, now: market.currentRound)
   }
 
-  /// Lots held long over all instruments.
-  public var openInterest: Quantity {
-    var sum: Quantity = 0
-    tables.instruments.forEach { _, _, record in sum &+= record.openInterest }
-    return sum
-  }
+  /// The real time before which an expiry does not settle; nil unless it fell into a long gap.
+  public func settlementHold(of key: FeedKey) -> Timestamp? { settlement.hold(of: key) }
 
-  /// How many books have orders on no side, on one and on both.
-  public var booksBySides: [Int] {
-    var counts = [0, 0, 0]
-    for number in marks.numbers.values {
-      counts[(orderBooks[number, .buy].levels.isEmpty ? 0 : 1) + (orderBooks[number, .sell].levels.isEmpty ? 0 : 1)] +=
-        1
-    }
-    return counts
-  }
-
-  /// Nil if there is no such account. Mutating because it may bring the risk arrays up to date, which no outcome sees.
-  public mutating func account(_ id: AccountID) -> AccountView? {
-    guard let number = portfolios.find(id) else { return nil }
-    let requirement = portfolios.statement(number)
-    var view = account(id, number, requirement)
-    view?.margin.stopLevel = requirement.stop
-    view?.margin.raise = requirement.raise
-    if let announced = announcedMaintenance(of: id) {
-      view?.margin.announcedMaintenance = announced
-      view?.margin.noticeEnd = marginNoticeEnd
-    }
-    if let record = tables.keyExpiries[AccountKey(id)] { view?.keyExpiries = record.times }
-    return view
-  }
-
-  private func account(_ id: AccountID, _ number: AccountIndex, _ requirement: Requirement) -> AccountView? {
-    guard let record = tables.accounts[AccountKey(id)] else { return nil }
-    // As the records and events have it, so that a client that follows them counts no payoff twice.
-    let held = portfolios.positions(of: number) + portfolios.unpaidPositions(of: number)
-    let positions = held.map { view(of: $0) }.sorted { $0.instrument < $1.instrument }
-    let orders = portfolios.orders(of: number).flatMap(\.ids)
-    let own = subAccount(id)
-    return AccountView(
-      account: id, cash: record.cash, positions: positions, orders: orders.sorted().compactMap { order($0) },
-      triggers: triggers(of: id),
-      margin: MarginView(
-        mode: MarginMode(record), equity: requirement.equity, initial: requirement.initial,
-        maintenance: requirement.maintenance, excess: requirement.excess, outageAddOn: requirement.outageAddOn),
-      fees: feeView(number),
-      delegations: validDelegations(of: id).filter { $0.until > totals.height }, owner: own?.owner,
-      subAccount: own?.number, subAccounts: subAccounts(of: id),
-      acceptances: (tables.acceptances[AccountKey(id)]?.acceptances ?? []).filter { $0.until > totals.timestamp },
-      protections: protections(of: id), lease: tables.leases[AccountKey(id)])
-  }
-
-  private func view(of holding: Holding) -> PositionView {
-    let (instrument, quantity, entry) = (holding.instrument, holding.quantity, holding.entry)
-    let average = Int128(entry) * Int128(Limits.pricePerLot) / Int128(max(1, quantity.magnitude))
-    let paid = payoff(of: instrument, at: record(of: instrument).settlementPrice) &* Limits.pricePerLot
-    return PositionView(
-      instrument: marks[instrument].id, quantity: quantity,
-      averagePrice: Int64(clamping: Int128(quantity.signum()) * average),
-      markPrice: portfolios.isUnpaid(instrument) ? paid : marks[instrument].price)
-  }
-
-  public func order(_ id: OrderID) -> OrderView? {
-    guard let record = tables.orders[OrderKey(id)] else { return nil }
-    var view = OrderView(id, record)
-    view.shown = tables.icebergs[OrderKey(id)]?.shown
-    view.volatility = volatility(of: id, record)
-    return view
-  }
-
-  /// The best `depth` levels of each side; nil if there is no such instrument.
-  public func book(_ id: InstrumentID, depth: Int) -> BookView? {
-    guard let number = marks.numbers[id] else { return nil }
-    func levels(_ side: BookSide) -> [BookLevelView] {
-      side.levels.suffix(max(0, depth)).reversed().map {
-        BookLevelView(price: $0.price, quantity: $0.shown, orders: $0.queue)
-      }
-    }
-    return BookView(instrument: id, bids: levels(orderBooks[number, .buy]), asks: levels(orderBooks[number, .sell]))
-  }
-
-  /// Every book with orders, of instruments and combos, ascending by identity.
-  public func books(where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [BookView] {
-    marks.numbers.filter { isWanted($0) && hasOrders($1) }.keys.sorted().compactMap { book($0, depth: .max) }
-  }
-
-  /// The latest trades, newest first, at most `Limits.maxTradesKept`; since the last restart.
-  public func trades(_ id: InstrumentID) -> [TradeView] {
-    guard let number = marks.numbers[id] else { return [] }
-    return orderBooks.trades(of: number)
-  }
-
-  /// Every instrument, ascending by identity.
-  public func instruments() -> [InstrumentView] {
-    marks.numbers.keys.sorted().compactMap { instrument($0) }
-  }
-
-  /// The same as `instruments()`, and much quicker if `known`, an earlier result, has the same instruments.
-  public func instruments(updating known: consuming [InstrumentView]) -> [InstrumentView] {
-    guard known.count == marks.numbers.keys.count(where: { !$0.isCombo }) else { return instruments() }
-    for index in known.indices where !update(&known[index]) { return instruments() }
-    return known
-  }
-
-  public func instrument(_ id: InstrumentID) -> InstrumentView? {
-    guard let record = tables.instruments[id], var view = InstrumentView(id, record, underlyings: terms.underlyings)
-    else { return nil }
-    return update(&view) ? view : nil
-  }
-
-  /// False if the instrument is not listed.
-  private func update(_ view: inout InstrumentView) -> Bool {
-    let id = view.id
-    guard let number = marks.numbers[id] else { return false }
-    let record = tables.instruments[slot: marks[number].slot]
-    let index = marks.index(under: number)
-    view.update(from: record)
-    view.state = effectiveState(id, record.state)
-    view.markPrice = marks[number].price
-    view.index = index > 0 ? index : nil
-    (view.bestBid, view.bestAsk) = (orderBooks[number, .buy].best, orderBooks[number, .sell].best)
-    view.auction = record.state == .auction ? auction(number) : nil
-    return true
-  }
-
-  /// What the auction would trade if it ended now.
-  private func auction(_ number: InstrumentIndex) -> AuctionView? {
-    guard let auction = tables.auctions[marks[number].id] else { return nil }
-    let found = callPrice(number)
-    return AuctionView(
-      reason: auction.reason, until: auction.until, price: found?.price, quantity: found?.quantity ?? 0)
-  }
-
-  /// The staleness ladder and a halt on top of the state in the record. Released verifiers accept no other difference from it.
-  private func effectiveState(_ id: InstrumentID, _ state: InstrumentState) -> InstrumentState {
-    guard state.takesOrders || state == .cancelOnly, state != .auction else { return state }
-    guard let age = priceAge(id), age <= Limits.haltAfter, !terms.controls.halts(id.underlying) else { return .halted }
-    return age > Limits.cancelOnlyAfter ? .cancelOnly : state
-  }
-
-  /// Every account in liquidation and pool on sale, ascending. Mutating because it may bring the risk arrays up to date.
-  public mutating func liquidations() -> [LiquidationView] {
-    let ids: Set<AccountID> = Set((tables.liquidations.sortedKeys() + tables.poolSales.sortedKeys()).map(\.id))
-    let accounts = ids.sorted().compactMap { portfolios.find($0) }
-    return asHost { host in accounts.compactMap { DefaultManagement.view(of: $0, in: host) } }
-  }
-
-  /// By underlying. Empty before version 4, and without liquidation.
-  public func gapExposures() -> [GapView] { portfolios.gapExposures }
-
-  /// - Parameter required: `stressLoss`, where the caller knows it.
-  public func funds(required: Amount? = nil) -> FundsView {
-    FundsView(
-      insurance: portfolios.cash(.insurance), houseCapital: portfolios.cash(.houseCapital),
-      defaultFund: portfolios.cash(.defaultFund),
-      earnedFees: portfolios.cash(.fees), claims: totals.claims, required: required ?? stressLoss(),
-      members: tables.fundShares.sortedKeys().map {
-        FundsView.Share(account: $0.id, amount: tables.fundShares[$0]?.amount ?? 0)
-      },
-      backstops: tables.backstops.sortedKeys().map {
-        FundsView.Share(account: $0.id, amount: tables.backstops[$0]?.limit ?? 0)
-      })
-  }
+  // MARK: Instruments
 
   /// The identity of a name such as "BTC-27MAR26-100000-C", listed or not.
   public func instrumentID(_ name: String) -> InstrumentID? {
     InstrumentName.parse(name, underlyings: terms.underlyings)
   }
 
-  public func oracle() -> OracleView {
-    var feeds: [FeedView] = []
-    for key in tables.feeds.sortedKeys().sorted(by: { ($0.underlying, $0.expiry) < ($1.underlying, $1.expiry) }) {
-      guard let record = tables.feeds[key], Int(key.underlying) < terms.underlyings.count else { continue }
-      feeds.append(
-        FeedView(
-          underlying: terms.underlyings[Int(key.underlying)].symbol, expiry: key.expiry, round: record.round,
-          time: record.time, price: record.price, volatilities: record.volatilities, confidence: record.confidence,
-          slice: tables.surfaces[key], smile: tables.smiles[key], priceRange: priceRange(key.underlying),
-          nextPriceRange: priceRange(key.underlying, \.next)))
+  public func instrument(_ id: InstrumentID) -> InstrumentView? { trading.instrument(id, in: market) }
+  /// Every instrument, ascending by identity.
+  public func instruments() -> [InstrumentView] { trading.instruments(in: market) }
+
+  /// The same as `instruments()`, and much quicker if `known`, an earlier result, has the same instruments.
+  public func instruments(updating known: consuming [InstrumentView]) -> [InstrumentView] {
+    trading.instruments(updating: known, in: market)
+  }
+
+  /// Every combo, ascending.
+  public func combos() -> [ComboView] { trading.combos(in: market) }
+  /// The rules in force, by underlying.
+  public var listingRules: [ListingRule] { trading.listingRules }
+  /// Lots held long over all instruments.
+  public var openInterest: Quantity { trading.openInterest }
+
+  /// The unexpired expiries of all listed instruments, ascending.
+  public func openExpiries(at marketTime: Timestamp) -> [(underlying: UnderlyingID, expiry: Timestamp)] {
+    trading.openExpiries(at: marketTime)
+  }
+
+  // MARK: Orders and books
+
+  public func order(_ id: OrderID) -> OrderView? { trading.order(id, in: market) }
+  public func trigger(_ id: OrderID) -> TriggerView? { trading.trigger(id) }
+  /// Every trigger of an account, ascending by number.
+  public func triggers(of id: AccountID) -> [TriggerView] { trading.triggers(of: id) }
+  /// The numbers of an account's open orders and triggers.
+  public func orderNumbers(of id: AccountID) -> [OrderID] { trading.orderNumbers(of: id, in: market) }
+  /// The best `depth` levels of each side; nil if there is no such instrument.
+  public func book(_ id: InstrumentID, depth: Int) -> BookView? { trading.book(id, depth: depth, in: market) }
+
+  /// Every book with orders, of instruments and combos, ascending by identity.
+  public func books(where isWanted: (InstrumentID) -> Bool = { _ in true }) -> [BookView] {
+    trading.books(where: isWanted, in: market)
+  }
+
+  /// How many books have orders on no side, on one and on both.
+  public var booksBySides: [Int] { trading.booksBySides(in: market) }
+  /// The latest trades, newest first, at most `Limits.maxTradesKept`; since the last restart.
+  public func trades(_ id: InstrumentID) -> [TradeView] { trading.trades(id, in: market) }
+
+  // MARK: Accounts
+
+  /// Nil if there is no such account. Mutating because it may bring the risk arrays up to date, which no outcome sees.
+  public mutating func account(_ id: AccountID) -> AccountView? {
+    guard var view = AccountView(of: id, trading: trading, in: &market) else { return nil }
+    if let announced = announcedMaintenance(of: id) {
+      view.margin.announcedMaintenance = announced
+      view.margin.noticeEnd = marginNoticeEnd
     }
-    return OracleView(
-      round: round(at: totals.timestamp), marketTime: marketTime(at: totals.timestamp), feeds: feeds)
+    return view
+  }
+
+  /// Which sub-account of whom this is; nil for a main account.
+  public func subAccount(_ id: AccountID) -> SubAccountRecord? { market.subAccount(id) }
+  /// The numbers of an owner's sub-accounts, ascending.
+  public func subAccounts(of owner: AccountID) -> [SubAccountNumber] { market.subAccounts(of: owner) }
+  /// Those that have not ended, by height or by time.
+  public func validDelegations(of id: AccountID) -> [Delegation] { market.validDelegations(of: id) }
+
+  // MARK: Custody
+
+  /// RESUME-6: from a resumption until the custodian has reconciled.
+  public var holdsPayouts: Bool { custody.holdsPayouts }
+  /// What is known of a source; nothing yet is a record as well.
+  public func source(_ id: SourceID) -> SourceRecord { custody.source(id) }
+  /// Nil if there is no such withdrawal, or it is closed.
+  public func withdrawal(_ number: UInt64) -> WithdrawalRecord? { custody.withdrawal(number) }
+
+  /// Open withdrawals from a number on, ascending.
+  public func withdrawals(from first: UInt64, limit: Int) -> [(number: UInt64, record: WithdrawalRecord)] {
+    custody.withdrawals(from: first, limit: limit)
+  }
+
+  public var solvency: SolvencyRecord? { custody.solvency }
+
+  /// Shows that an account's balance is in `solvency`; nil if there is no such account. Mutating because the tree may have
+  /// to be made first.
+  public mutating func solvencyPath(of id: AccountID) -> SumPath? {
+    guard let account = market.portfolios.find(id) else { return nil }
+    return market.portfolios.sumBalances().path(to: account.offset)
+  }
+
+  // MARK: Defaults
+
+  /// Every account in liquidation and pool on sale, ascending. Mutating because it may bring the risk arrays up to date.
+  public mutating func liquidations() -> [LiquidationView] {
+    let ids = Set((defaults.liquidations.sortedKeys() + defaults.poolSales.sortedKeys()).map(\.id))
+    var views: [LiquidationView] = []
+    for id in ids.sorted() {
+      guard let account = market.portfolios.find(id) else { continue }
+      if let view = defaults.view(of: account, trading: trading, in: &market) { views.append(view) }
+    }
+    return views
+  }
+
+  /// By underlying. Empty before version 4, and without liquidation.
+  public func gapExposures() -> [GapView] { market.portfolios.gapExposures }
+  /// LIQ-12, by one pass over all accounts.
+  public func stressLoss() -> Amount { Treasury.stressLoss(in: market) }
+  /// See `StressPass.add`.
+  public func advance(_ pass: inout StressPass, by count: Int) -> Bool {
+    Treasury.advance(&pass, by: count, in: market)
+  }
+
+  /// - Parameter required: `stressLoss`, where the caller knows it.
+  public func funds(required: Amount? = nil) -> FundsView {
+    let members = defaults.fundShares.sortedKeys().map {
+      FundsView.Share(account: $0.id, amount: defaults.fundShares[$0]?.amount ?? 0)
+    }
+    let backstops = defaults.backstops.sortedKeys().map {
+      FundsView.Share(account: $0.id, amount: defaults.backstops[$0]?.limit ?? 0)
+    }
+    return FundsView(
+      insurance: market.portfolios.cash(.insurance), houseCapital: market.portfolios.cash(.houseCapital),
+      defaultFund: market.portfolios.cash(.defaultFund), earnedFees: market.portfolios.cash(.fees),
+      claims: market.totals.claims, required: required ?? stressLoss(), members: members, backstops: backstops)
   }
 }

@@ -1,12 +1,15 @@
-// Equity and margin at a past block, by the engine itself, from a copy of that block's prices and terms.
+// Equity and margin at a past block, computed by the engine itself from a copy of that block's prices and terms.
 
 import Governance
 public import Ledger
+public import MarketState
+import Oracle
 import Outage
 public import Primitives
 import SealQueue
+import Trading
 
-/// It knows no orders, so its margins are those of the positions alone.
+/// Values any accounts at one block's prices. It knows no orders, so its margins are those of the positions alone.
 public struct Valuer {
   public struct Position: Sendable {
     public let instrument: InstrumentID
@@ -21,63 +24,70 @@ public struct Valuer {
 
   /// Every table that marks and margin rates derive from. None grows with the number of accounts.
   public static let tables: Set<TableID> = {
-    let all = ClearingTables()
+    let rulebook = Rulebook.Tables()
+    let oracle = Oracle().tables
     return [
-      all.totals.id, all.amendments.id, all.controls.id, all.marginNotice.id, all.stopNotice.id, all.feeds.id,
-      all.surfaces.id,
-      all.smiles.id, all.ranges.id, all.history.id, all.anchorHistories.id, OutageTable.addOns, SealQueueTable.status,
-      GovernanceTable.versions, GovernanceTable.activations, GovernanceTable.parameters,
+      EventLog().table.id, rulebook.amendments.id, rulebook.controls.id, rulebook.marginNotice.id,
+      rulebook.stopNotice.id, oracle.feeds.id, oracle.surfaces.id, oracle.smiles.id, oracle.ranges.id,
+      oracle.history.id, oracle.anchorHistories.id, OutageTable.addOns, SealQueueTable.status, GovernanceTable.versions,
+      GovernanceTable.activations, GovernanceTable.parameters,
     ]
   }()
 
-  private var market: ClearingHouse
-  /// Valued, and without accounts.
+  /// The block's records, with nothing derived from them yet, so that accounts can still be added to a copy.
+  private var stored: ClearingHouse
+  /// The same with its marks, which every valuation reuses. It has no accounts.
   private var priced: ClearingHouse
 
-  /// Nil if a record does not decode. `instruments` has all that are held, with the settlement price of those that have one.
+  /// Nil if a record does not decode.
+  ///
+  /// - Parameters:
+  ///   - records: The block's records in `Valuer.tables`.
+  ///   - instruments: All that are held, with the settlement price of those that have one.
   public init?(
     genesis: MarketGenesis, records: [RecordChange], instruments: [(id: InstrumentID, settledAt: Price?)]
   ) {
-    market = ClearingHouse(checked: genesis, chain: .zero)
+    stored = ClearingHouse(checked: genesis, chain: .zero)
     for record in records {
       var loader = LoadRecord(table: record.table, key: record.key, value: record.value ?? [])
-      market.visitTables(&loader)
+      stored.visitTables(&loader)
       guard loader.isTaken, loader.error == nil else { return nil }
     }
-    for (id, price) in instruments {
-      var record = InstrumentRecord(tick: 1, lot: 1)
-      if let price { (record.state, record.settlementPrice) = (.settled, price) }
-      market.tables.instruments.load(record, for: id)
-    }
-    market.tables.totals.update(SingletonKey()) { $0.nextAccount = 0 }
-    priced = market
+    for (id, price) in instruments { stored.trading.supposeInstrument(id, settledAt: price) }
+    stored.market.log.setStoredAccountCount(0)
+    priced = stored
     priced.rebuildIndices()
   }
 
-  public var underlyings: [UnderlyingTerms] { priced.terms.underlyings }
+  public var underlyings: [UnderlyingTerms] { priced.market.terms.underlyings }
 
-  /// The payoff once it is settled, and nil without a price.
+  /// The mark price, or the payoff once the instrument has settled. Nil without a price.
   public func mark(of id: InstrumentID) -> Price? {
-    guard let number = priced.marks.numbers[id] else { return nil }
-    let record = priced.record(of: number)
-    guard record.state == .settled else { return priced.marks[number].price }
-    return priced.payoff(of: number, at: record.settlementPrice) &* Limits.pricePerLot
+    guard let number = priced.market.marks.numbers[id] else { return nil }
+    let record = priced.trading.record(of: number, in: priced.market)
+    guard record.state == .settled else { return priced.market.marks[number].price }
+    return priced.market.payoff(of: number, at: record.settlementPrice) &* Limits.pricePerLot
   }
 
-  /// Of traders and pools. It takes the engine's memory for each, so pass a large house in parts.
+  /// The equity and margins of traders and pools, in their order. Each takes as much memory as in a running engine, so pass a
+  /// large market in parts.
   public func requirements(of accounts: [Account]) -> [Requirement] {
-    var house = market
+    var house = stored
+    // The engine expects its own accounts at the first indices.
     let all: [Account] = SystemAccount.allCases.map { ($0.id, 0, false, []) } + accounts
     for (number, account) in all.enumerated() {
       var record = AccountRecord(number: UInt32(number))
-      (record.cash, record.isCollateralised) = (account.cash, account.isCollateralised)
-      house.portfolios.load(record, of: account.id, positions: account.positions.map(Self.record))
+      record.cash = account.cash
+      record.isCollateralised = account.isCollateralised
+      house.market.portfolios.load(record, of: account.id, positions: account.positions.map(Self.record))
     }
-    house.tables.totals.update(SingletonKey()) { $0.nextAccount = UInt32(all.count) }
-    house.rebuildIndices(reusing: priced.marks)
-    var found: [Requirement] = []
-    for number in all.indices.suffix(accounts.count) { found.append(house.portfolios.statement(AccountIndex(number))) }
-    return found
+    house.market.log.setStoredAccountCount(all.count)
+    house.rebuildIndices(reusing: priced.market.marks)
+    var requirements: [Requirement] = []
+    for number in all.indices.suffix(accounts.count) {
+      requirements.append(house.market.portfolios.statement(AccountIndex(number)))
+    }
+    return requirements
   }
 
   private static func record(of position: Position) -> (InstrumentID, PositionRecord) {

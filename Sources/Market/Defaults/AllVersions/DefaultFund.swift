@@ -1,107 +1,117 @@
-// Joining and leaving the default fund (LIQ-13), and the claims of earlier haircuts (LIQ-11).
+// The mutual default fund: paying in, taking out, and the lock that keeps members from escaping a loss (LIQ-13).
 
 import Ledger
-import Primitives
+public import Primitives
 
-extension DefaultRules {
-  typealias Member = (account: AccountIndex, share: Amount)
+extension DefaultManagement {
+  typealias FundMember = (account: AccountIndex, share: Amount)
 
-  func members() -> [Member] {
-    var members: [Member] = []
-    tables.fundShares.forEach { key, _, record in
-      if let number = find(key.id) { members.append(Member(account: number, share: record.amount)) }
+  /// A loss of up to one hundredth of the default fund locks nobody in, or a dust account could lock everybody in.
+  private static let negligibleLossDivisor: Int128 = 100
+
+  /// The members of the default fund, oldest account first.
+  func fundMembers(in market: MarketState) -> [FundMember] {
+    var members: [FundMember] = []
+    fundShares.forEach { key, _, record in
+      if let account = market.portfolios.find(key.id) { members.append((account, record.amount)) }
     }
     return members.sorted { $0.account < $1.account }
   }
 
-  /// LIQ-13: puts money into the default fund, or takes it out (`amount` below zero) after the notice and while no loss
-  /// may reach it.
-  func changeFund(_ amount: Amount, account: AccountIndex) throws(Rejection) {
-    guard terms.liquidation.isOn else { throw Rejection(.fundLocked) }
-    let key = self[account].key
-    guard amount < 0 else {
-      try house.requireFree(amount, account)
-      guard hasRoom(.defaultFund) else { throw Rejection(.badAmount) }
-      if !tables.fundShares.contains(key), tables.fundShares.count >= Limits.maxFundMembers {
-        try makeRoom(for: amount)
-      }
-      portfolios.move(amount, from: account, to: .defaultFund)
-      return changeShare(key, by: amount, since: totals.timestamp)
+  /// Pays `amount` into the default fund, or takes it out if it is negative.
+  public mutating func changeFund(_ amount: Amount, account: AccountIndex, in market: inout MarketState)
+    throws(Rejection)
+  {
+    guard market.terms.liquidation.isOn else { throw Rejection(.fundLocked) }
+    if amount < 0 {
+      try withdrawFromFund(change: amount, of: account, in: &market)
+    } else {
+      try contribute(amount, from: account, in: &market)
     }
-    guard let share = tables.fundShares[key], amount >= -Limits.maxTransfer, share.amount >= -amount,
-      hasRoom(account)
+  }
+
+  private mutating func contribute(_ amount: Amount, from account: AccountIndex, in market: inout MarketState)
+    throws(Rejection)
+  {
+    let key = market.portfolios[account].key
+    try requireFree(amount, account, in: &market)
+    guard market.portfolios.hasRoom(.defaultFund) else { throw Rejection(.badAmount) }
+    if !fundShares.contains(key), fundShares.count >= Limits.maxFundMembers {
+      try evictSmallestMember(for: amount, in: &market)
+    }
+    market.portfolios.move(amount, from: account, to: .defaultFund)
+    changeShare(of: key, by: amount, since: market.now, in: &market)
+  }
+
+  /// A member may leave after the notice, and only while no loss may reach the fund. `change` is negative.
+  private mutating func withdrawFromFund(change: Amount, of account: AccountIndex, in market: inout MarketState)
+    throws(Rejection)
+  {
+    let key = market.portfolios[account].key
+    guard let share = fundShares[key], change >= -Limits.maxTransfer, share.amount >= -change,
+      market.portfolios.hasRoom(account)
     else { throw Rejection(.badAmount) }
-    guard totals.timestamp - share.since >= terms.liquidation.fundNotice, !budget.isFundHeld else {
+    guard market.now - share.since >= market.terms.liquidation.fundNotice, !budget.isFundHeld else {
       throw Rejection(.fundLocked)
     }
-    portfolios.move(-amount, from: .defaultFund, to: account)
-    changeShare(key, by: amount, since: nil)
+    market.portfolios.move(-change, from: .defaultFund, to: account)
+    changeShare(of: key, by: change, since: nil, in: &market)
   }
 
-  /// The smallest share goes back to its member for a larger one: the fund never loses by it.
-  private func makeRoom(for amount: Amount) throws(Rejection) {
-    var least: (share: Amount, id: AccountID)?
-    tables.fundShares.forEach { key, _, record in
+  /// Repays the smallest share to free a slot for a larger contribution, so the fund never loses by it.
+  private mutating func evictSmallestMember(for contribution: Amount, in market: inout MarketState) throws(Rejection) {
+    var smallest: (share: Amount, id: AccountID)?
+    fundShares.forEach { key, _, record in
       let member = (share: record.amount, id: key.id)
-      if least.map({ member < $0 }) ?? true { least = member }
+      if smallest.map({ member < $0 }) ?? true { smallest = member }
     }
-    guard let least, least.share < amount, let account = find(least.id), hasRoom(account) else {
-      throw Rejection(.limitReached)
-    }
-    portfolios.move(least.share, from: .defaultFund, to: account)
-    changeShare(AccountKey(least.id), by: -least.share, since: nil)
+    guard let smallest, smallest.share < contribution, let account = market.portfolios.find(smallest.id),
+      market.portfolios.hasRoom(account)
+    else { throw Rejection(.limitReached) }
+    market.portfolios.move(smallest.share, from: .defaultFund, to: account)
+    changeShare(of: AccountKey(smallest.id), by: -smallest.share, since: nil, in: &market)
   }
 
-  /// `isPaid`: by the member, or to it.
-  func changeShare(_ key: AccountKey, by amount: Amount, since: Timestamp?, isPaid: Bool = true) {
-    let before = tables.fundShares[key]
+  /// Records and reports a change of a member's share. The caller moves the cash.
+  ///
+  /// - Parameters:
+  ///   - since: When the notice starts anew, or nil if it runs on.
+  ///   - isPaid: Whether the member pays or receives the amount. It is false for a loss that the share has borne.
+  mutating func changeShare(
+    of key: AccountKey, by amount: Amount, since: Timestamp?, isPaid: Bool = true, in market: inout MarketState
+  ) {
+    let before = fundShares[key]
     let after = (before?.amount ?? 0) &+ amount
     if after > 0 {
-      let record = FundShareRecord(amount: after, since: since ?? before?.since ?? totals.timestamp)
-      tables.fundShares.put(record, for: key)
+      let noticeStart = since ?? before?.since ?? market.now
+      fundShares.put(FundShareRecord(amount: after, since: noticeStart), for: key)
     } else {
-      tables.fundShares.remove(key)
+      fundShares.remove(key)
     }
-    house.emit(.fundShare(account: key.id, change: isPaid ? amount : 0, amount: max(0, after)))
+    market.emit(.fundShare(account: key.id, change: isPaid ? amount : 0, amount: max(0, after)))
   }
 
-  /// What the house owes for gains it cut has to be paid before the insurance fund keeps anything.
-  func payClaims() {
-    for _ in 0..<Limits.maxClaimsPaid {
-      let fund = cash(.insurance)
-      guard fund > 0, totals.oldestClaim < totals.nextClaim else { return }
-      let key = ClaimKey(totals.oldestClaim)
-      guard let claim = tables.claims[key], let account = find(claim.account), hasRoom(account)
-      else {
-        totals.oldestClaim &+= 1
-        continue
-      }
-      let paid = min(fund, claim.amount)
-      portfolios.move(paid, from: .insurance, to: account)
-      totals.claims &-= paid
-      house.emit(.claimPaid(account: claim.account, amount: paid))
-      guard paid == claim.amount else {
-        tables.claims.update(key) { $0.amount &-= paid }
-        return
-      }
-      tables.claims.remove(key)
-      totals.oldestClaim &+= 1
+  /// Locks the default fund for this block if a loss in progress could reach it. The house calls this after the block's
+  /// prices, and before any member takes a share out.
+  ///
+  /// What the accounts in liquidation lack to their initial margins is what they would leave unpaid in their worst
+  /// scenarios. The house's capital and the insurance fund pay before the members do.
+  public mutating func judgeFund(in market: inout MarketState) {
+    var headroom = Int128(market.portfolios.cash(.defaultFund)) / Self.negligibleLossDivisor
+    headroom += Int128(max(0, market.portfolios.cash(.houseCapital)))
+    headroom += Int128(max(0, market.portfolios.cash(.insurance)))
+    for debtor in accountsWithRecords(in: market) where headroom >= 0 {
+      headroom += Int128(min(0, market.portfolios.requirement(debtor).base.excess))
     }
+    budget.isFundHeld = headroom < 0
   }
 
-  /// Part of the default fund that the others can do without.
-  private static var slight: Int128 { 100 }
-
-  /// LIQ-13: at the prices of the block, before anybody takes a share out in it. What accounts in liquidation lack to
-  /// their initial margins is what they leave unpaid in their worst scenarios; the house's capital and the insurance
-  /// fund pay first.
-  func judgeFund() {
-    var left = [AccountIndex.houseCapital, .insurance].reduce(Int128(cash(.defaultFund)) / Self.slight) {
-      $0 + Int128(max(0, cash($1)))
+  /// The accounts that are warned or in liquidation. Their order differs between nodes.
+  func accountsWithRecords(in market: MarketState) -> [AccountIndex] {
+    var accounts: [AccountIndex] = []
+    liquidations.forEach { key, _, _ in
+      if let account = market.portfolios.find(key.id) { accounts.append(account) }
     }
-    var debtors: [AccountIndex] = []
-    tables.liquidations.forEach { key, _, _ in if let number = find(key.id) { debtors.append(number) } }
-    for debtor in debtors where left >= 0 { left += Int128(min(0, portfolios.requirement(debtor).base.excess)) }
-    budget.isFundHeld = left < 0
+    return accounts
   }
 }

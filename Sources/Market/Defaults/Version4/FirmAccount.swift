@@ -1,125 +1,162 @@
-// STOP-2: an account as far as the house may act on it, which is at the last usable prices.
+// An account as far as the house may act on it, which is at the last usable prices (STOP-2).
+//
+// A price is usable if it is fresh, not in doubt and past the grace after an outage. A position without one cannot be closed,
+// and what it has gained or lost since its last usable price, its firm mark, is not certain. So the account is judged by
+//
+//   firm equity = equity at the marks - gain in open steps + credit for the other positions - what a pool reserves for clients
+//
+// against the margin of those underlyings in which it has a usable position. With all prices usable, that is simply its equity
+// against its margin.
 
 import Governance
 import Ledger
 import Primitives
+import Trading
 
-struct FirmAccount: DefaultRules {
-  let access: HouseAccess
+/// Which positions are usable, and the terms that correct the equity, are fixed when the value is made. Equity and margin are
+/// read anew at each call, so they follow the fills of a sale.
+struct FirmAccount {
   let account: AccountIndex
+  let key: AccountKey
   /// The contracts that it holds and whose prices are usable, ascending.
-  private(set) var usable: [InstrumentIndex] = []
-  /// No open step can change its equity.
+  let usable: [InstrumentIndex]
+  /// Whether no open step can change its equity.
   let isComplete: Bool
-  /// POOL-4
+  /// Whether it is the pool of a closed private book, and still has positions (POOL-4).
   let isOnSale: Bool
-  /// A bit for each underlying with a usable position.
-  private var underlyings: UInt64 = 0
-  /// What the house adds to the equity at the marks, and the part of the result that the account may not have.
-  private var adjustment: Amount = 0
-  private var unsure: Amount = 0
+  /// A bit for each underlying in which it has a usable position.
+  private let underlyings: UInt64
+  /// The firm equity less the equity at the marks.
+  private let adjustment: Amount
+  /// The part of the firm equity that the account may turn out not to have.
+  private let unsure: Amount
 
-  init(_ account: AccountIndex, _ rules: some DefaultRules) {
-    (access, self.account) = (rules.access, account)
-    var others: [Holding] = []
-    for held in rules.positions(of: account) {
-      if rules.house.isUsable(held.instrument) { usable.append(held.instrument) } else { others.append(held) }
+  init(_ account: AccountIndex, trading: Trading, defaults: DefaultManagement, in market: inout MarketState) {
+    self.account = account
+    key = market.portfolios[account].key
+    var priced: [InstrumentIndex] = []
+    var unpriced: [Holding] = []
+    var underlyings: UInt64 = 0
+    for position in market.portfolios.positions(of: account) {
+      if trading.isStepOpen(position.instrument, in: market) {
+        unpriced.append(position)
+      } else {
+        priced.append(position.instrument)
+        underlyings |= 1 << market.marks[position.instrument].underlying
+      }
     }
-    // A flat account is sure of its gain, but its loss waits for the winners' step to end.
-    let deferred = rules.portfolios.tables.steps.deferred(of: rules[account].key)
-    let gain = min(rules.isFlat(account) ? 0 : .max, rules.portfolios.openGain(account) &- max(0, deferred))
-    let sale = rules.tables.poolSales[rules[account].key]
-    (isComplete, isOnSale) = (others.isEmpty && gain | deferred == 0, sale != nil && !rules.isFlat(account))
-    usable = read { $0.marks.sorted(usable) }
-    for number in usable { underlyings |= 1 << self[number].underlying }
-    others.removeAll { house.record(of: $0.instrument).state.hasExpired }
+    usable = market.marks.sorted(priced)
+    self.underlyings = underlyings
+    let isFlat = priced.isEmpty && unpriced.isEmpty
+
+    // A deferred gain still counts as equity (CHARGE-6). A flat account is sure of its open gain too, but its open loss waits
+    // for the winners' step to end.
+    let deferred = market.portfolios.tables.steps.deferred(of: key)
+    let deferredGain = max(0, deferred)
+    var openGain = market.portfolios.openGain(account) &- deferredGain
+    if isFlat { openGain = min(0, openGain) }
+    isComplete = unpriced.isEmpty && openGain == 0 && deferred == 0
+
     var credit: Int128 = 0
-    for (underlying, positions) in Dictionary(grouping: others, by: { self[$0.instrument].underlying })
-    where underlyings & 1 << underlying != 0 {
-      credit += self.credit(for: positions, in: underlying)
+    if !unpriced.isEmpty {
+      credit = HedgeCredit.total(for: unpriced, beside: usable, of: account, trading: trading, in: market)
     }
-    let firm = Int128(portfolios.equity(account)) - Int128(gain)
-    let reserved = isOnSale && !Mutant.has(.poolSaleUnbounded) ? min(max(0, firm), Int128(sale?.reserved ?? 0)) : 0
-    adjustment = Amount(clamping: credit - Int128(gain) - reserved)
-    unsure = Amount(clamping: credit - Int128(gain) + max(0, Int128(gain) + Int128(max(0, deferred))))
+
+    let sale = defaults.poolSales[key]
+    isOnSale = sale != nil && !isFlat
+    let equityAtFirmMarks = Int128(market.portfolios.equity(account)) - Int128(openGain)
+    var reserved: Int128 = 0
+    if let sale, isOnSale, !Mutant.has(.poolSaleUnbounded) {
+      reserved = min(max(0, equityAtFirmMarks), Int128(sale.reserved))
+    }
+
+    let correction = credit - Int128(openGain)
+    adjustment = Amount(clamping: correction - reserved)
+    // Taking this off again leaves the equity at the marks, without any gain that is still open or deferred.
+    unsure = Amount(clamping: correction + max(0, Int128(openGain) + Int128(deferredGain)))
+    invariant(usable.isEmpty == (underlyings == 0), "usable positions and their underlyings disagree")
   }
 
-  var key: AccountKey { self[account].key }
-
-  /// As it is, or after some lots have changed hands at the mark. See `Portfolios.cover`.
-  func cover(after trade: Portfolios.Lots? = nil, _ precision: Precision = .maintenance, findsStop: Bool = true)
-    -> Cover
-  {
-    var cover = portfolios.cover(account, after: trade, in: underlyings, precision, findsStop: findsStop)
+  /// The firm equity and its margins, now or after some lots have changed hands at the mark. See `Portfolios.cover`.
+  func cover(
+    after trade: Portfolios.Lots? = nil, _ precision: Precision = .maintenance, findsStop: Bool = true,
+    in market: inout MarketState
+  ) -> Cover {
+    var cover = market.portfolios.cover(account, after: trade, in: underlyings, precision, findsStop: findsStop)
     cover.equity = cover.equity.saturatingAdding(adjustment)
     return cover
   }
 
-  /// The equity that it has at both the firm and the present marks.
-  var means: Amount { max(0, portfolios.equity(account).saturatingAdding(adjustment).saturatingAdding(-unsure)) }
-
-  /// HALT-8: the usable positions that a bidder or the backstop may take over.
-  var transferable: [InstrumentIndex] {
-    let controls = terms.controls
-    return usable.filter {
-      !controls.suspends(house.record(of: $0).state, in: self[$0].id.underlying) || Mutant.has(.takeoverInHalt)
-    }
+  /// The equity that it has at both the firm and the present marks, or zero. Only this can pay for a sale or repay a debt.
+  func sureEquity(in market: inout MarketState) -> Amount {
+    let firmEquity = market.portfolios.equity(account).saturatingAdding(adjustment)
+    return max(0, firmEquity.saturatingAdding(-unsure))
   }
 
-  /// HALT-8: whether most of its margin is for underlyings that are halted or reduce-only.
-  var isMostlyRestricted: Bool {
-    let controls = terms.controls
-    guard controls.restrictsAny else { return false }
-    var restricted: UInt64 = 0
-    for number in usable where controls.restricts(self[number].id.underlying) {
-      restricted |= 1 << self[number].underlying
-    }
-    let part = portfolios.cover(account, in: restricted, .maintenance, findsStop: false).maintenance
-    return restricted != 0 && part > cover(findsStop: false).maintenance / 2
-  }
-
-  /// HALT-8: whether the risk manager alone may have kept makers out of a book in which it has to close.
-  var isUnderUnconfirmedRaise: Bool {
-    let controls = terms.controls
-    // A second is enough to empty a book, so every raise counts for the longest time, and a minute for makers to return.
-    let horizon = totals.timestamp.saturatingAdding(RiskControls.cooldown - RiskControls.lifetime - Duration64.minute)
-    return usable.contains { controls.cooldownEnd(of: .margin, in: self[$0].id.underlying) ?? .min > horizon }
-      || controls.measures.contains {
-        $0.source == .riskManager && $0.measure.kind == .margin && underlyings >> $0.measure.underlying & 1 != 0
-      }
-  }
-
-  /// It keeps no position, whatever its equity.
-  var mustClose: Bool { isOnSale || owesWaterfall(key) }
-
-  /// What it lacks to leave liquidation.
-  func shortfall(_ cover: Cover) -> Amount {
-    mustClose ? cover.maintenance : cover.shortfall(to: terms.liquidation.buffer)
-  }
-
+  /// Whether it has to be cured at once: it is below its stop level, or a pool on sale whose member has no share left (POOL-6).
   func mustStop(_ cover: Cover) -> Bool {
     if Mutant.has(.stopLevelIgnored), cover.equity > 0 { return false }
-    return cover.isBelowStop || isOnSale && (cover.equity <= 0 || Mutant.has(.poolTornUpEarly))
+    if cover.isBelowStop { return true }
+    return isOnSale && (cover.equity <= 0 || Mutant.has(.poolTornUpEarly))
   }
 
-  /// Positions without a usable price may have gained with the index. They may also hedge the others better than their marks show.
-  private func credit(for positions: [Holding], in underlying: Int) -> Int128 {
-    func sum(_ perLot: (InstrumentIndex) -> Amount) -> Int128 {
-      positions.reduce(0) { $0 + Int128($1.quantity) * Int128(perLot($1.instrument)) }
+  /// A pool on sale, and an account that others have paid for, keep no position whatever their equity.
+  func goal(defaults: DefaultManagement, in market: MarketState) -> LiquidationGoal {
+    isOnSale || defaults.owesWaterfall(key) ? .flat : .covered(levelPpm: market.terms.liquidation.buffer)
+  }
+
+  // MARK: Risk controls (HALT-8)
+
+  /// The usable positions that a bidder or the backstop may take over. Nobody earns a reward on a position that its holder
+  /// cannot close freely.
+  func transferable(trading: Trading, in market: MarketState) -> [InstrumentIndex] {
+    let controls = market.terms.controls
+    return usable.filter { number in
+      let state = trading.record(of: number, in: market).state
+      return !controls.suspends(state, in: market.marks[number].id.underlying) || Mutant.has(.takeoverInHalt)
     }
-    let firm = sum { number in read { $0.firmMark(of: number) } }
-    let (index, range) = (rates[underlying].price, house.priceRange(UnderlyingID(underlying)))
-    func payoff(_ number: InstrumentIndex, after move: Int64 = 0) -> Amount {
-      self[number].kind.payoff(strike: self[number].id.strike, price: index + index * move / 1_000_000)
+  }
+
+  /// Whether more than half of its margin is for underlyings that are halted or reduce-only.
+  func isMostlyRestricted(in market: inout MarketState) -> Bool {
+    let controls = market.terms.controls
+    guard controls.restrictsAny else { return false }
+    var restricted: UInt64 = 0
+    for number in usable where controls.restricts(market.marks[number].id.underlying) {
+      restricted |= 1 << market.marks[number].underlying
     }
-    let payoffs = [-range, 0, range].map { move in
-      var hedged = sum { payoff($0) }
-      for number in usable where self[number].underlying == underlying {
-        hedged += Int128(heldLots(account, number)) * Int128(payoff(number) - payoff(number, after: move))
-      }
-      return min(hedged, sum { payoff($0, after: move) })
+    let restrictedMargin = market.portfolios.cover(account, in: restricted, .maintenance, findsStop: false).maintenance
+    return restricted != 0 && restrictedMargin > cover(findsStop: false, in: &market).maintenance / 2
+  }
+
+  /// Whether a margin raise by the risk manager alone may have kept makers out of a book in which the account has to close.
+  func isUnderUnconfirmedRaise(in market: MarketState) -> Bool {
+    let controls = market.terms.controls
+    // A second is enough to empty a book, so every raise counts for its longest lifetime, and a minute for makers to return.
+    // A raise is that recent exactly if its cooldown ends after this horizon.
+    let horizon = market.now.saturatingAdding(RiskControls.cooldown - RiskControls.lifetime - Duration64.minute)
+    for number in usable {
+      let cooldownEnd = controls.cooldownEnd(of: .margin, in: market.marks[number].id.underlying)
+      if let cooldownEnd, cooldownEnd > horizon { return true }
     }
-    let loss = (0..<Marks.scenarios).map { slot in -sum { change(of: $0, in: slot) } }
-    return payoffs.reduce(firm, max) - firm + loss.reduce(0, max)
+    return controls.measures.contains {
+      $0.source == .riskManager && $0.measure.kind == .margin && (underlyings >> $0.measure.underlying) & 1 != 0
+    }
+  }
+}
+
+/// What the sales of a liquidation have to achieve.
+enum LiquidationGoal: Equatable {
+  /// Equity reaches this share of the maintenance margin.
+  case covered(levelPpm: Int64)
+  /// No position is left.
+  case flat
+
+  /// How far an account is from the goal. One that has to become flat lacks all of its margin.
+  func shortfall(_ cover: Cover) -> Amount {
+    switch self {
+    case .covered(let levelPpm): cover.shortfall(to: levelPpm)
+    case .flat: cover.maintenance
+    }
   }
 }

@@ -1,68 +1,107 @@
-// STOP-6: whose positions a tear-up closes. The holders are listed once for all of a block's tear-ups.
+// The tear-up: whose positions are closed against those of a defaulter that nobody has bought (STOP-6).
+//
+// The holders of the opposite side stand in a queue, the largest first. Unlike pro-rata shares, a queue touches few of them.
+// It is gone through up to three times, and each pass asks for lots that hurt more. Listing the holders reads all positions,
+// so the queues serve all of a block's tear-ups, and each tear-up goes on where the one before it stopped.
 
 import Ledger
 import Primitives
+import Trading
 
-struct HolderQueues: DefaultRules {
+struct HolderQueues {
   /// What a holder gives up the first, second and third time that it is asked.
-  private enum Pass: Int, CaseIterable { case unhedged, affordable, any }
+  private enum Pass: Int {
+    /// Lots whose loss raises no margin, because they hedge nothing.
+    case unhedged
+    /// Also lots whose loss leaves the initial margin covered.
+    case affordable
+    case any
+  }
 
-  let access: HouseAccess
-  /// As in `Portfolios.holders`.
-  private var holders: [[(lots: Quantity, account: AccountIndex)]] = []
-  /// Of each sorted list: how many requests were not met in full, over all passes.
-  private var asked: [Int: Int] = [:]
+  /// A holder that cannot spare all the lots that are wanted is asked for a half, a quarter and an eighth of them.
+  private static let requestDivisors: [Quantity] = [1, 2, 4, 8]
+  /// Listing the holders counts one unit of work for so many positions, up to `listingWorkMax` (STOP-8).
+  private static let positionsPerUnitOfWork: Int = 64
+  private static let listingWorkMax: Int = 4_096
+
+  /// Two queues for each instrument, as in `Portfolios.holders`: its short holders, and then its long ones.
+  private var queues: [[(lots: Quantity, account: AccountIndex)]] = []
+  /// For each queue that has been sorted: how many holders it has moved past, over all passes.
+  private var cursors: [Int: Int] = [:]
   private var closed: Set<AccountIndex> = []
 
-  init(access: HouseAccess) { self.access = access }
-
-  /// The holders that have lost lots since the last call, oldest first.
+  /// Returns the holders that have lost lots since the last call, oldest first.
   mutating func takeClosed() -> [AccountIndex] {
     defer { closed = [] }
     return closed.sorted()
   }
 
-  mutating func tearUp(_ part: Portfolios.Lots, of debtor: AccountIndex) {
-    let left = close(part.lots, of: part.of, for: debtor)
+  /// Closes so many lots of the debtor's position at the mark.
+  mutating func tearUp(
+    _ lots: Quantity, of number: InstrumentIndex, for debtor: AccountIndex, budget: inout DefaultBudget,
+    trading: inout Trading, in market: inout MarketState
+  ) {
+    invariant(lots > 0, "a tear-up of nothing")
+    let left = close(lots, of: number, for: debtor, budget: &budget, trading: &trading, in: &market)
     guard left > 0 else { return }
-    // There is no list yet, or sales have made new holders since.
-    (holders, asked) = (read { $0.holders }, [:])
-    budget.cures -= min(4_096, holders.reduce(0) { $0 + $1.count } / 64)
-    _ = close(left, of: part.of, for: debtor)
+
+    // There are no queues yet, or sales have made new holders since they were listed.
+    queues = market.portfolios.holders
+    cursors = [:]
+    let positions = queues.reduce(0) { $0 + $1.count }
+    budget.cures -= min(Self.listingWorkMax, positions / Self.positionsPerUnitOfWork)
+    _ = close(left, of: number, for: debtor, budget: &budget, trading: &trading, in: &market)
   }
 
-  /// Returns the lots for which the list had no holder.
-  private mutating func close(_ lots: Quantity, of number: InstrumentIndex, for debtor: AccountIndex) -> Quantity {
-    let sign = -heldLots(debtor, number).signum()
-    let side = 2 * number.offset + (sign > 0 ? 1 : 0)
-    guard side < holders.count, !holders[side].isEmpty else { return lots }
-    if asked[side] == nil { holders[side].sort { ($1.lots, $0.account) < ($0.lots, $1.account) } }
-    let list = holders[side]
-    var (left, index) = (lots, asked[side] ?? 0)
-    while left > 0, let pass = Pass(rawValue: index / list.count) {
-      let holder = list[index % list.count].account
-      let given = self.lots(upTo: min(left, sign * heldLots(holder, number)), of: number, from: holder, pass)
-      if given > 0, house.exchange(number, lots: given, from: debtor, to: holder) {
+  /// Returns the lots for which the queue had no holder.
+  private mutating func close(
+    _ lots: Quantity, of number: InstrumentIndex, for debtor: AccountIndex, budget: inout DefaultBudget,
+    trading: inout Trading, in market: inout MarketState
+  ) -> Quantity {
+    let holderSign = -market.portfolios.held(debtor, number).signum()
+    let side = 2 * number.offset + (holderSign > 0 ? 1 : 0)
+    guard side < queues.count, !queues[side].isEmpty else { return lots }
+    if cursors[side] == nil {
+      queues[side].sort { $0.lots != $1.lots ? $0.lots > $1.lots : $0.account < $1.account }
+    }
+
+    let queue = queues[side]
+    var cursor = cursors[side] ?? 0
+    var left = lots
+    while left > 0, let pass = Pass(rawValue: cursor / queue.count) {
+      let holder = queue[cursor % queue.count].account
+      // The holder may have sold, or even changed sides, since it was listed.
+      let wanted = min(left, holderSign * market.portfolios.held(holder, number))
+      let given = Self.lotsSpared(upTo: wanted, of: number, by: holder, pass, trading: trading, in: &market)
+      invariant(given <= left, "a tear-up closes more than it was asked to")
+      if given > 0, trading.exchange(number, lots: given, from: debtor, to: holder, in: &market) {
         closed.insert(holder)
         left -= given
       }
-      if left > 0 { index += 1 }
+      // A holder that has met a request in full may have more, so the next tear-up asks it again.
+      if left > 0 { cursor += 1 }
       budget.cures -= 1
     }
-    asked[side] = index
+    cursors[side] = cursor
     return left
   }
 
-  private func lots(upTo most: Quantity, of number: InstrumentIndex, from holder: AccountIndex, _ pass: Pass)
-    -> Quantity
-  {
-    guard most > 0, pass != .any else { return most }
-    defer { portfolios.leaveCells(of: holder) }
-    let (before, sign, step) = (portfolios.cover(holder), heldLots(holder, number).signum(), lot(number))
-    for lots in [1, 2, 4, 8].map({ most / $0 / step * step }) where lots > 0 {
-      let after = portfolios.cover(holder, after: (-sign * lots, number))
+  /// How many of the wanted lots a holder gives up in a pass. A result that is not positive means none.
+  private static func lotsSpared(
+    upTo wanted: Quantity, of number: InstrumentIndex, by holder: AccountIndex, _ pass: Pass, trading: Trading,
+    in market: inout MarketState
+  ) -> Quantity {
+    guard wanted > 0, pass != .any else { return wanted }
+    defer { market.portfolios.leaveCells(of: holder) }
+    let before = market.portfolios.cover(holder)
+    let sign = market.portfolios.held(holder, number).signum()
+    let lotSize = trading.lotSize(of: number, in: market)
+    for divisor in requestDivisors {
+      let lots = wanted / divisor / lotSize * lotSize
+      guard lots > 0 else { continue }
+      let after = market.portfolios.cover(holder, after: (-sign * lots, number))
       let isUnhedged = after.maintenance <= before.maintenance && after.uncovered <= before.uncovered
-      if isUnhedged || pass == .affordable && after.coversInitial { return lots }
+      if isUnhedged || (pass == .affordable && after.coversInitial) { return lots }
     }
     return 0
   }

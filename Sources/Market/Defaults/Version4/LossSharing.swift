@@ -1,151 +1,139 @@
-// CHARGE-3, CHARGE-4, CHARGE-6: who pays a block's debts. All of them go through each layer together, so the work does not multiply.
+// The default waterfall: who pays a block's debts (LIQ-9, CHARGE-3, CHARGE-4).
+//
+// All debts go through each layer together, so the work does not grow with debtors times payers. Within a layer the payers
+// share in proportion to what they can pay, and the oldest debtor is paid first.
 
 import Ledger
 import Primitives
 
-struct LossSharing: DefaultRules {
-  typealias Part = (account: AccountIndex, amount: Amount)
-  /// With what is left of its gains by underlying, and of what it can pay.
-  private typealias Winner = (account: AccountIndex, gains: [Amount], limit: Amount)
-  private typealias Settlement = (_ amount: Amount, _ payer: AccountIndex, _ debtor: AccountIndex) -> Void
+/// The layers in their order. Each pays only what those before it could not. Layer 1 is the debtor's own equity, which is gone
+/// when there is a debt. The numbers appear in events.
+enum WaterfallLayer: UInt8 {
+  /// The debtor's own contribution to the default fund.
+  case ownFundShare = 2
+  case houseCapital = 3
+  case insuranceFund = 4
+  /// The contributions of all members of the default fund.
+  case defaultFund = 5
+  /// A further call on the members' own cash.
+  case assessment = 6
+  /// Those who gained from the prices that caused the debt.
+  case winners = 7
 
-  let access: HouseAccess
+  /// Whether the cash lies in the default fund, and not in the payer's account.
+  fileprivate var paysFromDefaultFund: Bool { self == .ownFundShare || self == .defaultFund }
+}
+
+struct LossSharing {
   /// What is still unpaid, oldest account first.
-  private var debts: [Part]
+  private var debts: [AccountAmount]
 
-  init(access: HouseAccess, debts: [Part] = []) { (self.access, self.debts) = (access, debts.filter { $0.amount > 0 }) }
+  /// Amounts that are not positive are no debts, and are left out.
+  init(debts: [AccountAmount]) { self.debts = debts.filter { $0.amount > 0 } }
 
-  /// Layers 2 to 6.
-  mutating func drawOnFunds() {
-    for (index, debt) in debts.enumerated() {
-      let own = (debt.account, tables.fundShares[self[debt.account].key]?.amount ?? 0)
-      debts[index].amount -= collect([debt], from: [own], layer: 2).paid[0]
-    }
-    debts = collect(debts, from: [(.houseCapital, cash(.houseCapital))], layer: 3).left
-    debts = collect(debts, from: [(.insurance, cash(.insurance))], layer: 4).left
+  /// Pays from layers 2 to 6, as far as they reach.
+  mutating func drawOnFunds(defaults: inout DefaultManagement, in market: inout MarketState) {
     guard !debts.isEmpty else { return }
-    let shares: [Part] = members().map { ($0.account, $0.share) }
-    debts = collect(debts, from: shares, layer: 5).left
+    drawOnOwnShares(defaults: &defaults, in: &market)
+    let capital = market.portfolios.cash(.houseCapital)
+    draw(on: .houseCapital, from: [(.houseCapital, capital)], defaults: &defaults, in: &market)
+    let insurance = market.portfolios.cash(.insurance)
+    draw(on: .insuranceFund, from: [(.insurance, insurance)], defaults: &defaults, in: &market)
     guard !debts.isEmpty else { return }
-    let assessments: [Part] = shares.map { member, share in
-      let free = portfolios.requirement(member).base.excess.saturatingAdding(-max(0, portfolios.openGain(member)))
-      return (member, min(share, free, cash(member)))
-    }
-    debts = collect(debts, from: assessments, layer: 6).left
+
+    let shares: [AccountAmount] = defaults.fundMembers(in: market).map { ($0.account, $0.share) }
+    draw(on: .defaultFund, from: shares, defaults: &defaults, in: &market)
+    guard !debts.isEmpty else { return }
+    let assessments = Self.assessments(ofMembersWith: shares, in: &market)
+    draw(on: .assessment, from: assessments, defaults: &defaults, in: &market)
   }
 
-  /// Ends as much of each deferred loss as its account can bear by now, and as much of that step's deferred gains, first in the
-  /// same underlying.
-  func releaseDeferrals(into steps: inout StepGains) {
-    for deferrals in read({ $0.deferrals }) {
-      var (gains, rest) = (deferrals.map(\.amount), Amount(0))
-      func release(_ amount: Amount, in underlying: UnderlyingID?) -> Amount {
-        let parts = Self.split(
-          amount, over: zip(deferrals, gains).map { underlying ?? $0.underlying == $0.underlying ? $1 : 0 })
-        for (index, part) in parts.enumerated() {
-          portfolios.end(part, of: deferrals[index], into: &steps)
-          gains[index] -= part
-        }
-        return parts.reduce(amount, -)
-      }
-      var borne: [UnderlyingID: Amount] = [:]
-      for loss in deferrals where loss.amount < 0 {
-        guard case let part = min(0 &- loss.amount, portfolios.stepEquity(loss.account)), part > 0 else { continue }
-        portfolios.end(-part, of: loss, into: &steps)
-        borne[loss.underlying] = part.saturatingAdding(borne[loss.underlying] ?? 0)
-      }
-      for (underlying, amount) in borne.sorted(by: <) { rest = rest.saturatingAdding(release(amount, in: underlying)) }
-      _ = release(rest, in: nil)
+  private mutating func drawOnOwnShares(defaults: inout DefaultManagement, in market: inout MarketState) {
+    for index in debts.indices {
+      let debtor = debts[index].account
+      let share = defaults.fundShares[market.portfolios[debtor].key]?.amount ?? 0
+      let amount = min(share, debts[index].amount)
+      guard amount > 0 else { continue }
+      let payment = Allocation.Payment(amount: amount, payer: debtor, debtor: debtor)
+      Self.pay(payment, on: .ownFundShare, defaults: &defaults, in: &market)
+      debts[index].amount -= amount
     }
   }
 
-  /// Layer 7, and then the `hidden` debts, which an open step may yet make good. Returns who has paid, oldest account first.
-  func charge(_ steps: StepGains, deferring hidden: [Part]) -> [AccountIndex] {
-    let new = debts.map { debt in (debt.account, min(debt.amount, read { $0.loss(of: debt.account, in: steps) })) }
-    var awaited: [AccountIndex: FeedKey] = [:]
-    for debt in hidden { awaited[debt.account] = read { $0.awaitedStep(of: debt.account, after: steps) } }
-    guard new.contains(where: { $0.1 > 0 }) || !awaited.isEmpty else { return [] }
+  /// Pays as much as one layer can. Each payer comes with the most that it pays.
+  private mutating func draw(
+    on layer: WaterfallLayer, from payers: [AccountAmount], defaults: inout DefaultManagement,
+    in market: inout MarketState
+  ) {
+    let allocation = Allocation(of: debts, among: payers)
+    for payment in allocation.payments { Self.pay(payment, on: layer, defaults: &defaults, in: &market) }
+    debts = allocation.unpaid
+  }
 
-    var (winners, payers) = (winners(of: steps), Set<AccountIndex>())
-    share(new.filter { $0.1 > 0 }, among: &winners, steps) { amount, payer, debtor, _ in
-      pay(amount, from: payer, for: debtor, layer: 7)
-      payers.insert(payer)
+  /// A member can be assessed for its share once more, but only from cash that its own margin does not need. An open gain is
+  /// no collateral, so it does not count (CHARGE-2).
+  private static func assessments(ofMembersWith shares: [AccountAmount], in market: inout MarketState)
+    -> [AccountAmount]
+  {
+    var assessments: [AccountAmount] = []
+    for (member, share) in shares {
+      let excess = market.portfolios.requirement(member).base.excess
+      let openGain = max(0, market.portfolios.openGain(member))
+      let free = excess.saturatingAdding(-openGain)
+      assessments.append((member, min(share, free, market.portfolios.cash(member))))
     }
-    share(hidden.filter { awaited[$0.account] != nil }, among: &winners, steps) { amount, winner, debtor, underlying in
-      guard let step = awaited[debtor], !Mutant.has(.hiddenDebtForgotten) else { return }
-      for (account, sign) in [(debtor, Amount(-1)), (winner, 1)] {
-        lazy var gains = read { $0.gains(of: account, in: steps) }.map { sign &* $0 }
-        let origin = underlying ?? gains.max().flatMap(gains.firstIndex) ?? 0
-        portfolios.add(Deferral(sign * amount, of: account, in: UnderlyingID(origin), until: step))
-      }
+    return assessments
+  }
+
+  /// Charges what the funds have left unpaid to the winners of the steps (layer 7). Then it shares the `hidden` debts out
+  /// among them in the same way, but defers those. Returns who has paid, oldest account first.
+  func chargeWinners(
+    of steps: StepGains, deferring hidden: [AccountAmount], defaults: inout DefaultManagement,
+    in market: inout MarketState
+  ) -> [AccountIndex] {
+    // These winners answer only for what the debtor lost to them. An older debt waits for the funds.
+    var chargeable: [AccountAmount] = []
+    for (debtor, debt) in debts {
+      let amount = min(debt, market.portfolios.loss(of: debtor, in: steps))
+      if amount > 0 { chargeable.append((debtor, amount)) }
+    }
+    var awaitedSteps: [AccountIndex: FeedKey] = [:]
+    for (debtor, _) in hidden { awaitedSteps[debtor] = market.portfolios.awaitedStep(of: debtor, after: steps) }
+    guard !chargeable.isEmpty || !awaitedSteps.isEmpty else { return [] }
+
+    var winners = Winners(of: steps, in: &market)
+    var payers: Set<AccountIndex> = []
+    for charge in winners.share(chargeable, of: steps, in: market) {
+      Self.pay(charge.payment, on: .winners, defaults: &defaults, in: &market)
+      payers.insert(charge.payment.payer)
+    }
+
+    let deferrable = hidden.filter { awaitedSteps[$0.account] != nil }
+    for charge in winners.share(deferrable, of: steps, in: market) {
+      guard let step = awaitedSteps[charge.payment.debtor], !Mutant.has(.hiddenDebtForgotten) else { continue }
+      Deferrals.add(charge, until: step, after: steps, in: &market)
     }
     return payers.sorted()
   }
 
-  private func winners(of steps: StepGains) -> [Winner] {
-    read { $0.traders }.compactMap { account in
-      var gains = read { $0.gains(of: account, in: steps) }
-      if Mutant.has(.chargeIgnoresGain) { gains = gains.map(abs) }
-      guard case let net = gains.reduce(Amount(0), { $0.saturatingAdding($1) }), net > 0, hasRoom(account) else {
-        return nil
-      }
-      return (account, gains, min(net, portfolios.stepEquity(account)))
-    }
-  }
-
-  private func share(
-    _ debts: [Part], among winners: inout [Winner], _ steps: StepGains,
-    _ settle: (Amount, _ winner: AccountIndex, _ debtor: AccountIndex, _ underlying: Int?) -> Void
+  private static func pay(
+    _ payment: Allocation.Payment, on layer: WaterfallLayer, defaults: inout DefaultManagement,
+    in market: inout MarketState
   ) {
-    func take(_ debts: [Part], in underlying: Int?) -> [Part] {
-      let limits = winners.map { one in (one.account, min(one.limit, underlying.map { one.gains[$0] } ?? .max)) }
-      let (paid, left) = Self.match(debts, with: limits) { settle($0, $1, $2, underlying) }
-      for index in winners.indices where paid[index] > 0 {
-        winners[index].limit -= paid[index]
-        if let underlying { winners[index].gains[underlying] -= paid[index] }
-      }
-      return left
+    let amount = payment.amount
+    invariant(amount > 0, "the waterfall pays nothing, or takes from a debtor")
+    let source = layer.paysFromDefaultFund ? AccountIndex.defaultFund : payment.payer
+    let sourceID = market.portfolios[source].id
+    let debtorKey = market.portfolios[payment.debtor].key
+    market.portfolios.move(amount, from: source, to: payment.debtor)
+    // The debtor has to repay only what came from others (CHARGE-5).
+    if layer != .ownFundShare {
+      defaults.liquidations.update(debtorKey) { $0.covered = $0.covered.saturatingAdding(amount) }
     }
-    guard !debts.isEmpty else { return }
-    // A debt belongs to the underlyings in proportion to the losses in them, and never beyond those.
-    let parts = debts.map { debt in
-      Self.split(
-        Mutant.has(.chargeIgnoresUnderlying) ? 0 : debt.amount,
-        over: read { $0.gains(of: debt.account, in: steps) }.map { 0 &- $0 })
+    market.emit(.waterfall(debtor: debtorKey.id, layer: layer.rawValue, payer: sourceID, amount: amount))
+    if source == .defaultFund {
+      let memberKey = market.portfolios[payment.payer].key
+      defaults.changeShare(of: memberKey, by: -amount, since: nil, isPaid: false, in: &market)
     }
-    var rest: [Part] = []
-    for underlying in rates.indices {
-      rest += take(zip(debts, parts).map { ($0.account, $1[underlying]) }, in: underlying)
-    }
-    _ = take(rest + zip(debts, parts).map { ($0.account, $0.amount - $1.reduce(0, +)) }, in: nil)
-  }
-
-  private func collect(_ debts: [Part], from payers: [Part], layer: UInt8) -> (paid: [Amount], left: [Part]) {
-    Self.match(debts, with: payers) { pay($0, from: $1, for: $2, layer: layer) }
-  }
-
-  private func pay(_ amount: Amount, from payer: AccountIndex, for debtor: AccountIndex, layer: UInt8) {
-    let (source, key) = (layer == 2 || layer == 5 ? .defaultFund : payer, self[debtor].key)
-    portfolios.move(amount, from: source, to: debtor)
-    if layer != 2 { tables.liquidations.update(key) { $0.covered = $0.covered.saturatingAdding(amount) } }
-    house.emit(.waterfall(debtor: key.id, layer: layer, payer: self[source].id, amount: amount))
-    if source == .defaultFund { changeShare(self[payer].key, by: -amount, since: nil, isPaid: false) }
-  }
-
-  /// Settles the debts in their order, pro-rata to the payers' limits and within them.
-  private static func match(_ debts: [Part], with payers: [Part], _ settle: Settlement) -> (
-    paid: [Amount], left: [Part]
-  ) {
-    let paid = split(debts.reduce(0) { $0.saturatingAdding($1.amount) }, over: payers.map(\.amount))
-    var left = debts.filter { $0.amount > 0 }[...]
-    for (payer, var due) in zip(payers.map(\.account), paid) {
-      while due > 0, let (debtor, owed) = left.first {
-        let amount = min(due, owed)
-        settle(amount, payer, debtor)
-        due -= amount
-        if amount == owed { left.removeFirst() } else { left[left.startIndex].amount -= amount }
-      }
-    }
-    return (paid, Array(left))
   }
 }

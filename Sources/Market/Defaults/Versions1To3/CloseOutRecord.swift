@@ -1,4 +1,4 @@
-// DEFAULT-1 and DEFAULT-2: what the house may pay to close out one account, beyond the debt itself.
+// What the house may pay to close out one account, beyond the debt itself (DEFAULT-1, DEFAULT-2).
 //
 // The budget follows the debt, so a small debt unlocks little. Any part of the positions gets its share of the budget, so
 // splitting an account or a bid gains nothing.
@@ -9,8 +9,15 @@ public import Wire
 
 /// The costs of one close-out. It lasts as long as the account's liquidation.
 public struct CloseOutRecord: TableRecord {
-  /// The largest maintenance margin at the start of a turn, and that of the latest turn.
+  /// The budget lies between a hundredth and a tenth of the maintenance margin.
+  private static let leastBudgetDivisor: Amount = 100
+  private static let largestBudgetDivisor: Amount = 10
+  /// A sale counts as progress if it closes more than a hundredth (DEFAULT-4).
+  static let progressDivisor: Amount = 100
+
+  /// The largest maintenance margin at the start of a turn.
   public private(set) var peakMargin: Amount = 0
+  /// The maintenance margin at the start of the latest turn.
   public private(set) var lastMargin: Amount = 0
   /// What slices and their trading fees have added to the debt.
   public private(set) var slippage: Amount = 0
@@ -22,11 +29,13 @@ public struct CloseOutRecord: TableRecord {
   init() {}
 
   /// The range of the budget for positions with this maintenance margin.
-  static func leastBudget(for margin: Amount) -> Amount { margin / 100 }
-  public static func largestBudget(for margin: Amount) -> Amount { margin / 10 }
+  static func leastBudget(for margin: Amount) -> Amount { margin / leastBudgetDivisor }
+  public static func largestBudget(for margin: Amount) -> Amount { margin / largestBudgetDivisor }
 
   mutating func beginTurn(margin: Amount, isQueued: Bool) {
-    (peakMargin, lastMargin, self.isQueued) = (max(peakMargin, margin), margin, isQueued)
+    peakMargin = max(peakMargin, margin)
+    lastMargin = margin
+    self.isQueued = isQueued
   }
 
   mutating func spend(slippage: Amount = 0, reward: Amount = 0) {
@@ -36,16 +45,19 @@ public struct CloseOutRecord: TableRecord {
 
   public var spent: Amount { slippage.saturatingAdding(rewards) }
 
-  /// DEFAULT-4: whether the account waits behind others, or its margin has fallen by more than 1 % since the latest turn began.
-  func isProgressing(margin: Amount) -> Bool { isQueued || margin < lastMargin - lastMargin / 100 }
+  /// Whether the account waits behind others, or its margin has fallen by more than 1 % since the latest turn began (DEFAULT-4).
+  func isProgressing(margin: Amount) -> Bool { isQueued || margin < lastMargin - lastMargin / Self.progressDivisor }
 
   /// The most that closing all remaining positions may cost. Beyond the least budget, `funds` have to cover the debt first.
   func limit(debt: Amount, margin: Amount, funds: Amount) -> Amount {
     guard peakMargin > 0 else { return 0 }
+    // Slippage is left out of the debt, or spending the budget would raise it.
     let wanted = Mutant.has(.budgetIgnoresDebt) ? peakMargin : debt - slippage
     let budget = min(max(wanted, Self.leastBudget(for: peakMargin)), Self.largestBudget(for: peakMargin))
-    let share = Amount(clamping: Int128(budget) * Int128(margin) / Int128(peakMargin))
-    return max(0, min(share, budget - spent, max(funds - debt, Self.leastBudget(for: margin))))
+    let shareOfRemaining = Amount(clamping: Int128(budget) * Int128(margin) / Int128(peakMargin))
+    let unspent = budget - spent
+    let affordable = max(funds - debt, Self.leastBudget(for: margin))
+    return max(0, min(shareOfRemaining, unspent, affordable))
   }
 
   public func encode(to writer: inout WireWriter) {

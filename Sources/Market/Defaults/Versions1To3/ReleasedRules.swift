@@ -1,33 +1,47 @@
-// The default rules of protocol versions 1 to 3. Stored blocks replay under them, so nothing in this folder may change its behaviour.
+// The default rules of protocol versions 1 to 3. Stored blocks replay under them, so nothing in this folder may change its
+// behaviour. They are specified in docs/spec/market/clearing/liquidation.md.
+//
+// After new prices, a review warns an account that is below its maintenance margin, or puts it into liquidation (Review.swift).
+// It then has one turn in each price round (Liquidation.swift), and passes through stages that are ever more forceful:
+//
+// 1. Slices of its positions are traded on the order book (BookSlices.swift).
+// 2. Anybody can bid to take a share of them over, for a rising reward (Auction.swift).
+// 3. The backstop providers have to take them over (BackstopCall.swift).
+// 4. What is left is torn up against the holders of the opposite side (TearUp.swift).
+//
+// A debt is paid by the layers of the waterfall (Waterfall.swift), the last of which is a haircut (Haircut.swift).
+//
+// Version 2 adds the sale of pools (PoolSale.swift). Version 3 is recognised by `rules.boundsDefaultCosts`. It gives a close-out
+// a budget (CloseOut.swift), shares losses by position (Deleveraging.swift), and protects those whom a default has hit
+// (Relief.swift).
 
 import Ledger
 import Primitives
+import Trading
 
-struct ReleasedRules: DefaultRules {
-  let access: HouseAccess
-
-  func perform(_ step: DefaultStep) throws(Rejection) {
-    switch step {
-    case .liquidate: liquidate()
-    case .beforePrices: endReliefOfCovered()
-    case .review(let account, let state): review(account, state)
-    case .bid(let offer, let account): try bid(offer, account: account)
-    default: try performShared(step)
-    }
-  }
-
-  func view(of account: AccountIndex) -> LiquidationView? {
-    guard let record = progress(of: account) else { return nil }
-    let state = standing(account)
+enum ReleasedRules {
+  /// Returns nil unless the account is warned, in liquidation or a pool on sale.
+  static func view(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState)
+    -> LiquidationView?
+  {
+    guard let record = progress(of: account, defaults: defaults, in: &market) else { return nil }
+    let state = standing(of: account, defaults: defaults, in: &market)
+    let reward = takeoverReward(for: account, record, state, defaults: defaults, in: market)
     return LiquidationView(
-      account: self[account].id, stage: record.stage, found: record.found, equity: state.equity,
-      maintenance: state.maintenance, reward: reward(account, record, state))
+      account: market.portfolios[account].id, stage: record.stage, found: record.found, equity: state.equity,
+      maintenance: state.maintenance, reward: reward)
   }
 
-  /// DOUBT-6: rounds in doubt or in the grace also put an account into liquidation, although the house does not act on them.
-  func isShortfallCertain(_ account: AccountIndex) -> Bool {
-    guard let record = tables.liquidations[self[account].key], record.stage != .warned else { return false }
-    guard rules.refusesDoubt, record.turns == 0, record.insolventTurns == 0 else { return true }
-    return !isSpared(account, record, portfolios.requirement(account)) && isCertain(account)
+  /// Whether the house would act on the account. Being in liquidation is not enough, because rounds in doubt or in the grace
+  /// also put an account there (DOUBT-6).
+  static func isShortfallCertain(
+    _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
+  ) -> Bool {
+    let key = market.portfolios[account].key
+    guard let record = defaults.liquidations[key], record.stage != .warned else { return false }
+    guard market.rules.refusesDoubt, awaitsFirstTurn(record) else { return true }
+    let state = market.portfolios.requirement(account)
+    if isSpared(account, record, state, in: market) { return false }
+    return mayAct(on: account, trading: trading, in: &market)
   }
 }

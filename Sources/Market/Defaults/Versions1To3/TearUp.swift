@@ -1,142 +1,143 @@
-// STAGE-8 and STAGE-9: positions that nobody wants are closed against their other sides, and the last of a debt is
-// taken from other holders. From version 3, Deleveraging.swift chooses who is closed and who pays.
+// The tear-up stage, also called auto-deleveraging (STAGE-8): positions that nobody wants are closed against the holders of the
+// opposite side. This file chooses the positions, and closes them as versions 1 and 2 do. From version 3, Deleveraging.swift
+// chooses who is closed and who pays.
 
 import Ledger
 import Primitives
+import Trading
 
 extension ReleasedRules {
-  /// LIQ-10: auto-deleveraging. At the mark while equity or the layers before can pay for it; worse than the mark, by
-  /// the same amount of the index everywhere, for what they cannot. `isWhole`: more than would cure it (POOL-6).
-  func tearUp(_ debtor: AccountIndex, _ work: inout LiquidationWork, isWhole: Bool = false) {
+  /// A holder of the opposite of one of the debtor's positions.
+  struct OtherSide {
+    let account: AccountIndex
+    /// The size of its position, without the sign.
+    let lots: Quantity
+    /// What it has gained on one lot, at the mark.
+    let gain: Int128
+  }
+
+  /// Closes as much of every position as cures the debtor or, with `isWhole`, all of it (POOL-6).
+  ///
+  /// That happens at the mark while the equity or the funds can pay for it. For what they cannot, the other sides are charged
+  /// the same share of the index in every instrument (LIQ-10).
+  static func tearUp(
+    _ debtor: AccountIndex, _ work: inout LiquidationWork, isWhole: Bool = false, defaults: inout DefaultManagement,
+    trading: inout Trading, in market: inout MarketState
+  ) {
     guard work.tearUps > 0 else { return }
     work.tearUps -= 1
-    cover(debtor)
-    let state = portfolios.requirement(debtor)
-    let share = isWhole ? 1_000_000 : curingShare(state, reward: 0)
+    coverFromFunds(debtor, defaults: &defaults, in: &market)
+    let state = market.portfolios.requirement(debtor)
+    let share = isWhole ? Ppm.whole : curingShare(state, reward: 0, in: market)
+    let sharesByStake = market.rules.boundsDefaultCosts
     var instruments: [InstrumentIndex] = []
     var lots: [Quantity] = []
-    // Also of what has to wait for the next turn or a fresh price: the holders on the other side all lose the same.
+    // Lots that have to wait for the next turn or a fresh price count too, so that all holders on the other side lose alike.
     var weight: Int128 = 0
-    for number in closable(debtor) {
-      let held = heldLots(debtor, number)
-      let torn = wholeLots((Int128(held.magnitude) * Int128(share) + 999_999) / Self.million, number, held)
-      weight += Int128(torn) * (rules.boundsDefaultCosts ? stake(number) : indexPerLot(number))
-      guard instruments.count < Limits.maxTornInstruments, hasFreshPrice(number) else { continue }
+    for number in closableInstruments(of: debtor, trading: trading, in: market) {
+      let held = market.portfolios.held(debtor, number)
+      let torn = lotsRoundedUp(share, of: held, in: number, trading: trading, in: market)
+      let weightPerLot = if sharesByStake { stakePerLot(number, in: market) } else { indexPerLot(number, in: market) }
+      weight += Int128(torn) * weightPerLot
+      guard instruments.count < Limits.maxTornInstruments, market.hasFreshPrice(number) else { continue }
       instruments.append(number)
       lots.append(torn)
     }
-    var left = Int128(-min(0, state.equity))
-    let debt = left
-    if rules.boundsDefaultCosts { return deleverage(debtor, instruments, lots: lots, debt: debt, stakes: weight) }
-    let sides = otherSides(of: debtor, instruments)
+    let debt = Int128(-min(0, state.equity))
+    if sharesByStake {
+      deleverage(
+        debtor, instruments, lots: lots, debt: debt, stakes: weight, defaults: defaults, trading: &trading, in: &market)
+      return
+    }
+
+    var unpaid = debt
+    let sides = otherSides(of: debtor, instruments, in: market)
     for (place, number) in instruments.enumerated() {
-      let worse = weight > 0 ? (debt * indexPerLot(number) + weight - 1) / weight : 0
-      let part = house.priceRange(self[number].id.underlying)
-      let range = indexPerLot(number) * Int128(part) / Self.million
-      close(debtor, number, lots[place], against: sides[place], worse: min(worse, range), &left)
+      let debtPerLot = weight > 0 ? (debt * indexPerLot(number, in: market) + weight - 1) / weight : 0
+      let chargePerLot = min(debtPerLot, priceRangePerLot(number, in: market))
+      closeWinnersFirst(
+        lots[place], of: number, for: debtor, against: sides[place], chargePerLot: chargePerLot, &unpaid,
+        trading: &trading, in: &market)
     }
   }
 
-  func indexPerLot(_ number: InstrumentIndex) -> Int128 { Int128(rates[self[number].underlying].index) }
-
-  struct OtherSide {
-    var account: AccountIndex
-    var lots: Quantity
-    /// What it has gained on one lot, at the mark.
-    var gain: Int128
+  private static func indexPerLot(_ number: InstrumentIndex, in market: MarketState) -> Int128 {
+    let underlying = market.marks[number].underlying
+    return Int128(market.marks.rates[underlying].index)
   }
 
-  /// Everybody who holds the opposite of the debtor's positions, in order of accounts: one pass over all holdings.
-  func otherSides(of debtor: AccountIndex, _ instruments: [InstrumentIndex]) -> [[OtherSide]] {
+  /// The move of the index that margins are made for, as an amount for one lot.
+  static func priceRangePerLot(_ number: InstrumentIndex, in market: MarketState) -> Int128 {
+    let underlying = market.marks[number].id.underlying
+    return indexPerLot(number, in: market) * Int128(market.priceRange(underlying)) / Ppm.million
+  }
+
+  /// For each instrument, everybody who holds the opposite of the debtor's position, in the order of accounts. This takes one
+  /// pass over all holdings.
+  static func otherSides(of debtor: AccountIndex, _ instruments: [InstrumentIndex], in market: MarketState)
+    -> [[OtherSide]]
+  {
     var sides: [[OtherSide]] = instruments.map { _ in [] }
-    for holding in portfolios.positions(in: instruments) {
-      guard holding.quantity.signum() != heldLots(debtor, holding.instrument).signum(),
+    for holding in market.portfolios.positions(in: instruments) {
+      guard holding.quantity.signum() != market.portfolios.held(debtor, holding.instrument).signum(),
         let place = instruments.firstIndex(of: holding.instrument)
       else { continue }
-      let mark = self[holding.instrument].mark ?? 0
-      let gain = Int128(holding.quantity) * Int128(mark) - Int128(holding.entry)
-      sides[place].append(
-        OtherSide(
-          account: holding.account, lots: abs(holding.quantity), gain: gain / Int128(holding.quantity.magnitude)))
+      let gainPerLot = unrealisedGain(of: holding, in: market) / Int128(holding.quantity.magnitude)
+      sides[place].append(OtherSide(account: holding.account, lots: abs(holding.quantity), gain: gainPerLot))
     }
     return sides.map { $0.sorted { $0.account < $1.account } }
   }
 
-  /// Those with gains first, in proportion to their lots; then the rest. Nobody is closed beyond flat (INV-13).
-  private func close(
-    _ debtor: AccountIndex, _ number: InstrumentIndex, _ lots: Quantity, against sides: [OtherSide], worse: Int128,
-    _ left: inout Int128
+  /// A position's value at the mark, less its entry value.
+  static func unrealisedGain(of holding: Holding, in market: MarketState) -> Int128 {
+    let mark = market.marks[holding.instrument].mark ?? 0
+    return Int128(holding.quantity) * Int128(mark) - Int128(holding.entry)
+  }
+
+  /// Closes against the holders with gains first, in proportion to their lots, and then against the rest. Nobody is closed
+  /// beyond flat (INV-13).
+  private static func closeWinnersFirst(
+    _ lots: Quantity, of number: InstrumentIndex, for debtor: AccountIndex, against sides: [OtherSide],
+    chargePerLot: Int128, _ unpaid: inout Int128, trading: inout Trading, in market: inout MarketState
   ) {
-    var need = lots
-    let lot = lot(number)
-    for profitable in [true, false] {
-      let chosen = sides.filter { ($0.gain > 0) == profitable }
-      let parts = Self.split(need / lot, over: chosen.map { $0.lots / lot })
+    var remaining = lots
+    let lotSize = trading.lotSize(of: number, in: market)
+    for areWinners in [true, false] {
+      let chosen = sides.filter { ($0.gain > 0) == areWinners }
+      let parts = ProRata.split(remaining / lotSize, over: chosen.map { $0.lots / lotSize })
       for (side, part) in zip(chosen, parts) where part > 0 {
-        guard house.exchange(number, lots: part * lot, from: debtor, to: side.account) else { continue }
-        need -= part * lot
-        if profitable { charge(side, part * lot, worse, debtor, &left) }
+        let closed = part * lotSize
+        guard trading.exchange(number, lots: closed, from: debtor, to: side.account, in: &market) else { continue }
+        remaining -= closed
+        if areWinners { charge(side, lots: closed, perLot: chargePerLot, for: debtor, &unpaid, in: &market) }
       }
     }
   }
 
-  /// Layer 7: no more than it gained on what was closed, and no more than its equity.
-  private func charge(
-    _ side: OtherSide, _ lots: Quantity, _ worse: Int128, _ debtor: AccountIndex, _ left: inout Int128
+  /// A winner pays no more than it gained on what was closed, and no more than its equity.
+  private static func charge(
+    _ side: OtherSide, lots: Quantity, perLot: Int128, for debtor: AccountIndex, _ unpaid: inout Int128,
+    in market: inout MarketState
   ) {
-    guard left > 0, worse > 0 else { return }
-    let equity = Int128(max(0, portfolios.requirement(side.account).equity))
-    collect(min(left, min(worse, side.gain) * Int128(lots), equity), from: side.account, for: debtor, &left)
+    guard unpaid > 0, perLot > 0 else { return }
+    let equity = Int128(max(0, market.portfolios.requirement(side.account).equity))
+    let due = min(unpaid, min(perLot, side.gain) * Int128(lots), equity)
+    collect(due, from: side.account, for: debtor, &unpaid, in: &market)
   }
 
-  /// A payment of layer 7.
-  func collect(_ due: Int128, from payer: AccountIndex, for debtor: AccountIndex, _ left: inout Int128) {
-    guard due > 0, hasRoom(payer) else { return }
-    let amount = Int64(clamping: due)
-    portfolios.move(amount, from: payer, to: debtor)
-    if Mutant.has(.haircutEmptiesPool), self[payer].id.isPool {
-      moveInLiquidation(cash(payer), from: payer, to: .fees)
+  /// Makes a payment of layer 7, and deducts it from `unpaid`.
+  static func collect(
+    _ due: Int128, from payer: AccountIndex, for debtor: AccountIndex, _ unpaid: inout Int128,
+    in market: inout MarketState
+  ) {
+    guard due > 0, market.portfolios.hasRoom(payer) else { return }
+    let amount = Amount(clamping: due)
+    market.portfolios.move(amount, from: payer, to: debtor)
+    if Mutant.has(.haircutEmptiesPool), market.portfolios[payer].id.isPool {
+      let cash = market.portfolios.cash(payer)
+      market.moveInLiquidation(cash, from: payer, to: .fees)
     }
-    left -= Int128(amount)
-    house.emit(
-      .waterfall(
-        debtor: self[debtor].id, layer: 7, payer: self[payer].id, amount: amount))
-  }
-
-  // MARK: Gains
-
-  /// LIQ-11, layer 8: a pro-rata haircut. A claim on the insurance fund's income stands for each cut.
-  /// Who holds nothing is not touched (INV-14).
-  func cutGains(for debtor: AccountIndex) {
-    let limits = rules.boundsDefaultCosts ? haircutLimits(but: debtor) : gains(but: debtor)
-    let parts = Self.split(-min(0, cash(debtor)), over: limits.map(\.limit))
-    for (entry, part) in zip(limits, parts) where part > 0 {
-      let before = rules.boundsDefaultCosts ? portfolios.requirement(entry.account) : nil
-      portfolios.move(part, from: entry.account, to: debtor)
-      if let before { grantRelief(to: entry.account, since: before) }
-      let id = self[entry.account].id
-      tables.claims.put(ClaimRecord(account: id, amount: part), for: ClaimKey(totals.nextClaim))
-      totals.nextClaim &+= 1
-      totals.claims &+= part
-      house.emit(.waterfall(debtor: self[debtor].id, layer: 8, payer: id, amount: part))
-    }
-  }
-
-  /// Unrealised gains of each account, without what was cut before, and never more than its equity, in order of accounts.
-  private func gains(but debtor: AccountIndex) -> [(account: AccountIndex, limit: Amount)] {
-    var sums = portfolios.all.map {
-      positions(of: $0).reduce(Int128(0)) {
-        $0 + Int128($1.quantity) * Int128(self[$1.instrument].mark ?? 0) - Int128($1.entry)
-      }
-    }
-    tables.claims.forEach { _, _, claim in
-      if let number = find(claim.account) { sums[number.offset] -= Int128(claim.amount) }
-    }
-    var found: [(account: AccountIndex, limit: Amount)] = []
-    for (number, sum) in zip(portfolios.all, sums) where sum > 0 && number != debtor {
-      let gain = Int64(clamping: min(sum, Int128(max(0, portfolios.requirement(number).equity))))
-      if gain > 0, hasRoom(number) { found.append((number, gain)) }
-    }
-    return found
+    unpaid -= Int128(amount)
+    reportPayment(amount, from: payer, as: .counterparties, for: debtor, in: &market)
   }
 }

@@ -1,77 +1,120 @@
-// The waterfall: who pays a debt that positions left behind, in which order, to the last unit.
-//
-// Layers: 1 the defaulter's own money (its equity, spent before this begins), 2 its share of the default fund, 3 the
-// house's own capital, 4 the insurance fund, 5 the other members' shares, 6 one assessment of the members, 7 those
-// whose positions are torn up against the defaulter's, 8 a haircut on all holders.
+// The waterfall: who pays a debt that positions left behind, in which order, to the last unit (LIQ-9).
 
 import Ledger
 import Primitives
 
 extension ReleasedRules {
-  /// The account of a flat debtor is brought to zero by whatever layers are left.
-  func settleDebt(_ debtor: AccountIndex, _ work: inout LiquidationWork) {
-    // Every member may have to pay a part of it: as much work as an account with many positions.
+  /// The layers, with the numbers that events give them. Layer 1 is the defaulter's own equity, which is spent by now.
+  enum Layer: UInt8 {
+    /// The defaulter's share of the default fund.
+    case ownShare = 2
+    case houseCapital = 3
+    case insurance = 4
+    /// The other members' shares of the default fund.
+    case otherShares = 5
+    /// One further payment by those members.
+    case assessment = 6
+    /// Those whose positions are torn up against the defaulter's.
+    case counterparties = 7
+    /// A cut from all holders of positions.
+    case haircut = 8
+  }
+
+  /// Brings the cash of a debtor without positions to zero, by whatever layers are left.
+  static func settleDebt(
+    of debtor: AccountIndex, _ work: inout LiquidationWork, defaults: inout DefaultManagement,
+    in market: inout MarketState
+  ) {
+    // Every member may have to pay a part, which is as much work as an account with many positions.
     work.turns -= Limits.maxSliceCandidates
     if Mutant.has(.flatDebtUncovered) { return }
-    cover(debtor)
-    // DOUBT-4: the haircut follows every holder's margin and equity.
-    guard cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested else { return }
+    coverFromFunds(debtor, defaults: &defaults, in: &market)
+    // The haircut follows every holder's margin and equity, so it waits while an index is contested (DOUBT-4).
+    guard market.portfolios.cash(debtor) < 0, work.tearUps > 0, !isAnyIndexContested(in: market) else { return }
     work.tearUps -= 1
-    cutGains(for: debtor)
-    if Mutant.has(.unpaidDebtGrows) { moveInLiquidation(-cash(debtor) / 100, from: debtor, to: .fees) }
+    takeHaircut(for: debtor, defaults: &defaults, in: &market)
+    if Mutant.has(.unpaidDebtGrows) {
+      let hundredth = -market.portfolios.cash(debtor) / 100
+      market.moveInLiquidation(hundredth, from: debtor, to: .fees)
+    }
   }
 
-  /// LIQ-9: layers 2 to 6, in order, pay what the account's equity is below zero.
-  func cover(_ debtor: AccountIndex) {
-    var need = -min(0, portfolios.requirement(debtor).equity)
+  /// Layers 2 to 6, in order, pay what the account's equity is below zero.
+  static func coverFromFunds(_ debtor: AccountIndex, defaults: inout DefaultManagement, in market: inout MarketState) {
+    var need = -min(0, market.portfolios.requirement(debtor).equity)
     guard need > 0 else { return }
-    let members = self.members()
-    take(&need, 2, debtor, members.filter { $0.account == debtor })
-    takeFrom(.houseCapital, &need, 3, debtor)
-    takeFrom(.insurance, &need, 4, debtor)
+    let members = defaults.fundMembers(in: market)
+    let own = members.filter { $0.account == debtor }
     let others = members.filter { $0.account != debtor }
-    take(&need, 5, debtor, others)
-    if need > 0 { assess(&need, debtor, others) }
+    drawShares(of: own, as: .ownShare, for: debtor, &need, defaults: &defaults, in: &market)
+    draw(from: .houseCapital, as: .houseCapital, for: debtor, &need, defaults: &defaults, in: &market)
+    draw(from: .insurance, as: .insurance, for: debtor, &need, defaults: &defaults, in: &market)
+    drawShares(of: others, as: .otherShares, for: debtor, &need, defaults: &defaults, in: &market)
+    if need > 0 { assess(others, for: debtor, &need, defaults: &defaults, in: &market) }
+    invariant(need >= 0, "the waterfall paid more than the debt")
   }
 
-  /// A payment of one layer into the debtor's account.
-  private func pay(_ amount: Amount, from source: AccountIndex, layer: UInt8, debtor: AccountIndex) {
-    guard amount > 0 else { return }
-    portfolios.move(amount, from: source, to: debtor)
-    let key = self[debtor].key
-    if layer != 2 { tables.liquidations.update(key) { $0.covered = $0.covered.saturatingAdding(amount) } }
-    house.emit(.waterfall(debtor: key.id, layer: layer, payer: self[source].id, amount: amount))
-  }
-
-  private func takeFrom(_ fund: AccountIndex, _ need: inout Amount, _ layer: UInt8, _ debtor: AccountIndex) {
-    let paid = min(need, max(0, cash(fund)))
-    pay(paid, from: fund, layer: layer, debtor: debtor)
+  /// Takes as much of `need` from one of the house's funds as that has.
+  private static func draw(
+    from fund: AccountIndex, as layer: Layer, for debtor: AccountIndex, _ need: inout Amount,
+    defaults: inout DefaultManagement, in market: inout MarketState
+  ) {
+    let paid = min(need, max(0, market.portfolios.cash(fund)))
+    pay(paid, from: fund, as: layer, for: debtor, defaults: &defaults, in: &market)
     need -= paid
   }
 
-  /// Shares of the default fund, each in proportion.
-  private func take(_ need: inout Amount, _ layer: UInt8, _ debtor: AccountIndex, _ members: [Member]) {
-    let parts = Self.split(need, over: members.map(\.share))
+  /// Takes `need` from members' shares of the default fund, in proportion.
+  private static func drawShares(
+    of members: [DefaultManagement.FundMember], as layer: Layer, for debtor: AccountIndex, _ need: inout Amount,
+    defaults: inout DefaultManagement, in market: inout MarketState
+  ) {
+    let parts = ProRata.split(need, over: members.map(\.share))
     for (member, part) in zip(members, parts) where part > 0 {
-      let key = self[member.account].key
-      pay(part, from: .defaultFund, layer: layer, debtor: debtor)
+      let key = market.portfolios[member.account].key
+      pay(part, from: .defaultFund, as: layer, for: debtor, defaults: &defaults, in: &market)
       need -= part
-      changeShare(key, by: -part, since: nil, isPaid: false)
+      defaults.changeShare(of: key, by: -part, since: nil, isPaid: false, in: &market)
     }
   }
 
-  /// Layer 6: each member pays once more up to its share, from what it has free.
-  private func assess(_ need: inout Amount, _ debtor: AccountIndex, _ members: [Member]) {
-    let key = self[debtor].key
-    guard tables.liquidations[key]?.assessed == false else { return }
-    tables.liquidations.update(key) { $0.assessed = true }
-    let limits = members.map { member in
-      max(0, min(member.share, portfolios.requirement(member.account).excess, cash(member.account)))
+  /// Once in a liquidation, each member pays again, up to the share that it had and out of its free cash.
+  private static func assess(
+    _ members: [DefaultManagement.FundMember], for debtor: AccountIndex, _ need: inout Amount,
+    defaults: inout DefaultManagement, in market: inout MarketState
+  ) {
+    let key = market.portfolios[debtor].key
+    guard defaults.liquidations[key]?.assessed == false else { return }
+    defaults.liquidations.update(key) { $0.assessed = true }
+    var limits: [Amount] = []
+    limits.reserveCapacity(members.count)
+    for member in members {
+      let excess = market.portfolios.requirement(member.account).excess
+      limits.append(max(0, min(member.share, excess, market.portfolios.cash(member.account))))
     }
-    for (member, part) in zip(members, Self.split(need, over: limits)) {
-      pay(part, from: member.account, layer: 6, debtor: debtor)
+    for (member, part) in zip(members, ProRata.split(need, over: limits)) {
+      pay(part, from: member.account, as: .assessment, for: debtor, defaults: &defaults, in: &market)
       need -= part
     }
   }
 
+  /// Pays into the debtor's account. It owes back whatever does not come from its own share.
+  private static func pay(
+    _ amount: Amount, from payer: AccountIndex, as layer: Layer, for debtor: AccountIndex,
+    defaults: inout DefaultManagement, in market: inout MarketState
+  ) {
+    guard amount > 0 else { return }
+    market.portfolios.move(amount, from: payer, to: debtor)
+    let key = market.portfolios[debtor].key
+    if layer != .ownShare { defaults.liquidations.update(key) { $0.covered = $0.covered.saturatingAdding(amount) } }
+    reportPayment(amount, from: payer, as: layer, for: debtor, in: &market)
+  }
+
+  static func reportPayment(
+    _ amount: Amount, from payer: AccountIndex, as layer: Layer, for debtor: AccountIndex, in market: inout MarketState
+  ) {
+    let debtorID = market.portfolios[debtor].id
+    let payerID = market.portfolios[payer].id
+    market.emit(.waterfall(debtor: debtorID, layer: layer.rawValue, payer: payerID, amount: amount))
+  }
 }

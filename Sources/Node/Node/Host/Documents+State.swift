@@ -16,8 +16,10 @@ public import ZeroKnowledge
 extension ReliabilityRecords {
   /// Nil under version 1, and before the underlying's first index round.
   public init?(of underlying: UnderlyingID, in house: ClearingHouse) {
-    guard let index = house.tables.feeds[FeedKey(underlying)], let gaps = house.tables.outages.gaps(of: underlying),
-      let history = house.tables.outages.history(of: underlying), let addOn = house.tables.outages.addOn(of: underlying)
+    guard let index = house.market.oracle.tables.feeds[FeedKey(underlying)],
+      let gaps = house.market.oracle.tables.outages.gaps(of: underlying),
+      let history = house.market.oracle.tables.outages.history(of: underlying),
+      let addOn = house.market.oracle.tables.outages.addOn(of: underlying)
     else { return nil }
     self.init(
       totals: house.statistics, index: index, gaps: gaps, history: history, addOn: addOn,

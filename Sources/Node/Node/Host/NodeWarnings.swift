@@ -32,7 +32,7 @@ public enum NodeWarnings {
       replica.clearing.holdsPayouts
         ? "trades, transfers and payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`"
         : nil,
-      debts(replica.clearing.tables.payoutDebts), slowBuild(network: info.genesis.market.network),
+      debts(replica.clearing.market.payoutDebts), slowBuild(network: info.genesis.market.network),
       replica.clearing.upgrade(beyond: host.newestVersion).map { outdated($0, newest: host.newestVersion) },
       replica.clearing.upgrade.flatMap { upgrade in
         unready(

@@ -45,7 +45,7 @@ struct UnderlyingSurvey {
     let symbols = clearing.terms.underlyings.map(\.symbol)
     let marketTime = clearing.marketTime(at: clearing.timestamp)
     var listed = [Listed](repeating: Listed(), count: symbols.count)
-    clearing.tables.instruments.forEach { id, _, record in
+    clearing.trading.tables.instruments.forEach { id, _, record in
       let place = Int(id.underlying)
       guard id.expiry > marketTime, listed.indices.contains(place) else { return }
       if id.kind != .future || listed[place].byExpiry[id.expiry] == nil { listed[place].byExpiry[id.expiry] = id }
@@ -94,7 +94,7 @@ struct UnderlyingSurvey {
     var affected: [(feed: FeedKey, standing: PriceStanding?)] = []
     for (expiry, id) in listed.byExpiry {
       let feed = FeedKey(id.underlying, expiry)
-      guard id.kind != .future || clearing.tables.feeds[feed] != nil else { continue }
+      guard id.kind != .future || clearing.market.oracle.tables.feeds[feed] != nil else { continue }
       count += 1
       let standing = clearing.priceStanding(of: id)
       if standing?.permits(.trade, at: now, under: clearing.rules) != true { affected.append((feed, standing)) }
@@ -114,7 +114,7 @@ struct UnderlyingSurvey {
     let round = clearing.round(at: now)
     fed = 0
     for validator in clearing.validators.indices {
-      let observation = clearing.tables.observations[
+      let observation = clearing.market.oracle.tables.observations[
         ObservationKey(feed, ValidatorIndex(truncatingIfNeeded: validator))]
       if let observation, observation.round.saturatingAdding(2) >= round { fed += 1 }
     }

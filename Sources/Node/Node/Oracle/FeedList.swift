@@ -19,7 +19,7 @@ extension FeedListDocument {
         let average: Price? = Self.average(clearing, of: id, from: expiry - Limits.settlementWindow, to: marketTime)
         expiries.append(Expiry(expiry: ISO8601.format(expiry), average: average.map(Self.money)))
       }
-      let index: FeedRecord? = clearing.tables.feeds[FeedKey(id)]
+      let index: FeedRecord? = clearing.market.oracle.tables.feeds[FeedKey(id)]
       entries.append(
         Underlying(
           name: terms.symbol, index: index.map { Self.money($0.price) }, time: index.map { ISO8601.format($0.time) },
@@ -37,7 +37,7 @@ extension FeedListDocument {
   ) -> Price? {
     guard start < end else { return nil }
     var history: [HistoryRecord] = []
-    clearing.tables.history.forEach { key, _, record in
+    clearing.market.oracle.tables.history.forEach { key, _, record in
       if key.underlying == underlying { history.append(record) }
     }
     var sum: Int128 = 0

@@ -122,7 +122,7 @@ public final class PricePublisher: @unchecked Sendable {
       do throws(ObservationRefusal) {
         let quote = try line.get()
         try feeder.take(
-          quote, reference: host.replica.clearing.tables.feeds[quote.feed],
+          quote, reference: host.replica.clearing.market.oracle.tables.feeds[quote.feed],
           isListed: quote.feed.expiry == 0 || listed.contains(quote.feed), now: now)
         note(.accepted)
         document.accepted += 1

@@ -64,7 +64,7 @@ struct NodeFigures: Sendable {
     underlyings = host.market.report(replica, host).underlyings
     books = replica.clearing.booksBySides
     openInterest = replica.clearing.openInterest
-    inLiquidation = replica.clearing.tables.defaults.count
+    inLiquidation = replica.clearing.defaults.count
     height = replica.finalHeight
     storedHeight = replica.committedHeight
     provenHeight = host.provenHeight

@@ -97,7 +97,7 @@ final class ReceiptExplainer: Sendable {
   private static func terms(of id: InstrumentID, in clearing: borrowing ClearingHouse) -> (
     tick: Price, lot: Quantity, mark: Price?
   )? {
-    guard let record = clearing.tables.instruments[id] else { return nil }
+    guard let record = clearing.trading.tables.instruments[id] else { return nil }
     return (record.tick, record.lot, clearing.instrument(id)?.markPrice)
   }
 

@@ -38,8 +38,8 @@ struct ReceiptWarnings: Sendable {
     let found: [String] = try await host.readSpeculative { replica in
       var found: [String] = []
       for id in credited {
-        if !replica.clearing.tables.accounts.contains(AccountKey(id)) { found.append(id.hex) }
-        if replica.clearing.tables.reversals.opening(of: id) ?? 0 >= height { found.append(id.hex) }
+        if !replica.clearing.market.portfolios.tables.accounts.contains(AccountKey(id)) { found.append(id.hex) }
+        if replica.clearing.custody.tables.reversals.opening(of: id) ?? 0 >= height { found.append(id.hex) }
       }
       return found
     }
@@ -52,9 +52,9 @@ struct ReceiptWarnings: Sendable {
     return try await host.readSpeculative { replica in
       var remaining = RemainingOrdersDocument()
       for id in replica.clearing.orderNumbers(of: account) {
-        let order = replica.clearing.tables.orders[OrderKey(id)]?.placed
-        let trigger = replica.clearing.tables.triggers[OrderKey(id)]?.placed
-        if let key = replica.clearing.tables.signers[id] {
+        let order = replica.clearing.trading.tables.orders[OrderKey(id)]?.placed
+        let trigger = replica.clearing.trading.tables.triggers[OrderKey(id)]?.placed
+        if let key = replica.clearing.trading.tables.signers[id] {
           guard revoked.contains(key) else { continue }
           if order == nil { remaining.triggers += 1 } else { remaining.orders += 1 }
         } else if let placed = order ?? trigger, placed <= knownAfter {

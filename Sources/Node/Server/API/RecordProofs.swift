@@ -46,15 +46,16 @@ struct RecordProofs: Sendable {
   /// An account's own record, and those of the positions, open orders and triggers that the view shows.
   static func account(_ view: AccountView, in replica: inout Replica) -> RecordProofs {
     var proofs = RecordProofs(of: replica)
-    let tables = replica.clearing.tables
     let id = view.account
-    proofs.add(tables.accounts, AccountKey(id), replica)
+    proofs.add(replica.clearing.market.portfolios.tables.accounts, AccountKey(id), replica)
     proofs.addNames(replica)
-    for position in view.positions { proofs.add(tables.positions, PositionKey(id, position.instrument), replica) }
-    for order in view.orders { proofs.add(tables.orders, OrderKey(order.id), replica) }
-    for trigger in view.triggers { proofs.add(tables.triggers, OrderKey(trigger.id), replica) }
+    for position in view.positions {
+      proofs.add(replica.clearing.market.portfolios.tables.positions, PositionKey(id, position.instrument), replica)
+    }
+    for order in view.orders { proofs.add(replica.clearing.trading.tables.orders, OrderKey(order.id), replica) }
+    for trigger in view.triggers { proofs.add(replica.clearing.trading.tables.triggers, OrderKey(trigger.id), replica) }
     if let record = replica.clearing.solvency, let path = replica.solvencyPath(of: id) {
-      proofs.add(tables.solvency, SingletonKey(), replica)
+      proofs.add(replica.clearing.custody.tables.solvency, SingletonKey(), replica)
       proofs.solvency = ProofDocument.Solvency(record, path)
     }
     return proofs
@@ -62,14 +63,14 @@ struct RecordProofs: Sendable {
 
   static func order(_ id: OrderID, in replica: Replica) -> RecordProofs {
     var proofs = RecordProofs(of: replica)
-    proofs.add(replica.clearing.tables.orders, OrderKey(id), replica)
+    proofs.add(replica.clearing.trading.tables.orders, OrderKey(id), replica)
     proofs.addNames(replica)
     return proofs
   }
 
   static func instrument(_ id: InstrumentID, in replica: Replica) -> RecordProofs {
     var proofs = RecordProofs(of: replica)
-    proofs.add(replica.clearing.tables.instruments, id, replica)
+    proofs.add(replica.clearing.trading.tables.instruments, id, replica)
     proofs.addNames(replica)
     return proofs
   }
@@ -77,12 +78,12 @@ struct RecordProofs: Sendable {
   /// The record by which a withdrawal is paid elsewhere.
   static func withdrawal(_ number: UInt64, in replica: Replica) -> RecordProofs {
     var proofs = RecordProofs(of: replica)
-    proofs.add(replica.clearing.tables.withdrawals, WithdrawalKey(number), replica)
+    proofs.add(replica.clearing.custody.tables.withdrawals, WithdrawalKey(number), replica)
     guard let record = replica.clearing.withdrawal(number), record.payableFrom != record.requested else {
       return proofs
     }
     proofs.isPremature = isPremature(record, in: replica)
-    proofs.add(replica.clearing.tables.totals, SingletonKey(), replica)
+    proofs.add(replica.clearing.market.log.table, SingletonKey(), replica)
     proofs.totals = proofs.items.popLast()
     return proofs
   }
@@ -95,17 +96,17 @@ struct RecordProofs: Sendable {
 
   /// The records of `ReliabilityRecords`; nil if the underlying has none yet.
   static func reliability(of underlying: UnderlyingID, in replica: Replica) -> RecordProofs? {
-    let tables: ClearingTables = replica.clearing.tables
-    guard let gaps = tables.outages.gaps(of: underlying), let history = tables.outages.history(of: underlying),
-      let addOn = tables.outages.addOn(of: underlying)
+    let outages = replica.clearing.market.oracle.tables.outages
+    guard let gaps = outages.gaps(of: underlying), let history = outages.history(of: underlying),
+      let addOn = outages.addOn(of: underlying)
     else { return nil }
     var proofs: RecordProofs = RecordProofs(of: replica)
     let key: UnderlyingKey = UnderlyingKey(underlying)
     proofs.add(OutageTable.gaps, key, value: gaps.wireBytes, replica)
     proofs.add(OutageTable.history, key, value: history.wireBytes, replica)
     proofs.add(OutageTable.addOns, key, value: addOn.wireBytes, replica)
-    proofs.add(tables.feeds, FeedKey(underlying), replica)
-    proofs.add(tables.totals, SingletonKey(), replica)
+    proofs.add(replica.clearing.market.oracle.tables.feeds, FeedKey(underlying), replica)
+    proofs.add(replica.clearing.market.log.table, SingletonKey(), replica)
     if let maximum = replica.clearing.parameterRecord(.outageMostPpm) {
       proofs.add(GovernanceTable.parameters, Parameter.outageMostPpm, value: maximum.wireBytes, replica)
     }

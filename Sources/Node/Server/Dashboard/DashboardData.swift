@@ -60,7 +60,7 @@ struct DashboardData: Sendable {
     let oracle: OracleView = replica.clearing.oracle()
     (feeds, marketTime) = (oracle.feeds, oracle.marketTime)
     funds = replica.clearing.funds(required: host.stressLoss(replica))
-    inLiquidation = replica.clearing.tables.defaults.count
+    inLiquidation = replica.clearing.defaults.count
     recent = host.recent
     openInterest = replica.clearing.openInterest
     totals = replica.clearing.statistics

@@ -118,7 +118,7 @@ struct HistoryRoutes: Sendable {
       throw APIError.malformed("the house's accounts have no history", hint: "See /v1/events.")
     }
     let point: ReadPoint = try await api.read(options) { replica, point in
-      guard replica.clearing.tables.accounts.contains(AccountKey(account)) else {
+      guard replica.clearing.market.portfolios.tables.accounts.contains(AccountKey(account)) else {
         throw APIError.noAccount(account.hex)
       }
       return point

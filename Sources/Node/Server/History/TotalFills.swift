@@ -17,7 +17,7 @@ struct TotalFills: Sendable {
     var moved: [OrderID] = []
     var areQuotes = true
     for order in orders {
-      guard let record = replica.clearing.tables.orders[OrderKey(order.id)] else { continue }
+      guard let record = replica.clearing.trading.tables.orders[OrderKey(order.id)] else { continue }
       if record.priority == order.id {
         fromRecords[order.id] = order.filled
       } else {

@@ -66,7 +66,7 @@ struct RecordsRoute: Sendable {
     _ names: [RecordName], in replica: Replica, at point: ReadPoint, paths wantsPaths: Bool
   ) throws(APIError) -> (values: RecordValues, paths: [StateProof]) {
     var lookup: RecordLookup = RecordLookup(names, bytesMax: RecordsRequest.answerBytesMax)
-    lookup.search(replica.clearing.tables)
+    lookup.search(replica.clearing)
     lookup.search(replica.system.tables)
     if wantsPaths, names.contains(where: { isPrematureWithdrawal($0, in: replica) }) { throw APIServer.undecided }
     let paths: [StateProof] = wantsPaths ? names.map { replica.tree.proof(table: $0.table, key: $0.key) } : []

@@ -154,7 +154,7 @@ extension APIServer {
         : wanted.instruments.filter(wanted.concerns).compactMap { replica.clearing.book($0, depth: .max) }
     }
     guard wanted.has("instruments") else { return snapshot }
-    let records = replica.clearing.tables.instruments
+    let records = replica.clearing.trading.tables.instruments
     for var view in catalog.views(of: replica.clearing, root: replica.finalRoot) where wanted.concerns(view.id) {
       // Events change the record's state. None would end the halt that stale prices add to it.
       view.state = records[view.id]?.state ?? view.state

@@ -15,7 +15,7 @@ struct ChainSample: Sendable {
   init(_ clearing: borrowing ClearingHouse, height: Height, root: Digest, _ catalog: InstrumentCatalog) {
     self.height = height
     instruments = catalog.views(of: clearing, root: root)
-    sources = clearing.tables.portfolios.marks.groups.map { ($0.key, $0.source) }
+    sources = clearing.market.portfolios.marks.groups.map { ($0.key, $0.source) }
     controls = clearing.terms.controls
   }
 }

@@ -79,8 +79,10 @@ struct TradingListener: Sendable {
 
   private static func refusal(of signer: PublicKey, for account: AccountID, in replica: Replica) -> RejectionCode? {
     let key: AccountKey = AccountKey(account)
-    guard replica.clearing.tables.accounts.contains(key) else { return .unknownAccount }
-    guard replica.clearing.tables.subAccounts[key]?.owner ?? account != AccountID(signer) else { return nil }
+    guard replica.clearing.market.portfolios.tables.accounts.contains(key) else { return .unknownAccount }
+    guard replica.clearing.market.portfolios.tables.subAccounts[key]?.owner ?? account != AccountID(signer) else {
+      return nil
+    }
     return replica.clearing.validDelegations(of: account).contains { $0.key == signer } ? nil : .notAuthorized
   }
 }

@@ -199,7 +199,7 @@ import Wire
     let before = pair.a.cash(pair.alice.account)
     pair.a.indexPrices[0] = dollars(price)
     pair.a.advance(by: 6 * Duration64.second)
-    #expect(pair.a.house.tables.liquidations.contains(AccountKey(parcel)) == (price == 82_000))
+    #expect(pair.a.house.defaults.liquidations.contains(AccountKey(parcel)) == (price == 82_000))
     pair.relay(from: pair.b, to: pair.a)
     #expect(left.contains(pair.a.lots(pair.alice.account, pair.a.market.future)) && pair.a.links.parcels.isEmpty)
     #expect(pair.a.cash(pair.alice.account) == before + dollars(max(0, price - 74_000)))
@@ -247,12 +247,12 @@ import Wire
       pair.a.indexPrices[0] = price
       pair.a.advance(by: 2 * Duration64.second)
       price += dollars(500)
-    } while pair.a.house.tables.liquidations.contains(AccountKey(parcel)) && price < dollars(100_000)
-    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == true)
+    } while pair.a.house.defaults.liquidations.contains(AccountKey(parcel)) && price < dollars(100_000)
+    #expect(pair.a.house.market.portfolios.tables.accounts[AccountKey(parcel)]?.marginCall == true)
 
     pair.relay(from: pair.b, to: pair.a)
     #expect(holdings(pair.alice.account, on: pair.a) == future && pair.a.links.parcels.isEmpty)
-    #expect(pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == false)
+    #expect(pair.a.house.market.portfolios.tables.accounts[AccountKey(parcel)]?.marginCall == false)
     pair.expectSound()
   }
 
@@ -269,15 +269,15 @@ import Wire
     let parcel = try parcel(pair)
     pair.relay(from: pair.a, to: pair.b)
     pair.a.indexPrices[0] = dollars(230_000)
-    for _ in 0..<100 where pair.a.house.tables.accounts[AccountKey(parcel)]?.marginCall == false {
+    for _ in 0..<100 where pair.a.house.market.portfolios.tables.accounts[AccountKey(parcel)]?.marginCall == false {
       pair.a.advance(by: 2 * Duration64.second)
     }
     pair.a.advance(by: 20 * Duration64.second)
-    #expect(pair.a.house.tables.liquidations[AccountKey(parcel)]?.stage == .warned)
+    #expect(pair.a.house.defaults.liquidations[AccountKey(parcel)]?.stage == .warned)
 
     pair.relay(from: pair.b, to: pair.a)
     #expect(holdings(pair.alice.account, on: pair.a) == future && holdings(parcel, on: pair.a) == [])
-    #expect(!pair.a.house.tables.liquidations.contains(AccountKey(parcel)))
+    #expect(!pair.a.house.defaults.liquidations.contains(AccountKey(parcel)))
     pair.expectSound()
   }
 

@@ -17,7 +17,7 @@ import Wire
     let bid = PlaceOrder(instrument: network.market.future, side: .buy, quantity: 1, price: dollars(99_000))
     for _ in 0..<Self.orders / 500 { network.submit(Array(repeating: .place(bid), count: 500), by: signer) }
     network.makeBlock()
-    #expect(network.house.tables.orders.count == Self.orders)
+    #expect(network.house.trading.tables.orders.count == Self.orders)
   }
 
   /// Why each of so many copies of the action in one block was refused.
@@ -59,7 +59,7 @@ import Wire
     pair.send(dollars(50), call)
     let parcel = try #require(pair.a.links.parcels.first).account
     let claim = parcel.bytes + Amount(1).littleEndianBytes
-    let table = pair.a.house.tables.claims.id
+    let table = pair.a.house.defaults.claims.id
     pair.a.overwrite(
       (0..<UInt64(2_000)).map { RecordChange(table: table, key: Int64($0).littleEndianBytes, value: claim) })
     pair.relayAll()

@@ -134,7 +134,7 @@ import Wire
       cluster.run(for: 30 * Self.second) { (try? ExportedState(of: store, chain: cluster.genesis.chain))?.group != nil }
     )
     let state: ExportedState = try ExportedState(of: store, chain: cluster.genesis.chain)
-    #expect(state.value(table: ClearingTables().withdrawals.id, key: WithdrawalKey(1).wireBytes) != nil)
+    #expect(state.value(table: Custody().tables.withdrawals.id, key: WithdrawalKey(1).wireBytes) != nil)
     #expect(state.fault(anchor: .groupKey(key), scheme: .standIn) == nil && state.groupKey == key)
   }
 

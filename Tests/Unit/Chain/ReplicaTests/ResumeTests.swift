@@ -77,9 +77,11 @@ import Wire
     #expect(checked.checkInvariants().isEmpty)
     for account in 0..<4 {
       let id = AccountID(Cluster.key(UInt8(100 + account)))
-      #expect(begun.clearing.tables.accounts[AccountKey(id)] == before.clearing.tables.accounts[AccountKey(id)])
+      #expect(
+        begun.clearing.market.portfolios.tables.accounts[AccountKey(id)]
+          == before.clearing.market.portfolios.tables.accounts[AccountKey(id)])
     }
-    #expect(begun.clearing.tables.delegations[AccountKey(sender)]?.delegations.count == 1)
+    #expect(begun.clearing.market.delegations.tables.delegations[AccountKey(sender)]?.delegations.count == 1)
     // Every table but those of the committee and of the system is the same, byte by byte, and the proof of solvency, which
     // counts the accounts of the new validators.
     let changed: Set<UInt8> = [1, 2, 10, 22, 23, 24, 28, 29, 41, 47, 64, 65, 66, 67, 69, 70, 71, 72, 73]

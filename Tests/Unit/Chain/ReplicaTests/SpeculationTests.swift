@@ -58,7 +58,7 @@ import Testing
     let cluster = Cluster(validators: 7)
     for node in [5, 6] { cluster.crash(node) }
     let (node, listener, payee) = (cluster.nodes[0], Listener(cluster), AccountID(Cluster.key(101)))
-    func cash() -> Amount { node.replica?.clearing.tables.accounts[AccountKey(payee)]?.cash ?? 0 }
+    func cash() -> Amount { node.replica?.clearing.market.portfolios.tables.accounts[AccountKey(payee)]?.cash ?? 0 }
     var rewinds = 0
     for _ in 0..<8 {
       let before = cash()

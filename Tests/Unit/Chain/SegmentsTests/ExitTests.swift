@@ -149,7 +149,7 @@ import Wire
       var writer = WireWriter()
       writer.write(shard.traders[trader].account)
       writer.write(Amount(10))
-      return RecordChange(table: ClearingTables().claims.id, key: ClaimKey(number).wireBytes, value: writer.bytes)
+      return RecordChange(table: DefaultManagement().claims.id, key: ClaimKey(number).wireBytes, value: writer.bytes)
     }
     #expect(try value(shard, extra: 14, altering: claims.reversed()).amounts == [funds + 10, funds, funds, funds + 4])
   }

@@ -45,7 +45,7 @@ import Wire
     network.send(shard.order(.sell, call, 1_000, at: 5_000), by: shard.traders[1])
     network.send(shard.order(.sell, call, 1_000, at: 6_000), by: shard.traders[2])
     try shard.endSegment()
-    let orders = network.records().filter { $0.table == ClearingTables().orders.id }
+    let orders = network.records().filter { $0.table == Trading().tables.orders.id }
     network.overwrite([RecordChange(table: orders[0].table, key: orders[0].key, value: nil)])
     network.send(shard.order(.buy, call, 1_000, at: 6_000), by: shard.traders[0])
     network.overwrite([orders[0]])
@@ -69,7 +69,7 @@ import Wire
 
   @Test func `SEG-4 a price that the anchor never had is found`() throws {
     let (shard, honest) = try tradedSegment()
-    let (table, key) = (ClearingTables().feeds.id, FeedKey(0).wireBytes)
+    let (table, key) = (Oracle().tables.feeds.id, FeedKey(0).wireBytes)
     var feed = try WireReader.decode(FeedRecord.self, from: try #require(shard.network.value(table, key: key)))
     feed.price /= 2
     let forged = honest.sealed.altering(
@@ -177,11 +177,10 @@ import Wire
 
   @Test func `SEG-4 nothing is valid after a state that does not load`() throws {
     let (shard, honest) = try tradedSegment()
-    let tables = ClearingTables()
     let damages = [
       RecordChange(table: TableID(250), key: [1], value: [1]),
-      RecordChange(table: tables.accounts.id, key: shard.traders[0].account.wireBytes, value: [1]),
-      RecordChange(table: tables.totals.id, key: [0], value: nil),
+      RecordChange(table: Portfolios().tables.accounts.id, key: shard.traders[0].account.wireBytes, value: [1]),
+      RecordChange(table: EventLog().table.id, key: [0], value: nil),
     ]
     let noValidators = shard.network.records().filter { $0.table == GovernanceTable.members }.map {
       RecordChange(table: $0.table, key: $0.key, value: nil)

@@ -143,7 +143,7 @@ import Testing
     world.deliver()
     // PERIOD-3: after these halts, version 4 has only announced them.
     let houses = [world.anchor.house, world.shard.house]
-    let ranges = houses.map { $0.tables.ranges[FeedKey(0)].map { version < 4 ? $0.range : $0.next } ?? 0 }
+    let ranges = houses.map { $0.market.oracle.tables.ranges[FeedKey(0)].map { version < 4 ? $0.range : $0.next } ?? 0 }
     let schedules = houses.map { $0.outageReport(of: 0)?.schedule }
     let addOns = schedules.map { (version < 4 ? $0?.addOnPpm : $0?.nextAddOnPpm) ?? 0 }
     #expect(ranges[0] > 180_000 && addOns[0] > 0)
@@ -174,7 +174,7 @@ import Testing
         expect(mark(call, on: world.shard) == mark(call, on: anchor), is: version >= 3)
       }
     }
-    expect(world.shard.house.tables.smiles[FeedKey(0, call.expiry)]?.fault, is: .jump)
+    expect(world.shard.house.market.oracle.tables.smiles[FeedKey(0, call.expiry)]?.fault, is: .jump)
   }
 
   @Test func `SHARD-12 Only a shard at version 3 needs the history, and the networks upgrade in turn`() {

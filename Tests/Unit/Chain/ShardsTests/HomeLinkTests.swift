@@ -141,7 +141,7 @@ import Wire
     world.clock.now += seconds(600)
     expect(world.send(.records(records)), is: nil)
     expect(shard.messageFailures, is: [nil, nil, nil])
-    expect(shard.house.tables.orders.count, is: 0)
+    expect(shard.house.trading.tables.orders.count, is: 0)
     expect(shard.lots(alice.account, call), is: 600)
     expect(world.home.sentHome(by: alice.account), is: dollars(5_000))
     expect(shard.send(ShardAction.sendHome(1).request, by: alice), is: .stalePrice)

@@ -18,7 +18,7 @@ private struct Resumed {
   let hasSources: Bool
   var alice: Signer { network.traders[0] }
   var bob: Signer { network.traders[1] }
-  var debt: Amount { network.house.tables.payoutDebts[bob.account] }
+  var debt: Amount { network.house.market.payoutDebts[bob.account] }
 
   init(hasSources: Bool = false, version: ProtocolVersion = newestProtocolVersion, attempt: UInt8? = 1) {
     self.hasSources = hasSources

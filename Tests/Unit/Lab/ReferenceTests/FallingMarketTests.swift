@@ -58,6 +58,6 @@ import Testing
     #expect(market.report.stages.values.contains(.insolvent) == (steps == 1))
     #expect(market.report.layers.isEmpty == (steps > 1))
     // Everything has expired, and nothing is left between the accounts.
-    #expect(market.engine.openInterest == 0 && market.engine.tables.liquidations.count == 0 && market.residue == 0)
+    #expect(market.engine.openInterest == 0 && market.engine.defaults.liquidations.count == 0 && market.residue == 0)
   }
 }

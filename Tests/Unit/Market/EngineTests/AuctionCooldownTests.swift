@@ -101,10 +101,10 @@ import Testing
     market.upgradeNow()
     for _ in 0..<2 { market.price() }
     market.house.rebuildIndices()
-    #expect(cross(market)?.error == .outsideBand && market.house.tables.cooldowns.count == 1)
+    #expect(cross(market)?.error == .outsideBand && market.house.trading.tables.cooldowns.count == 1)
     market.time = Market.friday
     market.submit()
-    #expect(market.house.tables.cooldowns.count == 0)
+    #expect(market.house.trading.tables.cooldowns.count == 0)
   }
 
   @Test func `AUCTION-1: a quorum sets the length of the cooldown`() {

@@ -217,7 +217,7 @@ import Wire
 
   @Test func `PHASE-4: a new instrument opens with an auction after its first fresh mark`() {
     let market = Market(priced: false, trading: Self.rules { $0.openingAuction = 2 * second })
-    #expect(market.house.tables.instruments[call]?.state == .pending)
+    #expect(market.house.trading.tables.instruments[call]?.state == .pending)
     market.block([])
     #expect(market.order(Market.alice, .buy, call, 100, at: 2_000)?.error == .instrumentNotOpen)
     market.price()

@@ -14,7 +14,7 @@ import Testing
         let observation = Observation(round: round, prices: [IndexQuote(underlying: 1, price: price)], surfaces: [])
         return market.input(market.transaction(validator, [.observe(observation)]))
       })
-    return market.house.tables.feeds[FeedKey(1)]?.confidence ?? -1
+    return market.house.market.oracle.tables.feeds[FeedKey(1)]?.confidence ?? -1
   }
 
   @Test(arguments: [3, 4] as [ProtocolVersion])
@@ -22,7 +22,7 @@ import Testing
     let market = Market(Market.genesis(), priced: false, version: version)
     let found = stride(from: Price(80_000), to: 81_000, by: 40).map { confidence(of: [$0, $0, $0, $0], in: market) }
     #expect(found.min() == (version == 3 ? 0 : 1_000_000))
-    #expect(market.house.tables.feeds[FeedKey(1)]?.price == 80_000)
+    #expect(market.house.market.oracle.tables.feeds[FeedKey(1)]?.price == 80_000)
     #expect(confidence(of: [80_000, 80_000, 80_800, 80_800], in: market) == 0)
   }
 

@@ -459,7 +459,7 @@ import Wire
     market.time = Market.friday
     market.block([])
     #expect(market.house.combos().isEmpty && market.account(Market.alice)?.orders.isEmpty == true)
-    #expect(market.house.tables.combos.count == 0)
+    #expect(market.house.trading.tables.combos.count == 0)
   }
 
   @Test func `A restarted node trades the same combos`() {

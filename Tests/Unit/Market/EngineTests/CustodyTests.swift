@@ -79,7 +79,7 @@ import Wire
     // The other source has numbers of its own.
     #expect(say(market, word(1, source: 1)) == [nil, nil, nil])
     #expect(market.account(Market.bob)?.cash == before + 66 * usd(7))
-    #expect(market.house.tables.attestations.count == 0)
+    #expect(market.house.custody.tables.attestations.count == 0)
   }
 
   @Test func `CUSTODY-2 CUSTODY-3: another committee counts its own words, and repeats nothing`() {
@@ -267,9 +267,9 @@ import Wire
     _ = say(market, word(1), by: 0..<2)
     let tooMuch = Action.transfer(to: bob, amount: .max)
     market.act(Market.validators[2], word(1), tooMuch, mode: .allOrNothing)
-    #expect(market.house.source(0).next == 1 && market.house.tables.attestations.count == 1)
+    #expect(market.house.source(0).next == 1 && market.house.custody.tables.attestations.count == 1)
     market.act(Market.alice, .withdraw(amount: 5, destination: [1]), tooMuch, mode: .allOrNothing)
-    #expect(market.house.tables.outflows.count == 0)
+    #expect(market.house.custody.tables.outflows.count == 0)
     let before = market.state()
     let last = market.transaction(Market.validators[2], [word(1)])
     let withdrawal = market.transaction(Market.alice, [.withdraw(amount: 5, destination: [1])])

@@ -77,7 +77,8 @@ import Wire
     while market.height < 20 { market.block([]) }
     #expect(market.account(Market.alice)?.delegations.map(\.key) == [key(203)])
     #expect(give(terms(key: key(300))) == nil)
-    #expect(market.house.tables.delegations[AccountKey(AccountID(Market.alice))]?.delegations.count == 2)
+    #expect(
+      market.house.market.delegations.tables.delegations[AccountKey(AccountID(Market.alice))]?.delegations.count == 2)
   }
 
   @Test func `K2: each scope allows what it says and nothing else`() {
@@ -176,7 +177,7 @@ import Wire
     market.submit(signed([buy(call)]), market.transaction(Market.alice, [.revoke(bot)]))
     #expect(market.result.outcomes.map(\.status) == [.executed, .rejected])
     #expect(market.account(Market.alice)?.orders.count == 1)
-    #expect(market.house.tables.delegations.count == 0)
+    #expect(market.house.market.delegations.tables.delegations.count == 0)
     #expect(market.act(Market.alice, .revoke(bot)).rejection == .unknownKey)
   }
 
@@ -196,7 +197,8 @@ import Wire
       Market.alice, .delegate(terms()), .transfer(to: AccountID(Market.bob), amount: usd(9_000_000)),
       mode: .allOrNothing)
     #expect(refused.status == .rejected)
-    #expect(market.account(Market.alice)?.delegations == [] && market.house.tables.delegations.count == 0)
+    #expect(
+      market.account(Market.alice)?.delegations == [] && market.house.market.delegations.tables.delegations.count == 0)
   }
 
   @Test func `A rolled back block leaves no delegation`() {

@@ -69,11 +69,11 @@ import Testing
     dispute(market, 10_000)
     var rule = ListingRule(underlying: 0)
     (rule.days, rule.strikes, rule.step, rule.tick, rule.lot) = (1, 1, 20_000, usd(5), 10)
-    let before = market.house.tables.instruments.count
+    let before = market.house.trading.tables.instruments.count
     #expect(market.act(Market.authority, .setListingRule(rule)).rejection == nil)
-    #expect((market.house.tables.instruments.count == before) == (version >= 3))
+    #expect((market.house.trading.tables.instruments.count == before) == (version >= 3))
     market.price()
-    #expect(market.house.tables.instruments.count > before)
+    #expect(market.house.trading.tables.instruments.count > before)
   }
 
   @Test(arguments: 2...newestProtocolVersion)
@@ -127,10 +127,11 @@ import Testing
     market.price(131_000, after: Market.friday - 5 * second - market.time)
     for _ in 0..<10 { market.price(131_000) }
     #expect(market.position(alice, future) == 0)
-    #expect((market.house.tables.claims.count == 0) == (version == 3))
+    #expect((market.house.defaults.claims.count == 0) == (version == 3))
     for _ in 0..<55 { market.price(131_000) }
     #expect(
-      market.house.tables.claims.count > 0 && market.house.tables.accounts[AccountKey(AccountID(alice))]?.cash == 0)
+      market.house.defaults.claims.count > 0
+        && market.house.market.portfolios.tables.accounts[AccountKey(AccountID(alice))]?.cash == 0)
   }
 
   @Test(arguments: 2...newestProtocolVersion)

@@ -27,7 +27,7 @@ private struct Book {
 
   private func balances(_ market: Market) -> [AccountID: Amount] {
     var found: [AccountID: Amount] = [:]
-    market.house.tables.accounts.forEach { key, _, record in found[key.id] = record.cash }
+    market.house.market.portfolios.tables.accounts.forEach { key, _, record in found[key.id] = record.cash }
     return found
   }
 

@@ -213,6 +213,6 @@ extension Chamber {
     prices(chamber, [100_000, 100_000, 100_000, 125_000, 125_000], rounds: 320)
     prices(chamber, [100_000, 100_000, 100_000, 100_000, 0], rounds: 320)
     #expect(chamber.house.offences.isEmpty && chamber.bond(some) == usd(1_000) && chamber.house.changes.isEmpty)
-    #expect(chamber.house.tables.governance.offences.offenderCount == 0)
+    #expect(chamber.house.market.rulebook.governance.offences.offenderCount == 0)
   }
 }

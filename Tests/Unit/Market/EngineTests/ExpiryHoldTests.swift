@@ -10,7 +10,7 @@ import Testing
   private let future = Market.future()
 
   private func price(in market: Market) -> Price? {
-    market.house.tables.instruments[future].flatMap { $0.state == .settled ? $0.settlementPrice : nil }
+    market.house.trading.tables.instruments[future].flatMap { $0.state == .settled ? $0.settlementPrice : nil }
   }
 
   @Test(arguments: [2, 3] as [ProtocolVersion])

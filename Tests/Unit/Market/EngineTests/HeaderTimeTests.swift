@@ -61,7 +61,7 @@ private final class LockedWithdrawals {
     #expect(locked.paidAndRefunded == (version == 3 ? [] : [2]))
     // The first request keeps its turn, and is counted once.
     #expect(locked.sealed.house.withdrawal(1)?.payableFrom == locked.sealed.market.time)
-    #expect(locked.sealed.house.tables.outflows[AccountKey(SystemAccount.withdrawals.id)]?.amount == usd(500))
+    #expect(locked.sealed.house.custody.tables.outflows[AccountKey(SystemAccount.withdrawals.id)]?.amount == usd(500))
   }
 
   @Test func `CUSTODY-9: a postponement that is rolled back makes no withdrawal fall due twice`() {

@@ -135,14 +135,14 @@ import Testing
     let market: Market = Market(genesis, version: version)
     let least: Action = .withdraw(amount: usd(10), destination: [1])
     market.block(owners.map { market.input(market.transaction($0, Array(repeating: least, count: 16))) })
-    #expect(market.house.tables.withdrawals.count == 10_000)
+    #expect(market.house.custody.tables.withdrawals.count == 10_000)
     #expect(market.act(Market.alice, least).rejection == (version == 1 ? nil : .tooSmall))
     #expect(market.act(Market.alice, .withdraw(amount: usd(20), destination: [1])).rejection == nil)
   }
 
   @Test func `OUTFLOW-1: it begins with the upgrade`() throws {
     let market: Market = market(version: 1)
-    #expect(try isInstant(market, 90_000, by: Market.alice) && market.house.tables.instantOutflow.count == 0)
+    #expect(try isInstant(market, 90_000, by: Market.alice) && market.house.custody.tables.instantOutflow.count == 0)
     market.upgradeNow()
     #expect(try isInstant(market, 90_000, by: Market.bob) && !isInstant(market, 90_000, by: Market.carol))
   }

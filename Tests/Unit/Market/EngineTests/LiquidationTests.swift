@@ -50,10 +50,10 @@ import Wire
   }
 
   func cash(_ market: Market, _ account: SystemAccount) -> Amount {
-    market.house.tables.accounts[AccountKey(account.id)]?.cash ?? 0
+    market.house.market.portfolios.tables.accounts[AccountKey(account.id)]?.cash ?? 0
   }
 
-  func record(_ market: Market) -> LiquidationRecord? { market.house.tables.liquidations[AccountKey(alice)] }
+  func record(_ market: Market) -> LiquidationRecord? { market.house.defaults.liquidations[AccountKey(alice)] }
 
   /// The lowest index, in steps of 500, at which Alice is below her maintenance margin but not below half of it.
   func callLevel(_ market: Market) -> Int64 {
@@ -120,7 +120,7 @@ import Wire
     #expect(event.height == before.height)
     #expect(event.prices.map(\.expiry) == [0, Market.friday])
     for price in event.prices {
-      let feed = try #require(before.tables.feeds[FeedKey(price.underlying, price.expiry)])
+      let feed = try #require(before.market.oracle.tables.feeds[FeedKey(price.underlying, price.expiry)])
       #expect(feed.round == price.round && feed.price == price.price && feed.time == price.time)
       #expect(market.time - price.time <= Limits.freshFor)
     }
@@ -309,7 +309,7 @@ import Wire
     }
     #expect(market.act(idle[0], .backstop(limit: usd(1_000_000))).rejection == .limitReached)
     #expect(market.act(Market.carol, .backstop(limit: usd(1_000))).status == .executed)
-    let offers = market.house.tables.backstops
+    let offers = market.house.defaults.backstops
     #expect(offers.count == Limits.maxBackstops && offers.contains(AccountKey(AccountID(Market.carol))))
     #expect(!offers.contains(AccountKey(AccountID(idle[1]))))
   }
@@ -327,7 +327,7 @@ import Wire
     market.checks = true
     #expect(market.act(Market.carol, .fund(amount: usd(1))).rejection == .limitReached)
     #expect(market.act(Market.carol, .fund(amount: usd(2))).status == .executed)
-    #expect(market.house.tables.fundShares.count == Limits.maxFundMembers)
+    #expect(market.house.defaults.fundShares.count == Limits.maxFundMembers)
     #expect(cash(market, .defaultFund) == usd(Int64(Limits.maxFundMembers) + 1))
     #expect(market.account(tiny[0])?.cash == usd(10))
   }

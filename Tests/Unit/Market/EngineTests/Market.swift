@@ -118,7 +118,7 @@ final class Market {
   /// Open orders that may only reduce.
   private func reduceOnly() -> Set<OrderID> {
     var found: Set<OrderID> = []
-    house.tables.orders.forEach { key, _, record in if record.reduceOnly { found.insert(key.id) } }
+    house.trading.tables.orders.forEach { key, _, record in if record.reduceOnly { found.insert(key.id) } }
     return found
   }
 
@@ -174,7 +174,7 @@ final class Market {
 
   /// CLOCK-2: empty blocks, a minute apart, until no expiry is held any more.
   func awaitHeldExpiries() {
-    for _ in 0..<15 where house.tables.expiryHolds.count > 0 {
+    for _ in 0..<15 where house.settlement.tables.expiryHolds.count > 0 {
       time += Duration64.minute
       submit()
     }

@@ -60,7 +60,7 @@ extension Market {
     #expect(told?.announcedMaintenance == short.first { $0.account == AccountID(alice) }?.newMaintenance)
     market.house = restarted(&market.house)
     while market.time + second < end { market.price() }
-    #expect(market.house.statistics.marginCalls == 0 && market.house.tables.liquidations.count == 0)
+    #expect(market.house.statistics.marginCalls == 0 && market.house.defaults.liquidations.count == 0)
 
     let before = market.state()
     market.time = end
@@ -88,7 +88,7 @@ extension Market {
       #expect(market.house.refusal(of: change)?.reason.contains(words) == true, "\(words)")
       #expect(market.decide(change) == .badTerms)
     }
-    #expect(market.house.changes.isEmpty && market.house.tables.amendments.count == 0)
+    #expect(market.house.changes.isEmpty && market.house.market.rulebook.tables.amendments.count == 0)
     market.decide(settings(("fees.takerPpm", 50), ("fees.makerPpm", 20)))
     #expect(market.changeStates == [.inForce] && market.account(alice)?.fees.rates == FeeRates(taker: 50, maker: 20))
   }
@@ -169,7 +169,9 @@ extension Market {
     let (market, unchecked) = (Market(genesis), Market())
     market.decide(settings(("risk.surfaceMovePpm", 0)))
     for one in [market, unchecked] { one.price(90_000, after: 60 * second) }
-    #expect(market.house.tables.smiles.count == 0 && market.house.instruments() == unchecked.house.instruments())
+    #expect(
+      market.house.market.oracle.tables.smiles.count == 0 && market.house.instruments() == unchecked.house.instruments()
+    )
   }
 
   @Test func `GOV-4: an added underlying is listed, priced and traded beside existing positions`() {
@@ -260,7 +262,7 @@ extension Market {
     market.time = end
     #expect(cancel() == .notAuthorized && market.account(alice)?.delegations == [])
     market.act(alice, .delegate(terms))
-    #expect(cancel() == nil && market.house.tables.keyExpiries.count == 0)
+    #expect(cancel() == nil && market.house.market.delegations.tables.keyExpiries.count == 0)
   }
 
   @Test func `VER-2: version 2 knows none of it`() {
@@ -393,6 +395,7 @@ extension Market {
     market.decide(settings(("governance.noticeSeconds", 1)))
     market.decide(settings(("liquidation.graceSeconds", 5)))
     market.price()
-    #expect(market.house.tables.graces[FeedKey(0)]?.until == (version == 3 ? first : market.time + 5 * second))
+    #expect(
+      market.house.market.oracle.tables.graces[FeedKey(0)]?.until == (version == 3 ? first : market.time + 5 * second))
   }
 }

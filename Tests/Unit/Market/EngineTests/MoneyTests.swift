@@ -106,10 +106,10 @@ import Testing
       market.height = 0
       #expect(market.act(Market.alice, .cancel(.all)).status == .executed)
     }
-    #expect(market.house.tables.commands.count > 0)
+    #expect(market.house.market.commands.table.count > 0)
     market.time += 300 * second
     market.block([])
-    #expect(market.house.tables.commands.count == 0)
+    #expect(market.house.market.commands.table.count == 0)
   }
 
   @Test func `Rule 5: refusals of the envelope`() {

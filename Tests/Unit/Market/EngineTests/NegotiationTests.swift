@@ -67,11 +67,11 @@ import Wire
     // One of them cannot: nobody trades, and the other quote is still good.
     let more = quote(market, spread, 400, at: 1_800, by: Market.bob, .sell)
     let expired = quote(market, spread, 100, at: 1_800, by: Market.carol, .sell)
-    let state = market.house.tables.positions.count
+    let state = market.house.market.portfolios.tables.positions.count
     var late = expired
     late.expiry = market.time - 1
     #expect(take(market, use(more), use(late)) == .expired)
-    #expect(parts(market).isEmpty && market.house.tables.positions.count == state)
+    #expect(parts(market).isEmpty && market.house.market.portfolios.tables.positions.count == state)
     #expect(market.position(Market.alice, low) == 600 && market.house.trades(low).count == 2)
     #expect(take(market, use(more)) == nil)
   }
@@ -160,11 +160,11 @@ import Wire
   @Test func `RFQ-3: what an undone transaction used is good again`() {
     let market = Market()
     let good = quote(market, one(low), 500, at: 2_300)
-    let before = market.house.tables.positions.count
+    let before = market.house.market.portfolios.tables.positions.count
     let outcome = market.act(
       Market.alice, .negotiate([use(good)]),
       .place(PlaceOrder(instrument: low, side: .buy, quantity: 1, price: usd(2_000))), mode: .allOrNothing)
-    #expect(outcome.rejection == .badQuantity && market.house.tables.positions.count == before)
+    #expect(outcome.rejection == .badQuantity && market.house.market.portfolios.tables.positions.count == before)
     #expect(market.result.outcomes[0].fills.isEmpty && market.house.trades(low).isEmpty)
     #expect(take(market, use(good)) == nil)
   }

@@ -194,9 +194,9 @@ import Testing
       market.submit(market.transaction(key, Array(repeating: stop, count: count)))
       left -= count
     }
-    #expect(market.house.tables.triggers.count == Limits.maxTriggers)
+    #expect(market.house.trading.tables.triggers.count == Limits.maxTriggers)
     #expect(market.act(Market.bob, stop).orders.first?.state == .waiting)
-    #expect(market.house.tables.triggers.count == Limits.maxTriggers)
+    #expect(market.house.trading.tables.triggers.count == Limits.maxTriggers)
     #expect(market.account(Market.bob)?.triggers.count == 1)
     #expect(market.account(keys[194])?.triggers.count == Limits.maxTriggersOfAccount - 1)
   }

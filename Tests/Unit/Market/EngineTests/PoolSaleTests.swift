@@ -47,7 +47,7 @@ import Testing
     #expect(!market.pool.isFlat)
     let without = Market.withPool(holding: [call: -1_000], liquidation: .off)
     without.request { $0.sell(pool: pool, reserving: .max) }
-    #expect(run(without, rounds: 2) == [] && without.house.tables.poolSales.count == 0)
+    #expect(run(without, rounds: 2) == [] && without.house.defaults.poolSales.count == 0)
   }
 
   @Test(arguments: [20, 150, 400] as [Int64])
@@ -104,7 +104,7 @@ import Testing
     #expect(!market.pool.isFlat)
     run(market, rounds: 1)
     #expect(market.position(Market.bob, call) == -1_000 && (usd(99_000)..<usd(99_900)).contains(market.pool.cash))
-    #expect(market.house.liquidations().isEmpty && market.house.tables.poolSales.count == 0)
+    #expect(market.house.liquidations().isEmpty && market.house.defaults.poolSales.count == 0)
   }
 
   @Test(arguments: [150, 400] as [Int64], [false, true])

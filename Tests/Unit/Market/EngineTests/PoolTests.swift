@@ -128,7 +128,7 @@ import Testing
       }
     }
     #expect(payoffs == [nil, nil, [usd(100), usd(10), 0]])
-    #expect(market.house.tables.instruments.contains(future) == (delay == Duration64.minute))
+    #expect(market.house.trading.tables.instruments.contains(future) == (delay == Duration64.minute))
     #expect(market.pool.isFlat && market.pool.cash == netCash + usd(100_000))
   }
 
@@ -144,7 +144,7 @@ import Testing
       port.refuse(.badOpening)
     }
     #expect(refused == .badOpening && market.account(Market.alice)?.cash == usd(899_999))
-    #expect(market.house.tables.accounts[AccountKey(SystemAccount.fees.id)]?.cash == usd(1))
+    #expect(market.house.market.portfolios.tables.accounts[AccountKey(SystemAccount.fees.id)]?.cash == usd(1))
     #expect(market.request { _ in } == nil)
   }
 }

@@ -287,7 +287,7 @@ import Wire
     #expect(market.act(Market.carol, accept([])).status == .executed)
     #expect(market.act(Market.carol, accept([])).rejection == .notAccepted)
     #expect(act(alice, give(carol, [(future, 100)])).rejection == .notAccepted)
-    #expect(market.house.tables.acceptances.count == 0)
+    #expect(market.house.trading.tables.acceptances.count == 0)
     #expect(market.act(Market.carol, accept(terms, for: -1)).rejection == .badTime)
     #expect(market.act(Market.carol, accept(terms, for: 24 * 3_600 * second + 1)).rejection == .badTime)
     #expect(act(first, accept(terms)).rejection == .unknownAccount)
@@ -295,7 +295,7 @@ import Wire
   }
 
   @Test func `P4: an acceptance that has ended is forgotten`() {
-    let records = { self.market.house.tables.acceptances.count }
+    let records = { self.market.house.trading.tables.acceptances.count }
     market.act(Market.carol, accept([(future, 100)], for: 10 * second))
     market.act(Market.bob, accept([(future, 100)], for: 20 * second))
     // Taken back, and said again for longer.
@@ -323,7 +323,7 @@ import Wire
     market.price()
     market.price()
     #expect(market.act(Market.carol, accept([(future, 1)])).status == .executed)
-    #expect(market.house.tables.acceptances[AccountKey(carol)]?.acceptances.count == 1)
+    #expect(market.house.trading.tables.acceptances[AccountKey(carol)]?.acceptances.count == 1)
   }
 
   @Test func `P5: between two owners both pay the fees of a trade`() {

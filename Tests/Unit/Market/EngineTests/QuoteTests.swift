@@ -161,7 +161,7 @@ import Wire
     // What it sells takes away from what it has bought.
     market.order(Market.alice, .buy, call, 400, at: 2_100)
     #expect(levels(market, call, .sell) == [100, 100, 300] && levels(market, wing, .sell) == [500])
-    let record = try #require(market.house.tables.protections[ProtectionKey(AccountID(Market.bob), 0)])
+    let record = try #require(market.house.trading.tables.protections[ProtectionKey(AccountID(Market.bob), 0)])
     #expect((usd(8)...usd(9)).contains(-record.vega))
     let swept = market.order(Market.alice, .buy, call, 500, at: 2_200)
     #expect(swept?.filled == 500 && levels(market, call, .buy).isEmpty && levels(market, wing, .sell).isEmpty)
@@ -234,13 +234,13 @@ import Wire
       market.act(
         Market.bob, .cancel(.all), .place(PlaceOrder(instrument: wing, side: .buy, quantity: 100, price: usd(9))))
     }
-    #expect(market.house.tables.leases.count == 1)
+    #expect(market.house.trading.tables.leases.count == 1)
     market.price()
     market.order(Market.bob, .sell, call, 500, at: 2_100)
     #expect(levels(market, call, .sell) == [1_000])
     for _ in 0..<3 { market.price() }
     #expect(levels(market, call, .sell) == [500])
-    #expect(market.house.tables.leases.count == 0)
+    #expect(market.house.trading.tables.leases.count == 0)
     #expect(market.act(Market.bob, .lease(span: -1)).rejection == .badTime)
   }
 

@@ -161,7 +161,7 @@ extension Market {
     for _ in 0..<count { #expect(market.order(alice, .sell, future, 6_000, at: 99_900)?.state == .open) }
     market.ask(impose(.reduceOnly, seconds: 1))
     market.price(after: 2 * second)
-    #expect(market.house.tables.orders.count == (count == 1 ? 1 : 0))
+    #expect(market.house.trading.tables.orders.count == (count == 1 ? 1 : 0))
   }
 
   /// Only Carol is left to buy, although her raise has just lapsed. Two percent of the maintenance margin is less than 0.24 USD a lot.
@@ -185,7 +185,7 @@ extension Market {
     let market = Market.managed()
     market.ask(impose(.margin, by: 400))
     for _ in 0..<7 { market.price(82_000) }
-    #expect(market.house.tables.liquidations[AccountKey(AccountID(alice))]?.turns == 3)
+    #expect(market.house.defaults.liquidations[AccountKey(AccountID(alice))]?.turns == 3)
     let bid = Action.bid(LiquidationBid(account: AccountID(alice), share: 1_000_000, leastReward: 0))
     market.act(carol, .transfer(to: AccountID(Market.authority), amount: usd(180_000)))
     #expect(market.act(carol, bid).rejection == .insufficientMargin)
@@ -203,7 +203,7 @@ extension Market {
     for _ in 0..<6 { market.price(82_000) }
     let bid = LiquidationBid(account: AccountID(alice), share: 1_000_000, leastReward: 0)
     #expect(market.act(carol, .bid(bid)).rejection == .instrumentNotOpen)
-    #expect(market.house.tables.liquidations[AccountKey(AccountID(alice))]?.turns == 1)
+    #expect(market.house.defaults.liquidations[AccountKey(AccountID(alice))]?.turns == 1)
     let equity = market.account(alice)?.margin.equity ?? 0
     market.price(77_000)
     #expect(market.position(alice, future) < 2_000 && market.position(carol, future) == 0)

@@ -106,9 +106,9 @@ import Testing
     market.price(85_000, after: Duration64.hour)
     stop(market, for: outage)
     market.price(after: Duration64.hour - 3 * second)
-    #expect(market.house.tables.ranges[FeedKey(0)]?.range == 180_000)
+    #expect(market.house.market.oracle.tables.ranges[FeedKey(0)]?.range == 180_000)
     market.price()
-    #expect(market.house.tables.ranges[FeedKey(0)]?.range == 208_955)
+    #expect(market.house.market.oracle.tables.ranges[FeedKey(0)]?.range == 208_955)
   }
 
   @Test func `PERIOD-3: a higher add-on keeps its day`() {
@@ -126,20 +126,20 @@ import Testing
     market.order(Market.alice, .sell, future, 1, at: 101_000)
     market.order(Market.bob, .buy, future, 1, at: 101_000)
     stop(market, for: outage)
-    #expect(market.house.tables.auctions[future]?.until == market.time + 2 * second)
+    #expect(market.house.trading.tables.auctions[future]?.until == market.time + 2 * second)
     market.price(after: 2 * second)
     stop(market, for: outage)
-    #expect(market.house.tables.cooldowns[future]?.until == market.time + 34 * second)
+    #expect(market.house.trading.tables.cooldowns[future]?.until == market.time + 34 * second)
   }
 
   @Test func `PERIOD-2: a held expiry settles at the longest heartbeat`() {
     let market = Market()
     market.price(after: Market.friday + Duration64.hour - market.time)
-    #expect(market.house.tables.expiryHolds.count > 0)
+    #expect(market.house.settlement.tables.expiryHolds.count > 0)
     for _ in 0..<15 {
       market.time += 61 * second
       market.block([])
     }
-    #expect(market.house.tables.expiryHolds.count == 0)
+    #expect(market.house.settlement.tables.expiryHolds.count == 0)
   }
 }

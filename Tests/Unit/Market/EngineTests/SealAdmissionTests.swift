@@ -133,7 +133,7 @@ import Wire
     #expect(off.refusal(off.envelope(alice, [buy])) == .sealingUnavailable && off.cash(alice) == funds)
     #expect(
       !off.market.state().contains { [SealQueueTable.envelopes, SealQueueTable.status].contains(TableID($0[0])) })
-    #expect(off.house.tables.accounts[AccountKey(.sealFees)] == nil)
+    #expect(off.house.market.portfolios.tables.accounts[AccountKey(.sealFees)] == nil)
   }
 
   @Test func `SEAL-3: an envelope shares its transaction with nothing`() throws {
@@ -193,7 +193,7 @@ import Wire
     free.block([free.envelope(Market.custodian, [.cancel(.all)])])
     free.open()
     #expect(free.outcomes.map(\.status) == [.executed] && free.outcomes[0].sealed?.fee == 0)
-    #expect(free.house.tables.accounts[AccountKey(.sealFees)] == nil)
+    #expect(free.house.market.portfolios.tables.accounts[AccountKey(.sealFees)] == nil)
   }
 
   @Test func `SEAL-5: a delegated key needs the trading scope`() {

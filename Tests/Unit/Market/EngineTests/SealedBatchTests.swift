@@ -203,7 +203,7 @@ import Wire
       sealed.market.time += second
       sealed.block(sealed.prices(145_000), mayClose: false)
     }
-    #expect(sealed.house.tables.liquidations[AccountKey(AccountID(alice))] != nil)
+    #expect(sealed.house.defaults.liquidations[AccountKey(AccountID(alice))] != nil)
     let cash = sealed.cash(alice)
     sealed.activeKey = nil
     sealed.block()

@@ -90,7 +90,7 @@ final class SealedMarket {
 
   func restart() { market.house = restarted(&market.house) }
 
-  func cash(_ account: AccountID) -> Amount { house.tables.accounts[AccountKey(account)]?.cash ?? 0 }
+  func cash(_ account: AccountID) -> Amount { house.market.portfolios.tables.accounts[AccountKey(account)]?.cash ?? 0 }
   func cash(_ signer: PublicKey) -> Amount { cash(AccountID(signer)) }
   var insurance: Amount { cash(SystemAccount.insurance.id) }
 }

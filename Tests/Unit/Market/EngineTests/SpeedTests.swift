@@ -299,7 +299,7 @@ struct SpeedTests {
       market.round()
       watch.stop()
     }
-    #expect(market.house.tables.positions.count == 10_000_010)
+    #expect(market.house.market.portfolios.tables.positions.count == 10_000_010)
     print("a round with a million accounts under version \(version): \(watch.nanoseconds / rounds / 1_000) us")
   }
 

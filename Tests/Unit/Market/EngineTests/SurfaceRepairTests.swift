@@ -18,7 +18,7 @@ import Wire
   private let rounds = SurfaceTests()
 
   private func record(_ market: Market, _ expiry: Timestamp = friday) -> SmileRecord? {
-    market.house.tables.smiles[FeedKey(0, expiry)]
+    market.house.market.oracle.tables.smiles[FeedKey(0, expiry)]
   }
 
   private func marks(_ market: Market) -> [Price?] {
@@ -157,7 +157,7 @@ import Wire
     #expect(marks(market) == before && record(market) == nil)
     rounds.round(market, 900_000)
     #expect(record(market)?.fault == .jump && abs(rounds.volatility(market, call) - 600_000) < 2_000)
-    #expect(market.house.tables.surfaces.count == 0)
+    #expect(market.house.market.oracle.tables.surfaces.count == 0)
     rounds.round(market, 900_000)
     #expect(rounds.volatility(market, call) == 900_000)
     // The slice that clients read approximates the smile.

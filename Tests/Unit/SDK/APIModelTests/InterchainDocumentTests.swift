@@ -97,11 +97,11 @@ import Wire
     ]
     func find(bytesMax: Int) -> [[UInt8]?] {
       var lookup = RecordLookup(names, bytesMax: bytesMax)
-      lookup.search(story.anchor.house.tables)
+      lookup.search(story.anchor.house)
       lookup.search(story.anchor.system)
       return lookup.values
     }
-    let record = try #require(story.anchor.house.tables.accounts[AccountKey(story.alice)]).wireBytes
+    let record = try #require(story.anchor.house.market.portfolios.tables.accounts[AccountKey(story.alice)]).wireBytes
     let shard = try #require(story.anchor.system.shards.shard(id)).wireBytes
     #expect(find(bytesMax: .max) == [shard, record, nil, nil, nil, record])
     #expect(find(bytesMax: 1).count { $0 != nil } == 1)

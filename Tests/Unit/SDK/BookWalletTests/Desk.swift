@@ -104,7 +104,7 @@ final class Desk {
     let series = try #require(state.sheet).series
     let pool = Dictionary(uniqueKeysWithValues: series.map { ($0, network.lots(state.book.pool, $0)) })
     var instruments: [InstrumentID: InstrumentRecord] = [:]
-    for id in series { instruments[id] = network.house.tables.instruments[id] }
+    for id in series { instruments[id] = network.house.trading.tables.instruments[id] }
     return try member.draft(state: state, pool: PoolHoldings(pool, instruments: instruments), without: without)
   }
 

@@ -23,7 +23,7 @@ struct LatePriceTests {
     for round in 0..<12 {
       if round % 3 == 0 { market.silentDays = [below(3), below(3)] }
       market.run(1, at: (60_000 + below(80_000)) * DefaultMarket.usd)
-      hasDeferred = hasDeferred || !market.engine.tables.portfolios.deferrals.isEmpty
+      hasDeferred = hasDeferred || !market.engine.market.portfolios.deferrals.isEmpty
       for trader in 1..<6 {
         market.order(trader, below(1_000) - 500, futures[Int(below(3))])
         market.act(trader, .transfer(to: DefaultMarket.id(DefaultMarket.bank), amount: market.equity(trader) / 2))
@@ -33,6 +33,6 @@ struct LatePriceTests {
     market.run(4)
     #expect(hasDeferred)
     #expect(market.fault == nil)
-    #expect((0..<6).allSatisfy { market.equity($0) >= 0 } && market.engine.tables.portfolios.tables.steps.isEmpty)
+    #expect((0..<6).allSatisfy { market.equity($0) >= 0 } && market.engine.market.portfolios.tables.steps.isEmpty)
   }
 }

@@ -28,7 +28,8 @@ import Testing
           transactions: Dictionary(uniqueKeysWithValues: entries), outcomes: block.executed.result.outcomes,
           events: block.events))
     }
-    for account in engine.tables.accounts.sortedKeys().map(\.id) where !SystemAccount.isReserved(account) {
+    for account in engine.market.portfolios.tables.accounts.sortedKeys().map(\.id)
+    where !SystemAccount.isReserved(account) {
       let view = engine.account(account)
       try follower.checkProfit(try #require(view), engine)
     }

@@ -46,7 +46,9 @@ struct RandomMarket {
     genesis.sealGenesis(into: &records)
   }
 
-  var accounts: [AccountID] { engine.tables.accounts.sortedKeys().map(\.id).filter { !SystemAccount.isReserved($0) } }
+  var accounts: [AccountID] {
+    engine.market.portfolios.tables.accounts.sortedKeys().map(\.id).filter { !SystemAccount.isReserved($0) }
+  }
 
   mutating func step() -> HistoryBlock {
     var input = generator.block(on: model)

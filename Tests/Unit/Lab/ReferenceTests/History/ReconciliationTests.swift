@@ -43,7 +43,7 @@ struct Follower {
     var (unrealised, optionCost, realised): (Amount, Amount, Amount) = (0, 0, 0)
     for held in view.positions {
       let position = try history.reader.position(of: view.account, in: held.instrument)
-      let record = engine.tables.positions[PositionKey(view.account, held.instrument)]
+      let record = engine.market.portfolios.tables.positions[PositionKey(view.account, held.instrument)]
       try #require(record == PositionRecord(quantity: position.quantity, entry: position.cost))
       unrealised += position.unrealised(at: held.markPrice)
       realised += position.realised
@@ -53,23 +53,24 @@ struct Follower {
     try #require(flat.allSatisfy { $0.profit.cost == 0 })
     try #require(realised + flat.reduce(0) { $0 + $1.profit.realised } == profit.realised)
     if history.coverage.isFromGenesis {
-      let share = engine.tables.fundShares[AccountKey(view.account)]?.amount ?? 0
-      try #require(-profit.collateral == share + engine.tables.governance.bonds.amount(of: view.account))
+      let share = engine.defaults.fundShares[AccountKey(view.account)]?.amount ?? 0
+      try #require(-profit.collateral == share + engine.market.rulebook.governance.bonds.amount(of: view.account))
     }
     try #require(profit.bookValue - optionCost == view.cash)
     if view.margin.mode != .fullyCollateralised { try #require(profit.bookValue + unrealised == view.margin.equity) }
   }
 
   func checkOrders(_ engine: ClearingHouse) throws {
-    let ids = (engine.tables.orders.sortedKeys() + engine.tables.triggers.sortedKeys()).map(\.id).sorted()
+    let ids = (engine.trading.tables.orders.sortedKeys() + engine.trading.tables.triggers.sortedKeys()).map(\.id)
+      .sorted()
     try #require(open.keys.sorted() == ids)
     for (id, order) in open {
-      if let record = engine.tables.orders[OrderKey(id)] {
+      if let record = engine.trading.tables.orders[OrderKey(id)] {
         try #require(order.state == .open && order.account == record.account && order.clientID == record.clientID)
         try #require(order.side == record.side && order.price == record.price, "\(order) \(record)")
         let isExcused = shrunk.contains(id) && order.remaining > record.remaining
         try #require(order.remaining == record.remaining || isExcused, "\(order) \(record)")
-      } else if let record = engine.tables.triggers[OrderKey(id)] {
+      } else if let record = engine.trading.tables.triggers[OrderKey(id)] {
         try #require(order.state == .waiting && order.account == record.account)
         try #require(order.remaining == record.order.quantity, "\(order) \(record)")
         try #require(order.origin == .sealed || order.side == record.order.side && order.price == record.order.price)
@@ -80,8 +81,8 @@ struct Follower {
   mutating func noteShrunkIcebergs(in block: HistoryBlock, _ engine: ClearingHouse) {
     // A later order of the same block can shrink one that was just placed or amended.
     for order in block.outcomes.flatMap(\.orders) { icebergQuantities[order.id] = order.filled + order.remaining }
-    for id in engine.tables.icebergs.sortedKeys().map(\.id) {
-      let quantity = engine.tables.orders[OrderKey(id)]?.quantity ?? 0
+    for id in engine.trading.tables.icebergs.sortedKeys().map(\.id) {
+      let quantity = engine.trading.tables.orders[OrderKey(id)]?.quantity ?? 0
       if quantity < icebergQuantities[id] ?? 0 { shrunk.insert(id) }
       icebergQuantities[id] = quantity
     }

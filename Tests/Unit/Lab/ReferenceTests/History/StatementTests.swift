@@ -86,7 +86,7 @@ private struct Stop: TableVisitor {
       blocks.append(market.result.events)
       if count >= 3 { stops.append(Stop(market.house, after: count)) }
     }
-    #expect(stops.map { $0.house.tables.portfolios.unpaidCount > 0 } == [false, true, false])
+    #expect(stops.map { $0.house.market.portfolios.unpaidCount > 0 } == [false, true, false])
     for cutOff in stops.prefix(2) { try close(from: stops[0], to: cutOff, newest: stops[2], blocks) }
   }
 

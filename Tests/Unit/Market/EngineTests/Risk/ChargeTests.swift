@@ -116,7 +116,7 @@ struct ChargeTests: RiskSuite {
     (venue.isReplayed, venue.dead) = (true, [FeedKey(0, laterBTC.expiry)])
     venue.price(130_000)
     venue.price(100_000)
-    #expect(venue.withdraw(alice, 75_000) == nil && venue.market.house.tables.portfolios.tables.steps.isEmpty)
+    #expect(venue.withdraw(alice, 75_000) == nil && venue.market.house.market.portfolios.tables.steps.isEmpty)
   }
 
   @Test func `CHARGE-6: a deferred debt stays in its underlying`() {

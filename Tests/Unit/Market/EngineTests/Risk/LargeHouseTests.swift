@@ -17,7 +17,7 @@ struct LargeHouseTests {
     market.round()
     market.prices[0] += usd(50)
     market.round()
-    var portfolios = market.house.tables.portfolios
+    var portfolios = market.house.market.portfolios
     let held = market.contracts.compactMap { portfolios.marks.numbers[$0] }
     #expect(portfolios.mayBeInBreach(held: held, watched: [], withDebtors: true).isEmpty)
     market.prices[0] = usd(84_000)

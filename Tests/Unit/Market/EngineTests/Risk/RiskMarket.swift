@@ -138,7 +138,7 @@ final class RiskMarket: RiskSuite {
   func margin(_ trader: PublicKey) throws -> MarginView { try #require(market.account(trader)).margin }
   func equity(_ trader: PublicKey) -> Amount { market.account(trader)?.margin.equity ?? .min }
   func stage(_ trader: PublicKey) -> LiquidationStage? {
-    market.house.tables.liquidations[AccountKey(AccountID(trader))]?.stage
+    market.house.defaults.liquidations[AccountKey(AccountID(trader))]?.stage
   }
 
   var insurance: Amount { market.house.funds(required: 0).insurance }

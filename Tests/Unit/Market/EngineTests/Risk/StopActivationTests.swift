@@ -39,7 +39,7 @@ struct StopActivationTests: RiskSuite {
     let venue = RiskMarket(insurance: 50_000, listing: [laterBTC], version: 3)
     venue.hedgeBobAgainstAlice()
     venue.price(79_000, rounds: 6)
-    #expect(venue.held(bob, btc) == 0 && venue.market.house.tables.reliefs.count == 1)
+    #expect(venue.held(bob, btc) == 0 && venue.market.house.market.reliefs.table.count == 1)
     // That leaves him 3,000, which is below the stop level.
     venue.price(76_000)
     upgrade(venue)
@@ -58,7 +58,7 @@ struct StopActivationTests: RiskSuite {
     #expect(!venue.turns.isEmpty && venue.held(alice, btc) == 1_000)
     upgrade(venue)
     venue.price(index)
-    #expect(venue.stage(alice) == nil && venue.equity(alice) >= 0 && venue.market.house.tables.closeOuts.count == 0)
+    #expect(venue.stage(alice) == nil && venue.equity(alice) >= 0 && venue.market.house.defaults.closeOuts.count == 0)
     #expect(venue.held(bob, btc) > 0 && venue.held(maker, btc) == -1_000)
     #expect(venue.layers == (index < 80_000 ? [4: usd(10_000)] : [:]))
   }

@@ -86,7 +86,9 @@ import Wire
     #expect(timesToExpiry.contains { (0..<Limits.settlementWindow).contains($0) })
     let state: LedgerState = try network.state()
     var delays: Set<Bool> = []
-    state.clearing.tables.withdrawals.forEach { _, _, record in delays.insert(record.payableFrom > record.requested) }
+    state.clearing.custody.tables.withdrawals.forEach { _, _, record in
+      delays.insert(record.payableFrom > record.requested)
+    }
     #expect(delays == [false, true])
     #expect(state.clearing.validators.map(\.name) == ["node0", "node1", "node2", "node4"])
   }

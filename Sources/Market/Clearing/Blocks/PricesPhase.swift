@@ -1,0 +1,128 @@
+// Phase 6 of a block: new price rounds, and what the other parts do about them.
+
+import Governance
+import Ledger
+import Primitives
+
+extension ClearingHouse {
+  mutating func applyPrices() {
+    if !defaults.isIdle(in: market) { defaults.prepareForPrices(in: &market) }
+    // Whether prices have changed is told by stored counters, so that a restarted node checks margins in the same blocks.
+    let roundsBefore = market.totals.rounds
+    let settledBefore = market.totals.settledInstruments
+    let firstEvent = market.log.events.count
+    let steps = market.marks.countsGaps ? StepGains(since: &market.marks) : nil
+
+    // An expiry that a minute without prices has made final is not settled on later ones (rule 27).
+    settleExpiries()
+    completeRounds()
+    followAnchor()
+    if market.areMarksOutdated { market.refreshMarks() }
+    trading.openPending(in: &market)
+    settleExpiries()
+    settlement.pruneInstruments(trading: &trading, in: &market)
+    if trading.listByRules(in: &market) { market.refreshMarks() }
+    if market.checksSolvency { market.forgetPriceFindings() }
+
+    let hasNewRounds = market.totals.rounds != roundsBefore
+    let hasSettled = market.totals.settledInstruments != settledBefore
+    if hasNewRounds || hasSettled || market.isRemarkedByUpgrade || market.block.hasNewMargins {
+      let everyAccount = rebuildsBeforeTransactions
+      if let steps {
+        defaults.endSteps(steps, settledFrom: firstEvent, everyAccount: everyAccount, trading: &trading, in: &market)
+      } else {
+        defaults.checkMargins(everyAccount: everyAccount, trading: &trading, in: &market)
+      }
+    }
+    if hasNewRounds, trading.tables.volatilities.count > 0 {
+      openTransaction()
+      trading.repriceVolatilityOrders(in: &market)
+      market.transaction.close()
+    }
+  }
+
+  private mutating func settleExpiries() {
+    let roundsMin = market.settlementRounds
+    settlement.settleExpiries(roundsMin: roundsMin, trading: &trading, in: &market)
+  }
+
+  // MARK: Rounds
+
+  private var roundContext: RoundContext {
+    RoundContext(now: market.now, isHeld: market.block.isHeld, expiries: market.listedExpiries)
+  }
+
+  private mutating func completeRounds() {
+    guard market.oracle.hasObservedFeeds else { return }
+    let context = roundContext
+    for feed in market.oracle.takeObservedFeeds() {
+      if let round = market.oracle.completeRound(of: feed, context, under: market.rulebook) { publish(round) }
+    }
+  }
+
+  /// Tells the other parts of a round that the oracle has completed.
+  private mutating func publish(_ round: CompletedRound) {
+    let key = round.key
+    if let observed = round.observed { ValidatorActions.judge(observed, in: &market) }
+    market.log.countRound()
+    if let previous = round.previous {
+      trading.callAuctionsAfterOutage(of: key, since: previous.time, until: round.record.time, in: &market)
+    }
+    market.emit(
+      .price(underlying: key.underlying, expiry: key.expiry, round: round.record.round, price: round.record.price))
+    let now = market.now
+    if let changed = market.oracle.countOutage(endedBy: round, under: market.rulebook, at: now) {
+      announceAddOn(changed, of: key.underlying)
+    }
+  }
+
+  /// On a shard, applies what the anchor has sent: new terms, then listings and settlements in their order, and then
+  /// prices, which may be for the new listings (GOV-8, SHARD-2).
+  private mutating func followAnchor() {
+    guard !progress.anchorNews.isEmpty else { return }
+    let news = progress.anchorNews
+    progress.anchorNews = []
+    for case .prices(_, let history) in news {
+      guard let amendments = history?.amendments else { continue }
+      AnchorTerms.follow(amendments, trading: &trading, custody: &custody, in: &market)
+    }
+    for case .update(let update) in news { followAnchor(update) }
+    let context = roundContext
+    for case .prices(let feeds, let history) in news {
+      for feed in feeds {
+        let round = market.oracle.adoptAnchorRound(
+          feed.record, of: feed.key, history: history, context, under: market.rulebook)
+        if let round { publish(round) }
+      }
+    }
+  }
+
+  private mutating func followAnchor(_ update: MarketUpdate) {
+    switch update {
+    case .listing(let listing):
+      if let control = ControlUpdate(listing) {
+        Measures.follow(control, trading: &trading, in: &market)
+      } else {
+        // An instrument that has expired on the way is refused, and never traded here.
+        try? trading.list(listing, in: &market)
+      }
+    case .settlement(let key, let price): settlement.settle(key, at: price, trading: &trading, in: &market)
+    }
+  }
+
+  // MARK: Payoffs
+
+  /// Books a share of a large expiry's payoffs. The block's senders come first, so that their records show the cash
+  /// that they spend (SETTLE-2).
+  mutating func bookPayoffs(before inputs: [TransactionInput]) {
+    guard market.portfolios.unpaidCount > 0 else { return }
+    var senders: [AccountIndex] = []
+    for input in inputs where input.signatureValid && !Mutant.has(.touchLeavesPayoff) {
+      guard let transaction = input.transaction, let account = market.portfolios.find(transaction.account),
+        market.maySign(transaction.signer, for: transaction.account)
+      else { continue }
+      senders.append(account)
+    }
+    settlement.bookPayoffs(senders: senders, trading: trading, in: &market)
+  }
+}

@@ -1,0 +1,85 @@
+// Phase 2 of a block: new rules and terms, and the periods that an outage prolongs (docs/spec/protocol/periods.md).
+//
+// Records of periods hold times of day, which proofs and released clients read. So after an outage their ends move, and
+// nothing needs a second clock.
+
+import Governance
+import Ledger
+import Outage
+import Primitives
+
+extension ClearingHouse {
+  mutating func applyNewTerms(_ input: BlockInput) {
+    ValidatorActions.beginBlock(input, in: &market)
+    prolongPeriods()
+    advanceMarginNotices()
+    Measures.lapse(trading: &trading, in: &market)
+    MarketChanges.enactDecided(trading: &trading, custody: &custody, in: &market)
+    let now = market.now
+    if market.block.isHeld { market.oracle.renewGraces(under: market.rulebook, at: now) }
+    if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
+    // This comes after governance, so that the rules, the validators and the maximum add-on are those of this block.
+    guard market.rules.chargesForOutages else { return }
+    for number in market.terms.underlyings.indices {
+      let underlying = UnderlyingID(truncatingIfNeeded: number)
+      let changed = market.oracle.beginOutageBlock(of: underlying, ledBy: input.leader, under: market.rulebook, at: now)
+      if let changed { announceAddOn(changed, of: underlying) }
+    }
+  }
+
+  mutating func announceAddOn(_ schedule: AddOnSchedule, of underlying: UnderlyingID) {
+    market.refreshRates()
+    market.emit(
+      .outageAddOn(
+        underlying: underlying, addOnPpm: schedule.addOnPpm, nextAddOnPpm: schedule.nextAddOnPpm,
+        nextAt: schedule.nextAt))
+  }
+
+  /// Finds out how much of the time since the previous block was an outage, on that block's state (PERIOD-2, PERIOD-4).
+  mutating func measureOutage() {
+    let timeBefore = market.block.timeBefore
+    let underlyings = market.terms.underlyings.count
+    let wasIdle = market.rules.pausesPeriods && !market.oracle.hadPrices(at: timeBefore, underlyings: underlyings)
+    market.block.outage = RunningTime.outage(inGap: market.block.time - timeBefore, wasIdle: wasIdle)
+    progress.wasMarketStopped = (wasIdle || market.block.isHeld) && market.portfolios.tables.positions.count > 0
+  }
+
+  /// Each part moves the ends of its periods, before any of them can end or begin (PERIOD-3).
+  private mutating func prolongPeriods() {
+    guard market.rules.pausesPeriods, !Mutant.has(.periodsRunInOutage) else { return }
+    let outage = market.block.outage
+    let timeBefore = market.block.timeBefore
+    let time = market.block.time
+
+    // A notice of higher margins is for closing positions, so it also waits while blocks come but nobody can trade.
+    let withoutTrading = progress.wasMarketStopped ? time - timeBefore : outage
+    if withoutTrading > 0 {
+      market.rulebook.prolongNotices(by: withoutTrading)
+      market.oracle.postponeRises(by: withoutTrading, at: time, under: market.rulebook)
+    }
+
+    guard outage > 0 else { return }
+    custody.prolongPeriods(by: outage, in: market)
+    market.rulebook.governance.prolongPeriods(by: outage, at: time)
+    market.reliefs.prolong(by: outage, runningAt: timeBefore)
+    trading.prolongAuctions(by: outage, runningAt: timeBefore)
+  }
+
+  /// Begins and ends the notices of the margin floor and the stop level, after an upgrade (MARGIN-5, STOP-9).
+  private mutating func advanceMarginNotices() {
+    let now = market.now
+    let hasFloor = market.marks.stage == .inForce || Mutant.has(.marginNoticeSkipped)
+    let hasStopLevel = market.marks.stopStage == .inForce
+    if market.rulebook.awaitsFloorNotice, market.rulebook.advanceFloorNotice(at: now, isNeedless: hasFloor) {
+      market.refreshRates()
+    }
+
+    guard market.rulebook.awaitsStopNotice else { return }
+    // Version 4 does not know who won an earlier gap, so it waits until the older rules have shared that loss.
+    guard market.checksSolvency || !defaults.isSharingLoss(in: &market) else { return }
+    let isNeedless = hasStopLevel || Mutant.has(.stopNoticeSkipped)
+    guard market.rulebook.advanceStopNotice(at: now, isNeedless: isNeedless) else { return }
+    market.refreshRates()
+    if !hasStopLevel { market.block.hasNewMargins = true }
+  }
+}

@@ -1,0 +1,57 @@
+// Gathers the view of an account from the parts that know something about it.
+
+import Ledger
+import Primitives
+
+extension AccountView {
+  /// Nil if there is no such account. It may bring the account's risk arrays up to date.
+  init?(of id: AccountID, trading: Trading, in market: inout MarketState) {
+    guard let account = market.portfolios.find(id) else { return nil }
+    let requirement = market.portfolios.statement(account)
+    self.init(of: account, requirement, trading: trading, in: market)
+  }
+
+  private init(of account: AccountIndex, _ requirement: Requirement, trading: Trading, in market: MarketState) {
+    let id = market.portfolios[account].id
+    let record = market.portfolios.record(account)
+    // Cash and positions are as the records and events have them, so that a client that follows those counts no payoff twice.
+    let held = market.portfolios.positions(of: account) + market.portfolios.unpaidPositions(of: account)
+    let positions = held.map { PositionView($0, trading: trading, in: market) }.sorted { $0.instrument < $1.instrument }
+    let orderIDs = market.portfolios.orders(of: account).flatMap(\.ids).sorted()
+    let acceptances = trading.tables.acceptances[AccountKey(id)]?.acceptances ?? []
+    let subAccount = market.subAccount(id)
+
+    var margin = MarginView(
+      mode: MarginMode(record), equity: requirement.equity, initial: requirement.initial,
+      maintenance: requirement.maintenance, excess: requirement.excess, outageAddOn: requirement.outageAddOn)
+    margin.stopLevel = requirement.stop
+    margin.raise = requirement.raise
+
+    // Keys and acceptances that end with the last block are of no use in the next.
+    self.init(
+      account: id, cash: record.cash, positions: positions,
+      orders: orderIDs.compactMap { trading.order($0, in: market) }, triggers: trading.triggers(of: id), margin: margin,
+      fees: trading.feeView(account, in: market),
+      delegations: market.validDelegations(of: id).filter { $0.until > market.height }, owner: subAccount?.owner,
+      subAccount: subAccount?.number, subAccounts: market.subAccounts(of: id),
+      acceptances: acceptances.filter { $0.until > market.now }, protections: trading.protections(of: id, in: market),
+      lease: trading.tables.leases[AccountKey(id)])
+    if let expiries = market.delegations.tables.keyExpiries[AccountKey(id)] { keyExpiries = expiries.times }
+  }
+}
+
+extension PositionView {
+  /// A position whose payoff is fixed and not yet booked shows that payoff as its mark.
+  fileprivate init(_ holding: Holding, trading: Trading, in market: MarketState) {
+    let number = holding.instrument
+    let average = Int128(holding.entry) * Int128(Limits.pricePerLot) / Int128(max(1, holding.quantity.magnitude))
+    var markPrice = market.marks[number].price
+    if market.portfolios.isUnpaid(number) {
+      let settlementPrice = trading.record(of: number, in: market).settlementPrice
+      markPrice = market.payoff(of: number, at: settlementPrice) &* Limits.pricePerLot
+    }
+    self.init(
+      instrument: market.marks[number].id, quantity: holding.quantity,
+      averagePrice: Int64(clamping: Int128(holding.quantity.signum()) * average), markPrice: markPrice)
+  }
+}

@@ -1,0 +1,68 @@
+// Cash that enters the house, and the reversal of a deposit that was booked by mistake.
+//
+// A lone custodian books through `deposit`. In a market with sources, a quorum books through Attestations.swift.
+
+public import Defaults
+import Ledger
+public import MarketState
+public import Primitives
+
+extension Custody {
+  /// Books money that the lone custodian has received elsewhere. A reference counts once (rule 2), except that a negative
+  /// amount reverses its credit and opens it again (CUSTODY-11).
+  public mutating func deposit(
+    _ deposit: Deposit, defaults: DefaultManagement, in market: inout MarketState
+  ) throws(Rejection) {
+    let key = DepositKey(deposit.reference)
+    if tables.deposits.contains(key) {
+      guard tables.reversals.permits(deposit) else { throw Rejection(.duplicateReference) }
+      if deposit.amount < 0 {
+        try reverse(deposit, defaults: defaults, in: &market)
+        return
+      }
+    }
+    try receive(deposit.amount, for: deposit.account, reference: deposit.reference, in: &market)
+    let record = DepositRecord(account: deposit.account, amount: deposit.amount, height: market.height)
+    tables.deposits.put(record, for: key)
+  }
+
+  /// Credits money from outside. The first deposit opens the account (rule 1). The caller makes sure that the reference is
+  /// not used twice. Nothing has changed when this throws.
+  public mutating func receive(
+    _ amount: Amount, for id: AccountID, reference: Digest, in market: inout MarketState
+  ) throws(Rejection) {
+    guard amount > 0, amount <= Limits.maxTransfer, !SystemAccount.isReserved(id),
+      let total = market.totals.deposits.adding(amount), total <= Limits.maxDeposits
+    else { throw Rejection(.badAmount) }
+    let existing = market.portfolios.find(id)
+    if let existing, !market.portfolios.hasRoom(existing) { throw Rejection(.badAmount) }
+
+    let account = try market.admitAccount(id)
+    market.portfolios.move(amount, from: .external, to: account)
+    market.log.countDeposit(amount)
+    if existing == nil, market.rules.reversesDeposits, !market.isShard {
+      tables.reversals.noteOpening(of: id, at: market.height)
+    }
+    tables.reversals.note(Deposit(account: id, amount: amount, reference: reference), at: market.height)
+    market.emit(.deposit(account: id, amount: amount, reference: reference))
+  }
+
+  /// Takes a deposit back. The booking has a negative amount, and `DepositReversals` has permitted it (CUSTODY-11).
+  /// Nothing has changed when this throws.
+  mutating func reverse(_ booking: Deposit, defaults: DefaultManagement, in market: inout MarketState)
+    throws(Rejection)
+  {
+    // `DepositReversals` only learns of a signature at the end of its block.
+    guard let account = market.portfolios.find(booking.account), !market.commands.hasSignedInBlock(account) else {
+      throw Rejection(.duplicateReference)
+    }
+    try Self.requirePayable(-booking.amount, from: account, defaults: defaults, in: &market)
+    market.portfolios.move(-booking.amount, from: account, to: .external)
+    market.log.countDeposit(booking.amount)
+    tables.reversals.note(booking, at: market.height)
+    market.emit(.deposit(account: booking.account, amount: booking.amount, reference: booking.reference))
+  }
+
+  /// Makes an account's deposits final, because somebody has shown that it is theirs (CUSTODY-11).
+  public mutating func claimAccount(_ id: AccountID) { tables.reversals.claim(id) }
+}

@@ -1,0 +1,58 @@
+// What other parts ask before cash or positions leave an account: that it does not escape a liquidation or a debt that way.
+
+import Ledger
+public import Primitives
+
+extension DefaultManagement {
+  /// Requires that `amount` is free cash which the account's initial margin does not need, on fresh prices (rule 3). Nothing
+  /// leaves before others have back what they paid for the account (LIQ-9).
+  public func requireFree(
+    _ amount: Amount, _ account: AccountIndex, for use: PriceUse = .irreversible, in market: inout MarketState
+  ) throws(Rejection) {
+    try market.checkFree(account, amount)
+    try requireMargin(account, without: amount, for: use, in: &market)
+  }
+
+  /// Requires the same as `requireFree`, apart from the cash itself.
+  public func requireMargin(
+    _ account: AccountIndex, without amount: Amount, for use: PriceUse = .irreversible, withRaise: Bool = true,
+    in market: inout MarketState
+  ) throws(Rejection) {
+    let owes = owesWaterfall(market.portfolios[account].key)
+    try market.requireMargin(account, without: amount, for: use, withRaise: withRaise, owesWaterfall: owes)
+  }
+
+  /// Requires that a party to a transfer of positions is not in trouble, and that all it holds has a fresh price (P3).
+  ///
+  /// - Parameter mayBeCalled: Whether it is a parcel that is being emptied, which may lack margin (LINK-7).
+  public func requireHealthy(_ account: AccountIndex, mayBeCalled: Bool = false, in market: inout MarketState)
+    throws(Rejection)
+  {
+    if market.checksSolvency, mayBeCalled {
+      try requireSolventParcel(account, in: &market)
+      return
+    }
+    // A relief can keep a parcel warned and below its margin for long, so such a parcel need only be solvent (LINK-7).
+    let key = market.portfolios[account].key
+    let hasRelief = mayBeCalled && market.reliefs.contains(key)
+    guard mayBeCalled || !market.portfolios.record(account).marginCall else { throw Rejection(.marginCall) }
+    let isInTrouble = hasRelief ? isInLiquidation(key) : liquidations.contains(key)
+    guard !isInTrouble else { throw Rejection(.marginCall) }
+    guard market.pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
+
+    // Margin calls come only with new prices, so the account may have fallen below its margin without one.
+    let state = market.portfolios.statement(account)
+    let equityMin = hasRelief ? 0 : state.maintenance
+    guard state.equity >= equityMin else { throw Rejection(.marginCall) }
+  }
+
+  /// From version 4 a liquidation has no deadline, so a parcel cannot wait for its end. It may be emptied if it owes nothing and
+  /// has no open gain that a charge could still reach (LINK-7).
+  private func requireSolventParcel(_ account: AccountIndex, in market: inout MarketState) throws(Rejection) {
+    let owes = owesWaterfall(market.portfolios[account].key) || market.portfolios.equity(account) < 0
+    guard !owes else { throw Rejection(.marginCall) }
+    guard market.pricesPermit(.trade, account: account), market.portfolios.openGain(account) <= 0 else {
+      throw Rejection(.stalePrice)
+    }
+  }
+}

@@ -1,0 +1,38 @@
+// The limits on what default management does in one block, so that a mass liquidation cannot stall the chain (STOP-8).
+
+import Ledger
+import Primitives
+
+/// What default management has spent, and may still do, in the open block. It is not stored, and every block starts anew.
+///
+/// The allowances count down. Work that has begun is finished, so they can end below zero.
+struct DefaultBudget: StateTables {
+  /// A turn counts `workPerTurn` and one unit for each position. A tear-up counts one for each holder that it asks.
+  static let workPerTurn: Int = 8
+  static let cureWorkMax: Int = 16_384
+  static let sliceWorkMax: Int = 2_304
+
+  /// What the insurance fund has paid to bidders and backstop providers.
+  var drawn: Amount = 0
+  /// Whether withdrawals from the default fund are suspended (LIQ-13).
+  var isFundHeld: Bool = false
+  /// The bids of each owner, whether or not they succeeded.
+  var bidAttempts: [AccountIndex: Int] = [:]
+  /// The bids that may still execute.
+  var bids: Int = Limits.maxBids
+  /// The positions that takeovers may still move.
+  var moves: Int = Limits.maxLiquidationMoves
+  /// The work that is left for cures.
+  var cures: Int = DefaultBudget.cureWorkMax
+  /// The work that is left for turns above the stop level.
+  var slices: Int = DefaultBudget.sliceWorkMax
+  /// The forced fills that are left.
+  var fills: Int = Limits.maxLiquidationFills
+  /// The orders and triggers that may still be cancelled.
+  var cancels: Int = Limits.maxLiquidationCancels
+  /// What the block's prices left each debtor owing before the waterfall paid. It bounds the cost of its cure (STOP-4).
+  var debts: [AccountIndex: Amount] = [:]
+
+  /// It has no tables. It conforms so that the compiler can check that `DefaultManagement` lists every stored property.
+  mutating func list(_ visitor: inout some TableVisitor) {}
+}

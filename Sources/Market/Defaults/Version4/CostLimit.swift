@@ -1,0 +1,121 @@
+// What a forced sale may cost (STOP-4).
+//
+// One limit covers slippage, fees and rewards together, and a sale may use the same fraction of it as of the maintenance margin
+// that it frees. For example, an account with a margin of 10,000 and an equity of 2,500 has a limit of 2,500, because that is
+// less than 30 % of the margin. In a cure, a fill that frees 2,000 of the margin may cost 500.
+
+import Ledger
+import Primitives
+
+/// Why an account's positions are being sold.
+enum SaleCause: Equatable {
+  /// It is above its stop level, and so many turns have counted.
+  case gradual(turns: UInt32)
+  /// It is solvent, but below its stop level.
+  case stop
+  /// Another's default has taken its hedge or its gain.
+  case victim
+  /// The prices left it owing this amount.
+  case debt(Amount)
+
+  init(ofCureWithDebt debt: Amount, isVictim: Bool) {
+    if debt > 0 {
+      self = .debt(debt)
+    } else {
+      self = isVictim ? .victim : .stop
+    }
+  }
+
+  var isCure: Bool {
+    switch self {
+    case .gradual: false
+    case .stop, .victim, .debt: true
+    }
+  }
+
+  /// A victim is not at fault, and a debtor's fee would only come out of the funds (LIQ-5).
+  var paysLiquidationFee: Bool {
+    switch self {
+    case .gradual, .stop: true
+    case .victim, .debt: false
+    }
+  }
+}
+
+/// The limit of one sale, and what the sale has spent of it.
+struct CostLimit {
+  // The most that freeing all of the margin may cost, as a share of that margin.
+  private static let solventCostMaxPpm: Int64 = 300_000
+  private static let victimCostMaxPpm: Int64 = 10_000
+  private static let debtorCostMaxPpm: Int64 = 100_000
+
+  /// The maintenance margin when the sale began.
+  private let margin: Amount
+  /// What freeing all of `margin` may cost, with the liquidation fee.
+  private var limit: Amount = 0
+  /// The part of `limit` that buyers may get, as slippage or as a reward.
+  private(set) var offer: Amount = 0
+  /// The limit if equity were plentiful, plus what fills better than the mark have gained. Tearing up a leg can raise the
+  /// margin, and this keeps that from raising the cost.
+  private var ceiling: Amount = 0
+  private(set) var spent: Amount = 0
+
+  init(of firm: FirmAccount, _ cause: SaleCause, in market: inout MarketState) {
+    margin = firm.cover(findsStop: false, in: &market).maintenance
+    // Until its book has closed, nobody knows how much of a pool's equity is the member's, so it pays nothing (POOL-5).
+    guard firm.isOnSale || !firm.key.id.isPool else { return }
+    let terms = market.terms.liquidation
+
+    // An account that another's default has hit is not at fault, so it pays least.
+    let solventPpm = min(Self.solventCostMaxPpm, terms.discountEnd)
+    ceiling = shareOfMargin(cause == .victim ? Self.victimCostMaxPpm : solventPpm)
+    limit = min(firm.sureEquity(in: &market), ceiling)
+    if case .debt(let debt) = cause {
+      // A debtor has nothing, so the house's own funds pay, and never more than the debt again.
+      let funds = market.portfolios.cash(.houseCapital).saturatingAdding(market.portfolios.cash(.insurance))
+      limit = min(debt, shareOfMargin(Self.debtorCostMaxPpm), funds)
+    }
+    if Mutant.has(.salePriceUnlimited) { limit = margin }
+
+    offer = limit
+    // Whoever can empty a book by raising margins must not be able to buy at a discount there (HALT-8).
+    if firm.isUnderUnconfirmedRaise(in: market) { offer = min(offer, shareOfMargin(terms.discountStart)) }
+    if case .gradual(let turns) = cause {
+      // The house can wait here. The discount stays at its start for the book turns, and then rises in a straight line.
+      let auctionTurn = min(max(0, Int64(turns) - terms.bookTurns), terms.auctionTurns)
+      let risePpm = (terms.discountEnd - terms.discountStart) * auctionTurn / terms.auctionTurns
+      offer = min(offer, shareOfMargin(terms.discountStart + risePpm))
+    }
+    invariant(offer <= limit, "buyers are offered more than the limit")
+  }
+
+  private func shareOfMargin(_ sharePpm: Int64) -> Amount { Amount(Int128(margin) * Int128(sharePpm) / Ppm.million) }
+
+  /// The fraction of `whole` that freeing so much of the margin earns, but no more than is left of the limit.
+  func part(of whole: Amount, freeing freed: Amount) -> Amount {
+    let unspent = limit - min(limit, spent)
+    let earned = Amount(clamping: Int128(whole) * Int128(freed) / Int128(max(1, margin)))
+    return min(unspent, earned)
+  }
+
+  /// What a buyer may get for freeing so much margin.
+  func offer(freeing freed: Amount) -> Amount { part(of: offer, freeing: freed) }
+
+  /// What freeing so much margin may cost with the liquidation fee.
+  func limit(freeing freed: Amount) -> Amount { part(of: limit, freeing: freed) }
+
+  /// What the sale may still cost however the margin has changed. It can be negative.
+  var roomBelowCeiling: Amount { ceiling - spent }
+
+  /// Counts what a fill has cost against the mark. A negative cost is a gain, which does not refill the limit.
+  mutating func countFill(costing cost: Amount) {
+    if cost > 0 {
+      spent += cost
+    } else {
+      ceiling = ceiling.saturatingAdding(-cost)
+    }
+  }
+
+  /// Counts a liquidation fee or a reward.
+  mutating func countPayment(_ amount: Amount) { spent += amount }
+}

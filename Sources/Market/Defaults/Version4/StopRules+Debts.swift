@@ -1,0 +1,63 @@
+// Finds the debts that a block's prices have revealed, and has them paid before any order or payout (CHARGE-3).
+
+import Ledger
+import Primitives
+import Trading
+
+extension StopRules {
+  /// - Parameters:
+  ///   - uncovered: The accounts that the margin check did not find clearly covered.
+  ///   - steps: What everybody gained or lost in the steps that have just ended.
+  static func payDebts(
+    among uncovered: [AccountIndex], from steps: StepGains, defaults: inout DefaultManagement, trading: Trading,
+    in market: inout MarketState
+  ) {
+    var gains = steps
+    Deferrals.release(into: &gains, in: &market)
+
+    var debts: [AccountAmount] = []
+    var hiddenDebts: [AccountAmount] = []
+    for account in market.portfolios.debtors(among: uncovered, after: gains) {
+      let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+      let (debt, hidden) = deficit(of: firm, after: gains, defaults: defaults, in: &market)
+      if hidden > 0 { hiddenDebts.append((account, hidden)) }
+      guard debt > 0 else { continue }
+      let stage: LiquidationStage = market.portfolios.isFlat(account) ? .debt : .insolvent
+      announce(stage, of: firm, reward: 0, in: &market)
+      debts.append((account, debt))
+      defaults.budget.debts[account] = debt
+    }
+
+    var loss = LossSharing(debts: debts)
+    loss.drawOnFunds(defaults: &defaults, in: &market)
+    for payer in loss.chargeWinners(of: gains, deferring: hiddenDebts, defaults: &defaults, in: &market) {
+      reviewVictim(payer, defaults: &defaults, trading: trading, in: &market)
+    }
+
+    // An account without positions gets no turn, so its liquidation has to end here.
+    for account in flatAccounts(defaults: defaults, in: market) {
+      let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+      releaseIfCovered(firm, defaults: &defaults, in: &market)
+    }
+  }
+
+  /// Divides an account's negative equity into the debt that is paid now, and the hidden debt that an open step may yet make
+  /// good (CHARGE-3, CHARGE-6). A part that is not positive means none.
+  private static func deficit(
+    of firm: FirmAccount, after gains: StepGains, defaults: DefaultManagement, in market: inout MarketState
+  ) -> (debt: Amount, hidden: Amount) {
+    // Marks that were in doubt at the activation count as firm, so beside an open step only a new loss is certain.
+    let certainMax = firm.isComplete ? Amount.max : market.portfolios.loss(of: firm.account, in: gains)
+    let missing = min(certainMax, 0 &- market.portfolios.stepEquity(firm.account))
+    let isCureDue = defaults.liquidations[firm.key]?.isUrgent == true
+    let debt = isCureDue ? min(firm.cover(in: &market).debt, missing) : 0
+    return (debt, hidden: missing > debt ? missing - debt : 0)
+  }
+
+  /// The accounts that are warned or in liquidation and have no positions, oldest first.
+  private static func flatAccounts(defaults: DefaultManagement, in market: MarketState) -> [AccountIndex] {
+    var accounts = defaults.accountsWithRecords(in: market)
+    accounts.removeAll { !market.portfolios.isFlat($0) }
+    return accounts.sorted()
+  }
+}

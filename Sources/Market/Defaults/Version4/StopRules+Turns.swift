@@ -1,0 +1,176 @@
+// Whose turn it is, and what a turn does (STOP-5, STOP-8).
+//
+// A turn cancels the account's orders and then sells. Above the stop level it sells one slice, at a limit that rises from
+// turn to turn. Below the stop level it is a cure (StopRules+Cure.swift).
+
+import Ledger
+import Primitives
+import Trading
+
+extension StopRules {
+  private typealias DueTurn = (isCure: Bool, account: AccountIndex)
+
+  /// Gives a turn to every trader, or every pool, that is due one, as long as the block's budget lasts.
+  static func takeTurns(
+    ofPools: Bool, defaults: inout DefaultManagement, trading: inout Trading, in market: inout MarketState
+  ) {
+    // A pool on sale is in liquidation whatever its margin (POOL-4).
+    for key in defaults.poolSales.sortedKeys() where !defaults.isInLiquidation(key) {
+      if let sale = defaults.poolSales[key] { defaults.liquidations.put(sale.progress, for: key) }
+    }
+
+    var queue = dueTurns(ofPools: ofPools, defaults: defaults, trading: trading, in: &market)[...]
+    var holders = HolderQueues()
+    while defaults.budget.allowsAnotherTurn, let (isCure, account) = queue.popFirst() {
+      guard isCure || defaults.budget.slices > 0 else { continue }
+      let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+      takeTurn(of: firm, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+      market.portfolios.leaveCells(of: account)
+
+      // A tear-up can take a holder's hedge, and that holder is cured in this block too. A pool waits for the pools' turns.
+      for holder in holders.takeClosed() {
+        let needsCure = reviewVictim(holder, defaults: &defaults, trading: trading, in: &market)
+        if needsCure, ofPools || !market.portfolios[holder].id.isPool { queue.append((isCure: true, holder)) }
+      }
+    }
+  }
+
+  // MARK: The queue
+
+  /// Cures come first, beginning with the account that is furthest below its stop level. The other turns follow, beginning
+  /// with the account that has waited longest. The older account wins a tie.
+  private static func dueTurns(
+    ofPools: Bool, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
+  ) -> [DueTurn] {
+    let now = market.currentRound
+    let candidates = turnCandidates(ofPools: ofPools, defaults: defaults, in: market)
+    guard !candidates.isEmpty else { return [] }
+    var isUsable = [Bool](repeating: false, count: market.marks.instruments.count)
+    for number in trading.heldContracts(in: market) {
+      isUsable[number.offset] = !trading.isStepOpen(number, in: market)
+    }
+
+    var cures: [(aboveStop: Int128, account: AccountIndex)] = []
+    var slices: [(acted: Round, account: AccountIndex)] = []
+    for (account, record) in candidates where market.portfolios.holdsAny(account, of: isUsable) {
+      // A pool's book may have closed since its review, which changes the equity that counts.
+      if record.isUrgent || ofPools {
+        let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+        let cover = firm.cover(in: &market)
+        if record.isUrgent || firm.mustStop(cover) {
+          cures.append((Int128(cover.equity) - Int128(cover.stop), account))
+          continue
+        }
+      }
+      if record.acted < now { slices.append((record.acted, account)) }
+    }
+    cures.sort { $0 < $1 }
+    slices.sort { $0 < $1 }
+    return cures.map { (isCure: true, $0.account) } + slices.map { (isCure: false, $0.account) }
+  }
+
+  /// The accounts in liquidation whose records alone do not rule out a turn. Their order differs between nodes.
+  private static func turnCandidates(ofPools: Bool, defaults: DefaultManagement, in market: MarketState)
+    -> [(account: AccountIndex, record: LiquidationRecord)]
+  {
+    let now = market.currentRound
+    var candidates: [(account: AccountIndex, record: LiquidationRecord)] = []
+    defaults.liquidations.forEach { key, _, record in
+      guard key.id.isPool == ofPools, record.stage != .warned else { return }
+      guard record.isUrgent || record.acted < now || ofPools else { return }
+      if let account = market.portfolios.find(key.id) { candidates.append((account, record)) }
+    }
+    return candidates
+  }
+
+  // MARK: One turn
+
+  private static func takeTurn(
+    of firm: FirmAccount, holders: inout HolderQueues, defaults: inout DefaultManagement, trading: inout Trading,
+    in market: inout MarketState
+  ) {
+    // Earlier turns of this block may have changed the account, so everything is judged anew.
+    guard defaults.isInLiquidation(firm.key), !releaseIfCovered(firm, defaults: &defaults, in: &market),
+      var record = defaults.liquidations[firm.key]
+    else { return }
+    invariant(record.stage != .warned, "an account that is only warned gets a turn")
+    let cover = firm.cover(in: &market)
+    let isVictim = record.stage == .tearUp && record.covered == 0
+    let needsCure = firm.mustStop(cover) || (isVictim && cover.isBelowMaintenance)
+    guard !firm.usable.isEmpty, needsCure || isSliceDue(firm, record, cover, defaults: defaults, in: market) else {
+      if record.isUrgent { defaults.liquidations.update(firm.key) { $0.stage = .book } }
+      return
+    }
+
+    let cancelled = trading.cancelAll(of: firm.account, atMost: .max, in: &market)
+    defaults.budget.cancels -= cancelled ?? 0
+    if !record.hasBegun, !firm.isOnSale { market.log.countLiquidation() }
+
+    // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then.
+    let earlierDebt = record.insolventTurns == 0 ? record.covered : 0
+    let debt = defaults.budget.debts.removeValue(forKey: firm.account) ?? earlierDebt
+    let earlierTurns = record.turns
+    countTurn(in: &record, of: firm, cover, isDebtor: debt > 0, isVictim: isVictim, in: &market)
+    defaults.liquidations.put(record, for: firm.key)
+
+    if !needsCure {
+      sellSlice(of: firm, record, after: earlierTurns, defaults: &defaults, trading: &trading, in: &market)
+    }
+    if needsCure || firm.mustStop(firm.cover(in: &market)) {
+      let cause = SaleCause(ofCureWithDebt: debt, isVictim: isVictim)
+      cure(firm, cause, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+    }
+    let remainder = FirmAccount(firm.account, trading: trading, defaults: defaults, in: &market)
+    releaseIfCovered(remainder, defaults: &defaults, in: &market)
+  }
+
+  /// Whether the account has had no turn in this round, and still has a shortfall.
+  private static func isSliceDue(
+    _ firm: FirmAccount, _ record: LiquidationRecord, _ cover: Cover, defaults: DefaultManagement,
+    in market: MarketState
+  ) -> Bool {
+    record.acted < market.currentRound && firm.goal(defaults: defaults, in: market).shortfall(cover) > 0
+  }
+
+  /// Notes a turn in the record. The count of turns opens the account to bids, and raises its offer.
+  private static func countTurn(
+    in record: inout LiquidationRecord, of firm: FirmAccount, _ cover: Cover, isDebtor: Bool, isVictim: Bool,
+    in market: inout MarketState
+  ) {
+    let terms = market.terms.liquidation
+    let areBookTurnsOver = record.turns >= terms.bookTurns
+    let acceptsBids = areBookTurnsOver || cover.shortfall(to: terms.auctionBelow) > 0
+    record.stage = acceptsBids ? .auction : .book
+    record.acted = market.currentRound
+
+    // The offer does not rise while a risk control, and not the price, may be what keeps buyers away (HALT-8).
+    let isHeldDown =
+      firm.isMostlyRestricted(in: &market) || (areBookTurnsOver && firm.isUnderUnconfirmedRaise(in: market))
+    if isDebtor {
+      record.insolventTurns &+= 1
+    } else if !isVictim, record.turns == 0 || !isHeldDown {
+      record.turns &+= 1
+    }
+  }
+
+  /// A turn above the stop level: offers a slice to the book and, once the offer has reached its limit, calls the backstop.
+  private static func sellSlice(
+    of firm: FirmAccount, _ record: LiquidationRecord, after earlierTurns: UInt32, defaults: inout DefaultManagement,
+    trading: inout Trading, in market: inout MarketState
+  ) {
+    defaults.budget.slices -= DefaultBudget.workPerTurn + firm.usable.count
+    let cause = SaleCause.gradual(turns: record.turns)
+    var sale = ForcedSale(of: firm, cause, defaults: defaults, in: &market)
+    announce(record.stage, of: firm, reward: sale.offer, in: &market)
+    // Otherwise the cached sums for the stop level would be kept up through every trial of the sale, which never reads them.
+    market.portfolios.leaveCells(of: firm.account)
+    sale.sellOnBook(budget: &defaults.budget, trading: &trading, in: &market)
+
+    let turnsBeforeBackstop = market.terms.liquidation.bookTurns + market.terms.liquidation.auctionTurns
+    if earlierTurns >= turnsBeforeBackstop { sale.callBackstop(defaults: &defaults, trading: &trading, in: &market) }
+  }
+}
+
+extension DefaultBudget {
+  fileprivate var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
+}

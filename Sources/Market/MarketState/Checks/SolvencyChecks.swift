@@ -1,0 +1,83 @@
+// How orders, fills and payments come to the `SolvencyCheck` (COVER-3). Before version 4 everything passes here.
+//
+// The check lets an account act if it is covered afterwards, or at least no worse off than before, and if the debts
+// that a large price gap would leave stay within the underlying's allowance.
+
+public import Primitives
+
+extension MarketState {
+  /// An account, with the standard by which its fills are judged.
+  public typealias Party = (account: AccountIndex, role: SolvencyCheck.Role)
+
+  /// The party for an account whose orders are all in the book.
+  public mutating func trader(_ account: AccountIndex) -> Party {
+    (account, portfolios.isCovered(account) ? .covered : .uncovered)
+  }
+
+  /// Why `taker` may not get the signed lots of `fill` from the owner of a resting order, or nil if it may.
+  public mutating func failure(of fill: Hypothesis, for taker: Party, from maker: AccountIndex)
+    -> SolvencyCheck.Failure?
+  {
+    var makerRole = Mutant.has(.makerFillUnchecked) ? .covered : trader(maker).role
+    // A margin raise must not keep a maker from buying in a forced sale.
+    if taker.role == .forced, portfolios.coversBase(maker) { makerRole = .covered }
+    var makerFill = fill
+    makerFill.lots.negate()
+
+    // Nearly all fills pass on bounds that are much cheaper than the check itself.
+    if taker.role == .covered, makerRole == .covered, portfolios.isClearlySolvent(maker, after: makerFill, parties: 2),
+      portfolios.isClearlySolvent(taker.account, after: fill, parties: 2)
+    {
+      return nil
+    }
+    var check = SolvencyCheck()
+    include((maker, makerRole), filling: [makerFill], in: &check)
+    include(taker, filling: [fill], in: &check)
+    return check.failure(in: &portfolios)
+  }
+
+  /// Whether an account that does not cover its initial margin would be no worse off after the fill.
+  public mutating func isNoWorse(_ account: AccountIndex, after fill: Hypothesis) -> Bool {
+    var check = SolvencyCheck()
+    include((account, .uncovered), filling: [fill], in: &check)
+    return check.marginFailure(in: &portfolios) == nil
+  }
+
+  /// Refuses an order that the gap allowance would not let fill at the mark, so that its sender learns why (GAP-3).
+  public mutating func requireGapRoom(for lots: Quantity, at place: OrderPlace) throws(Rejection) {
+    let mark = marks[place.instrument].price ?? 0
+    let fill = Hypothesis(instrument: place.instrument, lots: lots, price: mark, fills: true)
+    guard !portfolios.isClearlySolvent(place.account, after: fill, parties: 1) else { return }
+    var check = SolvencyCheck()
+    check.include(place.account, as: .covered, fills: [fill], in: &portfolios)
+    if let failure = check.gapFailure(in: &portfolios) { throw Rejection(failure.code) }
+  }
+
+  /// Checks an account before cash leaves it.
+  public mutating func requireSolvency(
+    of account: AccountIndex, paying amount: Amount, as role: SolvencyCheck.Role = .covered, withRaise: Bool = true
+  ) throws(Rejection) {
+    var check = SolvencyCheck(withRaise: withRaise)
+    check.include(account, as: role, payment: amount, in: &portfolios)
+    try require(check)
+  }
+
+  /// Notes an account's present state, before an action that is judged by its result.
+  public mutating func include(_ account: AccountIndex, in check: inout SolvencyCheck) {
+    guard checksSolvency else { return }
+    let role = trader(account).role
+    check.include(account, as: role, in: &portfolios)
+  }
+
+  /// Adds a party with fills that have not happened yet.
+  public mutating func include(_ party: Party, filling fills: [Hypothesis], in check: inout SolvencyCheck) {
+    // This is a loop, because a closure would copy the market.
+    var countsOwnPrice = false
+    for fill in fills where countsPrice(of: fill.instrument) { countsOwnPrice = true }
+    check.include(party.account, as: party.role, fills: fills, countsPrice: countsOwnPrice, in: &portfolios)
+  }
+
+  public mutating func require(_ check: SolvencyCheck) throws(Rejection) {
+    if let failure = check.failure(in: &portfolios) { throw Rejection(failure.code) }
+  }
+}

@@ -1,0 +1,141 @@
+// Marking to market: gives `Marks` the oracle's prices and the rulebook's margin rates.
+
+import Governance
+import Ledger
+import Oracle
+import Outage
+public import Primitives
+import SealQueue
+
+/// Everything but the terms that the marks depend on. Within a chain of blocks, equal stamps mean equal marks.
+struct PriceStamp: Equatable, Sendable {
+  let rounds: UInt64
+  let settledInstruments: UInt64
+  let rules: ProtocolRules
+  let settlementRounds: Int
+  let checksSolvency: Bool
+}
+
+extension MarketState {
+  /// The least number of rounds in a settlement price (SETTLE-1).
+  public var settlementRounds: Int { rulebook.settlementRounds(lockedAt: seals.lock?.height) }
+
+  /// The expiries that have listed instruments, ascending by underlying and time.
+  public var listedExpiries: [FeedKey] { marks.groups.map(\.key) }
+
+  private var priceStamp: PriceStamp {
+    PriceStamp(
+      rounds: totals.rounds, settledInstruments: totals.settledInstruments, rules: rules,
+      settlementRounds: settlementRounds, checksSolvency: checksSolvency)
+  }
+
+  /// Whether a round, a settlement, a listing or a new version has come since the marks were derived.
+  public var areMarksOutdated: Bool { markedAt != priceStamp || !marks.groups.allSatisfy(\.isMarked) }
+
+  /// False from the activation of a version until that block's prices: so long the marks follow the version before.
+  public var areMarksUnderPresentRules: Bool {
+    guard let markedAt else { return false }
+    return markedAt.rules == rules && markedAt.settlementRounds == settlementRounds
+      && markedAt.checksSolvency == checksSolvency
+  }
+
+  /// Whether this block activates a version that moves marks without a new round (MARK-1, SURF-6).
+  public var isRemarkedByUpgrade: Bool {
+    guard rulebook.governance.protocolState.versionRecord?.since == height else { return false }
+    return marks.groups.contains { $0.source?.forecast != nil || rules.repairsSurfaces && feed($0.key) != nil }
+  }
+
+  /// Brings every mark up to the oracle's prices. Where `other` was derived from the same prices, its results are taken.
+  public mutating func refreshMarks(reusing other: Marks? = nil) {
+    refreshRates()
+    let sources = markSources(reusing: other)
+    marks.follow(sources, reusing: other)
+    markedAt = priceStamp
+  }
+
+  /// Brings the margin rates up to the terms, the index prices and the outage add-ons.
+  public mutating func refreshRates() {
+    let indexes = indexRounds
+    let stages = rulebook.marginStages
+    let rates = marginRates(at: indexes, mayRaise: stages.stop != .scenarios)
+    marks.follow(rates, indexes: indexes, stages: stages)
+  }
+
+  /// Puts terms into force and values everything under them. It stores nothing, so a copy can try out a proposal.
+  public mutating func adopt(_ new: MarketTerms) {
+    guard new != terms else { return }
+    rulebook.use(new)
+    findings.followNewTerms()
+    refreshMarks()
+  }
+
+  /// What the instruments of an expiry are valued on, or would be if `feed` were its latest round.
+  public func expiryMarket(_ key: FeedKey, feed: FeedRecord? = nil) -> ExpiryMarket? {
+    var source = oracle.markSource(of: key, feed: feed, under: rulebook)
+    source?.forecast = marks.group(key)?.source?.forecast
+    return source?.market(expiry: key.expiry)
+  }
+
+  /// What one lot of an instrument pays if it settles at this price.
+  public func payoff(of number: InstrumentIndex, at price: Price) -> Amount {
+    marks[number].kind.payoff(strike: marks[number].id.strike, price: max(0, price))
+  }
+
+  // MARK: Rates
+
+  private var indexRounds: [FeedRecord?] { terms.underlyings.indices.map { feed(FeedKey(UnderlyingID($0))) } }
+
+  private func marginRates(at indexes: [FeedRecord?], mayRaise: Bool) -> [MarginRates] {
+    let announced = rulebook.announcedTerms
+    return indexes.enumerated().map { number, index in
+      let underlying = UnderlyingID(number)
+      let addOnPpm = oracle.tables.outages.addOn(of: underlying)?.schedule.addOnPpm ?? 0
+      var rates = MarginRates(of: underlying, index: index?.price ?? 0, terms: terms, outageRate: addOnPpm)
+      if mayRaise { rates.raise = marginRaise(of: underlying, towards: announced) }
+      return rates
+    }
+  }
+
+  /// An announced or imposed raise binds new risk at once, although it causes no margin call yet (RAISE-1).
+  private func marginRaise(of underlying: UnderlyingID, towards announced: MarketTerms) -> MarginRaise? {
+    var present = terms.risk
+    present.priceRange = priceRange(underlying)
+    var next = announced.risk
+    next.priceRange = announced.leastPriceRange(of: underlying)
+    if Mutant.has(.raiseAwaitsNotice) { next = present }
+    return MarginRaise(from: present, to: next, measurePpm: terms.controls.marginRaisePpm(of: underlying))
+  }
+
+  // MARK: Sources
+
+  private func markSources(reusing other: Marks?) -> [MarkSource?] {
+    marks.groups.map { markSource(of: $0, reusing: other) }
+  }
+
+  /// In the last half hour before an expiry, marks follow the expected settlement price (MARK-1).
+  private func markSource(of group: ExpiryGroup, reusing other: Marks?) -> MarkSource? {
+    guard var source = oracle.markSource(of: group.key, under: rulebook) else { return nil }
+    guard rules.marksFollowSettlementMean, let index = feed(FeedKey(group.key.underlying)) else { return source }
+
+    // A forecast reads up to 1,800 rounds, so it is derived once for each round of the index. An excerpt of another
+    // engine may lack the rounds to derive it at all.
+    let roundsMin = settlementRounds
+    let known = (other?.group(group.key) ?? group).source
+    if known?.forecastIndex == index, other != nil || known?.forecastRounds == roundsMin {
+      source.forecast = known?.forecast
+    } else {
+      source.forecast = oracle.settlementForecast(
+        group.key, index: index, roundsMin: roundsMin, roundSpan: rulebook.roundSpan)
+    }
+
+    if checksSolvency {
+      let hasExpired = index.marketTime >= group.key.expiry
+      source.movingShare = hasExpired ? 0 : source.forecast?.exactShare
+    }
+    if source.forecast != nil {
+      source.forecastIndex = index
+      source.forecastRounds = roundsMin
+    }
+    return source
+  }
+}

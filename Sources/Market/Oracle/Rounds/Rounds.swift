@@ -1,0 +1,140 @@
+// Completes the rounds of a feed from the validators' observations, and records what follows from each (rule 17).
+
+public import ClearingModel
+public import Governance
+import Ledger
+import Outage
+import Portfolios
+public import Primitives
+public import Rulebook
+
+/// What the oracle needs to know about the block in which a round completes.
+public struct RoundContext: Sendable {
+  /// The engine's time.
+  public let now: Timestamp
+  /// Whether the block began while payouts were held on a resumed chain (RESUME-6).
+  public let isHeld: Bool
+  /// The listed expiries, in the order of the marks' groups.
+  public let expiries: [FeedKey]
+
+  public init(now: Timestamp, isHeld: Bool, expiries: [FeedKey]) {
+    self.now = now
+    self.isHeld = isHeld
+    self.expiries = expiries
+  }
+}
+
+/// A round that the oracle has just stored, with what the rest of the engine needs to act on it.
+public struct CompletedRound {
+  public let key: FeedKey
+  public let record: FeedRecord
+  /// The round that it replaces. Nil for a feed's first one.
+  public let previous: FeedRecord?
+  /// What each validator reported, so that governance can find absentees and outliers (H6, J7). Nil for the feed of an expiry,
+  /// and for a round that came from the anchor.
+  public internal(set) var observed: IndexRound?
+  /// On a shard, the outage add-on that came with the round (SHARD-12).
+  let anchorAddOn: AddOnRecord?
+}
+
+extension Oracle {
+  /// An observation counts towards a round if it is at most this many rounds older.
+  private static let observationAgeMaxRounds: Round = 2
+
+  /// Completes the newest round of a feed that a quorum has reached. Nil if there is none, or it was complete before.
+  ///
+  /// A validator has reached a round if it has reported that round or a later one. The round's prices are the medians of all
+  /// observations that are at most two rounds older (rule 17).
+  public mutating func completeRound(
+    of key: FeedKey, _ context: RoundContext, under rulebook: Rulebook
+  ) -> CompletedRound? {
+    let seats = rulebook.validators.count
+    let quorum = rulebook.quorum
+    var observations: [ObservationRecord] = []
+    for index in 0..<seats {
+      if let record = observation(of: key, byValidator: index) { observations.append(record) }
+    }
+    guard observations.count >= quorum else { return nil }
+    let round = observations.map(\.round).sorted(by: >)[quorum - 1]
+    if let last = tables.feeds[key], last.round >= round { return nil }
+    observations.removeAll { $0.round + Self.observationAgeMaxRounds < round }
+    invariant(observations.count >= quorum, "a round completed with less than a quorum")
+
+    let median = Self.median(observations.map(\.price))
+    let record = Self.record(ofRound: round, key, from: observations, median: median, under: rulebook, at: context.now)
+    var completed = adopt(record, of: key, unroundedPrice: median, history: nil, context, under: rulebook)
+    if key.isIndex {
+      // A validator's distance from the index is measured before the index is rounded (COIN-1).
+      let reference = rulebook.rules.pricesCheapCoins ? median : record.price
+      completed.observed = indexRound(round, of: key, median: reference, seats: seats)
+    }
+    return completed
+  }
+
+  /// The times, prices and confidence of a round. `median` is that of the observations' prices.
+  private static func record(
+    ofRound round: Round, _ key: FeedKey, from observations: [ObservationRecord], median: Price,
+    under rulebook: Rulebook, at now: Timestamp
+  ) -> FeedRecord {
+    // Validators may report one round ahead, but no price is younger than its block.
+    let time = min(now, rulebook.genesis.time + Int64(round) * Limits.roundLength)
+    var record = FeedRecord(
+      round: round, time: time, marketTime: rulebook.marketTime(at: time), price: median, volatilities: [])
+    if key.isIndex {
+      record.price = Units.roundedToLotPrice(median)
+    } else {
+      for pillar in SurfaceQuote.pillars.indices {
+        record.volatilities.append(Self.median(observations.map { $0.volatilities[pillar] }))
+      }
+    }
+    // Rounding moves a cheap coin's index far from every observation, and that is no disagreement among validators (COIN-1).
+    var medians = record
+    if rulebook.rules.pricesCheapCoins, !Mutant.has(.confidenceAfterRounding) { medians.price = median }
+    record.confidence = Confidence.of(observations, seats: rulebook.validators.count, medians)
+    return record
+  }
+
+  /// The middle value, or the lower of the two in the middle.
+  private static func median(_ values: [Int64]) -> Int64 {
+    guard !values.isEmpty else { return 0 }
+    let middle = Mutant.has(.medianTooHigh) ? values.count / 2 : (values.count - 1) / 2
+    return values.sorted()[middle]
+  }
+
+  /// Every validator's latest observation of an index, however old, beside the median of the round.
+  private func indexRound(_ round: Round, of key: FeedKey, median: Price, seats: Int) -> IndexRound {
+    var observations: [IndexObservation?] = Array(repeating: nil, count: seats)
+    for index in observations.indices {
+      guard let record = observation(of: key, byValidator: index) else { continue }
+      observations[index] = IndexObservation(round: record.round, price: record.price)
+    }
+    return IndexRound(underlying: Int(key.underlying), number: round, median: median, observations: observations)
+  }
+
+  /// Stores the next round of a feed, whether it comes from this network's validators or from its anchor (SHARD-2).
+  ///
+  /// - Parameter history: What the anchor has derived from its rounds. It replaces what a shard would derive itself (SHARD-12).
+  mutating func adopt(
+    _ record: FeedRecord, of key: FeedKey, unroundedPrice: Price, history: PriceHistory?, _ context: RoundContext,
+    under rulebook: Rulebook
+  ) -> CompletedRound {
+    let previous = tables.feeds[key]
+    invariant(previous.map { $0.round < record.round } ?? true, "the rounds of a feed went backwards")
+    let anchorHistory = history?.index(of: key.underlying)
+    if key.isIndex {
+      // A round in doubt is no part of a settlement price (DOUBT-5).
+      if !record.isInDoubt || !rulebook.rules.refusesDoubt || Mutant.has(.doubtEntersSettlement) {
+        keepForSettlement(record, of: key.underlying, after: previous)
+      }
+      if let previous { beginGraceAfterOutage(of: key, from: previous.time, to: record.time, context, under: rulebook) }
+      if rulebook.isShard { adoptAnchorHistory(anchorHistory, of: key, under: rulebook, at: context.now) }
+      // A round in doubt is not sampled, or a few liars could widen the price range for weeks (Y5).
+      if !record.isInDoubt, anchorHistory?.range == nil {
+        samplePriceRange(unroundedPrice, at: record.marketTime, of: key, under: rulebook.terms)
+      }
+    }
+    tables.feeds.put(record, for: key)
+    fitSurface(of: key, to: record, following: history, expiries: context.expiries, under: rulebook)
+    return CompletedRound(key: key, record: record, previous: previous, anchorAddOn: anchorHistory?.addOn)
+  }
+}

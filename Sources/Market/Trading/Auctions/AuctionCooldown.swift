@@ -1,0 +1,42 @@
+// The cooldown after a volatility auction, in which no order can start another one. Without it, a trader could keep an
+// instrument out of continuous trading for ever (AUCTION-1).
+//
+// The cooldown does not depend on who started the auction or on what it traded, because keys are free, and so is a
+// trade of one lot between them. The band holds throughout, so nothing trades at a price that an auction would have
+// guarded against.
+
+import Governance
+import Ledger
+import MarketState
+import Primitives
+
+extension Trading {
+  /// Starts the cooldown, a multiple of the auction's length, if the auction that has just ended was a volatility
+  /// auction. Auctions end only in a phase of the block, never in a trader's transaction.
+  mutating func beginCooldown(_ id: InstrumentID, after reason: AuctionReason, in market: MarketState) {
+    guard market.rules.coolsDownAfterAuctions, reason == .volatility, !Mutant.has(.auctionHeldForFree) else { return }
+    let length = market.terms.trading.volatilityAuction * market.parameter(.auctionCooldownFactor)
+    tables.cooldowns.put(CooldownRecord(until: market.now.saturatingAdding(length)), for: id)
+  }
+
+  func isCoolingDown(_ instrument: InstrumentIndex, in market: MarketState) -> Bool {
+    guard let cooldown = tables.cooldowns[market.marks[instrument].id] else { return false }
+    return market.now < cooldown.until
+  }
+
+  /// Cancels a resting bid above the band, or offer below it, that a taker meets during a cooldown. No auction can
+  /// trade such an order away then, and it would block its side of the book. Returns whether it was cancelled.
+  mutating func cancelInCooldown(
+    _ id: OrderID, beyond band: ClosedRange<Price>, in instrument: InstrumentIndex, in market: inout MarketState
+  ) -> Bool {
+    guard isCoolingDown(instrument, in: market), let record = tables.orders[OrderKey(id)] else { return false }
+    let blocksBook =
+      switch record.side {
+      case .buy: record.price > band.upperBound
+      case .sell: record.price < band.lowerBound
+      }
+    guard blocksBook else { return false }
+    cancelOrder(id, record, .band, in: &market)
+    return true
+  }
+}

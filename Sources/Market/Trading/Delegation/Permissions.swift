@@ -1,0 +1,82 @@
+// Which actions a delegated key may take, by the scopes and limits that the account gave it (K2, K3).
+//
+// The delegations themselves belong to `MarketState`. This check is here because it reads orders, leases and protections.
+
+import Ledger
+public import MarketState
+import Primitives
+
+extension Trading {
+  /// Throws unless the delegation allows the action.
+  public func permit(
+    _ action: Action, _ terms: Delegation, account: AccountIndex, in market: MarketState
+  ) throws(Rejection) {
+    switch action {
+    case .cancel:
+      guard !terms.scope.isDisjoint(with: [.cancel, .trade]) else { throw Rejection(.notAuthorized) }
+    case .lease(let span):
+      try permitLease(span, terms, account: account, in: market)
+    case .protect(let limits):
+      try permitProtection(limits, terms, account: account, in: market)
+    case .place(let order):
+      try market.permitTrade(order.instrument, order.quantity, terms)
+    case .placeInVolatility(let wanted):
+      try market.permitTrade(wanted.order.instrument, wanted.order.quantity, terms)
+    case .amend(let amend):
+      try permitAmend(amend, terms, account: account, in: market)
+    case .quote(let quotes):
+      for quote in quotes {
+        let largerSide = max(quote.bidQuantity, quote.askQuantity)
+        try market.permitTrade(quote.instrument, largerSide, terms)
+      }
+    case .createCombo(let legs):
+      for leg in legs { try market.permitTrade(leg.instrument, 0, terms) }
+    case .negotiate(let uses):
+      for use in uses { try market.permitTrade(use.quote.legs, use.quantity, terms) }
+    case .trigger(let trigger):
+      try market.permitTrade(trigger.order.instrument, trigger.order.quantity, terms)
+    case .linked(let linked):
+      for trigger in linked.triggers { try market.permitTrade(trigger.order.instrument, trigger.order.quantity, terms) }
+      if let order = linked.order { try market.permitTrade(order.instrument, order.quantity, terms) }
+    case .transfer:
+      guard terms.scope.contains(.transfer) else { throw Rejection(.notAuthorized) }
+    case .withdraw, .cancelWithdrawal:
+      guard terms.scope.contains(.withdraw) else { throw Rejection(.notAuthorized) }
+    case .deposit, .closeWithdrawal, .observe, .list, .setState, .bid, .backstop, .fund, .delegate, .revoke,
+      .proposeChange, .approveChange, .withdrawChange, .standby, .report, .postBond, .releaseBond, .reportEvidence,
+      .openSubAccount, .transferPositions, .acceptPositions, .setMarginMode, .attest, .setListingRule, .measure,
+      .sealed, .port:
+      // These are for the account's own key alone.
+      throw Rejection(.notAuthorized)
+    }
+  }
+
+  /// A key that may only cancel can start a lease, but cannot change its span: a longer lease protects less, and a very
+  /// short one is soon over.
+  private func permitLease(
+    _ span: Timestamp, _ terms: Delegation, account: AccountIndex, in market: MarketState
+  ) throws(Rejection) {
+    let currentSpan = tables.leases[market.portfolios[account].key]?.span ?? span
+    if terms.scope.contains(.trade) { return }
+    guard terms.scope.contains(.cancel), span == currentSpan else { throw Rejection(.notAuthorized) }
+  }
+
+  /// A key that may only cancel can set a protection where there is none, but cannot change one.
+  private func permitProtection(
+    _ limits: Protection, _ terms: Delegation, account: AccountIndex, in market: MarketState
+  ) throws(Rejection) {
+    let key = ProtectionKey(market.portfolios[account].id, limits.underlying)
+    if terms.scope.contains(.cancel), tables.protections[key] == nil { return }
+    try market.permitTrade(in: limits.underlying, terms)
+  }
+
+  /// An amend counts as an order of the resulting size. A quantity of 0 leaves the size as it is.
+  private func permitAmend(
+    _ amend: AmendOrder, _ terms: Delegation, account: AccountIndex, in market: MarketState
+  ) throws(Rejection) {
+    let id = try find(amend.order, account, in: market)
+    guard let order = tables.orders[OrderKey(id)] else { throw Rejection(.unknownOrder) }
+    let lots = amend.quantity == 0 ? order.remaining : amend.quantity
+    try market.permitTrade(order.instrument, lots, terms)
+  }
+}

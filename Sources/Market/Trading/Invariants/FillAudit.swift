@@ -1,0 +1,97 @@
+// Checks how a block's orders were filled, from its events and the state after it. It is for tests and audits.
+
+import Ledger
+public import MarketState
+import Primitives
+
+extension Trading {
+  /// Checks that every fill is in whole lots. A fill in continuous trading must also be at the maker's price, within the
+  /// price band, and in the order of price and time (INV-7).
+  ///
+  /// - Parameter isForced: Whether the event with this sequence number comes from a forced sale.
+  public func checkFills(_ events: [Event], isForced: (UInt64) -> Bool, in market: MarketState) -> [Violation] {
+    let changes = LastChanges(in: events)
+    var found: [Violation] = []
+    var restingPrices: [OrderID: Price] = [:]
+    for event in events {
+      if case .book(let change) = event.kind { restingPrices[change.order] = change.price }
+      guard case .trade(let trade) = event.kind, let instrument = tables.instruments[trade.instrument] else { continue }
+
+      var fault: String?
+      if !trade.quantity.isMultiple(of: instrument.lot) {
+        fault = "trade \(trade.trade) is not in whole lots"
+      } else if event.sequence > max(changes.terms, changes.auctionEnds[trade.instrument] ?? 0) {
+        // A forced sale may give the maker a better price than it asked for (STOP-5).
+        let mayImprove = market.checksSolvency && isForced(event.sequence)
+        fault = matchingFault(
+          of: trade, makerPrice: restingPrices[trade.makerOrder] ?? trade.price, mayImprove: mayImprove,
+          isAtCurrentMark: event.sequence > changes.prices, in: market)
+      }
+      if let fault { found.append(Violation(invariant: 7, detail: "event \(event.sequence): \(fault)")) }
+    }
+    return found
+  }
+
+  /// Describes the first rule of continuous matching that a trade breaks. Nil if it keeps them all.
+  private func matchingFault(
+    of trade: TradeEvent, makerPrice: Price, mayImprove: Bool, isAtCurrentMark: Bool, in market: MarketState
+  ) -> String? {
+    guard trade.honours(makerPrice, mayImprove: mayImprove) else {
+      return "trade \(trade.trade) is not at the price of its maker"
+    }
+    guard let number = market.marks.numbers[trade.instrument] else { return nil }
+    if isAtCurrentMark, market.terms.trading.hasBand,
+      !isWithinBand(trade.price, of: number, isForcedSale: mayImprove, in: market)
+    {
+      return "trade \(trade.trade) is outside the band"
+    }
+    guard let passed = orderPassedOver(by: trade, makerPrice: makerPrice, number, in: market) else { return nil }
+    return "trade \(trade.trade) passed over order \(passed)"
+  }
+
+  private func isWithinBand(
+    _ price: Price, of number: InstrumentIndex, isForcedSale: Bool, in market: MarketState
+  ) -> Bool {
+    guard isForcedSale else { return tradeBand(number, in: market).contains(price) }
+    let distanceFromMark = abs(price - (market.marks[number].price ?? 0))
+    return distanceFromMark <= forcedSaleWidth(number, in: market)
+  }
+
+  /// An order that still rests although it should have traded before the trade's maker.
+  private func orderPassedOver(
+    by trade: TradeEvent, makerPrice: Price, _ number: InstrumentIndex, in market: MarketState
+  ) -> OrderID? {
+    for level in orderBooks[number, trade.takerSide.opposite].levels.reversed() {
+      let isBetter = trade.takerSide == .buy ? level.price < makerPrice : level.price > makerPrice
+      // Where a level is shared out among its orders, time gives no strict precedence at the same price.
+      let competesInTime = level.price == makerPrice && !market.terms.trading.hasShares
+      guard isBetter || competesInTime else { return nil }
+      // An order's priority is never below its number, so a priority below the maker's number was there first.
+      if let first = level.queue.first, first.priority < trade.makerOrder { return first.id }
+    }
+    return nil
+  }
+}
+
+/// The sequence numbers of a block's last changes, or 0. The state after the block can judge only the trades after them.
+private struct LastChanges {
+  private(set) var prices: UInt64 = 0
+  private(set) var terms: UInt64 = 0
+  private(set) var auctionEnds: [InstrumentID: UInt64] = [:]
+
+  init(in events: [Event]) {
+    for event in events {
+      if event.kind.tag == .marketChange { terms = event.sequence }
+      if case .price = event.kind { prices = event.sequence }
+      if case .auctionEnded(let id, _, _) = event.kind { auctionEnds[id] = event.sequence }
+    }
+  }
+}
+
+extension TradeEvent {
+  /// Whether the trade is at the maker's price or, where that is allowed, at a better one for the maker.
+  fileprivate func honours(_ makerPrice: Price, mayImprove: Bool) -> Bool {
+    guard mayImprove else { return price == makerPrice }
+    return takerSide.sign * (price - makerPrice) >= 0
+  }
+}

@@ -1,0 +1,89 @@
+// The checks before each fill. Prices and positions have changed since a resting order was admitted, so it is checked
+// again.
+
+import Ledger
+import MarketState
+import Primitives
+
+extension Trading {
+  /// How many of `wanted` lots a resting order may trade at the price. If that is none, the order has been cancelled.
+  mutating func tradableLots(
+    _ maker: BookOrder, _ record: OrderRecord, _ instrument: InstrumentIndex, lots wanted: Quantity, price: Price,
+    in market: inout MarketState
+  ) -> Quantity {
+    var lots = wanted
+    if record.reduceOnly || market.terms.controls.restricts(record.instrument.underlying) {
+      lots = min(lots, reducibleLots(record, maker.account, instrument, in: market))
+      guard lots > 0 else {
+        cancelOrder(maker.id, record, .reduceOnly, in: &market)
+        return 0
+      }
+    }
+    if record.quote, let limit = protectedLots(record, in: market) {
+      lots = min(lots, limit)
+      guard lots > 0 else {
+        pullQuotes(ProtectionKey(record.account, record.instrument.underlying), maker.account, in: &market)
+        return 0
+      }
+    }
+    guard hasMargin(maker.account, toFill: record, instrument, lots: lots, at: price, in: &market) else {
+      cancelOrder(maker.id, record, .margin, in: &market)
+      return 0
+    }
+    return lots
+  }
+
+  /// How many lots the order can trade before it has closed its account's position.
+  func reducibleLots(
+    _ record: OrderRecord, _ account: AccountIndex, _ instrument: InstrumentIndex, in market: MarketState
+  ) -> Quantity {
+    max(0, 0 - record.side.sign * market.portfolios.held(account, instrument))
+  }
+
+  /// The maker's margin must hold at the current prices (INV-9). If it does not, the fill must reduce the position or
+  /// restore a hedge (DEFAULT-7), and leave the account no worse off.
+  ///
+  /// It is `mutating` only so that Trading is not copied.
+  private mutating func hasMargin(
+    _ account: AccountIndex, toFill record: OrderRecord, _ instrument: InstrumentIndex, lots: Quantity, at price: Price,
+    in market: inout MarketState
+  ) -> Bool {
+    guard market.portfolios.hasRoom(account) else { return false }
+    // From protocol version 4, `mayFill` judges the fill itself.
+    if market.checksSolvency { return true }
+    if market.portfolios.isCovered(account) { return true }
+    let fill = Hypothesis(
+      instrument: instrument, lots: record.side.sign * lots, price: price, fills: true, wasResting: true)
+    let isReducing = reducibleLots(record, account, instrument, in: market) >= lots
+    guard isReducing || market.restoresHedge(account, fill) else { return false }
+    return market.mayReduce(account, fill)
+  }
+
+  /// Whether both parties pass the solvency check with this fill. The party that fails loses the rest of its order.
+  /// Before protocol version 4 every fill passes (COVER-3).
+  @inline(__always)
+  mutating func mayFill(
+    _ taker: inout Taker, _ lots: Quantity, of maker: BookOrder, at price: Price, in market: inout MarketState
+  ) -> Bool {
+    guard market.checksSolvency else { return true }
+    let fill = Hypothesis(instrument: taker.instrument, lots: taker.side.sign * lots, price: price, fills: true)
+    guard let failure = market.failure(of: fill, for: (taker.account, taker.role), from: maker.account) else {
+      return true
+    }
+    if failure.account == maker.account {
+      cancelOrders([maker.id], .margin, in: &market)
+    } else {
+      taker.stop(failure.code)
+    }
+    return false
+  }
+}
+
+extension Taker {
+  /// Whether the order is below its limit of fills, and no fill can overflow its account's balance or the house's
+  /// (rule 15).
+  @inline(__always)
+  func hasRoomForFill(in market: MarketState) -> Bool {
+    fills < Limits.maxFillsPerOrder && market.portfolios.hasRoom(account) && market.houseHasRoom()
+  }
+}

@@ -1,0 +1,65 @@
+// How default management sells an account's positions into the book. Such orders skip admission, never rest, and leave
+// the decision of what to sell to the caller.
+
+import Ledger
+public import MarketState
+public import Primitives
+
+extension Trading {
+  /// The largest fill that the best resting order offers for closing a position, or nil if it offers none (STOP-5).
+  ///
+  /// An order from before a price gap may offer far more than the mark. It then trades at the edge of the band. During
+  /// an auction it trades at a price that just pays the taker's fee.
+  ///
+  /// - Parameter isUrgent: Whether the sale may also take from a book that is post-only or in an auction.
+  public func forcedFill(
+    closing number: InstrumentIndex, of account: AccountIndex, isUrgent: Bool, in market: MarketState
+  ) -> Hypothesis? {
+    let held = market.portfolios.held(account, number)
+    let state = record(of: number, in: market).state
+    let mayTrade = state == .open || state == .reduceOnly || (isUrgent && state.takesOrders)
+    guard held != 0, mayTrade, market.portfolios.hasRoom(account), market.houseHasRoom() else { return nil }
+    let makerSide: Side = held > 0 ? .buy : .sell
+    guard let (price, maker) = orderBooks[number, makerSide].head else { return nil }
+
+    // The gain is how much better than the mark the price is for the account. A discount is a negative gain.
+    let mark = market.marks[number].price ?? 0
+    let width = forcedSaleWidth(number, in: market)
+    var gainMax = width
+    if state == .auction { gainMax = market.marks.rates[market.marks[number].underlying].takerFee * Limits.pricePerLot }
+    let roundedWidth = width - width % Limits.pricePerLot
+    let gain = min(held.signum() * (price - mark), gainMax, roundedWidth)
+    // While a risk control keeps others from bidding freely, no order earns a discount (HALT-8).
+    let isRestricted = market.terms.controls.restricts(market.marks[number].id.underlying)
+    let gainMin = isRestricted ? 0 : -width
+    guard gain >= gainMin else { return nil }
+
+    let lots = -held.signum() * min(abs(held), maker.shown)
+    return Hypothesis(instrument: number, lots: lots, price: mark + held.signum() * gain, fills: true)
+  }
+
+  /// Trades a fill that `forcedFill` has offered with the best resting order alone, at the fill's price. Returns the
+  /// lots that traded. If none did, that order has left the book.
+  public mutating func force(_ fill: Hypothesis, on account: AccountIndex, in market: inout MarketState) -> Quantity {
+    let side: Side = fill.lots > 0 ? .buy : .sell
+    let order = PlaceOrder(
+      instrument: market.marks[fill.instrument].id, side: side, quantity: abs(fill.lots), price: fill.price)
+    let id = market.log.takeOrderNumber()
+    var taker = Taker(order, id: id, account: account, instrument: fill.instrument, priority: 0)
+    taker.role = .forced
+    if let (_, maker) = orderBooks[fill.instrument, side.opposite].head, let record = tables.orders[OrderKey(maker.id)]
+    {
+      matchAgainst(&taker, maker: maker, record: record, in: &market)
+    }
+    return order.quantity - taker.remaining
+  }
+
+  /// Matches a liquidation order against the whole book at the makers' prices, as protocol versions 1 to 3 do. Returns
+  /// the lots that did not trade.
+  public mutating func force(_ order: PlaceOrder, at numbers: OrderPlace, in market: inout MarketState) -> Quantity {
+    let id = market.log.takeOrderNumber()
+    var taker = Taker(order, id: id, account: numbers.account, instrument: numbers.instrument, priority: id)
+    match(&taker, in: &market)
+    return taker.remaining
+  }
+}

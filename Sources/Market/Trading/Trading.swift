@@ -1,0 +1,157 @@
+// Trading: the instruments that are listed, and every way in which two accounts can come to trade one.
+//
+// Limit orders, stop orders, call auctions, combos, market makers' quotes, negotiated trades and position transfers are
+// all handled here. Trading decides who trades with whom, how much and at what price. What an account can afford is
+// decided by `Portfolios`, and when an account has to be closed out is decided by default management, which sends its
+// orders here.
+//
+// ## Terms
+//
+// - A *taker* is an order that has just arrived. A *maker* is one that *rests* in the book. They trade at the maker's
+//   price.
+// - A *lot* is a thousandth of a contract. Quantities are in lots, and prices in millionths of a USD for one contract.
+// - *Novation* puts the clearing house between the two parties of a trade, so that neither depends on the other.
+// - The *trading band* is the range around the mark price in which the book may trade.
+// - A *trigger* is a stop or take-profit order. It waits outside the book until a price reaches its level.
+// - A *combo* is an instrument made of several others, its *legs*, which trade together or not at all.
+// - A *quote* is a market maker's post-only bid or offer, which the next quote in that instrument replaces.
+//
+// ## Folders
+//
+// - Orders: admitting, placing, amending and cancelling limit orders. Start reading at Placing.swift.
+// - Matching: the match loop, the checks before each fill, forced sales, and what a trade does to cash and positions.
+// - Book: the order books as data structures.
+// - Fees: the fee of a trade, and the tiers by turnover.
+// - Triggers: stop orders, and their links to resting orders.
+// - Auctions: price bands, and the call auctions that open a book or interrupt it.
+// - Combos: their listing, and their matching against their own book and their legs' books.
+// - Quotes: mass quotes, market maker protection, the dead man's switch, and orders priced in volatility.
+// - OffBook: negotiated trades and position transfers.
+// - Instruments: listing, delisting, and the states of an instrument.
+// - Delegation: what a delegated key may do, and which orders it has placed.
+// - State: savepoints, and how the indices follow the tables.
+// - Views and Invariants: read-only queries, and the checks that tests and audits run.
+//
+// ## What it may touch
+//
+// Only this module writes Trading's tables and indices. Everything else arrives as the last parameter, `in market:`.
+// There Trading reads the rules, the prices and the delegations. It changes portfolios (cash, positions and the margin
+// that orders reserve), the list of instruments in the marks, client ids, the event log with its counters, and the
+// receipt and budgets of the open transaction. It also revokes a delegated key, because that cancels the key's orders.
+// It cannot see default management, custody or settlement, and it never changes an oracle price.
+//
+// ## Invariants
+//
+// - The tables are the only replicated state. Every index can be rebuilt from them, and no outcome depends on whether
+//   it was.
+// - An order is in the table of orders, in its book and in its owner's portfolio with the same lots, or in none of
+//   them.
+// - A book is crossed only while its instrument does not trade continuously.
+// - A trade moves equal and opposite lots, so the positions in an instrument sum to zero (INV-2).
+// - The margin of both parties is checked before every fill (INV-9).
+// - An order that is rejected leaves no trace in the tables or the events.
+//
+// ## Example
+//
+// The index stands at 60,000 USD, and the fees are the default ones: 300 ppm of the index for the taker and 100 ppm for
+// the maker. Bob offers one call at 2,000 USD, and Carol two at 2,010. Alice bids 2,005 for one and a half, good till
+// cancelled.
+//
+// 1. Her order is admitted if her equity covers her initial margin with all of it resting.
+// 2. She buys one contract from Bob at his price. She pays 2,000 and a fee of 18, and he receives 2,000 less a fee of
+//    6.
+// 3. Carol's price is above Alice's limit, so the other half contract rests as the best bid, at 2,005.
+
+public import Ledger
+public import MarketState
+import Primitives
+
+public struct Trading: StateTables {
+  public struct Tables: StateTables {
+    public internal(set) var instruments: Table<InstrumentID, InstrumentRecord> = Table(id: ClearingTable.instruments)
+    /// The orders that rest in a book.
+    public internal(set) var orders: Table<OrderKey, OrderRecord> = Table(id: ClearingTable.orders)
+    /// Market makers' protection limits, and how much of them is used.
+    public internal(set) var protections: Table<ProtectionKey, ProtectionRecord> = Table(id: TableID(17))
+    /// Dead man's switches, which cancel the orders of an account that falls silent.
+    public internal(set) var leases: Table<AccountKey, LeaseRecord> = Table(id: TableID(18))
+    /// The call auctions that are running.
+    public internal(set) var auctions: Table<InstrumentID, AuctionRecord> = Table(id: TableID(19))
+    public internal(set) var combos: Table<InstrumentID, ComboRecord> = Table(id: TableID(20))
+    /// The triggers that have not fired yet.
+    public internal(set) var triggers: Table<OrderKey, TriggerRecord> = Table(id: ClearingTable.triggers)
+    /// For a resting order, the triggers whose size follows its fills.
+    public internal(set) var links: Table<OrderKey, LinkRecord> = Table(id: ClearingTable.links)
+    /// For a resting order that hides some of its lots, how many it shows.
+    public internal(set) var icebergs: Table<OrderKey, IcebergRecord> = Table(id: ClearingTable.icebergs)
+    /// The position transfers that an account has agreed to receive.
+    public internal(set) var acceptances: Table<AccountKey, AcceptancesRecord> = Table(id: TableID(35))
+    /// Each owner's turnover on past days, which sets its fee tier.
+    public internal(set) var turnovers: Table<AccountKey, TurnoverRecord> = Table(id: TableID(40))
+    /// Each account's orders that are priced in volatility.
+    public internal(set) var volatilities: Table<AccountKey, VolatilityRecord> = Table(id: TableID(42))
+    /// The rules by which new expiries and strikes are listed automatically.
+    public internal(set) var listingRules: Table<FeedKey, ListingRuleRecord> = Table(id: TableID(53))
+    /// Until when no order can start another volatility auction in an instrument.
+    public internal(set) var cooldowns: Table<InstrumentID, CooldownRecord> = Table(id: TableID(57), since: 2)
+    /// The delegated key that placed an order or a trigger. This is table 117.
+    public internal(set) var signers: OrderSigners = OrderSigners()
+
+    public mutating func list(_ visitor: inout some TableVisitor) {
+      let listed = (
+        visitor.list(busy: &instruments), visitor.list(busy: &orders), visitor.list(&protections),
+        visitor.list(&leases), visitor.list(&auctions), visitor.list(&combos), visitor.list(&triggers),
+        visitor.list(&links), visitor.list(&icebergs), visitor.list(&acceptances), visitor.list(busy: &turnovers),
+        visitor.list(&volatilities), visitor.list(&listingRules), visitor.list(&cooldowns), visitor.list(&signers)
+      )
+      _ = { Self.requireEveryTable(of: Self.init, in: listed) }
+    }
+  }
+
+  public internal(set) var tables: Tables = Tables()
+
+  // MARK: Indices, which Reload.swift derives from the tables
+
+  var orderBooks: OrderBooks = OrderBooks()
+  var triggerQueues: TriggerQueues = TriggerQueues()
+  var deadlines: TradingDeadlines = TradingDeadlines()
+  /// How many of the market's limited combos, volatility orders and triggers each owner has (rule 30).
+  var comboPlaces: Places = Places()
+  var volatilityPlaces: Places = Places()
+  var triggerPlaces: Places = Places()
+
+  // MARK: Buffers for the order that is being matched, each cleared before it is filled
+
+  /// The account's own resting orders that self-trade prevention has cancelled, for the receipt. It holds at most
+  /// `Limits.maxFillsPerOrder`.
+  var prevented: [OrderOutcome] = []
+  /// The most that orders in a combo's legs may give to the arriving order. If an order appears twice, the last entry
+  /// counts (SPREAD-5).
+  var comboLimits: [OrderLimit] = []
+
+  // MARK: The open block
+
+  /// The instruments whose state the listing authority has set in this block, even if that was rolled back (HALT-9).
+  public internal(set) var restated: Set<InstrumentID> = []
+
+  /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
+  private let byAddress: any Sendable = 0
+
+  public init() {}
+
+  public mutating func list(_ visitor: inout some TableVisitor) { tables.list(&visitor) }
+
+  /// Forgets what was noted about the previous block.
+  public mutating func beginBlock() { restated.removeAll() }
+
+  /// The instrument's record, with the state in which it trades now. A risk control can make that state stricter than
+  /// the stored one (HALT-5, HALT-6).
+  @inline(__always)
+  public func record(of number: InstrumentIndex, in market: MarketState) -> InstrumentRecord {
+    var record = tables.instruments[slot: market.marks[number].slot]
+    if market.terms.controls.restrictsAny {
+      record.state = market.terms.controls.state(record.state, in: market.marks[number].id.underlying)
+    }
+    return record
+  }
+}

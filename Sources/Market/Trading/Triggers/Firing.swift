@@ -1,0 +1,146 @@
+// Firing the triggers whose levels have been reached, once in each block (TRIG-4, TRIG-5).
+//
+// Triggers fire after the block's prices, cancels and post-only orders, and before every order that takes liquidity. A
+// cancel in the same block is therefore in time, makers have had their chance to follow the new price, and nobody who
+// sees that price can get ahead of a stop that was there before.
+
+import Ledger
+public import MarketState
+import Primitives
+
+/// A trigger whose level has been reached.
+private struct DueTrigger {
+  let id: OrderID
+  let account: AccountID
+  /// The reference price that reached the level.
+  let price: Price
+  /// How many due triggers of the same owner are older.
+  var rank: Int = 0
+}
+
+extension Trading {
+  /// Fires the due triggers in the order of their numbers. Those beyond the block's limit wait for the next block.
+  ///
+  /// The caller has opened an internal transaction.
+  public mutating func fireTriggers(in market: inout MarketState) {
+    let due = dueTriggers(in: market)
+    let selected = Self.shareBlockLimit(among: due, in: market)
+    invariant(selected.count <= Limits.maxTriggersFired, "a block fires too many triggers")
+    for trigger in selected { fire(trigger.id, at: trigger.price, in: &market) }
+  }
+
+  // MARK: Selection
+
+  /// Every trigger that could fire now, ascending by number.
+  private func dueTriggers(in market: MarketState) -> [DueTrigger] {
+    var due: [DueTrigger] = []
+    for (key, queue) in triggerQueues.queues {
+      guard let number = market.marks.numbers[key.instrument], mayFireTriggers(of: number, in: market),
+        let price = market.referencePrice(of: number, key.source)
+      else { continue }
+      for entry in TriggerQueues.reached(queue, key.condition, price) {
+        guard let record = tables.triggers[OrderKey(entry.id)], canFire(record) else { continue }
+        due.append(DueTrigger(id: entry.id, account: record.account, price: price))
+      }
+    }
+    // Numbers are unique, so the dictionary's arbitrary order does not show in the result.
+    due.sort { $0.id < $1.id }
+    return due
+  }
+
+  /// Chooses among more triggers than a block may fire. Every owner's first comes before any owner's second, so that one
+  /// owner's many old triggers cannot keep the others waiting (TRIG-4).
+  private static func shareBlockLimit(among due: [DueTrigger], in market: MarketState) -> [DueTrigger] {
+    guard due.count > Limits.maxTriggersFired else { return due }
+    var ranked = due
+    var countsByOwner: [AccountIndex: Int] = [:]
+    for index in ranked.indices {
+      guard let account = market.portfolios.find(ranked[index].account) else { continue }
+      let owner = market.portfolios[account].owner
+      ranked[index].rank = countsByOwner[owner, default: 0]
+      countsByOwner[owner, default: 0] += 1
+    }
+    ranked.sort { ($0.rank, $0.id) < ($1.rank, $1.id) }
+    return ranked.prefix(Limits.maxTriggersFired).sorted { $0.id < $1.id }
+  }
+
+  /// The instrument must take orders, and its prices must be good enough for a liquidation: at most 3 seconds old, and
+  /// not within the grace period after an outage (TRIG-4, LIQ-2).
+  private func mayFireTriggers(of number: InstrumentIndex, in market: MarketState) -> Bool {
+    guard record(of: number, in: market).state.takesOrders else { return false }
+    let standing = market.priceStanding(of: number)
+    return market.permits(.liquidation, standing)
+  }
+
+  /// Whether the trigger has a quantity yet, and its instrument's state admits this kind of order.
+  private func canFire(_ record: TriggerRecord) -> Bool {
+    record.order.quantity > 0 && tables.instruments[record.order.instrument]?.state.takes(record.order) == true
+  }
+
+  // MARK: Firing
+
+  private mutating func fire(_ id: OrderID, at price: Price, in market: inout MarketState) {
+    // A trigger that fired earlier in this block may have cancelled this one, or stopped trading in its instrument.
+    guard let record = tables.triggers[OrderKey(id)], canFire(record),
+      let account = market.portfolios.find(record.account), let number = market.marks.numbers[record.order.instrument]
+    else { return }
+    removeTrigger(id, record, in: market)
+    market.emit(.triggerFired(id, account: record.account, instrument: record.order.instrument, price: price))
+    cancelAlternatives(to: record, in: &market)
+    do throws(Rejection) {
+      try placeFiredOrder(id, record, account, number, in: &market)
+    } catch {
+      market.emit(.triggerRejected(id, account: record.account, instrument: record.order.instrument, error.code))
+      releaseClientID(record.order.clientID, of: id, by: record.account, placed: record.placed, in: &market)
+    }
+    if !tables.orders.contains(OrderKey(id)) { tables.signers.forget(id) }
+  }
+
+  /// Cancels the partner trigger and the parent order. They go first, so that the new order's margin check does not
+  /// count them (TRIG-6).
+  private mutating func cancelAlternatives(to record: TriggerRecord, in market: inout MarketState) {
+    if let partner = tables.triggers[OrderKey(record.partner)] {
+      cancelTrigger(record.partner, partner, .linked, in: &market)
+    }
+    if let parent = tables.orders[OrderKey(record.parent)] {
+      cancelOrder(record.parent, parent, .linked, in: &market)
+    }
+  }
+
+  /// Submits the trigger's order, which is validated like any other (TRIG-5).
+  private mutating func placeFiredOrder(
+    _ id: OrderID, _ trigger: TriggerRecord, _ account: AccountIndex, _ number: InstrumentIndex,
+    in market: inout MarketState
+  ) throws(Rejection) {
+    var order = trigger.order
+    if order.reduceOnly {
+      // The position may have shrunk since the trigger was placed, and the order must not reverse it (INV-10).
+      let closable = market.portfolios.lots(account, number).closable(order.side)
+      order.quantity = min(order.quantity, closable)
+      guard order.quantity > 0 else { throw Rejection(.notReducing) }
+    }
+    // Triggers, positions and resting orders are in whole lots unless a stored record is damaged.
+    let lot = max(1, record(of: number, in: market).lot)
+    order.quantity -= order.quantity % lot
+    // An iceberg that has shrunk to its display size is an ordinary order.
+    if order.display >= order.quantity { order.display = 0 }
+
+    let taker = try submit(order, id: id, account: account, placed: trigger.placed, in: &market)
+    if !taker.rests {
+      releaseClientID(trigger.order.clientID, of: id, by: trigger.account, placed: trigger.placed, in: &market)
+    }
+  }
+}
+
+extension MarketState {
+  /// The price of one contract that a trigger watches. Nil before the first price.
+  func referencePrice(of number: InstrumentIndex, _ source: TriggerSource) -> Price? {
+    switch source {
+    case .mark:
+      return marks[number].price
+    case .index:
+      let index = marks.index(under: number)
+      return index > 0 ? index : nil
+    }
+  }
+}
