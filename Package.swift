@@ -6,7 +6,7 @@ var folder = ""
 let httpServer = ["HTTPTypes", "Hummingbird", "HummingbirdCore"]
 
 // Each module names its nearest dependencies, and may import what those depend on. An area uses only itself and the
-// areas above it; see docs/architecture.md. Its tests may import the modules that it declares before them.
+// areas above it; see docs/architecture.md. Its quick tests may import the modules that it declares before them.
 area("Base") {
   // The system's libsodium
   module("CSodium", as: .system(apt: "libsodium-dev"))
@@ -33,7 +33,9 @@ area("Crypto") {
   module("Threshold", uses: ["Curve", "Wire"])
   // Aggregated Bulletproofs, and the statement that a private book proves
   module("ZeroKnowledge", uses: ["Curve", "Wire"])
-  tests("Curve", "Channel", "Threshold", "Sealing", "RangeProofs", "BookProofs")
+  tests("Curve", "Threshold", "Sealing", "RangeProofs")
+  tests("Channel", uses: ["ChannelFixtures"])
+  tests("BookProofs", uses: ["BookProofsFixtures"])
 }
 area("Market") {
   // The sums over margin scenarios in vector lanes, in C, with the same results on every processor
@@ -58,9 +60,10 @@ area("Market") {
   module("History", uses: ["ClearingModel"])
   // Daily books, derived from final blocks
   module("Statements", uses: ["Clearing"])
-  tests("Pricing", "Outage", "History", uses: ["AllocationCounter"])
+  tests("Pricing", "History", uses: ["AllocationCounter"])
+  tests("Outage", uses: ["OutageFixtures"])
   // SwiftPM compiles from Z to A. Under an earlier letter, this large target would be left to compile alone at the end.
-  tests("Engine", uses: ["AllocationCounter", "LargeHouses"])
+  tests("Engine", uses: ["AllocationCounter", "EngineFixtures", "LargeHouses"])
 }
 area("Ordering") {
   // Voting, and the leader election of the fallback
@@ -71,8 +74,9 @@ area("Ordering") {
   module("Gossip", uses: ["Sodium", "Wire"])
   // Measures load and network conditions, and chooses timer and batch settings from them
   module("Tuning", uses: ["Pricing"])
-  tests("Election", "Coin", "CommitteeKey", "Tuning", "Consensus")
-  tests("Gossip", code: .optimised)
+  tests("Election", "Coin", "CommitteeKey", "Tuning")
+  tests("Consensus", uses: ["ConsensusFixtures"])
+  tests("Gossip", uses: ["GossipFixtures"], code: .optimised)
 }
 area("Chain") {
   // Genesis, blocks and receipts, and the actions and records of swaps, links, shards and private books
@@ -91,8 +95,10 @@ area("Chain") {
   module("StateSync", uses: ["Execution"])
   // Wires the cores together as a validator or an observer
   module("Replica", uses: ["StateSync", "Tuning"])
-  tests("Swaps", "Links", "Shards", "Books", "Segments", uses: ["BlockSimulator", "Simulator"])
-  tests("Replica", uses: ["ReplicaCluster", "Storage"])
+  tests("Swaps", "Shards", "Books", uses: ["BlockSimulator", "Simulator"])
+  tests("Links", uses: ["LinksFixtures", "Simulator"])
+  tests("Segments", uses: ["SegmentsFixtures"])
+  tests("Replica", uses: ["ReplicaFixtures", "Storage"])
 }
 area("Analytics") {
   // Probe schedule and log, intervals and latency prediction
@@ -103,7 +109,9 @@ area("Analytics") {
   module("Stress", uses: ["Clearing"])
   // Fits the forward and nine volatilities of a feed line to an option chain
   module("SmileFit")
-  tests("Reliability", "Survival", "SmileFit")
+  tests("Reliability", uses: ["ReliabilityFixtures"])
+  tests("Survival", uses: ["SurvivalFixtures"])
+  tests("SmileFit")
 }
 area("System") {
   // Linux calls for `Platform`
@@ -116,7 +124,7 @@ area("System") {
   module("CZstd", as: .system(apt: "libzstd-dev"))
   // LMDB, block compression and the journal
   module("Storage", uses: ["CLMDB", "CZlib", "CZstd", "Ledger"])
-  tests("Storage")
+  tests("Storage", uses: ["StorageFixtures"])
   // Clock, files, JSON, typed values, console, log, back-off and keystore
   module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
   // Name resolution, and the per-client limits of the trading listener
@@ -180,7 +188,7 @@ area("Lab") {
   module("BlockSimulator", uses: ["Reference", "Segments"])
   // Trains and evaluates tuning models in the simulator
   module("Training", uses: ["Simulator"])
-  tests("Reference", "Training", uses: ["FuzzTargets", "History", "LargeHouses", "RandomMarkets"])
+  tests("Training")
   // The CSV reader, and the layouts and units of recorded option chains
   module("OptionChains", uses: ["CZlib", "Platform", "Pricing"])
   let devnet = ["BookWallet", "InterchainServices", "Node", "Simulator"]
@@ -215,26 +223,76 @@ testFolder("Support") {
   module("Scenarios", uses: ["Simulator"], .unoptimised)
   module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
 }
+// What a quick target shares with its long counterpart. Both builds compile it, so keep it small.
+testFolder("Fixtures") {
+  fixtures("Channel", uses: ["Channel"])
+  fixtures("BookProofs", uses: ["ZeroKnowledge"])
+  fixtures("Outage", uses: ["Outage"])
+  fixtures("Engine", uses: ["Statements"])
+  fixtures("Consensus", uses: ["CommitteeKey"])
+  fixtures("Gossip", uses: ["Gossip"], code: .optimised)
+  fixtures("Links", uses: ["BlockSimulator"])
+  fixtures("Segments", uses: ["BlockSimulator", "Simulator"])
+  fixtures("Replica", uses: ["ReplicaCluster"])
+  fixtures("Reliability", uses: ["Reliability"])
+  fixtures("Survival", uses: ["Survival"])
+  fixtures("Storage", uses: ["Storage"])
+  fixtures("Network", uses: ["Benchmarks"])
+}
 testFolder("Fuzz") {
   let decoders = ["Channel", "History", "Reliability", "Replica", "Statements", "Storage"]
   module("FuzzTargets", uses: decoders + ["BlockSimulator"], .unoptimised)
   let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server"]
   module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)
   module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)
-  tests("Fuzz", uses: ["FuzzTargets"])
   tests("TextFuzz", uses: ["TextFuzzTargets"])
 }
-testFolder("Models") { tests("BarrierModel", "ElectionModel", uses: ["Consensus", "Threshold"], code: .optimised) }
-testFolder("Simulation") {
+testFolder("Simulation") { tests("QuickSimulator", uses: ["BlockSimulator", "ProfitSearch", "Simulator"]) }
+testFolder("EndToEnd") { tests("Network", uses: ["NetworkFixtures", "NovationClient", "NovationVerifier"]) }
+testFolder("Architecture") { tests("Architecture") }
+
+// The tests above belong to `make test`, and these to `make test-checked`. The checked build optimises all that they
+// use, so they name only what they import.
+testFolder("Checked/Crypto") {
+  tests("LongChannel", uses: ["ChannelFixtures"])
+  tests("LongBookProofs", uses: ["BookProofsFixtures"])
+}
+testFolder("Checked/Market") {
+  tests("LongOutage", uses: ["OutageFixtures"])
+  tests("LongEngine", uses: ["AllocationCounter", "EngineFixtures", "LargeHouses"])
+}
+testFolder("Checked/Ordering") {
+  tests("LongConsensus", uses: ["ConsensusFixtures"])
+  tests("LongGossip", uses: ["GossipFixtures"], code: .optimised)
+}
+testFolder("Checked/Chain") {
+  tests("LongLinks", uses: ["LinksFixtures"])
+  tests("LongSegments", uses: ["SegmentsFixtures"])
+  tests("LongReplica", uses: ["ReplicaFixtures"])
+}
+testFolder("Checked/Analytics") {
+  tests("LongReliability", uses: ["ReliabilityFixtures"])
+  tests("LongSurvival", uses: ["SurvivalFixtures"])
+}
+testFolder("Checked/System") { tests("LongStorage", uses: ["StorageFixtures"]) }
+testFolder("Checked/Lab") {
+  tests("Reference", uses: ["FuzzTargets", "LargeHouses", "RandomMarkets"])
+  tests("LongTraining", uses: ["Training"])
+}
+testFolder("Checked/Fuzz") { tests("Fuzz", uses: ["FuzzTargets"]) }
+testFolder("Checked/Models") {
+  tests("BarrierModel", "ElectionModel", uses: ["Consensus", "Threshold"], code: .optimised)
+}
+testFolder("Checked/Simulation") {
   tests("Simulator", uses: ["Reliability", "Scenarios"])
-  tests("QuickSimulator", uses: ["BlockSimulator", "ProfitSearch", "Simulator"])
   tests("InterchainSimulator", "BookSimulator", uses: ["BlockSimulator"])
 }
-testFolder("Mutants") {
+testFolder("Checked/Mutants") {
   tests("Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "Scenarios"])
 }
-testFolder("EndToEnd") { tests("Network", uses: ["Benchmarks", "NovationClient", "NovationVerifier"]) }
-testFolder("Architecture") { tests("Architecture") }
+
+// Only `make test-release` and `make test-full` compile these.
+testFolder("Release") { tests("LongNetwork", uses: ["NetworkFixtures", "NovationClient", "NovationVerifier"]) }
 
 /// The fetched packages, and the products that modules may name.
 let fetched: [(repository: String, version: Version, products: [String])] = [
@@ -281,8 +339,10 @@ struct Module {
     let quick = isArithmetic ? ["-Xfrontend", "-O"] : []
     // The simulator assigns several parts of one stored property at once, which the check takes for a conflict.
     let exclusivity = code == .uncheckedExclusivity ? ["-enforce-exclusivity=unchecked"] : []
+    // Tests import fixtures with `@testable`, which spares every member an access modifier.
+    let testing = path.hasPrefix("Tests/Fixtures/") ? ["-enable-testing"] : []
     return ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"].map { .enableUpcomingFeature($0) }
-      + [.treatAllWarnings(as: .error), .unsafeFlags(exclusivity)]
+      + [.treatAllWarnings(as: .error), .unsafeFlags(exclusivity + testing)]
       + [.unsafeFlags(Build.current == .quick ? quick : optimising, .when(configuration: .release))]
       + [.unsafeFlags(Build.current == .fuzz ? fuzzing : isArithmetic ? ["-O"] : [], .when(configuration: .debug))]
       + (Build.current == .checked ? [.define("MUTANTS")] : Build.current == .quick ? [.define("QUICK")] : [])
@@ -347,6 +407,10 @@ struct Module {
   _ name: String, uses: [String] = [], _ code: Module.Code = .optimised, as kind: Module.Kind = .swift
 ) {
   modules.append(Module(name: name, kind: kind, uses: uses, code: code, path: "\(folder)/\(name)"))
+}
+/// `fixtures("Engine")` declares the module EngineFixtures.
+@MainActor func fixtures(_ name: String, uses: [String], code: Module.Code = .unoptimised) {
+  module("\(name)Fixtures", uses: uses + ["TestSupport"], code)
 }
 /// `tests("Wire")` declares the target WireTests. Those of an area are in `Tests/Unit/<area>`.
 @MainActor func tests(_ names: String..., uses: [String] = [], code: Module.Code = .unoptimised) {

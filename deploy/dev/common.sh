@@ -37,12 +37,13 @@ require_release() {
     refuse "commit $release is not in this clone's history: run git fetch --unshallow"
 }
 
-# This one list divides the tests between the tiers, so none can fall between them.
-optimised_only=Tests/optimised-only.txt
-
-# test_targets FOLDER prints the names of the test targets there.
-test_targets() { find "$1" -mindepth 1 -type d -name '*Tests' -prune -printf '%f\n' | LC_ALL=C sort; }
-# All targets but those that the list names whole.
-quick_targets() { test_targets Tests | grep -vxFf <(sed -nE 's/^\^(\w+)\\\.$/\1/p' "$optimised_only") | xargs; }
-# The targets that the list names, except the one that needs an executable.
-checked_targets() { grep -oP '^\^\K\w+' "$optimised_only" | grep -vx NetworkTests | LC_ALL=C sort -u | xargs; }
+# test_targets FOLDER... prints the names of the test targets there.
+test_targets() { find "$@" -mindepth 1 -type d -name '*Tests' -prune -printf '%f\n' | LC_ALL=C sort | xargs; }
+# A target's folder decides its tier. The quick tier takes all other folders, so no target can fall between the tiers.
+checked_targets() { test_targets Tests/Checked; }
+release_targets() { test_targets Tests/Release; }
+quick_targets() {
+  local folder folders=()
+  for folder in Tests/*/; do [[ $folder == Tests/Checked/ || $folder == Tests/Release/ ]] || folders+=("$folder"); done
+  test_targets "${folders[@]}"
+}

@@ -27,6 +27,7 @@ Lane = Literal["waiting", "computing"]
 WAITING: tuple[str, ...] = (
     "ClientTests.",
     "DevToolsTests.",
+    "LongNetworkTests.",
     "NetworkTests.",
     "NodeTests.",
     "PlatformTests.",
@@ -34,7 +35,7 @@ WAITING: tuple[str, ...] = (
     "TextFuzzTests.",
 )
 # A process takes a second to find its tests, so only these are worth one for each suite.
-BY_SUITE: str = "NetworkTests."
+BY_SUITE: tuple[str, ...] = ("LongNetworkTests.", "NetworkTests.")
 # These start first, so that no long job is left to run alone at the end.
 LONGEST: tuple[str, ...] = (
     "MutantTests",
@@ -200,23 +201,12 @@ def any_of(beginnings: set[str]) -> str:
     return f"^({'|'.join(sorted(map(re.escape, beginnings)))})"
 
 
-def select(tests: list[str], arguments: argparse.Namespace) -> list[str]:
-    matching = [test for test in tests if re.search(arguments.filter, test)]
-    selected = not_listed(matching, arguments.exclude) if arguments.exclude else matching
-    if arguments.only:
-        others = set(not_listed(selected, arguments.only))
-        selected = [test for test in selected if test not in others]
-    if arguments.filter and len(selected) < len(matching):
-        print(f"{len(matching) - len(selected)} matching tests belong to another tier: see make help")
-    return selected
-
-
 def swift_jobs(arguments: argparse.Namespace) -> list[Job]:
     """A job with a test that matches `--full` runs at full volume."""
     base: tuple[str, ...] = (arguments.executable, "--testing-library", "swift-testing")
     listing: str = subprocess.run([*base, "--list-tests"], check=True, capture_output=True, text=True).stdout
     groups: defaultdict[str, set[str]] = defaultdict(set)
-    for test in select(listing.splitlines(), arguments):
+    for test in filter(re.compile(arguments.filter).search, listing.splitlines()):
         target: str = test.partition(".")[0]
         suite: str = test.partition("`")[0].rpartition("/")[0]
         groups[suite if test.startswith(BY_SUITE) and suite else target].add(test)
@@ -291,8 +281,6 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("executable", help="the built tests")
     parser.add_argument("--filter", default="", help="run the tests whose names match this regular expression")
-    parser.add_argument("--exclude", type=Path, metavar="FILE", help="patterns of the tests to leave out")
-    parser.add_argument("--only", type=Path, metavar="FILE", help="patterns of the tests to keep")
     parser.add_argument("--full", default="", help="run the suites that match this expression at full volume")
     parser.add_argument("--script", action="append", default=[], help="also run this command as a test")
     parser.add_argument("--network-script", action="append", default=[], help="likewise, for one that starts nodes")

@@ -18,7 +18,7 @@ done
 compile() {
   say "building the tests ($1 build)"
   NOVATION_TESTS=$2 deploy/dev/compile.sh "$1" --product novationPackageTests
-  # StorageTests starts this program.
+  # LongStorageTests starts this program.
   [[ $1 != checked ]] || NOVATION_TESTS=$2 deploy/dev/compile.sh checked --product CrashProbe
   program=.build/builds/$1/release/novationPackageTests.xctest
   [[ $1 != debug ]] || program=.build/builds/debug/debug/novationPackageTests.xctest
@@ -36,8 +36,8 @@ area() {
   areas=("${areas[@]##*/}")
   for name in "${areas[@]}"; do [ "${name,,}" != "${wanted,,}" ] || chosen=$name; done
   [ -n "$chosen" ] || refuse "usage: make check AREA=NAME, where NAME is one of ${areas[*]}"
-  compile debug "$(test_targets "Tests/Unit/$chosen" | grep -xFf <(quick_targets | xargs -n 1) | xargs)"
-  run --exclude "$optimised_only" "${@:2}"
+  compile debug "$(test_targets "Tests/Unit/$chosen")"
+  run "${@:2}"
 }
 
 # An unoptimised network needs half a processor even when it is idle, so fewer suites run at once.
@@ -45,7 +45,7 @@ quick() {
   deploy/dev/test-tools.sh
   deploy/build.sh quick
   compile quick "$(quick_targets)"
-  NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --exclude "$optimised_only" --suites "$(nproc)" \
+  NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --suites "$(nproc)" \
     "${python_package[@]}" "${scripts[@]}" "$@"
 }
 
@@ -53,22 +53,22 @@ compile_checked() { compile checked "$(checked_targets)"; }
 
 checked() {
   compile_checked
-  run --only "$optimised_only" --full '^MutantTests\.' "$@"
+  run --full '^MutantTests\.' "$@"
 }
 
-# The tests themselves need no optimisation, so they are those of the quick build.
+# The tests themselves need no optimisation, so they are compiled in the quick build.
 release() {
   deploy/dev/test-tools.sh
   deploy/build.sh
-  compile quick "$(quick_targets)"
-  NOVATION_EXECUTABLE=$PWD/.build/novation run --only <(echo '^NetworkTests\.') "${python_package[@]}" \
-    "${released_python[@]}" "${debian_package[@]}" "$@"
+  compile quick "NetworkTests $(release_targets)"
+  NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" "${released_python[@]}" \
+    "${debian_package[@]}" "$@"
 }
 
 full() {
   deploy/dev/test-tools.sh
   deploy/build.sh
-  compile checked "$(test_targets Tests | xargs)"
+  compile checked "$(test_targets Tests)"
   if [ $# -eq 0 ]; then
     NOVATION_TAKER=$(deploy/dev/example-package.sh)
     export NOVATION_TAKER

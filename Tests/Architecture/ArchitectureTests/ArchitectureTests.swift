@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// Checks the rules of docs/architecture.md against the imports and the code in Sources.
@@ -8,6 +9,15 @@ import Testing
     #expect(Module.areas.first == "Base" && Module.folders(in: "Sources") == Module.areas.sorted())
     #expect(Module.all.map(\.name).filter { !Module.manifest.contains("\"\($0)\"") } == [])
     #expect(Set(Module.folders(in: "Tests/Unit")).isSubset(of: Module.areas))
+  }
+
+  /// The product is compiled without `-enable-testing`, so that the executable and the tests share its object files.
+  @Test func onlyFixturesAreImportedAsTestable() {
+    let lines = PackageRoot.swiftFiles(under: "Tests").flatMap { file in
+      file.text.utf8.split(separator: UInt8(ascii: "\n")).filter { $0.starts(with: "@testable ".utf8) }
+    }
+    let imported = Set(lines.map { String(decoding: $0, as: UTF8.self) })
+    #expect(imported == Set(Module.folders(in: "Tests/Fixtures").map { "@testable import \($0)" }))
   }
 
   @Test(arguments: Module.all.map(\.name)) func aModuleKeepsTheRulesOfItsArea(name: String) throws {

@@ -17,7 +17,8 @@ import Testing
   }
 
   @Test func everyExampleHasATest() throws {
-    let tests = try sources(in: "Tests/EndToEnd").filter { has($0, "docs/") || has($0, "runbook") }
+    let folders = ["Tests/EndToEnd", "Tests/Fixtures/NetworkFixtures", "Tests/Release"]
+    let tests = try folders.flatMap(sources).filter { has($0, "docs/") || has($0, "runbook") }
     let programs = try sources(in: "docs/examples") + [text(".ci/run")]
     var runners = tests
     for page in try ["README.md"] + pages() {

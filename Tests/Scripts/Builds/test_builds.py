@@ -1,5 +1,6 @@
 """Which executable the demos get, and which tier compiles each test target."""
 
+import re
 import shutil
 import subprocess
 import tempfile
@@ -21,8 +22,8 @@ class ExecutableTests(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copytree("deploy", self.root / "deploy")
         (self.root / "deploy/dev/compile.sh").write_text(COMPILE)
-        for name in "Package.swift", "Sources/A.swift", "Sources/B.swift", "Tests/optimised-only.txt", "Tests/ATests/A":
-            (self.root / name).parent.mkdir(exist_ok=True)
+        for name in "Package.swift", "Sources/A.swift", "Sources/B.swift", "Tests/ATests/A":
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).touch()
 
     def build(self, *arguments: str) -> tuple[str, str]:
@@ -57,12 +58,18 @@ class TierTests(unittest.TestCase):
         command = ["bash", "-c", f"source deploy/dev/common.sh && {function}"]
         return set(subprocess.check_output(command, text=True).split())
 
-    def test_every_target_is_in_a_tier_and_the_quick_one_has_every_area(self) -> None:
+    def test_every_target_is_in_one_tier(self) -> None:
+        tiers = [self.targets(f"{tier}_targets") for tier in ("quick", "checked", "release")]
+        self.assertTrue(all(tiers))
+        self.assertCountEqual([target for tier in tiers for target in tier], self.targets("test_targets Tests"))
+
+    def test_the_quick_tier_has_every_area(self) -> None:
         quick = self.targets("quick_targets")
-        self.assertEqual(quick | self.targets("checked_targets"), self.targets("test_targets Tests"))
         for area in Path("Tests/Unit").iterdir():
             self.assertTrue(quick & {target.name for target in area.iterdir()}, area)
 
-    def test_each_pattern_names_its_target(self) -> None:
-        for line in Path("Tests/optimised-only.txt").read_text().splitlines():
-            self.assertRegex(line, r"^(#|$|\^\w+Tests\\\.)")
+    def test_the_manifest_declares_every_target(self) -> None:
+        """The manifest ignores a name that it does not know, so an undeclared target would never run."""
+        declarations = re.findall(r'\btests\(((?:"\w+"(?:, )?)+)', Path("Package.swift").read_text())
+        declared = {f"{name}Tests" for names in declarations for name in re.findall(r"\w+", names)}
+        self.assertEqual(declared, self.targets("test_targets Tests"))

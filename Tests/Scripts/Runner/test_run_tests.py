@@ -43,17 +43,6 @@ class RunnerTests(unittest.TestCase):
         self.assertLess(jobs["sleep 1"][1], 0.5)
         self.assertTrue(any(kind == "test" and name.startswith("WireTests.") for kind, _, _, name in rows))
 
-    def test_a_list_divides_the_tests_between_two_tiers(self) -> None:
-        with tempfile.NamedTemporaryFile("w") as file:
-            file.write("^WireTests\\.\n")
-            file.flush()
-            for option, ran, left in ("--only", "Wire", "Primitives"), ("--exclude", "Primitives", "Wire"):
-                result = run("--filter", "^(Wire|Primitives)Tests", option, file.name)
-                self.assertEqual(result.returncode, 0)
-                self.assertIn(f"{ran}Tests", result.stdout)
-                self.assertNotIn(f"{left}Tests", result.stdout)
-                self.assertIn("belong to another tier", result.stdout)
-
     def test_a_job_yields_only_to_suites_with_nodes(self) -> None:
         probe = ("--filter", "^(sh |sleep )", "--script", "sh -c 'echo niceness $(nice).; exit 1'")
         self.assertIn(f"niceness {os.nice(0)}.", run(*probe).stdout)

@@ -1,5 +1,5 @@
 // What somebody is who has no place among the validators and means harm: it comes to each of them as an observer does, and
-// says what it likes. Those who harm observers and their overlay are in `Tests/Unit/Ordering/GossipTests`.
+// says what it likes. Those who harm observers and their overlay are in `Tests/Checked/Ordering/LongGossipTests`.
 
 import Clearing
 import Gossip

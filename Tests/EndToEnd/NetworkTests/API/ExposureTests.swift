@@ -2,6 +2,8 @@
 
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite struct ExposureTests {
     /// No route takes DELETE, so a listener names the methods of each path that it has without running a handler.

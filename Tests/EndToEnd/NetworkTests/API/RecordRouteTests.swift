@@ -12,6 +12,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import NetworkFixtures
+
 extension NetworkTests.OpenAPITests {
   private var timeout: Duration { .seconds(30) }
 

@@ -2,6 +2,8 @@
 
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct ExtremeReplyTests {
     private static let account: String = String(repeating: "a", count: 64)

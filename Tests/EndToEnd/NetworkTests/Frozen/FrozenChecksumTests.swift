@@ -3,6 +3,8 @@
 import Foundation
 import Testing
 
+@testable import NetworkFixtures
+
 @Suite struct FrozenChecksumTests {
   @Test func everyFrozenFileIsListedAndUnchanged() {
     let folder: String = Package.path("Tests/Compatibility/Recorded")

@@ -21,6 +21,8 @@ import Threshold
 import Wire
 import ZeroKnowledge
 
+@testable import NetworkFixtures
+
 @Suite struct FrozenFileTests {
   @Test(arguments: FrozenRelease.versions) func theSharesAreThoseOfTheActiveKeys(version: ProtocolVersion) throws {
     let network = try FrozenRelease(version).market

@@ -7,35 +7,10 @@ import Primitives
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
-  @Suite(.serialized) struct FrozenNodeTests {
-    /// One of the validators was killed during a key generation, and one observer began with a fetched state.
-    @Test(arguments: FrozenRelease.sample) func aNetworkGoesOnReplaysAndUpgrades(version: ProtocolVersion) throws {
-      let frozen: FrozenNetwork = try FrozenRelease(version).market
-      let network: RevivedNetwork = try RevivedNetwork(frozen)
-      defer { network.stop() }
-      try network.start(frozen.nodes)
-      for node in frozen.nodes {
-        #expect(try network.root(of: node, at: frozen.head(of: node).height) == frozen.head(of: node).stateRoot)
-      }
-      try network.expectNewCertificates()
-      try expectAnswers("live", of: network)
-      try expectMetrics(of: network)
-      try network.startFresh("fresh", identity: ("keys/sealed.key", "keys/sealed.password"))
-      try expectReplay(by: "fresh", of: network)
-      for next in (version...newestProtocolVersion).dropFirst() { try upgrade(network, to: next) }
-    }
-
-    /// Replay pins the rules of the releases that are not in the quick sample.
-    @Test(arguments: Array(FrozenRelease.versions.dropLast()))
-    func anOlderMarketReplays(version: ProtocolVersion) throws {
-      let network = try RevivedNetwork(FrozenRelease(version).market)
-      defer { network.stop() }
-      try network.start(["node0", "node1", "node2"])
-      try network.startFresh("fresh", identity: ("keys/frank.key", ""))
-      try expectReplay(by: "fresh", of: network)
-    }
-
+  @Suite(.serialized) struct FrozenNodeTests: FrozenNodeFixture {
     @Test(arguments: FrozenRelease.versions) func aCustodiansNetworkGoesOnAndReplays(version: ProtocolVersion) throws {
       let network: RevivedNetwork = try RevivedNetwork(FrozenRelease(version).custodian)
       defer { network.stop() }
@@ -226,50 +201,6 @@ extension NetworkTests {
 
     // MARK: Steps
 
-    /// The node has executed every recorded block: it has the first one, and the recorded root after the last.
-    private func expectReplay(by node: String, of network: RevivedNetwork) throws {
-      let head: (height: Int, stateRoot: String) = network.frozen.head(of: "node0")
-      #expect(try network.root(of: node, at: head.height) == head.stateRoot)
-      #expect(try network.root(of: node, at: 1).count == 64)
-    }
-
-    private func upgrade(_ network: RevivedNetwork, to version: ProtocolVersion) throws {
-      let activation: Int = try network.transfer() + 60
-      let proposal: Action = .proposeChange(.upgrade(Upgrade(version: version, from: Height(activation))))
-      try network.submit(proposal, keyFile: "node0/keys/identity.key")
-      let changes: [JSON] = network.api("node0").get("/v1/validators").json["changes"].list
-      let change: JSON = try #require(changes.first { $0["kind"].text == "upgrade" })
-      for node in ["node1", "node2"] {
-        try network.submit(.approveChange(ChangeID(change["id"].integer)), keyFile: node + "/keys/identity.key")
-      }
-      while try network.transfer() < activation {}
-      try network.expectNewCertificates()
-      for node in network.frozen.nodes { #expect(network.api(node).status["protocolVersion"].integer == version) }
-    }
-
-    private func expectAnswers(_ name: String, of network: RevivedNetwork) throws {
-      let (api, answers) = (network.api("node0"), network.frozen.json("answers/\(name).json").list)
-      #expect(!answers.isEmpty)
-      for answer in answers {
-        // A node that has just started has neither a prediction nor the features for tuning.
-        if !answer["document"]["predicted"].list.isEmpty {
-          _ = Moment.wait { !api.get("/v1/reliability").json["predicted"].list.isEmpty }
-        }
-        if !answer["document"]["features"].keys.isEmpty {
-          _ = Moment.wait { !api.get("/v1/tuning").json["features"].keys.isEmpty }
-        }
-        let command: [String] = answer["command"].list.map(\.text)
-        let today: JSON =
-          command.isEmpty
-          ? api.get(answer["path"].text).json : try network.frozen.ask(command + ["--socket", api.socket])
-        // A node has these only after minutes of probes, and while it has been given prices.
-        let missing: Set<String> = keyPaths(answer["document"]).subtracting(keyPaths(today)).filter {
-          name != "live" || !($0.hasPrefix(".predictionError.") || $0.hasPrefix(".underlyings[].expiries[]"))
-        }
-        #expect(missing.sorted() == [], "\(answer["path"].text) \(command)")
-      }
-    }
-
     private func expectEvents(_ topics: String, of network: RevivedNetwork) throws {
       let events: JSON = network.frozen.json("answers/stream.json")
       let socket: Socket = try #require(Socket(unix: network.api("node0").socket))
@@ -320,24 +251,6 @@ extension NetworkTests {
       if !recorded.keys.isEmpty { return recorded.keys.allSatisfy { isKept(recorded[$0], in: today[$0]) } }
       if recorded.list.isEmpty { return recorded == today }
       return recorded.list.count == today.list.count && zip(recorded.list, today.list).allSatisfy(isKept)
-    }
-
-    private func expectMetrics(of network: RevivedNetwork) throws {
-      let released: Exposition = try Exposition(network.frozen.text("answers/metrics.txt"))
-      let today: Exposition = try Exposition(network.api("node0").get("/metrics").body)
-      #expect(!released.families.isEmpty)
-      #expect(released.families.filter { today.families[$0.key]?.kind != $0.value.kind }.keys.sorted() == [])
-    }
-
-    /// Such as ".orders[].price", of every member at any depth.
-    private func keyPaths(_ value: JSON, under path: String = "") -> Set<String> {
-      var paths: Set<String> = []
-      for element in value.list { paths.formUnion(keyPaths(element, under: path + "[]")) }
-      for key in value.keys {
-        paths.insert("\(path).\(key)")
-        paths.formUnion(keyPaths(value[key], under: "\(path).\(key)"))
-      }
-      return paths
     }
   }
 }

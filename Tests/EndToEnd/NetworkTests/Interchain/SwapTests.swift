@@ -3,18 +3,12 @@
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct SwapTests {
     private static let hasTools: Bool =
       Program.runTool(["sh", "-c", "command -v litecoind && python3 -c 'import embit'"]).code == 0
-    private static let hasEmbit: Bool = Program.runTool(["python3", "-c", "import embit"]).code == 0
-
-    @Test(.enabled(if: hasEmbit, "embit is not installed"))
-    func `SWAP-2 No coin claim is signed for a wrong amount, key, lock or deadline`() {
-      let result = Program.runTool(
-        ["python3", "-B", Package.path("Tests/EndToEnd/Swaps/test_scripts.py")])
-      #expect(result.code == 0, "\(result.error)")
-    }
 
     @Test(.enabled(if: hasTools, "litecoind or embit is not installed"))
     func `SWAP-2 Both directions and both refunds work with signed transactions`() throws {

@@ -6,6 +6,8 @@ import Glibc
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct AlertTests {
     private static let rules: String = "deploy/monitoring/prometheus.rules.yml"

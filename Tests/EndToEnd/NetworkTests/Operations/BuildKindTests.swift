@@ -3,6 +3,8 @@
 import Foundation
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct BuildKindTests {
     private let isQuick = URL(fileURLWithPath: Program.path ?? "").resolvingSymlinksInPath().path

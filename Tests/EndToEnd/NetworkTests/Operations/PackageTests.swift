@@ -3,6 +3,8 @@
 import Foundation
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct PackageTests {
     private static let analyze = "/usr/bin/systemd-analyze"

@@ -9,6 +9,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct ResumeTests {
     private let folder: TemporaryFolder

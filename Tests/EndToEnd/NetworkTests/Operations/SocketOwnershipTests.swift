@@ -4,6 +4,8 @@ import Foundation
 import Glibc
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct SocketOwnershipTests {
     /// Node 0 runs. Node 1 is stopped and is configured with the socket of node 0.

@@ -3,6 +3,8 @@
 import Foundation
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct CheapCoinTests {
     @Test func aCheapCoinGetsAPriceOrARefusal() throws {

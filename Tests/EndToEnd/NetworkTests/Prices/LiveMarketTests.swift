@@ -5,6 +5,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized, .needsNginx, .needsPyNaCl)
   struct LiveMarketTests {

@@ -3,6 +3,8 @@
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct PrivateBookManualTests {
     private static let withOneValidator: String = #"""
@@ -21,19 +23,6 @@ extension NetworkTests {
       try page.expect("Leave without the member", /closed \(notice\)/)
       // Her deposit, less the withdrawal and the premium, plus the mark of the calls.
       try page.expect("Leave without the member", /0 +opened +2 +50000 +1000 +4[89]\d{3}/)
-    }
-
-    /// The script makes the checks, and fails unless all hold.
-    @Test(.enabled(if: TestVolume.isFull, "runs in the full suite"))
-    func theDemoRunsABookFromItsFirstTradeToItsClosure() throws {
-      let executable = try #require(Program.path)
-      let result = Program.runTool(
-        [
-          "NOVATION_EXECUTABLE=\(executable)", Program.assertions,
-          Package.path("deploy/dev/demo-private.py"),
-        ], seconds: 4 * Timeout.hang)
-      #expect(result.code == 0, "\(result.output.suffix(3000))\n\(result.error.suffix(2000))")
-      #expect(result.output.contains("checked: the member has the rest, and the pool is empty"))
     }
   }
 }

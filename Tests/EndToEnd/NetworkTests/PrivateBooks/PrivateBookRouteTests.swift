@@ -2,6 +2,8 @@
 
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests.OpenAPITests {
   @Test func privateBookRoutesAnswerAsDescribed() throws {
     let devnet = try Devnet.current()

@@ -6,6 +6,8 @@ import NovationVerifier
 import Synchronization
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized, .devnet) struct ClientLibraryTests {
     private let devnet: Devnet

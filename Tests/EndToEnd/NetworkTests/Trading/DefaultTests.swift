@@ -2,6 +2,8 @@
 
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct DefaultTests {
     @Test func `DEFAULT-1, DEFAULT-2 A default costs little more than its debt, and spares a hedged holder`() throws {

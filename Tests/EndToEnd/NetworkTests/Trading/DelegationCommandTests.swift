@@ -3,6 +3,8 @@
 import Foundation
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized, .devnet) struct DelegationCommandTests {
     private let devnet: Devnet

@@ -4,6 +4,8 @@ import Foundation
 import Glibc
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized, TradingDevnetTrait(observers: 0)) struct MarketQueryTests {
     private let devnet: Devnet

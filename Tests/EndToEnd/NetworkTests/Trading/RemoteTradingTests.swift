@@ -5,6 +5,8 @@ import Foundation
 import Primitives
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized, .needsNginx, TradingDevnetTrait()) final class RemoteTradingTests {
     private let devnet: Devnet

@@ -3,6 +3,8 @@
 import Foundation
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct SurvivalQueryTests {
     private func number(_ json: JSON) -> Double { Double(json.text) ?? .nan }

@@ -2,6 +2,8 @@
 
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct GovernanceTests {
     /// Runs while the page's devnet is up, after all its changes.

@@ -3,6 +3,8 @@
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests.OpenAPITests {
   @Test func `ZK-3 A client killed at any moment has the openings of every state that it signed`() throws {
     let devnet = try Devnet.current()

@@ -15,6 +15,8 @@ import TestSupport
 import Testing
 import Transport
 
+@testable import NetworkFixtures
+
 /// One node's end of the mesh, and what it was told; confined to `loop`.
 private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   enum Event: Hashable, Sendable {

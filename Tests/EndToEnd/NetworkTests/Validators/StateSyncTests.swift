@@ -4,6 +4,8 @@ import Foundation
 import Glibc
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct StateSyncTests {
     private let devnet: Devnet

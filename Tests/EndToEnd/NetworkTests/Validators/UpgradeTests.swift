@@ -6,6 +6,8 @@ import Glibc
 import TestSupport
 import Testing
 
+@testable import NetworkFixtures
+
 extension NetworkTests {
   @Suite(.serialized) struct UpgradeTests {
     private let folder: TemporaryFolder

@@ -2,6 +2,8 @@ import Primitives
 import Reliability
 import Testing
 
+@testable import ReliabilityFixtures
+
 @Suite struct ProbeFileFormatTests {
   private let format = ProbeModel.format
   private let start: UnixSecond = 1_800_000_000

@@ -7,6 +7,8 @@ import Primitives
 import Survival
 import Testing
 
+@testable import SurvivalFixtures
+
 @Suite(
   .serialized, .enabled(if: ProcessInfo.processInfo.environment["NOVATION_MEASURE"] != nil, "set NOVATION_MEASURE"))
 struct SurvivalMeasurements {

@@ -6,6 +6,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import LinksFixtures
+
 @Suite struct AuditTests {
   @Test func `the audit finds a lost packet, a lost parcel and a changed escrow`() throws {
     let pair = LinkedPair()

@@ -9,6 +9,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import LinksFixtures
+
 @Suite struct CashTests {
   @Test func `LINK-1: a link costs 1,000 USD, and sends once the peer's record is proven`() throws {
     let pair = LinkedPair(connects: false)

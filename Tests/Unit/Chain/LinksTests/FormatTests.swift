@@ -10,6 +10,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import LinksFixtures
+
 @Suite struct FormatTests {
   @Test func `actions and records have one encoding, and no prefix of it decodes`() throws {
     let pair = LinkedPair()

@@ -9,6 +9,8 @@ import Sodium
 import Testing
 import Threshold
 
+@testable import LinksFixtures
+
 @Suite struct MissedCommitteeTests {
   /// The network changes these seats, and then replaces its key.
   @discardableResult private func change(seats: [Int], of network: SimulatedNetwork) -> KeySuccession {

@@ -9,6 +9,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import LinksFixtures
+
 @Suite struct RelayTests {
   @Test func `LINK-4: packets and answers count once and in order, and an overlap makes progress`() throws {
     let pair = LinkedPair()

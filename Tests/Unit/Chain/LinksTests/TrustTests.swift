@@ -10,6 +10,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import LinksFixtures
+
 @Suite struct TrustTests {
   /// Two certificates of the network's newest height.
   private func equivocation(of network: SimulatedNetwork) -> (GroupCertificate, GroupCertificate) {

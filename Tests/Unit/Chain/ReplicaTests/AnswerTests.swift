@@ -11,25 +11,14 @@ import Sodium
 import Testing
 import Wire
 
-@Suite struct AnswerTests {
-  private static let second: Instant = Duration64.second
+@testable import ReplicaFixtures
 
-  private func transfer(_ cluster: Cluster, by trader: UInt8 = 100) -> [UInt8] {
-    cluster.transaction(trader, [.transfer(to: AccountID(Cluster.key(101)), amount: 5)])
-  }
-
+@Suite struct AnswerTests: AnswerFixture {
   private func executions(of bytes: [UInt8], in cluster: Cluster) -> Int {
     let hash = TransactionCheck.hash(of: bytes)
     return cluster.nodes[1].finalized.flatMap(\.executed.result.outcomes).count {
       $0.hash == hash && $0.status == .executed
     }
-  }
-
-  private func withObserver(seed: UInt64) -> (Cluster, Int) {
-    let cluster = Cluster(seed: seed)
-    let observer = cluster.addObserver()
-    cluster.run(for: 2 * Self.second)
-    return (cluster, observer)
   }
 
   @Test func answer1_aRepetitionAfterARestartWaitsForTheFirst() {
@@ -123,16 +112,6 @@ import Wire
     let (cluster, observer) = withObserver(seed: 6)
     let ticket = cluster.submit(transfer(cluster, by: 77), to: observer)
     #expect(cluster.run(for: 3 * Self.second) { cluster.nodes[observer].undecided == [ticket] })
-  }
-
-  @Test func answer2_aTransactionThatExpiresOnTheWayIsAnsweredSoon() {
-    let (cluster, observer) = withObserver(seed: 7)
-    let bytes = transfer(cluster)
-    cluster.run(for: 59 * Self.second)
-    // As the hosts of validators drop it.
-    cluster.forge = { message, _, _ in if case .transaction = message { nil } else { message } }
-    let ticket = cluster.submit(bytes, to: observer)
-    #expect(cluster.run(for: 4 * Self.second) { cluster.nodes[observer].undecided == [ticket] })
   }
 
   @Test func answer2_anObserverAnswersWhatIsFinalAndNotYetInItsLedger() {

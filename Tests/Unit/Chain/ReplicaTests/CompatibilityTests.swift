@@ -19,6 +19,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import ReplicaFixtures
+
 @Suite(.serialized) struct CompatibilityTests {
   static let second = Duration64.second
 
@@ -76,7 +78,7 @@ import Wire
     let observer = cluster.addObserver()
     let goal = head.height + 10
     #expect(cluster.run(for: 120 * Self.second) { cluster.heights.allSatisfy { $0 >= goal } }, "\(cluster.heights)")
-    SuccessionTests.check(cluster)
+    expectAgreement(cluster)
     #expect(cluster.root(observer, at: head.height) == head.stateRoot)
     #expect(cluster.run(for: 60 * Self.second) { cluster.nodes.allSatisfy { $0.certified >= goal } })
   }

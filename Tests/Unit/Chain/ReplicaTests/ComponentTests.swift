@@ -11,6 +11,8 @@ import Sodium
 import StateSync
 import Testing
 
+@testable import ReplicaFixtures
+
 private func genesisState(of cluster: Cluster) throws -> LedgerState {
   try LedgerState(of: InMemoryStore(), genesis: cluster.genesis, scheme: .standIn)
 }

@@ -10,6 +10,8 @@ import Replica
 import Testing
 import Wire
 
+@testable import ReplicaFixtures
+
 private final class Gate {
   var value = DurabilityGate()
 }

@@ -8,6 +8,8 @@ import ReplicaCluster
 import Testing
 import Wire
 
+@testable import ReplicaFixtures
+
 @Suite struct EventChainTests {
   /// The links of a node's ledger from the first block on, checked against each other.
   private func links(of node: Int, in cluster: Cluster, through height: Height) throws -> [BlockEvents] {

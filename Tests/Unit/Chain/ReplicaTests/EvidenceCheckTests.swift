@@ -11,6 +11,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import ReplicaFixtures
+
 @Suite struct EvidenceCheckTests {
   static let chain = Digest(words: (5, 6, 7, 8))
   static let keys = (1...4).map { Cluster.key(UInt8($0)) }
@@ -192,5 +194,13 @@ import Wire
     writer.write(Self.chain)
     writer.write(committee)
     return Blake2b.hash(domain: "novation/lanes/v1", writer.bytes)
+  }
+
+  @Test func `VER-6: evidence says under which versions it verifies`() {
+    let old = Committee(chain: Self.chain, epoch: 2, keys: Self.keys, protocolRules: one)
+    #expect(verdict(vote(.first, 1, in: old), vote(.first, 2, in: old))?.versions == [1])
+    #expect(verdict(vote(.first, 1), vote(.first, 2))?.versions == [2, 3, 4])
+    #expect(verdict(vote(.finalize, 1), vote(.finalize, 2))?.versions == [1, 2, 3, 4])
+    #expect(verdict(vote(.first, 1, in: old), vote(.first, 2)) == nil)
   }
 }

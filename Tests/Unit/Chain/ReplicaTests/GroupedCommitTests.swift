@@ -7,8 +7,10 @@ import Replica
 import ReplicaCluster
 import Testing
 
+@testable import ReplicaFixtures
+
 /// STORE-3: the ledger follows the journal at a distance.
-@Suite struct GroupedCommitTests {
+@Suite struct GroupedCommitTests: GroupedCommitFixture {
   let cluster: Cluster
 
   init() { self.init(epochBlocks: 0) }
@@ -17,35 +19,6 @@ import Testing
     var settings: ReplicaSettings = ReplicaSettings()
     settings.commitInterval = 5 * Duration64.second
     cluster = Cluster(settings: settings, epochBlocks: epochBlocks)
-  }
-
-  func restartAll() {
-    for node in 0..<4 { cluster.crash(node) }
-    for node in 0..<4 { cluster.start(node) }
-  }
-
-  /// Sends transfers to node 0 one after the other, and returns their receipts. `after` is called with each.
-  @discardableResult func trade(count: Int, after: (Receipt) -> Void = { _ in }) throws -> [Receipt] {
-    try (0..<count).map { _ in
-      let bytes: [UInt8] = cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 1)])
-      let ticket: UInt64 = cluster.submit(bytes, to: 0)
-      cluster.run(for: 5 * Duration64.second) { cluster.nodes[0].receipts[ticket] != nil }
-      let receipt: Receipt = try #require(cluster.nodes[0].receipts[ticket])
-      after(receipt)
-      return receipt
-    }
-  }
-
-  func stored(_ node: Int) -> Height { (try? cluster.nodes[node].store.head())?.height ?? 0 }
-
-  /// Trades until no ledger has the last `count` receipts.
-  func tradeAheadOfTheLedgers(by count: Int) throws -> [Receipt] {
-    var receipts: [Receipt] = try trade(count: count)
-    while (0..<4).contains(where: { stored($0) >= receipts[receipts.count - count].height }) {
-      try #require(receipts.count < 200)
-      receipts += try trade(count: 1)
-    }
-    return receipts
   }
 
   @Test func store3_blocksShareCommitsUnderLoadAndAllAreStoredInTheEnd() throws {
@@ -81,19 +54,6 @@ import Testing
     cluster.push(0, .tick, after: 0)
     cluster.run(for: Duration64.millisecond)
     #expect(stored(0) >= receipts[receipts.count - 3].height)
-  }
-
-  /// More blocks than consensus retains. A validator that was cut off has journaled none of them.
-  @Test(arguments: [false, true]) func store3_receiptsSurviveALossOfPowerOnAllNodes(isOneCutOff: Bool) throws {
-    if isOneCutOff { cluster.isCut = { $0 == 3 || $1 == 3 } }
-    let receipts: [Receipt] = try tradeAheadOfTheLedgers(by: 40)
-    restartAll()
-    cluster.isCut = { _, _ in false }
-    let last: Height = try #require(receipts.last).height
-    #expect(cluster.run(for: 20 * Duration64.second) { (0..<4).allSatisfy { stored($0) >= last } })
-    for node in cluster.nodes {
-      #expect(try receipts.allSatisfy { try node.store.block(at: $0.height)?.stateRoot == $0.stateRoot })
-    }
   }
 
   @Test func store5_groupCertificatesSurviveALossOfPowerOnAllNodes() throws {

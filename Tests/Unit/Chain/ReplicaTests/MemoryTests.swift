@@ -7,21 +7,10 @@ import Replica
 import ReplicaCluster
 import Testing
 
+@testable import ReplicaFixtures
+
 /// What a node may go on from after its disk was lost, restored or cut short.
-@Suite struct MemoryTests {
-  private static let second = Duration64.second
-
-  private func transfer(_ cluster: Cluster) -> [UInt8] {
-    cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 1_000_000)])
-  }
-
-  private func work(_ cluster: Cluster, on nodes: Range<Int> = 0..<4, rounds: Int) {
-    for _ in 0..<rounds {
-      for node in nodes { cluster.submit(transfer(cluster), to: node) }
-      cluster.run(for: Self.second / 5)
-    }
-  }
-
+@Suite struct MemoryTests: MemoryFixture {
   private func isAmnesiac(_ cluster: Cluster) -> Bool { cluster.nodes[0].replica?.consensus.isAmnesiac ?? false }
 
   /// Nobody saw a fork of node 0's lane, and it works.
@@ -111,25 +100,6 @@ import Testing
     #expect(cluster.run(for: 5 * Self.second) { cluster.heights[0] >= cluster.heights[1] })
     #expect(cluster.nodes[0].receipts[ticket] != nil)
     #expect(cluster.nodes[0].replica?.journalWanted == nil)
-  }
-
-  /// A ledger that takes no more blocks: what is final meanwhile is not piled up, but fetched when the disk is back.
-  @Test func aStuckDiskBoundsWhatIsHeldInMemory() {
-    var settings = ReplicaSettings()
-    settings.uncommittedMax = 8
-    let cluster = Cluster(seed: 36, settings: settings)
-    work(cluster, rounds: 2)
-    cluster.nodes[0].isDiskStuck = true
-    let before = cluster.heights[1]
-    for _ in 0..<60 {
-      work(cluster, on: 1..<4, rounds: 2)
-      #expect(cluster.nodes[0].replica?.heldBlocks ?? 0 <= 4 * settings.uncommittedMax + 8)
-    }
-    #expect(cluster.heights[1] > before + 80)
-    cluster.nodes[0].isDiskStuck = false
-    if let commit = cluster.nodes[0].stuckCommit { cluster.push(0, commit, after: 0) }
-    #expect(cluster.run(for: 60 * Self.second) { cluster.heights[0] + 2 >= cluster.heights[1] })
-    #expect(cluster.nodes[0].halted == nil)
   }
 
   /// Batches that were sealed and sent, not ordered, and forgotten: their sequences are not used again.

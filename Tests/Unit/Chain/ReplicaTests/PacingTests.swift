@@ -11,6 +11,8 @@ import ReplicaCluster
 import Testing
 import Wire
 
+@testable import ReplicaFixtures
+
 @Suite struct PacingTests {
   private static let millisecond = Duration64.millisecond
 
@@ -90,18 +92,6 @@ import Wire
     cluster.run(for: 300 * Self.millisecond)
     #expect(sizes(cluster, above: height) == [1])
     #expect(cluster.nodes.allSatisfy { $0.proven == height + 1 })
-  }
-
-  @Test func pace3_aValidatorChangeDoesNotWaitForHeartbeats() throws {
-    let cluster = SuccessionTests.network()
-    try #require(cluster.groupKey() != nil)
-    #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
-    // It takes two epochs of 80 blocks.
-    #expect(cluster.run(for: 40 * Duration64.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
-    cluster.run(for: 2 * Duration64.second)
-    let height = cluster.heights[0]
-    cluster.run(for: 10 * Duration64.second)
-    #expect(cluster.heights[0] - height <= 11)
   }
 
   @Test(arguments: 1...newestProtocolVersion)

@@ -16,6 +16,8 @@ import TestSupport
 import Threshold
 import Wire
 
+@testable import ReplicaFixtures
+
 struct Recording {
   static let validators = 4
 

@@ -9,6 +9,8 @@ import Replica
 import ReplicaCluster
 import Testing
 
+@testable import ReplicaFixtures
+
 @Suite struct RegressionScenarioTests {
   private static let second = Duration64.second
 

@@ -8,23 +8,9 @@ import Replica
 import Sodium
 import Testing
 
-@Suite struct ReplicaTests {
-  private func transfer(_ cluster: Cluster, from: UInt8 = 100, to: UInt8 = 101, amount: Amount = 1_000_000) -> [UInt8] {
-    cluster.transaction(from, [.transfer(to: AccountID(Cluster.key(to)), amount: amount)])
-  }
+@testable import ReplicaFixtures
 
-  /// All nodes that ran through both heights agree on every state root.
-  private func expectEqualRoots(_ cluster: Cluster, _ location: SourceLocation = #_sourceLocation) {
-    var roots: [Height: Set<String>] = [:]
-    for node in cluster.nodes {
-      for block in node.finalized {
-        roots[block.header.height, default: []].insert("\(block.hash.hex)/\(block.executed.stateRoot.hex)")
-      }
-      #expect(node.halted == nil, sourceLocation: location)
-    }
-    #expect(roots.values.allSatisfy { $0.count == 1 }, sourceLocation: location)
-  }
-
+@Suite struct ReplicaTests: ReplicaFixture {
   /// The lane waits for the last of several that come in one turn: here a copy of the first, which it never sees.
   @Test func d2ATransactionThatComesTwiceIsSealedAtOnce() {
     let cluster = Cluster()
@@ -140,22 +126,6 @@ import Testing
     cluster.crash(2)
     let ticket = cluster.submit(transfer(cluster), to: 0)
     #expect(cluster.run(for: 20 * Duration64.second) { cluster.nodes[0].receipts[ticket] != nil })
-  }
-
-  @Test func aNodeFarBehindAsksForBlocksAsFastAsItExecutesThem() {
-    let cluster = Cluster()
-    cluster.run(for: Duration64.second)
-    cluster.crash(1)
-    for round in 0..<150 {
-      let ticket = cluster.submit(transfer(cluster, amount: Int64(round + 1)), to: 0)
-      cluster.run(for: 5 * Duration64.second) { cluster.nodes[0].receipts[ticket] != nil }
-    }
-    let height = cluster.heights[0]
-    #expect(height >= 150)
-    cluster.start(1)
-    // Answers of sixteen blocks: with a pause before each question this would take four seconds.
-    #expect(cluster.run(for: 2 * Duration64.second) { cluster.heights[1] >= height })
-    expectEqualRoots(cluster)
   }
 
   @Test func aLinearizableReadSeesWhatWasAcknowledgedElsewhere() {

@@ -15,6 +15,8 @@ import Testing
 import Threshold
 import Wire
 
+@testable import ReplicaFixtures
+
 /// An executor that continues the ledger of a network with a sealing key, and knows every validator's secrets.
 private final class Chain {
   let cluster: Cluster

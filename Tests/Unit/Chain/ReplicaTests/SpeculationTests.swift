@@ -9,6 +9,8 @@ import Replica
 import ReplicaCluster
 import Testing
 
+@testable import ReplicaFixtures
+
 @Suite struct SpeculationTests {
   /// A reader of node 0 who looks after every step, as a host does, and keeps what it heard.
   private final class Listener {

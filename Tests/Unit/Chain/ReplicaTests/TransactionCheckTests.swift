@@ -8,6 +8,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import ReplicaFixtures
+
 @Suite struct TransactionCheckTests {
   private static let chain: Digest = Digest(words: (5, 6, 7, 8))
 

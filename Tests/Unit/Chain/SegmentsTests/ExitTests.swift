@@ -13,6 +13,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import SegmentsFixtures
+
 @Suite struct ExitTests {
   private let funds = TestShard.funds
 

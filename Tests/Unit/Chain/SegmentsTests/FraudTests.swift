@@ -15,6 +15,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import SegmentsFixtures
+
 @Suite struct FraudTests {
   /// The anchor's validators would attest it, and only the replay refuses it.
   private func expectWrongRoot(_ forged: SealedSegment, _ honest: Case) throws {

@@ -10,6 +10,8 @@ import Shards
 import Testing
 import Wire
 
+@testable import SegmentsFixtures
+
 @Suite struct RecordTests {
   @Test func `SEG-3 records agree with a plain store under random changes`() throws {
     var random = SeededRandom(seed: 1)
@@ -44,18 +46,6 @@ import Wire
     #expect(refusal(try honest.altered { $0.changes.append($0.changes[0]) }) == .malformed)
     #expect(refusal(honest.sealed) == nil && honest.before.root == honest.predecessor.stateRoot)
     #expect(throws: SegmentFault.malformed) { try ShardRecords(snapshot: honest.before.snapshot.dropLast()) }
-  }
-
-  @Test func `SEG-3 an oversized segment or state is refused`() throws {
-    let honest = try TestShard().endSegment()
-    let zeros = [UInt8](unsafeUninitializedCapacity: SegmentLimits.segmentBytesMax + 1) { buffer, count in
-      UnsafeMutableRawBufferPointer(buffer).initializeMemory(as: UInt8.self, repeating: 0)
-      count = SegmentLimits.segmentBytesMax + 1
-    }
-    #expect(throws: SegmentFault.segmentTooLarge) { try honest.before.following(zeros, to: honest.sealed.checkpoint) }
-    #expect(throws: SegmentFault.stateTooLarge) { try ShardRecords(snapshot: zeros) }
-    let large = RecordChange(table: TableID(200), key: [], value: Array(zeros.prefix(SegmentLimits.stateBytesMax - 9)))
-    #expect(throws: SegmentFault.stateTooLarge) { try honest.before.applying([large]) }
   }
 
   @Test func `SHARD-7 what was sent home is proven under the checkpoint's root`() throws {

@@ -4,6 +4,8 @@ import Testing
 import Wire
 import ZeroKnowledge
 
+@testable import BookProofsFixtures
+
 @Suite struct HonestProverTests {
   @Test func `ZK-6 a book whose seats have exactly their margin is accepted`() throws {
     let proven = try ProvenBook.shared.get()

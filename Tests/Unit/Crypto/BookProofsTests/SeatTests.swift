@@ -4,6 +4,8 @@ import Testing
 import Wire
 import ZeroKnowledge
 
+@testable import BookProofsFixtures
+
 @Suite struct SeatTests {
   private let position = SeatPosition(cash: -(1 << 70), long: [5, 0], short: [0, BookProofLimits.lots - 1])
   private var openings: SeatOpenings { SeatOpenings(position, seed: SampleBook.seed) }

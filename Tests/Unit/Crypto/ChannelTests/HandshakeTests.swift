@@ -5,6 +5,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ChannelFixtures
+
 @Suite struct HandshakeTests {
   @Test func bothSidesAgree() throws {
     let session = try Session.established()

@@ -5,11 +5,9 @@ import Primitives
 import Sodium
 import Testing
 
-@Suite struct TransportTests {
-  static func bytes(_ count: Int, _ random: inout SeededRandom) -> [UInt8] {
-    (0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) }
-  }
+@testable import ChannelFixtures
 
+@Suite struct TransportTests {
   static func filled(_ count: Int) -> [UInt8] { [UInt8](repeating: 0xa5, count: count) }
 
   @Test(arguments: [0, 1, 65_514, 65_515, 65_516, 65_519, 65_520, 131_033, 131_034, 131_035, 1 << 20])
@@ -57,33 +55,6 @@ import Testing
     }
     #expect(received == [[1, 2, 3], [], Self.filled(70_000)])
     #expect(returned == [[4]])
-  }
-
-  /// Any messages, any cut of the stream: the same messages in the same order.
-  @Test(arguments: UInt64(1)...20) func anyCutOfTheStreamGivesTheSameMessages(_ seed: UInt64) throws {
-    var random = SeededRandom(seed: seed)
-    var limits = ChannelLimits()
-    limits.rekeyInterval = 1 + random.below(5)
-    var session = try Session.established(limits)
-    var sent: [[UInt8]] = []
-    var received: [[UInt8]] = []
-    for _ in 0..<10 {
-      let batch = (0..<random.below(6)).map { _ in
-        Self.bytes(Int(random.below(random.below(8) == 0 ? 200_000 : 300)), &random)
-      }
-      try session.initiator.send(contentsOf: batch, output: &session.toResponder)
-      sent += batch
-      var rest = session.toResponder[...]
-      session.toResponder = []
-      while !rest.isEmpty {
-        let piece = rest.prefix(1 + Int(random.below(random.below(2) == 0 ? 10 : 100_000)))
-        rest = rest.dropFirst(piece.count)
-        try session.responder.receive(Array(piece), output: &session.toInitiator, messages: &received)
-        #expect(session.responder.bufferedBytes <= 65_537 + 200_004)
-      }
-    }
-    #expect(received == sent)
-    #expect(session.toInitiator.isEmpty)
   }
 
   @Test func everyByteOfAMessageMatters() throws {
@@ -191,17 +162,5 @@ import Testing
     session.initiator.close()
     #expect(session.initiator.isClosed && !session.initiator.isEstablished)
     #expect(session.initiator.error(on: [1]) == .closed)
-  }
-
-  /// Random bytes instead of frames, at every stage: typed errors, no answers, nothing kept beyond a frame.
-  @Test(arguments: UInt64(1)...50) func noiseIsRefused(_ seed: UInt64) throws {
-    var random = SeededRandom(seed: seed)
-    var dialling = Session()
-    try dialling.initiator.start(into: &dialling.toResponder)
-    let open = try Session.established()
-    for end in [dialling.initiator, dialling.responder, open.initiator, open.responder] {
-      let error = end.error(on: Self.bytes(65_600, &random))
-      #expect(error != nil && error != .closed)
-    }
   }
 }

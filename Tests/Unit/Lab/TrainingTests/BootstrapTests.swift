@@ -40,19 +40,6 @@ import Training
     #expect(abs(overall.value - 1.5) < 1e-9)
   }
 
-  @Test func intervalsCoverTheTruthAboutNineteenTimesInTwenty() {
-    var random = SeededRandom(seed: 7)
-    let bootstrap = Bootstrap(regimes: 1, runs: 30, seed: 1)
-    func draw(scale: Instant) -> [RunSet] {
-      [RunSet((0..<30).map { _ in ([], scale * Instant(500 + random.below(1_000))) })]
-    }
-    let covered = (0..<40).count { _ in
-      let ratio = bootstrap.compare(draw(scale: 4), with: draw(scale: 5)) { $0.processorTime(weights: $1) }.overall
-      return ratio.low <= 0.8 && 0.8 <= ratio.high && ratio.high - ratio.low < 0.35
-    }
-    #expect(covered >= 34)
-  }
-
   @Test func eachTargetCanFailTheVerdict() {
     func verdict(_ fixed: Double, _ heuristic: Double, _ worst: Double) -> Verdict {
       func exact(_ value: Double) -> Ratio { Ratio(value: value, low: value, high: value) }

@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct AllocationTests {
   let call = Market.option(100_000)
 

@@ -6,6 +6,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct AuctionCooldownTests {
   private let future: InstrumentID = Market.future()
 

@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct CheapCoinTests {
   private func confidence(of prices: [Price], in market: Market) -> Int64 {
     market.time += second

@@ -4,18 +4,15 @@ import Primitives
 import Testing
 import Wire
 
-@Suite struct ComboTests {
-  let low = Market.option(100_000)
+@testable import EngineFixtures
+
+@Suite struct ComboTests: ComboFixture {
   let high = Market.option(110_000)
   let combo = InstrumentID(combo: 1, of: 0)
 
   /// Its buyer buys the 100,000 call and sells the 110,000 one.
   func spread(_ market: Market) {
     create(market, [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: high, ratio: -1)])
-  }
-
-  @discardableResult func create(_ market: Market, _ legs: [ComboLeg]) -> RejectionCode? {
-    market.act(Market.carol, .createCombo(legs)).rejection
   }
 
   func trades(_ market: Market) -> [ComboTradeEvent] {
@@ -392,51 +389,12 @@ import Wire
     #expect(market.order(Market.alice, .buy, combo, 100, at: 9_000, .ioc)?.filled == 0)
   }
 
-  /// Bob offers a lot that he holds, and behind it so many orders of one lot for a position that he has no more.
-  private func surplus(_ count: Int) -> (market: Market, others: [InstrumentID]) {
-    let strikes = (0..<25).map { 100_000 + 500 * Int64($0) }
-    var genesis = Market.genesis()
-    genesis.listings = strikes.map { Listing(instrument: Market.option($0), tick: 10_000, lot: 1) }
-    let market = Market(genesis)
-    market.checks = false
-    let held = Quantity(count + 1)
-    market.order(Market.carol, .sell, low, held, at: 2_000)
-    market.order(Market.bob, .buy, low, held, at: 2_000)
-    let ask = PlaceOrder(instrument: low, side: .sell, quantity: 1, price: usd(2_100), reduceOnly: true)
-    market.submit(market.transaction(Market.bob, Array(repeating: .place(ask), count: count + 1)))
-    market.order(Market.carol, .buy, low, held - 1, at: 1_900)
-    market.order(Market.bob, .sell, low, held - 1, at: 1_900)
-    #expect(market.position(Market.bob, low) == 1 && market.account(Market.bob)?.orders.count == count + 1)
-    let others = strikes.dropFirst().map { Market.option($0) }
-    for other in others { market.order(Market.carol, .buy, other, 1_000, at: 10) }
-    return (market, others)
-  }
-
   /// Each of them made the engine go through all of them again.
   @Test(arguments: [8, 9]) func `SPREAD-5: eight orders that give less than they show are passed over`(_ count: Int) {
     let (market, others) = surplus(count)
     market.order(Market.carol, .sell, low, 10, at: 2_100)
     create(market, [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: others[0], ratio: -1)])
     #expect(market.order(Market.alice, .buy, combo, 8, at: 2_100, .ioc)?.filled == (count == 8 ? 8 : 0))
-  }
-
-  /// They use up all attempts of a block, and come first.
-  @Test func `SPREAD-5: orders that cannot trade keep nobody out`() {
-    let (market, others) = surplus(9)
-    for other in others {
-      for ratio in 1...10 as ClosedRange<Int64> {
-        create(market, [ComboLeg(instrument: low, ratio: 1), ComboLeg(instrument: other, ratio: -ratio)])
-      }
-    }
-    let combos = market.house.combos().map(\.id)
-    let bids = combos.map { Action.place(PlaceOrder(instrument: $0, side: .buy, quantity: 8, price: usd(2_099))) }
-    market.submit(market.transaction(Market.alice, bids))
-    #expect(market.account(Market.alice)?.orders.count == combos.count && combos.count == 240)
-    create(market, [ComboLeg(instrument: others[0], ratio: 1), ComboLeg(instrument: others[1], ratio: -1)])
-    market.order(Market.alice, .buy, InstrumentID(combo: 241, of: 0), 10, at: 1_000)
-    market.order(Market.carol, .sell, others[0], 10, at: 900)
-    for _ in 0..<9 where market.position(Market.alice, others[0]) == 0 { market.block([]) }
-    #expect(market.position(Market.alice, others[0]) == 10)
   }
 
   // MARK: SPREAD-6

@@ -7,28 +7,11 @@ import Primitives
 import Testing
 import Wire
 
-@Suite struct CustodyTests {
+@testable import EngineFixtures
+
+@Suite struct CustodyTests: CustodyFixture {
   static let day = Duration64.day
 
-  static func terms() -> CustodyTerms {
-    var terms = CustodyTerms(sources: ["bank", "chain"])
-    terms.least = 0
-    terms.accountDaily = usd(500)
-    terms.networkDaily = usd(1_000)
-    terms.largeFrom = usd(100)
-    terms.delay = 10 * second
-    terms.lifetime = 60 * second
-    return terms
-  }
-
-  func market(_ terms: CustodyTerms = terms(), version: ProtocolVersion = newestProtocolVersion) -> Market {
-    var genesis = Market.genesis()
-    genesis.accounts += Self.others.map { FundedAccount(account: AccountID($0), amount: usd(1_000)) }
-    genesis.custody = terms
-    return Market(genesis, version: version)
-  }
-
-  static let others = (50..<56).map { key($0) }
   let bob = AccountID(Market.bob)
 
   func word(_ number: UInt64, _ dollars: Int64 = 7, source: SourceID = 0, for account: AccountID? = nil) -> Action {
@@ -136,8 +119,6 @@ import Wire
   func withdraw(_ market: Market, _ dollars: Int64, by signer: PublicKey = Market.alice) -> RejectionCode? {
     market.act(signer, .withdraw(amount: usd(dollars), destination: [1], source: 1)).rejection
   }
-
-  func payment(_ number: UInt64, _ paid: Bool) -> Action { .attest(.payment(withdrawal: number, paid: paid)) }
 
   @Test func `CUSTODY-7 CUSTODY-8: authorised at once, paid once, by a quorum's word`() throws {
     let market = market()
@@ -278,57 +259,6 @@ import Wire
     var changes: [RecordChange] = []
     market.house.rollbackBlock(into: &changes)
     #expect(market.state() == before)
-  }
-
-  // MARK: Anything
-
-  static let extremes: [Int64] = [0, 1, -1, .max, .min, 1_000_000_000_000_000_000, 4_000_000_000_000_000_000]
-
-  func anything(_ random: inout SeededRandom) -> Action {
-    func any(_ usual: Int64) -> Int64 {
-      random.below(6) == 0 ? Self.extremes[Int(random.below(UInt64(Self.extremes.count)))] : usual
-    }
-    let number = random.below(9) == 0 ? UInt64(bitPattern: any(9)) : 1 + random.below(4)
-    switch random.below(8) {
-    case 0...2:
-      return .attest(
-        .deposit(
-          source: UInt8(truncatingIfNeeded: any(Int64(random.below(2)))), number: number, account: bob,
-          amount: any(usd(5))))
-    case 3: return payment(number, random.below(2) == 0)
-    case 4: return .cancelWithdrawal(number: number)
-    case 5:
-      var rule = ListingRule(underlying: UInt8(random.below(3)))
-      (rule.days, rule.weeks) = (UInt8(random.below(4)), UInt8(truncatingIfNeeded: any(1)))
-      (rule.strikes, rule.step) = (UInt8(random.below(3)), any(20_000))
-      (rule.tick, rule.lot) = (any(1_000), any(1))
-      (rule.futureTick, rule.futureLot) = (any(1_000), any(1))
-      rule.limit = UInt32(truncatingIfNeeded: any(30))
-      return .setListingRule(rule)
-    default:
-      return .withdraw(
-        amount: any(usd(20)), destination: Array(repeating: 7, count: Int(random.below(130))),
-        source: UInt8(random.below(3)))
-    }
-  }
-
-  @Test(arguments: 1...4 as ClosedRange<UInt64>) func `No word, rule or amount makes the engine trap or lose a unit`(
-    _ seed: UInt64
-  ) {
-    var random = SeededRandom(seed: seed)
-    let market = market()
-    let signers = Market.validators + [Market.alice, Market.bob, Market.authority, Market.authority]
-    for _ in 0..<120 {
-      market.price(Int64(90_000 + random.below(20_000)), after: random.below(20) == 0 ? 61 * second : second)
-      let inputs = (0..<12).map { _ in
-        let signer = signers[Int(random.below(UInt64(signers.count)))]
-        return market.input(
-          market.transaction(
-            signer, [anything(&random), anything(&random)], mode: random.below(2) == 0 ? .allOrNothing : .bestEffort))
-      }
-      market.block(inputs)
-    }
-    #expect(market.house.source(0).next > 1 && market.house.statistics.nextWithdrawal > 1)
   }
 
   // MARK: Genesis

@@ -6,7 +6,9 @@ import Ledger
 import Primitives
 import Testing
 
-@Suite struct DefaultAttackTests {
+@testable import EngineFixtures
+
+@Suite struct DefaultAttackTests: DefaultAttackFixture {
   let call = Market.option(100_000)
   let alice = AccountID(Market.alice)
   let tests = LiquidationTests()
@@ -245,29 +247,6 @@ import Testing
 
   // MARK: Work
 
-  /// Alice has sold a tenth of a contract of each of many options.
-  private func seller(of strikes: [Int64], _ kinds: [InstrumentKind], funds: Int64, insurance: Int64 = 0) -> (
-    market: Market, sold: [InstrumentID]
-  ) {
-    let sold = strikes.flatMap { strike in kinds.map { Market.option(strike, $0) } }.sorted()
-    var genesis = Market.genesis(funds: funds, liquidation: tests.rules(insurance: insurance))
-    genesis.listings = sold.map { Listing(instrument: $0, tick: 10_000, lot: 1) }
-    genesis.accounts[1].amount = usd(100_000_000)
-    let market = Market(genesis, version: 3)
-    market.checks = false
-    return (market, sold)
-  }
-
-  private func trade(
-    _ market: Market, _ sold: some Sequence<InstrumentID>, to buyer: PublicKey, lots: Quantity = 100
-  ) {
-    for (signer, side) in [(buyer, Side.buy), (Market.alice, .sell)] {
-      let orders = sold.map { Action.place(PlaceOrder(instrument: $0, side: side, quantity: lots, price: usd(10))) }
-      market.submit(market.transaction(signer, orders))
-      #expect(market.result.outcomes.first?.errors.isEmpty == true)
-    }
-  }
-
   /// Thirty-two accounts had their turn in a block, however little they held: who owed much hid behind many who owed little.
   @Test func `LIQ-2: two hundred small accounts are looked at in one block`() {
     var genesis = Market.genesis(funds: 30_000, liquidation: tests.rules())
@@ -282,30 +261,9 @@ import Testing
     #expect(market.result.events.count { if case .liquidation = $0.kind { true } else { false } } == small.count)
   }
 
-  /// Sixty-four who take a part of six hundred positions each.
-  @Test func `LIQ-8: the backstop moves only so many positions in a block`() {
-    let moved = moves(lots: 100)
-    #expect(moved.contains { $0 > 10_000 } && moved.allSatisfy { $0 < 32_768 + 600 })
-  }
-
   /// The part of each was less than a lot of every position, and nothing was left for who could take more.
   @Test func `LIQ-8: the backstop takes over what does not divide into lots for all of it`() {
     #expect(moves(lots: 50).contains { $0 > 0 })
-  }
-
-  /// Positions that the backstop takes over in four rounds, of an account with so many lots of each of six hundred.
-  private func moves(lots: Quantity) -> [Int] {
-    let (market, sold) = seller(of: (0..<300).map { 85_000 + 100 * $0 }, [.call, .put], funds: 20_000 * lots)
-    trade(market, sold, to: Market.bob, lots: lots)
-    for number in 0..<Limits.maxBackstops {
-      let provider = key(1_000 + UInt64(number))
-      tests.enrich(market, provider, 5_000_000)
-      market.act(provider, .backstop(limit: usd(1_000_000)))
-    }
-    return (0..<4).map { _ in
-      market.price(160_000)
-      return market.result.events.count { if case .positionMoved = $0.kind { true } else { false } }
-    }
   }
 
   /// Of more positions than a block tears up, the holders of the first ones paid for all.

@@ -6,6 +6,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct DelegationTests {
   let call = Market.option(100_000)
   let ether = Market.option(4_000, underlying: 1)

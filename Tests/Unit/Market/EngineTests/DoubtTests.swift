@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct DoubtTests {
   private let future = Market.future()
   private let alice = Market.alice

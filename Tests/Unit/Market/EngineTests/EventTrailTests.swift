@@ -8,17 +8,7 @@ import SealQueue
 import Statements
 import Testing
 
-/// Balances by nothing but events.
-private struct Book {
-  var cash: [AccountID: Amount] = [:]
-
-  mutating func take(_ event: Event) {
-    for movement in CashMovement.all(in: [event]) {
-      cash[movement.from, default: 0] -= movement.amount
-      cash[movement.to, default: 0] += movement.amount
-    }
-  }
-}
+@testable import EngineFixtures
 
 @Suite struct EventTrailTests {
   let call = Market.option(100_000)
@@ -35,7 +25,7 @@ private struct Book {
   @Test func `What an owner moves between accounts can be added up from events`() {
     let market = Market()
     let first = AccountID(subAccount: 1, of: alice)
-    var book = Book()
+    var book = CashBook()
     book.cash = balances(market)
     func act(_ signer: PublicKey, _ action: Action, for account: AccountID? = nil, line: Int = #line) {
       var transaction = market.transaction(signer, [action])
@@ -80,7 +70,7 @@ private struct Book {
     var rules = LiquidationParameters()
     rules.insurance = usd(200_000)
     let market = Market(Market.genesis(funds: 60_000, liquidation: rules), version: version)
-    var book = Book()
+    var book = CashBook()
     book.cash = balances(market)
     func check(_ line: Int = #line) {
       for event in market.result.events { book.take(event) }
@@ -118,7 +108,7 @@ private struct Book {
 
   @Test func `Every sealing fee and refund is an event`() {
     let sealed = SealedMarket()
-    var book = Book()
+    var book = CashBook()
     book.cash = balances(sealed.market)
     let opened = BatchVerdict.opened([SealedBody.encode([.cancel(.all)])])
     for verdict in [.waiting, opened, .abandoned, opened] {
@@ -130,26 +120,5 @@ private struct Book {
       #expect(balances(sealed.market).allSatisfy { book.cash[$0, default: 0] == $1 })
     }
     #expect(book.cash[alice] == usd(1_000_000) - 3 * SealedMarket.fee)
-  }
-
-  @Test(arguments: TestVolume.first(3, of: [1, 2, 3, 4] as [UInt64]))
-  func `Rule 4, INV-3: every payment of anything at all is an event`(_ seed: UInt64) {
-    var chaos = Chaos(seed: seed)
-    (chaos.delegates, chaos.waits) = (seed == 2, seed == 3)
-    let market = Market(
-      funds: 400_000, liquidation: seed % 2 == 0 ? .off : FuzzTests.rules,
-      trading: seed % 3 == 0 ? FuzzTests.trading : TradingRules())
-    chaos.time = market.time
-    var book = Book()
-    book.cash = balances(market)
-    for round in 0..<250 {
-      if round == 200 { chaos.time = Market.friday - 5 * second }
-      market.house.apply(chaos.block(market.house), into: &market.result)
-      market.house.releaseBlock()
-      for event in market.result.events { book.take(event) }
-      let wrong = balances(market).filter { book.cash[$0.key, default: 0] != $0.value }
-      #expect(wrong.isEmpty, "round \(round)")
-      guard wrong.isEmpty else { return }
-    }
   }
 }

@@ -7,6 +7,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct EvidenceAttackTests {
   /// J2: nothing follows from a report that the host has not found to prove anything, and nothing is in a list with others.
   @Test func `J1, J2: without a verdict, not alone, or against somebody else, it proves nothing`() {

@@ -8,22 +8,9 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 extension Chamber {
-  func report(_ kind: OffenceKind = .doubleVote, committee: Epoch = 0, keys: [PublicKey]? = nil) -> Action {
-    .reportEvidence(
-      EvidenceReport(
-        kind: kind, committee: committee, keys: keys ?? house.committeeKeys(committee) ?? [], proof: [1, 2, 3]))
-  }
-
-  /// What a host that has found `offender` guilty hands in.
-  func input(_ action: Action, of offender: PublicKey, at place: UInt64 = 7, by signer: PublicKey = Market.alice)
-    -> TransactionInput
-  {
-    var input = market.input(market.transaction(signer, [action]))
-    input.evidence = EvidenceVerdict(offender: offender, place: place)
-    return input
-  }
-
   @discardableResult func accuse(
     _ offender: PublicKey, _ kind: OffenceKind = .doubleVote, committee: Epoch = 0, at place: UInt64 = 7,
     by signer: PublicKey = Market.alice
@@ -31,20 +18,9 @@ extension Chamber {
     market.block([input(report(kind, committee: committee), of: offender, at: place, by: signer)])
     return market.result.outcomes.first?.rejection
   }
-
-  var offences: [OffenceEvent] {
-    market.result.events.compactMap { if case .offence(let event) = $0.kind { event } else { nil } }
-  }
-
-  /// A validator with this much at stake.
-  func bonded(_ place: Int, _ dollars: Int64 = 1_000) -> PublicKey {
-    fund(validators[place], dollars)
-    #expect(post(validators[place], dollars) == nil)
-    return validators[place]
-  }
 }
 
-@Suite struct EvidenceTests {
+@Suite struct EvidenceTests: EvidenceFixture {
   @Test func `J3, J4: a quarter of the bond goes to the insurance fund, the key for ever, once`() {
     let chamber = Chamber(5)
     let rogue = chamber.bonded(4)
@@ -152,22 +128,6 @@ extension Chamber {
     #expect(chamber.accuse(owner, .laneFork) == .punishedBefore)
   }
 
-  func prices(_ chamber: Chamber, _ dollars: [Int64], rounds: Int = 1) {
-    // The invariants of a thousand blocks that only price things would take minutes.
-    chamber.market.checks = rounds == 1
-    defer { chamber.market.checks = true }
-    for _ in 0..<rounds {
-      chamber.market.time += second
-      var inputs: [TransactionInput] = []
-      for (signer, price) in zip(chamber.validators, dollars) where price > 0 {
-        inputs.append(
-          chamber.market.input(chamber.market.transaction(signer, [.observe(chamber.market.observation(price, 4_000))]))
-        )
-      }
-      chamber.market.block(inputs)
-    }
-  }
-
   @Test func `J7: three hundred rounds a quarter beside the market cost a hundredth and a rest`() {
     let chamber = Chamber(5)
     let rogue = chamber.bonded(4)
@@ -186,33 +146,5 @@ extension Chamber {
     #expect(!chamber.house.isJailed(rogue) || chamber.market.height <= through)
     chamber.block([])
     #expect(chamber.propose(.add(back)) == nil)
-  }
-
-  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
-  func `PERIOD-1: fast blocks do not shorten a jail term`(version: ProtocolVersion, upgrades: Bool) {
-    let chamber = Chamber(5, version: upgrades ? 2 : version)
-    let rogue = chamber.bonded(4)
-    prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 300)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
-    if upgrades, version == 3 { chamber.market.upgradeNow() }
-    chamber.skip(to: chamber.market.height + 100_001, after: GovernanceLimits.farJailTime - Duration64.minute)
-    #expect(chamber.house.isJailed(rogue) == (version == 3))
-    chamber.skip(to: chamber.market.height + 1, after: Duration64.minute)
-    #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == nil)
-  }
-
-  @Test func `J7: one good price ends the row; silence, a torn market and what is near do not count`() {
-    let chamber = Chamber(5)
-    let some = chamber.bonded(4)
-    for _ in 0..<2 {
-      prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 299)
-      prices(chamber, [100_000, 100_000, 100_000, 100_000, 100_000])
-    }
-    prices(chamber, [100_000, 100_000, 100_000, 100_000, 119_000], rounds: 320)
-    prices(chamber, [100_000, 100_000, 100_000, 125_000, 125_000], rounds: 320)
-    prices(chamber, [100_000, 100_000, 100_000, 100_000, 0], rounds: 320)
-    #expect(chamber.house.offences.isEmpty && chamber.bond(some) == usd(1_000) && chamber.house.changes.isEmpty)
-    #expect(chamber.house.tables.governance.offences.offenderCount == 0)
   }
 }

@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct ExpiryHoldTests {
   private let key = FeedKey(0, Market.friday)
   private let future = Market.future()

@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct FeeTests {
   let call = Market.option(100_000)
   /// An hour of market time passes in a second, so that a day is 24 rounds.

@@ -7,6 +7,8 @@ import Primitives
 import SealQueue
 import Testing
 
+@testable import EngineFixtures
+
 /// Alice and Bob each wait for 500 USD, of which a day takes one. A batch is locked when both fall due.
 private final class LockedWithdrawals {
   let sealed: SealedMarket

@@ -2,6 +2,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct IcebergTests {
   let call = Market.option(100_000)
 

@@ -6,24 +6,16 @@ import Ledger
 import Primitives
 import Testing
 
-@Suite struct InstantOutflowTests {
+@testable import EngineFixtures
+
+@Suite struct InstantOutflowTests: InstantOutflowFixture {
   /// How value gets from Alice to another account.
   enum Route: CaseIterable, Sendable {
     case transfer, subAccountOfOther, positionTransfer, offMarketTrade
   }
 
-  private static let helpers: [PublicKey] = (50..<54).map { key($0) }
   private static let day: Timestamp = Duration64.day
   private let future: InstrumentID = Market.future()
-
-  /// The default terms: 100,000 is large, and waits for a day.
-  private func market(version: ProtocolVersion = newestProtocolVersion, networkDaily: Int64 = 10_000_000) -> Market {
-    var genesis: MarketGenesis = Market.genesis()
-    genesis.accounts += Self.helpers.map { FundedAccount(account: AccountID($0), amount: usd(25_000)) }
-    genesis.custody = CustodyTerms(sources: ["bank"])
-    genesis.custody?.networkDaily = usd(networkDaily)
-    return Market(genesis, version: version)
-  }
 
   /// Whether the withdrawal is authorised at once. It must be accepted.
   private func isInstant(
@@ -124,20 +116,6 @@ import Testing
     market.decide(.parameter(ParameterValue(.instantOutflowPercent, 0)))
     market.time += 2 * Self.day
     #expect(try !isInstant(market, 10, by: Market.alice))
-  }
-
-  @Test(arguments: 1...newestProtocolVersion)
-  func `OUTFLOW-1: each tenth of the places for withdrawals costs twice as much`(version: ProtocolVersion) {
-    let owners: [PublicKey] = (1_000..<1_625).map { key($0) }
-    var genesis: MarketGenesis = Market.genesis()
-    genesis.accounts += owners.map { FundedAccount(account: AccountID($0), amount: usd(160)) }
-    genesis.custody = CustodyTerms(sources: ["bank"])
-    let market: Market = Market(genesis, version: version)
-    let least: Action = .withdraw(amount: usd(10), destination: [1])
-    market.block(owners.map { market.input(market.transaction($0, Array(repeating: least, count: 16))) })
-    #expect(market.house.tables.withdrawals.count == 10_000)
-    #expect(market.act(Market.alice, least).rejection == (version == 1 ? nil : .tooSmall))
-    #expect(market.act(Market.alice, .withdraw(amount: usd(20), destination: [1])).rejection == nil)
   }
 
   @Test func `OUTFLOW-1: it begins with the upgrade`() throws {

@@ -4,6 +4,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct LinkedOrderTests {
   let future = TriggerMarket.future
   typealias Setup = TriggerMarket

@@ -4,43 +4,11 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 /// Alice is short one call of Bob's on 30,000 USD; a rise of the index brings her below her maintenance margin.
 /// Most of these rules end with version 3, so that is the default here. The folder `Risk` tests their successors.
-@Suite struct LiquidationTests {
-  let call = Market.option(100_000)
-  let alice = AccountID(Market.alice)
-
-  func rules(insurance: Int64 = 0, capital: Int64 = 0) -> LiquidationParameters {
-    var rules = LiquidationParameters()
-    rules.insurance = usd(insurance)
-    rules.houseCapital = usd(capital)
-    return rules
-  }
-
-  func short(
-    _ rules: LiquidationParameters, lots: Quantity = 1_000, funds: Int64 = 30_000,
-    version: ProtocolVersion = 3
-  ) -> Market {
-    let market = Market(Market.genesis(funds: funds, liquidation: rules), version: version)
-    market.order(Market.alice, .sell, call, lots, at: 2_000)
-    market.order(Market.bob, .buy, call, lots, at: 2_000)
-    #expect(market.position(Market.alice, call) == -lots)
-    return market
-  }
-
-  func enrich(_ market: Market, _ key: PublicKey, _ dollars: Int64) {
-    market.act(
-      Market.custodian,
-      .deposit(
-        Deposit(
-          account: AccountID(key), amount: usd(dollars), reference: Digest(words: (key.words.3, UInt64(dollars), 1, 0)))
-      ))
-  }
-
-  func stages(_ market: Market) -> [LiquidationStage] {
-    market.result.events.compactMap { if case .liquidation(let event) = $0.kind { event.stage } else { nil } }
-  }
-
+@Suite struct LiquidationTests: LiquidationFixture {
   func layers(_ market: Market) -> [UInt8: Amount] {
     var layers: [UInt8: Amount] = [:]
     for event in market.result.events {
@@ -175,26 +143,6 @@ import Wire
     let (ofIndex, ofPremium) = (usd(level) * 5 / 1_000, usd(mark + 50) * cap / 1_000_000)
     #expect(paid == lots * min(ofIndex, ofPremium) / 1_000)
     #expect((ofIndex < ofPremium) == (cap == 125_000))
-  }
-
-  @Test func `LIQ-3: nobody hides behind as many orders and triggers as there can be`() {
-    let market = short(rules(), funds: 40_000)
-    let ether = [4_000, 5_000].map { Market.option($0, underlying: 1) }
-    market.act(Market.authority, .list([Listing(instrument: ether[1], tick: 10_000, lot: 1)]))
-    market.price()
-    market.checks = false
-    for instrument in ether {
-      let bid = Action.place(PlaceOrder(instrument: instrument, side: .buy, quantity: 1, price: 10_000))
-      for _ in 0..<10 { market.submit(market.transaction(Market.alice, Array(repeating: bid, count: 1_000))) }
-    }
-    #expect(market.account(Market.alice)?.orders.count == Limits.maxOpenOrders)
-    let stop = TriggerMarket.stop(.buy, 1, at: 300_000, level: 200_000)
-    #expect(market.act(Market.alice, .trigger(stop)).status == .executed)
-    for _ in 0..<2 { market.price(160_000) }
-    market.checks = true
-    market.price(160_000)
-    #expect(stages(market) == [.insolvent])
-    #expect(market.account(Market.alice)?.orders.isEmpty == true && market.house.triggers(of: alice).isEmpty)
   }
 
   @Test(arguments: 3...newestProtocolVersion)

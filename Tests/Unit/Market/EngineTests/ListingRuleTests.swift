@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct ListingRuleTests {
   func time(_ text: String) throws -> Timestamp { try #require(ISO8601.parse(text)) }
 

@@ -5,6 +5,8 @@ import Governance
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 private typealias Legs = [InstrumentID: Quantity]
 
 private let soon = start + 2 * Duration64.hour

@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 extension Market {
   static let pool = AccountID.pool(0)
 

@@ -8,6 +8,8 @@ import SealQueue
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 private func settings(_ values: (String, Int64)...) -> MarketChange {
   let known = MarketParameter.governed(
     under: .newest, underlyings: ["BTC", "ETH", "SOL"].map(UnderlyingTerms.init(symbol:)))

@@ -7,6 +7,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct MembershipAttackTests {
   /// A change about itself that nobody approves does not protect a validator.
   @Test(arguments: [0, 1, 2]) func noValidatorPreventsItsOwnRemoval(kind: Int) {

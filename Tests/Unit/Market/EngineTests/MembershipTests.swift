@@ -7,6 +7,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct MembershipTests {
   let market = Market(priced: false)
   let joiner = key(200)

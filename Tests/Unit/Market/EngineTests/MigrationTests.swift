@@ -7,6 +7,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct MigrationTests {
   let validators = Market.validators
 

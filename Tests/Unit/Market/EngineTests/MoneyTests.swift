@@ -3,6 +3,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct MoneyTests {
   @Test func `Rules 1 and 2: a deposit opens an account and its reference counts once`() {
     let market = Market()

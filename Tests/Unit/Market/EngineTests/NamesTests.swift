@@ -3,6 +3,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct NamesTests {
   let underlyings = [UnderlyingTerms(symbol: "BTC"), UnderlyingTerms(symbol: "ETH")]
 

@@ -4,6 +4,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct NegotiationTests {
   let low = Market.option(100_000)
   let high = Market.option(110_000)

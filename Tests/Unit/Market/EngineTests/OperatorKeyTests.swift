@@ -6,6 +6,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct OperatorKeyTests {
   private let held: PublicKey = key(700)
   private let spare: PublicKey = key(701)

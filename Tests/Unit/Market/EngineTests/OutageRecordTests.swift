@@ -7,6 +7,8 @@ import Outage
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct OutageRecordTests {
   func announcements(_ market: Market) -> [AddOnSchedule] {
     market.result.events.compactMap {

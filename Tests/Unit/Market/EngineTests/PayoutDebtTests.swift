@@ -6,6 +6,8 @@ import Primitives
 import Statements
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct PayoutDebtTests {
   let market: Market = Market.withPool()
   let bob: AccountID = AccountID(Market.bob)

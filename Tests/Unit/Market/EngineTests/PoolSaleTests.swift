@@ -3,6 +3,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 /// The pool is short one call of Alice's, the member. Bob is the buyer, and may be her accomplice.
 @Suite struct PoolSaleTests {
   let call = Market.option(100_000)

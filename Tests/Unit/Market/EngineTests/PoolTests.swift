@@ -3,6 +3,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct PoolTests {
   let call = Market.option(100_000)
   let put = Market.option(90_000, .put)

@@ -6,6 +6,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct PositionTransferTests {
   let call = Market.option(100_000)
   let future = Market.future()

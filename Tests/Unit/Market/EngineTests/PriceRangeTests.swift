@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct PriceRangeTests {
   func range(_ market: Market) -> (now: Int64, next: Int64) {
     market.house.oracle().feeds.first { $0.expiry == 0 }.map { ($0.priceRange, $0.nextPriceRange) } ?? (0, 0)

@@ -4,6 +4,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct QuoteTests {
   let call = Market.option(100_000)
   let wing = Market.option(110_000)

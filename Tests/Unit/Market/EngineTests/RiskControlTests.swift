@@ -6,6 +6,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 private func impose(_ kind: Measure.Kind, by percent: UInt16 = 0, seconds: UInt32 = 0) -> MeasureChange {
   .impose(Measure(kind, of: 0, raisePercent: percent, reason: "a fork"), seconds: seconds)
 }

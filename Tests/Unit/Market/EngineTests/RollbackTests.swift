@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct RollbackTests {
   /// Applies the block to the market's engine and to a restarted copy.
   private func expectSameAfterRestart(_ market: Market, _ transactions: Transaction...) {

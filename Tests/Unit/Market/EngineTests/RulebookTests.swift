@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct RulebookTests {
   @Test func `Rules 9 and 31: what is beyond a limit is refused by its name`() {
     let market = Market(funds: 100_000_000_000)

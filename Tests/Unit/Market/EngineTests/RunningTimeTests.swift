@@ -7,6 +7,8 @@ import Outage
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct RunningTimeTests {
   private let outage: Timestamp = 25 * Duration64.hour
 

@@ -6,6 +6,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct SafetyPeriodTests {
   private let window: Height = GovernanceLimits.evidenceWindow
   private let day: Timestamp = Duration64.day

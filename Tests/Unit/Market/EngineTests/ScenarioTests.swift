@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct ScenarioTests {
   static let (month, twoMonths) = (start + 30 * Duration64.day, start + 60 * Duration64.day)
 

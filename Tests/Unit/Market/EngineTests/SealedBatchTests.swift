@@ -8,6 +8,8 @@ import SealQueue
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct SealedBatchTests {
   let sealed = SealedMarket()
   let alice = Market.alice

@@ -6,72 +6,15 @@ import Pricing
 import Primitives
 import Testing
 
-@Suite struct SettlementMarkTests {
-  private let future: InstrumentID = Market.future()
+@testable import EngineFixtures
+
+@Suite struct SettlementMarkTests: SettlementMarkFixture {
   private let call: InstrumentID = Market.option(100_000)
-
-  /// Alice has 22,000 and is long one future from 100,000. The index has been 100,000 until `left` seconds before the expiry.
-  private func market(
-    version: ProtocolVersion = newestProtocolVersion, left: Int64, trading: TradingRules = TradingRules()
-  ) -> Market {
-    var genesis: MarketGenesis = Market.genesis(liquidation: LiquidationParameters(), trading: trading)
-    genesis.accounts[0].amount = usd(22_000)
-    let market: Market = Market(genesis, version: version)
-    market.order(Market.bob, .sell, future, 1_000, at: 100_000)
-    #expect(market.order(Market.alice, .buy, future, 1_000, at: 100_000)?.state == .filled)
-    market.time = Market.friday - 1_900 * second
-    while market.time < Market.friday - left * second {
-      market.price(after: min(10 * second, Market.friday - left * second - market.time))
-    }
-    return market
-  }
-
-  private func mark(_ market: Market, _ id: InstrumentID) -> Price? { market.house.instrument(id)?.markPrice }
-
-  private func wasLiquidated(_ market: Market) -> Bool { market.house.statistics.liquidations > 0 }
-
-  @Test(arguments: 1...newestProtocolVersion)
-  func `MARK-1: a late fall that costs little liquidates under version 1 only`(version: ProtocolVersion) {
-    let market: Market = market(version: version, left: 61)
-    for _ in 0..<5 { market.price(88_000) }
-    #expect(wasLiquidated(market) == (version == 1))
-    #expect(mark(market, future) == usd(version == 1 ? 88_000 : 99_600))
-    while market.time < Market.friday { market.price(88_000) }
-    // The fall of 12,000 lasted a thirtieth of the window.
-    #expect(market.house.instrument(future)?.settlementPrice == usd(99_600))
-  }
 
   @Test func `MARK-1: an early fall counts almost in full, and still liquidates`() {
     let market: Market = market(left: 1_711)
     for _ in 0..<5 { market.price(88_000) }
     #expect(mark(market, future) == usd(88_600) && wasLiquidated(market))
-  }
-
-  @Test(arguments: [(1_800, 19_050), (900, 9_512), (180, 1_900), (90, 950), (1, 950)] as [(Int64, Int64)])
-  func `MARK-1: margin covers the open share, and never less than a twentieth`(left: Int64, dollars: Int64) {
-    let initial: Amount? = market(version: 3, left: left).account(Market.alice)?.margin.initial
-    #expect(initial.map { $0 / usd(1) } == dollars)
-  }
-
-  /// The mark is a promise about the settlement price, so it must hold at any clock rate and across gaps in prices.
-  @Test(arguments: [1, 7, 60, 400] as [Int64], [1, 2, 3] as [UInt64])
-  func `MARK-1: an expiry settles at its mark if the index stays`(rate: Int64, seed: UInt64) throws {
-    var random: SeededRandom = SeededRandom(seed: seed)
-    let market: Market = Market(rate: rate)
-    market.checks = false
-    let end: Timestamp = start + (4 * 86_400 + rate - 1) / rate * second
-    let stop: Timestamp = end - Int64(2 + random.below(UInt64(min(20, 1_800 / rate - 1)))) * second
-    market.time = max(market.time, end - 2_500 * second)
-    var index: Int64 = 100_000
-    while market.time < stop {
-      index += Int64(random.below(2_001)) - 1_000
-      let gap: Int64 = random.below(8) == 0 ? Int64(1 + random.below(UInt64(400 / min(rate, 100)))) : 1
-      market.price(index, after: min(gap * second, stop - market.time))
-    }
-    let expected: Price = try #require(mark(market, future))
-    #expect(expected != usd(index))
-    while market.time < end { market.price(index) }
-    #expect(market.house.instrument(future)?.settlementPrice == expected)
   }
 
   @Test func `MARK-1: on a fast clock marks follow the forward until the last half hour`() {

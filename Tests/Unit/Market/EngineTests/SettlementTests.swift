@@ -2,6 +2,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct SettlementTests {
   let call = Market.option(100_000)
   let put = Market.option(90_000, .put)

@@ -5,6 +5,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct SigningBytesTests {
   @Test func `Every one-byte change that still decodes has the signing bytes of its value`() {
     let instrument: InstrumentID = InstrumentID(raw: 77)

@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct SolvencyTests {
   let market = Market()
   let call = Market.option(100_000)

@@ -10,6 +10,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite(.serialized, .enabled(if: ProcessInfo.processInfo.environment["NOVATION_MEASURE"] == "1"))
 struct SpeedTests {
   @Test(arguments: [100, 1_000]) func `Order actions with margin, undo and the state tree`(accounts: Int) {

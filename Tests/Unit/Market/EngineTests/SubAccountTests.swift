@@ -6,6 +6,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct SubAccountTests {
   let call = Market.option(100_000)
   let bot = key(77)

@@ -7,6 +7,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct SurfaceRepairTests {
   private static let friday = SurfaceTests.friday
   private static let monday = SurfaceTests.monday

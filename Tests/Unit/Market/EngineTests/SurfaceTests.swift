@@ -5,6 +5,8 @@ import Pricing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct SurfaceTests {
   static let friday = Market.friday
   static let monday = Market.friday + 3 * Duration64.day

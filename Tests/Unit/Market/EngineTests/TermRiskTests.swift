@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct TermRiskTests {
   static let monday = Market.friday + 3 * Duration64.day
   let calls = [Market.option(100_000), Market.option(100_000, expiry: monday)]

@@ -7,6 +7,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import EngineFixtures
+
 @Suite struct UpgradeTests {
   let market = Market(Market.genesis(), priced: false, version: 1)
   var validators: [PublicKey] { Market.validators }

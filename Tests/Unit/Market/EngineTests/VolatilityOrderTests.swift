@@ -5,6 +5,8 @@ import Pricing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct VolatilityOrderTests {
   let call = Market.option(100_000)
   let market = Market()

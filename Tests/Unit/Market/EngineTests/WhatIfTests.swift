@@ -5,6 +5,8 @@ import Pricing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 @Suite struct WhatIfTests {
   private let call = Market.option(100_000)
   private let put = Market.option(90_000, .put)

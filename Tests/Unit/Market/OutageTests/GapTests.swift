@@ -5,6 +5,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import OutageFixtures
+
 @Suite struct GapTests {
   @Test func `DSR-5: a gap has its length less the deadline in late seconds`() throws {
     var chain = Chain()

@@ -4,6 +4,8 @@ import Consensus
 import Primitives
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct BackdatingTests {
   private static let second: Instant = Duration64.second
 

@@ -5,6 +5,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct CandidateTests {
   @Test(arguments: [4, 7]) func `ASYNC-4: a validator that has joined proposes once, in its own name`(n: Int) throws {
     var bench = Bench.electing(n: n)

@@ -4,6 +4,8 @@ import Consensus
 import Primitives
 import Testing
 
+@testable import ConsensusFixtures
+
 /// A machine whose node has just started.
 private struct Machine {
   static let start: Timestamp = 1_767_600_000 * Duration64.second

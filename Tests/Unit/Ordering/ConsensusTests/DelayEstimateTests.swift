@@ -4,6 +4,8 @@ import Consensus
 import Primitives
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct DelayEstimateTests {
   /// Runs views 1 to `views`, which others lead. Q first votes take `quorumAfter(view)`; the rest follow `lateBy` later.
   private func run(n: Int, views: View, lateBy: Instant = 0, quorumAfter: (View) -> Instant) -> Bench {

@@ -4,6 +4,8 @@ import Consensus
 import Primitives
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct EconomyTests {
   private let root: Digest = Digest(words: (5, 5, 5, 5))
   /// D is 200 ms here, and an Attest waits 50 ms at most.

@@ -7,6 +7,8 @@ import Sodium
 import Synchronization
 import Testing
 
+@testable import ConsensusFixtures
+
 /// The real coin, with a count of its expensive operations.
 private final class CountingCoin: LeaderCoin {
   private let coin: ThresholdCoin

@@ -6,6 +6,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct ElectionVoteTests {
   private let root = Digest(words: (5, 5, 5, 5))
   private let minute = Duration64.minute

@@ -9,6 +9,8 @@ import TestSupport
 import Consensus
 import Testing
 
+@testable import ConsensusFixtures
+
 /// Votes of one honest validator: first (0 none, 1 nullify, 2... block), fallbacks as bits, finalized block or 0.
 private struct Local: Hashable, Comparable {
   var first: UInt8 = 0

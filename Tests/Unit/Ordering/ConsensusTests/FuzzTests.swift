@@ -6,6 +6,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import ConsensusFixtures
+
 @Suite struct FuzzTests {
   /// Real messages of every kind.
   private func samples() -> [ConsensusMessage] {

@@ -5,6 +5,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct HappyPathTests {
   @Test(arguments: [1, 2, 3, 4, 7])
   func finalisesBlocks(validators: Int) {

@@ -5,6 +5,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct LastBlockTests {
   private let root: Digest = Digest(words: (5, 5, 5, 5))
 

@@ -5,6 +5,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ConsensusFixtures
+
 private let second = Duration64.second
 
 @Suite struct RuleTests {

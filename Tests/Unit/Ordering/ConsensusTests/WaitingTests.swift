@@ -6,6 +6,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import ConsensusFixtures
+
 @Suite struct WaitingTests {
   private let minute = Duration64.minute
 

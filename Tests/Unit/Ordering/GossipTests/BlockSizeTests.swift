@@ -6,6 +6,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import GossipFixtures
+
 @Suite struct BlockSizeTests {
   private static let ms: Int64 = Duration64.millisecond
   private static let released: ProtocolRules = ProtocolRules(version: 1)

@@ -6,6 +6,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import GossipFixtures
+
 @Suite struct LaneCostTests {
   @Test func batchesOfAReplicaWithRealSignatures() throws {
     let n = 4

@@ -5,6 +5,8 @@ import Primitives
 import Sodium
 import Testing
 
+@testable import GossipFixtures
+
 private let ms = Duration64.millisecond
 
 @Suite struct LaneForkTests {

@@ -4,6 +4,8 @@ import Gossip
 import Primitives
 import Testing
 
+@testable import GossipFixtures
+
 private let ms = Duration64.millisecond
 
 @Suite struct LaneOmissionTests {

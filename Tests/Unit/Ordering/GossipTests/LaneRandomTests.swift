@@ -7,6 +7,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import GossipFixtures
+
 private let ms = Duration64.millisecond
 
 @Suite struct LaneRandomTests {
@@ -152,16 +154,7 @@ private let ms = Duration64.millisecond
   }
 }
 
-@Suite struct LaneDecodingTests {
-  static var samples: [LaneMessage] {
-    let chain = signedChain(lane: 1, count: 3)
-    return [
-      .batch(chain[0]), .solicit(point(chain[0])), .ack(LaneAck(point: point(chain[0]), voter: 2, signature: .zero)),
-      .proof(proof(of: chain[1], by: [0, 2])), .getBatches([BatchRequest(lane: 1, hash: .zero, after: 3)]),
-      .batches(chain), .evidence(LaneEvidence(first: chain[0].header, second: chain[1].header)),
-    ]
-  }
-
+@Suite struct LaneDecodingTests: LaneDecodingFixture {
   @Test func d9MessagesAndEntriesRoundTrip() throws {
     for message in Self.samples { #expect(try WireReader.decode(from: message.wireBytes) == message) }
     let chain = signedChain(lane: 1, count: 2)
@@ -171,25 +164,6 @@ private let ms = Duration64.millisecond
     for entry in [LaneJournalEntry.batch(chain[0]), .floor(cut), .evidence(evidence), .vouched(point(chain[0]))] {
       #expect(try WireReader.decode(from: entry.wireBytes) == entry)
     }
-  }
-
-  @Test func d9MutatedBytesAreRefusedOrHandledAndNeverTrap() {
-    var random = SeededRandom(seed: 42)
-    var network = LaneNetwork(n: 4)
-    network.isCut = { _, _, _ in true }
-    var decoded = 0
-    for _ in 0..<20_000 {
-      var bytes = Self.samples[Int(random.below(UInt64(Self.samples.count)))].wireBytes
-      for _ in 0..<(1 + random.below(3)) {
-        bytes[Int(random.below(UInt64(bytes.count)))] = UInt8(truncatingIfNeeded: random.next())
-      }
-      if random.below(8) == 0 { bytes.removeLast(Int(random.below(UInt64(bytes.count)))) }
-      guard let message = try? WireReader.decode(LaneMessage.self, from: bytes) else { continue }
-      decoded += 1
-      #expect(message.wireBytes == bytes)
-      network.step(0, .message(from: ValidatorIndex(random.below(6)), message))
-    }
-    #expect(decoded > 1000)
   }
 
   @Test func d9MutatedCutsAreRefusedOrJudgedAndNeverTrap() throws {

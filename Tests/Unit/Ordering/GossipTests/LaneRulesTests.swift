@@ -6,6 +6,8 @@ import Sodium
 import Testing
 import Wire
 
+@testable import GossipFixtures
+
 private let ms = Duration64.millisecond
 
 @Suite struct LaneRulesTests {

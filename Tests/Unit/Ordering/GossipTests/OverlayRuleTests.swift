@@ -5,6 +5,8 @@ import Primitives
 import Testing
 import Wire
 
+@testable import GossipFixtures
+
 @Suite struct OverlayRuleTests {
   private struct Peer {
     var overlay: Overlay

@@ -5,6 +5,8 @@ import Storage
 import Testing
 import Wire
 
+@testable import StorageFixtures
+
 /// STORE-6: blocks that are compressed together.
 @Suite struct BlockRunTests {
   let scratch = Scratch()

@@ -4,6 +4,8 @@ import Primitives
 import Storage
 import Testing
 
+@testable import StorageFixtures
+
 @Suite struct JournalTests {
   let scratch = Scratch()
   var path: String { scratch.path + "/journal" }

@@ -4,6 +4,8 @@ import Storage
 import Testing
 import Wire
 
+@testable import StorageFixtures
+
 /// A ledger with a run of blocks 0 to 63 and six single blocks, in which one bit is flipped.
 @Suite struct LedgerScrubTests {
   enum Flip: CaseIterable {

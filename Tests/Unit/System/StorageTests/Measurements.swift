@@ -4,6 +4,8 @@ import Primitives
 import Storage
 import Testing
 
+@testable import StorageFixtures
+
 /// Timings, printed and never asserted: `NOVATION_MEASURE=1 swift test -c release --filter Measurements`.
 @Suite(.serialized, .enabled(if: getenv("NOVATION_MEASURE") != nil)) struct StorageMeasurements {
   static func measure(_ name: String, times: Int, _ body: (Int) throws -> Void) rethrows {

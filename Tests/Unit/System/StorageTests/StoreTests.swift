@@ -4,6 +4,8 @@ import Storage
 import Testing
 import Wire
 
+@testable import StorageFixtures
+
 /// What every store must do, asked of both.
 @Suite struct StoreTests {
   enum Which: CaseIterable { case memory, lmdb }
@@ -211,16 +213,7 @@ import Wire
       #expect(try a.certificate(covering: height) == b.certificate(covering: height))
     }
     for number in 1000..<1060 { #expect(try a.place(of: digest(number)) == b.place(of: digest(number))) }
-    #expect(try content(a) == content(b))
-  }
-
-  static func content(_ store: any LedgerStore) throws -> [RecordChange] {
-    var changes: [RecordChange] = []
-    try store.records { table, key, value in
-      changes.append(RecordChange(table: table, key: key, value: value))
-      return true
-    }
-    return changes
+    #expect(try allRecords(in: a) == allRecords(in: b))
   }
 
   @Test func storedBlockRoundTripsAndRefusesEveryTruncation() throws {

@@ -3,6 +3,8 @@ import Primitives
 import Storage
 import Testing
 
+@testable import StorageFixtures
+
 /// STORE-4: index entries that wait in memory give the same answers as those of the in-memory store.
 @Suite struct TransactionIndexTests {
   let scratch: Scratch = Scratch()

@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 struct ChargeTests: RiskSuite {
   @Test(arguments: [true, false])
   func `CHARGE-1, CHARGE-2: a winner cannot leave with its gain during doubt or grace, whatever restarts`(inDoubt: Bool)

@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 struct CoverTests: RiskSuite {
   private let put = Market.option(100_000, .put)
 

@@ -4,6 +4,8 @@ import Clearing
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 struct GapAllowanceTests: RiskSuite {
   /// The funds are 14,000, and a fall of a third would leave Alice a debt of 13,333.
   private func nearlyFull() -> RiskMarket {

@@ -6,6 +6,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 struct StopActivationTests: RiskSuite {
   private func upgrade(_ venue: RiskMarket) {
     let from = venue.market.scheduleUpgrade()

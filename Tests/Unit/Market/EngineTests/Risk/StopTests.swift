@@ -5,6 +5,8 @@ import Ledger
 import Primitives
 import Testing
 
+@testable import EngineFixtures
+
 struct StopTests: RiskSuite {
   private func long(insurance: Int64 = 0, configure: (inout MarketGenesis) -> Void = { _ in }) -> RiskMarket {
     let venue = RiskMarket(insurance: insurance, configure: configure)

@@ -1,0 +1,41 @@
+// Reports of misbehaviour and what follows from them (rules J1 to J7). The proof itself is judged outside the engine, by
+// `EvidenceCheckTests`; here the verdict is given.
+
+import Clearing
+import Governance
+import Ledger
+import Primitives
+import Testing
+import Wire
+
+@testable import EngineFixtures
+
+@Suite struct EvidenceTests: EvidenceFixture {
+  @Test(arguments: [2, 3] as [ProtocolVersion], [false, true])
+  func `PERIOD-1: fast blocks do not shorten a jail term`(version: ProtocolVersion, upgrades: Bool) {
+    let chamber = Chamber(5, version: upgrades ? 2 : version)
+    let rogue = chamber.bonded(4)
+    prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 300)
+    chamber.block([.schedule])
+    chamber.block([.adopt])
+    if upgrades, version == 3 { chamber.market.upgradeNow() }
+    chamber.skip(to: chamber.market.height + 100_001, after: GovernanceLimits.farJailTime - Duration64.minute)
+    #expect(chamber.house.isJailed(rogue) == (version == 3))
+    chamber.skip(to: chamber.market.height + 1, after: Duration64.minute)
+    #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == nil)
+  }
+
+  @Test func `J7: one good price ends the row; silence, a torn market and what is near do not count`() {
+    let chamber = Chamber(5)
+    let some = chamber.bonded(4)
+    for _ in 0..<2 {
+      prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 299)
+      prices(chamber, [100_000, 100_000, 100_000, 100_000, 100_000])
+    }
+    prices(chamber, [100_000, 100_000, 100_000, 100_000, 119_000], rounds: 320)
+    prices(chamber, [100_000, 100_000, 100_000, 125_000, 125_000], rounds: 320)
+    prices(chamber, [100_000, 100_000, 100_000, 100_000, 0], rounds: 320)
+    #expect(chamber.house.offences.isEmpty && chamber.bond(some) == usd(1_000) && chamber.house.changes.isEmpty)
+    #expect(chamber.house.tables.governance.offences.offenderCount == 0)
+  }
+}

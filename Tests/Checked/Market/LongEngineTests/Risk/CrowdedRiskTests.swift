@@ -1,0 +1,51 @@
+// More accounts than one block revalues or liquidates.
+
+import Clearing
+import Ledger
+import Primitives
+import Testing
+
+@testable import EngineFixtures
+
+struct CrowdedRiskTests: RiskSuite {
+  /// Each trader is long 0.03 BTC.
+  private func crowd(funds: [Int64]) -> (venue: RiskMarket, traders: [PublicKey]) {
+    let (venue, traders) = (RiskMarket(funds: funds), funds.indices.map { key(10 + UInt64($0)) })
+    venue.order(maker, -30 * Quantity(funds.count), btc)
+    venue.block(traders.map { venue.market.transaction($0, [venue.place(30, btc)]) })
+    #expect(venue.held(maker, btc) == -30 * Quantity(funds.count))
+    return (venue, traders)
+  }
+
+  @Test func `GAP-1: the exposure of 600 accounts follows a price within two rounds`() {
+    let (venue, _) = crowd(funds: Array(repeating: 600, count: 600))
+    // Rounded up, because a third is 333,333 ppm.
+    var exposure: Int64 { (venue.market.house.gapExposures()[0].fall + usd(1) - 1) / usd(1) }
+    #expect(exposure == 600 * 400)
+    venue.isReplayed = true
+    venue.price(97_000)
+    #expect((240_001..<276_000).contains(exposure))
+    venue.price(97_000)
+    #expect(exposure == 600 * 460)
+  }
+
+  @Test func `STOP-8: turns that do not fit into a block come first in the next`() {
+    let (venue, _) = crowd(funds: Array(repeating: 600, count: 300))
+    venue.price(93_000, rounds: 2)
+    #expect(venue.turns.count == 2_304 / 9)
+    venue.price(93_000)
+    #expect(Set(venue.turns.prefix(300).map(\.account)).count == 300)
+  }
+
+  @Test
+  func `STOP-8, CHARGE-3: all debts are paid at once, the worst covered are cured first, and the rest a block later`() {
+    let (venue, traders) = crowd(funds: (0..<2_000).map { $0 < 1_000 ? 700 : 600 })
+    venue.price(79_000)
+    #expect(venue.paid(by: maker) == usd(30_000) && traders[1_000...].allSatisfy { venue.held($0, btc) == 0 })
+    let waiting = traders.count { venue.held($0, btc) == 30 }
+    #expect(waiting >= 2_000 - 16_384 / 9 && waiting < 1_000)
+    venue.isReplayed = true
+    venue.block()
+    #expect(venue.market.house.liquidations().isEmpty && traders.allSatisfy { venue.held($0, btc) < 30 })
+  }
+}

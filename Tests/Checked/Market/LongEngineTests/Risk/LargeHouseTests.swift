@@ -1,0 +1,48 @@
+// The margin watch and spread settlement, against an engine that restarts all the time and checks every account.
+
+import Clearing
+import LargeHouses
+import Ledger
+import Primitives
+import Testing
+
+@testable import EngineFixtures
+
+struct LargeHouseTests {
+  @Test(arguments: [3, 4, 6] as [UInt64]) func `WATCH-1: no breach is found later than by a full scan`(seed: UInt64) {
+    let run = CreepingMarket(seed: seed)
+    #expect(run.fault == nil && run.marginCalls > 0)
+  }
+
+  @Test func `WATCH-1: calm prices leave no trader to check`() {
+    let market = LargeHouse(accounts: 1_000)
+    market.round()
+    market.prices[0] += usd(50)
+    market.round()
+    var portfolios = market.house.tables.portfolios
+    let held = market.contracts.compactMap { portfolios.marks.numbers[$0] }
+    #expect(portfolios.mayBeInBreach(held: held, watched: [], withDebtors: true).isEmpty)
+    market.prices[0] = usd(84_000)
+    market.round()
+    #expect(market.house.statistics.marginCalls == 100)
+  }
+
+  @Test(arguments: [false, true]) func `SETTLE-2: payoffs count at once, and are paid exactly once`(gap: Bool) {
+    #expect(crowdedExpiry(gap: gap) == nil)
+  }
+
+  @Test(arguments: [(3, 6_003), (4, 4_098)] as [(ProtocolVersion, Int)])
+  func `SETTLE-2: version 3 pays a large expiry in one block`(version: ProtocolVersion, paid: Int) {
+    let market = LargeHouse(accounts: 2_000, version: version)
+    market.time = LargeHouse.expiries[0] - 2 * second
+    for _ in 0..<2 { market.round() }
+    #expect(market.result.events.count { $0.kind.tag == .settled } == paid)
+  }
+
+  @Test func `LIQ-12: a pass in slices gives the same as a whole one`() {
+    let house = LargeHouse(accounts: 1_000).house
+    var pass = StressPass()
+    while !house.advance(&pass, by: 7) {}
+    #expect(pass.loss == house.stressLoss() && pass.loss > 0)
+  }
+}

@@ -1,0 +1,73 @@
+import Clearing
+import Governance
+import Ledger
+import Primitives
+import Testing
+import Wire
+
+/// A network whose validators have names and addresses, as many as wanted.
+struct Chamber {
+  let market = Market(priced: false)
+  let validators: [PublicKey]
+  var house: ClearingHouse { market.house }
+
+  init(_ count: Int = 4, version: ProtocolVersion = newestProtocolVersion) {
+    validators = (0..<count).map { $0 < 4 ? Market.validators[$0] : key(1_000 + UInt64($0)) }
+    var genesis = Market.genesis()
+    genesis.validators = validators
+    let members = validators.enumerated().map {
+      Validator(name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000)
+    }
+    market.house = ClearingHouse(genesis: genesis, chain: Market.chain, validators: members, version: version)
+    market.genesisChanges.removeAll()
+    market.house.sealGenesis(into: &market.genesisChanges)
+  }
+
+  static func new(_ number: UInt64, name: String? = nil, host: String? = nil) -> Validator {
+    Validator(name: name ?? "new \(number)", key: key(number), host: host ?? "10.0.1.\(number)", port: 7000)
+  }
+
+  func propose(_ change: ValidatorChange, by place: Int = 0) -> RejectionCode? {
+    market.act(validators[place], .proposeChange(change)).rejection
+  }
+
+  func approve(_ id: ChangeID, by places: [Int]) -> [RejectionCode?] {
+    places.map { market.act(validators[$0], .approveChange(id)).rejection }
+  }
+
+  /// By as many as are needed, the proposer first.
+  func agree(_ change: ValidatorChange, by place: Int = 0, _ id: ChangeID) {
+    #expect(propose(change, by: place) == nil)
+    approveAll(id)
+  }
+
+  func approveAll(_ id: ChangeID) {
+    for signer in house.validators.map(\.key) where record(id)?.approvedAt == nil {
+      if record(id)?.approvals.contains(signer) == false {
+        #expect(market.act(signer, .approveChange(id)).rejection == nil)
+      }
+    }
+    #expect(record(id)?.approvedAt != nil)
+  }
+
+  func record(_ id: ChangeID) -> ChangeRecord? { house.changes.first { $0.id == id }?.record }
+
+  func block(_ steps: [MembershipStep], _ transactions: [Transaction] = [], release: Bool = true) {
+    let inputs = transactions.map { market.input($0) }
+    market.height += 1
+    market.house.apply(
+      BlockInput(height: market.height, timestamp: market.time, transactions: inputs, membership: steps),
+      into: &market.result)
+    #expect(market.house.checkInvariants().isEmpty)
+    if release { market.house.releaseBlock() }
+  }
+
+  var outcomes: [RejectionCode?] { market.result.outcomes.map(\.rejection) }
+  var keys: [PublicKey] { house.validators.map(\.key) }
+
+  func prices(_ signers: [PublicKey], _ dollars: Int64) {
+    block([], signers.map { market.transaction($0, [.observe(market.observation(dollars, 4_000))]) })
+  }
+
+  var index: Price? { market.house.instrument(Market.option(100_000))?.index }
+}

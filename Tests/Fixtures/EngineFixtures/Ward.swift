@@ -1,0 +1,105 @@
+import Clearing
+import Governance
+import Ledger
+import Primitives
+import Testing
+import Wire
+
+/// A committee whose blocks say who ordered them.
+final class Ward {
+  let chamber: Chamber
+  /// Blocks of an epoch.
+  let epoch: Height = 40
+  var market: Market { chamber.market }
+  var house: ClearingHouse { market.house }
+  var keys: [PublicKey] { chamber.keys }
+  var view: UInt64 = 0
+  /// As key generation goes: what was scheduled comes into force an epoch later, or fails.
+  var isScheduled = false
+  var failsEntry = false
+
+  init(_ count: Int = 4) { chamber = Chamber(count) }
+
+  /// One block; the leaders of views rotate, and those in `down` neither lead nor speak. `report`: who finds whom late.
+  func block(
+    down: Set<Int> = [], mute: Set<Int> = [], _ transactions: [Transaction] = [], release: Bool = true
+  ) {
+    let n = house.validators.count
+    var skipped: [ValidatorIndex] = []
+    view += 1
+    while down.contains(Int(view % UInt64(n))) {
+      skipped.append(ValidatorIndex(view % UInt64(n)))
+      view += 1
+    }
+    let height = market.height + 1
+    let spoke = (0..<n).filter { !down.contains($0) && !mute.contains($0) }.map { ValidatorIndex($0) }
+    let conduct = BlockConduct(
+      leader: ValidatorIndex(view % UInt64(n)), skipped: skipped, spoke: spoke, endsEpoch: (height + 1) % epoch == 0)
+    apply(conduct, transactions, release: release)
+  }
+
+  func apply(_ conduct: BlockConduct?, _ transactions: [Transaction] = [], release: Bool = true) {
+    market.height += 1
+    var steps: [MembershipStep] = []
+    if market.height % epoch == 0 {
+      if isScheduled { steps.append(failsEntry ? .fail : .adopt) }
+      isScheduled = false
+      if house.nextValidators != nil {
+        steps.append(.schedule)
+        isScheduled = true
+      }
+    }
+    market.time += 10 * Duration64.millisecond
+    market.house.apply(
+      BlockInput(
+        height: market.height, timestamp: market.time, transactions: transactions.map { market.input($0) },
+        membership: steps, conduct: conduct), into: &market.result)
+    let violations = market.house.checkInvariants()
+    #expect(violations.isEmpty, "\(violations)")
+    #expect(house.validators.count >= 4)
+    if release { market.house.releaseBlock() }
+  }
+
+  /// To the last block of the epoch; `reporters` say in the middle that everybody in `late` is.
+  func epoch(down: Set<Int> = [], mute: Set<Int> = [], reporters: [Int] = [], late: [Int] = []) {
+    repeat {
+      var words: [Transaction] = []
+      if market.height % epoch == epoch / 2 {
+        words = reporters.map { word(of: $0, on: late.filter { [reporter = $0] in $0 != reporter }) }
+      }
+      block(down: down, mute: mute, words)
+    } while !isEnd
+  }
+
+  /// The next block begins an epoch.
+  var isEnd: Bool { (market.height + 1) % epoch == 0 }
+  func align() { while !isEnd { block() } }
+  /// All that stand, also those that do not count.
+  func shown(_ place: Int) -> HealthFaults { house.health(of: keys[place])?.faults ?? [] }
+
+  func word(of place: Int, on late: [Int], committee: Epoch? = nil) -> Transaction {
+    let report = LatenessReport(
+      committee: committee ?? house.committeeNumber, late: late.sorted().map { ValidatorIndex($0) })
+    return market.transaction(keys[place], [.report(report)])
+  }
+
+  func act(_ signer: PublicKey, _ action: Action, down: Set<Int> = []) -> RejectionCode? {
+    block(down: down, [market.transaction(signer, [action])])
+    let outcome = market.result.outcomes[0]
+    return outcome.rejection ?? outcome.errors.first?.code
+  }
+
+  func nominate(_ number: UInt64, by places: [Int]) {
+    for place in places { #expect(act(keys[place], .standby(.nominate(Chamber.new(number)))) == nil) }
+  }
+
+  /// Nominated by a quorum, and ready.
+  func standBy(_ number: UInt64) {
+    let n = keys.count
+    nominate(number, by: Array(0..<((n + (n - 1) / 3) / 2 + 1)))
+    #expect(act(key(number), .standby(.rejoin)) == nil)
+  }
+
+  func standby(_ key: PublicKey) -> StandbyRecord? { house.standbys.first { $0.validator.key == key } }
+  func faults(_ place: Int) -> HealthFaults { house.faults(of: keys[place]) }
+}
