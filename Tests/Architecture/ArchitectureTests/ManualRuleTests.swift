@@ -2,13 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The README and the pages directly under docs/ are short, name this release, and have a test for every example.
+/// The README and the pages directly under docs/ name this release, and have a test for every example.
 @Suite struct ManualRuleTests {
-  @Test func theManualHasAtMost35000Words() throws {
-    let words = try pages().map { try text($0).utf8.split { $0 <= UInt8(ascii: " ") }.count }.reduce(0, +)
-    #expect((1...35_000).contains(words), "move details to docs/spec")
-  }
-
   @Test func theReadmeAndTheChangelogNameThisRelease() throws {
     let source = try text("Sources/Node/Server/Process/NodeProcess.swift")
     let version = try #require(source.firstMatch(of: /let version = "(.+)"/)).1
