@@ -4,14 +4,10 @@
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
+##@ Getting started
+
 help: ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile | expand -t 18
-
-build: ## the optimised, fully static executable, at .build/novation
-	@deploy/build.sh
-
-executable: ## .build/bin/novation: the optimised executable if it is up to date, or else a quick build
-	@deploy/build.sh any
+	@sed -n -e 's/^##@ \(.*\)/\n\1/p' -e 's/^\([a-z-]*\):.*## /  \1\t/p' Makefile | expand -t 20 | tail -n +2
 
 demo: executable ## four validators on this machine, one real session, end to end
 	@deploy/dev/demo.sh
@@ -22,16 +18,26 @@ demo-interchain: executable ## a spread moves between two networks, and a shard'
 demo-private: executable ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
 	@deploy/dev/demo-private.py
 
-check: ## one area's quick tests in an incremental debug build: AREA=Market, optionally FILTER=REGEX
+##@ A working day (docs/contributing.md); FILTER=REGEX selects tests by name, in every tier
+
+check: ## one area's quick tests in an incremental debug build: AREA=Market
 	@deploy/dev/test.sh area "$$AREA" $(selected)
 
-test: ## every area and system, on the quick build; here and below, FILTER=REGEX selects tests by name
+format: ## rewrite the sources in the project's format
+	@deploy/dev/lint.sh --fix
+
+lint: ## refuse what the format, the linters or the shell checker object to
+	@deploy/dev/lint.sh
+
+test: ## the quick tier: every area and system, on the quick build
 	@deploy/dev/test.sh $(if $(FULL),full,quick) $(selected)
 
-test-checked: ## simulations, model checks, long unit tests and mutants, on optimised cores
+##@ Slower tests
+
+test-checked: ## the checked tier: simulations, model checks, long unit tests and mutants, on optimised cores
 	@deploy/dev/test.sh checked $(selected)
 
-test-release: ## all end-to-end tests and the package tests, on the optimised executable
+test-release: ## the release tier: all end-to-end tests and the package tests, on the optimised executable
 	@deploy/dev/test.sh release $(selected)
 
 test-full: ## all three tiers on optimised code, with larger seed counts and the longest scenarios
@@ -47,6 +53,8 @@ test-systemd: package ## the package in a real systemd in containers: the runboo
 	@Tests/EndToEnd/System/test-systemd.sh
 	@Tests/EndToEnd/System/test-services.sh
 	@Tests/EndToEnd/System/test-hosts.sh
+
+##@ Long searches and benchmarks
 
 soak: ## 30 minutes of validators under load, then 30 of all services, each with a fault every minute
 	@deploy/dev/soak.sh
@@ -65,21 +73,23 @@ bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 bench-once: build ## one run of `novation bench` on four validators, with ARGS
 	@deploy/dev/bench.sh $(ARGS)
 
+##@ Building and installing
+
+build: ## the optimised, fully static executable, at .build/novation
+	@deploy/build.sh
+
+executable: ## .build/bin/novation: the optimised executable if it is up to date, or else a quick build
+	@deploy/build.sh any
+
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh
-
-docs: ## write the reference tables of docs/spec from the sources
-	@deploy/dev/reference.py
-
-format: ## rewrite the sources in the project's format
-	@deploy/dev/lint.sh --fix
-
-lint: ## refuse what the format, the linters or the shell checker object to
-	@deploy/dev/lint.sh
 
 install: ## executable, units, user and configuration into this system (root)
 	@deploy/build.sh install
 	@deploy/install.sh
+
+docs: ## write the reference tables of docs/spec from the sources
+	@deploy/dev/reference.py
 
 clean: ## forget what was built here, not the fetched packages
 	@rm -rf .build/novation .build/quick .build/bin .build/builds/*/*/release .build/builds/*/*/debug
