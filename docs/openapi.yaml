@@ -1,4 +1,4 @@
-# The HTTP API of a node. Tests/EndToEnd/NetworkTests checks a running node against this file.
+# The HTTP API of a node. OpenAPITests checks a running node against this file.
 openapi: "3.1.0"
 info:
   title: Novation node
