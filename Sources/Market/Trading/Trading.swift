@@ -48,7 +48,8 @@
 //   them.
 // - A book is crossed only while its instrument does not trade continuously.
 // - A trade moves equal and opposite lots, so the positions in an instrument sum to zero (INV-2).
-// - The margin of both parties is checked before every fill (INV-9).
+// - The margin of both parties is checked for every trade: beforehand in a book, and off the book on the result, which
+//   is rolled back if it fails (INV-9).
 // - An order that is rejected leaves no trace in the tables or the events.
 //
 // ## Example
@@ -75,7 +76,7 @@ public struct Trading: StateTables {
     public internal(set) var protections: Table<ProtectionKey, ProtectionRecord> = Table(id: TableID(17))
     /// Dead man's switches, which cancel the orders of an account that falls silent.
     public internal(set) var leases: Table<AccountKey, LeaseRecord> = Table(id: TableID(18))
-    /// The call auctions that are running.
+    /// The call auctions that are running, and the opening auctions that wait for a first mark.
     public internal(set) var auctions: Table<InstrumentID, AuctionRecord> = Table(id: TableID(19))
     public internal(set) var combos: Table<InstrumentID, ComboRecord> = Table(id: TableID(20))
     /// The triggers that have not fired yet.
@@ -88,7 +89,7 @@ public struct Trading: StateTables {
     public internal(set) var acceptances: Table<AccountKey, AcceptancesRecord> = Table(id: TableID(35))
     /// Each owner's turnover on past days, which sets its fee tier.
     public internal(set) var turnovers: Table<AccountKey, TurnoverRecord> = Table(id: TableID(40))
-    /// Each account's orders that are priced in volatility.
+    /// Each owner's orders that are priced in volatility.
     public internal(set) var volatilities: Table<AccountKey, VolatilityRecord> = Table(id: TableID(42))
     /// The rules by which new expiries and strikes are listed automatically.
     public internal(set) var listingRules: Table<FeedKey, ListingRuleRecord> = Table(id: TableID(53))

@@ -2,10 +2,8 @@
 // arriving order, and the rest is divided in proportion to what each order shows (M1 to M3).
 //
 // For example, three orders show 10, 10 and 24 lots, the first share is 40 %, and an order for 10 lots arrives. The
-// oldest gets
-// 4. The other 6 are divided as 6 to 10 to 24, which is 0.9, 1.5 and 3.6. Rounding down leaves 2 lots, which go to the
-//    largest
-// remainders, the first and the third. The result is 5, 1 and 4.
+// oldest gets 4. The other 6 are divided as 6 to 10 to 24, which is 0.9, 1.5 and 3.6. Rounding down leaves 2 lots,
+// which go to the largest remainders, the first and the third. The result is 5, 1 and 4.
 
 import Ledger
 import MarketState

@@ -49,7 +49,7 @@ public struct Deal {
 extension Trading {
   // MARK: Trades
 
-  /// Moves the premium, the positions and the fees, and records the trade. The caller must have checked the margin of
+  /// Moves the premium, the positions and the fees, and records the trade. The caller checks the margin of
   /// both parties (INV-9), and emits the event that is returned.
   public mutating func novate(_ deal: Deal, in market: inout MarketState) -> TradeEvent {
     let number = deal.instrument
