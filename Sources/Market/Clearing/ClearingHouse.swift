@@ -7,10 +7,10 @@
 // The parts. Each is a module, which alone can write its tables, and whose main file opens with an overview. A part
 // uses only those above it in this list, and gets them as ordinary parameters.
 //
+//   Portfolios    Every account's cash, positions and margin, and the marks that they are valued at.
 //   EventLog      Events, and the counters that number orders, trades and withdrawals.
 //   Rulebook      The genesis, the terms that quorums have changed since, the protocol version and the validators.
 //   Oracle        Validators' price observations, and the rounds and volatility surfaces that they yield.
-//   Portfolios    Every account's cash, positions and margin, and the marks that they are valued at.
 //   MarketState   The four above in one value, with nonces, delegated keys and the checks that need several of them.
 //   Trading       Instruments, orders, stop orders, quotes, combos, auctions and fees.
 //   Defaults      Margin calls, liquidation, the waterfall and the default fund.

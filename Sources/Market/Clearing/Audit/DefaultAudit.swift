@@ -1,4 +1,4 @@
-// Invariants of liquidation and default, from the events of a market.block.
+// Invariants of liquidation and default, from the events of a block.
 
 import Ledger
 import Primitives
@@ -9,7 +9,7 @@ extension BlockAudit {
   func checkWaterfall(_ events: [Event]) -> [Violation] {
     var found: [Violation] = []
     var (debtor, missing, last): (AccountID?, Int128, UInt8) = (nil, 0, 0)
-    // DEFAULT-2: the most that the slices of a turn can lose. Events do not give their market.marks.
+    // DEFAULT-2: the most that the slices of a turn can lose. Events do not give their marks.
     var slippage: Int128 = 0
     var cuts: [ClaimRecord] = []
     for event in events {

@@ -14,7 +14,7 @@ extension Action {
 }
 
 extension ClearingHouse {
-  /// `.begin` or `.end`, as an internal market.transaction.
+  /// `.begin` or `.end`, as an internal transaction.
   mutating func pass(_ step: PortStep, to handler: PortHandler) {
     guard rules.connectsNetworks else { return }
     openTransaction()
@@ -22,7 +22,7 @@ extension ClearingHouse {
     market.transaction.close()
   }
 
-  /// The only action of an admitted market.transaction. It is all or nothing in either mode.
+  /// The only action of an admitted transaction. It is all or nothing in either mode.
   mutating func pass(
     _ request: PortRequest, of sent: Transaction, hash: Digest, account: AccountIndex, to handler: PortHandler
   ) {

@@ -21,6 +21,6 @@ extension ClearingHouse {
     market.seals.isEmpty ? nil : market.seals.dueTime(window: SealedOrders.window(in: market))
   }
 
-  /// A queued envelope, or a locked one if `sealLock` is set, by the hash of its market.transaction.
+  /// A queued envelope, or a locked one if `sealLock` is set, by the hash of its transaction.
   public func queuedEnvelope(_ transaction: Digest) -> QueuedEnvelope? { market.seals[transaction] }
 }
