@@ -3,7 +3,7 @@ import Testing
 
 /// Checks the rules of docs/architecture.md against the imports and the code in Sources.
 @Suite struct ArchitectureTests {
-  private static let engines = ["Clearing", "Interchain", "Shards", "Books", "Execution"]
+  private static let engines = ["Trading", "Clearing", "Interchain", "Shards", "Books", "Execution"]
 
   @Test func everyFolderOfSourcesIsInTheManifestAndHasItsAreaInTests() {
     #expect(Module.areas.first == "Base" && Module.folders(in: "Sources") == Module.areas.sorted())
@@ -42,6 +42,14 @@ import Testing
     let reach = Module.reach(of: name)
     #expect(reach.contains("Primitives"))
     #expect(reach.intersection(forbidden) == [])
+  }
+
+  /// A module's members are visible only where it is imported, so these parts cannot call the oracle's operations.
+  @Test(arguments: ["Trading", "Defaults", "Custody"]) func aPartThatOnlyReadsPricesDoesNotImportTheOracle(name: String)
+    throws
+  {
+    let imported = try #require(Module.named(name)).files.flatMap { _, source in source.imports.map(\.module) }
+    #expect(imported.contains("MarketState") && !imported.contains("Oracle"))
   }
 
   @Test func reachFollowsIndirectImports() {
