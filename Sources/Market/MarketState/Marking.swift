@@ -18,7 +18,10 @@ struct PriceStamp: Equatable, Sendable {
 
 extension MarketState {
   /// The least number of rounds in a settlement price (SETTLE-1).
-  public var settlementRounds: Int { rulebook.settlementRounds(lockedAt: seals.lock?.height) }
+  public var settlementRounds: Int {
+    let lockHeight = seals.lock?.height
+    return rulebook.settlementRounds(lockedAt: lockHeight)
+  }
 
   /// The expiries that have listed instruments, ascending by underlying and time.
   public var listedExpiries: [FeedKey] { marks.groups.map(\.key) }

@@ -101,7 +101,7 @@ extension ClearingHouse {
     custody.postponeWithdrawals(past: input.timestamp, in: market)
     let now = market.now
     // Whoever has signed for an account has shown that it is theirs, so its deposits are final (CUSTODY-11).
-    market.commands.store(height: input.height, time: now, accounts: market.portfolios) { custody.claimAccount($0) }
+    market.commands.store(height: input.height, time: now, accounts: &market.portfolios) { custody.claimAccount($0) }
     trading.compactDeadlines()
     custody.compactDeadlines(at: now)
     seal(into: &result.changes)
@@ -115,7 +115,7 @@ extension ClearingHouse {
   /// Phase 3.
   private mutating func applyDeadlines() {
     let now = market.now
-    market.commands.expire(at: now, accounts: market.portfolios) { id in
+    market.commands.expire(at: now, accounts: &market.portfolios) { id in
       trading.tables.orders.contains(OrderKey(id)) || trading.tables.triggers.contains(OrderKey(id))
     }
     custody.authoriseWithdrawals(in: market)

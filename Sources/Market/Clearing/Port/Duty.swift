@@ -29,14 +29,14 @@ extension HousePort {
   public func pay(_ amount: Amount, from payer: AccountID, for duty: Duty) throws(Rejection) {
     let account = try number(of: payer)
     if duty.staysWithHouse {
-      try Duty.requireFee(amount, account, defaults: house.defaults, in: &house.market)
+      try Duty.requireFee(amount, account, defaults: house.defaults, in: &market)
     } else {
       guard !holdsPayouts else { throw Rejection(.tooEarly) }
-      try house.market.payoutDebts.requireNone(of: payer)
+      try market.payoutDebts.requireNone(of: payer)
       try requireSpare(amount, account)
     }
     let payee = try payee(of: duty)
-    guard house.market.portfolios.hasRoom(payee) else { throw Rejection(.tooLarge) }
+    guard portfolios.hasRoom(payee) else { throw Rejection(.tooLarge) }
     move(amount, from: account, to: payee)
     if duty == .congestionFee { forfeit(amount) }
   }
@@ -54,45 +54,45 @@ extension HousePort {
   /// Free cash (rule 3), or cash that would still be free if everything without a usable price went badly.
   private func requireSpare(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
     do throws(Rejection) {
-      try house.defaults.requireFree(amount, account, in: &house.market)
+      try house.defaults.requireFree(amount, account, in: &market)
     } catch {
-      guard house.rules.waivesPricesForDuties,
-        (try? Duty.requireFee(amount, account, defaults: house.defaults, in: &house.market)) != nil
+      guard rules.waivesPricesForDuties,
+        (try? Duty.requireFee(amount, account, defaults: house.defaults, in: &market)) != nil
       else { throw error }
       let reserve: Int128 = unpricedRisk(of: account)
-      guard Int128(house.market.portfolios.requirement(account).free) - reserve >= Int128(amount) else { throw error }
-      try house.market.requireSolvency(of: account, paying: amount)
+      guard Int128(portfolios.requirement(account).free) - reserve >= Int128(amount) else { throw error }
+      try market.requireSolvency(of: account, paying: amount)
     }
   }
 
   /// The whole value of long options, and the notional value of all other positions and orders, that have no usable price.
   private func unpricedRisk(of account: AccountIndex) -> Int128 {
-    charge(work: house.market.portfolios[account].holdingCount)
+    charge(work: portfolios[account].holdingCount)
     var risk: Int128 = 0
-    for number in house.market.portfolios.holdings(of: account).map(\.instrument) {
-      let holding = house.market.portfolios.lots(account, number)
+    for number in portfolios.holdings(of: account).map(\.instrument) {
+      let holding = portfolios.lots(account, number)
       guard !hasUsablePrice(number) else { continue }
-      let isLongOption = holding.quantity > 0 && house.market.marks[number].kind.isOption
+      let isLongOption = holding.quantity > 0 && portfolios.marks[number].kind.isOption
       let notional: Int128 = notional(of: number)
-      let perLot: Int128 = isLongOption ? Int128(house.market.marks[number].mark ?? 0) : notional
+      let perLot: Int128 = isLongOption ? Int128(portfolios.marks[number].mark ?? 0) : notional
       risk += Int128(holding.quantity.magnitude) * perLot + Int128(holding.buys + holding.sells) * notional
     }
     return risk
   }
 
   private func hasUsablePrice(_ instrument: InstrumentIndex) -> Bool {
-    house.market.pricesPermit(.irreversible, for: house.market.marks[instrument].id)
-      && !house.market.marks[instrument].isDegraded
+    market.pricesPermit(.irreversible, for: portfolios.marks[instrument].id)
+      && !portfolios.marks[instrument].isDegraded
   }
 
   /// Of one lot. A mark in doubt counts twice, because the equity may already contain a false gain of that size.
   private func notional(of instrument: InstrumentIndex) -> Int128 {
-    if let combo = house.market.marks[instrument].combo {
+    if let combo = portfolios.marks[instrument].combo {
       return combo.legs.reduce(0) { $0 + Int128($1.ratio.magnitude) * notional(of: $1.number) }
     }
-    let index = house.market.marks.index(under: instrument)
-    let perLot = max(Int128(index / Limits.pricePerLot), house.market.notionalPerLot(instrument))
-    let standing = house.market.priceStanding(of: house.market.marks[instrument].id)
+    let index = portfolios.marks.index(under: instrument)
+    let perLot = max(Int128(index / Limits.pricePerLot), market.notionalPerLot(instrument))
+    let standing = market.priceStanding(of: portfolios.marks[instrument].id)
     return standing?.isInDoubt == true ? 2 * perLot : perLot
   }
 }

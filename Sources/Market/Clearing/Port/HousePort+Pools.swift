@@ -39,13 +39,13 @@ extension ClearingHouse {
 }
 
 extension HousePort {
-  public func isListingAuthority(_ key: PublicKey) -> Bool { key == house.terms.listingAuthority }
+  public func isListingAuthority(_ key: PublicKey) -> Bool { key == market.rulebook.terms.listingAuthority }
 
-  public func emit(_ event: PrivateBookEvent) { house.market.emit(.privateBook(event)) }
+  public func emit(_ event: PrivateBookEvent) { market.emit(.privateBook(event)) }
 
   public func openPool(_ pool: AccountID) throws(Rejection) {
     guard pool.isPool else { throw Rejection(.unknownAccount) }
-    guard house.market.portfolios.find(pool) == nil else { throw Rejection(.alreadyExists) }
+    guard portfolios.find(pool) == nil else { throw Rejection(.alreadyExists) }
     _ = try open(pool)
   }
 
@@ -69,9 +69,9 @@ extension HousePort {
     throws(Rejection)
   {
     let (from, to) = (try number(ofPool: pool), try number(of: payee))
-    try house.market.checkFree(from, amount)
+    try market.checkFree(from, amount)
     try requireMargin(from, without: amount, withRaise: withRaise)
-    guard house.market.portfolios.hasRoom(to) else { throw Rejection(.tooLarge) }
+    guard portfolios.hasRoom(to) else { throw Rejection(.tooLarge) }
     move(amount, from: from, to: to)
   }
 
@@ -103,10 +103,10 @@ extension HousePort {
   /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients. Only equity above that amount pays
   /// for the sale. Does nothing for a pool without positions, or on a network without liquidation.
   public func sell(pool: AccountID, reserving reserved: Amount) {
-    guard house.terms.liquidation.isOn, let account = house.poolAccount(pool),
-      !house.market.portfolios.isFlat(account)
+    guard market.rulebook.terms.liquidation.isOn, let account = house.poolAccount(pool),
+      !portfolios.isFlat(account)
     else { return }
-    house.defaults.sell(pool: AccountKey(pool), reserving: reserved, in: house.round(at: time))
+    house.defaults.sell(pool: AccountKey(pool), reserving: reserved, in: market.currentRound)
   }
 
   private func number(ofPool pool: AccountID) throws(Rejection) -> AccountIndex {
@@ -116,7 +116,7 @@ extension HousePort {
 
   private func requireMargin(_ pool: AccountIndex, without amount: Amount, withRaise: Bool) throws(Rejection) {
     if !Mutant.has(.bookPoolMarginUnchecked) {
-      try house.defaults.requireMargin(pool, without: amount, withRaise: withRaise, in: &house.market)
+      try house.defaults.requireMargin(pool, without: amount, withRaise: withRaise, in: &market)
     }
   }
 }

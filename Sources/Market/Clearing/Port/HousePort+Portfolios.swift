@@ -27,7 +27,7 @@ extension HousePort {
 
   /// Everything that an account holds.
   public func portfolio(of id: AccountID) -> NetPortfolio {
-    guard let account = house.market.portfolios.find(id) else { return NetPortfolio(positions: [], netCash: 0) }
+    guard let account = portfolios.find(id) else { return NetPortfolio(positions: [], netCash: 0) }
     return house.netPortfolio(of: account)
   }
 
@@ -38,7 +38,7 @@ extension HousePort {
     let account = try number(of: id)
     var net: Int128 = Int128(cash)
     for line in try lines(of: positions) {
-      let held = house.market.portfolios.held(account, line.number)
+      let held = portfolios.held(account, line.number)
       guard held.signum() == line.lots.signum(), line.lots.magnitude <= held.magnitude else {
         throw Rejection(.badQuantity)
       }
@@ -54,8 +54,8 @@ extension HousePort {
     // A house account holds the positions for a moment, so that the margin is exactly the engine's.
     let scratch = AccountIndex(SystemAccount.rounding)
     let point = house.savepoint()
-    for line in lines { house.market.portfolios.setPosition(scratch, line.number, lots: line.lots, entry: line.worth) }
-    let margin = house.market.portfolios.requirement(scratch).base.initial
+    for line in lines { portfolios.setPosition(scratch, line.number, lots: line.lots, entry: line.worth) }
+    let margin = portfolios.requirement(scratch).base.initial
     house.restore(point)
     charge(work: Limits.eventWork * lines.count)
     return Appraisal(equity: equity, initialMargin: margin)
@@ -68,12 +68,12 @@ extension HousePort {
     let lines: [Line] = try lines(of: portfolio.positions, givenBy: giver)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A parcel that was partly liquidated stays in a margin call, and must still be emptied.
-    let isEmptied = house.market.portfolios[giver].holdingCount == lines.count && portfolio == self.portfolio(of: from)
+    let isEmptied = portfolios[giver].holdingCount == lines.count && portfolio == self.portfolio(of: from)
     // DOUBT-2: only a parcel is emptied in the grace. `exchange` reports every other reason, in its own order.
     let isInGrace = pricesPermit(.trade, for: from) && !pricesPermit(.irreversible, for: from)
     guard isEmptied || !isInGrace else { throw Rejection(.stalePrice) }
     if Mutant.has(.parcelNeedsMainAccount), isEmptied {
-      try house.defaults.requireHealthy(house.market.portfolios[taker].owner, in: &house.market)
+      try house.defaults.requireHealthy(portfolios[taker].owner, in: &market)
     }
     try exchange(lines, cash: equity, from: giver, to: taker, mayBeCalled: isEmptied)
   }
@@ -89,45 +89,45 @@ extension HousePort {
     defer { if !hasMoved { chargeTransfer(positions: lines.count, between: [giver, taker]) } }
     // RESUME-7: an emptied parcel only brings a debtor value.
     for party in mayBeCalled ? [giver] : [giver, taker] {
-      try house.market.payoutDebts.requireNone(of: house.market.portfolios[party].id)
+      try market.payoutDebts.requireNone(of: portfolios[party].id)
     }
     var margins: [MarginBefore] = []
     // RAISE-2: here a raise binds as the outage add-on does, so that a pool can always lower its risk.
     var check = SolvencyCheck(withRaise: false)
     for party in [giver, taker] {
-      try house.defaults.requireHealthy(party, mayBeCalled: party == giver && mayBeCalled, in: &house.market)
-      house.market.noteMargin(of: party, in: &margins, always: house.market.marks.hasRaise)
-      check.include(party, as: party == giver && mayBeCalled ? .forced : .covered, in: &house.market.portfolios)
+      try house.defaults.requireHealthy(party, mayBeCalled: party == giver && mayBeCalled, in: &market)
+      market.noteMargin(of: party, in: &margins, always: portfolios.marks.hasRaise)
+      check.include(party, as: party == giver && mayBeCalled ? .forced : .covered, in: &portfolios)
     }
-    let before: [Amount] = [house.market.portfolios.cash(giver), house.market.portfolios.cash(taker)]
+    let before: [Amount] = [portfolios.cash(giver), portfolios.cash(taker)]
     let refusal: RejectionCode? = attempt { () throws(Rejection) in
       for line in lines { try move(line, from: giver, to: taker) }
-      guard house.market.portfolios.hasRoom(giver), house.market.portfolios.hasRoom(taker) else {
+      guard portfolios.hasRoom(giver), portfolios.hasRoom(taker) else {
         throw Rejection(.tooLarge)
       }
-      house.market.portfolios.move(cash, from: giver, to: taker)
+      portfolios.move(cash, from: giver, to: taker)
       for (party, former) in zip([giver, taker], before) { try requireSound(party, formerCash: former) }
-      try house.market.require(check)
-      try house.market.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
+      try market.require(check)
+      try market.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
     }
     if let refusal { throw Rejection(refusal) }
     hasMoved = true
-    let from = house.market.portfolios[giver].id
-    let to = house.market.portfolios[taker].id
+    let from = portfolios[giver].id
+    let to = portfolios[taker].id
     let count: UInt32 = UInt32(truncatingIfNeeded: lines.count)
     let event = PositionTransferEvent(from: from, to: to, positions: count, cash: cash, fromFee: 0, toFee: 0)
-    house.market.emit(.positionsTransferred(event))
-    if house.defaults.isInLiquidation(AccountKey(from)) { house.market.emit(.liquidationEnded(account: from)) }
+    market.emit(.positionsTransferred(event))
+    if house.defaults.isInLiquidation(AccountKey(from)) { market.emit(.liquidationEnded(account: from)) }
     house.defaults.dismiss(AccountKey(from))
-    house.market.endMarginCall(of: giver)
+    market.endMarginCall(of: giver)
   }
 
   /// Whether an account has no cash, positions or claims, and is not in liquidation. It may scan all claims (WORK-1).
   public func isVacant(_ id: AccountID) -> Bool {
-    guard let account = house.market.portfolios.find(id) else { return true }
-    guard house.market.portfolios.cash(account) == 0, house.market.portfolios[account].holdingCount == 0,
+    guard let account = portfolios.find(id) else { return true }
+    guard portfolios.cash(account) == 0, portfolios[account].holdingCount == 0,
       !house.defaults.liquidations.contains(AccountKey(id)),
-      house.market.portfolios.tables.steps.tradingGain(of: AccountKey(id)) == nil
+      portfolios.tables.steps.tradingGain(of: AccountKey(id)) == nil
     else { return false }
     charge(work: house.defaults.claims.count)
     var hasClaim: Bool = false
@@ -146,17 +146,17 @@ extension HousePort {
     var lines: [Line] = []
     var gross: Quantity = 0
     for position in positions {
-      guard let number = house.market.marks.numbers[position.instrument],
+      guard let number = portfolios.marks.numbers[position.instrument],
         let record = house.trading.tables.instruments[position.instrument], let kind = position.instrument.kind
       else { throw Rejection(.unknownInstrument) }
-      guard house.trading.record(of: number, in: house.market).state == .open else {
+      guard house.record(of: number).state == .open else {
         throw Rejection(.instrumentNotOpen)
       }
-      guard let mark = house.market.marks[number].mark,
-        let standing = house.market.priceStanding(of: position.instrument)
+      guard let mark = portfolios.marks[number].mark,
+        let standing = market.priceStanding(of: position.instrument)
       else { throw Rejection(.noMark) }
-      guard house.market.permits(use, standing) else { throw Rejection(.stalePrice) }
-      let held = giver.map { house.market.portfolios.held($0, number) }
+      guard market.permits(use, standing) else { throw Rejection(.stalePrice) }
+      let held = giver.map { portfolios.held($0, number) }
       guard position.quantity.isMultiple(of: record.lot) || position.quantity == held else {
         throw Rejection(.badQuantity)
       }
@@ -169,27 +169,27 @@ extension HousePort {
 
   /// A trade at the mark, without fees.
   private func move(_ line: Line, from giver: AccountIndex, to taker: AccountIndex) throws(Rejection) {
-    guard house.market.houseHasRoom() else { throw Rejection(.tooLarge) }
+    guard market.houseHasRoom() else { throw Rejection(.tooLarge) }
     for (party, lots) in [(giver, -line.lots), (taker, line.lots)] {
-      let held = house.market.portfolios.held(party, line.number)
-      let gross = house.market.portfolios[party].grossLots + abs(held + lots) - abs(held)
-      guard house.market.portfolios.hasRoom(party), gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
+      let held = portfolios.held(party, line.number)
+      let gross = portfolios[party].grossLots + abs(held + lots) - abs(held)
+      guard portfolios.hasRoom(party), gross <= Limits.maxAccountLots else { throw Rejection(.tooLarge) }
       guard
-        house.market.portfolios[party].holdingCount < Limits.maxPositionsPerAccount
-          || house.market.portfolios.holding(party, line.number) != nil
+        portfolios[party].holdingCount < Limits.maxPositionsPerAccount
+          || portfolios.holding(party, line.number) != nil
       else { throw Rejection(.limitReached) }
     }
     house.trading.exchange(
-      line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker, in: &house.market)
+      line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker, in: &market)
   }
 
   /// P2, after everything has moved.
   private func requireSound(_ party: AccountIndex, formerCash: Amount) throws(Rejection) {
-    guard house.market.portfolios.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
-    try house.market.portfolios.checkItems(party)
-    guard house.market.portfolios.coversBase(party) else { throw Rejection(.insufficientMargin) }
-    let requirement = house.market.portfolios.requirement(party).base
-    guard house.market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
+    guard portfolios.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
+    try portfolios.checkItems(party)
+    guard portfolios.coversBase(party) else { throw Rejection(.insufficientMargin) }
+    let requirement = portfolios.requirement(party).base
+    guard market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
   }
 
   private static func equity(of portfolio: NetPortfolio, _ lines: [Line]) throws(Rejection) -> Amount {

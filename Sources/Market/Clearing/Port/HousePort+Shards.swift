@@ -9,8 +9,8 @@ extension HousePort {
   /// What this block has listed, settled, restricted and reopened so far.
   public var marketUpdates: [MarketUpdate] {
     var updates: [MarketUpdate] = []
-    for place in house.market.log.events.indices {
-      switch house.market.log.events[place].kind {
+    for place in market.log.events.indices {
+      switch market.log.events[place].kind {
       case .listed(let id): if let listing = listing(of: id) { updates.append(.listing(listing)) }
       case .expirySettled(let underlying, let expiry, let price, _, _):
         updates.append(.settlement(FeedKey(underlying, expiry), price))
@@ -24,11 +24,11 @@ extension HousePort {
 
   /// HALT-9: what a new shard must hear after the listings.
   public var restrictions: [Listing] {
-    guard house.rules.hasRiskControls else { return [] }
+    guard rules.hasRiskControls else { return [] }
     let states = listings.map(\.instrument).filter { chosenState(of: $0) != .open }.map {
       ControlUpdate.state($0, chosenState(of: $0))
     }
-    let measures = house.terms.controls.measures.map { ControlUpdate.measure(MeasureEvent(.imposed, $0)) }
+    let measures = market.rulebook.terms.controls.measures.map { ControlUpdate.measure(MeasureEvent(.imposed, $0)) }
     return (measures + states).map(\.listing)
   }
 
@@ -44,12 +44,12 @@ extension HousePort {
   public var listings: [Listing] { instruments.compactMap { listing(of: $0.id) } }
 
   /// Whether a round was completed in this block.
-  public var hasNewPrices: Bool { house.market.totals.rounds != house.market.block.roundsBefore }
+  public var hasNewPrices: Bool { market.log.totals.rounds != market.block.roundsBefore }
 
   /// Ascending by underlying and expiry.
   public var feeds: [FeedPrice] {
     var feeds: [FeedPrice] = []
-    house.market.oracle.tables.feeds.forEach { key, _, record in feeds.append(FeedPrice(key: key, record: record)) }
+    market.oracle.tables.feeds.forEach { key, _, record in feeds.append(FeedPrice(key: key, record: record)) }
     return feeds.sorted { ($0.key.underlying, $0.key.expiry) < ($1.key.underlying, $1.key.expiry) }
   }
 
@@ -57,43 +57,43 @@ extension HousePort {
   public var marks: [(instrument: InstrumentID, price: Price)] {
     instruments.compactMap { id, number in
       guard house.trading.tables.instruments[id]?.state != .settled else { return nil }
-      return house.market.marks[number].mark.map { (id, $0 * Limits.pricePerLot) }
+      return portfolios.marks[number].mark.map { (id, $0 * Limits.pricePerLot) }
     }
   }
 
   /// SHARD-12. Nil before version 3.
   public var priceHistory: PriceHistory? {
-    guard house.rules.shardsTakeAnchorHistory else { return nil }
-    let (expiries, roundsMin) = (house.market.listedExpiries, house.market.settlementRounds)
-    let roundSpan = house.market.rulebook.roundSpan
-    return house.market.oracle.priceHistory(expiries: expiries, roundsMin: roundsMin, roundSpan: roundSpan)
+    guard rules.shardsTakeAnchorHistory else { return nil }
+    let (expiries, roundsMin) = (market.listedExpiries, market.settlementRounds)
+    let roundSpan = market.rulebook.roundSpan
+    return market.oracle.priceHistory(expiries: expiries, roundsMin: roundsMin, roundSpan: roundSpan)
   }
 
   /// GOV-8: nil until a quorum has changed the market.
-  public var sharedAmendments: MarketAmendments? { house.market.rulebook.tables.amendments[SingletonKey()]?.forShards }
+  public var sharedAmendments: MarketAmendments? { market.rulebook.tables.amendments[SingletonKey()]?.forShards }
 
   /// Whether every mark permits an irreversible step, and no expiry waits for its settlement price. The grace of a hold
   /// (RESUME-6) does not count, because the custodian may have to debit what a closed shard pays out.
   public var arePricesFresh: Bool {
     instruments.allSatisfy { id, _ in
       let state = house.trading.tables.instruments[id]?.state
-      guard state != .settled, let standing = house.market.priceStanding(of: id) else { return true }
-      return state != .settling && house.market.permits(holdsPayouts ? .trade : .irreversible, standing)
+      guard state != .settled, let standing = market.priceStanding(of: id) else { return true }
+      return state != .settling && market.permits(holdsPayouts ? .trade : .irreversible, standing)
     }
   }
 
   /// DOUBT-7: whether a mark, however old, is in doubt or in its grace, or CLOCK-2 holds its expiry.
   public var arePricesContested: Bool {
     instruments.contains { id, _ in
-      guard house.trading.tables.instruments[id]?.state != .settled, let standing = house.market.priceStanding(of: id)
+      guard house.trading.tables.instruments[id]?.state != .settled, let standing = market.priceStanding(of: id)
       else { return false }
-      return standing.isContested(at: time, under: house.rules)
+      return standing.isContested(at: time, under: rules)
         || house.settlement.tables.expiryHolds.contains(FeedKey(id.underlying, id.expiry))
     }
   }
 
   private var instruments: [(id: InstrumentID, number: InstrumentIndex)] {
-    house.market.marks.numbers.filter { !$0.key.isCombo }.map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+    portfolios.marks.numbers.filter { !$0.key.isCombo }.map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
   }
 
   private func listing(of id: InstrumentID) -> Listing? {
@@ -115,33 +115,33 @@ extension HousePort {
 
   /// SHARD-12
   public var takesAnchorHistory: Bool {
-    house.rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
+    rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
   }
 
   /// Money from the anchor. It opens the account if necessary.
   public func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
-    guard hasAccount(id) || !ShardLimits.isFull(trading: house.trading, in: house.market) else {
+    guard hasAccount(id) || !ShardLimits.isFull(trading: house.trading, in: market) else {
       throw Rejection(.shardFull)
     }
-    try house.custody.receive(amount, for: id, reference: reference, in: &house.market)
+    try house.custody.receive(amount, for: id, reference: reference, in: &market)
   }
 
   /// Free cash (rule 3) leaves for the anchor. The age of prices is judged at `pricesAsOf`, if that is given.
   public func debit(_ amount: Amount, from id: AccountID, pricesAsOf: Timestamp? = nil) throws(Rejection) {
     let account = try number(of: id)
     try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.defaults.requireFree(amount, account, in: &house.market)
+      try house.defaults.requireFree(amount, account, in: &market)
     }
-    guard Int128(amount) <= -Int128(house.market.portfolios.cash(.external)) else { throw Rejection(.notHeld) }
+    guard Int128(amount) <= -Int128(portfolios.cash(.external)) else { throw Rejection(.notHeld) }
     move(amount, from: account, to: .external)
-    house.market.log.countWithdrawal(amount)
+    market.log.countWithdrawal(amount)
   }
 
   /// Cancels all orders and triggers of an account, if it exists.
   public func cancelOrders(of id: AccountID) {
     guard let account = try? number(of: id) else { return }
-    house.market.transaction.renewLooks()
-    try? house.trading.cancel(.all, at: 0, account: account, in: &house.market)
+    market.transaction.renewLooks()
+    try? house.trading.cancel(.all, at: 0, account: account, in: &market)
   }
 
   /// Places a reduce-only, immediate-or-cancel order. `quantity` is negative to sell.
@@ -155,7 +155,7 @@ extension HousePort {
       timeInForce: .ioc,
       reduceOnly: true)
     try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.trading.place(order, at: 0, account: account, in: &house.market)
+      try house.trading.place(order, at: 0, account: account, in: &market)
     }
   }
 
@@ -164,8 +164,8 @@ extension HousePort {
     throws(Rejection)
   {
     guard let moment else { return try body() }
-    house.market.judgePrices(at: min(max(0, moment), time), for: account)
-    defer { house.market.judgePrices(at: nil, for: account) }
+    market.judgePrices(at: min(max(0, moment), time), for: account)
+    defer { market.judgePrices(at: nil, for: account) }
     try body()
   }
 }

@@ -13,7 +13,7 @@ extension HousePort {
   /// False once the sender's budget for this block is used up. A request with many steps must then end.
   public var hasBudget: Bool {
     guard chargesWork, let sender else { return true }
-    return house.market.mayTakeBack(sender)
+    return market.mayTakeBack(sender)
   }
 
   public func charge(signatures: Int) { charge(work: signatures * Self.signatureWork) }
@@ -21,9 +21,9 @@ extension HousePort {
   /// Outside a request it counts only as the block's work (SHARD-5).
   func charge(work: Int) {
     guard chargesWork else { return }
-    guard let sender else { return house.market.block.charge(work: work) }
-    let owner = house.market.portfolios[sender].owner
-    house.market.block.chargeRollback(work, to: owner)
+    guard let sender else { return market.block.charge(work: work) }
+    let owner = portfolios[sender].owner
+    market.block.chargeRollback(work, to: owner)
   }
 
   func chargeRefusal(of request: PortRequest) {
@@ -34,7 +34,7 @@ extension HousePort {
   func chargeTransfer(positions: Int, between parties: [AccountIndex]) {
     var work: Int = Limits.eventWork * positions
     for party in parties {
-      work += house.market.portfolios[party].openOrders + house.market.portfolios[party].holdingCount
+      work += portfolios[party].openOrders + portfolios[party].holdingCount
     }
     charge(work: work)
   }
@@ -42,11 +42,11 @@ extension HousePort {
   /// What a rollback to `point` wastes, beyond what `takeBack` counts for the sender.
   func chargeRollback(to point: Savepoint) {
     guard chargesWork else { return }
-    let events = point.eventCount..<house.market.log.events.count
+    let events = point.eventCount..<market.log.events.count
     if sender == nil { charge(work: Limits.eventWork * events.count) }
     for place in events {
-      guard case .positionsTransferred(let moved) = house.market.log.events[place].kind else { continue }
-      let parties: [AccountIndex] = [moved.from, moved.to].compactMap { house.market.portfolios.find($0) }
+      guard case .positionsTransferred(let moved) = market.log.events[place].kind else { continue }
+      let parties: [AccountIndex] = [moved.from, moved.to].compactMap { portfolios.find($0) }
       chargeTransfer(positions: Int(moved.positions), between: parties)
     }
   }

@@ -84,6 +84,8 @@ extension ClearingHouse {
     return prices
   }
 
+  func record(of number: InstrumentIndex) -> InstrumentRecord { trading.record(of: number, in: market) }
+
   fileprivate func isSuspended(_ number: InstrumentIndex) -> Bool {
     let state = trading.record(of: number, in: market).state
     return rules.hasRiskControls && terms.controls.suspends(state, in: market.marks[number].id.underlying)
@@ -131,24 +133,24 @@ extension ClearingHouse {
 extension HousePort {
   /// DOUBT-1, for all that an account holds or orders. One that does not exist holds nothing.
   public func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
-    guard let account = house.market.portfolios.find(id) else { return true }
-    return house.market.pricesPermit(use, account: account)
+    guard let account = portfolios.find(id) else { return true }
+    return market.pricesPermit(use, account: account)
   }
 
   /// Whether a measure halts the underlying or makes it reduce-only.
-  public func restricts(_ underlying: UnderlyingID) -> Bool { house.terms.controls.restricts(underlying) }
+  public func restricts(_ underlying: UnderlyingID) -> Bool { market.rulebook.terms.controls.restricts(underlying) }
 
   /// Whether any expiry has the prices for a sheet, so that a settled book could begin a new term.
   public var hasFreshTerm: Bool {
     let now = marketTime
-    return house.market.marks.groups.contains { group in
+    return portfolios.marks.groups.contains { group in
       guard group.key.expiry > now,
-        house.market.permits(.irreversible, house.market.priceStanding(of: FeedKey(group.key.underlying)))
+        market.permits(.irreversible, market.priceStanding(of: FeedKey(group.key.underlying)))
       else { return false }
       // Their order differs after a restart.
       return group.instruments.contains {
-        !house.market.marks[$0].isDegraded && !house.isSuspended($0)
-          && house.market.pricesPermit(.irreversible, for: house.market.marks[$0].id)
+        !portfolios.marks[$0].isDegraded && !house.isSuspended($0)
+          && market.pricesPermit(.irreversible, for: portfolios.marks[$0].id)
       }
     }
   }

@@ -42,7 +42,7 @@ extension AccountView {
 
 extension PositionView {
   /// A position whose payoff is fixed and not yet booked shows that payoff as its mark.
-  fileprivate init(_ holding: Holding, trading: Trading, in market: MarketState) {
+  fileprivate init(_ holding: Holding, trading: borrowing Trading, in market: borrowing MarketState) {
     let number = holding.instrument
     let average = Int128(holding.entry) * Int128(Limits.pricePerLot) / Int128(max(1, holding.quantity.magnitude))
     var markPrice = market.marks[number].price

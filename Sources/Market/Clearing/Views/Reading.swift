@@ -7,15 +7,15 @@ public import Primitives
 extension ClearingHouse {
   // MARK: The market
 
-  public var genesis: MarketGenesis { _read { yield market.genesis } }
+  public var genesis: MarketGenesis { _read { yield market.rulebook.genesis } }
   /// What a quorum can change is read from here, never from the genesis.
-  public var terms: MarketTerms { _read { yield market.terms } }
+  public var terms: MarketTerms { _read { yield market.rulebook.terms } }
   /// The chain that transactions must be signed for.
   public var chain: Digest { market.chain }
   public var height: Height { market.height }
   public var timestamp: Timestamp { market.now }
   /// Counters and totals: volume, trades, margin calls, deposits and so on.
-  public var statistics: TotalsRecord { market.totals }
+  public var statistics: TotalsRecord { market.log.totals }
 
   /// How many records of each kind there are.
   public var sizes: (accounts: UInt64, openOrders: UInt64, instruments: UInt64) {

@@ -31,7 +31,10 @@ struct FirmAccount {
   /// The part of the firm equity that the account may turn out not to have.
   private let unsure: Amount
 
-  init(_ account: AccountIndex, trading: Trading, defaults: DefaultManagement, in market: inout MarketState) {
+  init(
+    _ account: AccountIndex, trading: borrowing Trading, defaults: borrowing DefaultManagement,
+    in market: inout MarketState
+  ) {
     self.account = account
     key = market.portfolios[account].key
     var priced: [InstrumentIndex] = []

@@ -17,7 +17,7 @@ struct ForcedSale {
   let goal: LiquidationGoal
   var costs: CostLimit
 
-  init(of firm: FirmAccount, _ cause: SaleCause, defaults: DefaultManagement, in market: inout MarketState) {
+  init(of firm: FirmAccount, _ cause: SaleCause, defaults: borrowing DefaultManagement, in market: inout MarketState) {
     self.firm = firm
     self.cause = cause
     goal = firm.goal(defaults: defaults, in: market)

@@ -88,8 +88,11 @@ public struct CommandMemory: StateTables {
 
   // MARK: Records
 
+  // These two run in every block. They only read the accounts, and take them `inout` so that they are not copied.
+
   /// Writes the block's commands, one record for each account, and tells `didStore` each of these accounts.
-  public mutating func store(height: Height, time: Timestamp, accounts: Portfolios, didStore: (AccountID) -> Void) {
+  public mutating func store(height: Height, time: Timestamp, accounts: inout Portfolios, didStore: (AccountID) -> Void)
+  {
     // The commands of one account mostly come in a run. Sorting the starts of the runs is cheaper than sorting all.
     var runs = unstored.indices.filter { $0 == 0 || unstored[$0 - 1].account != unstored[$0].account }
     runs.sort { unstored[$0].account < unstored[$1].account }
@@ -112,7 +115,7 @@ public struct CommandMemory: StateTables {
   }
 
   /// Forgets what is too old to come again. The client id of an order or trigger that `isOpen` stays taken.
-  public mutating func expire(at now: Timestamp, accounts: Portfolios, isOpen: (OrderID) -> Bool) {
+  public mutating func expire(at now: Timestamp, accounts: inout Portfolios, isOpen: (OrderID) -> Bool) {
     while queueStart < queue.count {
       // Blocks of one height, as before a network's first, share an account's record. It is queued for each of them.
       let slot = queue[queueStart]
