@@ -1,3 +1,4 @@
+import Consensus
 import Execution
 import Primitives
 import Replica

@@ -13,6 +13,11 @@ protocol GroupedCommitFixture {
 }
 
 extension GroupedCommitFixture {
+  func restartAll() {
+    for node in 0..<4 { cluster.crash(node) }
+    for node in 0..<4 { cluster.start(node) }
+  }
+
   /// Sends transfers to node 0 one after the other, and returns their receipts. `after` is called with each.
   @discardableResult func trade(count: Int, after: (Receipt) -> Void = { _ in }) throws -> [Receipt] {
     try (0..<count).map { _ in

@@ -13,17 +13,10 @@ import Testing
 @Suite struct GroupedCommitTests: GroupedCommitFixture {
   let cluster: Cluster
 
-  init() { self.init(epochBlocks: 0) }
-
-  init(epochBlocks: UInt64) {
+  init() {
     var settings: ReplicaSettings = ReplicaSettings()
     settings.commitInterval = 5 * Duration64.second
-    cluster = Cluster(settings: settings, epochBlocks: epochBlocks)
-  }
-
-  func restartAll() {
-    for node in 0..<4 { cluster.crash(node) }
-    for node in 0..<4 { cluster.start(node) }
+    cluster = Cluster(settings: settings, epochBlocks: 0)
   }
 
   /// More blocks than consensus retains. A validator that was cut off has journaled none of them.

@@ -197,7 +197,7 @@ import Wire
   }
 
   @Test func `VER-6: evidence says under which versions it verifies`() {
-    let old = Committee(chain: Self.chain, epoch: 2, keys: Self.keys, protocolRules: one)
+    let old = Committee(chain: Self.chain, epoch: 2, keys: Self.keys, protocolRules: ProtocolRules(version: 1))
     #expect(verdict(vote(.first, 1, in: old), vote(.first, 2, in: old))?.versions == [1])
     #expect(verdict(vote(.first, 1), vote(.first, 2))?.versions == [2, 3, 4])
     #expect(verdict(vote(.finalize, 1), vote(.finalize, 2))?.versions == [1, 2, 3, 4])
