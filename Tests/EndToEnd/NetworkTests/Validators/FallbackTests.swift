@@ -3,7 +3,6 @@
 import Benchmarks
 import Clearing
 import Consensus
-import DevTools
 import Foundation
 import Glibc
 import Primitives

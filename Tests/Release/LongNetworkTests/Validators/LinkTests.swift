@@ -1,7 +1,6 @@
 // Four real nodes whose links are slow, stand still and break, while nodes are killed: what clients are told of it fits one order.
 
 import Benchmarks
-import DevTools
 import Foundation
 import Glibc
 import Primitives

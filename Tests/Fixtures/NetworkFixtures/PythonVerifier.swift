@@ -1,7 +1,5 @@
 import Testing
 
-@testable import NetworkFixtures
-
 /// The example that verifies proofs in Python, with PyNaCl.
 enum PythonVerifier {
   static let path = Package.path("docs/examples/verify.py")
