@@ -19,7 +19,7 @@ import Storage
 import Transport
 
 public struct NodeProcess: Sendable {
-  public static let version = "0.4.0"
+  public static let version = "0.5.0"
   /// Time that running requests get to end after SIGTERM.
   private static let longestStop = Duration.seconds(2)
 
