@@ -78,14 +78,14 @@ class TableTests(unittest.TestCase):
 
     def test_a_figure_may_be_a_tenth_worse_than_in_the_previous_release(self) -> None:
         for row, within, beyond in (("single", 900, 899), ("validators13", 1100, 1101)):
-            (check,) = table.select([row], ["0.3.0"])
+            (check,) = table.select([row], ["0.4.0"])
             for value, is_met in ((within, True), (beyond, False)):
                 samples = {check.value: [value], (check.value[0], "previous"): [1000]}
                 self.assertEqual(table.judge(check, samples).is_met, is_met)
 
     def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
-        targets = table.select(table.ROWS, ["0.3.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "greeks", "python", "scrub"})
+        targets = table.select(table.ROWS, ["0.4.0"])
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "python", "scrub"})
         self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
@@ -93,6 +93,11 @@ class TableTests(unittest.TestCase):
         self.assertEqual(
             limits, {"cancelP50": "1/10", "cancelP99": "1/5", "instruments": "30", "quotes": "2", "stored": "1/3"}
         )
+
+    def test_a_large_house_may_cost_no_more_than_in_the_third_release(self) -> None:
+        limits = {target.value[0]: target.limit for target in table.select(table.ROWS, ["0.3.0"])}
+        costs = ("fallSeconds", "steadyMegabytes", "restartSeconds")
+        self.assertEqual(limits, {f"{row}.{cost}": 1 for row in ("house", "protected") for cost in costs})
 
     def test_the_previous_release_is_the_latest(self) -> None:
         self.assertRegex((FOLDER.parent / "common.sh").read_text(), rf"\nreleases=\(.*{table.RELEASES['previous']}\)")

@@ -318,7 +318,7 @@ class Session:
             self.measure_disk(system)
             self.measure_private_books(system)
         for house in HOUSES:
-            for system in CURRENT:
+            for system in ("third", *CURRENT):
                 self.measure_house(house, system)
 
     def measure_house(self, house: House, system: str) -> None:

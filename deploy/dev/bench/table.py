@@ -11,7 +11,7 @@ Key = tuple[str, str]
 Samples = Mapping[Key, Sequence[float]]
 
 # "previous" is always the latest release. An improvement stays measured against the release that it improved on.
-RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "previous": "0.3.0"}
+RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "third": "0.3.0", "previous": "0.4.0"}
 # "limits" are the targets that need no other system.
 BASELINE_OF_SYSTEM: dict[str, str] = {**RELEASES, "etcd": "etcd", "new": "limits"}
 BASELINES: tuple[str, ...] = tuple(BASELINE_OF_SYSTEM.values())
@@ -63,7 +63,7 @@ def at_most(row: str, title: str, figure: str, limit: int) -> Target:
 
 
 def large_house(row: str) -> list[Target]:
-    """Cancels against those of a small house with steady prices, and the rest against the previous release."""
+    """Cancels against those of a small house with steady prices, and the rest against 0.3.0 and the last release."""
     cancels = (
         (f"{row}: cancel p99, large/small", "steady", 3),
         ("  during an expiry", "expiry", 10),
@@ -75,9 +75,13 @@ def large_house(row: str) -> list[Target]:
         ("  restart, s", f"{row}.restartSeconds"),
     )
     return [
-        against_own(row, title, f"{row}.{phase}P99", f"{row}Small.steadyP99", "<=", Fraction(limit))
-        for title, phase, limit in cancels
-    ] + [Target(row, title, (figure, "new"), (figure, "previous"), "<=", Fraction(1)) for title, figure in costs]
+        *(
+            against_own(row, title, f"{row}.{phase}P99", f"{row}Small.steadyP99", "<=", Fraction(limit))
+            for title, phase, limit in cancels
+        ),
+        *(Target(row, title, (figure, "new"), (figure, "third"), "<=", Fraction(1)) for title, figure in costs),
+        *(no_slower(row, title, figure) for title, figure in costs),
+    ]
 
 
 THIRD: Fraction = Fraction(1, 3)
@@ -168,6 +172,7 @@ TARGETS: tuple[Target, ...] = (
     no_slower("venue", "quote updates/processor-second", "quotes", "higher"),
     no_slower("expiries", "observer's cores, 500 subscribers", "cores500"),
     no_slower("expiries", "  its memory, MB", "memory500"),
+    no_slower("greeks", "cancel p50 with Greeks read, ms", "greeks.readP50"),
     no_slower("gateway", "tx/s through a gateway", "gateway", "higher"),
     no_slower("disk", "stored bytes/order at 1,000 tx/s", "stored"),
     *large_house("house"),
@@ -240,7 +245,7 @@ def number(value: float) -> str:
 
 def render(results: Sequence[Result]) -> str:
     """The comparison with each release after the first is a table of its own."""
-    parts: dict[str, list[Result]] = {"baseline": [], RELEASES["second"]: [], RELEASES["previous"]: []}
+    parts: dict[str, list[Result]] = {heading: [] for heading in ["baseline", *list(RELEASES.values())[1:]]}
     for result in results:
         parts.get(result.target.against, parts["baseline"]).append(result)
     return "\n\n".join(render_part(part, heading) for heading, part in parts.items() if part)
