@@ -1,6 +1,6 @@
 """What a recording holds, so that an incomplete one is never frozen.
 
-The lists are those of protocol version 3. `FrozenBytesTests` checks the same against the code's own registries.
+The lists are those of protocol version 4. `FrozenBytesTests` checks the same against the code's own registries.
 """
 
 import re
@@ -9,8 +9,8 @@ import struct
 from network import Node, digest, require
 from relay import Relays
 
-ACTIONS = {*range(26), 27, 28, 30, 31, 34, 35, 36, 40, 41, *range(210, 221)}
-TABLES = {*range(1, 78), 80, 81, *range(84, 92), *range(96, 106), 112, 113, 114, *range(120, 127)}
+ACTIONS = {*range(26), 27, 28, 30, 31, 34, 35, 36, 40, 41, *range(210, 221), 225, 230}
+TABLES = {*range(1, 93), *range(95, 107), *range(112, 119), *range(120, 127)}
 MESSAGES: set[tuple[int, ...]] = {
     *[(1, kind) for kind in range(1, 11)],
     *[(1, 11, kind) for kind in range(1, 6)],

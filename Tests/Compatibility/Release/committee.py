@@ -41,13 +41,17 @@ def upgrade(net: Recording) -> None:
 
 
 def migrate(net: Recording) -> None:
-    """The ledgers have single blocks and then runs, and the margin notice has not ended."""
-    say("an upgrade from version 2")
+    """The ledgers have single blocks and then runs, and the margin notices of both upgrades have not ended."""
+    say("two upgrades from version 2")
     create(net, protocolVersion=2)
     node = net.nodes["node0"]
-    net.trade("alice", "maker", NEAR, "1", 12_000)
-    decide(net, "upgrade", 3, "--from", node.height() + 100)
-    wait("the margin notice", lambda: node.status().get("marginNoticeEnd"), 240)
+    for version in [3, 4]:
+        net.trade("alice", "maker", NEAR, "1", 12_000)
+        activation = node.height() + 100
+        decide(net, "upgrade", version, "--from", activation)
+        node.root(activation + 10)
+        require(node.status()["protocolVersion"] == version, f"version {version} did not begin in block {activation}")
+    require(node.status().get("marginNoticeEnd"), "no margin notice is running")
     node.root(net.trade("alice", "maker", NEAR, "1", 12_000)["height"] + 70)
     net.stop(*net.processes)
 

@@ -1,10 +1,19 @@
-"""What happens on the network `governed`: every kind of market change, two defaults, and an expiry inside a gap."""
+"""What happens on the networks `governed` and `legacy`, which have one validator each.
+
+`governed` has every kind of market change, an open price step, and an expiry inside a gap. `legacy` stays at protocol
+version 3, because only the default rules of that version write claims, close-outs and reliefs.
+"""
+
+import time
 
 from network import require, say, wait
-from recording import Recording
+from recording import PROTOCOL_VERSION, Recording
 from scenarios import ETHER, EXPIRING, FEES, FUTURE, listing, stage_of
 
-CLOSE_OUTS, RELIEFS = 36, 37
+CLOSE_OUTS, RELIEFS, OPEN_GAINS = 36, 37, 79
+LEGACY_VERSION = 3
+# More than the 10 s without an index that make an outage (LIQ-2).
+OUTAGE_SECONDS = 13
 LATER_ETHER = "ETH-25SEP26"
 LISTING_RULE = {
     **{"underlying": "BTC", "days": 1, "weeks": 0, "months": 0, "quarters": 0, "hour": 8, "limit": 20},
@@ -12,7 +21,7 @@ LISTING_RULE = {
 }
 
 
-def open_network(net: Recording) -> None:
+def open_network(net: Recording, version: int = PROTOCOL_VERSION) -> None:
     """One validator, two hours before an expiry."""
     net.add_node("node0")
     net.prices = {"BTC": 100_000, "ETH": 3_500}
@@ -23,6 +32,7 @@ def open_network(net: Recording) -> None:
         {net.account(name): amount for name, amount in funds.items()},
         "2026-03-27T06:00:00Z",
         1,
+        protocolVersion=version,
         instruments=listing(EXPIRING, FUTURE, ETHER, LATER_ETHER),
         listingRules=[LISTING_RULE],
         fees=FEES,
@@ -57,6 +67,29 @@ def change_the_market(net: Recording) -> None:
     net.save_proofs({"account": ["query", "account", net.account("alice"), "--proof"]})
 
 
+def confirm_a_measure(net: Recording) -> None:
+    """Bob becomes the risk manager, and the quorum confirms his raise of a margin."""
+    say("a confirmed measure")
+    enact(net, "risk-manager", net.account("bob"))
+    net.command("bob", "risk", "margin", "BTC", "10%", "--reason", "a fast market")
+    enact(net, "confirm", "BTC", "margin")
+
+
+def open_a_step(net: Recording) -> None:
+    """A price that returns after an outage is not usable during the grace, so its step stays open (CHARGE-1).
+
+    The house then keeps the firm mark from before the outage, and what a later trade gains against that mark.
+    """
+    say("an open price step")
+    net.trade("alice", "maker", ETHER, "10", 3_500)
+    enact(net, "parameter", "liquidation.graceSeconds", 600)
+    del net.prices["ETH"]
+    time.sleep(OUTAGE_SECONDS)
+    net.move(ETH=3_600)
+    net.trade("alice", "maker", ETHER, "1", 3_600)
+    wait("Alice's open gain", lambda: net.has_record(OPEN_GAINS, net.keys["alice"].public))
+
+
 def default(net: Recording) -> None:
     """Erin's tear-up takes Bob's hedge, which gives him relief. Dave's close-out stays open."""
     say("a relief and a close-out")
@@ -69,6 +102,8 @@ def default(net: Recording) -> None:
     enact(net, "parameter", "liquidation.lastTurns", 600)
     net.move(BTC=140_000)
     wait("Dave's close-out", lambda: net.has_record(CLOSE_OUTS, net.keys["dave"].public))
+    net.nodes["node0"].root(net.nodes["node0"].height())
+    net.stop("node0")
 
 
 def skip_an_expiry(net: Recording) -> None:

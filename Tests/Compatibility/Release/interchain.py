@@ -93,10 +93,13 @@ def open_shard(anchor: Recording, shard: Recording, halt: str) -> str:
     signer = f"127.0.0.1:{free_port()}"
     shard.serve("relayer", "link", "relay", "--from", home, "--to", own, "--key", key)
     duty = ["--socket", home, "--node", own, "--genesis", shard.folder / "genesis.json", "--listen", signer]
+    # By default, an archive is compacted only after two days.
+    compacting = ["--keep", "0s"]
+    duty += compacting
     shard.serve("signer", "shard", "sign", *name, *duty, "--key", key, "--dir", shard.folder / "signer/archive")
     for node in anchor.nodes:
         address, folder = f"127.0.0.1:{free_port()}", shard.folder / f"attester-{node}/archive"
-        duty = ["--socket", anchor.nodes[node].socket, "--listen", address, "--from", f"http://{signer}"]
+        duty = ["--socket", anchor.nodes[node].socket, "--listen", address, "--from", f"http://{signer}", *compacting]
         shard.serve(
             f"attester-{node}", "shard", "attest", *name, *duty, "--key", anchor.keys[node].path, "--dir", folder
         )

@@ -31,7 +31,7 @@ from recording import Recording
 from scenarios import CALL, EXPIRING, FUTURE, NEAR
 
 LEFT_OUT = {"log", "novation.sock", "lock"}
-TOPICS = "blocks,trades,books,orders,marks,settlements,margin,liquidations,sealing,governance"
+TOPICS = "blocks,trades,books,orders,marks,settlements,margin,liquidations,sealing,governance,instruments"
 
 
 def record_proofs(net: Recording, receipt: Any, sealed: Any) -> None:
@@ -102,7 +102,7 @@ def record_market_answers(net: Recording, receipt: Any, sealed: Any) -> None:
             *[f"books/{FUTURE}", f"books/{FUTURE}/orders", f"trades/{FUTURE}", f"orders/{order}", "withdrawals"],
             *["withdrawals/4", "listing-rules", "oracle", "liquidations", "validators", f"blocks/{receipt['height']}"],
             *[f"transactions/{receipt['transaction']}", f"transactions/{sealed['transaction']}", "certificates/latest"],
-            *["parameters", "keys", "sealing", "reliability/ETH", f"accounts/{alice}/survival"],
+            *["parameters", "keys", "sealing", "reliability/ETH", f"accounts/{alice}/survival", "accounts"],
         ]
         queries = [
             *[["query", "account", alice], ["query", "position", alice], ["query", "greeks", alice]],
@@ -164,6 +164,7 @@ def record_market(executable: Path, scratch: Path, census: Census) -> None:
         scenarios.change_validators(net)
         scenarios.sync_state(net, "observer1", ["node0", "node1", "node2", "node4"])
         scenarios.index_history(net, "observer1")
+        scenarios.appoint_keys(net)
         receipt, sealed = scenarios.fill_tables(net), scenarios.seal_an_order(net)
         say("proofs, answers and a second backup")
         record_proofs(net, receipt, sealed)
@@ -208,8 +209,17 @@ def record_governance(executable: Path, scratch: Path, census: Census) -> None:
     with Recording(executable, scratch / "governed") as net:
         house.open_network(net)
         house.change_the_market(net)
-        house.default(net)
+        house.confirm_a_measure(net)
+        house.open_a_step(net)
         house.skip_an_expiry(net)
+        record_heads(net, census)
+
+
+def record_legacy_defaults(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "legacy") as net:
+        house.open_network(net, house.LEGACY_VERSION)
+        house.change_the_market(net)
+        house.default(net)
         record_heads(net, census)
 
 
@@ -284,6 +294,7 @@ PARTS = {
     "upgrade": record_upgrade,
     "migration": record_migration,
     "governance": record_governance,
+    "legacy-defaults": record_legacy_defaults,
     "recent-roots": record_recent_roots,
     "committee": record_committee,
     "ancestor-blocks": record_ancestor_blocks,

@@ -17,7 +17,7 @@ from typing import Any
 from network import Key, Node, Program, free_port, require, sized, wait
 from relay import Filter, Relays
 
-PROTOCOL_VERSION = 3
+PROTOCOL_VERSION = 4
 TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian", "authority"]
 
 

@@ -140,7 +140,7 @@ def trade_in_the_last_half_hour(net: Recording) -> None:
 
 
 def default(net: Recording) -> None:
-    """Dave's positions are auctioned; Erin's debt passes through the whole waterfall and leaves claims."""
+    """Dave's positions are auctioned; Erin's debt passes through the whole waterfall, down to the winners."""
     say("liquidation and default")
     net.act("bob", {"type": "fund", "amount": "100"})
     net.act("bob", {"type": "backstop", "amount": "10"})
@@ -149,7 +149,9 @@ def default(net: Recording) -> None:
     wait("Dave's auction", lambda: stage_of(net, "dave") == "auction")
     net.act("maker", {"type": "bid", "account": net.account("dave"), "sharePpm": 500_000})
     net.move(ETH=10_000)
-    wait("Erin's insolvency", lambda: stage_of(net, "erin"))
+    # A debtor is closed in the block that reveals its debt, so the list of liquidations may never show Erin.
+    path = f"/v1/accounts/{net.account('erin')}"
+    wait("Erin's tear-up", lambda: net.nodes["node0"].get(path).get("positions") == [])
     wait("the end of the defaults", lambda: not stage_of(net, "erin") and not stage_of(net, "dave"))
     net.act("alice", {"type": "fund", "amount": "1000"})
 
@@ -279,9 +281,13 @@ def fill_tables(net: Recording) -> Any:
     signing = ["--key", net.keys["maker"].path, "--socket", net.nodes["node0"].socket]
     firm = net.program.run("rfq", "quote", *terms, *signing)
     net.act("alice", {"type": "negotiate", "quotes": [{"bytes": json.loads(firm)["bytes"], "quantity": "1"}]})
-    for name in ["carol", "dave"]:
+    for name in ["carol", "dave", "frank"]:
         net.act("alice", {"type": "delegate", "key": net.account(name), "scope": ["trade"], "until": 1_000_000})
+    bid = ["--side", "buy", "--instrument", FUTURE, "--quantity", "0.1", "--price", 95_500]
+    for name in ["carol", "frank"]:
+        net.command(name, "order", "place", *bid, "--on-behalf-of", net.account("alice"))
     net.act("alice", {"type": "revoke", "key": net.account("dave")})
+    net.command("alice", "key", "revoke", net.account("frank"), "--cancel-orders")
     net.command("alice", "key", "delegate", net.account("erin"), "--scope", "trade", "--for", "30d")
     net.act("alice", {"type": "openSubAccount", "number": 1})
     net.command("alice", "account", "mode", "fullyCollateralised", "--subaccount", 1)
@@ -299,6 +305,14 @@ def fill_tables(net: Recording) -> Any:
         net.act(name, {"type": "attest", "withdrawal": 2, "paid": True})
     net.act("maker", {"type": "withdraw", "amount": "200000", "destination": "third", "source": "chain"})
     return net.trade("maker", "frank", FUTURE, "1", 100_000)
+
+
+def appoint_keys(net: Recording) -> None:
+    """Dave becomes the risk manager and raises a margin. Carol's key votes for node4."""
+    say("a measure and an operator key")
+    decide(net, "risk-manager", net.account("dave"))
+    net.command("dave", "risk", "margin", "ETH", "10%", "--reason", "a fast market")
+    net.command("node4", "validator", "operator-key", net.account("carol"))
 
 
 def seal_an_order(net: Recording) -> Any:
@@ -358,6 +372,9 @@ def run_custodian(net: Recording) -> None:
         net.act("bob", {"type": "withdraw", "amount": "100", "destination": f"account {number}"})
     for number, paid in [(1, True), (2, False)]:
         net.act("custodian", {"type": "attest", "withdrawal": number, "paid": paid})
+    # Nobody has signed for this account, so its other deposit stays reversible (CUSTODY-11).
+    for step, number in [("deposit", 2), ("deposit", 3), ("reverse", 3)]:
+        net.command("custodian", "attest", step, "--number", number, "--account", "ab" * 32, "--amount", 500)
     for _ in range(2):
         net.trade("alice", "bob", FUTURE, "1", 100_000)
         time.sleep(4.5)
@@ -365,7 +382,7 @@ def run_custodian(net: Recording) -> None:
 
 
 def run_resumed(net: Recording, former: Recording) -> None:
-    """A genesis that goes on from an exported state has a layout of its own."""
+    """A genesis that goes on from an exported state has a layout of its own. Its reconciliation leaves a debt."""
     say("a resumed network")
     net.add_node("node0")
     node, genesis, state = net.nodes["node0"], net.folder / "genesis.json", former.folder / "state"
@@ -373,6 +390,12 @@ def run_resumed(net: Recording, former: Recording) -> None:
     net.adopt_genesis("node0")
     net.program.run("restore", "--config", node.config, "--state", state)
     net.start("node0")
-    net.act("custodian", {"type": "attest", "number": 2, "account": net.account("node0"), "amount": "1000"})
+    net.act("custodian", {"type": "attest", "number": 4, "account": net.account("node0"), "amount": "1000"})
+    # The former chain is said to have paid Carol 10 USD more than she has here (RESUME-7).
+    net.act("custodian", {"type": "attest", "number": 5, "account": net.account("carol"), "amount": "100"})
+    net.command("custodian", "reconcile", "payout", 4, "--account", net.account("carol"), "--amount", 110)
+    net.command("custodian", "reconcile", "finish")
     wait("the new group key", lambda: node.get("/v1/certificates/latest"))
+    # The hold ends in the block after the reconciliation.
+    node.root(node.height_above(node.height()))
     net.stop("node0")
