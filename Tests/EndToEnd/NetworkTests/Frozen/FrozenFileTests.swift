@@ -60,7 +60,11 @@ import ZeroKnowledge
     let (network, file) = (try FrozenRelease(version).shard, "node0/ledger/holds.json")
     let holds = network.json(file)
     let name = try #require(holds.keys.first)
-    let aged = network.text(file).replacing(/"renewedAt" *: *\d+/, with: "\"renewedAt\": 1")
+    let asRecorded = try #require(DutyBoard(ledger: network.path("node0/ledger")).servicesKeepFrom)
+    #expect(Int(asRecorded) == holds[name]["from"].integer)
+    // From release 4 a checksum covers the time, so the aged copy has to do without it.
+    let unsealed = network.text(file).replacing(/"checksum" *: *"\w+",/, with: "")
+    let aged = unsealed.replacing(/"renewedAt" *: *\d+/, with: "\"renewedAt\": 1")
     try FileAccess.write(Array(aged.utf8), to: network.path(file), mode: 0o600)
     let kept = try #require(DutyBoard(ledger: network.path("node0/ledger")).servicesKeepFrom)
     #expect(Int(kept) == holds[name]["from"].integer)

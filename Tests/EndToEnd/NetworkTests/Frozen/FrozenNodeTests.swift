@@ -60,6 +60,7 @@ extension NetworkTests {
         small.append(release.governed)
         large += [release.migrated, release.lagging, release.jailed]
       }
+      if version >= 4 { small.append(release.legacy) }
       for frozen in TestVolume.isFull ? small + large : small {
         let network: RevivedNetwork = try RevivedNetwork(frozen)
         defer { network.stop() }
@@ -105,10 +106,11 @@ extension NetworkTests {
     @Test(arguments: FrozenRelease.versions) func everyAnswerKeepsItsKeys(version: ProtocolVersion) throws {
       let release: FrozenRelease = try FrozenRelease(version)
       let topics: String = "blocks,trades,books,orders,marks,settlements,margin,liquidations"
+      let laterTopics: String = version >= 4 ? ",sealing,governance,instruments" : ",sealing,governance"
       let streams: [(FrozenNetwork, String)] =
         version == 1
         ? [(release.market, topics)]
-        : [(release.market, topics + ",sealing,governance"), (release.anchor, "blocks,interchain,private")]
+        : [(release.market, topics + laterTopics), (release.anchor, "blocks,interchain,private")]
       for (frozen, topics) in streams {
         let network: RevivedNetwork = try RevivedNetwork(frozen)
         defer { network.stop() }

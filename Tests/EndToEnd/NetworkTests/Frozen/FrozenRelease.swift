@@ -45,10 +45,13 @@ final class FrozenRelease: Sendable {
   /// One validator each: the other end of the anchor's link, and its open shard.
   var peer: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("peer")) }
   var shard: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("shard")) }
-  /// Four validators that began at version 2, during the margin notice of version 3.
+  /// Four validators that began at version 2, during the margin notice of their release's version.
   var migrated: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("migrated")) }
-  /// One validator, with every kind of market change, a relief, a close-out and an expiry that waits after a gap.
+  /// One validator, with every kind of market change and an expiry that waits after a gap. In release 3 it also has a
+  /// relief and a close-out, and from release 4 an open price step.
   var governed: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("governed")) }
+  /// From release 4: one validator that stays at version 3, with claims, a relief and a close-out.
+  var legacy: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("legacy")) }
   /// Four validators whose last header passes over a state root.
   var lagging: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("lagging")) }
   /// Four validators, of which one is jailed for outlier prices.

@@ -99,7 +99,9 @@ import Wire
         if case .marketChange(let made) = event.kind, made.state == .inForce { tags.insert(made.change.wireBytes[0]) }
       }
     }
-    #expect(tags.sorted() == [0, 1, 2, 3])
+    // Version 4 adds the measures, whose tag is 8.
+    let expected: [UInt8] = version >= 4 ? [0, 1, 2, 3, 8] : [0, 1, 2, 3]
+    #expect(tags.sorted() == expected)
   }
 
   @Test(arguments: FrozenFiles.versions) func everyMessageKindIsWhatItWas(version: ProtocolVersion) throws {
