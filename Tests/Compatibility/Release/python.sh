@@ -12,6 +12,8 @@ export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/bin/novation}
 # The tests find the package, the manual and the wheels relative to themselves.
 root=$(mktemp -d "${TMPDIR:-/tmp}/novation-python.XXXXXX")
 trap 'rm -rf "$root"' EXIT
-git archive "$release" Tests/EndToEnd/Python | tar -x -m -C "$root"
+git archive "$release" Tests/EndToEnd/Python Tests/EndToEnd/outcomes.json | tar -x -m -C "$root"
 ln -s "$PWD"/{Sources,docs,deploy,.build} "$root"
+# The list of the API must match the package exactly, so the release's own would refuse every addition.
+ln -s "$PWD/Tests/Architecture" "$root/Tests"
 PYTHONPATH=$PWD/Sources/SDK/Python python3 -B -m unittest discover --start-directory "$root/Tests/EndToEnd/Python" "$@"
