@@ -72,15 +72,20 @@ class HousePhases:
         await self._prepare()
         return await self._cancel_during("ranking", read()) | first
 
-    async def fall(self) -> Figures:
+    async def bid_for_the_fall(self) -> set[str]:
+        """The maker bids at the fallen index for all that the leveraged accounts hold. Gives those accounts."""
         house = self._house
         leveraged = {key_of(account).public for account in range(0, house.accounts, LEVERAGED_EVERY)}
-        await self._prepare()
         await house.withdraw_quotes()
         bid = Place(FUTURE, "buy", len(leveraged) * LEVERAGED_CONTRACTS, FALLEN_INDEX)
         await house.send(house.keys["maker1"], encode(bid))
+        return leveraged
+
+    async def fall(self) -> Figures:
+        await self._prepare()
+        leveraged = await self.bid_for_the_fall()
         before = await self._node.read("/v1/status")
-        figures = await self._cancel_during("fall", self._liquidate(leveraged, before["height"]))
+        figures = await self._cancel_during("fall", self.liquidate(leveraged, before["height"]))
         trades = (await self._node.read("/v1/status"))["totals"]["trades"] - before["totals"]["trades"]
         if trades < len(leveraged):
             raise BenchError(f"{len(leveraged):,} liquidations made only {trades:,} trades")
@@ -142,7 +147,7 @@ class HousePhases:
             return "the newest account is not paid yet"
         return ""
 
-    async def _liquidate(self, leveraged: set[str], height: int) -> None:
+    async def liquidate(self, leveraged: set[str], height: int) -> None:
         waiting = set(leveraged)
 
         async def missing() -> str:
