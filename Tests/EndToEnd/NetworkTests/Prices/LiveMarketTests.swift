@@ -53,8 +53,11 @@ extension NetworkTests {
       // Marks that had merely frozen would not follow this move.
       venues.set(#"{"prices": {"BTC": 99500}, "market": {"volatility": 0.6}}"#)
       try expectMarks(on: network, follow: venues, feeders[0])
-      let height = maker.report["height"].integer
-      try #require(Moment.wait { maker.report["height"].integer > height + 3 }, maker.summary)
+      // The round of quotes that is under way may have read the old marks, so only the one after it counts.
+      for _ in 0..<2 {
+        let height = maker.report["height"].integer
+        try #require(Moment.wait { maker.report["height"].integer > height + 3 }, maker.summary)
+      }
       let other = try #require(maker.quoted(count: 2).first { $0 != instrument })
       try take(other, with: buy, on: network, from: maker)
 
