@@ -9,14 +9,15 @@
 //   books it once a quorum agrees. In a market without sources one key, the *custodian*, books alone.
 // - A withdrawal is *open* from its request until it is *closed*, as paid or as returned. It is *authorised* from the time at
 //   which it may be paid. Until then it *waits*, and its account can cancel it.
-// - The *payout hold* freezes cash on a chain that was resumed from an older state, until the payments of the dropped blocks
-//   have been *reconciled*.
+// - A chain that is *resumed* from an older state has forgotten withdrawals that a source may already have paid. The *payout
+//   hold* freezes cash until those payments are *reconciled*, which books them again. An account that can no longer cover one
+//   owes a *payout debt*.
 //
 // What it may touch
-// - It alone writes the tables below.
+// - It alone writes the tables of attestations, sources, booked deposits, open withdrawals, daily outflows and solvency.
 // - In `MarketState` it moves cash, opens accounts, emits events, counts deposits and withdrawals, and books payout debts. A
-//   resumption also skips numbers there. It reads the terms, the validators, margins and the standing of prices, and never
-//   changes a position or a price.
+//   resumption also moves the counters ahead, so that no number of the dropped blocks is used again. It reads the terms, the
+//   validators, margins and the standing of prices, and never changes a position or a price.
 // - It only reads `DefaultManagement`, to ask whether an account may part with cash.
 // - It changes `Trading` only in a reconciliation, to cancel a debtor's orders and to postpone the ends of auctions.
 //

@@ -3,15 +3,22 @@
 //
 // Terms
 //
-// - Margin call: equity is below the maintenance margin, so the account may no longer add risk.
+// - Margin call: equity is below the maintenance margin. The account is warned, and liquidated if the next prices confirm it.
 // - Stop level: a lower threshold, at least a third of the maintenance margin. Below it the house does not wait for buyers.
+//   It has nothing to do with a trader's stop orders.
 // - Shortfall: what an account lacks to leave liquidation, which it does at 115 % of its maintenance margin.
 // - Turn: one occasion on which the house acts on an account. Above the stop level there is one in each price round.
 // - Cure: a turn that ends the breach within its block, by the order book, the backstop providers and at last a tear-up.
+// - Backstop provider: an account that has offered in advance to take over positions.
 // - Takeover: a bidder or a backstop provider takes a share of the positions at the mark, and is paid a reward.
 // - Tear-up: positions that nobody buys are closed at the mark against the holders of the opposite side.
-// - Waterfall: the fixed order of those who pay a debt. Its last layer is the charge on those who gained from the same prices.
-// - Step: the move of an expiry's marks from one usable price to the next. It stays open while the price is not usable.
+// - Relief: what a tear-up took from the margin cover of an account that lost its hedge. It is excused that much for ten
+//   minutes, its time to hedge.
+// - Waterfall: the fixed order of those who pay a debt. They are the house's own capital, the insurance fund, the default fund,
+//   which belongs to the members who paid into it, and at last those who gained from the same prices.
+// - Step: the move of an expiry's marks from one usable price to the next, which tells who gained from the move that caused a
+//   debt. It is open while the price is not usable.
+// - Claim: what the house owes an account whose gain it cut before version 4.
 //
 // An example
 //
@@ -29,9 +36,10 @@
 //
 // What it may touch
 //
-// It owns the tables below and the block's `DefaultBudget`. Through `Trading` it cancels orders, forces fills and moves
-// positions. In `MarketState` it reads prices and terms, moves cash, sets margin calls, ends steps, grants and ends reliefs,
-// and emits events. Both arrive as parameters, and neither knows of this part.
+// It owns the tables of liquidations, fund shares, backstop offers and claims, and the `DefaultBudget`, which bounds its work
+// in one block. Through `Trading` it cancels orders, forces fills and moves positions. In `MarketState` it reads prices, terms,
+// positions and margins, moves cash, sets margin calls, ends steps, grants and ends reliefs, and emits events. Both arrive as
+// parameters, and neither knows of this part. It never changes an oracle price or a term, and cannot see custody or settlement.
 //
 // Invariants
 //

@@ -7,8 +7,8 @@
 // Terms. An *event* is one fact, such as a trade or a deposit. The *totals* are one record with the next number of each
 // kind, the sums of deposits and withdrawals, and the height and time that the engine has reached.
 //
-// What it may touch. Only its own table, which has that one record. It knows no account, price or order. Every other
-// part reports to it, through `MarketState.emit` and the operations below.
+// What it may touch. Only its own table, which has that one record. It knows no account, price or order. The house,
+// Trading, Defaults, Custody and Settlement report to it, through `MarketState.emit` and the operations below.
 //
 // Invariants. The events of a block have consecutive sequence numbers, and the next block continues them. Whatever is
 // rolled back gives its numbers back, so that nobody sees a gap. Events are output and not state: they are handed over

@@ -5,8 +5,10 @@
 // the checks that need several of these parts at once, such as "are all prices of this account fresh?".
 //
 // Terms. The *mark* is the price at which the house values an instrument. *Equity* is an account's cash plus its
-// positions at the marks. An account is *covered* while its equity is at least its initial margin. A price is *usable*
-// for a purpose if it is young enough and not in doubt (`PriceUse`). Amounts and prices are in millionths of a USD.
+// positions at the marks. The *initial margin* is the equity that an account needs to add risk or to withdraw, and the
+// account is *covered* while it has that much. The *maintenance margin* is the lower amount that it needs to avoid a
+// margin call. A price is *usable* for a purpose if it is young enough and not in doubt (`PriceUse`). Amounts and
+// prices are in millionths of a USD.
 //
 // What it may touch. Each stored property below keeps its own tables, and changes them only through its operations.
 // Nothing here knows an order book, a liquidation or a withdrawal. This module does not re-export `Oracle`, so a part

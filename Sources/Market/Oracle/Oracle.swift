@@ -6,8 +6,9 @@
 // - A *round* is one second of real time, counted from genesis. An *observation* is what one validator reports for a round.
 // - A round of a feed is *complete* once a quorum of validators has reported that round or a later one. Its prices are the
 //   medians of the recent observations, so a dishonest minority cannot move them outside the honest ones' range (rule 17).
-// - A completed round is *in doubt* if too few validators took part or they disagreed too much (Y5). The other index rounds are
-//   *trusted*, and are kept for the settlement price. Before version 3, rounds in doubt are kept as well.
+// - A round's *confidence* is the fraction of validators that took part, reduced for their disagreement. Below 0.55 the round is
+//   *in doubt* (Y5). The other index rounds are *trusted*, and are kept for the settlement price. Before version 3, rounds in
+//   doubt are kept as well.
 // - The *grace* is the time after an outage of an index in which traders can repair their accounts before liquidation resumes.
 // - A shard has no observations of its own. It adopts the rounds that its *anchor*, the network above it, has completed.
 //
@@ -27,8 +28,8 @@
 //
 // Of four validators, three are a quorum. Three report round 100 of an index at 60,000.10, 60,000.50 and 60,001.00 USD, and the
 // fourth last reported round 97. Round 100 is complete. The fourth observation is more than two rounds old and does not count, so
-// the index is 60,000.50, with a confidence of about 0.75. Had the fourth reported 59,990.00 for round 98, it would have counted,
-// and the index would be the lower of the two middle values, 60,000.10.
+// the index is 60,000.50. Three of four took part and nearly agree, so the confidence is about 0.75. Had the fourth reported
+// 59,990.00 for round 98, it would have counted, and the index would be the lower of the two middle values, 60,000.10.
 
 public import ClearingModel
 public import Ledger

@@ -1,9 +1,9 @@
 // Trading: the instruments that are listed, and every way in which two accounts can come to trade one.
 //
 // Limit orders, stop orders, call auctions, combos, market makers' quotes, negotiated trades and position transfers are
-// all handled here. Trading decides who trades with whom, how much and at what price. What an account can afford is
-// decided by `Portfolios`, and when an account has to be closed out is decided by default management, which sends its
-// orders here.
+// all handled here. Trading decides who trades with whom, how much and at what price. It accepts or refuses an order
+// by the equity and margin that `Portfolios` computes. Default management decides when an account has to be closed out,
+// and sends its orders here.
 //
 // ## Terms
 //
@@ -12,7 +12,9 @@
 // - A *lot* is a thousandth of a contract. Quantities are in lots, and prices in millionths of a USD for one contract.
 // - *Novation* puts the clearing house between the two parties of a trade, so that neither depends on the other.
 // - The *trading band* is the range around the mark price in which the book may trade.
-// - A *trigger* is a stop or take-profit order. It waits outside the book until a price reaches its level.
+// - A *trigger* is a stop or take-profit order. It waits outside the book, and uses no margin, until the mark or the
+//   index reaches its level. The house has triggers fired once in each block, after the prices and before the takers.
+//   A fired trigger becomes an ordinary order, and its margin is checked then.
 // - A *combo* is an instrument made of several others, its *legs*, which trade together or not at all.
 // - A *quote* is a market maker's post-only bid or offer, which the next quote in that instrument replaces.
 //
