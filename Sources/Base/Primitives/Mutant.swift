@@ -34,6 +34,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case bidderUnchecked, stopLevelIgnored, tornHolderUncured, tearUpBeforeBook, salePriceUnlimited
   case chargeIgnoresUnderlying, chargeIgnoresGain, stepForgetsTrades, hiddenDebtForgotten, gapAllowanceIgnored
   case stopNoticeSkipped, confidenceAfterRounding, unsafeTermsAccepted, periodsRunInOutage
+  // The promises to bystanders.
+  case equityCountsForEachCoin, allowanceBlocksHedges, matchingLegsLeftOpen, fundsKeepRecoveries
+  case waitingWithdrawalEscapes, graceDelaysCure, raiseLimitsOffer, pendingSmileTraded, withdrawableIgnoresAllowance
   // Raised margin, and the bands of options.
   case raiseAwaitsNotice, raiseCreditsOrderPrice, raiseHindersLiquidation, optionBandReachesZero
   // A large house.
@@ -111,7 +114,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case delayedWithdrawalPaid, signedAccountReversed, revokedKeyKeepsStops
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
-  case unpaidDebitForgiven
+  case unpaidDebitForgiven, heldWithdrawalPaysDebtor
   // Repair.
   case repairTrustsOnePeer
   // Risk controls.

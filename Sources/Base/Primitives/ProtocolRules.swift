@@ -7,7 +7,7 @@
 public typealias ProtocolVersion = UInt32
 
 /// The newest version that this program runs. It runs all earlier ones as well.
-public let newestProtocolVersion: ProtocolVersion = 4
+public let newestProtocolVersion: ProtocolVersion = 5
 
 /// The behaviour of one protocol version.
 @frozen public struct ProtocolRules: Hashable, Sendable {
@@ -122,6 +122,12 @@ public let newestProtocolVersion: ProtocolVersion = 4
   @inlinable public var hasRiskControls: Bool { includes(4) }
   /// SETTLE-2: an expiry's price is fixed at once, and its payments are spread over blocks.
   @inlinable public var spreadsSettlement: Bool { includes(4) }
+
+  /// GAP-4, GAP-5, CHARGE-7, CHARGE-8, STOP-10 to STOP-14 and HALT-11: a default spares those who did not cause it. After an
+  /// upgrade these rules can begin a little later than the version, so the engine asks `MarketState.protectsBystanders`.
+  @inlinable public var protectsBystanders: Bool { includes(5) }
+  /// RESUME-10: a resumed chain takes a debt out of the debtor's held withdrawals before it authorises any of them.
+  @inlinable public var collectsFromHeldWithdrawals: Bool { includes(5) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }
