@@ -85,6 +85,8 @@ public struct MarketState: StateTables {
   @_transparent public var isShard: Bool { rulebook.isShard }
   /// Whether the risk rules of version 4 apply, under which every fill and payment passes a `SolvencyCheck`.
   @_transparent public var checksSolvency: Bool { portfolios.marks.stopStage != .scenarios }
+  /// Whether the risk rules of version 5 apply, which change some of those of version 4 (STOP-14).
+  @_transparent public var protectsBystanders: Bool { portfolios.marks.protectsBystanders }
 
   public func parameter(_ parameter: Parameter) -> Int64 { rulebook.parameter(parameter) }
 

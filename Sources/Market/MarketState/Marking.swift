@@ -61,7 +61,7 @@ extension MarketState {
     let indexes = indexRounds
     let stages = rulebook.marginStages
     let rates = marginRates(at: indexes, mayRaise: stages.stop != .scenarios)
-    marks.follow(rates, indexes: indexes, stages: stages)
+    marks.follow(rates, indexes: indexes, stages: stages, protectsBystanders: rulebook.protectsBystanders)
   }
 
   /// Puts terms into force and values everything under them. It stores nothing, so a copy can try out a proposal.

@@ -1,7 +1,8 @@
 // The notices that traders get when a protocol version raises margins.
 //
 // Version 3 brought a margin floor (MARGIN-5), and version 4 the stop level (STOP-9). On a chain that upgrades, each
-// applies to the initial margin at once, and can cause a margin call only after a notice.
+// applies to the initial margin at once, and can cause a margin call only after a notice. Version 5 raises no margin,
+// and records only when its rules begin (STOP-14).
 //
 // The stage follows a record and not the version, because the activating block may be waiting for a batch of sealed
 // orders, and that batch must execute under the rules of its close.
@@ -84,6 +85,18 @@ extension Rulebook {
     }
     tables.stopNotice.put(record, for: SingletonKey())
     return true
+  }
+
+  /// Whether the risk rules of version 5 have begun (STOP-14).
+  public var protectsBystanders: Bool {
+    stage(of: tables.bystanderRules[SingletonKey()], isInRules: rules.protectsBystanders) == .inForce
+  }
+
+  /// Whether the protocol version has those rules, and their beginning is not recorded yet.
+  public var awaitsBystanderRules: Bool { rules.protectsBystanders && tables.bystanderRules.count == 0 }
+
+  public mutating func beginBystanderRules(at now: Timestamp) {
+    tables.bystanderRules.put(MarginNoticeRecord(began: now, isOver: true), for: SingletonKey())
   }
 
   /// Moves the end of every running notice, because nobody could act during `span` (PERIOD-3).

@@ -34,10 +34,14 @@ public struct Rulebook: StateTables {
       id: ClearingTable.controls, limit: 1, since: 4)
     public internal(set) var stopNotice: Table<SingletonKey, MarginNoticeRecord> = Table(
       id: TableID(92), limit: 1, since: 4)
+    /// When the risk rules of version 5 began. They raise no margin, so their notice is over at once.
+    public internal(set) var bystanderRules: Table<SingletonKey, MarginNoticeRecord> = Table(
+      id: TableID(107), limit: 1, since: 5)
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
-        visitor.list(&amendments), visitor.list(&marginNotice), visitor.list(&controls), visitor.list(&stopNotice)
+        visitor.list(&amendments), visitor.list(&marginNotice), visitor.list(&controls), visitor.list(&stopNotice),
+        visitor.list(&bystanderRules)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
@@ -83,6 +87,7 @@ public struct Rulebook: StateTables {
     if let record = tables.controls[key] { excerpt.tables.controls.load(record, for: key) }
     if let record = tables.marginNotice[key] { excerpt.tables.marginNotice.load(record, for: key) }
     if let record = tables.stopNotice[key] { excerpt.tables.stopNotice.load(record, for: key) }
+    if let record = tables.bystanderRules[key] { excerpt.tables.bystanderRules.load(record, for: key) }
     return excerpt
   }
 

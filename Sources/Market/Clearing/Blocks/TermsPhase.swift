@@ -17,6 +17,7 @@ extension ClearingHouse {
     MarketChanges.enactDecided(trading: &trading, custody: &custody, in: &market)
     let now = market.now
     if market.block.isHeld { market.oracle.renewGraces(under: market.rulebook, at: now) }
+    if market.rulebook.awaitsBystanderRules { beginBystanderRules() }
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
     // This comes after governance, so that the rules, the validators and the maximum add-on are those of this block.
     guard market.rules.chargesForOutages else { return }
@@ -63,6 +64,21 @@ extension ClearingHouse {
     market.rulebook.governance.prolongPeriods(by: outage, at: time)
     market.reliefs.prolong(by: outage, runningAt: timeBefore)
     trading.prolongAuctions(by: outage, runningAt: timeBefore)
+  }
+
+  /// The risk rules of version 5 build on those of version 4. They give no grace below the stop level, so they wait for the end
+  /// of any grace that traders were promised under the earlier rules (STOP-14).
+  private mutating func beginBystanderRules() {
+    var isInGrace = false
+    for underlying in market.terms.underlyings.indices where market.isInGrace(UnderlyingID(underlying)) {
+      isInGrace = true
+    }
+    let isFounded = market.protectsBystanders
+    guard isFounded || (market.checksSolvency && !isInGrace) else { return }
+    let now = market.now
+    market.rulebook.beginBystanderRules(at: now)
+    market.refreshRates()
+    if !isFounded { market.portfolios.revalueGapDebts() }
   }
 
   /// Begins and ends the notices of the margin floor and the stop level, after an upgrade (MARGIN-5, STOP-9).

@@ -10,12 +10,12 @@ extension MarketState {
     return true
   }
 
-  /// Whether a contract's price is at most 3 s old, not in doubt, and past the grace after an outage. The house lets no
-  /// position change hands at any other price (LIQ-2).
+  /// Whether a contract's price is at most 3 s old, not in doubt, and before version 5 past the grace after an outage. The
+  /// house lets no position change hands at any other price (LIQ-2, STOP-10).
   func hasFreshPrice(_ number: InstrumentIndex) -> Bool { mayLiquidate(on: priceStanding(of: number)) }
 
   func mayLiquidate(on standing: PriceStanding?) -> Bool {
-    standing?.permits(.liquidation, at: now, under: rules) == true
+    standing?.permits(cureUse, at: now, under: rules) == true
   }
 
   /// The rounds that mark an account's positions. An event names them so that anybody can audit the decision (LIQ-3).

@@ -73,6 +73,25 @@ extension MarketState {
     oracle.graceEnd(of: underlying, isForced: false) > block.timeBefore
   }
 
+  /// Whether the grace after an outage is running.
+  public func isInGrace(_ underlying: UnderlyingID) -> Bool { oracle.graceEnd(of: underlying, isForced: false) > now }
+
+  /// The use for which a price must be good before it ends a step, and before an account is cured on it (CHARGE-1).
+  ///
+  /// From version 5 the grace does not hold that up, because an account below its stop level is about to spend other people's
+  /// money. A resumed chain that holds payouts still waits, since its balances are not final (STOP-10).
+  public var cureUse: PriceUse {
+    protectsBystanders && !block.isHeld && !Mutant.has(.graceDelaysCure) ? .trade : .liquidation
+  }
+
+  /// Whether it is an option whose mark ignores a jump of its smile, because only one round has reported that. From version 5
+  /// the house forces no trade at such a mark (STOP-12).
+  public func awaitsSmile(_ number: InstrumentIndex) -> Bool {
+    guard marks[number].isDegraded, protectsBystanders, !Mutant.has(.pendingSmileTraded) else { return false }
+    let id = marks[number].id
+    return oracle.tables.smiles[FeedKey(id.underlying, id.expiry)]?.fault == .jump
+  }
+
   /// A shard's committee can cause an outage of its own, so only the anchor's grace holds up a forced action (DOUBT-3).
   private func graceEnd(_ underlying: UnderlyingID) -> Timestamp {
     let isForced = transaction.forcedAt != nil

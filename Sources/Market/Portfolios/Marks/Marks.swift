@@ -30,6 +30,8 @@ public struct Marks: Sendable {
   public private(set) var stopStage: MarginStage = .scenarios
   /// Whether they apply on a network with liquidation, so that steps and gaps are counted.
   public private(set) var countsGaps: Bool = false
+  /// Whether the risk rules of version 5 apply (STOP-14).
+  public private(set) var protectsBystanders: Bool = false
   /// RAISE-1: in any underlying.
   public private(set) var hasRaise: Bool = false
   private(set) var epoch: UInt64 = 1
@@ -114,8 +116,11 @@ public struct Marks: Sendable {
   // MARK: Prices
 
   public mutating func follow(
-    _ rates: [MarginRates], indexes: [FeedRecord?], stages: (floor: MarginStage, stop: MarginStage)
+    _ rates: [MarginRates], indexes: [FeedRecord?], stages: (floor: MarginStage, stop: MarginStage),
+    protectsBystanders: Bool
   ) {
+    // No margin depends on it, so it begins no epoch.
+    self.protectsBystanders = protectsBystanders
     rounds = indexes.map { $0.map { (PriceStanding(time: $0.time, isInDoubt: $0.isInDoubt), $0.marketTime) } }
     guard rates != self.rates || stages != (stage, stopStage) else { return }
     (self.rates, stage, stopStage, epoch) = (rates, stages.floor, stages.stop, epoch + 1)

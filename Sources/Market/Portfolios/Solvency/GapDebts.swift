@@ -1,7 +1,7 @@
 // GAP-1: what each account would owe after a move of up to a third, and the sums of that by underlying.
 
 public import Ledger
-import Primitives
+public import Primitives
 import Wire
 
 /// An amount for each direction of a gap.
@@ -10,6 +10,7 @@ struct GapAmounts: TableRecord {
   var rise: Amount = 0
 
   var worst: Amount { max(fall, rise) }
+  var sum: Int128 { Int128(fall) + Int128(rise) }
 
   /// The debts that these losses would leave.
   func beyond(_ equity: Amount) -> GapAmounts {
@@ -26,6 +27,8 @@ extension GapAmounts {
   init(from reader: inout WireReader) throws(WireError) { (fall, rise) = (try reader.read(), try reader.read()) }
 }
 
+typealias GapDirections = (fall: Bool, rise: Bool)
+
 struct GapSums: TableRecord {
   private(set) var fall: Int128 = 0
   private(set) var rise: Int128 = 0
@@ -37,6 +40,15 @@ struct GapSums: TableRecord {
   mutating func replace(_ old: GapAmounts, by new: GapAmounts) {
     fall &+= Int128(new.fall) - Int128(old.fall)
     rise &+= Int128(new.rise) - Int128(old.rise)
+  }
+
+  /// The directions in which an account with a gap debt may only get safer (GAP-5).
+  ///
+  /// A trade that makes an account safer can turn its debt from one direction to the other, whatever the allowance. The room
+  /// that this frees must not be filled and turned again, so both directions together have a limit too.
+  func directionsBeyond(_ allowance: Int128) -> GapDirections {
+    let areBothBeyond = fall + rise > 2 * allowance
+    return (fall: fall > allowance || areBothBeyond, rise: rise > allowance || areBothBeyond)
   }
 
   func encode(to writer: inout WireWriter) {
@@ -77,6 +89,13 @@ public struct GapDebts: StateTables {
     sums.put(sum, for: FeedKey(key.underlying))
   }
 
+  /// Takes an underlying's sums and one account's part of them from `other`, without recording a change.
+  fileprivate mutating func load(_ underlying: Int, of id: AccountID, from other: borrowing GapDebts) {
+    let key = ProtectionKey(id, UnderlyingID(underlying))
+    if let debt = other.debts[key] { debts.load(debt, for: key) }
+    if let sum = other.sums[FeedKey(key.underlying)] { sums.load(sum, for: FeedKey(key.underlying)) }
+  }
+
   /// A hundredth of the accounts and at least 512, each in its turn.
   fileprivate mutating func takeTurn(among count: Int) -> Range<Int> {
     let length = max(512, count / 100 + 1)
@@ -100,6 +119,12 @@ extension Portfolios {
     }
   }
 
+  /// Gives a new excerpt the exposures of the whole house, and one account's part of them, so that it judges that account's
+  /// changes as the house would.
+  public mutating func adoptGapExposures(of house: borrowing Portfolios, for id: AccountID) {
+    for underlying in house.marks.rates.indices { tables.gaps.load(underlying, of: id, from: house.tables.gaps) }
+  }
+
   /// GAP-2
   func gapAllowance(of underlying: Int) -> Amount {
     if let governed = marks.rates[underlying].gapAllowance { return governed }
@@ -117,12 +142,34 @@ extension Portfolios {
   public mutating func recordGapDebts() {
     while let account = gapOutdated.popLast() {
       accounts[account.offset].isGapOutdated = false
-      let (id, equity) = (self[account].id, equity(account))
+      let id = self[account].id
+      let equity = equity(account)
+      let mayOwe = gapLossBound(account) > equity
+      let cover = GapCover(equity: equity, jointLoss: mayOwe && joinsGaps ? Int128(worstGapLoss(account)) : nil)
       for underlying in marks.rates.indices {
-        let losses = sums(account, underlying).gapBound > equity ? gapLosses(account, underlying) : GapAmounts()
-        tables.gaps.record(losses.beyond(equity), of: id, in: underlying)
+        let debts = mayOwe ? cover.debts(after: gapLosses(account, underlying)) : GapAmounts()
+        tables.gaps.record(debts, of: id, in: underlying)
       }
     }
+  }
+
+  /// The most that an account loses in any gap: of all underlyings together (GAP-4), or in version 4 of a single one.
+  mutating func worstGapLoss(_ account: AccountIndex) -> Amount {
+    var loss: Amount = 0
+    for underlying in marks.rates.indices { loss = joining(loss, gapLosses(account, underlying).worst) }
+    return loss
+  }
+
+  /// At least `worstGapLoss`, and much cheaper. It differs between nodes.
+  private mutating func gapLossBound(_ account: AccountIndex) -> Amount {
+    var bound: Amount = 0
+    for underlying in marks.rates.indices { bound = joining(bound, sums(account, underlying).gapBound) }
+    return bound
+  }
+
+  /// What an account can lose at once, given its worst losses in two different underlyings.
+  @inline(__always) func joining(_ first: Amount, _ second: Amount) -> Amount {
+    joinsGaps ? first.saturatingAdding(second) : max(first, second)
   }
 
   /// After new marks.

@@ -34,4 +34,16 @@ struct GapLadder: Sendable {
     }
     return worst
   }
+
+  /// What a gap would cost now, when every expiry still hedges the others (GAP-5).
+  var present: GapAmounts {
+    var sum = GapLosses()
+    for rung in rungs { sum.add(rung.losses, times: 1) }
+    var present = GapAmounts()
+    for point in 0..<4 {
+      present.fall = max(present.fall, sum.points[point])
+      present.rise = max(present.rise, sum.points[point + 4])
+    }
+    return present
+  }
 }

@@ -46,20 +46,26 @@ extension Portfolios {
     return positionCache.sums[entry]
   }
 
-  /// GAP-1, as it is or after those of the fills that are in this underlying.
-  mutating func gapLosses(_ account: AccountIndex, _ underlying: Int, after fills: [Hypothesis] = []) -> GapAmounts {
+  /// An account's worst gap losses in one underlying (GAP-1). They replace the bound, which only grows with each trade.
+  mutating func gapLosses(_ account: AccountIndex, _ underlying: Int) -> GapAmounts {
+    guard let entry = cache.entry(account, underlying) else { return GapAmounts() }
+    if sums(account, underlying).ladder < 0 { buildLadder(entry, account, underlying) }
+    let losses = positionCache.ladders[positionCache.sums[entry].ladder].worst
+    positionCache.sums[entry].gapBound = losses.worst
+    return losses
+  }
+
+  /// Its losses by expiry, after those of the fills that are in this underlying.
+  mutating func gapLadder(_ account: AccountIndex, _ underlying: Int, after fills: [Hypothesis]) -> GapLadder {
     var ladder = GapLadder()
     if let entry = cache.entry(account, underlying) {
       if sums(account, underlying).ladder < 0 { buildLadder(entry, account, underlying) }
       ladder = positionCache.ladders[positionCache.sums[entry].ladder]
-      let losses = ladder.worst
-      positionCache.sums[entry].gapBound = losses.worst
-      if fills.isEmpty { return losses }
     }
     for fill in fills where marks.lots[fill.instrument].underlying == underlying {
       marks.lots.add(fill.lots, of: fill.instrument, to: &ladder)
     }
-    return ladder.worst
+    return ladder
   }
 
   @inline(__always) mutating func changeSums(of held: Holding, to record: PositionRecord) {

@@ -1,4 +1,4 @@
-// COVER-2, GAP-3: the one check that every change to an account's cash or positions has to pass, from version 4.
+// COVER-2, GAP-3, GAP-5: the one check that every change to an account's cash or positions has to pass, from version 4.
 
 public import Primitives
 
@@ -17,16 +17,6 @@ public struct SolvencyCheck {
   }
 
   public typealias Failure = (account: AccountIndex, code: RejectionCode)
-
-  /// An account's equity, and its gap losses by underlying.
-  private struct GapRisk {
-    var equity: Amount
-    var losses: [GapAmounts]
-
-    func debts(_ underlying: Int) -> GapAmounts { losses[underlying].beyond(equity) }
-    /// What closing all positions may cost beyond the allowance.
-    var closingCost: Int128 { losses.reduce(0) { $0 + Int128($1.worst) } * 3 / 100 }
-  }
 
   private struct Party {
     let account: AccountIndex
@@ -118,36 +108,54 @@ public struct SolvencyCheck {
       (party: $0, before: $0.risk ?? risk(of: $0.account, &all), after: risk(of: $0.account, after: $0, &all))
     }
     for (party, before, after) in results where party.role == .covered || party.role == .uncovered {
+      if all.marks.protectsBystanders, after.isSafer(than: before) { continue }
       for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
-        var (sum, change) = (all.tables.gaps[underlying], GapSums())
+        var exposure = all.tables.gaps[underlying]
+        var change = GapSums()
         for (other, former, result) in results {
-          sum.replace(all.tables.gaps[all[other.account].id, underlying], by: result.debts(underlying))
+          exposure.replace(all.tables.gaps[all[other.account].id, underlying], by: result.debts(underlying))
           change.replace(former.debts(underlying), by: result.debts(underlying))
         }
-        let (old, new) = (before.debts(underlying), after.debts(underlying))
         let allowance = Int128(all.gapAllowance(of: underlying))
-        var slack = before.closingCost - after.closingCost
-        if after.losses[underlying].worst > before.losses[underlying].worst { slack = min(0, slack) }
-        func exceeds(_ sum: Int128, _ change: Int128, _ old: Amount, _ new: Amount) -> Bool {
-          sum > allowance && new > 0 && (change > 0 || !isForced) && Int128(new - old) > slack
+        let isBarred: GapDirections
+        if all.marks.protectsBystanders {
+          isBarred = exposure.directionsBeyond(allowance)
+        } else {
+          isBarred = Self.barredInVersion4(underlying, from: before, to: after, exposure, allowance: allowance)
         }
-        if exceeds(sum.fall, change.fall, old.fall, new.fall) || exceeds(sum.rise, change.rise, old.rise, new.rise) {
-          return (party.account, .insufficientMargin)
-        }
+
+        // A buyer in a forced sale may take over the seller's part of the exposure.
+        let debts = after.debts(underlying)
+        let failsOnFall = isBarred.fall && debts.fall > 0 && (change.fall > 0 || !isForced)
+        let failsOnRise = isBarred.rise && debts.rise > 0 && (change.rise > 0 || !isForced)
+        if failsOnFall || failsOnRise { return (party.account, .insufficientMargin) }
       }
     }
     return nil
   }
 
+  /// The directions that are above the allowance, and in which the party's debt has risen by more than closing may cost (GAP-3).
+  private static func barredInVersion4(
+    _ underlying: Int, from before: GapRisk, to after: GapRisk, _ exposure: GapSums, allowance: Int128
+  ) -> GapDirections {
+    var slack = before.closingCost - after.closingCost
+    if after.losses[underlying].worst > before.losses[underlying].worst { slack = min(0, slack) }
+    let old = before.debts(underlying)
+    let new = after.debts(underlying)
+    return (
+      fall: exposure.fall > allowance && Int128(new.fall - old.fall) > slack,
+      rise: exposure.rise > allowance && Int128(new.rise - old.rise) > slack
+    )
+  }
+
   private func risk(of account: AccountIndex, after change: Party? = nil, _ all: inout Portfolios) -> GapRisk {
-    var risk = GapRisk(equity: all.equity(account) &- (change?.payment ?? 0), losses: [])
+    var equity = all.equity(account) &- (change?.payment ?? 0)
     let fills = change?.fills ?? []
-    for underlying in all.marks.rates.indices { risk.losses.append(all.gapLosses(account, underlying, after: fills)) }
     for fill in fills {
-      risk.equity &+=
+      equity &+=
         isForced ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0 &- all.marks.cost(of: fill)
     }
-    return risk
+    return all.gapRisk(of: account, equity: equity, after: fills)
   }
 }
 
@@ -170,17 +178,14 @@ extension Portfolios {
     )
     for underlying in marks.rates.indices {
       let sums = sums(account, underlying)
-      (left, bound) = (left &+ sums.value, max(bound, sums.gapBound))
+      (left, bound) = (left &+ sums.value, joining(bound, sums.gapBound))
     }
     return bound <= left || hasGapRoom(account, equity: left, parties: parties)
   }
 
   /// The exact losses decide, so that every node records gap debts at the same moments.
   @inline(never) private mutating func hasGapRoom(_ account: AccountIndex, equity: Amount, parties: Int) -> Bool {
-    var debt: Int128 = 0
-    for underlying in marks.rates.indices {
-      debt = max(debt, Int128(gapLosses(account, underlying).worst) - Int128(equity))
-    }
+    let debt = Int128(worstGapLoss(account)) - Int128(equity)
     guard debt > 0 else { return true }
     recordGapDebts()
     for underlying in marks.rates.indices {

@@ -9,7 +9,7 @@ extension Trading {
   /// The largest fill that the best resting order offers for closing a position, or nil if it offers none (STOP-5).
   ///
   /// An order from before a price gap may offer far more than the mark. It then trades at the edge of the band. During
-  /// an auction it trades at a price that just pays the taker's fee.
+  /// an auction it trades at the mark or, in version 4, at a price that just pays the taker's fee.
   ///
   /// - Parameter isUrgent: Whether the sale may also take from a book that is post-only or in an auction.
   public func forcedFill(
@@ -26,7 +26,10 @@ extension Trading {
     let mark = market.marks[number].price ?? 0
     let width = forcedSaleWidth(number, in: market)
     var gainMax = width
-    if state == .auction { gainMax = market.marks.rates[market.marks[number].underlying].takerFee * Limits.pricePerLot }
+    if state == .auction {
+      let fee = market.protectsBystanders ? 0 : market.marks.rates[market.marks[number].underlying].takerFee
+      gainMax = fee * Limits.pricePerLot
+    }
     let roundedWidth = width - width % Limits.pricePerLot
     let gain = min(held.signum() * (price - mark), gainMax, roundedWidth)
     // While a risk control keeps others from bidding freely, no order earns a discount (HALT-8).
@@ -36,6 +39,12 @@ extension Trading {
 
     let lots = -held.signum() * min(abs(held), maker.shown)
     return Hypothesis(instrument: number, lots: lots, price: mark + held.signum() * gain, fills: true)
+  }
+
+  /// What a fill of `forcedFill` costs the account against the mark. From version 5 it pays no taker fee (STOP-11).
+  public static func cost(ofForced fill: Hypothesis, in market: MarketState) -> Amount {
+    guard market.protectsBystanders else { return market.marks.cost(of: fill) }
+    return 0 &- fill.lots &* market.marks.lots[fill.instrument].edge(over: fill.price)
   }
 
   /// Trades a fill that `forcedFill` has offered with the best resting order alone, at the fill's price. Returns the

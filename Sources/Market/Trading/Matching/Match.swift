@@ -76,9 +76,10 @@ extension Trading {
   ) {
     invariant(lots > 0 && lots <= taker.remaining, "a fill is empty, or larger than the arriving order")
     fillRestingOrder(maker, record, lots, instrument: taker.instrument, in: &market)
-    let deal = Deal(
+    var deal = Deal(
       instrument: taker.instrument, price: price, lots: lots, takerSide: taker.side, taker: taker.account,
       takerOrder: taker.id, maker: maker.account, makerOrder: maker.id, isAuction: false)
+    deal.waivesTakerFee = taker.role == .forced && market.protectsBystanders
     let trade = novate(deal, in: &market)
     market.emit(.trade(trade))
     market.transaction.outcome.fills.append(trade.fill)

@@ -25,6 +25,8 @@ public struct Deal {
   var isAuction: Bool
   /// The combo that this trade is a leg of.
   var combo: InstrumentID?
+  /// A forced sale pays no taker fee, so there is nothing from which to pay its maker a rebate (STOP-11).
+  var waivesTakerFee: Bool = false
 
   public init(
     instrument: InstrumentIndex, price: Price, lots: Quantity, takerSide: Side, taker: AccountIndex,
@@ -56,7 +58,8 @@ extension Trading {
     let kind = market.marks[number].kind
     let underlying = market.marks[number].underlying
     let premium = deal.premium
-    let rates = feeRates(taker: deal.taker, maker: deal.maker, isAuction: deal.isAuction, in: market)
+    var rates = feeRates(taker: deal.taker, maker: deal.maker, isAuction: deal.isAuction, in: market)
+    if deal.waivesTakerFee { rates = FeeRates(taker: 0, maker: max(0, rates.maker)) }
     let fees = self.fees(kind, underlying, lots: deal.lots, premium: premium, rates: rates, in: market)
     countTurnover(deal, in: &market)
 

@@ -19,7 +19,7 @@ extension Trading {
 
   /// Whether the contract has not expired, and has a price that is current enough to liquidate on.
   public func mayEndStep(_ number: InstrumentIndex, in market: MarketState) -> Bool {
-    market.hasCurrentPrice(number, for: .liquidation) && !record(of: number, in: market).state.hasExpired
+    market.hasCurrentPrice(number, for: market.cureUse) && !record(of: number, in: market).state.hasExpired
   }
 
   /// The contracts that have open interest, grouped by expiry.

@@ -1,0 +1,96 @@
+// What one account would lose and owe in a gap, and whether a change makes it safer (GAP-1, GAP-4, GAP-5).
+//
+// Coins fall together, so the same equity cannot stand behind each of them. For example, an account has an equity of 300, and
+// would lose 400 in a fall of BTC and 200 in a fall of ETH. Two thirds of its equity count for BTC and one third for ETH, which
+// leaves gap debts of 200 and 100. Their sum is what it owes if both fall. Version 4 counts the whole equity twice, and sees
+// only 100 and 0.
+
+public import Primitives
+
+/// How an account's equity is divided among the underlyings in which it can lose.
+struct GapCover {
+  private let equity: Amount
+  /// The sum of its worst losses in all underlyings. Nil in version 4, where each underlying has the whole equity.
+  private let jointLoss: Int128?
+
+  init(equity: Amount, jointLoss: Int128?) {
+    self.equity = max(0, equity)
+    self.jointLoss = jointLoss
+  }
+
+  /// The debts that the losses in one underlying would leave.
+  func debts(after losses: GapAmounts) -> GapAmounts {
+    guard let jointLoss, jointLoss > losses.worst else { return losses.beyond(equity) }
+    let share = Int128(equity) * Int128(losses.worst) / jointLoss
+    return losses.beyond(Amount(clamping: share))
+  }
+}
+
+struct GapRisk {
+  /// A change may cost this percentage of the gap loss that it removes, so that closing and hedging can pay a spread.
+  private static let closingCostPercent: Int128 = 3
+
+  /// By underlying: the worst losses, now or once earlier expiries are gone.
+  let losses: [GapAmounts]
+  /// The sum, over all underlyings and both directions, of what a gap would cost now, with every hedge still in place.
+  private let presentLoss: Int128
+  private let cover: GapCover
+
+  init(equity: Amount, losses: [GapAmounts], presentLoss: Int128, isJoint: Bool) {
+    self.losses = losses
+    self.presentLoss = presentLoss
+    let jointLoss = losses.reduce(Int128(0)) { $0 + Int128($1.worst) }
+    cover = GapCover(equity: equity, jointLoss: isJoint ? jointLoss : nil)
+  }
+
+  func debts(_ underlying: Int) -> GapAmounts { cover.debts(after: losses[underlying]) }
+
+  /// What closing all positions may cost beyond the allowance in version 4 (GAP-3).
+  var closingCost: Int128 { losses.reduce(0) { $0 + Int128($1.worst) } * Self.closingCostPercent / 100 }
+
+  /// Whether the account is at least as safe as `before`, so that no allowance stands in its way (GAP-5).
+  ///
+  /// Its gap debts, plus 3 % of its present gap losses, must not have risen. Both are functions of the account alone, so no
+  /// sequence of such changes returns to the same positions with less equity.
+  func isSafer(than before: GapRisk) -> Bool {
+    // A change in several underlyings could otherwise move debt from one that has room into one that has none.
+    let mayOffset = losses.indices.count { losses[$0] != before.losses[$0] } <= 1
+    var growth: Int128 = 0
+    for underlying in losses.indices {
+      let old = before.debts(underlying)
+      let new = debts(underlying)
+      if Mutant.has(.allowanceBlocksHedges), new.fall > old.fall || new.rise > old.rise { return false }
+      let change = new.sum - old.sum
+      growth += mayOffset ? change : max(0, change)
+    }
+    return growth * 100 <= (before.presentLoss - presentLoss) * Self.closingCostPercent
+  }
+}
+
+extension Portfolios {
+  /// Whether an account's equity is divided among its underlyings (GAP-4).
+  @inline(__always) var joinsGaps: Bool { marks.protectsBystanders && !Mutant.has(.equityCountsForEachCoin) }
+
+  /// An account's risk with the given equity, as its positions are or after the fills.
+  mutating func gapRisk(of account: AccountIndex, equity: Amount, after fills: [Hypothesis] = []) -> GapRisk {
+    var losses: [GapAmounts] = []
+    losses.reserveCapacity(marks.rates.count)
+    var presentLoss: Int128 = 0
+    for underlying in marks.rates.indices {
+      let ladder = gapLadder(account, underlying, after: fills)
+      losses.append(ladder.worst)
+      if marks.protectsBystanders { presentLoss += ladder.present.sum }
+    }
+    return GapRisk(equity: equity, losses: losses, presentLoss: presentLoss, isJoint: joinsGaps)
+  }
+
+  /// An account's gap debts at the present marks, by underlying. It is empty unless gaps are counted, and stores nothing.
+  public mutating func gapDebts(of account: AccountIndex) -> [(fall: Amount, rise: Amount)] {
+    guard marks.countsGaps else { return [] }
+    let risk = gapRisk(of: account, equity: equity(account))
+    return risk.losses.indices.map {
+      let debts = risk.debts($0)
+      return (debts.fall, debts.rise)
+    }
+  }
+}
