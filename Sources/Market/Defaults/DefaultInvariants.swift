@@ -38,14 +38,15 @@ extension DefaultManagement {
     return checkTurnCounts() + checkNegativeEquity(in: &market)
   }
 
-  /// An account below its stop level on usable prices waits for a cure (INV-4), or has time to hedge (STOP-9).
+  /// An account below its stop level on usable prices waits for a cure (INV-4), has time to hedge (STOP-9), or holds an option
+  /// that cannot be closed until its smile is confirmed (STOP-12).
   private func checkStops(trading: Trading, in market: inout MarketState) -> [Violation] {
     var violations: [Violation] = []
     for account in market.portfolios.traders where market.portfolios.sufficientRequirement(account).excess < 0 {
       let key = market.portfolios[account].key
       guard market.portfolios.cover(account).isBelowStop, market.portfolios.openGain(account) == 0,
         liquidations[key]?.isUrgent != true, !Self.holdsOpenStep(account, trading: trading, in: market),
-        !market.reliefs.contains(key)
+        !market.reliefs.contains(key), !Self.holdsPendingSmile(account, in: market)
       else { continue }
       violations.append(Violation(invariant: 4, detail: "account \(account.offset) is below its stop level"))
     }
@@ -54,6 +55,10 @@ extension DefaultManagement {
 
   private static func holdsOpenStep(_ account: AccountIndex, trading: Trading, in market: MarketState) -> Bool {
     market.portfolios.positions(of: account).contains { trading.isStepOpen($0.instrument, in: market) }
+  }
+
+  private static func holdsPendingSmile(_ account: AccountIndex, in market: MarketState) -> Bool {
+    market.portfolios.positions(of: account).contains { market.awaitsSmile($0.instrument) }
   }
 
   /// Nobody stays in liquidation for ever (INV-22), except an account that holds nothing and owes what nobody can pay (STAGE-9).

@@ -18,6 +18,8 @@
 //   which belongs to the members who paid into it, and at last those who gained from the same prices.
 // - Step: the move of an expiry's marks from one usable price to the next, which tells who gained from the move that caused a
 //   debt. It is open while the price is not usable.
+// - Refund: what a debtor recovers later goes back through the waterfall, beginning with those who paid last.
+// - Unwinding: after a tear-up has taken a holder's hedge, the house also closes the positions that it hedged.
 // - Claim: what the house owes an account whose gain it cut before version 4.
 //
 // An example
@@ -32,12 +34,13 @@
 // 4. The waterfall pays at once. The house's capital has 1,000, the insurance fund 2,000, and the default fund is empty.
 //    The remaining 2,000 are charged in proportion to the gains: 1,500 to Bob and 500 to Carol.
 // 5. The house cures her in the same block. The funds have nothing left to pay for slippage, so the book gets her positions
-//    only at the mark or better, and the rest is torn up against Bob and Carol.
+//    only at the mark or better, and the rest is torn up against Bob and Carol. Had a seller offered the calls for 400 less
+//    than their mark, Bob would get 300 back and Carol 100.
 //
 // What it may touch
 //
-// It owns the tables of liquidations, fund shares, backstop offers and claims, and the `DefaultBudget`, which bounds its work
-// in one block. Through `Trading` it cancels orders, forces fills and moves positions. In `MarketState` it reads prices, terms,
+// It owns the tables of liquidations, fund shares, backstop offers, claims, refunds and lost hedges, and the `DefaultBudget`,
+// which bounds its work in one block. Through `Trading` it cancels orders, forces fills and moves positions. In `MarketState` it reads prices, terms,
 // positions and margins, moves cash, sets margin calls, ends steps, grants and ends reliefs, and emits events. Both arrive as
 // parameters, and neither knows of this part. It never changes an oracle price or a term, and cannot see custody or settlement.
 //
@@ -53,7 +56,8 @@
 //
 // Stored blocks replay under the rules of their own protocol version, so each set of rules has a folder: `ReleasedRules` for
 // versions 1 to 3, and `StopRules` from version 4. RuleSelection.swift chooses between them. Both build on the folder
-// AllVersions, whose behaviour is therefore fixed too. The rules of a new version get a type and a folder of their own.
+// AllVersions, whose behaviour is therefore fixed too. Version 5 keeps the stop rules. What it adds has types of its own in the
+// folder Version5, and where it changes a clause, the stop rules ask `MarketState.protectsBystanders`.
 
 public import Ledger
 @_exported public import MarketState
@@ -73,6 +77,10 @@ public struct DefaultManagement: StateTables {
   /// The pools of closed private books whose positions are being sold.
   public internal(set) var poolSales: Table<AccountKey, PoolSaleRecord> = Table(
     id: TableID(45), limit: AccountID.poolsMax, since: 2)
+  /// Who is owed a refund if a debtor recovers anything.
+  var payments: WaterfallPayments = WaterfallPayments()
+  /// The holders that a tear-up has left with an uncovered leg.
+  var lostHedges: Table<AccountKey, LostHedges> = Table(id: TableID(109), since: 5)
   var budget: DefaultBudget
   /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
   private let byAddress: any Sendable = 0
@@ -80,7 +88,8 @@ public struct DefaultManagement: StateTables {
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
-      visitor.list(&closeOuts), visitor.list(&poolSales), visitor.list(&budget)
+      visitor.list(&closeOuts), visitor.list(&poolSales), visitor.list(&payments), visitor.list(&lostHedges),
+      visitor.list(&budget)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -94,8 +103,11 @@ extension DefaultManagement {
 
   /// Whether `liquidate`, `prepareForPrices` and `takeTurns` have nothing to do.
   public func isIdle(in market: MarketState) -> Bool {
-    liquidations.count + poolSales.count + claims.count + market.reliefs.count == 0
+    liquidations.count + poolSales.count + claims.count + market.reliefs.count + lostHedges.count == 0
   }
+
+  /// The records that a default can leave for accounts other than the debtor. They count towards a shard's size (SHARD-5).
+  public var bystanderRecords: Int { payments.count + lostHedges.count }
 
   /// The number of accounts that are warned, in liquidation or on sale.
   public var count: Int { liquidations.count + poolSales.sortedKeys().count { !liquidations.contains($0) } }

@@ -362,6 +362,14 @@ public struct ValidatorGovernance: StateTables {
     return bonds.release(amount, to: sender.account)
   }
 
+  /// Releases a bond to pay its owner's debt (CHARGE-7). A locked bond stays, or a validator could save it from slashing by losing
+  /// it to a friend.
+  public mutating func recallBond(upTo debt: Amount, of id: AccountID, at height: Height) -> [GovernanceEffect] {
+    let amount = min(debt, bonds.amount(of: id))
+    guard amount > 0, !isBondLocked(of: PublicKey(words: id.words), at: height) else { return [] }
+    return bonds.release(amount, to: id)
+  }
+
   /// J1, J2, J4: the offence that a report proves. `verdict` is what the host found about the proof.
   public func offence(
     provenBy report: EvidenceReport, verdict: EvidenceVerdict?, at height: Height

@@ -29,7 +29,11 @@ extension ClearingHouse {
     if hasNewRounds || hasSettled || market.isRemarkedByUpgrade || market.block.hasNewMargins {
       let everyAccount = rebuildsBeforeTransactions
       if let steps {
-        defaults.endSteps(steps, settledFrom: firstEvent, everyAccount: everyAccount, trading: &trading, in: &market)
+        defaults.endSteps(steps, settledFrom: firstEvent, everyAccount: everyAccount, trading: &trading, in: &market) {
+          debts, market in
+          let left = custody.recallWithdrawals(for: debts, in: &market)
+          ValidatorActions.recallBonds(for: left, in: &market)
+        }
       } else {
         defaults.checkMargins(everyAccount: everyAccount, trading: &trading, in: &market)
       }

@@ -115,6 +115,16 @@ enum ValidatorActions {
     }
   }
 
+  /// Releases as much of each debtor's bond as its debt needs, if the debtor could do so itself (CHARGE-7).
+  static func recallBonds(for debts: [AccountAmount], in market: inout MarketState) {
+    let height = market.height
+    for (account, debt) in debts {
+      let id = market.portfolios[account].id
+      let effects = market.rulebook.governance.recallBond(upTo: debt, of: id, at: height)
+      apply(effects, in: &market)
+    }
+  }
+
   static func reportEvidence(_ report: EvidenceReport, in market: inout MarketState) throws(Rejection) {
     let verdict = market.transaction.verdict
     let height = market.height

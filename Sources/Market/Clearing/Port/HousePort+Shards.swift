@@ -120,7 +120,7 @@ extension HousePort {
 
   /// Money from the anchor. It opens the account if necessary.
   public func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
-    guard hasAccount(id) || !ShardLimits.isFull(trading: house.trading, in: market) else {
+    guard hasAccount(id) || !ShardLimits.isFull(trading: house.trading, defaults: house.defaults, in: market) else {
       throw Rejection(.shardFull)
     }
     try house.custody.receive(amount, for: id, reference: reference, in: &market)

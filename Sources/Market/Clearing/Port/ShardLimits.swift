@@ -9,20 +9,24 @@ enum ShardLimits {
   /// A record that holds a list counts as this many small ones.
   private static let largeRecordWeight: Int = 16
 
-  static func isFull(trading: Trading, in market: MarketState) -> Bool {
-    recordCount(trading: trading, in: market) >= Limits.maxShardRecords
+  static func isFull(trading: Trading, defaults: DefaultManagement, in market: MarketState) -> Bool {
+    recordCount(trading: trading, defaults: defaults, in: market) >= Limits.maxShardRecords
   }
 
   /// Even a refused transaction leaves a record of its nonce, so this comes before the nonce is used. A validator's
   /// delivery always gets in.
-  static func admit(_ sent: Transaction, trading: Trading, in market: MarketState) throws(Rejection) {
-    let records = recordCount(trading: trading, in: market) + market.commands.weight
+  static func admit(_ sent: Transaction, trading: Trading, defaults: DefaultManagement, in market: MarketState)
+    throws(Rejection)
+  {
+    let records = recordCount(trading: trading, defaults: defaults, in: market) + market.commands.weight
     guard records >= 2 * Limits.maxShardRecords else { return }
     guard sent.actions[0].portRequest?.system == .delivery, market.rulebook.committee.place(of: sent.signer) != nil
     else { throw Rejection(.shardFull) }
   }
 
-  static func check(_ action: Action, trading: Trading, in market: MarketState) throws(Rejection) {
+  static func check(_ action: Action, trading: Trading, defaults: DefaultManagement, in market: MarketState)
+    throws(Rejection)
+  {
     guard market.blockWork < Limits.maxShardWork else { throw Rejection(.shardFull) }
     switch action {
     case .observe: if !Mutant.has(.shardAcceptsObservations) { throw Rejection(.notOnShard) }
@@ -32,18 +36,18 @@ enum ShardLimits {
     case .place(let order) where order.reduceOnly && order.timeInForce.isImmediate: break
     case .place, .placeInVolatility, .quote, .trigger, .linked, .negotiate, .createCombo, .openSubAccount, .delegate,
       .transferPositions, .acceptPositions, .protect, .postBond, .lease(span: 1...):
-      if isFull(trading: trading, in: market) { throw Rejection(.shardFull) }
+      if isFull(trading: trading, defaults: defaults, in: market) { throw Rejection(.shardFull) }
     default: break
     }
   }
 
   /// The records that traders can multiply.
-  private static func recordCount(trading: Trading, in market: MarketState) -> Int {
+  private static func recordCount(trading: Trading, defaults: DefaultManagement, in market: MarketState) -> Int {
     var count = trading.tables.orders.count + trading.tables.triggers.count + trading.tables.icebergs.count
     count += trading.tables.links.count + trading.tables.signers.count + trading.tables.protections.count
     count += trading.tables.turnovers.count + trading.tables.leases.count
     count += market.portfolios.tables.accounts.count + market.portfolios.tables.subAccounts.count
-    count += market.portfolios.tables.positions.count + market.portfolios.tables.riskRecords
+    count += market.portfolios.tables.positions.count + market.portfolios.tables.riskRecords + defaults.bystanderRecords
     let large =
       market.delegations.tables.delegations.count + trading.tables.acceptances.count + trading.tables.volatilities.count
     return count + largeRecordWeight * large

@@ -72,7 +72,7 @@ extension ClearingHouse {
     let now = market.now
     guard transaction.expiry >= now else { throw Rejection(.expired) }
     guard let account = market.portfolios.find(transaction.account) else { throw Rejection(.unknownAccount) }
-    if market.isShard { try ShardLimits.admit(transaction, trading: trading, in: market) }
+    if market.isShard { try ShardLimits.admit(transaction, trading: trading, defaults: defaults, in: market) }
 
     let holder = market.nonceHolder(signer: transaction.signer, account: account)
     let nonce = try market.commands.check(transaction.nonce, of: holder, at: now)
@@ -114,7 +114,9 @@ extension ClearingHouse {
           try trading.permit(transaction.actions[index], delegation, account: account, in: market)
         }
         if progress.holdsAnyAccount { try custody.admitDuringHold(transaction.actions[index], of: account, in: market) }
-        if market.isShard { try ShardLimits.check(transaction.actions[index], trading: trading, in: market) }
+        if market.isShard {
+          try ShardLimits.check(transaction.actions[index], trading: trading, defaults: defaults, in: market)
+        }
         // Most actions place or amend an order, and skip the switch over all kinds.
         if let amendment {
           try trading.amend(amendment, at: place, account: account, in: &market)

@@ -32,6 +32,10 @@ struct DefaultBudget: StateTables {
   var cancels: Int = Limits.maxLiquidationCancels
   /// What the block's prices left each debtor owing before the waterfall paid. It bounds the cost of its cure (STOP-4).
   var debts: [AccountIndex: Amount] = [:]
+  /// What debtors have repaid to the insurance fund, and it has yet to pass on (CHARGE-8).
+  var recovered: Amount = 0
+  /// How often each holder has been unwound (STOP-13).
+  var unwindings: [AccountIndex: Int] = [:]
 
   /// It has no tables. It conforms so that the compiler can check that `DefaultManagement` lists every stored property.
   mutating func list(_ visitor: inout some TableVisitor) {}

@@ -18,6 +18,11 @@ extension MarketState {
     standing?.permits(cureUse, at: now, under: rules) == true
   }
 
+  /// Whether a contract's price is usable during the grace, but only for a cure (STOP-10).
+  func waitsForGrace(_ number: InstrumentIndex) -> Bool {
+    protectsBystanders && isInGrace(marks[number].id.underlying)
+  }
+
   /// The rounds that mark an account's positions. An event names them so that anybody can audit the decision (LIQ-3).
   func priceReferences(of account: AccountIndex) -> [PriceReference] {
     var keys: [FeedKey] = []

@@ -17,7 +17,10 @@ extension DefaultManagement {
     let held = trading.heldContracts(in: market)
     let watched = watchedAccounts(in: market)
     var isUnusable = [Bool](repeating: true, count: market.marks.instruments.count)
-    for number in held { isUnusable[number.offset] = trading.isStepOpen(number, in: market) }
+    // A warning is not confirmed during a grace, which only the full review knows (STOP-10).
+    for number in held {
+      isUnusable[number.offset] = trading.isStepOpen(number, in: market) || market.waitsForGrace(number)
+    }
 
     let withDebtors = market.terms.liquidation.isOn
     var uncovered: [AccountIndex] = []

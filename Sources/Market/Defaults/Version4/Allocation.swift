@@ -1,9 +1,9 @@
 // Who pays how much of which debt within one layer of the waterfall. It is arithmetic only, and moves no money (LIQ-9).
 
-import Primitives
+public import Primitives
 
 /// A debtor with its debt, or a payer with the most that it pays.
-typealias AccountAmount = (account: AccountIndex, amount: Amount)
+public typealias AccountAmount = (account: AccountIndex, amount: Amount)
 
 /// The payers share the total in proportion to their limits, and the debts are paid in their order.
 ///

@@ -15,6 +15,8 @@ enum SaleCause: Equatable {
   case stop
   /// Another's default has taken its hedge or its gain.
   case victim
+  /// A tear-up has taken one leg of a riskless position, and the matching legs follow (STOP-13).
+  case matching
   /// The prices left it owing this amount.
   case debt(Amount)
 
@@ -29,7 +31,7 @@ enum SaleCause: Equatable {
   var isCure: Bool {
     switch self {
     case .gradual: false
-    case .stop, .victim, .debt: true
+    case .stop, .victim, .matching, .debt: true
     }
   }
 
@@ -37,7 +39,7 @@ enum SaleCause: Equatable {
   var paysLiquidationFee: Bool {
     switch self {
     case .gradual, .stop: true
-    case .victim, .debt: false
+    case .victim, .matching, .debt: false
     }
   }
 }
@@ -48,6 +50,8 @@ struct CostLimit {
   private static let solventCostMaxPpm: Int64 = 300_000
   private static let victimCostMaxPpm: Int64 = 10_000
   private static let debtorCostMaxPpm: Int64 = 100_000
+  /// From version 5, a debtor's sale may cost this share however small its debt is, so that a cheap bid is not passed over.
+  private static let debtorCostMinPpm: Int64 = 10_000
 
   /// The maintenance margin when the sale began.
   private let margin: Amount
@@ -60,10 +64,13 @@ struct CostLimit {
   private var ceiling: Amount = 0
   private(set) var spent: Amount = 0
 
-  init(of firm: FirmAccount, _ cause: SaleCause, in market: inout MarketState) {
+  /// - Parameter refundsDue: The part of the insurance fund that is on its way back to others (CHARGE-8).
+  init(of firm: FirmAccount, _ cause: SaleCause, refundsDue: Amount = 0, in market: inout MarketState) {
     margin = firm.cover(findsStop: false, in: &market).maintenance
     // Until its book has closed, nobody knows how much of a pool's equity is the member's, so it pays nothing (POOL-5).
     guard firm.isOnSale || !firm.key.id.isPool else { return }
+    // A riskless position can be hundreds of times its holder's equity, so any discount could ruin that holder.
+    guard cause != .matching else { return }
     let terms = market.terms.liquidation
 
     // An account that another's default has hit is not at fault, so it pays least.
@@ -71,9 +78,10 @@ struct CostLimit {
     ceiling = shareOfMargin(cause == .victim ? Self.victimCostMaxPpm : solventPpm)
     limit = min(firm.sureEquity(in: &market), ceiling)
     if case .debt(let debt) = cause {
-      // A debtor has nothing, so the house's own funds pay, and never more than the debt again.
+      // A debtor has nothing, so the house's own funds pay: the debt again, or from version 5 at least 1 % of the margin (STOP-11).
       let funds = market.portfolios.cash(.houseCapital).saturatingAdding(market.portfolios.cash(.insurance))
-      limit = min(debt, shareOfMargin(Self.debtorCostMaxPpm), funds)
+      let floor = market.protectsBystanders ? shareOfMargin(Self.debtorCostMinPpm) : 0
+      limit = min(max(debt, floor), shareOfMargin(Self.debtorCostMaxPpm), max(0, funds - refundsDue))
     }
     if Mutant.has(.salePriceUnlimited) { limit = margin }
 

@@ -1,6 +1,6 @@
 // An account as far as the house may act on it, which is at the last usable prices (STOP-2).
 //
-// A price is usable if it is fresh, not in doubt and past the grace after an outage. A position without one cannot be closed,
+// A price is usable if it is fresh, not in doubt and, in version 4, past the grace after an outage. A position without one cannot be closed,
 // and what it has gained or lost since its last usable price, its firm mark, is not certain. So the account is judged by
 //
 //   firm equity = equity at the marks - gain in open steps + credit for the other positions - what a pool reserves for clients
@@ -20,6 +20,10 @@ struct FirmAccount {
   let key: AccountKey
   /// The contracts that it holds and whose prices are usable, ascending.
   let usable: [InstrumentIndex]
+  /// Those of them that the house may close now. It leaves out options whose smile has yet to confirm a jump (STOP-12).
+  let closable: [InstrumentIndex]
+  /// Whether a grace is running for a usable position. The house then acts only below the stop level (STOP-10).
+  let isInGrace: Bool
   /// Whether no open step can change its equity.
   let isComplete: Bool
   /// Whether it is the pool of a closed private book, and still has positions (POOL-4).
@@ -40,15 +44,22 @@ struct FirmAccount {
     var priced: [InstrumentIndex] = []
     var unpriced: [Holding] = []
     var underlyings: UInt64 = 0
+    var isInGrace = false
+    var awaitsSmile = false
     for position in market.portfolios.positions(of: account) {
       if trading.isStepOpen(position.instrument, in: market) {
         unpriced.append(position)
       } else {
         priced.append(position.instrument)
-        underlyings |= 1 << market.marks[position.instrument].underlying
+        let bit: UInt64 = 1 << market.marks[position.instrument].underlying
+        if underlyings & bit == 0, market.waitsForGrace(position.instrument) { isInGrace = true }
+        if market.awaitsSmile(position.instrument) { awaitsSmile = true }
+        underlyings |= bit
       }
     }
     usable = market.marks.sorted(priced)
+    closable = awaitsSmile ? Self.withConfirmedSmiles(usable, in: market) : usable
+    self.isInGrace = isInGrace
     self.underlyings = underlyings
     let isFlat = priced.isEmpty && unpriced.isEmpty
 
@@ -79,6 +90,13 @@ struct FirmAccount {
     unsure = Amount(clamping: correction + max(0, Int128(openGain) + Int128(deferredGain)))
     invariant(usable.isEmpty == (underlyings == 0), "usable positions and their underlyings disagree")
   }
+
+  private static func withConfirmedSmiles(_ contracts: [InstrumentIndex], in market: MarketState) -> [InstrumentIndex] {
+    contracts.filter { !market.awaitsSmile($0) }
+  }
+
+  /// Whether it holds an option that cannot be closed yet. A share of its other positions would then be no share of its risk.
+  var awaitsSmile: Bool { closable.count < usable.count }
 
   /// The firm equity and its margins, now or after some lots have changed hands at the mark. See `Portfolios.cover`.
   func cover(
@@ -113,6 +131,7 @@ struct FirmAccount {
   /// The usable positions that a bidder or the backstop may take over. Nobody earns a reward on a position that its holder
   /// cannot close freely.
   func transferable(trading: Trading, in market: MarketState) -> [InstrumentIndex] {
+    guard !awaitsSmile else { return [] }
     let controls = market.terms.controls
     return usable.filter { number in
       let state = trading.record(of: number, in: market).state
@@ -133,7 +152,10 @@ struct FirmAccount {
   }
 
   /// Whether a margin raise by the risk manager alone may have kept makers out of a book in which the account has to close.
+  ///
+  /// Version 5 does not ask, because a lower offer turned every honest raise in a fast market into tear-ups (HALT-11).
   func isUnderUnconfirmedRaise(in market: MarketState) -> Bool {
+    guard !market.protectsBystanders || Mutant.has(.raiseLimitsOffer) else { return false }
     let controls = market.terms.controls
     // A second is enough to empty a book, so every raise counts for its longest lifetime, and a minute for makers to return.
     // A raise is that recent exactly if its cooldown ends after this horizon.

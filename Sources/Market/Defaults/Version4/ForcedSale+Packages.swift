@@ -38,18 +38,22 @@ extension ForcedSale {
     isWhole: Bool, budget: DefaultBudget, trading: inout Trading, in market: inout MarketState
   ) -> Package {
     var legs: [Portfolios.Lots] = []
-    legs.reserveCapacity(firm.usable.count)
-    for number in firm.usable { legs.append((abs(market.portfolios.held(account, number)), number)) }
+    legs.reserveCapacity(firm.closable.count)
+    for number in firm.closable { legs.append((abs(market.portfolios.held(account, number)), number)) }
     let marginBefore = cover(in: &market).maintenance
     let point = trading.savepoint(in: &market)
 
     // Single legs go first while they help, because they disturb the fewest holders. A share of everything does the rest.
     var sharePpm = Ppm.million
-    if !isWhole {
+    if firm.awaitsSmile {
+      // Beside an option that cannot be closed yet, a share of the rest could take its hedge (STOP-12).
+      closeUsefulLegsOnTrial(budget: budget, trading: &trading, in: &market)
+      sharePpm = 0
+    } else if !isWhole {
       closeUsefulLegsOnTrial(budget: budget, trading: &trading, in: &market)
       sharePpm = hasShortfall(in: &market) ? curingSharePpm(paying: 0, in: &market) : 0
     }
-    for number in firm.usable {
+    for number in firm.closable {
       let lots = lots(forShare: sharePpm, of: number, trading: trading, in: market)
       closeOnTrial(lots, of: number, trading: &trading, in: &market)
     }
@@ -135,7 +139,7 @@ extension ForcedSale {
   private func affordableLots(
     of best: Hypothesis, upTo lotsMax: Quantity, lotSize: Quantity, in market: inout MarketState
   ) -> Quantity {
-    let presentCosts = CostLimit(of: firm, cause == .victim ? .victim : .stop, in: &market)
+    let presentCosts = CostLimit(of: firm, cause == .victim || cause == .matching ? cause : .stop, in: &market)
     let marginBefore = cover(in: &market).maintenance
     let costPerLot = Self.costPerLot(of: best, in: market)
     let unitsMax = min(lotsMax, abs(best.lots)) / lotSize
@@ -150,8 +154,8 @@ extension ForcedSale {
     return units * lotSize
   }
 
-  /// What each lot of a fill costs against the mark, with the taker's fee.
+  /// What each lot of a fill costs against the mark, with any taker fee.
   private static func costPerLot(of fill: Hypothesis, in market: MarketState) -> Amount {
-    market.marks.cost(of: fill) / max(1, abs(fill.lots))
+    Trading.cost(ofForced: fill, in: market) / max(1, abs(fill.lots))
   }
 }

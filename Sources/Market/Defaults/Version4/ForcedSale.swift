@@ -17,11 +17,14 @@ struct ForcedSale {
   let goal: LiquidationGoal
   var costs: CostLimit
 
-  init(of firm: FirmAccount, _ cause: SaleCause, defaults: borrowing DefaultManagement, in market: inout MarketState) {
+  init(
+    of firm: FirmAccount, _ cause: SaleCause, towards otherGoal: LiquidationGoal? = nil,
+    defaults: borrowing DefaultManagement, in market: inout MarketState
+  ) {
     self.firm = firm
     self.cause = cause
-    goal = firm.goal(defaults: defaults, in: market)
-    costs = CostLimit(of: firm, cause, in: &market)
+    if let otherGoal { goal = otherGoal } else { goal = firm.goal(defaults: defaults, in: market) }
+    costs = CostLimit(of: firm, cause, refundsDue: defaults.budget.recovered, in: &market)
   }
 
   var account: AccountIndex { firm.account }
@@ -94,7 +97,7 @@ struct ForcedSale {
     fill.lots = direction * lots
     let traded = trading.force(fill, on: account, in: &market)
     fill.lots = direction * traded
-    costs.countFill(costing: market.marks.cost(of: fill))
+    costs.countFill(costing: Trading.cost(ofForced: fill, in: market))
     budget.fills -= 1
     return abs(fill.lots)
   }
@@ -110,7 +113,7 @@ struct ForcedSale {
     let shortfall = goal.shortfall(before)
     guard shortfall > 0 else { return [] }
     var legs: [(gainPerLot: Amount, id: InstrumentID, number: InstrumentIndex)] = []
-    for number in firm.usable where market.portfolios.held(account, number) != 0 {
+    for number in firm.closable where market.portfolios.held(account, number) != 0 {
       var price: Price?
       if onBook {
         guard let best = bestFill(of: number, budget: budget, trading: trading, in: market) else { continue }
@@ -163,7 +166,7 @@ struct ForcedSale {
 
     let freed = before.maintenance - after.maintenance
     let fill = Hypothesis(instrument: number, lots: signedLots, price: price, fills: true)
-    let cost = market.marks.cost(of: fill)
+    let cost = Trading.cost(ofForced: fill, in: market)
     guard freed >= 0, cost <= costs.offer(freeing: freed) else { return nil }
 
     // The buyer comes first. The insurance fund gets its fee as far as the limit leaves room.

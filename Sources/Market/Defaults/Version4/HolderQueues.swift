@@ -28,12 +28,12 @@ struct HolderQueues {
   private var queues: [[(lots: Quantity, account: AccountIndex)]] = []
   /// For each queue that has been sorted: how many holders it has moved past, over all passes.
   private var cursors: [Int: Int] = [:]
-  private var closed: Set<AccountIndex> = []
+  private var closed: [AccountIndex: LostHedges] = [:]
 
-  /// Returns the holders that have lost lots since the last call, oldest first.
-  mutating func takeClosed() -> [AccountIndex] {
-    defer { closed = [] }
-    return closed.sorted()
+  /// Returns the holders that have lost lots since the last call, oldest first, each with what it had before.
+  mutating func takeClosed() -> [(key: AccountIndex, value: LostHedges)] {
+    defer { closed = [:] }
+    return closed.sorted { $0.key < $1.key }
   }
 
   /// Closes so many lots of the debtor's position at the mark.
@@ -74,8 +74,7 @@ struct HolderQueues {
       let wanted = min(left, holderSign * market.portfolios.held(holder, number))
       let given = Self.lotsSpared(upTo: wanted, of: number, by: holder, pass, trading: trading, in: &market)
       invariant(given <= left, "a tear-up closes more than it was asked to")
-      if given > 0, trading.exchange(number, lots: given, from: debtor, to: holder, in: &market) {
-        closed.insert(holder)
+      if given > 0, exchange(given, of: number, from: debtor, to: holder, trading: &trading, in: &market) {
         left -= given
       }
       // A holder that has met a request in full may have more, so the next tear-up asks it again.
@@ -84,6 +83,20 @@ struct HolderQueues {
     }
     cursors[side] = cursor
     return left
+  }
+
+  private mutating func exchange(
+    _ lots: Quantity, of number: InstrumentIndex, from debtor: AccountIndex, to holder: AccountIndex,
+    trading: inout Trading, in market: inout MarketState
+  ) -> Bool {
+    var before = closed[holder] ?? LostHedges()
+    // A pool's positions answer to those of its book's clients, so only its member can decide which to close (STOP-13).
+    if market.protectsBystanders, !market.portfolios[holder].id.isPool, !Mutant.has(.matchingLegsLeftOpen) {
+      before.note(losing: number, of: holder, in: &market)
+    }
+    guard trading.exchange(number, lots: lots, from: debtor, to: holder, in: &market) else { return false }
+    closed[holder] = before
+    return true
   }
 
   /// How many of the wanted lots a holder gives up in a pass. A result that is not positive means none.

@@ -5,13 +5,16 @@ import Primitives
 public import Trading
 
 extension DefaultManagement {
+  /// Returns to these accounts as much of their money elsewhere in the house as their debts need (CHARGE-7).
+  public typealias Recall = (_ debts: [AccountAmount], _ market: inout MarketState) -> Void
+
   /// - Parameters:
   ///   - steps: Taken before the block's prices, so it knows the marks that they replaced.
   ///   - firstEvent: The number of events that the block had at that moment.
   ///   - everyAccount: See `checkMargins`.
   public mutating func endSteps(
     _ steps: StepGains, settledFrom firstEvent: Int, everyAccount: Bool, trading: inout Trading,
-    in market: inout MarketState
+    in market: inout MarketState, recall: Recall
   ) {
     var gains = steps
     Self.countSettlements(from: firstEvent, into: &gains, in: market)
@@ -19,7 +22,7 @@ extension DefaultManagement {
     market.portfolios.endSteps(but: scope.open, held: scope.held, into: &gains)
     let uncovered = checkMargins(everyAccount: everyAccount, trading: &trading, in: &market)
     if StopRules.areInForce(in: market) {
-      StopRules.payDebts(among: uncovered, from: gains, defaults: &self, trading: trading, in: &market)
+      StopRules.payDebts(among: uncovered, from: gains, defaults: &self, trading: trading, in: &market, recall: recall)
     }
     market.portfolios.revalueGapDebts()
   }

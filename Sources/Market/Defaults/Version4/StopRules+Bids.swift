@@ -21,7 +21,8 @@ extension StopRules {
     defaults.budget.bidAttempts[owner, default: 0] += 1
 
     let firm = FirmAccount(debtor, trading: trading, defaults: defaults, in: &market)
-    guard !firm.usable.isEmpty, market.hasFreshPrices(bidder) else { throw Rejection(.stalePrice) }
+    let isPriced = !firm.usable.isEmpty && !firm.isInGrace && !firm.awaitsSmile
+    guard isPriced, market.hasFreshPrices(bidder) else { throw Rejection(.stalePrice) }
     var sale = ForcedSale(of: firm, .gradual(turns: record.turns), defaults: defaults, in: &market)
     let cover = firm.cover(in: &market)
     // A bidder gets no more than ends the shortfall.

@@ -10,10 +10,19 @@ extension StopRules {
   ///   - steps: What everybody gained or lost in the steps that have just ended.
   static func payDebts(
     among uncovered: [AccountIndex], from steps: StepGains, defaults: inout DefaultManagement, trading: Trading,
-    in market: inout MarketState
+    in market: inout MarketState, recall: DefaultManagement.Recall
   ) {
+    // What earlier debtors have just recovered belongs to those who paid for them, and not to the funds that pay next.
+    Refunds.pay(defaults: &defaults, in: &market)
     var gains = steps
     Deferrals.release(into: &gains, in: &market)
+    if market.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) {
+      var missing: [AccountAmount] = []
+      for account in market.portfolios.debtors(among: uncovered, after: gains) {
+        missing.append((account, 0 &- market.portfolios.stepEquity(account)))
+      }
+      if !missing.isEmpty { recall(missing, &market) }
+    }
 
     var debts: [AccountAmount] = []
     var hiddenDebts: [AccountAmount] = []
@@ -39,6 +48,7 @@ extension StopRules {
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
       releaseIfCovered(firm, defaults: &defaults, in: &market)
     }
+    Refunds.finish(defaults: &defaults, in: &market)
   }
 
   /// Divides an account's negative equity into the debt that is paid now, and the hidden debt that an open step may yet make

@@ -23,34 +23,49 @@ extension StopRules {
     var holders = HolderQueues()
     while defaults.budget.allowsAnotherTurn, let (isCure, account) = queue.popFirst() {
       guard isCure || defaults.budget.slices > 0 else { continue }
+      // The debtors have come first, so a winner has its refund before it is judged (CHARGE-8).
+      if defaults.budget.recovered > 0, !defaults.owesWaterfall(market.portfolios[account].key) {
+        Refunds.pay(defaults: &defaults, in: &market)
+      }
+      Unwinding.takeTurn(of: account, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
       takeTurn(of: firm, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
       market.portfolios.leaveCells(of: account)
 
       // A tear-up can take a holder's hedge, and that holder is cured in this block too. A pool waits for the pools' turns.
-      for holder in holders.takeClosed() {
+      for (holder, before) in holders.takeClosed() {
+        let needsUnwinding = Unwinding.review(holder, which: before, defaults: &defaults, in: &market)
         let needsCure = reviewVictim(holder, defaults: &defaults, trading: trading, in: &market)
-        if needsCure, ofPools || !market.portfolios[holder].id.isPool { queue.append((isCure: true, holder)) }
+        guard needsCure || needsUnwinding, ofPools || !market.portfolios[holder].id.isPool else { continue }
+        queue.append((isCure: true, holder))
       }
     }
+    Refunds.finish(defaults: &defaults, in: &market)
   }
 
   // MARK: The queue
 
   /// Cures come first, beginning with the account that is furthest below its stop level. The other turns follow, beginning
   /// with the account that has waited longest. The older account wins a tie.
+  ///
+  /// From version 5 the debtors are the first of the cures, and unwindings that an earlier block has left come after the cures.
   private static func dueTurns(
     ofPools: Bool, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
   ) -> [DueTurn] {
     let now = market.currentRound
     let candidates = turnCandidates(ofPools: ofPools, defaults: defaults, in: market)
-    guard !candidates.isEmpty else { return [] }
+    let unwindings = ofPools ? [] : Unwinding.waiting(defaults: defaults, in: market)
+    guard !candidates.isEmpty || !unwindings.isEmpty else { return [] }
     var isUsable = [Bool](repeating: false, count: market.marks.instruments.count)
-    for number in trading.heldContracts(in: market) {
-      isUsable[number.offset] = !trading.isStepOpen(number, in: market)
+    var isInGrace = isUsable
+    var isAnyInGrace = false
+    for number in trading.heldContracts(in: market) where !trading.isStepOpen(number, in: market) {
+      isUsable[number.offset] = !market.awaitsSmile(number)
+      isInGrace[number.offset] = market.waitsForGrace(number)
+      if isInGrace[number.offset] { isAnyInGrace = true }
     }
 
-    var cures: [(aboveStop: Int128, account: AccountIndex)] = []
+    var cures: [(rank: Int, aboveStop: Int128, account: AccountIndex)] = []
     var slices: [(acted: Round, account: AccountIndex)] = []
     for (account, record) in candidates where market.portfolios.holdsAny(account, of: isUsable) {
       // A pool's book may have closed since its review, which changes the equity that counts.
@@ -58,15 +73,18 @@ extension StopRules {
         let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
         let cover = firm.cover(in: &market)
         if record.isUrgent || firm.mustStop(cover) {
-          cures.append((Int128(cover.equity) - Int128(cover.stop), account))
+          let rank = market.protectsBystanders && record.covered > 0 ? 0 : 1
+          cures.append((rank, Int128(cover.equity) - Int128(cover.stop), account))
           continue
         }
       }
+      if isAnyInGrace, market.portfolios.holdsAny(account, of: isInGrace) { continue }
       if record.acted < now { slices.append((record.acted, account)) }
     }
     cures.sort { $0 < $1 }
     slices.sort { $0 < $1 }
-    return cures.map { (isCure: true, $0.account) } + slices.map { (isCure: false, $0.account) }
+    let urgent = cures.map(\.account) + unwindings
+    return urgent.map { (isCure: true, $0) } + slices.map { (isCure: false, $0.account) }
   }
 
   /// The accounts in liquidation whose records alone do not rule out a turn. Their order differs between nodes.
@@ -94,6 +112,8 @@ extension StopRules {
       var record = defaults.liquidations[firm.key]
     else { return }
     invariant(record.stage != .warned, "an account that is only warned gets a turn")
+    // If it holds nothing but options that wait for their smile, whatever is due stays due (STOP-12).
+    if firm.awaitsSmile, firm.closable.isEmpty { return }
     let cover = firm.cover(in: &market)
     let isVictim = record.stage == .tearUp && record.covered == 0
     let needsCure = firm.mustStop(cover) || (isVictim && cover.isBelowMaintenance)
@@ -106,8 +126,9 @@ extension StopRules {
     defaults.budget.cancels -= cancelled ?? 0
     if !record.hasBegun, !firm.isOnSale { market.log.countLiquidation() }
 
-    // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then.
-    let earlierDebt = record.insolventTurns == 0 ? record.covered : 0
+    // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then. From
+    // version 5, so is one whose first cure had to leave positions.
+    let earlierDebt = record.insolventTurns == 0 || market.protectsBystanders ? record.covered : 0
     let debt = defaults.budget.debts.removeValue(forKey: firm.account) ?? earlierDebt
     let earlierTurns = record.turns
     countTurn(in: &record, of: firm, cover, isDebtor: debt > 0, isVictim: isVictim, in: &market)
@@ -124,12 +145,13 @@ extension StopRules {
     releaseIfCovered(remainder, defaults: &defaults, in: &market)
   }
 
-  /// Whether the account has had no turn in this round, and still has a shortfall.
+  /// Whether the account has had no turn in this round, still has a shortfall, and is not in a grace.
   private static func isSliceDue(
     _ firm: FirmAccount, _ record: LiquidationRecord, _ cover: Cover, defaults: DefaultManagement,
     in market: MarketState
   ) -> Bool {
-    record.acted < market.currentRound && firm.goal(defaults: defaults, in: market).shortfall(cover) > 0
+    guard record.acted < market.currentRound, !firm.isInGrace else { return false }
+    return firm.goal(defaults: defaults, in: market).shortfall(cover) > 0
   }
 
   /// Notes a turn in the record. The count of turns opens the account to bids, and raises its offer.

@@ -45,7 +45,7 @@ enum StopRules {
     if !keepsTimeToHedge {
       if firm.mustStop(cover) {
         if !record.isUrgent { record.stage = .backstop }
-      } else if record.stage == .warned {
+      } else if record.stage == .warned, !firm.isInGrace {
         record.confirm(cover, in: market.currentRound, certainBelow: market.terms.liquidation.certainBelow)
       }
     }
@@ -68,9 +68,10 @@ enum StopRules {
     var record = defaults.liquidations[firm.key] ?? LiquidationRecord(found: market.currentRound)
     guard !record.isUrgent, !Mutant.has(.tornHolderUncured) else { return false }
 
-    // An account that is in liquidation already lacks maintenance margin anyway, so only the stop level tells.
+    // An account that is in liquidation already lacks maintenance margin anyway, so only the stop level tells. The same holds
+    // in a grace, which may be all that has kept it out of liquidation (STOP-10).
     let cover = firm.cover(in: &market)
-    let needsCure = record.stage == .warned ? cover.isBelowMaintenance : firm.mustStop(cover)
+    let needsCure = record.stage == .warned && !firm.isInGrace ? cover.isBelowMaintenance : firm.mustStop(cover)
     guard needsCure else { return false }
     record.stage = .tearUp
     defaults.liquidations.put(record, for: firm.key)
@@ -102,13 +103,15 @@ enum StopRules {
     return true
   }
 
-  /// Moves a debtor's equity to the insurance fund, up to what others paid for it, and returns the amount (CHARGE-5).
+  /// Moves a debtor's equity to the insurance fund, up to what others paid for it, and returns the amount (CHARGE-5). From
+  /// version 5, `Refunds` passes it on.
   private static func recover(
     upTo owed: Amount, from firm: FirmAccount, defaults: inout DefaultManagement, in market: inout MarketState
   ) -> Amount {
     let repaid = min(owed, firm.sureEquity(in: &market))
     invariant(repaid >= 0, "a recovery pays the debtor")
     market.moveInLiquidation(repaid, from: firm.account, to: .insurance)
+    if market.protectsBystanders { defaults.budget.recovered = defaults.budget.recovered.saturatingAdding(repaid) }
     if repaid > 0 { defaults.liquidations.update(firm.key) { $0.covered -= repaid } }
     return repaid
   }
@@ -148,7 +151,12 @@ enum StopRules {
   static func isShortfallCertain(
     _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
   ) -> Bool {
-    guard defaults.isInLiquidation(market.portfolios[account].key) else { return false }
+    let key = market.portfolios[account].key
+    guard defaults.isInLiquidation(key) else { return false }
+    if market.protectsBystanders {
+      let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+      if firm.isInGrace { return firm.mustStop(firm.cover(in: &market)) || defaults.owesWaterfall(key) }
+    }
     if market.hasFreshPrices(account) { return true }
     return !FirmAccount(account, trading: trading, defaults: defaults, in: &market).usable.isEmpty
   }

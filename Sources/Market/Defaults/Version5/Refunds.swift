@@ -1,0 +1,117 @@
+// What a debtor recovers goes back to those who paid for it, in the reverse order of the waterfall (CHARGE-8).
+//
+// For example, a gap leaves a debt of 220,000. The funds pay their 105,000, and the winners 115,000. The debtor's positions then
+// sell for 130,000 more than their marks. The winners get all of their 115,000 back, and the funds the other 15,000.
+//
+// The charge itself cannot wait for the sale. The winners could spend their gains in between, and a sale can take several blocks.
+//
+// Payments are recorded by payer, and not by debtor: the waterfall pays all debts together, so a recovery relieves its last layer
+// just as a smaller debt would have. The records are dropped when no debtor is left who could still repay.
+
+import Ledger
+import Primitives
+import Wire
+
+struct PaymentKey: TableKey {
+  let payer: AccountID
+  let layer: WaterfallLayer
+
+  func encode(to writer: inout WireWriter) {
+    writer.write(payer)
+    writer.write(layer.rawValue)
+  }
+}
+
+extension PaymentKey {
+  init(from reader: inout WireReader) throws(WireError) {
+    payer = try reader.readBytes32()
+    guard let layer = WaterfallLayer(rawValue: try reader.read()) else { throw reader.invalid("layer") }
+    self.layer = layer
+  }
+}
+
+private struct PaymentRecord: TableRecord {
+  let amount: Amount
+
+  init(_ amount: Amount) { self.amount = amount }
+  func encode(to writer: inout WireWriter) { writer.write(amount) }
+  init(from reader: inout WireReader) throws(WireError) { amount = max(0, try reader.read()) }
+}
+
+/// What each payer has paid in each layer for the debtors that are still in liquidation, and has not had back.
+struct WaterfallPayments: StateTables {
+  private var table: Table<PaymentKey, PaymentRecord> = Table(id: TableID(108), since: 5)
+
+  init() {}
+
+  mutating func list(_ visitor: inout some TableVisitor) { _ = visitor.list(&table) }
+
+  var count: Int { table.count }
+
+  /// A negative amount is a refund.
+  mutating func add(_ amount: Amount, by payer: AccountID, on layer: WaterfallLayer) {
+    let key = PaymentKey(payer: payer, layer: layer)
+    let total = (table[key]?.amount ?? 0).saturatingAdding(amount)
+    if total > 0 { table.put(PaymentRecord(total), for: key) } else { table.remove(key) }
+  }
+
+  /// The payers of one layer who can receive money, oldest account first.
+  fileprivate func payers(on layer: WaterfallLayer, in market: MarketState) -> [AccountAmount] {
+    var payers: [AccountAmount] = []
+    table.forEach { key, _, record in
+      guard key.layer == layer, let account = market.portfolios.find(key.payer) else { return }
+      if market.portfolios.hasRoom(account) { payers.append((account, record.amount)) }
+    }
+    return payers.sorted { $0.account < $1.account }
+  }
+
+  fileprivate mutating func removeAll() {
+    for key in table.sortedKeys() { table.remove(key) }
+  }
+}
+
+enum Refunds {
+  private static let order: [WaterfallLayer] = [.winners, .assessment, .defaultFund, .insuranceFund, .houseCapital]
+
+  /// Passes on what the insurance fund has recovered since the last call. It keeps what nobody is recorded as having paid, as
+  /// for a debt from before version 5.
+  static func pay(defaults: inout DefaultManagement, in market: inout MarketState) {
+    var left = min(defaults.budget.recovered, market.portfolios.cash(.insurance))
+    defaults.budget.recovered = 0
+    for layer in order where left > 0 && !Mutant.has(.fundsKeepRecoveries) {
+      let payers = defaults.payments.payers(on: layer, in: market)
+      let parts = ProRata.split(left, over: payers.map(\.amount))
+      for (payer, part) in zip(payers, parts) where part > 0 {
+        refund(part, to: payer.account, on: layer, defaults: &defaults, in: &market)
+        left -= part
+      }
+    }
+  }
+
+  /// Pays the last refunds of a phase, and forgets the payments once no account in liquidation owes anything.
+  static func finish(defaults: inout DefaultManagement, in market: inout MarketState) {
+    pay(defaults: &defaults, in: &market)
+    guard defaults.payments.count > 0 else { return }
+    var isAnythingOwed = false
+    defaults.liquidations.forEach { _, _, record in
+      if record.covered > 0 { isAnythingOwed = true }
+    }
+    if !isAnythingOwed { defaults.payments.removeAll() }
+  }
+
+  private static func refund(
+    _ amount: Amount, to payer: AccountIndex, on layer: WaterfallLayer, defaults: inout DefaultManagement,
+    in market: inout MarketState
+  ) {
+    let key = market.portfolios[payer].key
+    defaults.payments.add(-amount, by: key.id, on: layer)
+    guard layer != .insuranceFund else { return }
+    market.moveInLiquidation(amount, from: .insurance, to: payer)
+
+    // What came out of a member's share goes back into it, unless the member has lost its place in the fund.
+    let hasPlace = defaults.fundShares.contains(key) || defaults.fundShares.count < Limits.maxFundMembers
+    guard layer == .defaultFund, hasPlace, market.portfolios.hasRoom(.defaultFund) else { return }
+    market.portfolios.move(amount, from: payer, to: .defaultFund)
+    defaults.changeShare(of: key, by: amount, since: nil, in: &market)
+  }
+}

@@ -1,0 +1,115 @@
+// Closes what a torn-up hedge has left uncovered, so that another's default does not hand its holder a risk (STOP-13).
+//
+// For example, Carol holds a conversion: she is long ten calls, short ten puts and short ten futures, and no price can hurt her.
+// A tear-up takes three of her futures. She would now lose in a fall, perhaps while she sleeps, so the house also closes three
+// calls and three puts. What nobody buys is torn up in its turn, and may unwind the next holder. Every step lowers the open
+// interest, so the chain ends, at somebody who really held the opposite of the defaulter's risk.
+//
+// Riskless positions are restored exactly and cost their holder nothing. For any other hedge there is no exact answer, so the house
+// closes the legs that lower the margin most, until that margin is no higher than the holder had chosen.
+
+import Ledger
+import Primitives
+import Trading
+
+struct Unwinding {
+  /// Riskless holders can pass the same lots round in a circle, and unequal lot sizes can keep legs from matching. So the last of
+  /// so many attempts closes the whole expiry, both within one turn and over a holder's turns in a block.
+  private static let attemptsMax: Int = 3
+
+  private let firm: FirmAccount
+  private var isAnnounced: Bool = false
+
+  /// Judges a holder that has lost lots. If it needs a turn, records that and returns true.
+  static func review(
+    _ holder: AccountIndex, which before: LostHedges, defaults: inout DefaultManagement, in market: inout MarketState
+  ) -> Bool {
+    var lost = before
+    lost.keepHarm(to: holder, in: &market)
+    guard !lost.isEmpty else { return false }
+    let key = market.portfolios[holder].key
+    var record = defaults.lostHedges[key] ?? LostHedges()
+    record.merge(lost)
+    defaults.lostHedges.put(record, for: key)
+    return true
+  }
+
+  /// The holders whose turns an earlier block had no work left for, oldest account first.
+  static func waiting(defaults: DefaultManagement, in market: MarketState) -> [AccountIndex] {
+    var holders: [AccountIndex] = []
+    defaults.lostHedges.forEach { key, _, _ in
+      if let holder = market.portfolios.find(key.id) { holders.append(holder) }
+    }
+    return holders.sorted()
+  }
+
+  /// Unwinds a holder if that is due. Legs without a usable price are left to their owner, who may trade before one returns.
+  static func takeTurn(
+    of holder: AccountIndex, holders: inout HolderQueues, defaults: inout DefaultManagement, trading: inout Trading,
+    in market: inout MarketState
+  ) {
+    let key = market.portfolios[holder].key
+    guard defaults.lostHedges.count > 0, let lost = defaults.lostHedges.remove(key) else { return }
+    var unwinding = Unwinding(firm: FirmAccount(holder, trading: trading, defaults: defaults, in: &market))
+    defaults.budget.cures -= DefaultBudget.workPerTurn + unwinding.firm.usable.count
+    defaults.budget.unwindings[holder, default: 0] += 1
+
+    for expiry in lost.risklessExpiries {
+      unwinding.closeUnmatchedLegs(in: expiry, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+    }
+    for margin in lost.margins {
+      unwinding.restore(margin, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+    }
+    if unwinding.isAnnounced, !defaults.isInLiquidation(key) { market.emit(.liquidationEnded(account: key.id)) }
+  }
+
+  /// This does not wait for a smile to be confirmed (STOP-12). The legs are mispriced alike, so their holder loses nothing by that,
+  /// and a single step could ruin it.
+  private mutating func closeUnmatchedLegs(
+    in expiry: FeedKey, holders: inout HolderQueues, defaults: inout DefaultManagement, trading: inout Trading,
+    in market: inout MarketState
+  ) {
+    var sale = ForcedSale(of: firm, .matching, defaults: defaults, in: &market)
+    let turns = defaults.budget.unwindings[firm.account] ?? 0
+    for attempt in 1...Self.attemptsMax {
+      let positions = ExpiryPositions(of: firm.account, in: expiry, market)
+      let unmatched = positions.unmatched
+      guard !unmatched.isEmpty, unmatched.allSatisfy({ firm.usable.contains($0.of) }) else { return }
+      for leg in max(attempt, turns) >= Self.attemptsMax ? positions.all : unmatched {
+        let held = market.portfolios.held(firm.account, leg.of)
+        let lots = trading.wholeLots(Int128(leg.lots), of: leg.of, held: held, in: market)
+        close((lots, leg.of), in: &sale, holders: &holders, budget: &defaults.budget, trading: &trading, in: &market)
+      }
+    }
+  }
+
+  /// Closes one leg after another, each for as long as its lots lower the margin, until the former margin is reached.
+  private mutating func restore(
+    _ former: LostHedges.Margin, holders: inout HolderQueues, defaults: inout DefaultManagement,
+    trading: inout Trading, in market: inout MarketState
+  ) {
+    var sale = ForcedSale(of: firm, .victim, towards: .flat, defaults: defaults, in: &market)
+    for _ in 0..<ForcedSale.passesMax {
+      for number in sale.usefulLegs(onBook: false, budget: defaults.budget, trading: trading, in: &market) {
+        guard LostHedges.margin(of: firm.account, former.underlying, in: &market) > former.amount else { return }
+        guard market.marks[number].id.underlying == former.underlying else { continue }
+        let held = abs(market.portfolios.held(firm.account, number))
+        let lots = sale.usefulLots(of: number, upTo: held, at: nil, trading: trading, in: &market)
+        guard lots > 0 else { continue }
+        close((lots, number), in: &sale, holders: &holders, budget: &defaults.budget, trading: &trading, in: &market)
+      }
+    }
+  }
+
+  /// Offers the lots to the book, and tears up the rest.
+  private mutating func close(
+    _ leg: Portfolios.Lots, in sale: inout ForcedSale, holders: inout HolderQueues, budget: inout DefaultBudget,
+    trading: inout Trading, in market: inout MarketState
+  ) {
+    if !isAnnounced { StopRules.announce(.tearUp, of: firm, reward: 0, in: &market) }
+    isAnnounced = true
+    let unsold = sale.sellBeforeTearUp(leg.lots, of: leg.of, budget: &budget, trading: &trading, in: &market)
+    guard unsold > 0 else { return }
+    holders.tearUp(unsold, of: leg.of, for: firm.account, budget: &budget, trading: &trading, in: &market)
+  }
+}
