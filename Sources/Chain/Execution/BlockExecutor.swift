@@ -207,7 +207,9 @@ public struct BlockExecutor: Sendable {
 
   // MARK: Queries that refresh a cache of the clearing house
 
-  public mutating func account(_ id: AccountID) -> AccountView? { clearing.account(id) }
+  public mutating func account(_ id: AccountID, withLimits: Bool = false) -> AccountView? {
+    clearing.account(id, withLimits: withLimits)
+  }
 
   public mutating func accountSummary(_ number: Int) -> AccountSummary? {
     AccountSummary(number: number, in: &clearing)

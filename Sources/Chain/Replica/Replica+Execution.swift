@@ -32,7 +32,9 @@ extension Replica {
   public var checkedBatches: Int { mempool.checkedBatches }
 
   /// The account's view of the present state. Brings its risk arrays up to date, which no outcome sees.
-  public mutating func account(_ id: AccountID) -> AccountView? { executor.account(id) }
+  public mutating func account(_ id: AccountID, withLimits: Bool = false) -> AccountView? {
+    executor.account(id, withLimits: withLimits)
+  }
 
   /// Likewise, by the account's number.
   public mutating func accountSummary(_ number: Int) -> AccountSummary? { executor.accountSummary(number) }

@@ -269,6 +269,13 @@ public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
 /// A refusal, as the inner functions throw it.
 public struct Rejection: Error, Hashable, Sendable {
   public var code: RejectionCode
+  public let note: RuleNote
 
-  @inlinable public init(_ code: RejectionCode) { self.code = code }
+  /// Name the rule where several rules have the code.
+  @inlinable public init(_ code: RejectionCode, by rule: BindingRule? = nil) {
+    self.code = code
+    note = RuleNote(rule)
+  }
+
+  public var rule: BindingRule? { note.rule }
 }

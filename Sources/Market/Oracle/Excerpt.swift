@@ -30,6 +30,9 @@ extension Oracle {
     }
   }
 
+  /// Takes over every underlying's grace, which decides what its prices may be used for.
+  public mutating func copyGraces(from source: Oracle) { tables.graces = source.tables.graces }
+
   /// Copies the trusted rounds of an index. They count once the excerpt's indices have been rebuilt.
   public mutating func copyHistory(of underlying: UnderlyingID, from source: Oracle) {
     for round in source.trustedRounds[underlying, default: []] {

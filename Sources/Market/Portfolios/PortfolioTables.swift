@@ -117,6 +117,10 @@ extension Portfolios: StateTables {
     return part
   }
 
+  /// Gives an excerpt that is not in memory yet the house's open steps, from which its account's open gain follows
+  /// (CHARGE-1). The two share the tables until one of them writes.
+  public mutating func shareOpenSteps(of house: borrowing Portfolios) { tables.steps = house.tables.steps }
+
   /// Adds an account's records to tables that are not in memory yet.
   public mutating func load(_ record: AccountRecord, of id: AccountID, positions: [(InstrumentID, PositionRecord)]) {
     tables.accounts.load(record, for: AccountKey(id))

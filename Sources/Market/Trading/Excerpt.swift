@@ -39,6 +39,34 @@ extension Trading {
   }
 }
 
+// MARK: Judging
+
+extension Trading {
+  /// Checks an order's terms as its arrival would, and returns the instrument's state. It only reads, so it may be asked
+  /// of the replicated state.
+  public func judgeTerms(of order: PlaceOrder, _ account: AccountIndex, in market: MarketState) throws(Rejection)
+    -> InstrumentState
+  {
+    guard let number = market.marks.numbers[order.instrument] else { throw Rejection(.unknownInstrument) }
+    var order = order
+    return try checkTerms(of: &order, account, number, in: market)
+  }
+
+  /// Checks an order's risk as its arrival would. If it `fills`, also checks the taker of one fill of all of it.
+  public static func judgeRisk(
+    of order: PlaceOrder, _ account: AccountIndex, state: InstrumentState, fills: Bool, in market: inout MarketState
+  ) throws(Rejection) {
+    guard let number = market.marks.numbers[order.instrument] else { throw Rejection(.unknownInstrument) }
+    market.portfolios.beginStep()
+    let role = try admitRisk(of: order, at: (account, number), state: state, in: &market)
+    guard fills else { return }
+    let fill = Hypothesis(instrument: number, lots: order.side.sign * order.quantity, price: order.price, fills: true)
+    var check = SolvencyCheck()
+    market.include((account, role), filling: [fill], in: &check)
+    try market.require(check)
+  }
+}
+
 // MARK: Trading without a counterparty
 
 extension Trading {

@@ -110,7 +110,7 @@ extension Duty {
     try market.checkFree(account, amount)
     let owes = defaults.owesWaterfall(market.portfolios[account].key)
     guard !owes, market.portfolios.requirement(account).base.excess >= amount else {
-      throw Rejection(.insufficientMargin)
+      throw Rejection(.insufficientMargin, by: owes ? .debt : .initialMargin)
     }
     try market.requireSolvency(of: account, paying: amount, as: .onDuty, withRaise: false)
   }

@@ -28,33 +28,39 @@ extension ClearingHouse {
   ) {
     market.log.countAction()
     let sender: PortSender = PortSender(account: sent.account, key: sent.signer, transaction: hash)
-    guard let code = refusal(of: request, from: sender, account: account, by: handler) else { return }
-    market.transaction.outcome.errors.append(ActionError(action: 0, code: code))
-    market.transaction.outcome.reject(code)
+    guard let rejection = refusal(of: request, from: sender, account: account, by: handler) else { return }
+    market.transaction.outcome.errors.append(ActionError(action: 0, code: rejection.code, rule: rejection.rule))
+    market.transaction.outcome.reject(rejection.code)
   }
 
   private mutating func refusal(
     of request: PortRequest, from sender: PortSender, account: AccountIndex, by handler: PortHandler
-  ) -> RejectionCode? {
-    guard market.ownerID(of: sender.account) == AccountID(sender.key) else { return .notAuthorized }
-    guard market.mayTakeBack(account) else { return .limitReached }
+  ) -> Rejection? {
+    guard market.ownerID(of: sender.account) == AccountID(sender.key) else { return Rejection(.notAuthorized) }
+    guard market.mayTakeBack(account) else { return Rejection(.limitReached) }
     switch request.system {
-    case .swap, .link, .book: if market.isShard { return .notOnShard }
-    case .delivery: if !market.isShard { return .wrongPeer }
+    case .swap, .link, .book: if market.isShard { return Rejection(.notOnShard) }
+    case .delivery: if !market.isShard { return Rejection(.wrongPeer) }
     case .shard: break
     }
     let news: Int = progress.anchorNews.count
     progress.refusal = nil
+    var rule: BindingRule?
     let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
       let port = HousePort(pointer: house, sender: account)
       let code: RejectionCode? = port.attempt { () throws(Rejection) in
-        try handler(.request(request, from: sender), port)
+        do throws(Rejection) {
+          try handler(.request(request, from: sender), port)
+        } catch {
+          rule = error.rule
+          throw error
+        }
       }
       if code != nil || port.house.progress.refusal != nil { port.chargeRefusal(of: request) }
       return code
     }
     // Prices are applied after the cancels, so only a delivery may bring any.
     if code != nil || request.system != .delivery { progress.anchorNews.removeLast(progress.anchorNews.count - news) }
-    return code ?? progress.refusal
+    return (code ?? progress.refusal).map { Rejection($0, by: rule) }
   }
 }

@@ -89,7 +89,7 @@ extension ClearingHouse {
   mutating func run(_ transaction: Transaction, account: AccountIndex) {
     let isAtomic = transaction.mode == .allOrNothing
     guard !isAtomic || market.mayTakeBack(account) else {
-      market.refuseAll(transaction.actions, because: .limitReached, at: 0, account: account)
+      market.refuseAll(transaction.actions, because: Rejection(.limitReached), at: 0, account: account)
       return
     }
     let point = isAtomic ? savepoint() : nil
@@ -128,11 +128,11 @@ extension ClearingHouse {
         }
       } catch {
         guard let point else {
-          market.refuse(transaction.actions[index], at: place, error.code, account: account)
+          market.refuse(transaction.actions[index], at: place, error, account: account)
           continue
         }
         takeBack(to: point, of: account)
-        market.refuseAll(transaction.actions, because: error.code, at: index, account: account)
+        market.refuseAll(transaction.actions, because: error, at: index, account: account)
         return
       }
     }

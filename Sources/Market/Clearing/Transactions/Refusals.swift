@@ -4,23 +4,26 @@ import Primitives
 
 extension MarketState {
   /// Reports one refused action. A refused order also gets a line among the receipt's orders.
-  mutating func refuse(_ action: Action, at place: UInt16, _ code: RejectionCode, account: AccountIndex) {
-    transaction.outcome.errors.append(ActionError(action: place, code: code))
+  mutating func refuse(_ action: Action, at place: UInt16, _ rejection: Rejection, account: AccountIndex) {
+    let code = rejection.code
+    transaction.outcome.errors.append(ActionError(action: place, code: code, rule: rejection.rule))
     guard let order = action.singleOrder else { return }
     // A client that retries learns the number of the order that has its client id.
     let first = order.clientID.flatMap { commands.orders[AccountWord(account, $0)] } ?? 0
     transaction.outcome.orders.append(
       OrderOutcome(
         action: place, id: code == .duplicateClientId ? first : 0, clientID: order.clientID,
-        instrument: order.instrument, filled: 0, remaining: order.quantity, state: .rejected, error: code))
+        instrument: order.instrument, filled: 0, remaining: order.quantity, state: .rejected, error: code,
+        rule: rejection.rule))
   }
 
   /// Reports every action of an all-or-nothing transaction as refused, for the sake of the one at `culprit`.
-  mutating func refuseAll(_ actions: [Action], because code: RejectionCode, at culprit: Int, account: AccountIndex) {
+  mutating func refuseAll(_ actions: [Action], because cause: Rejection, at culprit: Int, account: AccountIndex) {
     for (index, action) in actions.enumerated() {
-      refuse(action, at: UInt16(truncatingIfNeeded: index), index == culprit ? code : .allOrNothing, account: account)
+      let rejection = index == culprit ? cause : Rejection(.allOrNothing)
+      refuse(action, at: UInt16(truncatingIfNeeded: index), rejection, account: account)
     }
-    transaction.outcome.reject(code)
+    transaction.outcome.reject(cause.code)
   }
 }
 

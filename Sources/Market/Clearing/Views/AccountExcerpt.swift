@@ -16,7 +16,10 @@ struct AccountExcerpt: Sendable {
   var house: ClearingHouse
 
   /// Copies an account, and also the instruments and prices that `question` refers to.
-  init(of account: AccountIndex, for question: WhatIf, from source: ClearingHouse) {
+  ///
+  /// - Parameter withChecks: Whether the engine's checks must give the same answers here as in `source`. Such an excerpt
+  ///   shares tables with `source`, so it must be gone before the next block, which would otherwise copy them.
+  init(of account: AccountIndex, for question: WhatIf, withChecks: Bool = false, from source: ClearingHouse) {
     house = ClearingHouse(checked: source.market.genesis, chain: source.market.chain)
     house.market.rulebook = source.market.rulebook.excerpt
     house.market.portfolios = source.market.portfolios.excerpt(of: account)
@@ -36,13 +39,40 @@ struct AccountExcerpt: Sendable {
     for trade in question.trades { copyInstrument(trade.instrument, from: source) }
     for order in question.orders { copyInstrument(order.instrument, from: source) }
 
+    var histories = withChecks ? Self.laggingUnderlyings(in: question, of: source) : []
     if source.market.rules.marksFollowSettlementMean {
       for underlying in Set(question.moves.map(\.underlying)) {
-        guard reachesSettlementWindow(of: underlying, after: question.moves) else { continue }
-        house.market.oracle.copyHistory(of: underlying, from: source.market.oracle)
+        if reachesSettlementWindow(of: underlying, after: question.moves) { histories.insert(underlying) }
       }
     }
+    for underlying in histories { house.market.oracle.copyHistory(of: underlying, from: source.market.oracle) }
+
+    if withChecks { shareRestrictions(of: source) }
     house.rebuildIndices(reusing: source.market.marks)
+    if withChecks {
+      let id = source.market.portfolios[account].id
+      house.market.portfolios.adoptGapExposures(of: source.market.portfolios, for: id)
+    }
+  }
+
+  /// Takes over what can refuse an action although it is no part of any margin.
+  private mutating func shareRestrictions(of source: ClearingHouse) {
+    house.defaults = source.defaults
+    house.market.reliefs = source.market.reliefs
+    house.market.payoutDebts = source.market.payoutDebts
+    house.market.oracle.copyGraces(from: source.market.oracle)
+    house.market.portfolios.shareOpenSteps(of: source.market.portfolios)
+  }
+
+  /// The underlyings in which the question trades at a price that is not current. Only the index history shows whether a
+  /// price lags behind a move (CHARGE-1).
+  private static func laggingUnderlyings(in question: WhatIf, of source: ClearingHouse) -> Set<UnderlyingID> {
+    var underlyings: Set<UnderlyingID> = []
+    for id in question.trades.map(\.instrument) + question.orders.map(\.instrument) {
+      guard let number = source.market.marks.numbers[id], source.market.countsPrice(of: number) else { continue }
+      underlyings.insert(id.underlying)
+    }
+    return underlyings
   }
 
   /// Copies an instrument with its prices, or a combo with its legs. Does nothing if it is not listed, or is here already.

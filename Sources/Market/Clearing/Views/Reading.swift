@@ -98,13 +98,23 @@ extension ClearingHouse {
   // MARK: Accounts
 
   /// Nil if there is no such account. Mutating because it may bring the risk arrays up to date, which no outcome sees.
-  public mutating func account(_ id: AccountID) -> AccountView? {
+  ///
+  /// - Parameter withLimits: Whether to fill in the view's `limits`, which costs as much as checking a few payments.
+  public mutating func account(_ id: AccountID, withLimits: Bool = false) -> AccountView? {
     guard var view = AccountView(of: id, trading: trading, in: &market) else { return nil }
     if let announced = announcedMaintenance(of: id) {
       view.margin.announcedMaintenance = announced
       view.margin.noticeEnd = marginNoticeEnd
     }
+    if withLimits { view.limits = limits(of: id) }
     return view
+  }
+
+  /// What can leave a trader's account now, and its part in the gap allowances. Nil if there is no such trader, and while a
+  /// block is open. Mutating for the same reason as `account`.
+  public mutating func limits(of id: AccountID) -> AccountLimits? {
+    guard !market.block.isOpen, !id.isReserved, let account = market.portfolios.find(id) else { return nil }
+    return AccountLimits(of: account, defaults: defaults, in: &market)
   }
 
   /// Which sub-account of whom this is; nil for a main account.

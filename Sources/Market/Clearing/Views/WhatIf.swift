@@ -9,13 +9,19 @@ import Trading
 
 extension ClearingHouse {
   /// The account before and after the changes in `question`. The state of this engine stays as it is.
-  public func whatIf(_ id: AccountID, _ question: WhatIf) throws(WhatIfFault) -> WhatIfView {
+  ///
+  /// - Parameter withVerdict: Whether to fill in the answer's `verdict`, and the `limits` of both views of the account. A pool
+  ///   sends no orders, and gets neither.
+  public func whatIf(_ id: AccountID, _ question: WhatIf, withVerdict: Bool = false) throws(WhatIfFault) -> WhatIfView {
     guard question.trades.count + question.orders.count <= WhatIf.itemsMax,
       question.moves.count <= market.terms.underlyings.count
     else { throw .tooManyItems }
     guard let account = market.portfolios.find(id), !id.isReserved || id.isPool else { throw .noAccount }
-    var excerpt = AccountExcerpt(of: account, for: question, from: self)
-    var view = try excerpt.answer(question, about: id)
+    let isJudged = withVerdict && !id.isReserved
+    var excerpt = AccountExcerpt(of: account, for: question, withChecks: isJudged, from: self)
+    guard let copy = excerpt.house.market.portfolios.find(id) else { throw .noAccount }
+    var judge = isJudged ? WhatIfJudge(of: account, in: self, as: copy) : nil
+    var view = try excerpt.answer(question, about: copy, judge: &judge)
     // The length of a notice is a parameter, and the excerpt has none.
     view.before.margin.noticeEnd = marginNoticeEnd
     view.after.margin.noticeEnd = marginNoticeEnd
@@ -25,23 +31,41 @@ extension ClearingHouse {
 
 extension AccountExcerpt {
   /// Applies the payment, then the trades and orders at present prices, and the moves last.
-  fileprivate mutating func answer(_ question: WhatIf, about id: AccountID) throws(WhatIfFault) -> WhatIfView {
-    guard let before = house.account(id), let account = house.market.portfolios.find(id) else { throw .noAccount }
+  fileprivate mutating func answer(_ question: WhatIf, about account: AccountIndex, judge: inout WhatIfJudge?)
+    throws(WhatIfFault) -> WhatIfView
+  {
+    let id = house.market.portfolios[account].id
+    let isJudged = judge != nil
+    guard let before = house.account(id, withLimits: isJudged) else { throw .noAccount }
     guard question.cash.magnitude <= Limits.maxTransfer.magnitude, house.market.portfolios.hasRoom(account) else {
       throw .badCash
     }
+    judge?.judge(cash: question.cash, in: &house)
     house.market.portfolios.move(question.cash, from: .external, to: account)
     var fees: Amount = 0
-    for trade in question.trades { fees += try suppose(trade, of: account) }
-    for order in question.orders { try suppose(order, of: account, id) }
+    for (place, trade) in question.trades.enumerated() {
+      let (number, price) = try terms(of: trade, by: account)
+      judge?.judge(trade, at: price, place: place, in: &house)
+      fees += house.trading.supposeTrade(of: trade.lots, in: number, at: price, by: account, in: &house.market)
+    }
+    for (place, order) in question.orders.enumerated() {
+      let resting = try terms(of: order, by: account)
+      judge?.judge(resting, place: place, in: &house)
+      house.trading.supposeOrder(resting, of: id, in: &house.market)
+    }
     for move in question.moves { try suppose(move) }
     house.market.refreshMarks()
-    guard let after = house.account(id) else { throw .noAccount }
-    return WhatIfView(before: before, after: after, fees: fees)
+    // The gap debts of other accounts stay as they are, also after a move.
+    if isJudged, !question.moves.isEmpty { house.market.portfolios.revalueGapDebts() }
+    if isJudged { house.market.portfolios.recordGapDebts() }
+    guard let after = house.account(id, withLimits: isJudged) else { throw .noAccount }
+    var view = WhatIfView(before: before, after: after, fees: fees)
+    view.verdict = judge?.verdict
+    return view
   }
 
-  /// Returns the fee. Margin is not checked, because the point is to see it. Only the limits that keep sums from overflowing are.
-  private mutating func suppose(_ trade: WhatIf.Trade, of account: AccountIndex) throws(WhatIfFault) -> Amount {
+  /// Margin is no fault, because the point is to see it. Only the limits that keep sums from overflowing are checked here.
+  private func terms(of trade: WhatIf.Trade, by account: AccountIndex) throws(WhatIfFault) -> (InstrumentIndex, Price) {
     let id = trade.instrument
     guard !id.isCombo, let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
     guard let markPerLot = house.market.marks[number].mark else { throw .noPrice(id) }
@@ -51,12 +75,10 @@ extension AccountExcerpt {
       house.market.portfolios[account].grossLots + Int64(trade.lots.magnitude) <= Limits.maxAccountLots,
       house.market.portfolios.hasRoom(account)
     else { throw .badQuantity(id) }
-    return house.trading.supposeTrade(of: trade.lots, in: number, at: price, by: account, in: &house.market)
+    return (number, price)
   }
 
-  private mutating func suppose(
-    _ order: WhatIf.Order, of account: AccountIndex, _ accountID: AccountID
-  ) throws(WhatIfFault) {
+  private func terms(of order: WhatIf.Order, by account: AccountIndex) throws(WhatIfFault) -> PlaceOrder {
     let id = order.instrument
     guard let number = unexpiredInstrument(id) else { throw .noInstrument(id) }
     guard house.market.marks[number].mark != nil else { throw .noPrice(id) }
@@ -69,8 +91,7 @@ extension AccountExcerpt {
     guard order.price.magnitude <= Limits.maxPrice.magnitude, order.price.isMultiple(of: Limits.pricePerLot),
       id.isCombo || order.price > 0
     else { throw .badPrice(id) }
-    let resting = PlaceOrder(instrument: id, side: order.side, quantity: order.lots, price: order.price)
-    house.trading.supposeOrder(resting, of: accountID, in: &house.market)
+    return PlaceOrder(instrument: id, side: order.side, quantity: order.lots, price: order.price)
   }
 
   private mutating func suppose(_ move: WhatIf.Move) throws(WhatIfFault) {

@@ -35,10 +35,12 @@ public struct OrderOutcome: Hashable, Sendable {
   public var remaining: Quantity
   public var state: OrderOutcomeState
   public var error: RejectionCode?
+  /// The rule behind `error`.
+  public var note: RuleNote = RuleNote()
 
   public init(
     action: UInt16, id: OrderID, clientID: UInt64?, instrument: InstrumentID, price: Price? = nil, filled: Quantity,
-    remaining: Quantity, state: OrderOutcomeState, error: RejectionCode?
+    remaining: Quantity, state: OrderOutcomeState, error: RejectionCode?, rule: BindingRule? = nil
   ) {
     self.action = action
     self.id = id
@@ -49,6 +51,7 @@ public struct OrderOutcome: Hashable, Sendable {
     self.remaining = remaining
     self.state = state
     self.error = error
+    note = RuleNote(rule)
   }
 }
 
@@ -85,12 +88,13 @@ public struct FillOutcome: Hashable, Sendable {
 public struct ActionError: Hashable, Sendable {
   public var action: UInt16
   public var code: RejectionCode
+  /// The rule behind `code`.
+  public var note: RuleNote = RuleNote()
 
-  public init(
-    action: UInt16, code: RejectionCode
-  ) {
+  public init(action: UInt16, code: RejectionCode, rule: BindingRule? = nil) {
     self.action = action
     self.code = code
+    note = RuleNote(rule)
   }
 }
 

@@ -172,6 +172,8 @@ public struct AccountView: Hashable, Sendable {
   public var protections: [ProtectionView]
   /// Q3: nil where none was set.
   public var lease: LeaseRecord?
+  /// Nil unless it was asked for, and for the house's own accounts and pools.
+  public var limits: AccountLimits?
 
   package init(
     account: AccountID, cash: Amount, positions: [PositionView], orders: [OrderView], triggers: [TriggerView],

@@ -47,6 +47,21 @@ public struct WhatIf: Hashable, Sendable {
     }
   }
 
+  /// A part of the question. Trades and orders go by their places in its lists.
+  public enum Item: Hashable, Sendable {
+    case cash
+    case trade(Int)
+    case order(Int)
+  }
+
+  /// What the engine would say to the payment, the trades and the orders, if they were sent in that order at present
+  /// prices. The moves come afterwards, and have no part in it.
+  public enum Verdict: Hashable, Sendable {
+    case accepted
+    /// The first item that would be refused.
+    case refused(Item, Rejection)
+  }
+
   /// Paid in (positive) or out.
   public var cash: Amount = 0
   public var trades: [Trade] = []
@@ -82,6 +97,8 @@ public struct WhatIfView: Hashable, Sendable {
   public var after: AccountView
   /// Of the trades, by the taker's rate.
   public var fees: Amount
+  /// Nil unless it was asked for. `after` shows the whole question, whatever the verdict is.
+  public var verdict: WhatIf.Verdict?
 
   package init(before: AccountView, after: AccountView, fees: Amount) {
     self.before = before

@@ -40,7 +40,9 @@ extension MarketState {
       let after = portfolios.requirement(party.account)
       guard after.free < 0 else { continue }
       let hasMoreRisk = after.initialWithAddOn > before.initialWithAddOn
-      if hasMoreRisk || party.account == payer && after.free < before.free { throw Rejection(.insufficientMargin) }
+      if hasMoreRisk || party.account == payer && after.free < before.free {
+        throw Rejection(.insufficientMargin, by: after.excess < 0 ? .initialMargin : .outageAddOn)
+      }
     }
   }
 

@@ -19,17 +19,19 @@ extension MarketState {
     _ account: AccountIndex, without amount: Amount, for use: PriceUse, withRaise: Bool, owesWaterfall: Bool
   ) throws(Rejection) {
     try payoutDebts.requireNone(of: portfolios[account].id)
-    guard !owesWaterfall else { throw Rejection(.insufficientMargin) }
+    guard !owesWaterfall else { throw Rejection(.insufficientMargin, by: .debt) }
     guard pricesPermit(use, account: account) else { throw Rejection(.stalePrice) }
     if Mutant.has(.payoutUnchecked) { return }
 
     var requirement = portfolios.requirement(account)
     if !withRaise { requirement = requirement.base }
-    guard requirement.excess >= amount else { throw Rejection(.insufficientMargin) }
+    guard requirement.excess >= amount else { throw Rejection(.insufficientMargin, by: .initialMargin) }
     requirement.equity -= amount
     guard hasReserve(requirement, account) else { throw Rejection(.degradedSurface) }
     // Cash that leaves must also leave the outage add-on covered (DSR-7).
-    guard requirement.free >= 0 || Mutant.has(.addOnWithdrawable) else { throw Rejection(.insufficientMargin) }
+    guard requirement.free >= 0 || Mutant.has(.addOnWithdrawable) else {
+      throw Rejection(.insufficientMargin, by: .outageAddOn)
+    }
     try requireSolvency(of: account, paying: amount, withRaise: withRaise)
   }
 }

@@ -8,6 +8,8 @@ public import Primitives
 extension MarketState {
   /// An account, with the standard by which its fills are judged.
   public typealias Party = (account: AccountIndex, role: SolvencyCheck.Role)
+  /// The party that has failed a solvency check, and why.
+  public typealias Refusal = (account: AccountIndex, rejection: Rejection)
 
   /// The party for an account whose orders are all in the book.
   public mutating func trader(_ account: AccountIndex) -> Party {
@@ -15,9 +17,7 @@ extension MarketState {
   }
 
   /// Why `taker` may not get the signed lots of `fill` from the owner of a resting order, or nil if it may.
-  public mutating func failure(of fill: Hypothesis, for taker: Party, from maker: AccountIndex)
-    -> SolvencyCheck.Failure?
-  {
+  public mutating func failure(of fill: Hypothesis, for taker: Party, from maker: AccountIndex) -> Refusal? {
     var makerRole = Mutant.has(.makerFillUnchecked) ? .covered : trader(maker).role
     // A margin raise must not keep a maker from buying in a forced sale.
     if taker.role == .forced, portfolios.coversBase(maker) { makerRole = .covered }
@@ -33,7 +33,7 @@ extension MarketState {
     var check = SolvencyCheck()
     include((maker, makerRole), filling: [makerFill], in: &check)
     include(taker, filling: [fill], in: &check)
-    return check.failure(in: &portfolios)
+    return failure(of: check)
   }
 
   /// Whether an account that does not cover its initial margin would be no worse off after the fill.
@@ -50,7 +50,7 @@ extension MarketState {
     guard !portfolios.isClearlySolvent(place.account, after: fill, parties: 1) else { return }
     var check = SolvencyCheck()
     check.include(place.account, as: .covered, fills: [fill], in: &portfolios)
-    if let failure = check.gapFailure(in: &portfolios) { throw Rejection(failure.code) }
+    if let failure = check.gapFailure(in: &portfolios) { throw Rejection(failure.code, by: .gapAllowance) }
   }
 
   /// Checks an account before cash leaves it.
@@ -60,6 +60,13 @@ extension MarketState {
     var check = SolvencyCheck(withRaise: withRaise)
     check.include(account, as: role, payment: amount, in: &portfolios)
     try require(check)
+  }
+
+  /// Whether the gap allowance lets this much cash leave an account, whatever the other rules say.
+  public mutating func hasGapRoom(_ account: AccountIndex, paying amount: Amount) -> Bool {
+    var check = SolvencyCheck()
+    check.include(account, as: .covered, payment: amount, in: &portfolios)
+    return check.gapFailure(in: &portfolios) == nil
   }
 
   /// Notes an account's present state, before an action that is judged by its result.
@@ -78,6 +85,13 @@ extension MarketState {
   }
 
   public mutating func require(_ check: SolvencyCheck) throws(Rejection) {
-    if let failure = check.failure(in: &portfolios) { throw Rejection(failure.code) }
+    if let failure = failure(of: check) { throw failure.rejection }
+  }
+
+  /// The check's failure, with the name of the rule behind it. Only a failure pays for finding the name.
+  public mutating func failure(of check: SolvencyCheck) -> Refusal? {
+    guard let (account, code) = check.failure(in: &portfolios) else { return nil }
+    guard check.marginFailure(in: &portfolios) != nil else { return (account, Rejection(code, by: .gapAllowance)) }
+    return (account, Rejection(code, by: code == .stalePrice ? .openGain : .initialMargin))
   }
 }

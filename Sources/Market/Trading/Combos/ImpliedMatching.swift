@@ -58,7 +58,7 @@ extension Trading {
     }
 
     if market.checksSolvency, let failure = solvencyFailure(of: plan, for: taker, lots: lots, in: &market) {
-      if failure.account == taker.account { taker.stop(failure.code) }
+      if failure.account == taker.account { taker.stop(failure.rejection) }
       let failedOrders = plan.filter { $0.order.account == failure.account }.map(\.order.id)
       cancelOrders(failedOrders, .margin, in: &market)
       return taker.stopped ? .unavailable : .booksChanged
@@ -71,7 +71,7 @@ extension Trading {
   /// once (COVER-3).
   private func solvencyFailure(
     of plan: [LegFill], for taker: Taker, lots: Quantity, in market: inout MarketState
-  ) -> SolvencyCheck.Failure? {
+  ) -> MarketState.Refusal? {
     var premium: Amount = 0
     for fill in plan { premium -= fill.forMaker.lots * (fill.record.price / Limits.pricePerLot) }
     let signedLots = taker.side.sign * lots
@@ -86,7 +86,7 @@ extension Trading {
       market.include((maker, .covered), filling: makerFills, in: &check)
     }
     check.include(taker.account, as: .covered, fills: [takerFill], in: &market.portfolios)
-    return check.failure(in: &market.portfolios)
+    return market.failure(of: check)
   }
 
   /// A cheap, sufficient test that spares most trades the full solvency check.

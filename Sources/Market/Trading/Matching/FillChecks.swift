@@ -73,7 +73,7 @@ extension Trading {
     if failure.account == maker.account {
       cancelOrders([maker.id], .margin, in: &market)
     } else {
-      taker.stop(failure.code)
+      taker.stop(failure.rejection)
     }
     return false
   }

@@ -30,7 +30,7 @@ struct Taker {
   /// How the solvency check judges its fills (COVER-3).
   var role: SolvencyCheck.Role = .covered
   /// Why the solvency check refused a fill.
-  private var solvencyFailure: RejectionCode?
+  private var solvencyFailure: Rejection?
 
   init(_ order: PlaceOrder, id: OrderID, account: AccountIndex, instrument: InstrumentIndex, priority: UInt64) {
     self.id = id
@@ -53,12 +53,15 @@ struct Taker {
     case .band: .outsideBand
     case .limit: .limitReached
     case .bookFull: .bookFull
-    default: solvencyFailure
+    default: solvencyFailure?.code
     }
   }
 
+  /// The rule that stopped a fill, if the solvency check did.
+  var stoppingRule: BindingRule? { stopReason == .margin ? solvencyFailure?.rule : nil }
+
   /// Ends the order because its account failed the solvency check.
-  mutating func stop(_ failure: RejectionCode) {
+  mutating func stop(_ failure: Rejection) {
     stopReason = .margin
     solvencyFailure = failure
   }

@@ -66,6 +66,20 @@ extension Trading {
 
   // MARK: Risk
 
+  /// Checks the order's risk for its account, and then for the house's gap allowance. Returns how the order's fills are
+  /// to be judged.
+  @inline(__always)
+  static func admitRisk(
+    of order: PlaceOrder, at place: OrderPlace, state: InstrumentState, in market: inout MarketState
+  )
+    throws(Rejection) -> SolvencyCheck.Role
+  {
+    let mustReduce = state == .reduceOnly || market.terms.controls.restricts(order.instrument.underlying)
+    let role = try checkRisk(of: order, place.account, place.instrument, mustReduce: mustReduce, in: &market)
+    if market.marks.countsGaps { try market.requireGapRoom(for: order.side.sign * order.quantity, at: place) }
+    return role
+  }
+
   /// Checks the age of the prices, the account's size, its margin call and its margin (rules 19 and 24). Returns how
   /// the order's fills are to be judged.
   ///
@@ -114,7 +128,7 @@ extension Trading {
       guard market.hasReserve(requirement, number, account) else { throw Rejection(.degradedSurface) }
       // An account that cannot pay the outage add-on may not add risk. Orders that were admitted earlier are exempt.
       if requirement.free < 0, !market.transaction.repricesRestingOrders, market.increasesRisk(resting, of: account) {
-        throw Rejection(.insufficientMargin)
+        throw Rejection(.insufficientMargin, by: .outageAddOn)
       }
       return .covered
     }
@@ -125,11 +139,11 @@ extension Trading {
     // The equity does not cover the order, so it is admitted only if filling it leaves the account no worse off. While
     // it rests its worst case may exceed the equity, and so each of its fills is checked separately.
     guard isReducing || market.checksSolvency || restoresHedge(order, account, number, in: &market) else {
-      throw Rejection(.insufficientMargin)
+      throw Rejection(.insufficientMargin, by: .initialMargin)
     }
     var filled = resting
     filled.fills = true
-    guard market.mayReduce(account, filled) else { throw Rejection(.insufficientMargin) }
+    guard market.mayReduce(account, filled) else { throw Rejection(.insufficientMargin, by: .initialMargin) }
     return .uncovered
   }
 

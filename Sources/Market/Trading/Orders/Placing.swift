@@ -46,7 +46,7 @@ extension Trading {
     let taker = try admitAndMatch(order, id: id, at: (account, number), placed: placed, in: &market)
     guard taker.remaining > 0 || taker.decremented > 0 else { return taker }
     takeBack(to: point, of: account, in: &market)
-    throw Rejection(.cannotFill)
+    throw Rejection(.cannotFill, by: taker.stoppingRule)
   }
 
   /// The part of `submit` that is the same for every time in force. It throws only before it has changed anything.
@@ -59,9 +59,7 @@ extension Trading {
 
     var order = order
     let state = try checkTerms(of: &order, account, number, in: market)
-    let mustReduce = state == .reduceOnly || market.terms.controls.restricts(order.instrument.underlying)
-    let role = try Self.checkRisk(of: order, account, number, mustReduce: mustReduce, in: &market)
-    if market.marks.countsGaps { try market.requireGapRoom(for: order.side.sign * order.quantity, at: numbers) }
+    let role = try Self.admitRisk(of: order, at: numbers, state: state, in: &market)
 
     // A new order's priority equals its number. An amended order keeps its number, but goes to the back of the queue.
     let priority = market.log.takeOrderNumber()

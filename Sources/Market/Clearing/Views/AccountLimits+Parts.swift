@@ -1,0 +1,32 @@
+// Gathers what binds an account from the checks themselves, and from the house's gap exposures.
+
+import MarketState
+import Primitives
+
+extension AccountLimits {
+  /// It may bring the account's risk arrays up to date.
+  init(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState) {
+    let withdrawable = Withdrawable(from: account, defaults: defaults, in: &market)
+    let exposures = market.portfolios.gapExposures
+    let debts = exposures.isEmpty ? [] : market.portfolios.gapDebts(of: account)
+    let boundsSum = market.protectsBystanders
+    let gaps = zip(exposures, debts).enumerated().map { number, gap in
+      Gap(
+        underlying: UnderlyingID(number), allowance: gap.0.allowance, debts: gap.1,
+        room: gap.0.room(boundsSum: boundsSum))
+    }
+    self.init(withdrawable: withdrawable.amount, limitedBy: withdrawable.limitedBy, gaps: gaps)
+  }
+}
+
+extension GapView {
+  /// What each exposure can still grow by before the allowance is exceeded.
+  ///
+  /// - Parameter boundsSum: Whether the two exposures together must also stay within twice the allowance (GAP-5).
+  fileprivate func room(boundsSum: Bool) -> (fall: Amount, rise: Amount) {
+    let belowFall = Int128(allowance) - Int128(fall)
+    let belowRise = Int128(allowance) - Int128(rise)
+    let belowSum = boundsSum ? belowFall + belowRise : .max
+    return (Amount(clamping: max(0, min(belowFall, belowSum))), Amount(clamping: max(0, min(belowRise, belowSum))))
+  }
+}
