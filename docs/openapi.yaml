@@ -2330,6 +2330,9 @@ components:
     Time:
       type: string
       format: date-time
+    BindingRule:
+      type: string
+      description: "The rule that refuses: cash, initialMargin, outageAddOn, reserve, openGain, stalePrice, debt or gapAllowance. Others may be added. In a receipt it stands beside a code that several rules have; it is not proven, and only the answer to the submission has it."
     ErrorDetail:
       type: object
       required: [code, message, hint]
@@ -2340,6 +2343,8 @@ components:
         code:
           type: string
           description: "A stable identifier for the error."
+        rule:
+          $ref: "#/components/schemas/BindingRule"
         message:
           type: string
         hint:
@@ -2569,6 +2574,11 @@ components:
         marketWarnings:
           type: array
           description: "Why underlyings cannot be traded, the worst first; empty while all are open. The wording may change."
+          items:
+            type: string
+        allowanceWarnings:
+          type: array
+          description: "About gap allowances that permit no leverage, or are full. Absent while there are none. The wording may change."
           items:
             type: string
         warnings:
@@ -3170,6 +3180,36 @@ components:
           description: "The real time at which the first of those notices ends."
         stopLevel:
           description: "From protocol version 4: the equity below which the house closes positions at once."
+          $ref: "#/components/schemas/Decimal"
+        withdrawable:
+          description: "The most that can be withdrawn or transferred now, under every rule of risk. The custody limits apply on top. Absent for the house's own accounts and pools, as are withdrawableLimitedBy and gaps."
+          $ref: "#/components/schemas/Decimal"
+        withdrawableLimitedBy:
+          $ref: "#/components/schemas/BindingRule"
+        gaps:
+          type: array
+          description: "By underlying. Empty before protocol version 4, and without liquidation."
+          items:
+            $ref: "#/components/schemas/AccountGap"
+    AccountGap:
+      type: object
+      required: [underlying, allowance, fallDebt, riseDebt, fallRoom, riseRoom]
+      properties:
+        underlying:
+          type: string
+        allowance:
+          $ref: "#/components/schemas/Decimal"
+        fallDebt:
+          description: "What the account would owe after a fall of up to a third."
+          $ref: "#/components/schemas/Decimal"
+        riseDebt:
+          description: "The same after a rise."
+          $ref: "#/components/schemas/Decimal"
+        fallRoom:
+          description: "By how much the debts of all accounts after a fall may still grow; 0 if the allowance is full."
+          $ref: "#/components/schemas/Decimal"
+        riseRoom:
+          description: "The same after a rise."
           $ref: "#/components/schemas/Decimal"
     Order:
       type: object
@@ -5308,6 +5348,22 @@ components:
         coversOutageAddOn:
           type: boolean
           description: "Whether it covers the outage add-on as well, which new risk and withdrawals require."
+        accepted:
+          type: boolean
+          description: "Whether the engine would accept the payment, the trades and the orders now, in that order, under all of its rules. The moves have no part in it. Absent for a pool."
+        refusal:
+          type: object
+          description: "Only if accepted is false: the first part of the question that would be refused."
+          required: [part, error]
+          properties:
+            part:
+              type: string
+              description: "cash, positions or orders"
+            index:
+              type: integer
+              description: "The index in that list, starting at 0. Absent for cash."
+            error:
+              $ref: "#/components/schemas/ErrorDetail"
         balances:
           type: object
           additionalProperties:
@@ -6299,6 +6355,8 @@ components:
         error:
           type: ["string", "null"]
           description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
+        rule:
+          $ref: "#/components/schemas/BindingRule"
         side:
           description: "buy or sell. Absent for a cancel, an amendment that did not trade, and a sealed order that neither traded nor rests. The proof does not cover the side of a sealed order without fills."
           type: string

@@ -68,7 +68,7 @@ extension AccountDocument {
       positions: view.positions.map { PositionDocument($0, underlyings: underlyings) },
       orders: view.orders.map { OrderDocument($0, underlyings: underlyings) },
       triggers: view.triggers.map { TriggerDocument($0, underlyings: underlyings) },
-      margin: MarginDocument(view.margin),
+      margin: MarginDocument(view, underlyings: underlyings),
       fees: FeesDocument(
         tier: view.fees.tier, takerPpm: view.fees.rates.taker, makerPpm: view.fees.rates.maker,
         turnover: money(view.fees.turnover), turnoverToday: money(view.fees.today)),
@@ -263,15 +263,11 @@ extension OracleDocument.Surface {
   }
 }
 
-extension ErrorDocument.Detail {
-  init(_ code: RejectionCode) {
-    self.init(code: code.name, message: code.message, hint: code.hint)
-  }
-}
-
 extension TransactionOutcome {
   /// The `error` of its receipt.
   var reportedError: RejectionCode? { rejection ?? (status == .rejected ? errors.first?.code : nil) }
+  /// The rule behind that error.
+  var reportedRule: BindingRule? { errors.first { $0.code == reportedError }?.note.rule }
   var tradingFee: Amount { fills.reduce(0) { $0.saturatingAdding($1.fee) } }
 }
 
@@ -298,7 +294,7 @@ extension ReceiptDocument {
           instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
           side: (requests.side(of: $0, fills: outcome.fills) ?? $0.side(among: restingSides))?.name,
           price: $0.price.map(money), filled: lots($0.filled), remaining: lots($0.remaining),
-          state: String(describing: $0.state), error: $0.error?.name)
+          state: String(describing: $0.state), error: $0.error?.name, rule: $0.note.rule?.rawValue)
       },
       fills: outcome.fills.map {
         FillDocument(
@@ -311,9 +307,12 @@ extension ReceiptDocument {
       combos: outcome.combos.isEmpty
         ? nil : outcome.combos.map { InstrumentName.format($0, underlyings: underlyings) },
       refused: outcome.status != .executed || outcome.errors.isEmpty
-        ? nil : outcome.errors.map { RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code)) },
+        ? nil
+        : outcome.errors.map {
+          RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code, by: $0.note.rule))
+        },
       duplicateOf: outcome.duplicateOf?.hex, sealed: outcome.sealed.map { SealedReceiptDocument($0) },
-      proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0) })
+      proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0, by: outcome.reportedRule) })
   }
 }
 

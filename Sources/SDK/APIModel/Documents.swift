@@ -40,6 +40,8 @@ public struct ErrorDocument: Codable, Sendable {
     public var hint: String
     /// ANSWER-3: the hash of the submitted transaction, if no attempt has executed it and none will.
     public var neverExecutes: String?
+    /// The `BindingRule` that refused, where the code has several. No proof covers it, and a stored receipt lacks it.
+    public var rule: String?
 
     public init(code: String, message: String, hint: String) {
       self.code = code
@@ -210,6 +212,8 @@ public struct StatusDocument: Codable, Sendable {
   public var underlyings: [UnderlyingStatus]?
   /// Why underlyings cannot be traded, the worst first. `warnings` is about the node, and does not repeat these.
   public var marketWarnings: [String]?
+  /// About gap allowances that permit no leverage, or no more. Absent while there are none.
+  public var allowanceWarnings: [String]?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String
@@ -225,7 +229,7 @@ public struct StatusDocument: Codable, Sendable {
     shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
     interchain: InterchainStatus? = nil, underlyings: [UnderlyingStatus]? = nil, marketWarnings: [String]? = nil,
-    warnings: [String], consistency: String
+    allowanceWarnings: [String]? = nil, warnings: [String], consistency: String
   ) {
     self.chainId = chainId
     self.name = name
@@ -267,6 +271,7 @@ public struct StatusDocument: Codable, Sendable {
     self.interchain = interchain
     self.underlyings = underlyings
     self.marketWarnings = marketWarnings
+    self.allowanceWarnings = allowanceWarnings
     self.warnings = warnings
     self.consistency = consistency
   }
@@ -318,6 +323,22 @@ public struct MarginDocument: Codable, Sendable {
   public var noticeEnd: String?
   /// From protocol version 4: the equity below which the house closes positions at once.
   public var stopLevel: String?
+  /// The most that can be withdrawn or transferred now, and the `BindingRule` that would refuse more. Like `gaps`, they are
+  /// absent for the house's own accounts and pools, and in the answers of releases up to 0.4.0.
+  public var withdrawable: String?
+  public var withdrawableLimitedBy: String?
+  /// By underlying. Empty where no gap allowance applies.
+  public var gaps: [AccountGapDocument]?
+}
+
+/// What an account would owe after a fall or a rise of up to a third, and what all accounts have left of the allowance.
+public struct AccountGapDocument: Codable, Sendable {
+  public var underlying: String
+  public var allowance: String
+  public var fallDebt: String
+  public var riseDebt: String
+  public var fallRoom: String
+  public var riseRoom: String
 }
 
 /// What trades cost the account today, and the turnover that decides it: of its owner, in USD at the index.
@@ -842,6 +863,8 @@ public struct ReceiptOrderDocument: Codable, Sendable {
   public var state: String
   /// Why the order was refused, or is gone, where its time in force does not say so.
   @Nullable public var error: String?
+  /// As in `ErrorDocument.Detail`. An order that was stopped after some fills has it too.
+  public var rule: String?
 }
 
 /// Where a transaction stands and what it did.

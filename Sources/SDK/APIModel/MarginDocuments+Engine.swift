@@ -5,24 +5,46 @@ import Pricing
 public import Primitives
 
 extension MarginDocument {
-  init(_ view: MarginView) {
+  init(_ account: AccountView, underlyings: [UnderlyingTerms]) {
+    let view = account.margin
     self.init(
       mode: view.mode.rawValue, equity: money(view.equity), initial: money(view.initial),
       maintenance: money(view.maintenance), excess: money(view.excess), outageAddOn: money(view.outageAddOn),
       announcedMaintenance: view.announcedMaintenance.map { money($0) },
       noticeEnd: view.noticeEnd.map { ISO8601.format($0) }, stopLevel: view.stopLevel.map { money($0) })
+    guard let limits = account.limits else { return }
+    withdrawable = money(limits.withdrawable)
+    withdrawableLimitedBy = limits.limitedBy.rawValue
+    gaps = limits.gaps.map {
+      AccountGapDocument(
+        underlying: underlyings.symbol(of: $0.underlying), allowance: money($0.allowance), fallDebt: money($0.fallDebt),
+        riseDebt: money($0.riseDebt), fallRoom: money($0.fallRoom), riseRoom: money($0.riseRoom))
+    }
+  }
+}
+
+extension MarginAnswerDocument.Refusal {
+  fileprivate init(_ item: WhatIf.Item, _ rejection: Rejection) {
+    let error = ErrorDocument.Detail(rejection.code, by: rejection.rule)
+    switch item {
+    case .cash: self.init(part: "cash", index: nil, error: error)
+    case .trade(let index): self.init(part: "positions", index: index, error: error)
+    case .order(let index): self.init(part: "orders", index: index, error: error)
+    }
   }
 }
 
 extension MarginAnswerDocument {
   public init(_ view: WhatIfView, at point: ReadPoint, underlyings: [UnderlyingTerms]) {
     self.init(
-      account: view.after.account.hex, before: MarginDocument(view.before.margin),
-      after: MarginDocument(view.after.margin), covered: view.after.margin.excess >= 0,
+      account: view.after.account.hex, before: MarginDocument(view.before, underlyings: underlyings),
+      after: MarginDocument(view.after, underlyings: underlyings), covered: view.after.margin.excess >= 0,
       coversOutageAddOn: view.after.margin.excess >= view.after.margin.outageAddOn,
       balances: ["USD": money(view.after.cash)],
       positions: view.after.positions.map { PositionDocument($0, underlyings: underlyings) }, fees: money(view.fees),
       height: point.height, stateRoot: point.stateRoot, consistency: point.consistency)
+    accepted = view.verdict.map { $0 == .accepted }
+    if case .refused(let item, let rejection) = view.verdict { refusal = Refusal(item, rejection) }
   }
 }
 

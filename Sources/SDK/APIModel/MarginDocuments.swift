@@ -40,6 +40,15 @@ public struct WhatIfDocument: Codable, Sendable {
 }
 
 public struct MarginAnswerDocument: Codable, Sendable {
+  /// The first part of the question that the engine would refuse.
+  public struct Refusal: Codable, Sendable {
+    /// The key of the question: cash, positions or orders.
+    public var part: String
+    /// The place in that list, from 0 on. Absent for cash.
+    public var index: Int?
+    public var error: ErrorDocument.Detail
+  }
+
   public var account: String
   public var before: MarginDocument
   public var after: MarginDocument
@@ -47,6 +56,9 @@ public struct MarginAnswerDocument: Codable, Sendable {
   public var covered: Bool
   /// Whether it covers the outage add-on as well, which new risk and withdrawals require.
   public var coversOutageAddOn: Bool
+  /// Whether the engine would accept the payment, the trades and the orders now, under all of its rules. Absent for a pool.
+  public var accepted: Bool?
+  public var refusal: Refusal?
   public var balances: [String: String]
   public var positions: [PositionDocument]
   /// Of the supposed trades.

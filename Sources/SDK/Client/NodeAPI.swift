@@ -150,7 +150,8 @@ public struct NodeAPI: Sendable {
   /// With a pinned group key, what the receipt's proof says in place of what the node says.
   private func verified(_ result: Submission, of bytes: [UInt8], hash: Digest) -> Submission {
     do {
-      return try pin?.provenReceipt(result.receipt, of: bytes)?.completedReceipt.map(Self.judge) ?? result
+      guard let proven = try pin?.provenReceipt(result.receipt, of: bytes)?.completedReceipt else { return result }
+      return Self.judge(proven.withRules(of: result.receipt))
     } catch {
       return Self.unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
     }
@@ -158,7 +159,7 @@ public struct NodeAPI: Sendable {
 
   private static func judge(_ receipt: JSONValue) -> Submission {
     guard receipt["status"] == "rejected" else { return Submission(receipt: receipt, failure: nil) }
-    let reason = receipt["error"]?["message"]?.string ?? receipt["error"]?["code"]?.string ?? "no reason given"
+    let reason = receipt["error"]?.refusalMessage ?? receipt["error"]?["code"]?.string ?? "no reason given"
     return Submission(
       receipt: receipt, failure: CommandFailure(.failed, "rejected: \(printable(reason))", hint: hint(receipt)))
   }
@@ -187,7 +188,7 @@ public struct NodeAPI: Sendable {
   }
 
   private static func hint(_ document: JSONValue) -> String? {
-    guard let hint = document["error"]?["hint"]?.string, !hint.isEmpty else { return nil }
+    guard let hint = document["error"]?.refusalHint, !hint.isEmpty else { return nil }
     // The node speaks of its API's parameters; here they are options.
     return printable(hint).replacing("consistency=local", with: "--consistency local")
   }

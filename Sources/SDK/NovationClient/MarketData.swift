@@ -66,6 +66,10 @@ public struct Account: Sendable, Hashable {
   public let maintenanceMargin: FixedDecimal
   /// The equity below which the house closes positions at once. Nil before protocol version 4.
   public let stopLevel: FixedDecimal?
+  /// The most that can be withdrawn or transferred now. Nil from a node that does not give it.
+  public let withdrawable: FixedDecimal?
+  /// The rule that would refuse more, such as `initialMargin` or `gapAllowance`.
+  public let withdrawableLimitedBy: String?
   /// The block after which it was read.
   public let height: UInt64
   /// The JSON that this was read from. Give it to `OfflineVerifier` if it has a proof.
@@ -77,6 +81,9 @@ public struct Account: Sendable, Hashable {
     initialMargin = try fields.object("margin").decimal("initial")
     maintenanceMargin = try fields.object("margin").decimal("maintenance")
     stopLevel = fields.object("margin").has("stopLevel") ? try fields.object("margin").decimal("stopLevel") : nil
+    let margin = fields.object("margin")
+    withdrawable = margin.has("withdrawable") ? try margin.decimal("withdrawable") : nil
+    withdrawableLimitedBy = margin.has("withdrawableLimitedBy") ? try margin.text("withdrawableLimitedBy") : nil
     height = try fields.number("height")
     self.document = document
   }

@@ -23,7 +23,9 @@ public enum NovationError: Error, Hashable, CustomStringConvertible {
     switch self {
     case .invalid(let message), .unreachable(let message), .badResponse(let message): message
     case .refused(let code, let message): "\(message) (\(code))"
-    case .rejected(let receipt): "the transaction was rejected: \(printable(receipt.rejection ?? ""))"
+    case .rejected(let receipt):
+      "the transaction was rejected: \(printable(receipt.rejection ?? ""))"
+        + (receipt.rule.map { " (\(printable($0)))" } ?? "")
     case .outcomeUnknown(let transaction, let reason): "transaction \(transaction): \(reason)"
     }
   }

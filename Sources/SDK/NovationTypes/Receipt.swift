@@ -42,6 +42,8 @@ public struct Receipt: Sendable, Hashable {
     public let state: OrderState
     /// A rejection code, if the order was rejected or its remainder could not rest.
     public let reason: String?
+    /// The rule behind `reason`, as in `Receipt.rule`.
+    public let rule: String?
 
     init(_ fields: DocumentFields) throws(MalformedField) {
       id = try fields.number("id")
@@ -50,6 +52,7 @@ public struct Receipt: Sendable, Hashable {
       remaining = try fields.decimal("remaining")
       state = try fields.name("state")
       reason = fields.has("error") ? try fields.text("error") : nil
+      rule = fields.has("rule") ? try fields.text("rule") : nil
     }
   }
 
@@ -59,6 +62,8 @@ public struct Receipt: Sendable, Hashable {
   public let height: UInt64
   /// Nil if the transaction executed. Otherwise a stable code, such as `insufficientMargin`.
   public let rejection: String?
+  /// The rule behind `rejection`, such as `gapAllowance`. It is not proven, and only the answer to a submission has it.
+  public let rule: String?
   /// With the rejection `duplicateClientId`: the earlier transaction with that client id, which may have executed.
   public let duplicateOf: String?
   /// In the order of the actions.
@@ -74,6 +79,7 @@ public struct Receipt: Sendable, Hashable {
     transaction = try fields.text("transaction")
     height = try fields.number("height")
     rejection = try fields.text("status") == "final" ? nil : try fields.object("error").text("code")
+    rule = fields.object("error").has("rule") ? try fields.object("error").text("rule") : nil
     duplicateOf = fields.has("duplicateOf") ? try fields.text("duplicateOf") : nil
     orders = try fields.list("orders", OrderResult.init)
     fills = try fields.list("fills", Fill.init)

@@ -35,6 +35,8 @@ package struct RejectionFigures {
     let name: String? = receipt["error"]?["code"]?.string ?? receipt["orders"]?.array?.first?["error"]?.string
     let code = RejectionCode.allCases.first { $0.name == name }
     if case .measure(let change) = actions.first { return Self.rule(behind: code, for: change) }
+    let rule = receipt["error"]?.bindingRule ?? receipt["orders"]?.array?.first?.bindingRule
+    if rule == .gapAllowance || rule == .openGain { return await limits(under: rule) }
     switch code {
     case .badAmount where isReversal, .duplicateReference where isReversal:
       return """
@@ -70,21 +72,38 @@ package struct RejectionFigures {
       let answer: JSONValue? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
       let addOn: String? = await outageAddOn(beside: margin, whatIf: answer)
       let raises = await MeasuresInForce(asking: api).with("kind", "margin").sentences
-      return [Self.requirement(receipt["figures"], whatIf: answer), sentence, addOn, Self.joined(raises)].compactMap {
-        $0
-      }
-      .joined(separator: " ")
+      let requirement = Self.requirement(receipt["figures"], whatIf: answer)
+      return [requirement, sentence, addOn, withdrawable(margin), Self.joined(raises)].compactMap(\.self)
+        .joined(separator: " ")
     case .badAmount:
       guard let amount, let balance = await read("accounts", account.hex)?["balances"]?["USD"]?.string else {
         return nil
       }
       return "The amount is \(Self.money(amount)) USD, and the balance is \(HumanText.decimal(balance))."
     case .stalePrice, .noMark, .instrumentNotOpen, .notReducing:
-      let place = order.map { Int($0.instrument.underlying) }
-      let symbol = terms.underlyings.enumerated().first { $0.offset == place }?.element.symbol
       return Self.joined(await MarketWarnings(asking: api, underlying: symbol).sentences)
     default: return nil
     }
+  }
+
+  /// For a rule that the margin figures would not explain.
+  private func limits(under rule: BindingRule?) async -> String? {
+    guard let margin = await read("accounts", account.hex)?["margin"] else { return nil }
+    let room = rule == .gapAllowance ? LimitsView.gapSentence(margin, symbol: symbol) : nil
+    let sentences = [withdrawable(margin), room].compactMap(\.self)
+    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+  }
+
+  /// Nil unless the request is a payment.
+  private func withdrawable(_ margin: JSONValue) -> String? {
+    guard amount != nil, let most = LimitsView.withdrawable(margin) else { return nil }
+    return "At most \(most) USD can leave the account now."
+  }
+
+  /// The underlying of the request's only order.
+  private var symbol: String? {
+    let place = order.map { Int($0.instrument.underlying) }
+    return terms.underlyings.enumerated().first { $0.offset == place }?.element.symbol
   }
 
   /// The usual hints are for traders.

@@ -1,6 +1,8 @@
 // A receipt as people read it.
 
+import APIModel
 import Clearing
+import Client
 package import Platform
 import Primitives
 
@@ -9,7 +11,7 @@ package enum ReceiptView {
     let status = receipt["status"]?.string ?? "unknown"
     var facts = Facts()
     facts.add("status", TextTable.Cell(status, colour(status)))
-    if let reason = receipt["error"]?["message"]?.string { facts.add("reason", printable(reason)) }
+    if let reason = receipt["error"]?.refusalMessage { facts.add("reason", printable(reason)) }
     facts.add("transaction", receipt["transaction"]?.string)
     facts.add("duplicate of", receipt["duplicateOf"]?.string.map(printable))
     if let sealed: JSONValue = receipt["sealed"], sealed != .null {
@@ -32,9 +34,18 @@ package enum ReceiptView {
     if !combos.isEmpty { facts.add("combo", combos.joined(separator: ", ")) }
     let legs = (receipt["legs"]?.array ?? []).map { "\($0.text("ratio")) \($0.text("instrument"))" }
     if !legs.isEmpty { facts.add("legs", legs.joined(separator: ", ")) }
+    facts.add("stopped by", stoppingRules(of: receipt))
     warn(of: receipt, in: &facts)
     if let note = receipt["note"]?.string { facts.add("note", note) }
     return facts.render(style: style) + orders(receipt, style) + fills(receipt, style) + refused(receipt, style)
+  }
+
+  /// The rules behind the reasons of its orders, where those reasons would mislead. A rejected receipt has its own reason.
+  private static func stoppingRules(of receipt: JSONValue) -> String? {
+    guard receipt.text("status") == "final" else { return nil }
+    let named = (receipt["orders"]?.array ?? []).compactMap(\.bindingRule)
+    let phrases = BindingRule.allCases.filter { named.contains($0) && $0.wording != nil }.map(\.phrase)
+    return phrases.isEmpty ? nil : phrases.joined(separator: ", ")
   }
 
   private static func warn(of receipt: JSONValue, in facts: inout Facts) {
@@ -82,7 +93,7 @@ package enum ReceiptView {
     for action in actions {
       table.add([
         TextTable.Cell("action \(action["action"]?.integer ?? 0)"),
-        TextTable.Cell(printable(action["error"]?["message"]?.string ?? "")),
+        TextTable.Cell(printable(action["error"]?.refusalMessage ?? "")),
       ])
     }
     return "\n" + table.render(style: style)
@@ -161,7 +172,10 @@ extension ReceiptView {
     guard let first = orders.first, orders.allSatisfy(isRefused),
       let code = RejectionCode.allCases.first(where: { $0.name == first.text("error") })
     else { return nil }
-    return CommandFailure(.failed, "order in \(printable(first.text("instrument"))) rejected: \(code.message)")
+    let wording = first.bindingRule?.wording
+    return CommandFailure(
+      .failed, "order in \(printable(first.text("instrument"))) rejected: \(wording?.message ?? code.message)",
+      hint: wording?.hint)
   }
 
   /// An immediate order that found nobody to trade with was taken, and has ended as it should.

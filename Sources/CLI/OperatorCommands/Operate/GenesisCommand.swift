@@ -20,8 +20,9 @@ struct GenesisCommand: ParsableCommand {
     subcommands: [Create.self, Add.self, Show.self, Check.self, GenesisInstall.self, GenesisResume.self])
 
   static func warn(about file: GenesisFile) {
-    guard let warning = file.safeguardWarning else { return }
-    Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
+    for warning in [file.safeguardWarning, file.allowanceWarning].compactMap(\.self) {
+      Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
+    }
   }
 
   struct Create: ParsableCommand {

@@ -22,7 +22,8 @@ extension QueryCommand {
                        "quantity": "1", "price": "2500"}],
            "moves": [{"underlying": "BTC", "spot": "-10%", "volatility": "5%",
                       "days": "1"}]}
-        The node evaluates it on final state with the same code that checks orders, and changes nothing.
+        The node evaluates it on final state with the same code that checks orders, and changes nothing. \
+        It also says whether it would accept the payment, trades and orders now, and if not, which rule refuses.
         """)
     @Argument(help: "Key name, address or account ID.") var account: String
     @Option(help: "Scenario file, or - for standard input.", completion: .file()) var whatIf: String?
@@ -39,7 +40,10 @@ extension QueryCommand {
       let account = try KeyLocator(socket: query.socket.socket).account(self.account).hex
       question["account"] = .string(account)
       let answer = try await query.ask(RequestPath("margin", "what-if"), .object(question))
-      query.print(answer) { MarginReport.render($0, isSupposed: whatIf != nil, moves: moves, $1) }
+      let hasRequests = ["cash", "positions", "orders"].contains { question[$0] != nil }
+      query.print(answer) {
+        MarginReport.render($0, isSupposed: whatIf != nil, hasRequests: hasRequests, moves: moves, $1)
+      }
     }
 
     /// A move as it will be read. Warns of what looks like a percentage without its sign.
@@ -112,7 +116,17 @@ enum MarginReport {
     return "maintenance \(HumanText.decimal(amount)) from \(margin.text("noticeEnd"))"
   }
 
-  static func render(_ answer: JSONValue, isSupposed: Bool, moves: [String], _ style: Style) -> String {
+  /// Whether the node would accept the requests in the question. Nil if it does not tell.
+  private static func verdict(_ answer: JSONValue) -> TextTable.Cell? {
+    guard let isAccepted = answer["accepted"]?.bool else { return nil }
+    guard !isAccepted, let refusal = answer["refusal"] else { return TextTable.Cell("yes", .green) }
+    let part = refusal.text("part") + (refusal["index"]?.integer.map { "[\($0)]" } ?? "")
+    return TextTable.Cell(printable("no, because of \(part): \(refusal["error"]?.refusalMessage ?? "")"), .red)
+  }
+
+  static func render(_ answer: JSONValue, isSupposed: Bool, hasRequests: Bool, moves: [String], _ style: Style)
+    -> String
+  {
     var facts = Facts()
     facts.add("account", answer["account"]?.string)
     guard isSupposed else {
@@ -122,8 +136,9 @@ enum MarginReport {
       }
       facts.add("stop level", stopLevel(answer["before"]))
       OutageAddOnView.add(answer["before"], to: &facts)
+      LimitsView.add(answer["before"], to: &facts)
       facts.add("margin notice", notice(answer["before"]))
-      return facts.render(style: style)
+      return facts.render(style: style) + LimitsView.gaps(answer["before"], onlyPressing: false, style)
     }
     for move in moves { facts.add("move", TextTable.Cell(move)) }
     let covered = answer["covered"]?.bool == true
@@ -132,6 +147,7 @@ enum MarginReport {
     if covered, answer["coversOutageAddOn"]?.bool == false {
       facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
     }
+    if hasRequests, let verdict = verdict(answer) { facts.add("accepted", verdict) }
     facts.add("fees", HumanText.decimal(answer.text("fees")))
     facts.add("margin notice", notice(answer["after"]))
     var table = TextTable([.init(""), .init("NOW", .decimal), .init("WHAT-IF", .decimal)])
@@ -148,9 +164,12 @@ enum MarginReport {
       table.add((["outage add-on"] + margins.map(OutageAddOnView.addOn)).map { TextTable.Cell($0) })
       table.add((["available"] + margins.map(OutageAddOnView.available)).map { TextTable.Cell($0) })
     }
+    let amounts = margins.compactMap(LimitsView.withdrawable)
+    if amounts.count == margins.count { table.add((["withdrawable"] + amounts).map { TextTable.Cell($0) }) }
     let positions = answer["positions"]?.array ?? []
     return facts.render(style: style) + "\n" + table.render(style: style)
       + (positions.isEmpty ? "" : "\n" + AccountView.positions(positions, style))
+      + LimitsView.gaps(answer["after"], onlyPressing: true, style)
   }
 }
 

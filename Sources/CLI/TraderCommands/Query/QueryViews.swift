@@ -44,6 +44,7 @@ enum AccountView {
       let excess = HumanText.decimal(margin.text("excess"))
       facts.add("excess", TextTable.Cell(excess, excess.hasPrefix("-") ? .red : nil))
       OutageAddOnView.add(margin, to: &facts)
+      LimitsView.add(margin, to: &facts)
       facts.add("margin notice", MarginReport.notice(margin))
     }
     if let fees = account["fees"] {
@@ -62,6 +63,7 @@ enum AccountView {
     }
     var text = facts.render(style: style)
     if let list = account["positions"]?.array, !list.isEmpty { text += "\n" + positions(list, style) }
+    text += LimitsView.gaps(account["margin"], onlyPressing: true, style)
     if let list = account["orders"]?.array, !list.isEmpty { text += "\n" + orders(list, style) }
     if let list = account["triggers"]?.array, !list.isEmpty { text += "\n" + triggers(list, style) }
     if let list = account["delegations"]?.array, !list.isEmpty { text += "\n" + delegations(list, style) }

@@ -26,7 +26,7 @@ enum StatusView {
   static func render(_ status: JSONValue, style: Style) -> String {
     var warnings = MarketWarnings(status: status).render(style)
     warnings += MeasuresInForce(status: status).with("kind", "margin").render(style)
-    for warning in status["warnings"]?.array ?? [] {
+    for warning in ["warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
     var facts = Facts()

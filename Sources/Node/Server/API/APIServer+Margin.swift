@@ -31,7 +31,7 @@ extension APIServer {
       try await read(try ReadOptions(request)) { replica, point in
         do throws(WhatIfFault) {
           return MarginAnswerDocument(
-            try replica.clearing.whatIf(account, question), at: point, underlyings: terms)
+            try replica.clearing.whatIf(account, question, withVerdict: true), at: point, underlyings: terms)
         } catch { throw APIError(error, account: account.hex, underlyings: terms) }
       })
   }

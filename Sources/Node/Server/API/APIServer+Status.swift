@@ -41,6 +41,8 @@ extension APIServer {
       let fallback: FallbackReport = FallbackReport(replica, host)
       let interchain: InterchainStatus = InterchainStatus(replica, genesis: info.genesis)
       let market = host.market.report(replica, host)
+      let allowances = AllowanceWarnings.sentences(
+        behind ? [] : replica.clearing.gapExposures(), underlyings: replica.clearing.terms.underlyings)
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
         outlook?.warnings ?? [], damage, host.stuckHolds, behind ? [] : interchain.warnings,
@@ -78,7 +80,8 @@ extension APIServer {
         marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) }, notices: Self.notices(replica),
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
-        underlyings: market.underlyings, marketWarnings: market.warnings, warnings: warnings, consistency: "local")
+        underlyings: market.underlyings, marketWarnings: market.warnings,
+        allowanceWarnings: allowances.isEmpty ? nil : allowances, warnings: warnings, consistency: "local")
     }
   }
 

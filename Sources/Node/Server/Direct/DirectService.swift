@@ -75,7 +75,9 @@ final class DirectService: @unchecked Sendable {
     guard exchange.handler != nil else { return }
     switch resource {
     case .account(let id):
-      guard let view = host.withReplica({ $0.account(id) }) else { return respond(to: exchange, .noAccount(id.hex)) }
+      guard let view = host.withReplica({ $0.account(id, withLimits: true) }) else {
+        return respond(to: exchange, .noAccount(id.hex))
+      }
       respond(to: exchange, about: view.orders, consistency) { [self] in documents.write(view, at: $0, totals: $1) }
     case .order(let id):
       guard let view = host.withReplica({ $0.clearing.order(id) }) else { return respond(to: exchange, .noOrder(id)) }

@@ -53,7 +53,7 @@ public struct DocumentWriter: ~Copyable {
       json.hex(first)
     }
     json.key("error")
-    if let code = outcome.reportedError { detail(code) } else { json.literal("null") }
+    if let code = outcome.reportedError { detail(code, by: outcome.reportedRule) } else { json.literal("null") }
     json.key("fee")
     json.money(outcome.tradingFee)
     list("fills", outcome.fills) { $0.append($1) }
@@ -115,6 +115,7 @@ public struct DocumentWriter: ~Copyable {
     json.money(order.price)
     json.key("remaining")
     json.lots(order.remaining)
+    append(order.note.rule)
     if let side {
       json.key("side")
       json.word(side == .buy ? "buy" : "sell")
@@ -152,19 +153,27 @@ public struct DocumentWriter: ~Copyable {
     json.key("action")
     json.number(UInt64(error.action))
     json.key("error")
-    detail(error.code)
+    detail(error.code, by: error.note.rule)
     json.close("}")
   }
 
-  private mutating func detail(_ code: RejectionCode) {
+  private mutating func detail(_ code: RejectionCode, by rule: BindingRule?) {
+    let wording = rule?.wording
     json.open("{")
     json.key("code")
     json.string(code.name)
     json.key("hint")
-    json.string(code.hint)
+    json.string(wording?.hint ?? code.hint)
     json.key("message")
-    json.string(code.message)
+    json.string(wording?.message ?? code.message)
+    append(rule)
     json.close("}")
+  }
+
+  private mutating func append(_ rule: BindingRule?) {
+    guard let rule else { return }
+    json.key("rule")
+    json.string(rule.rawValue)
   }
 
   // MARK: Accounts and orders
@@ -194,7 +203,7 @@ public struct DocumentWriter: ~Copyable {
     json.key("lease")
     if let lease = view.lease { json.encode(LeaseDocument(lease)) } else { json.literal("null") }
     json.key("margin")
-    append(view.margin)
+    append(view.margin, view.limits)
     list("orders", view.orders) { $0.append($1, total: totals[$1.id]) }
     json.key("owner")
     json.hex(view.owner)
@@ -241,7 +250,7 @@ public struct DocumentWriter: ~Copyable {
     json.close("}")
   }
 
-  private mutating func append(_ margin: MarginView) {
+  private mutating func append(_ margin: MarginView, _ limits: AccountLimits?) {
     json.open("{")
     if let announced = margin.announcedMaintenance {
       json.key("announcedMaintenance")
@@ -251,6 +260,7 @@ public struct DocumentWriter: ~Copyable {
     json.money(margin.equity)
     json.key("excess")
     json.money(margin.excess)
+    if let limits { list("gaps", limits.gaps) { $0.append($1) } }
     json.key("initial")
     json.money(margin.initial)
     json.key("maintenance")
@@ -267,6 +277,30 @@ public struct DocumentWriter: ~Copyable {
       json.key("stopLevel")
       json.money(level)
     }
+    if let limits {
+      json.key("withdrawable")
+      json.money(limits.withdrawable)
+      json.key("withdrawableLimitedBy")
+      json.string(limits.limitedBy.rawValue)
+    }
+    json.close("}")
+  }
+
+  private mutating func append(_ gap: AccountLimits.Gap) {
+    let symbol = underlyings.symbol(of: gap.underlying)
+    json.open("{")
+    json.key("allowance")
+    json.money(gap.allowance)
+    json.key("fallDebt")
+    json.money(gap.fallDebt)
+    json.key("fallRoom")
+    json.money(gap.fallRoom)
+    json.key("riseDebt")
+    json.money(gap.riseDebt)
+    json.key("riseRoom")
+    json.money(gap.riseRoom)
+    json.key("underlying")
+    json.string(symbol)
     json.close("}")
   }
 

@@ -61,11 +61,14 @@ class OrderResult:
     filled: Decimal
     remaining: Decimal
     error: str | None
+    # The rule behind `error`, as in `Receipt.rule`.
+    rule: str | None = field(default=None, compare=False)
 
     @classmethod
     def read(cls, row: Document) -> Self:
         price, filled, remaining = _optional(decimal, row["price"]), decimal(row["filled"]), decimal(row["remaining"])
-        return cls(int(row["id"]), row["instrument"], row["state"], price, filled, remaining, row["error"])
+        rule = _optional(str, row.get("rule"))
+        return cls(int(row["id"]), row["instrument"], row["state"], price, filled, remaining, row["error"], rule)
 
 
 @dataclass(frozen=True)
@@ -105,6 +108,15 @@ class Receipt:
             envelope=_optional(lambda sealed: str(sealed["state"]), document.get("sealed")),
             document=document,
         )
+
+    @property
+    def rule(self) -> str | None:
+        """The rule behind `rejection`, such as `gapAllowance`, where several rules have that code.
+
+        No proof covers it, and only the answer to a submission has it.
+        """
+        error = self.document.get("error")
+        return _optional(str, error.get("rule")) if isinstance(error, dict) else None
 
 
 @dataclass(frozen=True)
@@ -163,6 +175,10 @@ class Account:
     document: Document = field(repr=False, compare=False)
     # The equity below which the house closes positions at once. None before protocol version 4.
     stop_level: Decimal | None = None
+    # The most that can be withdrawn or transferred now, and the rule that would refuse more, such as `gapAllowance`.
+    # None from a node that does not give them. `details.margin.gaps` has the gap debts and the room left.
+    withdrawable: Decimal | None = None
+    withdrawable_limited_by: str | None = None
 
     @classmethod
     def read(cls, document: Document) -> Self:
@@ -170,7 +186,10 @@ class Account:
             decimal(document["margin"][key]) for key in ("equity", "initial", "maintenance")
         )
         stop = decimal(document["margin"]["stopLevel"]) if "stopLevel" in document["margin"] else None
-        return cls(int(document["height"]), Holdings.read(document), equity, initial, maintenance, document, stop)
+        withdrawable = _optional(decimal, document["margin"].get("withdrawable"))
+        limit = _optional(str, document["margin"].get("withdrawableLimitedBy"))
+        height, holdings = int(document["height"]), Holdings.read(document)
+        return cls(height, holdings, equity, initial, maintenance, document, stop, withdrawable, limit)
 
     @cached_property
     def details(self) -> AccountDetails:

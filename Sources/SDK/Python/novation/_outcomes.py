@@ -6,12 +6,17 @@ from ._transaction import Transaction
 
 
 class Rejected(NovationError):
-    """The transaction is in a final block, and did not execute. `code` is its rejection code."""
+    """The transaction is in a final block, and did not execute. `code` is its rejection code.
+
+    `rule` names the rule that refused, such as `gapAllowance`, where several rules have that code.
+    """
 
     def __init__(self, receipt: Receipt) -> None:
-        super().__init__(f"transaction {receipt.transaction} was rejected: {receipt.rejection}")
+        rule = f" ({receipt.rule})" if receipt.rule else ""
+        super().__init__(f"transaction {receipt.transaction} was rejected: {receipt.rejection}{rule}")
         self.receipt: Receipt = receipt
         self.code: str = receipt.rejection or ""
+        self.rule: str | None = receipt.rule
 
 
 class Unknown(NovationError):

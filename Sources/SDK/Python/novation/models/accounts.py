@@ -56,7 +56,20 @@ class WaitingTrigger(Model):
     label: int | None
 
 
+class AccountGap(Model):
+    """What the account would owe after a move of up to a third, and what all accounts have left of the allowance."""
+
+    underlying: str
+    allowance: Decimal
+    fall_debt: Decimal
+    rise_debt: Decimal
+    fall_room: Decimal
+    rise_room: Decimal
+
+
 class Margin(Model):
+    """`withdrawable` is what can leave the account under all rules, and may be less than `excess`."""
+
     mode: str
     equity: Decimal
     initial: Decimal
@@ -66,6 +79,9 @@ class Margin(Model):
     announced_maintenance: Decimal | None
     notice_end: datetime | None
     stop_level: Decimal | None
+    withdrawable: Decimal | None = None
+    withdrawable_limited_by: str | None = None
+    gaps: list[AccountGap] = field(default_factory=list)
 
 
 class FeeTier(Model):
@@ -143,13 +159,32 @@ class AccountDetails(Model):
     lease: ActiveLease | None
 
 
+class RefusalReason(Model):
+    code: str
+    rule: str | None
+    message: str
+    hint: str
+
+
+class WhatIfRefusal(Model):
+    """`part` is cash, positions or orders, and `index` the place among the positions or orders."""
+
+    part: str
+    index: int | None
+    error: RefusalReason
+
+
 class WhatIf(Model):
+    """`accepted` says whether the payment, trades and orders would pass all rules now. `covered` is only one rule."""
+
     before: Margin
     after: Margin
     covered: bool
     covers_outage_add_on: bool
     positions: list[MarkedPosition]
     fees: Decimal
+    accepted: bool | None = None
+    refusal: WhatIfRefusal | None = None
 
 
 class GreeksTotal(Model):

@@ -1,0 +1,73 @@
+// Words for a refusal whose code has several rules behind it.
+//
+// The message and hint of a code never change, because verifiers recompute them from a receipt's proof. These words
+// replace them wherever nothing is to be verified.
+
+public import ClearingModel
+
+extension BindingRule {
+  /// Why the rule refused, and what a trader can do about it. Nil where the code's own words say that.
+  public var wording: (message: String, hint: String)? {
+    switch self {
+    case .gapAllowance:
+      (
+        "The gap allowance has no room for the debt that a move of a third would leave.",
+        "Deposit funds, reduce the size, or hedge first. `novation query margin NAME` shows the withdrawable amount, the gap debts and the room left."
+      )
+    case .outageAddOn:
+      (
+        "Equity would not cover the initial margin and the outage add-on.",
+        "Deposit funds, cancel orders or reduce positions; `novation query margin NAME` shows the add-on and the withdrawable amount."
+      )
+    case .openGain:
+      (
+        "A gain at prices that are not usable yet does not count as margin.",
+        "Wait for the next usable price, or reduce the size; `novation query margin NAME` shows the withdrawable amount."
+      )
+    case .debt:
+      (
+        "Others have paid a debt of the account, and nothing leaves it until they are repaid.",
+        "Deposit funds; `novation query liquidations` shows the account."
+      )
+    case .cash, .initialMargin, .reserve, .stalePrice: nil
+    }
+  }
+
+  /// It completes "limited by".
+  public var phrase: String {
+    switch self {
+    case .cash: "the cash balance"
+    case .initialMargin: "the initial margin"
+    case .outageAddOn: "the outage add-on"
+    case .reserve: "the reserve for a degraded surface"
+    case .openGain: "a gain at prices that are not usable yet"
+    case .stalePrice: "prices that are not usable now"
+    case .debt: "a debt"
+    case .gapAllowance: "the gap allowance"
+    }
+  }
+}
+
+extension ErrorDocument.Detail {
+  init(_ code: RejectionCode, by rule: BindingRule?) {
+    let wording = rule?.wording
+    self.init(code: code.name, message: wording?.message ?? code.message, hint: wording?.hint ?? code.hint)
+    self.rule = rule?.rawValue
+  }
+
+  fileprivate mutating func useWordsOfCode() {
+    guard rule != nil, let known = RejectionCode.allCases.first(where: { $0.name == code }) else { return }
+    message = known.message
+    hint = known.hint
+  }
+}
+
+extension ReceiptDocument {
+  /// Adds the proof, and puts back the messages and hints that a verifier expects. The names of the rules stay.
+  public mutating func attach(_ proof: CertificateDocument?) {
+    self.proof = proof
+    guard proof != nil else { return }
+    error?.useWordsOfCode()
+    for index in (refused ?? []).indices { refused?[index].error.useWordsOfCode() }
+  }
+}
