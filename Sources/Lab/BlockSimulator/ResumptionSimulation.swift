@@ -1,4 +1,4 @@
-// RESUME-5 to RESUME-7: a network loses blocks in which a bank has paid, and the payees try to be paid again.
+// RESUME-5 to RESUME-7 and RESUME-10: a network loses blocks in which a bank has paid, and the payees try to be paid again.
 
 import Clearing
 import Execution
@@ -8,6 +8,7 @@ import Sodium
 
 package final class ResumptionSimulation {
   private static let grace: Timestamp = 5 * Duration64.second
+  private static let delay: Timestamp = 3 * Duration64.second
   private static let secret: Digest = Digest(words: (1, 2, 3, 4))
 
   private let network: SimulatedNetwork
@@ -47,14 +48,26 @@ package final class ResumptionSimulation {
     return simulation.violations + simulation.network.violations()
   }
 
-  private init(seed: UInt64, version: ProtocolVersion) {
+  /// RESUME-10: a thief has a withdrawal of all its cash waiting. In the lost blocks it cancels that and is paid a small one.
+  package static func runWithHeldWithdrawal(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> [String]
+  {
+    let simulation = ResumptionSimulation(seed: seed, version: version, delay: delay)
+    simulation.loseCancellation(by: simulation.thieves[0])
+    simulation.awaitHeldWithdrawal(of: simulation.thieves[0])
+    return simulation.violations + simulation.network.violations()
+  }
+
+  /// Large withdrawals wait for `delay`.
+  private init(seed: UInt64, version: ProtocolVersion, delay: Timestamp = 0) {
     dice = Dice(SeededRandom(seed: seed))
     hasSources = seed % 2 == 1
-    var custody = CustodyTerms(sources: ["setup", "bank"])
-    (custody.accountDaily, custody.networkDaily, custody.delay) = (dollars(10_000_000), dollars(100_000_000), 0)
+    var custody = CustodyTerms(sources: hasSources ? ["setup", "bank"] : [])
+    custody.accountDaily = dollars(10_000_000)
+    custody.networkDaily = dollars(100_000_000)
+    custody.delay = delay
     network = SimulatedNetwork("a", clock: VirtualClock()) {
       $0.version = version
-      $0.market.custody = seed % 2 == 1 ? custody : nil
+      $0.market.custody = custody.sources.isEmpty && delay == 0 ? nil : custody
       $0.market.liquidation.grace = Self.grace
     }
   }
@@ -145,6 +158,32 @@ package final class ResumptionSimulation {
     require(payAuthorised().isEmpty, "RESUME-7: margin was paid out twice")
     checkBalance(of: thief)
     require(network.cash(SystemAccount.fees.id) >= 0, "RESUME-7: the house has paid for a thief")
+  }
+
+  // MARK: Phases with a held withdrawal
+
+  private func loseCancellation(by thief: Signer) {
+    balances[thief.account] = network.cash(thief.account)
+    let number = network.house.statistics.nextWithdrawal
+    withdraw(network.cash(thief.account), by: thief)
+    let height = network.height
+    perform(.cancelWithdrawal(number: number), by: thief)
+    withdraw(dice.number(in: dollars(1_000)...dollars(90_000)), by: thief)
+    missed = payAuthorised().map { payout($0.number, $0.record) }
+    require(missed.count == 1, "the small withdrawal was not paid at once")
+    network.resume(after: height) { $0.resumeAttempt = 1 }
+    for step in missed { book(step) }
+    require(network.cash(SystemAccount.fees.id) < 0, "the house has advanced nothing")
+  }
+
+  private func awaitHeldWithdrawal(of thief: Signer) {
+    book(.attest(ReconciliationStep.finish.attestation))
+    if dice.chance(50) { network.rollBack() } else { network.restart() }
+    book(.attest(ReconciliationStep.finish.attestation))
+    network.advance(by: Self.delay + Duration64.second)
+    require(payAuthorised().isEmpty, "RESUME-10: a debtor was paid")
+    checkBalance(of: thief)
+    require(network.cash(SystemAccount.fees.id) >= 0, "RESUME-10: the house has paid for a thief")
   }
 
   // MARK: Traders

@@ -85,6 +85,8 @@ extension Custody {
       guard record.isAuthorised(at: market.now) else { throw Rejection(.notDue) }
     case .payment(let number, paid: false):
       guard let record = withdrawal(number) else { throw Rejection(.unknownWithdrawal) }
+      // A held withdrawal has no payment period, and the hold cannot end without an answer for this one (RESUME-10).
+      if awaitsReport(number, record, in: market) { return }
       // The source may pay until the period ends, so only then is it certain that nothing was paid.
       guard market.now > record.payableUntil else { throw Rejection(.notDue) }
     }

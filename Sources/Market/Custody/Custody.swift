@@ -11,7 +11,7 @@
 //   which it may be paid. Until then it *waits*, and its account can cancel it.
 // - A chain that is *resumed* from an older state has forgotten withdrawals that a source may already have paid. The *payout
 //   hold* freezes cash until those payments are *reconciled*, which books them again. An account that can no longer cover one
-//   owes a *payout debt*.
+//   owes a *payout debt*, which is taken from its waiting withdrawals before any of them is paid.
 //
 // What it may touch
 // - It alone writes the tables of attestations, sources, booked deposits, open withdrawals, daily outflows and solvency.

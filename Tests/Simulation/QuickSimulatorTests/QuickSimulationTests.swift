@@ -31,6 +31,11 @@ import Testing
     #expect(ResumptionSimulation.runWithDebtor(seed: 2, version: 3).contains("RESUME-7: margin was paid out twice"))
   }
 
+  @Test(arguments: [1, 2] as [UInt64]) func `RESUME-10 From version 5, a held withdrawal pays no debtor`(seed: UInt64) {
+    #expect(ResumptionSimulation.runWithHeldWithdrawal(seed: seed) == [])
+    #expect(ResumptionSimulation.runWithHeldWithdrawal(seed: seed, version: 4).contains("RESUME-10: a debtor was paid"))
+  }
+
   @Test(arguments: [MemberConduct.honest, .silent]) func aPrivateBookPaysItsClients(conduct: MemberConduct) {
     var options = WorldOptions(seed: 1, books: BookOptions(members: [conduct]))
     options.faultySteps = 30

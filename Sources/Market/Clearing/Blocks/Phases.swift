@@ -118,7 +118,7 @@ extension ClearingHouse {
     market.commands.expire(at: now, accounts: &market.portfolios) { id in
       trading.tables.orders.contains(OrderKey(id)) || trading.tables.triggers.contains(OrderKey(id))
     }
-    custody.authoriseWithdrawals(in: market)
+    custody.authoriseWithdrawals(in: &market)
     trading.endTimedOrders(in: &market)
     trading.endLeases(in: &market)
     trading.forgetAcceptances(in: market)

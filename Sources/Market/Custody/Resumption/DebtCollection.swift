@@ -39,12 +39,18 @@ extension Custody {
       guard let account = market.portfolios.find(id), market.pricesPermit(.irreversible, account: account) else {
         continue
       }
-      let debt = market.payoutDebts[id]
-      let payable = Self.payablePart(of: debt, by: account, defaults: defaults, in: &market)
-      guard payable > 0 else { continue }
-      market.payoutDebts.reduce(by: payable, for: id)
-      Self.payFromFees(-payable, to: account, in: &market)
+      Self.collectDebt(of: account, defaults: defaults, in: &market)
     }
+  }
+
+  /// The account pays the fee account as much of its debt as it can spare.
+  static func collectDebt(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState) {
+    let id = market.portfolios[account].id
+    let debt = market.payoutDebts[id]
+    let payable = payablePart(of: debt, by: account, defaults: defaults, in: &market)
+    guard payable > 0 else { return }
+    market.payoutDebts.reduce(by: payable, for: id)
+    payFromFees(-payable, to: account, in: &market)
   }
 
   /// As much of `amount` as the account can spare, halved until paying it passes the solvency check.

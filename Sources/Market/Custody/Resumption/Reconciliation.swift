@@ -19,7 +19,7 @@ extension Custody {
   {
     let held = -Int128(market.portfolios.cash(.external))
     switch step {
-    case .finish: return
+    case .finish: return try requireReportsOnDebtors(in: market)
     case .payout(let source, let number, _, let amount):
       guard market.terms.pays(from: source) else { throw Rejection(.unknownSource) }
       guard number >= hold.firstLost, number < hold.firstNew, withdrawal(number) == nil else {
@@ -55,7 +55,9 @@ extension Custody {
     in market: inout MarketState
   ) throws(Rejection) {
     switch step {
-    case .finish: endHold(trading: &trading, in: market)
+    case .finish:
+      collectFromHeldWithdrawals(defaults: defaults, in: &market)
+      endHold(trading: &trading, in: market)
     case .correction(_, let id, let amount):
       let account = try book(amount, for: id, as: hold.reference(of: step), in: market)
       if amount > 0 {

@@ -10,10 +10,17 @@ public import Primitives
 extension Custody {
   /// At the beginning of a block, authorises the withdrawals whose time has come, the earliest first. Large ones get half of the
   /// network's daily limit. The first that a day cannot take is the first of the next day (CUSTODY-6).
-  public mutating func authoriseWithdrawals(in market: MarketState) {
+  public mutating func authoriseWithdrawals(in market: inout MarketState) {
     guard let terms = market.terms.custody else { return }
     let now = market.now
     for (number, var record) in takeWaitingWithdrawals(until: now) {
+      // A hold that ended under version 4 can have left a debtor with a waiting withdrawal (RESUME-10).
+      if Self.isWithheld(record, in: market) {
+        // It was never authorised, so it must not leave the network's daily total as if it had counted there.
+        record.payableFrom = .max
+        close(number, record, paid: false, in: &market)
+        continue
+      }
       let networkTotal = outflow(of: Self.networkID).amount(on: Self.day(of: now)) + record.amount
       // A small amount that had to wait keeps its access to the half that large ones cannot take (OUTFLOW-1).
       let isSmall = market.rules.delaysWithdrawalsAcrossAccounts && record.amount < terms.largeFrom

@@ -264,6 +264,7 @@ extension Mutant {
     case .resumedPayoutNotHeld, .lostPayoutRepeatable: .script { CustodyScenario.resumption.violation() }
     case .resumedNumbersRepeat, .holdLetsCashMove, .holdLetsHouseLiquidate: .script { resumptionAmongThieves() }
     case .unpaidDebitForgiven: .script { resumptionWithDebtor() }
+    case .heldWithdrawalPaysDebtor: .script { resumptionWithHeldWithdrawal() }
     case .repairTrustsOnePeer: .script { repairAmongLiars() }
     case .delayedWithdrawalPaid: .script { CorrectionScenario.lateLimits.violation() }
     case .signedAccountReversed: .script { CorrectionScenario.claimedAccounts.violation() }
