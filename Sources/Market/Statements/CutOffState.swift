@@ -2,7 +2,7 @@
 
 import Clearing
 import Ledger
-import Primitives
+public import Primitives
 public import Wire
 
 public struct CutOffState: WireCodable, Equatable, Sendable {
@@ -11,12 +11,26 @@ public struct CutOffState: WireCodable, Equatable, Sendable {
   let openInterest: Quantity
   /// A bit for each account number.
   let collateralised: [UInt8]
-  /// Those of `Valuer.tables`, and one instrument of each settled expiry, ascending.
+  /// Those of `Valuer.tables`, the payout debts, and one instrument of each settled expiry, ascending.
   let records: [RecordChange]
 
   func isCollateralised(_ number: Int) -> Bool {
     number / 8 < collateralised.count && collateralised[number / 8] & (1 << (number % 8)) != 0
   }
+
+  /// What accounts owe for the dropped blocks of a resumed chain (RESUME-7). Nil in a state that release 0.4.0 has stored.
+  public var payoutDebts: [AccountID: Amount]? {
+    var debts: [AccountID: Amount] = [:]
+    for record in records where record.table == PayoutDebts.tableID {
+      guard let key = try? WireReader.decode(AccountKey.self, from: record.key) else { return nil }
+      var reader = WireReader(record.value ?? [])
+      debts[key.id] = try? reader.read() as Amount
+    }
+    return debts.removeValue(forKey: Self.debtsMarker.id) == nil ? nil : debts
+  }
+
+  /// Tells a state without debtors from one that was stored without its debts. No house account can have a real debt.
+  static var debtsMarker: AccountKey { AccountKey(SystemAccount.external.id) }
 
   var settlementPrices: [FeedKey: Price] {
     var prices: [FeedKey: Price] = [:]

@@ -8,7 +8,8 @@ import Wire
 public struct CutOffTracker: Sendable {
   /// Those that it reads, ascending.
   public static let tables: [TableID] =
-    Valuer.tables.union([ClearingTable.accounts, ClearingTable.instruments, ClearingTable.solvency]).sorted()
+    Valuer.tables
+    .union([ClearingTable.accounts, ClearingTable.instruments, ClearingTable.solvency, PayoutDebts.tableID]).sorted()
 
   private static let history: TableID = Oracle().tables.history.id
   /// Where an `AccountRecord` has `isCollateralised`. Every trade changes accounts, so they are not decoded.
@@ -20,6 +21,8 @@ public struct CutOffTracker: Sendable {
 
   public init() {
     for table in Self.tables { records[Int(table.rawValue)] = [:] }
+    let noDebt = [UInt8](repeating: 0, count: MemoryLayout<Amount>.size)
+    records[Int(PayoutDebts.tableID.rawValue)] = [CutOffState.debtsMarker.wireBytes: noDebt]
   }
 
   public mutating func follow(_ changes: [RecordChange]) {

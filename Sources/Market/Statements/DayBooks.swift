@@ -88,7 +88,7 @@ public struct DayBooks: Sendable {
     guard open.reduce(0, { $0 &+ longs[$1.id, default: 0] }) == state.openInterest else { throw .positions }
     // SETTLE-2: the variation account also carries an expiry that is partly paid.
     guard open.count < held.count || entries &+ self[.variation].closing == 0 else { throw .positions }
-    let market = state.records.filter { $0.table != ClearingTable.instruments }
+    let market = state.records.filter { $0.table != ClearingTable.instruments && $0.table != PayoutDebts.tableID }
     guard let valuer = Valuer(genesis: genesis, records: market, instruments: held) else { throw .prices }
     return valuer
   }

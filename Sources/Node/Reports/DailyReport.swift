@@ -60,7 +60,10 @@ public struct DailyReport {
       throw Self.inconsistent("the \(error) that follow from the ledger's events differ from those of its state")
     }
     let summary = ReportSummary(day, books, chain: genesis.chain)
-    try writer.write(summary, books, at: state, valuer) {
+    // Only a resumed chain can have payout debts.
+    let debts = genesis.resume == nil ? [:] : state.payoutDebts
+    if debts == nil { warn("release 0.4.0 stored this cut-off without the payout debts, so their column is empty") }
+    try writer.write(summary, books, at: state, valuer, debts: debts) {
       progress.update(done: $0, of: summary.accountCount, "accounts")
     }
     if let gap = day.gap(in: FileAccess.names(in: directory)) {

@@ -47,6 +47,11 @@ struct JournalFile {
     }
   }
 
+  /// A payout debt moves no cash until it is collected, so it is a comment and changes no balance.
+  func note(debt: Amount, of statement: Statement) throws {
+    try file.line("\n; payoutDebt \(Self.name(of: statement)) \(dollars(debt)) USD")
+  }
+
   func end() throws {
     try file.line("\n\(date) the books balance")
     for account in [Self.opening] + Self.clearing { try file.line("    \(account)  0 USD = 0 USD") }

@@ -9,7 +9,7 @@ public enum ReportFormat: String, CaseIterable, Sendable { case csv, json, journ
 final class ReportWriter {
   private static let cash: [String] = ["opening"] + CashMovement.Kind.allCases.map { "\($0)" } + ["closing"]
   private static let accountColumns: [String] =
-    ["address"] + cash + ["equity", "initialMargin", "maintenanceMargin", "outageAddOn"]
+    ["address"] + cash + ["equity", "initialMargin", "maintenanceMargin", "outageAddOn", "payoutDebt"]
   private static let positionColumns: [String] = ["instrument", "quantity", "markPrice", "value"]
   private static let balanceColumns: [String] = ["name"] + cash + ["debit", "credit"]
 
@@ -53,8 +53,10 @@ final class ReportWriter {
     }
   }
 
+  /// Without `debts`, their column stays empty.
   func write(
-    _ summary: ReportSummary, _ books: DayBooks, at state: CutOffState, _ valuer: Valuer, progress: (Int) -> Void
+    _ summary: ReportSummary, _ books: DayBooks, at state: CutOffState, _ valuer: Valuer, debts: [AccountID: Amount]?,
+    progress: (Int) -> Void
   ) throws {
     try summaryFile.row(["name", "value"])
     try json?.line("{")
@@ -68,7 +70,7 @@ final class ReportWriter {
     var done = 0
     try books.forEachClient(at: state, valuer) { statement, margin in
       done += 1
-      try add(statement, margin, valuer)
+      try add(statement, margin, valuer, debt: debts?[statement.account, default: 0])
       try json?.line(done < summary.accountCount ? "," : "")
       if done.isMultiple(of: 500) { progress(done) }
     }
@@ -109,13 +111,14 @@ final class ReportWriter {
     try json?.line(ending)
   }
 
-  private func add(_ statement: Statement, _ margin: Requirement, _ valuer: Valuer) throws {
+  private func add(_ statement: Statement, _ margin: Requirement, _ valuer: Valuer, debt: Amount?) throws {
     let (hex, address) = (statement.account.hex, statement.account.address)
     let margins = [margin.equity, margin.initial, margin.maintenance, margin.outageAddOn].map(dollars)
-    let cells = [address] + Self.cash(of: statement) + margins
+    let cells = [address] + Self.cash(of: statement) + margins + [debt.map(dollars) ?? ""]
     // A spreadsheet would take some IDs for numbers.
     try accounts?.row(["0x" + hex] + cells)
     try journal?.add(statement)
+    if let debt, debt > 0 { try journal?.note(debt: debt, of: statement) }
     json?.add("{\"account\":\"\(hex)\",")
     json?.members(Self.accountColumns, cells)
     json?.add(",\"positions\":[")

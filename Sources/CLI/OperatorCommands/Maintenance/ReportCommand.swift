@@ -18,7 +18,7 @@ struct DailyReportCommand: ParsableCommand {
     abstract: "Write a day's statements, trial balance and custodian's total; the node may be running.",
     discussion: """
       A day is the 24 hours of market time before its cut-off. Its folder has each account's balances, movements, \
-      positions and margin as CSV and JSON, and a journal for hledger. Every node writes the same bytes. A day that \
+      positions, margin and debt as CSV and JSON, and a journal for hledger. Every node writes the same bytes. A day that \
       is unfinished or partly pruned is refused. See docs/spec/operations/reports.md.
       """)
 

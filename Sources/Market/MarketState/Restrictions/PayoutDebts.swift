@@ -8,7 +8,10 @@ public import Primitives
 import Wire
 
 public struct PayoutDebts: StateTables {
-  private var table: Table<AccountKey, DebtRecord> = Table(id: TableID(118), since: 4)
+  /// Its keys are `AccountKey`s, and each of its records is one `Amount`.
+  public static var tableID: TableID { TableID(118) }
+
+  private var table: Table<AccountKey, DebtRecord> = Table(id: PayoutDebts.tableID, since: 4)
 
   public init() {}
 

@@ -90,6 +90,21 @@ private struct Stop: TableVisitor {
     for cutOff in stops.prefix(2) { try close(from: stops[0], to: cutOff, newest: stops[2], blocks) }
   }
 
+  @Test func `REPORT-2: a cut-off keeps the payout debt that was collected after it`() throws {
+    let network = SimulatedNetwork("a", clock: VirtualClock())
+    let debtor = network.traders[0].account
+    network.resume { $0.resumeAttempt = 1 }
+    let debit = ReconciliationStep.correction(number: 1, account: debtor, amount: -dollars(1_000_100))
+    for step in [debit, .finish] { #expect(network.send(.attest(step.attestation), by: network.custodian) == nil) }
+    let owing = Stop(network.house, after: network.blocks.count)
+    #expect(network.send(.transfer(to: debtor, amount: dollars(500)), by: network.traders[1]) == nil)
+    network.advance(by: 2 * Duration64.second)
+    let newest = Stop(network.house, after: network.blocks.count)
+    try close(from: nil, to: owing, newest: newest, network.blocks.map(\.events))
+    #expect(try owing.state().payoutDebts == [debtor: dollars(100)])
+    #expect(try newest.state().payoutDebts == [:])
+  }
+
   @Test func `REPORT-3: swaps, links and shards lead back to the genesis, and a lost payment is noticed`() throws {
     let story = InterchainStory.told
     for network in [story.anchor, story.peer, story.shard] {
