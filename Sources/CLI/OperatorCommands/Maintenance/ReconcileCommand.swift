@@ -29,6 +29,7 @@ struct ReconcileCommand: AsyncParsableCommand {
     .notAuthorized: "either no payouts are held, or the key is not the custodian's or, with sources, a validator's",
     .unknownSource: "no payouts are held, so there is nothing to reconcile",
     .notHeld: "check the amount, and attest the missing deposits first",
+    .notDue: "a debtor has a withdrawal that may have been paid: report it with `novation attest payment`",
   ]
 
   private static func send(_ signing: SigningOptions, _ actions: (NetworkTerms) throws -> [Action]) async throws {
@@ -89,10 +90,16 @@ struct ReconcileCommand: AsyncParsableCommand {
 
   struct Finish: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "finish", abstract: "Open the market and release the payouts; this is final.")
+      commandName: "finish", abstract: "Open the market and release the payouts; this is final.",
+      discussion: """
+        From protocol version 5, a debtor's waiting withdrawals return to its account and pay its debt. Version 4 would \
+        pay them out, so there this command refuses while a debtor has an open withdrawal.
+        """)
+    @Flag(help: "Under protocol version 4, finish although a debtor will be paid.") var payDebtors: Bool = false
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
+      if !payDebtors { try await DebtorCheck(api: signing.submit.socket.api, timeout: signing.duration).run() }
       try await ReconcileCommand.send(signing) { _ in [.attest(ReconciliationStep.finish.attestation)] }
     }
   }
