@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Upgrades a running network of a release to this checkout, with leveraged accounts and during a replay (docs/spec/development/testing.md).
+# Upgrades a running network of a release to this checkout, once with leveraged accounts, full gap allowances and an open liquidation,
+# and once during a replay (docs/spec/development/testing.md).
 #
 #   deploy/dev/test-upgrade.sh [--from VERSION] [--old EXECUTABLE] [--new EXECUTABLE] [--data FOLDER] [--seconds N]
 #
@@ -41,6 +42,9 @@ done
 [ -n "$python" ] || refuse "needs Python 3.11 or newer with PyNaCl: apt-get install python3-nacl"
 
 through=()
+# The leveraged accounts need 0.2.0 or later.
+only_replay=()
+[ "$from" != 0.1.0 ] || only_replay=(--only-replay)
 if [ -n "$from" ] && [[ " ${releases[*]} " != *" $from "* ]]; then
   for step in $(printf '%s\n' "${!release_commits[@]}" | sort -V | sed "0,/^$from\$/d"); do
     through+=(--through "$(deploy/dev/release.sh "$step")")
@@ -62,5 +66,5 @@ for version in "${releases[@]}"; do
   executable=${old:-$(deploy/dev/release.sh "$version")}
   say "upgrading from $version ($executable) to $new"
   "$python" -B Tests/Compatibility/Release/upgrade.py --old "$executable" "${through[@]}" --new "$new" \
-    --verifier "$release_cache/verify.py" --data "$data" --seconds "${seconds:-120}"
+    --verifier "$release_cache/verify.py" --data "$data" --seconds "${seconds:-120}" "${only_replay[@]}"
 done

@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+from allowance import ALLOWANCE_VERSION, FullAllowance
 from clients import Clients
 from governance import Quorum
 from journal import append_to_lane
@@ -28,14 +29,15 @@ from tap import Tap
 
 GAP_LIMIT = 2.0
 PARAMETER = ("rekeySeconds", 900)
-# A validator's action that each protocol version is the first to accept.
-FIRST_ACTIONS = {
+# A validator's action that each protocol version is the first to accept, or None if it has no new action.
+FIRST_ACTIONS: dict[int, bytes | None] = {
     # proposeChange, parameter, epochSeconds, its value.
     2: struct.pack("<BBHq", 20, 6, 1, 45),
     # The same for marginNoticeSeconds.
     3: struct.pack("<BBHq", 20, 6, 40, 3600),
     # proposeChange, market, settings, one of them, the first underlying's gap allowance, a number, its value.
     4: struct.pack("<BBBIBBq", 20, 7, 0, 1, 128, 0, 10**14),
+    5: None,
 }
 # Those that the version before can decode, with the code of their refusal. The others are malformed.
 EARLY_REFUSALS = {4: "badTerms"}
@@ -171,7 +173,8 @@ class Upgrade:
         self.replace(self.validators[0], self.new)
         versions = f"versions {former} and {self.newest}"
         require(self.newest - former in (0, 1), f"nodes of the protocol {versions} cannot form a network")
-        if self.newest > former:
+        require(self.newest in FIRST_ACTIONS, f"add protocol version {self.newest} to FIRST_ACTIONS in {__file__}")
+        if self.newest > former and FIRST_ACTIONS[self.newest]:
             self.replace_with_early_action(self.validators[1], self.newest)
         else:
             self.replace(self.validators[1], self.new)
@@ -179,8 +182,10 @@ class Upgrade:
             self.replace(node, self.new)
 
     def first_action(self, node: Node, version: int) -> bytes:
-        require(version in FIRST_ACTIONS, f"add an action of protocol version {version} to FIRST_ACTIONS in {__file__}")
-        return Key(node.home / "identity.key").transaction(self.chain, FIRST_ACTIONS[version])
+        action = FIRST_ACTIONS[version]
+        if action is None:
+            raise Failure(f"protocol version {version} has no new action")
+        return Key(node.home / "identity.key").transaction(self.chain, action)
 
     def replace_with_early_action(self, replaced: Node, version: int) -> None:
         """An action of the next version is offered to both kinds of node, and gets into a block."""
@@ -239,8 +244,9 @@ class Upgrade:
         say(f"killed {victim.name} when it had executed block {activation}; its ledger ends at block {stored}")
         self.restart(victim, self.new)
         wait("the version on every node", lambda: all(n.status().get("protocolVersion") == version for n in self.nodes))
-        accepted = first.submit(self.first_action(first, version))[0] == 200
-        self.check(accepted, f"the first action of version {version} is now valid")
+        if FIRST_ACTIONS.get(version):
+            accepted = first.submit(self.first_action(first, version))[0] == 200
+            self.check(accepted, f"the first action of version {version} is now valid")
         return activation
 
     def change_parameter(self) -> None:
@@ -411,14 +417,21 @@ class Upgrade:
             liquidation = OpenLiquidation(accounts, self.check) if self.released >= GOVERNANCE_VERSION else None
             if liquidation:
                 liquidation.begin()
+            allowance = FullAllowance(accounts, self.check) if self.released >= ALLOWANCE_VERSION else None
+            if allowance:
+                allowance.fill()
             self.install_intermediate_releases()
             for node in self.nodes:
                 self.replace(node, self.new)
             for version in range(self.released + 1, self.newest + 1):
                 self.activate(version)
             accounts.check_kept(self.check, earlier_calls=1 if liquidation else 0)
+            if allowance:
+                allowance.check_full("after the upgrade")
             if liquidation:
                 liquidation.finish()
+            if allowance:
+                allowance.widen()
             if self.released < MARGIN_FLOOR_VERSION:
                 accounts.check_notice(self.check)
             Quorum(self.new, accounts, self.check).govern()
@@ -436,13 +449,13 @@ def main() -> None:
     parser.add_argument("--verifier", type=Path, required=True, help="the release's docs/examples/verify.py")
     parser.add_argument("--data", type=Path, required=True, help="option chains; the generated tape if it is absent")
     parser.add_argument("--seconds", type=int, default=120, help="length of the replay (default: 120)")
+    parser.add_argument("--only-replay", action="store_true", help="leave out the network of leveraged accounts")
     options = parser.parse_args()
     if not 60 <= options.seconds <= 400:
         parser.error(f"--seconds is {options.seconds}, but must be from 60 to 400")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
     failed = []
-    # The leveraged accounts need 0.2.0 or later.
-    for run in [Upgrade.run_replay] if len(options.through) > 1 else [Upgrade.run_leveraged, Upgrade.run_replay]:
+    for run in [Upgrade.run_replay] if options.only_replay else [Upgrade.run_leveraged, Upgrade.run_replay]:
         scratch = Path(tempfile.mkdtemp(prefix="nvu-"))
         upgrade = Upgrade(options, scratch)
         try:
