@@ -68,13 +68,17 @@ public enum NodeWarnings {
 
   /// Only test networks may stay on rules that let traders take the house's money.
   public static func unsafeRules(_ rules: ProtocolRules, network: String) -> String? {
-    guard network != "test", !rules.hasOneSolvencyCheck else { return nil }
+    guard network != "test", !rules.protectsBystanders else { return nil }
     let reason =
-      rules.marginsBetweenScenarios
-      ? "a trader can evade margin, and a gap in one underlying is charged to the traders of others"
-      : "margin misses losses between scenarios, and a defaulter can collect the insurance fund"
+      if rules.hasOneSolvencyCheck {
+        "a trader with several underlyings can exceed the gap allowance, and a default can ruin a hedged account"
+      } else if rules.marginsBetweenScenarios {
+        "a trader can evade margin, and a gap in one underlying is charged to the traders of others"
+      } else {
+        "margin misses losses between scenarios, and a defaulter can collect the insurance fund"
+      }
     return
-      "this network should upgrade to protocol version 4: under version \(rules.version), \(reason) (see docs/upgrades.md)"
+      "this network should upgrade to protocol version 5: under version \(rules.version), \(reason) (see docs/upgrades.md)"
   }
 
   /// Only test networks may run on an unoptimised executable.

@@ -35,14 +35,14 @@ import Testing
     #expect(report.marks[.prematureActionOrdered] > 0)
   }
 
-  @Test(arguments: [(3, false), (2, true)] as [(ProtocolVersion, Bool)])
+  @Test(arguments: [(newestProtocolVersion - 1, false), (2, true)] as [(ProtocolVersion, Bool)])
   func ver3SealingAndElectionsCarryOnIntoTheNextVersion(from version: ProtocolVersion, isAttacked: Bool) {
     var options = calm(seed: 1, epochBlocks: 64)
     (options.version, options.sealing, options.isAsynchronous) = (version, SealingOptions(), isAttacked)
     options.upgrade?.proposeAt = 5 * Duration64.second
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
-    // Version 4 has no new action.
+    // Versions 4 and 5 have no new action.
     #expect(report.marks[.upgradeActivated] == 1 && (report.marks[.prematureActionOrdered] > 0) == (version == 2))
     #expect(report.marks[.envelopeOpened] > 0 && report.marks[.envelopeAbandoned] == 0)
     #expect(!isAttacked || report.fallback.finalised > 0)

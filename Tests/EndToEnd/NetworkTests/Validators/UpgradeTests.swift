@@ -43,11 +43,11 @@ extension NetworkTests {
       kill(number, SIGTERM)
       #expect(Moment.wait { !Devnet.isAlive(number) })
       let arguments = ["--config", "\(directory)/node3/novation.toml"]
-      let old = Program.run(["start", "--check", "--claimed-version", "3"] + arguments, home: folder.directory)
+      let old = Program.run(["start", "--check", "--claimed-version", "4"] + arguments, home: folder.directory)
       #expect(
-        old.code == 0 && old.output.contains("but block \(from) and those after it follow version 4"), old.summary)
+        old.code == 0 && old.output.contains("but block \(from) and those after it follow version 5"), old.summary)
       let new = Program.run(["start", "--check"] + arguments, home: folder.directory)
-      #expect(new.code == 0 && !new.output.contains("version 4"), new.summary)
+      #expect(new.code == 0 && !new.output.contains("version 5"), new.summary)
       #expect(Program.run(["devnet", "restart", "--dir", directory, "--node", "3"], home: folder.directory).code == 0)
     }
 
@@ -65,18 +65,14 @@ extension NetworkTests {
         switch place {
         case 1:
           let isKnown = Moment.wait {
-            api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [4, 4, 4, 3]
+            api(0).get("/v1/validators").json["validators"].list.map { $0["protocolVersion"].integer } == [5, 5, 5, 4]
           }
           #expect(isKnown, result.summary)
-          let early = try run(
-            "novation validator propose parameter risk.gapAllowance.BTC 1m --key $D/node0/identity.key --socket $D/node0/novation.sock"
-          )
-          #expect(early.code == 1 && early.error.contains("need protocol version 4"), early.summary)
         case 2:
           from = api(0).status["upgrade"]["from"].integer
-          #expect(from > 0 && result.output.contains("upgrade to protocol version 4"), result.summary)
+          #expect(from > 0 && result.output.contains("upgrade to protocol version 5"), result.summary)
           #expect(result.output.contains("at block \(from)"), result.summary)
-          #expect(warns(3, "this program runs version 3 at most"), result.summary)
+          #expect(warns(3, "this program runs version 4 at most"), result.summary)
           #expect(warns(0, "which activates at block \(from): node3"), result.summary)
           let metrics = try [0, 3].map { try Exposition(api($0).get("/metrics").body).value("novation_outdated") }
           #expect(metrics == [0, 1])
@@ -84,19 +80,14 @@ extension NetworkTests {
           #expect(try BlockProducer(directory: directory).reaches(from - 10), logs())
         case 3:
           let check = Program.run(
-            ["start", "--check", "--claimed-version", "3", "--config", "\(directory)/node3/novation.toml"],
+            ["start", "--check", "--claimed-version", "4", "--config", "\(directory)/node3/novation.toml"],
             home: folder.directory)
           #expect(check.code == 1 && check.error.contains("install a newer novation"), check.summary)
-          #expect(log(3).contains("block \(from) and those after it follow version 4"), logs())
-          #expect(api(0).status["protocolVersion"].integer == 4 && api(0).height >= from)
+          #expect(log(3).contains("block \(from) and those after it follow version 5"), logs())
+          #expect(api(0).status["protocolVersion"].integer == 5 && api(0).height >= from)
           #expect(api(0).status["upgrade"] == .null)
-          let end = api(0).status["marginNoticeEnd"].text
-          for command in ["status", "query account alice", "query margin alice"] {
-            let shown = try run("novation \(command) --socket $D/node0/novation.sock")
-            // PERIOD-3: a stall can move the end meanwhile.
-            let ends = [end, api(0).status["marginNoticeEnd"].text]
-            #expect(ends.contains { !$0.isEmpty && shown.output.contains($0) }, shown.summary)
-          }
+          // STOP-14: no margin changes, so no notice begins.
+          #expect(api(0).status["marginNoticeEnd"].text.isEmpty)
         case 5:
           let isSet = Moment.wait {
             api(3).get("/v1/parameters").json["parameters"].list.contains {
@@ -121,7 +112,7 @@ extension NetworkTests {
       // The former program does not touch what the new one wrote.
       Program.run(["devnet", "down", "--dir", directory], home: folder.directory)
       let former = Program.run(
-        ["start", "--claimed-version", "3", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
+        ["start", "--claimed-version", "4", "--config", "\(directory)/node3/novation.toml"], home: folder.directory)
       #expect(former.code != 0 && former.error.contains("install a newer novation"), former.summary)
     }
   }

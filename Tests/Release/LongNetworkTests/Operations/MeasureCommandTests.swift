@@ -10,7 +10,7 @@ extension NetworkTests {
   @Suite(.serialized) struct MeasureCommandTests {
     private static let options: [String] = ["--validators", "1", "--clock-rate", "1"] + Devnet.lively
 
-    @Test(arguments: ["3", "4"]) func oneCommandHaltsAnUnderlyingAndOneResumesIt(version: String) throws {
+    @Test(arguments: ["3", "5"]) func oneCommandHaltsAnUnderlyingAndOneResumesIt(version: String) throws {
       let devnet = try Devnet(Self.options + ["--protocol-version", version], nodes: 1)
       defer { devnet.tearDown() }
       let future = try devnet.future()
@@ -27,7 +27,7 @@ extension NetworkTests {
       try devnet.accepts("instrument halt \(names.joined(separator: " ")) --key authority")
       try devnet.accepts("instrument resume BTC --key authority")
       try devnet.accepts("instrument halt \(future.name) --key authority")
-      if version == "4" { devnet.refuses("instrument resume BTC --key authority", "Resume by name") }
+      if version != "3" { devnet.refuses("instrument resume BTC --key authority", "Resume by name") }
       #expect(devnet.states(of: "BTC").isSuperset(of: ["halted", "open"]))
       devnet.refuses("instrument halt BTC ETH --key authority", "one underlying")
       devnet.refuses("instrument halt DOGE --key authority", "DOGE")

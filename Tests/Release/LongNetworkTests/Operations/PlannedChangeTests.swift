@@ -13,6 +13,28 @@ import Wire
 
 extension NetworkTests {
   @Suite(.serialized) struct PlannedChangeTests {
+    @Test func `STOP-9: the upgrade to version 4 brings gap allowances, and a notice that the commands show`() throws {
+      let devnet = try Devnet(["--validators", "1", "--protocol-version", "3"] + Devnet.brisk, nodes: 1)
+      defer { devnet.tearDown() }
+      let node = devnet.api(0)
+      let key = devnet.home(0) + "/identity.key"
+      func run(_ line: String) -> Program.Result {
+        devnet.run(line.split(separator: " ").map(String.init) + ["--socket", node.socket])
+      }
+      let early = run("validator propose parameter risk.gapAllowance.BTC 1m --key \(key)")
+      #expect(early.code == 1 && early.error.contains("need protocol version 4"), early.summary)
+      try devnet.must("validator propose upgrade 4 --from \(node.height + 60) --key \(key)")
+      try #require(Moment.wait { !node.status["marginNoticeEnd"].text.isEmpty }, devnet.logs())
+      let alice = devnet.account("alice")
+      for command in ["status", "query account \(alice)", "query margin \(alice)"] {
+        let before = node.status["marginNoticeEnd"].text
+        let shown = run(command)
+        // PERIOD-3: a stall can move the end meanwhile.
+        let ends = [before, node.status["marginNoticeEnd"].text]
+        #expect(ends.contains { !$0.isEmpty && shown.output.contains($0) }, shown.summary)
+      }
+    }
+
     @Test func `SERVICE-3: a shard waits for its anchor's upgrade, and for a new validator's bond`() throws {
       let devnet = try Devnet(
         ["--validators", "1", "--shards", "1", "--protocol-version", "2", "--halt-period", "1h", "--no-instruments"]

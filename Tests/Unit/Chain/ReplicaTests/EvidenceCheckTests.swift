@@ -56,7 +56,9 @@ import Wire
 
   func verdict(_ a: Vote, _ b: Vote) -> EvidenceVerdict? { verdict(.doubleVote, Evidence.votes(a, b).wireBytes) }
 
-  var guilty: EvidenceVerdict { EvidenceVerdict(offender: Self.keys[1], place: 9, versions: [2, 3, 4]) }
+  var guilty: EvidenceVerdict {
+    EvidenceVerdict(offender: Self.keys[1], place: 9, versions: Array(2...newestProtocolVersion))
+  }
 
   @Test func `J3: votes that no honest validator signs both, in either order`() {
     let pairs = [
@@ -67,7 +69,7 @@ import Wire
     ]
     for (a, b) in pairs {
       var guilty = guilty
-      if a.kind == .finalize, b.kind == .finalize { guilty.versions = [1, 2, 3, 4] }
+      if a.kind == .finalize, b.kind == .finalize { guilty.versions = Array(1...newestProtocolVersion) }
       #expect(verdict(a, b) == guilty)
       #expect(verdict(b, a) == guilty)
     }
@@ -131,7 +133,9 @@ import Wire
     func judge(_ a: SignedHeader, _ b: SignedHeader) -> EvidenceVerdict? {
       verdict(.doubleProposal, Evidence.headers(a, b).wireBytes)
     }
-    #expect(judge(header(1), header(2)) == EvidenceVerdict(offender: leader, place: 9, versions: [2, 3, 4]))
+    #expect(
+      judge(header(1), header(2))
+        == EvidenceVerdict(offender: leader, place: 9, versions: Array(2...newestProtocolVersion)))
     #expect(judge(header(1), header(1)) == nil, "the same, sent again")
     #expect(judge(header(1), header(2, view: 9 + 4)) == nil, "its next view")
     // CONS-12, RECONF-2: views are counted on, so it may lead this view in two committees.
@@ -199,8 +203,8 @@ import Wire
   @Test func `VER-6: evidence says under which versions it verifies`() {
     let old = Committee(chain: Self.chain, epoch: 2, keys: Self.keys, protocolRules: ProtocolRules(version: 1))
     #expect(verdict(vote(.first, 1, in: old), vote(.first, 2, in: old))?.versions == [1])
-    #expect(verdict(vote(.first, 1), vote(.first, 2))?.versions == [2, 3, 4])
-    #expect(verdict(vote(.finalize, 1), vote(.finalize, 2))?.versions == [1, 2, 3, 4])
+    #expect(verdict(vote(.first, 1), vote(.first, 2))?.versions == Array(2...newestProtocolVersion))
+    #expect(verdict(vote(.finalize, 1), vote(.finalize, 2))?.versions == Array(1...newestProtocolVersion))
     #expect(verdict(vote(.first, 1, in: old), vote(.first, 2)) == nil)
   }
 }

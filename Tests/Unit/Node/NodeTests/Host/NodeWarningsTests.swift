@@ -96,8 +96,8 @@ import Wire
   @Test(arguments: 1...newestProtocolVersion) func aMainNetworkIsToldWhyToUpgrade(version: ProtocolVersion) {
     let rules = ProtocolRules(version: version)
     let warning = NodeWarnings.unsafeRules(rules, network: "main")
-    let reason = version < 3 ? "margin misses" : "a trader can evade margin"
-    #expect(warning?.contains("under version \(version), \(reason)") == (version < 4 ? true : nil))
+    let reason = version < 3 ? "margin misses" : version < 4 ? "a trader can evade margin" : "a trader with several"
+    #expect(warning?.contains("under version \(version), \(reason)") == (version < 5 ? true : nil))
     #expect(NodeWarnings.unsafeRules(rules, network: "test") == nil)
   }
 }
