@@ -1,6 +1,7 @@
 // Keeps the custodian of a version 4 network from releasing a debtor's withdrawals. Later versions see to that themselves
 // (RESUME-10), and earlier ones record no debts.
 
+import APIModel
 import ChainModel
 import Clearing
 import Client
