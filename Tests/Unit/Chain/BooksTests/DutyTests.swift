@@ -17,7 +17,7 @@ import Testing
     return book
   }
 
-  @Test(arguments: [2, 3, 4] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DUTY-1: fees and top-ups need no prices`(version: ProtocolVersion) {
     let book = strandedBook(version: version, lots: 1)
     let refusals = [

@@ -12,7 +12,7 @@ import Sodium
 import Testing
 
 @Suite struct AnchorPriceTests {
-  private static let versions: [ProtocolVersion] = [2, 3, 4]
+  private static let versions: [ProtocolVersion] = Array(2...newestProtocolVersion)
 
   /// Alice is long one contract of Bob's on the shard, and each has 100,000 USD there.
   private func trade(_ instrument: InstrumentID, in world: World) {
@@ -63,8 +63,9 @@ import Testing
     expect(world.shard.send(ShardAction.sendHome(1).request, by: world.alice), is: .stalePrice)
   }
 
-  @Test func `CHARGE-2 A forced action leaves only the gain of an open step behind`() throws {
-    let world = World()
+  @Test(arguments: [4, newestProtocolVersion])
+  func `CHARGE-2 A forced action leaves only the gain of an open step behind`(version: ProtocolVersion) throws {
+    let world = World(version: version)
     trade(world.anchor.market.future, in: world)
     world.anchor.indexPrices[0] = dollars(102_000)
     world.anchor.advance(by: seconds(15))
@@ -74,7 +75,9 @@ import Testing
       expect(world.send(.force(shard: world.id, subAccount: 0, .sendHome(amount)), by: world.alice), is: nil)
     }
     world.deliver()
-    expect(world.shard.messageFailures, is: [.stalePrice, nil])
+    // From version 5 the step ends during the shard's grace, so the first request takes the gain and the second finds too
+    // little cash (STOP-10).
+    expect(world.shard.messageFailures, is: version == 4 ? [.stalePrice, nil] : [nil, .badAmount])
     world.audit()
   }
 

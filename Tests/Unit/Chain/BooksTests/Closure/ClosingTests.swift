@@ -115,7 +115,7 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion])
+  @Test(arguments: 3...newestProtocolVersion)
   func `ZK-13 A pool in liquidation closes its book before the house sells anything`(version: ProtocolVersion) {
     let book = TestBook.closing(seats: 1, capital: 50_000, version: version)
     book.commitHedged([2_000])
@@ -124,7 +124,7 @@ import ZeroKnowledge
     // The seat's deficit of 42,000 falls to the share. Nobody buys, so version 3 tears up part of the pool. Version 4 waits.
     #expect(book.claim(0) == nil)
     book.wait(10)
-    #expect(book.pool.isInLiquidation == (version == 4) && !book.pool.isFlat && book.pool.equity == dollars(8_000))
+    #expect(book.pool.isInLiquidation == (version >= 4) && !book.pool.isFlat && book.pool.equity == dollars(8_000))
     #expect(book.network.send(.backstop(limit: dollars(100_000)), by: book.stranger) == nil)
     book.wait(2)
     #expect(book.received == [0] && book.pool.equity == 0 && book.remainders.count == 1)
@@ -244,7 +244,7 @@ import ZeroKnowledge
     book.expectSound()
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion])
+  @Test(arguments: 3...newestProtocolVersion)
   func `ZK-4 A tear-up against the pool falls on the member's share`(version: ProtocolVersion) {
     let book = TestBook.closing(version: version)
     let (network, future) = (book.network, book.network.market.future)

@@ -27,7 +27,7 @@ import Testing
     book.gap(to: price)
   }
 
-  @Test(arguments: [2, 3, 4] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DOUBT-6 A round in doubt closes no book through its pool`(version: ProtocolVersion) {
     let book = book(version, isHedged: true)
     for _ in 0..<3 { book.network.makeDividedRound([dollars(50_000), dollars(4_000)]) }
@@ -35,7 +35,7 @@ import Testing
     #expect(book.reason == (version >= 3 ? nil : .liquidation))
   }
 
-  @Test(arguments: [2, 3, 4] as [ProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `DOUBT-6 A member has the grace to fund a thin share, and its clocks pause`(version: ProtocolVersion) {
     let book = book(version, isHedged: false)
     outage(in: book, endingAt: 116_000)
@@ -65,7 +65,7 @@ import Testing
     #expect(book.hedge(book.network.market.future, lots: 3_000, cash: dollars(100_000)) == nil)
   }
 
-  @Test(arguments: [3, 4] as [ProtocolVersion])
+  @Test(arguments: 3...newestProtocolVersion)
   func `DOUBT-6 After the grace the seats are fixed before the house touches the pool`(version: ProtocolVersion) {
     let book = book(version, isHedged: true)
     outage(in: book, endingAt: 54_000)
