@@ -1,5 +1,5 @@
 // Default management closes the positions of accounts that lack margin, and finds the money for what they leave unpaid.
-// The rules are in docs/spec/market/clearing/defaults.md and liquidation.md.
+// The rules are in docs/spec/market/clearing: defaults.md, debts.md and liquidation.md.
 //
 // Terms
 //

@@ -59,7 +59,12 @@ extension PrivateBooks {
   /// liquidation.
   private mutating func fixSeats(of book: BookRecord, in context: InterchainContext, house: HousePort) -> ClosureRecord?
   {
-    let fresh: TermPrices? = (try? house.prices(of: book.series)).flatMap { $0.isFresh ? $0 : nil }
+    // A pool below its stop level is cured during a grace, so its seats cannot wait for the end of that (STOP-10).
+    let pool = house.state(ofPool: book.pool)
+    let isCureDue = house.rules.protectsBystanders && pool.isInLiquidation && !pool.isFlat
+    let fresh: TermPrices? = (try? house.prices(of: book.series)).flatMap {
+      $0.isFresh || (isCureDue && $0.allowsTrading) ? $0 : nil
+    }
     guard let marks = book.payoffs ?? fresh?.series.map(\.mark) else { return nil }
     invariant(marks.count == book.series.count, "the seats are fixed at one mark for each series")
     invariant(!hasLiveBatch(book.number), "no batch can change the seats once they are fixed")

@@ -80,7 +80,7 @@ struct CostLimit {
     if case .debt(let debt) = cause {
       // A debtor has nothing, so the house's own funds pay: the debt again, or from version 5 at least 1 % of the margin (STOP-11).
       let funds = market.portfolios.cash(.houseCapital).saturatingAdding(market.portfolios.cash(.insurance))
-      let floor = market.protectsBystanders ? shareOfMargin(Self.debtorCostMinPpm) : 0
+      let floor = market.protectsBystanders ? Self.leastForDebtor(withMargin: margin) : 0
       limit = min(max(debt, floor), shareOfMargin(Self.debtorCostMaxPpm), max(0, funds - refundsDue))
     }
     if Mutant.has(.salePriceUnlimited) { limit = margin }
@@ -95,6 +95,11 @@ struct CostLimit {
       offer = min(offer, shareOfMargin(terms.discountStart + risePpm))
     }
     invariant(offer <= limit, "buyers are offered more than the limit")
+  }
+
+  /// What closing a debtor may cost from version 5, however small its debt is (STOP-11).
+  static func leastForDebtor(withMargin margin: Amount) -> Amount {
+    Amount(Int128(margin) * Int128(debtorCostMinPpm) / Ppm.million)
   }
 
   private func shareOfMargin(_ sharePpm: Int64) -> Amount { Amount(Int128(margin) * Int128(sharePpm) / Ppm.million) }

@@ -19,17 +19,17 @@ struct FirmAccount {
   let account: AccountIndex
   let key: AccountKey
   /// The contracts that it holds and whose prices are usable, ascending.
-  let usable: [InstrumentIndex]
+  private(set) var usable: [InstrumentIndex]
   /// Those of them that the house may close now. It leaves out options whose smile has yet to confirm a jump (STOP-12).
-  let closable: [InstrumentIndex]
-  /// Whether a grace is running for a usable position. The house then acts only below the stop level (STOP-10).
-  let isInGrace: Bool
+  private(set) var closable: [InstrumentIndex]
   /// Whether no open step can change its equity.
   let isComplete: Bool
   /// Whether it is the pool of a closed private book, and still has positions (POOL-4).
   let isOnSale: Bool
   /// A bit for each underlying in which it has a usable position.
-  private let underlyings: UInt64
+  private var underlyings: UInt64
+  /// Those of these bits for which the grace after an outage is running (STOP-10).
+  private var inGrace: UInt64
   /// The firm equity less the equity at the marks.
   private let adjustment: Amount
   /// The part of the firm equity that the account may turn out not to have.
@@ -44,7 +44,7 @@ struct FirmAccount {
     var priced: [InstrumentIndex] = []
     var unpriced: [Holding] = []
     var underlyings: UInt64 = 0
-    var isInGrace = false
+    var inGrace: UInt64 = 0
     var awaitsSmile = false
     for position in market.portfolios.positions(of: account) {
       if trading.isStepOpen(position.instrument, in: market) {
@@ -52,14 +52,14 @@ struct FirmAccount {
       } else {
         priced.append(position.instrument)
         let bit: UInt64 = 1 << market.marks[position.instrument].underlying
-        if underlyings & bit == 0, market.waitsForGrace(position.instrument) { isInGrace = true }
+        if underlyings & bit == 0, market.waitsForGrace(position.instrument) { inGrace |= bit }
         if market.awaitsSmile(position.instrument) { awaitsSmile = true }
         underlyings |= bit
       }
     }
     usable = market.marks.sorted(priced)
     closable = awaitsSmile ? Self.withConfirmedSmiles(usable, in: market) : usable
-    self.isInGrace = isInGrace
+    self.inGrace = inGrace
     self.underlyings = underlyings
     let isFlat = priced.isEmpty && unpriced.isEmpty
 
@@ -97,6 +97,20 @@ struct FirmAccount {
 
   /// Whether it holds an option that cannot be closed yet. A share of its other positions would then be no share of its risk.
   var awaitsSmile: Bool { closable.count < usable.count }
+
+  var isInGrace: Bool { inGrace != 0 }
+
+  /// The account as the house sees it above its stop level. There it neither counts the margin of an underlying whose grace is
+  /// running, nor sells any of it, so that the trader has time to act (STOP-10).
+  func outsideGraces(in market: MarketState) -> FirmAccount {
+    guard isInGrace else { return self }
+    var outside = self
+    outside.usable.removeAll { market.waitsForGrace($0) }
+    outside.closable.removeAll { market.waitsForGrace($0) }
+    outside.underlyings &= ~inGrace
+    outside.inGrace = 0
+    return outside
+  }
 
   /// The firm equity and its margins, now or after some lots have changed hands at the mark. See `Portfolios.cover`.
   func cover(

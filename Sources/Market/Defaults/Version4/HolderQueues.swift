@@ -28,12 +28,14 @@ struct HolderQueues {
   private var queues: [[(lots: Quantity, account: AccountIndex)]] = []
   /// For each queue that has been sorted: how many holders it has moved past, over all passes.
   private var cursors: [Int: Int] = [:]
-  private var closed: [AccountIndex: LostHedges] = [:]
+  private var closed: Set<AccountIndex> = []
+  /// What each holder had before its first loss in the block. Many small tear-ups then count like one large one (STOP-13).
+  private var hedges: [AccountIndex: HedgesBefore] = [:]
 
   /// Returns the holders that have lost lots since the last call, oldest first, each with what it had before.
-  mutating func takeClosed() -> [(key: AccountIndex, value: LostHedges)] {
-    defer { closed = [:] }
-    return closed.sorted { $0.key < $1.key }
+  mutating func takeClosed() -> [(holder: AccountIndex, before: HedgesBefore?)] {
+    defer { closed = [] }
+    return closed.sorted().map { ($0, hedges[$0]) }
   }
 
   /// Closes so many lots of the debtor's position at the mark.
@@ -72,7 +74,10 @@ struct HolderQueues {
       let holder = queue[cursor % queue.count].account
       // The holder may have sold, or even changed sides, since it was listed.
       let wanted = min(left, holderSign * market.portfolios.held(holder, number))
-      let given = Self.lotsSpared(upTo: wanted, of: number, by: holder, pass, trading: trading, in: &market)
+      // Lots that go back to a holder that has just been unwound may only go round in a circle, so it is asked last.
+      let isAsked = pass != .affordable || budget.unwindings[holder] == nil
+      let given = Self.lotsSpared(
+        upTo: isAsked ? wanted : 0, of: number, by: holder, pass, trading: trading, in: &market)
       invariant(given <= left, "a tear-up closes more than it was asked to")
       if given > 0, exchange(given, of: number, from: debtor, to: holder, trading: &trading, in: &market) {
         left -= given
@@ -89,13 +94,12 @@ struct HolderQueues {
     _ lots: Quantity, of number: InstrumentIndex, from debtor: AccountIndex, to holder: AccountIndex,
     trading: inout Trading, in market: inout MarketState
   ) -> Bool {
-    var before = closed[holder] ?? LostHedges()
     // A pool's positions answer to those of its book's clients, so only its member can decide which to close (STOP-13).
     if market.protectsBystanders, !market.portfolios[holder].id.isPool, !Mutant.has(.matchingLegsLeftOpen) {
-      before.note(losing: number, of: holder, in: &market)
+      hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)
     }
     guard trading.exchange(number, lots: lots, from: debtor, to: holder, in: &market) else { return false }
-    closed[holder] = before
+    closed.insert(holder)
     return true
   }
 

@@ -20,8 +20,8 @@ extension StopRules {
     guard defaults.budget.bidAttempts[owner, default: 0] < Limits.maxBidsOfOwner else { throw Rejection(.limitReached) }
     defaults.budget.bidAttempts[owner, default: 0] += 1
 
-    let firm = FirmAccount(debtor, trading: trading, defaults: defaults, in: &market)
-    let isPriced = !firm.usable.isEmpty && !firm.isInGrace && !firm.awaitsSmile
+    let firm = FirmAccount(debtor, trading: trading, defaults: defaults, in: &market).outsideGraces(in: market)
+    let isPriced = !firm.usable.isEmpty && !firm.awaitsSmile
     guard isPriced, market.hasFreshPrices(bidder) else { throw Rejection(.stalePrice) }
     var sale = ForcedSale(of: firm, .gradual(turns: record.turns), defaults: defaults, in: &market)
     let cover = firm.cover(in: &market)

@@ -19,7 +19,10 @@ extension StopRules {
     if market.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) {
       var missing: [AccountAmount] = []
       for account in market.portfolios.debtors(among: uncovered, after: gains) {
-        missing.append((account, 0 &- market.portfolios.stepEquity(account)))
+        // An account that is left with nothing could not pay even the smallest spread to be closed.
+        let margin = market.portfolios.cover(account, .maintenance, findsStop: false).maintenance
+        let debt = 0 &- market.portfolios.stepEquity(account)
+        missing.append((account, debt.saturatingAdding(CostLimit.leastForDebtor(withMargin: margin))))
       }
       if !missing.isEmpty { recall(missing, &market) }
     }

@@ -54,15 +54,15 @@ extension StopRules {
   ) -> [DueTurn] {
     let now = market.currentRound
     let candidates = turnCandidates(ofPools: ofPools, defaults: defaults, in: market)
-    let unwindings = ofPools ? [] : Unwinding.waiting(defaults: defaults, in: market)
-    guard !candidates.isEmpty || !unwindings.isEmpty else { return [] }
+    guard !candidates.isEmpty || defaults.lostHedges.count > 0 else { return [] }
     var isUsable = [Bool](repeating: false, count: market.marks.instruments.count)
-    var isInGrace = isUsable
+    var isPastGrace = isUsable
+    var awaitsSmile = isUsable
     var isAnyInGrace = false
     for number in trading.heldContracts(in: market) where !trading.isStepOpen(number, in: market) {
-      isUsable[number.offset] = !market.awaitsSmile(number)
-      isInGrace[number.offset] = market.waitsForGrace(number)
-      if isInGrace[number.offset] { isAnyInGrace = true }
+      awaitsSmile[number.offset] = market.awaitsSmile(number)
+      isUsable[number.offset] = !awaitsSmile[number.offset]
+      if market.waitsForGrace(number) { isAnyInGrace = true } else { isPastGrace[number.offset] = true }
     }
 
     var cures: [(rank: Int, aboveStop: Int128, account: AccountIndex)] = []
@@ -78,11 +78,12 @@ extension StopRules {
           continue
         }
       }
-      if isAnyInGrace, market.portfolios.holdsAny(account, of: isInGrace) { continue }
+      if isAnyInGrace, !market.portfolios.holdsAny(account, of: isPastGrace) { continue }
       if record.acted < now { slices.append((record.acted, account)) }
     }
     cures.sort { $0 < $1 }
     slices.sort { $0 < $1 }
+    let unwindings = ofPools ? [] : Unwinding.waiting(unlessHolding: awaitsSmile, defaults: defaults, in: market)
     let urgent = cures.map(\.account) + unwindings
     return urgent.map { (isCure: true, $0) } + slices.map { (isCure: false, $0.account) }
   }
@@ -117,7 +118,10 @@ extension StopRules {
     let cover = firm.cover(in: &market)
     let isVictim = record.stage == .tearUp && record.covered == 0
     let needsCure = firm.mustStop(cover) || (isVictim && cover.isBelowMaintenance)
-    guard !firm.usable.isEmpty, needsCure || isSliceDue(firm, record, cover, defaults: defaults, in: market) else {
+    let gradual = firm.outsideGraces(in: market)
+    let gradualCover = firm.isInGrace ? gradual.cover(in: &market) : cover
+    let isDue = needsCure || isSliceDue(gradual, record, gradualCover, defaults: defaults, in: market)
+    guard !firm.usable.isEmpty, isDue else {
       if record.isUrgent { defaults.liquidations.update(firm.key) { $0.stage = .book } }
       return
     }
@@ -127,15 +131,17 @@ extension StopRules {
     if !record.hasBegun, !firm.isOnSale { market.log.countLiquidation() }
 
     // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then. From
-    // version 5, so is one whose first cure had to leave positions.
-    let earlierDebt = record.insolventTurns == 0 || market.protectsBystanders ? record.covered : 0
+    // version 5 so is one whose first cure had to leave positions, but for a single unit: that cure has had the debt as its
+    // limit, so the later ones get only the least limit (STOP-11).
+    let remainingDebt: Amount = market.protectsBystanders ? min(1, record.covered) : 0
+    let earlierDebt = record.insolventTurns == 0 ? record.covered : remainingDebt
     let debt = defaults.budget.debts.removeValue(forKey: firm.account) ?? earlierDebt
     let earlierTurns = record.turns
     countTurn(in: &record, of: firm, cover, isDebtor: debt > 0, isVictim: isVictim, in: &market)
     defaults.liquidations.put(record, for: firm.key)
 
     if !needsCure {
-      sellSlice(of: firm, record, after: earlierTurns, defaults: &defaults, trading: &trading, in: &market)
+      sellSlice(of: gradual, record, after: earlierTurns, defaults: &defaults, trading: &trading, in: &market)
     }
     if needsCure || firm.mustStop(firm.cover(in: &market)) {
       let cause = SaleCause(ofCureWithDebt: debt, isVictim: isVictim)
@@ -145,12 +151,12 @@ extension StopRules {
     releaseIfCovered(remainder, defaults: &defaults, in: &market)
   }
 
-  /// Whether the account has had no turn in this round, still has a shortfall, and is not in a grace.
+  /// Whether the account has had no turn in this round, and still has a shortfall.
   private static func isSliceDue(
     _ firm: FirmAccount, _ record: LiquidationRecord, _ cover: Cover, defaults: DefaultManagement,
     in market: MarketState
   ) -> Bool {
-    guard record.acted < market.currentRound, !firm.isInGrace else { return false }
+    guard record.acted < market.currentRound, !firm.usable.isEmpty else { return false }
     return firm.goal(defaults: defaults, in: market).shortfall(cover) > 0
   }
 

@@ -45,8 +45,9 @@ enum StopRules {
     if !keepsTimeToHedge {
       if firm.mustStop(cover) {
         if !record.isUrgent { record.stage = .backstop }
-      } else if record.stage == .warned, !firm.isInGrace {
-        record.confirm(cover, in: market.currentRound, certainBelow: market.terms.liquidation.certainBelow)
+      } else if record.stage == .warned {
+        let gradual = firm.isInGrace ? firm.outsideGraces(in: market).cover(in: &market) : cover
+        record.confirm(gradual, in: market.currentRound, certainBelow: market.terms.liquidation.certainBelow)
       }
     }
     if record != known { defaults.liquidations.put(record, for: firm.key) }
@@ -69,9 +70,12 @@ enum StopRules {
     guard !record.isUrgent, !Mutant.has(.tornHolderUncured) else { return false }
 
     // An account that is in liquidation already lacks maintenance margin anyway, so only the stop level tells. The same holds
-    // in a grace, which may be all that has kept it out of liquidation (STOP-10).
+    // for margin whose grace is running, which may be all that has kept it out of liquidation (STOP-10).
     let cover = firm.cover(in: &market)
-    let needsCure = record.stage == .warned && !firm.isInGrace ? cover.isBelowMaintenance : firm.mustStop(cover)
+    var needsCure = record.stage == .warned ? cover.isBelowMaintenance : firm.mustStop(cover)
+    if needsCure, firm.isInGrace, !firm.mustStop(cover) {
+      needsCure = firm.outsideGraces(in: market).cover(in: &market).isBelowMaintenance
+    }
     guard needsCure else { return false }
     record.stage = .tearUp
     defaults.liquidations.put(record, for: firm.key)

@@ -1,58 +1,25 @@
-// What a holder had before a tear-up took lots from it, so that the house can close what those lots hedged (STOP-13).
+// Which hedges a tear-up has taken from a holder, so that the house can close what they hedged (STOP-13).
 
 import Ledger
 import Primitives
 import Wire
 
-/// It is stored only until the holder's turn, which is in the same block unless that block's work has run out.
+/// What a holder's turn has to repair. It is stored until that turn, which is in the same block unless that block's work has
+/// run out or a smile has yet to be confirmed.
 struct LostHedges: TableRecord {
   struct Margin: Equatable {
     let underlying: UnderlyingID
     let amount: Amount
   }
 
-  /// A margin counts as much higher if it has risen to more than so many times what it was...
-  private static let marginFactorMin: Int128 = 2
-  /// ...and to more than one part in so many of the holder's equity.
-  private static let equityDivisor: Amount = 10
-
-  /// The expiries in which its positions were riskless.
-  private(set) var risklessExpiries: [FeedKey] = []
-  /// Its maintenance margin in the underlyings in which it has lost lots.
-  private(set) var margins: [Margin] = []
+  /// The expiries in which its positions were riskless, and are not any more.
+  var risklessExpiries: [FeedKey] = []
+  /// Its former maintenance margin, in the underlyings in which that is now much higher.
+  var margins: [Margin] = []
 
   init() {}
 
   var isEmpty: Bool { risklessExpiries.isEmpty && margins.isEmpty }
-
-  /// Call this before each loss of lots. The first call for an underlying notes the margin.
-  mutating func note(losing number: InstrumentIndex, of holder: AccountIndex, in market: inout MarketState) {
-    let id = market.marks[number].id
-    let expiry = FeedKey(id.underlying, id.expiry)
-    if !risklessExpiries.contains(expiry), ExpiryPositions(of: holder, in: expiry, market).isRiskless {
-      risklessExpiries.append(expiry)
-    }
-    guard !margins.contains(where: { $0.underlying == id.underlying }) else { return }
-    margins.append(Margin(underlying: id.underlying, amount: Self.margin(of: holder, id.underlying, in: &market)))
-  }
-
-  /// After a tear-up, drops what needs no action: the expiries that are still riskless, and the margins that are not much higher.
-  mutating func keepHarm(to holder: AccountIndex, in market: inout MarketState) {
-    var expiries: [FeedKey] = []
-    for expiry in risklessExpiries where !ExpiryPositions(of: holder, in: expiry, market).isRiskless {
-      expiries.append(expiry)
-    }
-    risklessExpiries = expiries
-
-    let equity = market.portfolios.equity(holder)
-    var raised: [Margin] = []
-    for before in margins {
-      let now = Self.margin(of: holder, before.underlying, in: &market)
-      let isMuchHigher = Int128(now) > Self.marginFactorMin * Int128(before.amount) && now > equity / Self.equityDivisor
-      if isMuchHigher { raised.append(before) }
-    }
-    margins = raised
-  }
 
   /// Adds the harm of a later tear-up. The earlier margin stands, since it is the one that the holder chose.
   mutating func merge(_ later: LostHedges) {
@@ -83,5 +50,42 @@ struct LostHedges: TableRecord {
     for _ in 0..<(try reader.readCount(limit: Limits.maxUnderlyings)) {
       margins.append(Margin(underlying: try reader.read(), amount: try reader.read()))
     }
+  }
+}
+
+/// How a holder was hedged before it first lost lots in a block, in each expiry and underlying in which it has lost some.
+struct HedgesBefore {
+  /// A margin counts as much higher if it has risen to more than so many times what it was...
+  private static let marginFactorMin: Int128 = 2
+  /// ...and to more than one part in so many of the holder's equity.
+  private static let equityDivisor: Amount = 10
+
+  private var expiries: [(key: FeedKey, wasRiskless: Bool)] = []
+  private var margins: [LostHedges.Margin] = []
+
+  /// Call this before each loss of lots. Only the first call for an expiry reads the holder's positions.
+  mutating func note(losing number: InstrumentIndex, of holder: AccountIndex, in market: inout MarketState) {
+    let id = market.marks[number].id
+    let expiry = FeedKey(id.underlying, id.expiry)
+    guard !expiries.contains(where: { $0.key == expiry }) else { return }
+    expiries.append((expiry, ExpiryPositions(of: holder, in: expiry, market).isRiskless))
+    guard !margins.contains(where: { $0.underlying == id.underlying }) else { return }
+    let margin = LostHedges.margin(of: holder, id.underlying, in: &market)
+    margins.append(LostHedges.Margin(underlying: id.underlying, amount: margin))
+  }
+
+  /// Compares this with what the holder has now.
+  func lost(by holder: AccountIndex, in market: inout MarketState) -> LostHedges {
+    var lost = LostHedges()
+    for (expiry, wasRiskless) in expiries where wasRiskless {
+      if !ExpiryPositions(of: holder, in: expiry, market).isRiskless { lost.risklessExpiries.append(expiry) }
+    }
+    let equity = market.portfolios.equity(holder)
+    for before in margins {
+      let now = LostHedges.margin(of: holder, before.underlying, in: &market)
+      let isMuchHigher = Int128(now) > Self.marginFactorMin * Int128(before.amount) && now > equity / Self.equityDivisor
+      if isMuchHigher { lost.margins.append(before) }
+    }
+    return lost
   }
 }

@@ -88,13 +88,14 @@ enum Refunds {
     }
   }
 
-  /// Pays the last refunds of a phase, and forgets the payments once no account in liquidation owes anything.
+  /// Pays the last refunds of a phase, and forgets the payments once no debtor is left who may yet recover anything. One in
+  /// the stage `debt` has neither positions nor money, and can stay for ever.
   static func finish(defaults: inout DefaultManagement, in market: inout MarketState) {
     pay(defaults: &defaults, in: &market)
     guard defaults.payments.count > 0 else { return }
     var isAnythingOwed = false
     defaults.liquidations.forEach { _, _, record in
-      if record.covered > 0 { isAnythingOwed = true }
+      if record.covered > 0, record.stage != .debt { isAnythingOwed = true }
     }
     if !isAnythingOwed { defaults.payments.removeAll() }
   }

@@ -22,11 +22,9 @@ struct Unwinding {
 
   /// Judges a holder that has lost lots. If it needs a turn, records that and returns true.
   static func review(
-    _ holder: AccountIndex, which before: LostHedges, defaults: inout DefaultManagement, in market: inout MarketState
+    _ holder: AccountIndex, which before: HedgesBefore?, defaults: inout DefaultManagement, in market: inout MarketState
   ) -> Bool {
-    var lost = before
-    lost.keepHarm(to: holder, in: &market)
-    guard !lost.isEmpty else { return false }
+    guard let lost = before?.lost(by: holder, in: &market), !lost.isEmpty else { return false }
     let key = market.portfolios[holder].key
     var record = defaults.lostHedges[key] ?? LostHedges()
     record.merge(lost)
@@ -34,11 +32,18 @@ struct Unwinding {
     return true
   }
 
-  /// The holders whose turns an earlier block had no work left for, oldest account first.
-  static func waiting(defaults: DefaultManagement, in market: MarketState) -> [AccountIndex] {
+  /// The holders whose turns are still due from an earlier block, oldest account first.
+  ///
+  /// - Parameter awaitsSmile: By instrument, whether it cannot be closed yet. Only riskless positions do not wait for that.
+  static func waiting(unlessHolding awaitsSmile: [Bool], defaults: DefaultManagement, in market: MarketState)
+    -> [AccountIndex]
+  {
     var holders: [AccountIndex] = []
-    defaults.lostHedges.forEach { key, _, _ in
-      if let holder = market.portfolios.find(key.id) { holders.append(holder) }
+    defaults.lostHedges.forEach { key, _, lost in
+      guard let holder = market.portfolios.find(key.id) else { return }
+      if !lost.risklessExpiries.isEmpty || !market.portfolios.holdsAny(holder, of: awaitsSmile) {
+        holders.append(holder)
+      }
     }
     return holders.sorted()
   }
@@ -57,8 +62,14 @@ struct Unwinding {
     for expiry in lost.risklessExpiries {
       unwinding.closeUnmatchedLegs(in: expiry, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
     }
-    for margin in lost.margins {
-      unwinding.restore(margin, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+    if unwinding.firm.awaitsSmile, !lost.margins.isEmpty {
+      var postponed = LostHedges()
+      postponed.margins = lost.margins
+      defaults.lostHedges.put(postponed, for: key)
+    } else {
+      for margin in lost.margins {
+        unwinding.restore(margin, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+      }
     }
     if unwinding.isAnnounced, !defaults.isInLiquidation(key) { market.emit(.liquidationEnded(account: key.id)) }
   }
