@@ -87,6 +87,9 @@ private struct AlicesDefault: RiskSuite {
     try sellToErin("Erin buys", atMark: price)
     try expectAlice("| After the liquidation")
     #expect(venue.stage(alice) == nil)
+    let exitPercent = try page("Alice now has more than")[0]
+    let ppmPerPercent: Int64 = 10_000
+    #expect(exitPercent * ppmPerPercent == LiquidationParameters().buffer)
   }
 
   func cure() throws {
