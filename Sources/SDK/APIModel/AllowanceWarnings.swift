@@ -47,7 +47,7 @@ extension GenesisFile {
     else { return nil }
     var funds: Amount = 0
     for text in [liquidation?.insurance, liquidation?.houseCapital] {
-      funds = funds.saturatingAdding(text.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) } ?? 0)
+      funds = funds.saturatingAdding(text.flatMap { try? TypedDecimal.money($0) } ?? 0)
     }
     guard funds < AllowanceWarnings.usefulAllowanceMin else { return nil }
     return "the gap allowance starts at the funds of \(AllowanceWarnings.usd(funds)) and permits no leverage: equity "

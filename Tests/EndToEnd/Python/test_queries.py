@@ -65,6 +65,27 @@ class QueryTests(unittest.TestCase):
         answer = self.client.what_if(account, orders=[n.Place(name, "buy", 1, 90_000)], cash=Decimal("-1e3"))
         self.assertEqual((answer.after.equity, answer.after.initial > 0), (499_000, True))
 
+    def test_an_account_a_what_if_and_a_rejection_name_what_binds(self) -> None:
+        account = self.client.account(self.taker.account)
+        self.assertEqual((account.withdrawable, account.withdrawable_limited_by), (500_000, "cash"))
+        gap = account.details.margin.gaps[0]
+        self.assertEqual((gap.underlying, gap.fall_debt, gap.fall_room > 0), ("BTC", 0, True))
+        self.assertIs(self.client.what_if(self.taker.account, cash=-500_000).accepted, True)
+
+        order = n.Place("BTC-24JUN26", "buy", 100, 90_000)
+
+        def refusal() -> models.WhatIfRefusal | None:
+            found = self.client.what_if(self.taker.account, orders=[order]).refusal
+            return found if found and found.error.code != "stalePrice" else None
+
+        predicted = until(refusal, "fresh prices")
+        self.assertEqual((predicted.part, predicted.index, predicted.error.rule), ("orders", 0, "initialMargin"))
+        with self.assertRaises(n.Rejected) as caught:
+            execute(self.taker, order)
+        rejected = caught.exception
+        self.assertEqual((rejected.code, rejected.rule), (predicted.error.code, "initialMargin"))
+        self.assertEqual(rejected.receipt.orders[0].rule, "initialMargin")
+
     def test_firm_quotes_pass_between_the_package_and_the_command(self) -> None:
         name, file, node = "BTC-24JUN26-110000-P", self.net.folder / "quote.json", ("--socket", self.net.socket)
         own = self.maker.firm_quote(self.taker.account, name, "sell", 2, 15_000, lifetime=180)

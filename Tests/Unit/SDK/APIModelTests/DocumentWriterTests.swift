@@ -26,6 +26,12 @@ import Testing
     receipts[50] = values.receipt(entriesMax: 200)
     receipts[50].outcome.status = .executed
     receipts[50].outcome.errors = RejectionCode.allCases.map { ActionError(action: .max, code: $0) }
+    for rule in BindingRule.allCases {
+      receipts[50].outcome.errors.append(ActionError(action: 0, code: .insufficientMargin, rule: rule))
+    }
+    for place in receipts[50].outcome.orders.indices { receipts[50].outcome.orders[place].note = RuleNote(.debt) }
+    receipts[51].outcome = TransactionOutcome(hash: .zero, input: 0, status: .rejected, rejection: .insufficientMargin)
+    receipts[51].outcome.errors = [ActionError(action: 0, code: .insufficientMargin, rule: .gapAllowance)]
     for (place, receipt) in receipts.enumerated() {
       let order = PlaceOrder(
         instrument: InstrumentID(raw: 0), side: place % 2 == 0 ? .buy : .sell, quantity: 1, price: 1)
@@ -68,7 +74,7 @@ import Testing
         try #require(difference == nil)
         var engine: ClearingHouse = run.engine
         let ids: [AccountID] = market.cast.traders.map { AccountID($0) }
-        let mains: [AccountView] = ids.compactMap { engine.account($0) }
+        let mains: [AccountView] = ids.compactMap { engine.account($0, withLimits: true) }
         let subs: [AccountView] = mains.flatMap { main in
           main.subAccounts.compactMap { engine.account(AccountID(subAccount: $0, of: main.account)) }
         }
@@ -199,6 +205,8 @@ private struct Values {
     (view.cash, view.margin.excess, view.fees.rates.maker) = (signed(), signed(), signed())
     if view.cash.isMultiple(of: 2) { view.margin.stopLevel = view.cash }
     if view.cash < 0 { (view.margin.announcedMaintenance, view.margin.noticeEnd) = (signed(), Duration64.day + 1) }
+    let gap = AccountLimits.Gap(underlying: 0, allowance: view.cash, debts: (1, 2), room: (3, .max))
+    view.limits = AccountLimits(withdrawable: view.margin.excess, limitedBy: .gapAllowance, gaps: [gap, gap])
     for index in view.positions.indices { view.positions[index].markPrice = flag() ? signed() : nil }
     let forces: [TimeInForce] = (0...UInt8.max).compactMap(TimeInForce.init(rawValue:))
     for index in view.orders.indices {

@@ -117,6 +117,18 @@ import Wire
     #expect(throws: GenesisError.self) { try file.genesis() }
   }
 
+  @Test func `GAP-2: funds that permit no leverage are a warning, except on a test network`() throws {
+    var file = try made()
+    #expect(file.allowanceWarning?.contains("funds of 0 USD and permits no leverage") == true)
+    file.liquidation = .init(insurance: "600", houseCapital: "399.99")
+    #expect(file.allowanceWarning?.contains("999.99 USD") == true)
+    file.liquidation?.houseCapital = "400"
+    #expect(file.allowanceWarning == nil)
+    file.liquidation = nil
+    file.network = "test"
+    #expect(file.allowanceWarning == nil)
+  }
+
   @Test func onlyTestNetworksHaveAClockOfTheirOwn() throws {
     func create(_ network: String) throws -> GenesisFile {
       try GenesisFile.create(

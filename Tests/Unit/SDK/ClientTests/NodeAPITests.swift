@@ -42,6 +42,15 @@ import Wire
     #expect(result.receipt["status"] == "rejected")
   }
 
+  @Test(arguments: ["gapAllowance", "aRuleOfALaterRelease"])
+  func aKnownRuleWordsTheRejection(rule: String) async throws {
+    let error = #"{"code":"insufficientMargin","message":"too little","hint":"","rule":"\#(rule)"}"#
+    let result = try await submit(
+      .reply(status: 422, body: #"{"transaction":"ab","status":"rejected","error":\#(error)}"#))
+    let message = try #require(result.failure).message
+    #expect(message.hasPrefix(rule == "gapAllowance" ? "rejected: The gap allowance" : "rejected: too little"))
+  }
+
   @Test(arguments: [400, 409, 413, 429]) func refusalIsExitCodeOne(status: Int) async throws {
     let body = #"{"error":{"code":"busy","message":"slow down","hint":"wait"}}"#
     let result = try await submit(.reply(status: status, body: body))
