@@ -76,7 +76,7 @@ extension ForcedSale {
     }
     guard reward >= takeover.leastReward else { throw Rejection(.badPrice) }
     market.moveInLiquidation(reward, from: account, to: takeover.taker)
-    if let failure = check.failure(in: &market.portfolios) { throw Rejection(failure.code) }
+    try market.require(check)
     return reward
   }
 
