@@ -12,8 +12,6 @@ extension StopRules {
     among uncovered: [AccountIndex], from steps: StepGains, defaults: inout DefaultManagement, trading: Trading,
     in market: inout MarketState, recall: DefaultManagement.Recall
   ) {
-    // What earlier debtors have just recovered belongs to those who paid for them, and not to the funds that pay next.
-    Refunds.pay(defaults: &defaults, in: &market)
     var gains = steps
     Deferrals.release(into: &gains, in: &market)
     if market.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) {
@@ -51,6 +49,7 @@ extension StopRules {
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
       releaseIfCovered(firm, defaults: &defaults, in: &market)
     }
+    // What earlier debtors have just recovered is a gain of this step, so it is refunded only after the step's debts are paid.
     Refunds.finish(defaults: &defaults, in: &market)
   }
 

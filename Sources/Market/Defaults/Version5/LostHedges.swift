@@ -16,10 +16,19 @@ struct LostHedges: TableRecord {
   var risklessExpiries: [FeedKey] = []
   /// Its former maintenance margin, in the underlyings in which that is now much higher.
   var margins: [Margin] = []
+  /// The lots of all its positions when the repair of those margins had to wait for a smile. It is zero if that has not happened.
+  var lotsWhenPostponed: Quantity = 0
 
   init() {}
 
   var isEmpty: Bool { risklessExpiries.isEmpty && margins.isEmpty }
+
+  /// An owner that has added positions while the repair waited has chosen a new margin, which the house must not undo.
+  mutating func dropMarginsIfGrown(to lotsHeld: Quantity) {
+    guard lotsWhenPostponed > 0, lotsHeld > lotsWhenPostponed else { return }
+    margins = []
+    lotsWhenPostponed = 0
+  }
 
   /// Adds the harm of a later tear-up. The earlier margin stands, since it is the one that the holder chose.
   mutating func merge(_ later: LostHedges) {
@@ -41,6 +50,7 @@ struct LostHedges: TableRecord {
       writer.write(margin.underlying)
       writer.write(margin.amount)
     }
+    writer.write(lotsWhenPostponed)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
@@ -50,6 +60,7 @@ struct LostHedges: TableRecord {
     for _ in 0..<(try reader.readCount(limit: Limits.maxUnderlyings)) {
       margins.append(Margin(underlying: try reader.read(), amount: try reader.read()))
     }
+    lotsWhenPostponed = try reader.read()
   }
 }
 

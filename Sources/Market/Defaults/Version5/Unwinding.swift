@@ -27,6 +27,7 @@ struct Unwinding {
     guard let lost = before?.lost(by: holder, in: &market), !lost.isEmpty else { return false }
     let key = market.portfolios[holder].key
     var record = defaults.lostHedges[key] ?? LostHedges()
+    record.dropMarginsIfGrown(to: lotsHeld(by: holder, in: market))
     record.merge(lost)
     defaults.lostHedges.put(record, for: key)
     return true
@@ -54,7 +55,8 @@ struct Unwinding {
     in market: inout MarketState
   ) {
     let key = market.portfolios[holder].key
-    guard defaults.lostHedges.count > 0, let lost = defaults.lostHedges.remove(key) else { return }
+    guard defaults.lostHedges.count > 0, var lost = defaults.lostHedges.remove(key) else { return }
+    lost.dropMarginsIfGrown(to: lotsHeld(by: holder, in: market))
     var unwinding = Unwinding(firm: FirmAccount(holder, trading: trading, defaults: defaults, in: &market))
     defaults.budget.cures -= DefaultBudget.workPerTurn + unwinding.firm.usable.count
     defaults.budget.unwindings[holder, default: 0] += 1
@@ -65,6 +67,7 @@ struct Unwinding {
     if unwinding.firm.awaitsSmile, !lost.margins.isEmpty {
       var postponed = LostHedges()
       postponed.margins = lost.margins
+      postponed.lotsWhenPostponed = lotsHeld(by: holder, in: market)
       defaults.lostHedges.put(postponed, for: key)
     } else {
       for margin in lost.margins {
@@ -72,6 +75,10 @@ struct Unwinding {
       }
     }
     if unwinding.isAnnounced, !defaults.isInLiquidation(key) { market.emit(.liquidationEnded(account: key.id)) }
+  }
+
+  private static func lotsHeld(by holder: AccountIndex, in market: MarketState) -> Quantity {
+    market.portfolios.positions(of: holder).reduce(0) { $0 + abs($1.quantity) }
   }
 
   /// This does not wait for a smile to be confirmed (STOP-12). The legs are mispriced alike, so their holder loses nothing by that,
