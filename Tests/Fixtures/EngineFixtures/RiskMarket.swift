@@ -28,6 +28,10 @@ final class RiskMarket: RiskSuite {
   private(set) var events: [EventKind] = []
   /// Feeds that nobody reports, and those that half of the validators report 2 % higher.
   var (dead, disputed): ([FeedKey], [FeedKey]) = ([], [])
+  /// The volatility of every smile, in ppm.
+  var volatility: Int64 = 400_000
+  /// By how many USD an expiry's forward lies above its index.
+  var bases: [FeedKey: Int64] = [:]
   /// Whether each block is also rolled back once, and compared with a restarted engine's.
   var isReplayed = false
 
@@ -80,12 +84,12 @@ final class RiskMarket: RiskSuite {
       let reports = Market.validators.enumerated().map { seat, validator in
         var said = Observation(round: market.house.round(at: market.time), prices: [], surfaces: [])
         for feed in feeds {
-          var price = usd(feed.underlying == 0 ? btc : eth)
+          var price = usd((feed.underlying == 0 ? btc : eth) + (bases[feed] ?? 0))
           if seat < 2, disputed.contains(feed) { price += price / 50 }
           if feed.expiry == 0 {
             said.prices.append(IndexQuote(underlying: feed.underlying, price: price))
           } else {
-            let flat = SurfaceQuote.pillars.map { _ in Int64(400_000) }
+            let flat = SurfaceQuote.pillars.map { _ in volatility }
             said.surfaces.append(
               SurfaceQuote(underlying: feed.underlying, expiry: feed.expiry, forward: price, volatilities: flat))
           }

@@ -27,15 +27,22 @@ struct FedDevnet {
 
   // MARK: Prices
 
-  private func publish(btc: Int, eth: Int) throws {
+  /// The expiries are 26 March, 27 March and 22 April. `aprilBasis` is by how much the last forward of BTC lies above its index.
+  func publish(btc: Int = 100_000, eth: Int = 4_000, volatility: String = "0.4", aprilBasis: Int = 0) throws {
     var (prices, surfaces) = ([String](), [String]())
     for (symbol, price) in [("BTC", btc), ("ETH", eth)] {
       prices.append(#"{"underlying": "\#(symbol)", "price": "\#(price)"}"#)
-      surfaces += [26, 27].map {
-        #"{"underlying": "\#(symbol)", "expiry": "2026-03-\#($0)T08:00:00Z", "forward": "\#(price)", "#
-          + #""volatilities": \#(Array(repeating: "0.4", count: 9))}"#
+      surfaces += ["03-26", "03-27", "04-22"].map {
+        let forward = price + (symbol == "BTC" && $0 == "04-22" ? aprilBasis : 0)
+        return #"{"underlying": "\#(symbol)", "expiry": "2026-\#($0)T08:00:00Z", "forward": "\#(forward)", "#
+          + #""volatilities": \#(Array(repeating: volatility, count: 9))}"#
       }
     }
+    try publish(prices: prices, surfaces: surfaces)
+  }
+
+  /// The validator reports these JSON objects in every round from the next one on.
+  func publish(prices: [String], surfaces: [String]) throws {
     let body = #"{"prices": [\#(prices.joined(separator: ","))], "surfaces": [\#(surfaces.joined(separator: ","))]}"#
     let answer = devnet.api(0).post("/v1/test/observations", Array(body.utf8))
     try #require(answer.status == 200, answer.summary)
