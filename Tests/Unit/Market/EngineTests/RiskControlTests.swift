@@ -13,8 +13,11 @@ private func impose(_ kind: Measure.Kind, by percent: UInt16 = 0, seconds: UInt3
 }
 
 extension Market {
-  fileprivate static func managed(trading: TradingRules = TradingRules()) -> Market {
-    let market = Market(funds: 250_000, liquidation: LiquidationParameters(), trading: trading)
+  fileprivate static func managed(
+    trading: TradingRules = TradingRules(), version: ProtocolVersion = newestProtocolVersion
+  ) -> Market {
+    let market = Market(
+      genesis(funds: 250_000, liquidation: LiquidationParameters(), trading: trading), version: version)
     market.vote(.role(.riskManager, carol))
     market.order(bob, .sell, future(), 10_000, at: 100_000)
     #expect(market.order(alice, .buy, future(), 10_000, at: 100_000)?.state == .filled)
@@ -168,26 +171,34 @@ extension Market {
 
   /// Only Carol is left to buy, although her raise has just lapsed. Two percent of the maintenance margin is less than 0.24 USD a lot.
   @Test(arguments: [false, true], [false, true])
-  func `HALT-8: until a quorum confirms a raise, no buyer earns more than the first offer`(
+  func `HALT-8, HALT-11: only in version 4 does an unconfirmed raise keep buyers to the first offer`(
     isBackstop: Bool, isConfirmed: Bool
   ) {
-    let market = Market.managed()
+    #expect(earnsMoreThanFirstOffer(isBackstop: isBackstop, isConfirmed: isConfirmed, version: 4) == isConfirmed)
+    #expect(earnsMoreThanFirstOffer(isBackstop: isBackstop, isConfirmed: isConfirmed, version: newestProtocolVersion))
+  }
+
+  private func earnsMoreThanFirstOffer(isBackstop: Bool, isConfirmed: Bool, version: ProtocolVersion) -> Bool {
+    let market = Market.managed(version: version)
     let bid = PlaceOrder(instrument: future, side: .buy, quantity: 5_000, price: usd(75_500))
     #expect(market.act(carol, isBackstop ? .backstop(limit: usd(200_000)) : .place(bid)).rejection == nil)
     market.ask(impose(.margin, by: 400, seconds: 1))
     if isConfirmed { market.vote(.measure(impose(.margin, by: 400))) }
     for _ in 0..<2 { market.price(77_000) }
     let gain = (market.account(carol)?.margin.equity ?? 0) - usd(250_000)
-    #expect((gain > market.position(carol, future) * 240_000) == isConfirmed)
     #expect(market.position(alice, future) < 5_000)
+    return gain > market.position(carol, future) * 240_000
   }
 
-  @Test
-  func `HALT-8, RAISE-3: the offer waits in a raise, and a bidder needs the usual margin but can take no cash out`() {
-    let market = Market.managed()
+  /// The offer rises with the count of turns, which only version 4 holds back in a raise.
+  @Test(arguments: [(4, 3), (newestProtocolVersion, 6)] as [(ProtocolVersion, UInt32)])
+  func `HALT-8, HALT-11, RAISE-3: a bidder in a raise needs the usual margin, but can take no cash out`(
+    version: ProtocolVersion, turns: UInt32
+  ) {
+    let market = Market.managed(version: version)
     market.ask(impose(.margin, by: 400))
     for _ in 0..<7 { market.price(82_000) }
-    #expect(market.house.defaults.liquidations[AccountKey(AccountID(alice))]?.turns == 3)
+    #expect(market.house.defaults.liquidations[AccountKey(AccountID(alice))]?.turns == turns)
     let bid = Action.bid(LiquidationBid(account: AccountID(alice), share: 1_000_000, leastReward: 0))
     market.act(carol, .transfer(to: AccountID(Market.authority), amount: usd(180_000)))
     #expect(market.act(carol, bid).rejection == .insufficientMargin)

@@ -8,10 +8,12 @@ import Testing
 @testable import EngineFixtures
 
 struct ChargeTests: RiskSuite {
-  @Test(arguments: [true, false])
-  func `CHARGE-1, CHARGE-2: a winner cannot leave with its gain during doubt or grace, whatever restarts`(inDoubt: Bool)
-  {
-    let venue = RiskMarket(funds: [20_000, 30_000, 100_000])
+  /// From version 5 a grace keeps no step open, which the next test shows.
+  @Test(arguments: [(true, newestProtocolVersion), (true, 4), (false, 4)] as [(Bool, ProtocolVersion)])
+  func `CHARGE-1, CHARGE-2: a winner cannot leave with its gain during doubt or grace, whatever restarts`(
+    inDoubt: Bool, version: ProtocolVersion
+  ) {
+    let venue = RiskMarket(funds: [20_000, 30_000, 100_000], version: version)
     venue.trade(alice, 1_000, btc, with: bob)
     venue.trade(carol, 1_000, btc)
     (venue.isReplayed, venue.disputed) = (true, inDoubt ? [FeedKey(0)] : [])
@@ -33,10 +35,29 @@ struct ChargeTests: RiskSuite {
     #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
   }
 
-  @Test func `CHARGE-1: a settlement ends its step, and its winners pay`() {
+  @Test func `CHARGE-1, STOP-10: a winner is charged in the grace, before it can trade or leave`() {
+    let venue = RiskMarket(funds: [20_000, 30_000, 100_000])
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(carol, 1_000, btc)
+    venue.isReplayed = true
+    let exit = venue.market.transaction(bob, [.withdraw(amount: usd(30_000), destination: [1])])
+    venue.price(60_000, every: 11, with: [exit])
+    #expect([bob, carol, maker].map(venue.paid) == [10_000, 0, 10_000].map(usd) && venue.equity(bob) == usd(60_000))
+    #expect(venue.equity(alice) == 0 && venue.held(alice, btc) == 0)
+    #expect(venue.withdraw(bob, 20_000) == .stalePrice)
+    venue.price(60_000, every: 3)
+    #expect(venue.withdraw(bob, 20_000) == nil)
+  }
+
+  /// In version 4 the grace keeps the step open until the settlement. From version 5 it takes a missing forward.
+  @Test(arguments: [4, newestProtocolVersion])
+  func `CHARGE-1: a settlement ends its step, and its winners pay`(version: ProtocolVersion) {
     let future = Market.future(expiry: soon)
-    let venue = RiskMarket(listing: [future]) { ($0.clockRate, $0.liquidation.grace) = (360, Duration64.minute) }
+    let venue = RiskMarket(listing: [future], version: version) {
+      ($0.clockRate, $0.liquidation.grace) = (360, Duration64.minute)
+    }
     venue.trade(alice, 1_000, future, with: bob)
+    if version > 4 { venue.dead = [FeedKey(0, soon)] }
     venue.price(60_000, every: 11)
     venue.price(60_000, rounds: 7)
     #expect(venue.layers.isEmpty)
