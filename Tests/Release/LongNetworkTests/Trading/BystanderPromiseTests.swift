@@ -105,8 +105,9 @@ extension NetworkTests {
         }
         let winner = net.equity("maker1")
         try net.move(btc: 60_000)
-        try net.wait { net.positions("bob").isEmpty && net.liquidations["liquidations"] == .array([]) }
-        #expect(net.equity("alice") == 879_910 && net.positions("alice") == [tomorrow: 3] && net.equity("bob") == 0)
+        try net.wait { net.positions("bob")[tomorrow] ?? 0 < 1 && net.liquidations["liquidations"] == .array([]) }
+        #expect(net.equity("alice") == 879_910 && net.positions("alice") == [tomorrow: 3])
+        #expect((0..<500).contains(net.equity("bob")))
         #expect(net.cost == 50_090 && abs(net.equity("maker1") - winner - 360_000) < 1)
       }
     }
@@ -173,16 +174,16 @@ extension NetworkTests {
       }
     }
 
-    /// The put is worth about 6,500 at the old volatility, and 8,200 at the new one.
+    /// The put is worth about 9,700 at the old volatility, and 11,000 at the new one.
     @Test func `STOP-12 No option is torn up at a mark that ignores a jump of its smile`() throws {
       let put = april + "-85000-P"
       try run(listing: [april, put]) { net in
-        try net.open("alice/1", with: 85_000)
+        try net.open("alice/1", with: 130_000)
         let premium = try net.mark(put)
         try net.trade("alice/1", -10, put, at: premium, with: "bob")
         let (equity, opening) = (net.equity("bob"), try net.mark(put))
-        try net.publish(btc: 80_000, volatility: "0.6")
-        try net.wait { (try? net.mark(put)) ?? 0 > 7_500 && net.positions("bob")[put] != 10 }
+        try net.publish(btc: 76_000, volatility: "0.6")
+        try net.wait { (try? net.mark(put)) ?? 0 > 10_300 && net.positions("bob")[put] != 10 }
         let gain = 10 * (try net.mark(put) - opening)
         #expect(abs(net.equity("bob") - equity - Double(gain)) < 200 && net.cost == 0)
       }

@@ -1,4 +1,5 @@
-// A grace, a margin raise, a fee or a doubted smile does not make a default worse. Alice is long ten futures of Bob's.
+// A grace, a margin raise, a fee or a doubted smile does not make a default worse, and a basis is covered only for small steps.
+// Alice is long ten futures of Bob's, unless a test says otherwise.
 
 import Clearing
 import Ledger
@@ -42,6 +43,18 @@ struct ProtectionTests: RiskSuite {
     #expect(venue.held(alice, btc) == 10_000)
     venue.price(90_000, rounds: 2)
     #expect(venue.held(alice, btc) < 10_000)
+  }
+
+  @Test func `STOP-10: a grace in ETH does not hold up the sale of BTC`() {
+    let venue = long(equity: 200_000)
+    venue.trade(alice, 1_000, eth)
+    venue.dead = [FeedKey(1), FeedKey(1, eth.expiry)]
+    venue.price(100_000, rounds: 4, every: 3)
+    venue.dead = []
+    venue.price(100_000)
+    venue.act(maker, venue.place(10_000, btc, at: 90_000), venue.place(1_000, eth))
+    venue.price(90_000, rounds: 3)
+    #expect(venue.held(alice, btc) < 10_000 && venue.held(alice, eth) == 1_000)
   }
 
   @Test func `STOP-10: a debt that the first price after an outage reveals is paid at once`() {
@@ -139,7 +152,6 @@ struct ProtectionTests: RiskSuite {
     let put = Market.option(85_000, .put, expiry: start + 27 * Duration64.day)
     let venue = RiskMarket.protected(funds: [130_000, 1_000_000], listing: [put], version: version)
     venue.trade(alice, -10_000, put, with: bob)
-    print("IM", try venue.margin(alice))
     (venue.isReplayed, venue.volatility) = (true, 800_000)
     venue.price(76_000)
     let doubted = try #require(venue.market.house.instrument(put)?.markPrice)
@@ -148,10 +160,9 @@ struct ProtectionTests: RiskSuite {
     let confirmed = try #require(venue.market.house.instrument(put)?.markPrice)
     var prices: Set<Price> = []
     for case .positionMoved(_, _, put, _, let price, _) in venue.events { prices.insert(price) }
-    print(
-      "SMILE", version, doubted, confirmed, heldInDoubt, venue.held(bob, put), prices, venue.debt, venue.equity(bob))
     #expect(confirmed - doubted > usd(2_000) && venue.held(bob, put) < 10_000)
-    #expect(version == 4 ? prices.contains(doubted) : prices == [confirmed] && heldInDoubt == 10_000)
+    #expect(prices == [version == 4 ? doubted : confirmed] && (heldInDoubt == 10_000) == (version == 5))
+    #expect(wholeDollars(venue.equity(bob)) == (version == 4 ? 1_101_350 : 1_120_641))
   }
 
   @Test func `STOP-12: an option that waits for its smile shields no future, and its holder is not taken over`() {

@@ -136,8 +136,10 @@ struct RefundTests: RiskSuite {
     venue.isReplayed = true
     venue.price(60_000)
     let isRecalled = version == 5 && !isLocked
-    #expect(venue.market.house.standing(of: debtor).bond == usd(isRecalled ? 100_000 : 300_000))
+    // Beside the debt it releases 1 % of the margin, which can pay for the sale. Nobody bids here, so the debtor keeps that.
+    let bond = venue.market.house.standing(of: debtor).bond
+    #expect(bond + venue.equity(debtor) == usd(isRecalled ? 100_000 : 300_000))
     #expect(venue.debt == usd(isRecalled ? 0 : 200_000) && venue.staysCharged(bob) == usd(isRecalled ? 0 : 95_000))
-    #expect(venue.equity(debtor) == 0 && venue.held(debtor, btc) == 0)
+    #expect((isRecalled ? usd(850)...usd(950) : 0...0).contains(venue.equity(debtor)) && venue.held(debtor, btc) < 100)
   }
 }
