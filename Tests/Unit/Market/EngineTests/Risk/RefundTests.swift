@@ -84,6 +84,21 @@ struct RefundTests: RiskSuite {
     #expect(venue.ownFunds == 0 && venue.equity(alice) == 0 && venue.stage(alice) == nil)
   }
 
+  /// Alice's recovery of 8,000 is what Carol loses in that step, and Carol has only 4,000. No other winner could pay the rest.
+  @Test func `CHARGE-8: a recovery pays the debts of its own step before it is refunded`() {
+    let venue = RiskMarket(funds: [24_000, 30_000, 4_000])
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(alice, 5_000, eth, with: carol)
+    (venue.isReplayed, venue.dead) = (true, [FeedKey(1), FeedKey(1, eth.expiry)])
+    venue.price(100_000, every: 4)
+    venue.price(60_000)
+    #expect(venue.staysCharged(bob) == usd(16_000))
+    venue.dead = []
+    venue.price(60_000, eth: 5_600)
+    #expect([alice, carol].map(venue.equity) == [0, 0] && venue.staysCharged(bob) == usd(12_000))
+    #expect(venue.ownFunds == 0 && venue.market.house.liquidations().isEmpty)
+  }
+
   @Test func `CHARGE-8: a later default's recovery goes to its own payers, and not to those of a finished one`() {
     let venue = RiskMarket(funds: [20_000, 30_000, 20_000, 30_000])
     venue.trade(alice, 1_000, btc, with: bob)
