@@ -16,7 +16,7 @@ extension Model {
     guard amended == inForce else { return "terms: engine \(engine.terms), model \(inForce)" }
     for part in [
       totalsDifference, sealingDifference, moneyDifference, orderDifference, waitingDifference, marketDifference,
-      defaultDifference, ownerDifference, custodyDifference, outageDifference,
+      defaultDifference, ownerDifference, custodyDifference, outageDifference, bystanderDifference,
     ] {
       if let difference = part(engine) { return difference }
     }

@@ -4,7 +4,7 @@ import Clearing
 package import Primitives
 
 extension InstrumentID {
-  var series: Series { Series(underlying: underlying, expiry: expiry) }
+  package var series: Series { Series(underlying: underlying, expiry: expiry) }
 }
 
 extension Model {
@@ -117,8 +117,10 @@ extension Model {
   }
 
   mutating func payDebts(from steps: [AccountID: [Int128]]) {
+    payRefunds()
     var gains = steps
     releaseDeferrals(into: &gains)
+    recallMoneyOfDebtors()
     var (debts, hidden): ([Due], [Due]) = ([], [])
     for id in inOrder(state.positions.keys) where stepEquity(id) < 0 {
       let missing = min(-stepEquity(id), firm(id).isComplete ? .max : gains[id]?.reduce(0, -) ?? 0)
@@ -131,6 +133,7 @@ extension Model {
     }
     charge(drawOnFunds(debts).map { ($0, max(0, min($1, gains[$0]?.reduce(0, -) ?? 0))) }, deferring: hidden, gains)
     for id in inOrder(state.liquidations.keys) where isFlat(id) { _ = finish(firm(id)) }
+    finishRefunds()
   }
 
   /// Layers 2 to 6. Returns what is still unpaid.
@@ -188,6 +191,7 @@ extension Model {
     let source = layer == 2 || layer == 5 ? SystemAccount.defaultFund.id : payer
     var due = amount
     payFor(debtor, amount, &due, layer, from: source)
+    if protectsBystanders, layer != 2 { state.payments[Payer(id: payer, layer: layer), default: 0] += amount }
     if source != payer { changeShare(payer, by: -Int64(amount), isDefault: true) }
   }
 

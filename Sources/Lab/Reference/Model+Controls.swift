@@ -32,9 +32,10 @@ extension Model {
     state.instruments[id]?.state == .open && !isRestricted(id.underlying)
   }
 
-  /// HALT-8
+  /// HALT-8, STOP-12
   func transferable(_ firm: Firm) -> [InstrumentID] {
-    firm.usable.filter {
+    guard !awaitsSmile(firm) else { return [] }
+    return firm.usable.filter {
       !isRestricted($0.underlying) && ![.halted, .cancelOnly].contains(state.instruments[$0]?.state)
     }
   }
@@ -45,8 +46,10 @@ extension Model {
       && 2 * cover(held(by: firm.id), after: nil, scope: scope).maintenance > cover(firm).maintenance
   }
 
+  /// From version 5 a raise does not hold a liquidation back (HALT-11).
   func isUnderUnconfirmedRaise(_ firm: Firm) -> Bool {
-    firm.usable.contains { id in
+    guard !protectsBystanders else { return false }
+    return firm.usable.contains { id in
       let age = controls.begun[id.underlying]?[.margin].map { state.timestamp - $0 } ?? .max
       return age < 61 * 60 * Self.second || measures(.margin, id.underlying).contains { $0.source == .riskManager }
     }

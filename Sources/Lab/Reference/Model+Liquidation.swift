@@ -67,10 +67,10 @@ extension Model {
     for (id, _) in inOrder where mayAct(on: id) { takeTurn(id) }
   }
 
-  /// No position changes hands at another price.
+  /// No position changes hands at another price. From version 5 a price in the grace will do (STOP-10).
   package func hasFreshPrice(_ id: InstrumentID) -> Bool {
     guard let age = priceAge(id), age <= 3 * Self.second else { return false }
-    return state.graces[underlying(id)] ?? .min <= state.timestamp
+    return protectsBystanders || state.graces[underlying(id)] ?? .min <= state.timestamp
   }
 
   private func hasFreshIndex(_ underlying: UnderlyingID) -> Bool {

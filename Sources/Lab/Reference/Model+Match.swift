@@ -16,6 +16,8 @@ struct Deal {
   var makerOrder: OrderID = 0
   /// Both pay as makers (PHASE-2).
   var isAuction = false
+  /// The taker pays nothing, and the maker gets no rebate (STOP-11).
+  var waivesTakerFee: Bool = false
 }
 
 extension Model {
@@ -138,7 +140,7 @@ extension Model {
     let trade = exchange(
       Deal(
         instrument: maker.instrument, price: price, lots: lots, side: taker.side, taker: taker.account,
-        maker: maker.account, takerOrder: taker.id, makerOrder: maker.id))
+        maker: maker.account, takerOrder: taker.id, makerOrder: maker.id, waivesTakerFee: role == .forced && protectsBystanders))
     taker.remaining -= lots
     state.emit(.trade(trade))
     state.outcome.fills.append(report(trade))
@@ -185,6 +187,7 @@ extension Model {
     let (takerRates, makerRates) = (rates(deal.taker), rates(deal.maker))
     trade.takerFee = fee(terms, deal.isAuction ? max(0, takerRates.maker) : takerRates.taker, lots, premium)
     trade.makerFee = fee(terms, deal.isAuction ? max(0, makerRates.maker) : makerRates.maker, lots, premium)
+    if deal.waivesTakerFee { (trade.takerFee, trade.makerFee) = (0, max(0, trade.makerFee)) }
     for party in [deal.taker, deal.maker] where !deal.isAuction { countTurnover(party, terms, lots, premium) }
     let (buyer, seller) = deal.side == .buy ? (deal.taker, deal.maker) : (deal.maker, deal.taker)
     countInStep(id, lots, at: deal.price / 1_000, buyer: buyer, seller: seller)

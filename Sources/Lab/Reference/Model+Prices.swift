@@ -1,6 +1,6 @@
 // Observations, rounds, marks and the age of prices: rules 17 to 19.
 
-import Clearing
+package import Clearing
 package import Primitives
 
 extension Model {
@@ -77,6 +77,7 @@ extension Model {
     if series.expiry == 0, gap > 10 * Self.second {
       state.graces[series.underlying] = state.timestamp + inForce.liquidation.grace
     }
+    checkSmile(of: series, feed)
     state.feeds[series] = feed
     state.rounds += 1
     if gap > 60 * Self.second { callAfterOutage(of: series) }
@@ -145,7 +146,7 @@ extension Model {
   func holdsDoubt(_ account: AccountID) -> Bool { (state.positions[account] ?? [:]).keys.contains { isInDoubt($0) } }
 
   /// DOUBT-2
-  func isInGrace(_ underlying: UnderlyingID) -> Bool {
+  package func isInGrace(_ underlying: UnderlyingID) -> Bool {
     protocolRules.separatesDoubtFromAge && state.graces[underlying] ?? .min > state.timestamp
   }
 
@@ -166,6 +167,7 @@ extension Model {
       var source = Source(
         feed: feed, range: priceRange(terms.underlying), expectation: expectations[terms.series],
         isSmooth: protocolRules.repairsSurfaces)
+      if let smile = state.smiles[terms.series] { source.feed.volatilities = smile.volatilities }
       let isPast = state.feeds[Series(underlying: terms.underlying)]?.marketTime ?? .min >= terms.expiry
       if checksSolvency { source.movingShare = isPast ? 0 : source.expectation?.exact }
       if state.sources[id] == source { continue }

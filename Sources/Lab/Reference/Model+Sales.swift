@@ -1,4 +1,4 @@
-// Forced sales from version 4, to the book, the backstop or a bidder: STOP-4, STOP-5 and STOP-7.
+// Forced sales from version 4, to the book, the backstop or a bidder: STOP-4, STOP-5, STOP-7 and STOP-11.
 
 import Clearing
 import Primitives
@@ -6,7 +6,7 @@ import Primitives
 /// One account's sale in one turn.
 struct Sale {
   enum Cause: Equatable {
-    case gradual, stop, victim
+    case gradual, stop, victim, matching
     case debt(Int128)
   }
 
@@ -18,6 +18,8 @@ struct Sale {
   let limit: Int128
   var spent: Int128 = 0
   var gained: Int128 = 0
+  /// STOP-13: every leg that lowers the margin is useful, however much equity there is.
+  var lowersAllMargin: Bool = false
 
   func part(of whole: Int128, freeing freed: Int128) -> Int128 {
     min(max(0, limit - spent), whole * freed / max(1, margin))
@@ -31,14 +33,23 @@ extension Model {
 
   private func size(_ id: InstrumentID, _ sale: Sale) -> Quantity { abs(state.position(sale.firm.id, id).quantity) }
 
-  /// STOP-4
+  private func shortfall(_ sale: Sale, _ cover: Cover) -> Int128 {
+    sale.lowersAllMargin ? cover.maintenance : shortfall(sale.firm, cover)
+  }
+
+  /// Against the mark, and before version 5 with the taker's fee (STOP-11).
+  private func forcedCost(_ fill: Order) -> Int128 { protectsBystanders ? -edge(fill) : cost(fill) }
+
+  /// STOP-4, STOP-11
   func sale(_ firm: Firm, _ cause: Sale.Cause) -> Sale {
     let margin = cover(firm).maintenance
-    let limit =
+    let limit: Int128 =
       switch cause {
       case .gradual, .stop: min(means(firm), margin * Int128(min(300_000, rules.discountEnd)) / Self.million)
       case .victim: min(means(firm), margin / 100)
-      case .debt(let debt): min(debt, margin / 10, Int128(funds))
+      case .matching: 0
+      case .debt(let debt):
+        min(max(debt, protectsBystanders ? margin / 100 : 0), margin / 10, max(0, Int128(funds) - state.recovered))
       }
     let rising = margin * discount(after: state.liquidations[firm.id]?.turns ?? 0) / Self.million
     var offer = cause == .gradual ? min(limit, rising) : limit
@@ -50,7 +61,7 @@ extension Model {
   /// The share of every position, in millionths, whose transfer for its part of `whole` ends the shortfall.
   private func curingShare(_ sale: Sale, paying whole: Int128) -> Int128 {
     let now = cover(sale.firm)
-    let (missing, kept) = (shortfall(sale.firm, now), now.equity - sale.part(of: whole, freeing: now.maintenance))
+    let (missing, kept) = (shortfall(sale, now), now.equity - sale.part(of: whole, freeing: now.maintenance))
     guard kept > 0, !owesWaterfall(sale.firm.id) else { return Self.million }
     return (missing * Self.million + missing + kept - 1) / (missing + kept)
   }
@@ -71,17 +82,17 @@ extension Model {
   {
     let order = closing(lots, of: id, sale.firm.id).part(lots, at: price)
     let after = lots == 0 ? now : cover(sale.firm, after: order)
-    guard let price else { return (shortfall(sale.firm, after), 0) }
-    let (freed, cost) = (now.maintenance - after.maintenance, cost(order))
+    guard let price else { return (shortfall(sale, after), 0) }
+    let (freed, cost) = (now.maintenance - after.maintenance, forcedCost(order))
     guard freed >= 0, cost <= sale.part(of: sale.offer, freeing: freed) else { return nil }
     var fee = liquidationFee(id, Int128(lots), premium: Int128(price / 1_000) * Int128(lots))
     fee = min(fee, sale.part(of: sale.limit, freeing: freed) - max(0, cost))
     if ![.gradual, .stop].contains(sale.cause) || !hasRoom(SystemAccount.insurance.id) { fee = 0 }
-    return (shortfall(sale.firm, after.paying(cost + fee)), fee)
+    return (shortfall(sale, after.paying(cost + fee)), fee)
   }
 
   /// The most lots of which the last still lowers the shortfall.
-  private func usefulLots(of id: InstrumentID, upTo most: Quantity, at price: Price?, _ sale: Sale) -> Quantity {
+  func usefulLots(of id: InstrumentID, upTo most: Quantity, at price: Price?, _ sale: Sale) -> Quantity {
     let now = cover(sale.firm)
     func left(_ steps: Int64) -> Int128 {
       outcome(steps * lot(id), of: id, at: price, sale, from: now)?.shortfall ?? .max
@@ -100,19 +111,19 @@ extension Model {
   }
 
   /// Those whose first lot lowers the shortfall, the most effective first.
-  private func usefulLegs(_ sale: Sale, onBook: Bool) -> [InstrumentID] {
+  func usefulLegs(_ sale: Sale, onBook: Bool) -> [InstrumentID] {
     let now = cover(sale.firm)
     var legs: [(change: Int128, id: InstrumentID)] = []
-    for id in sale.firm.usable where size(id, sale) > 0 && shortfall(sale.firm, now) > 0 {
+    for id in closable(sale.firm) where size(id, sale) > 0 && shortfall(sale, now) > 0 {
       let price = onBook ? bestFill(id, sale)?.price : nil
       guard price != nil || !onBook, let after = outcome(lot(id), of: id, at: price, sale, from: now) else { continue }
-      let change = after.shortfall - shortfall(sale.firm, now)
+      let change = after.shortfall - shortfall(sale, now)
       if change < 0 { legs.append((change / Int128(lot(id)), id)) }
     }
     return legs.sorted { $0 < $1 }.map(\.id)
   }
 
-  /// What the best order would close, within the band and in an auction at no more than the mark and the fee.
+  /// What the best order would close, within the band and in an auction at no more than the mark and any fee.
   private func bestFill(_ id: InstrumentID, _ sale: Sale) -> Order? {
     let order = closing(size(id, sale), of: id, sale.firm.id)
     guard order.remaining > 0, let phase = state.instruments[id]?.state, hasRoom(order.account), houseHasRoom,
@@ -121,7 +132,7 @@ extension Model {
     else { return nil }
     let (sign, width) = (best.lots.signum(), bandWidth(id) ?? Self.maxPrice)
     var gain = min(sign * (best.price - order.price), width / 1_000 * 1_000)
-    if phase == .auction { gain = min(gain, Price(feePerLot(id.underlying)) * 1_000) }
+    if phase == .auction { gain = min(gain, protectsBystanders ? 0 : Price(feePerLot(id.underlying)) * 1_000) }
     let least = isRestricted(id.underlying) ? 0 : -width
     return gain < least ? nil : order.part(min(order.remaining, best.shown), at: order.price + sign * gain)
   }
@@ -137,8 +148,8 @@ extension Model {
       return 0
     }
     let lots = meet(&taker, maker, upTo: fill.remaining, at: fill.price, as: .forced)
-    sale.spent += max(0, cost(fill.part(lots)))
-    sale.gained -= min(0, cost(fill.part(lots)))
+    sale.spent += max(0, forcedCost(fill.part(lots)))
+    sale.gained -= min(0, forcedCost(fill.part(lots)))
     return lots
   }
 
@@ -166,12 +177,14 @@ extension Model {
   mutating func sellPackage(_ sale: inout Sale, isWhole: Bool) -> [(id: InstrumentID, lots: Quantity)] {
     let (firm, nobody) = (sale.firm, SystemAccount.rounding.id)
     var trial = self
-    for _ in 0..<4 where !isWhole {
+    for _ in 0..<4 where !isWhole || awaitsSmile(firm) {
       for id in trial.usefulLegs(sale, onBook: false) {
         _ = trial.give(trial.usefulLots(of: id, upTo: trial.size(id, sale), at: nil, sale), of: id, sale, to: nobody)
       }
     }
-    let share = isWhole ? Self.million : trial.shortfall(firm) > 0 ? trial.curingShare(sale, paying: 0) : 0
+    var share = isWhole ? Self.million : trial.shortfall(firm) > 0 ? trial.curingShare(sale, paying: 0) : 0
+    // STOP-12: beside an option that has to wait, only single legs are closed.
+    if awaitsSmile(firm) { share = 0 }
     for id in firm.usable { _ = trial.give(trial.lots(share, of: id, sale), of: id, sale, to: nobody) }
     var package = firm.usable.map { (id: $0, lots: size($0, sale) - trial.size($0, sale)) }
     let allowed = sale.part(of: sale.offer, freeing: max(0, cover(firm).maintenance - trial.cover(firm).maintenance))
@@ -179,7 +192,7 @@ extension Model {
     let risk: Int128 = zip(package, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }
     let before = (state: state, sale: sale, package: package, margin: cover(firm).maintenance)
     for (index, id) in firm.usable.enumerated() {
-      while package[index].lots > 0, let best = bestFill(id, sale), cost(best.part(1)) * risk <= allowed * risks[index]
+      while package[index].lots > 0, let best = bestFill(id, sale), forcedCost(best.part(1)) * risk <= allowed * risks[index]
       {
         package[index].lots -= force(best.part(min(package[index].lots, best.remaining)), &sale)
       }
@@ -195,7 +208,7 @@ extension Model {
   mutating func sellLast(_ lots: Quantity, of id: InstrumentID, _ sale: inout Sale) -> Quantity {
     var left = lots
     while left > 0, let best = bestFill(id, sale) {
-      let own = self.sale(sale.firm, sale.cause == .victim ? .victim : .stop)
+      let own = self.sale(sale.firm, [.victim, .matching].contains(sale.cause) ? sale.cause : .stop)
       let funded: Sale? = if case .debt = sale.cause { sale } else { nil }
       let rate = sale.cause == .victim ? 10_000 : min(300_000, rules.discountEnd)
       let (margin, unspent) = (own.margin, sale.margin * Int128(rate) / Self.million - sale.spent + sale.gained)
@@ -203,7 +216,7 @@ extension Model {
         let fill = best.part($0 * lot(id))
         let freed = max(0, margin - cover(own.firm, after: fill).maintenance)
         let budget = funded.map { $0.part(of: $0.offer, freeing: freed) } ?? 0
-        return cost(fill) <= max(budget, min(unspent, own.part(of: own.offer, freeing: freed)))
+        return forcedCost(fill) <= max(budget, min(unspent, own.part(of: own.offer, freeing: freed)))
       }
       guard steps > 0 else { break }
       left -= force(best.part(steps * lot(id)), &sale)
@@ -229,7 +242,8 @@ extension Model {
 
   mutating func takeOver(_ bid: LiquidationBid, by bidder: AccountID) throws(Rejection) {
     let sale = sale(firm(bid.account), .gradual)
-    guard !sale.firm.usable.isEmpty, held(by: bidder).positions.keys.allSatisfy(hasFreshPrice) else {
+    let isPriced = !sale.firm.usable.isEmpty && !isInGrace(sale.firm) && !awaitsSmile(sale.firm)
+    guard isPriced, held(by: bidder).positions.keys.allSatisfy(hasFreshPrice) else {
       throw Rejection(.stalePrice)
     }
     guard shortfall(sale.firm) > 0 else { throw Rejection(.notInLiquidation) }

@@ -19,11 +19,20 @@ struct Party {
 }
 
 /// GAP-1, for a fall and a rise of each underlying in turn.
-private struct GapRisk {
+struct GapRisk {
   var equity: Int128
   var losses: [Int128]
+  /// GAP-5: the losses while every expiry is still there.
+  var presentLosses: [Int128]
+  /// GAP-4: the underlyings share the equity in proportion to their worst losses.
+  let isJoint: Bool
 
-  func debt(_ gap: Int) -> Int128 { max(0, losses[gap] - max(0, equity)) }
+  func debt(_ gap: Int) -> Int128 {
+    var share = max(0, equity)
+    if isJoint, losses[gap] > 0 { share = share * worst(gap / 2) / (0..<losses.count / 2).map(worst).reduce(0, +) }
+    return max(0, losses[gap] - share)
+  }
+
   func worst(_ underlying: Int) -> Int128 { max(losses[2 * underlying], losses[2 * underlying + 1]) }
   /// GAP-3: what closing everything may cost.
   var spread: Int128 { (0..<losses.count / 2).map(worst).reduce(0, +) * 3 / 100 }
@@ -51,7 +60,7 @@ extension Model {
   }
 
   /// The first party that lacks margin, or else the first that goes beyond an allowance.
-  func failure(_ parties: [Party]) -> Failure? {
+  mutating func failure(_ parties: [Party]) -> Failure? {
     let isForced = parties.contains { $0.role == .forced }
     for party in parties where party.role != .forced {
       if let code = marginFailure(party, withRaise: !isForced) { return (party.id, code) }
@@ -60,7 +69,7 @@ extension Model {
   }
 
   /// Before version 4 this asks for the initial margin alone.
-  func require(_ parties: [Party]) throws(Rejection) {
+  mutating func require(_ parties: [Party]) throws(Rejection) {
     if let failure = failure(parties) { throw Rejection(failure.code) }
   }
 
@@ -132,8 +141,9 @@ extension Model {
   // MARK: Gaps
 
   /// The fills count at their prices, without fees.
-  private func gapRisk(_ held: Portfolio, fills: [Order] = []) -> GapRisk {
-    var risk = GapRisk(equity: equity(held), losses: Array(repeating: 0, count: 2 * inForce.underlyings.count))
+  func gapRisk(_ held: Portfolio, fills: [Order] = []) -> GapRisk {
+    let none = [Int128](repeating: 0, count: 2 * inForce.underlyings.count)
+    var risk = GapRisk(equity: equity(held), losses: none, presentLosses: none, isJoint: protectsBystanders)
     var lines = held.positions.map { (id: $0.key, lots: $0.value.quantity) }
     for fill in fills {
       risk.equity += edge(fill)
@@ -145,9 +155,11 @@ extension Model {
         guard let value = state.values[id], let after = value.curve?.afterGaps else { continue }
         for move in 0..<8 { losses[move] += Int128(lots) * Int128(value.mark - after[move]) }
       }
+      let isNearest = !lines.contains { $0.id.underlying == first.underlying && $0.id.expiry < first.expiry }
       for move in 0..<8 {
         let gap = 2 * Int(first.underlying) + move / 4
         risk.losses[gap] = max(risk.losses[gap], losses[move])
+        if isNearest { risk.presentLosses[gap] = max(risk.presentLosses[gap], losses[move]) }
       }
     }
     return risk
@@ -165,8 +177,8 @@ extension Model {
   /// GAP-2
   func gapAllowance(_ underlying: Int) -> Amount { inForce.gapAllowance(of: UInt8(underlying)) ?? funds }
 
-  /// GAP-3
-  func beyondAllowance(_ parties: [Party]) -> AccountID? {
+  /// GAP-3, and from version 5 GAP-5.
+  mutating func beyondAllowance(_ parties: [Party]) -> AccountID? {
     guard countsGaps else { return nil }
     let isForced = parties.contains { $0.role == .forced }
     let after = parties.map { party in
@@ -174,6 +186,7 @@ extension Model {
       if !isForced { held.cash -= party.fills.reduce(party.payment) { $0 + cost($1) + edge($1) } }
       return gapRisk(held, fills: party.fills)
     }
+    if protectsBystanders { return firstNotSafer(of: parties, after: after) }
     for (party, new) in zip(parties, after) where party.role != .forced {
       for gap in new.losses.indices where new.debt(gap) > 0 {
         let (old, sum) = (gapRisk(party.before), after.reduce(0) { $0 + $1.debt(gap) })

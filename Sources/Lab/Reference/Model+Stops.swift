@@ -9,12 +9,16 @@ extension Liquidation {
 }
 
 /// STOP-6: a block's tear-ups go on in each queue where the last one stopped.
-private struct Queues {
+struct Queues {
   /// The positions by which the queues are ordered.
   var positions: [AccountID: [InstrumentID: Position]] = [:]
   /// By instrument and sign, over all three passes.
   var asked: [InstrumentID: [Int64: Int]] = [:]
-  var closed: Set<AccountID> = []
+  /// The holders that have lost lots in this turn, with what they had before.
+  var closed: [AccountID: Hedges] = [:]
+  /// STOP-13: the holders that wait for their unwinding, and how often each has been unwound.
+  var lost: [AccountID: Hedges] = [:]
+  var unwindings: [AccountID: Int] = [:]
 }
 
 extension Model {
@@ -35,7 +39,9 @@ extension Model {
     // STOP-9
     if entry.stage != .warned || !isExcused(id, now) {
       if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }
-      if entry.stage == .warned, cover.shortfall(to: share) > 0 { entry.stage = .book }
+      if entry.stage == .warned, cover.shortfall(to: share) > 0 {
+        if isInGrace(firm(id)) { reach(.warningKeptInGrace) } else { entry.stage = .book }
+      }
     }
     state.liquidations[id] = entry
   }
@@ -46,6 +52,7 @@ extension Model {
     if entry.covered > 0, hasRoom(SystemAccount.insurance.id) {
       let back = min(Int128(entry.covered), means(firm))
       pay(back, from: id, to: SystemAccount.insurance.id)
+      if protectsBystanders { state.recovered += back }
       state.liquidations[id]?.covered -= Int64(back)
       guard back == entry.covered || firm.isComplete else { return false }
     }
@@ -60,7 +67,8 @@ extension Model {
   /// STOP-6: whether a tear-up or a charge has left it in need of a cure.
   mutating func isHit(_ id: AccountID) -> Bool {
     let (entry, cover) = (entry(id), cover(firm(id)))
-    guard !entry.isUrgent, entry.stage == .warned ? cover.isBelowMaintenance : cover.isBelowStop else { return false }
+    let isOnlyWarned = entry.stage == .warned && !isInGrace(firm(id))
+    guard !entry.isUrgent, isOnlyWarned ? cover.isBelowMaintenance : cover.isBelowStop else { return false }
     state.liquidations[id, default: entry].stage = .tearUp
     return true
   }
@@ -76,35 +84,48 @@ extension Model {
 
   // MARK: STOP-5
 
-  /// Cures first, by what is missing to the stop level; then whoever has waited longest.
+  /// Cures first, by what is missing to the stop level; then whoever has waited longest. From version 5 the debtors are the first
+  /// of the cures, and everybody else has its refund before its turn (CHARGE-8).
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
     for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
-      if entry(id).isUrgent, case let cover = cover(firm(id)) {
-        due.append(((0, cover.equity - cover.stop, age), id))
+      if closable(firm(id)).isEmpty {
+        if entry(id).isUrgent { reach(.cureAwaitsSmile) }
+      } else if entry(id).isUrgent, case let cover = cover(firm(id)) {
+        due.append(((protectsBystanders && owesWaterfall(id) ? -1 : 0, cover.equity - cover.stop, age), id))
       } else if entry(id).stage != .warned, entry(id).acted < currentRound {
-        due.append(((1, Int128(entry(id).acted), age), id))
+        if isInGrace(firm(id)) { reach(.sliceSkippedInGrace) } else { due.append(((1, Int128(entry(id).acted), age), id)) }
       }
     }
     var (waiting, queues) = (due.sorted { $0.rank < $1.rank }.map(\.id), Queues())
     while !waiting.isEmpty {
-      queues.closed = []
-      takeTurn(firm(waiting.removeFirst()), &queues)
-      for holder in inOrder(queues.closed) where isHit(holder) { waiting.append(holder) }
+      let id = waiting.removeFirst()
+      if !owesWaterfall(id) { payRefunds() }
+      queues.closed = [:]
+      unwind(id, &queues)
+      takeTurn(firm(id), &queues)
+      for holder in inOrder(queues.closed.keys) {
+        let hedges = lost(of: queues.closed[holder] ?? Hedges(), by: holder)
+        if !hedges.isEmpty { queues.lost[holder, default: Hedges()].add(hedges) }
+        if isHit(holder) || !hedges.isEmpty { waiting.append(holder) }
+      }
     }
+    finishRefunds()
   }
 
   private mutating func takeTurn(_ firm: Firm, _ queues: inout Queues) {
     guard entry(firm.id).stage != .warned, !finish(firm) else { return }
+    if awaitsSmile(firm), closable(firm).isEmpty { return }
     let (id, old, now) = (firm.id, entry(firm.id), cover(firm))
     let isVictim = old.stage == .tearUp && old.covered == 0
     let isUrgent = now.isBelowStop || isVictim && now.isBelowMaintenance
-    guard !firm.usable.isEmpty, isUrgent || old.acted < currentRound && shortfall(firm, now) > 0 else {
+    let isSliceDue = old.acted < currentRound && !isInGrace(firm) && shortfall(firm, now) > 0
+    guard !firm.usable.isEmpty, isUrgent || isSliceDue else {
       if old.isUrgent { state.liquidations[id]?.stage = .book }
       return
     }
     cancelForLiquidation(id)
-    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 ? old.covered : 0)
+    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 || protectsBystanders ? old.covered : 0)
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
@@ -128,6 +149,9 @@ extension Model {
   private mutating func cure(_ firm: Firm, _ cause: Sale.Cause, _ queues: inout Queues) {
     var sale = sale(firm, cause)
     let (owed, isDebtor) = (cover(firm).debt, owesWaterfall(firm.id))
+    if isInGrace(firm) { reach(.cureInGrace) }
+    if awaitsSmile(firm) { reach(.cureBesideSmile) }
+    if case .debt(let debt) = cause, sale.limit > debt { reach(.smallDebtLimit) }
     announce(.backstop, firm, reward: sale.offer)
     sellOnBook(&sale)
     callBackstop(&sale)
@@ -139,9 +163,7 @@ extension Model {
         guard case let lots = sellLast(unsold, of: id, &sale), lots > 0 else { continue }
         if !isAnnounced { announce(.tearUp, firm) }
         isAnnounced = true
-        guard case let left = tearUp(lots, of: id, firm.id, &queues), left > 0 else { continue }
-        (queues.positions, queues.asked) = (state.positions, [:])
-        _ = tearUp(left, of: id, firm.id, &queues)
+        tearUp(lots, of: id, firm.id, &queues)
       }
     }
     _ = drawOnFunds([(firm.id, cover(firm).debt - owed)])
@@ -149,8 +171,15 @@ extension Model {
 
   // MARK: STOP-6
 
+  /// If the queue runs out, the holders are listed anew.
+  mutating func tearUp(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues) {
+    guard case let left = askHolders(lots, of: id, debtor, &queues), left > 0 else { return }
+    (queues.positions, queues.asked) = (state.positions, [:])
+    _ = askHolders(left, of: id, debtor, &queues)
+  }
+
   /// Returns the lots for which the queue had no holder.
-  private mutating func tearUp(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues)
+  private mutating func askHolders(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues)
     -> Quantity
   {
     let sign = state.position(debtor, id).quantity.signum()
@@ -161,8 +190,8 @@ extension Model {
       let (holder, pass) = (holders[index % holders.count], index / holders.count)
       let most = min(left, -sign * state.position(holder, id).quantity)
       let given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
-      if given > 0, handOver(id, sign * given, from: debtor, to: holder) {
-        queues.closed.insert(holder)
+      if given > 0, case let before = hedges(of: holder, in: id), handOver(id, sign * given, from: debtor, to: holder) {
+        queues.closed[holder, default: Hedges()].add(before)
         left -= given
       }
       if left > 0 { queues.asked[id, default: [:]][sign] = index + 1 }

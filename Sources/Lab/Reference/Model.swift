@@ -26,6 +26,8 @@ public struct Model: Sendable {
   package var outageCases: [OutageCase: Int] = [:]
   /// Likewise, how many arriving orders GAP-3 has refused.
   package var gapRefusals: Int = 0
+  /// Likewise, the cases of version 5's rules.
+  package var bystanderCases: [BystanderCase: Int] = [:]
   /// The time of the opening block, while its batch executes (SEAL-9).
   var openingTime: Timestamp?
 
@@ -46,6 +48,7 @@ public struct Model: Sendable {
     state.version = version
     if protocolRules.marginsBetweenScenarios { state.floor = .inForce }
     if protocolRules.curesAtStopLevel { state.stop = .inForce }
+    state.protectsBystanders = protocolRules.protectsBystanders
     for entry in parameters { state.parameters[entry.parameter] = entry.value }
     for account in SystemAccount.allCases { state.open(account.id) }
     for key in [genesis.custodian, genesis.listingAuthority] + genesis.validators {
@@ -105,6 +108,7 @@ public struct Model: Sendable {
     advanceNotice()
     lapseMeasures(after: lost.periods)
     let hasNewMargins = amendMarket() || state.stop != stop
+    beginBystanderRules()
     watchOutages(leader: block.leader)
     authoriseWithdrawals()
     endTimedOrders()
@@ -393,8 +397,10 @@ public struct Model: Sendable {
     case .sealed: throw Rejection(.badSeal)
     // The model has no swaps, links or shards.
     case .port: throw Rejection(.notAuthorized)
+    case .postBond(let amount): try postBond(amount, account, signer)
+    case .releaseBond(let amount): try releaseBond(amount, account, signer)
     // What validators do to each other is not modelled.
-    case .standby, .report, .postBond, .releaseBond, .reportEvidence:
+    case .standby, .report, .reportEvidence:
       throw Rejection(.malformed)
     }
   }

@@ -174,6 +174,13 @@ package struct State: Sendable {
   var floor: FloorStage = .absent
   /// STOP-9
   var stop: FloorStage = .absent
+  /// STOP-14: whether the risk rules of version 5 apply, and the time of the first block under them.
+  var protectsBystanders: Bool = false
+  var bystanderRulesBegan: Timestamp?
+  /// CHARGE-8: what has been paid for the debtors in liquidation and not refunded, and what they have repaid towards that.
+  var payments: [Payer: Int128] = [:]
+  var recovered: Int128 = 0
+  package var bonds: [AccountID: Amount] = [:]
   /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.
   var firmMarks: [InstrumentID: Int128] = [:]
   var tradingGains: [AccountID: [Series: Int128]] = [:]
@@ -240,6 +247,7 @@ package struct State: Sendable {
   var words: [AttestationKey: [PublicKey: Word]] = [:]
   var rules: [UnderlyingID: RuleInForce] = [:]
   var feeds: [Series: Feed] = [:]
+  var smiles: [Series: CheckedSmile] = [:]
   var spoken: [Series: [PublicKey: Spoken]] = [:]
   var history: [UnderlyingID: [PastIndex]] = [:]
   var ranges: [UnderlyingID: PriceRange] = [:]

@@ -53,6 +53,7 @@ public struct Differential {
     public var cancels: [CancelReason: Int] = [:]
     public var outages: [OutageCase: Int] = [:]
     public var solvency: [SolvencyCase: Int] = [:]
+    public var bystanders: [BystanderCase: Int] = [:]
     public var sealing: [SealingCase: Int] = [:]
     /// By kind and state, such as "payment refused".
     public var marketChanges: [String: Int] = [:]
@@ -86,6 +87,7 @@ public struct Differential {
       cancels.merge(other.cancels) { $0 + $1 }
       outages.merge(other.outages) { $0 + $1 }
       solvency.merge(other.solvency) { $0 + $1 }
+      bystanders.merge(other.bystanders) { $0 + $1 }
       sealing.merge(other.sealing) { $0 + $1 }
       marketChanges.merge(other.marketChanges) { $0 + $1 }
     }
@@ -105,7 +107,8 @@ public struct Differential {
     generator.hasRogueManager = hasRogueManager
     generator.lastVersion = lastVersion
     detours = SeededRandom(seed: seed).stream(2)
-    let version = Generator.Era(seed: seed).firstVersion(upTo: lastVersion)
+    var version = Generator.Era(seed: seed).firstVersion(upTo: lastVersion)
+    if regime == .defaults { version = max(version, 4) }
     model = Model(genesis: genesis, chain: chain, version: version)
     engine = ClearingHouse(genesis: genesis, chain: chain, version: version)
     var changes: [RecordChange] = []
@@ -131,6 +134,7 @@ public struct Differential {
     let outcomes = model.apply(block)
     count(block, outcomes)
     report.outages = model.outageCases
+    report.bystanders = model.bystanderCases
     countVersionRules(isActivation: model.state.version != before.state.version)
     for found in SealingCase.all(in: block, outcomes, before: before.state, model: model) {
       report.sealing[found, default: 0] += 1

@@ -14,6 +14,8 @@ extension Generator {
     case halts
     /// Weeks of sparse prices without trading, so that the horizon varies and days leave the window.
     case sparsePrices
+    /// Minutes of gaps, defaults and tear-ups, from version 4 on (Generator+Bystanders.swift).
+    case defaults
   }
 
   /// Mostly the validators in turn. It draws on its own stream, so the commands of a seed do not depend on it.
@@ -30,6 +32,7 @@ extension Generator {
     switch regime {
     case .ordinary: return nil
     case .sparsePrices: return sparsePrices(on: model)
+    case .defaults: return defaultWishes(on: model)
     case .halts:
       let rate: Int64 = model.state.outages.values.map(\.rate).max() ?? 0
       if isInLongGap(model) { return prices(after: pick([1, 1, 5]) * Model.second, on: model) }

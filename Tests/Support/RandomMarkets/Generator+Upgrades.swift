@@ -16,7 +16,7 @@ extension Generator {
       self = eras[Int(seed % 6)]
     }
 
-    /// A short run seldom gets through three upgrades, so a recent market needs only the last.
+    /// A short run seldom gets through all upgrades, so a recent market needs only the last.
     func firstVersion(upTo last: ProtocolVersion) -> ProtocolVersion {
       self == .newest ? last : self == .recent && last > 3 ? last - 1 : 1
     }
@@ -50,7 +50,12 @@ extension Generator {
       ]
       change = .parameter(regime == .ordinary ? pick(values) : ParameterValue(.outageMostPpm, cap()))
     }
-    return cast.validators.enumerated().map { place, validator in
+    return votes(for: change, on: model)
+  }
+
+  /// The first validator proposes the change, and the others approve it.
+  func votes(for change: ValidatorChange, on model: Model) -> [Wish] {
+    cast.validators.enumerated().map { place, validator in
       let action: Action = place == 0 ? .proposeChange(change) : .approveChange(model.state.nextMotion)
       return Wish(signer: validator, actions: [action], mode: .bestEffort)
     }

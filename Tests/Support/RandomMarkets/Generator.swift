@@ -38,6 +38,8 @@ public struct Generator: Sendable {
   /// Price of each underlying in 1e-6 USD.
   var prices: [Price] = [100_000_000_000, 4_000_000_000]
   var trends: [Int64] = [0, 0]
+  /// The flat smile of each underlying in the regime `defaults`.
+  var volatilities: [Int64] = [450_000, 450_000]
   var nextNonce: UInt64 = 0
   var nextHash: UInt64 = 0
   var nextReference: UInt64 = 0
@@ -96,7 +98,7 @@ public struct Generator: Sendable {
     var random = SeededRandom(seed: seed).stream(1)
     func key(_ number: UInt64) -> PublicKey { PublicKey(words: (0xabcd, 0, 1, number)) }
     let validators = (0..<[1, 4, 4, 5, 7][Int(random.below(5))]).map { key(100 + UInt64($0)) }
-    let cast = Cast(
+    var cast = Cast(
       custodian: key(1), authority: key(2), validators: validators,
       traders: (0..<3 + random.below(6)).map { key(10 + $0) })
     var risk = RiskParameters()
@@ -142,11 +144,12 @@ public struct Generator: Sendable {
     let rate: Int64 = regime == .ordinary ? [1, 60, 600, 3_600][Int(random.below(4))] : 1
     // At the real pace a run lasts minutes: it starts shortly before the first expiry's settlement window, or its end (MARK-1).
     let lead = rate > 1 ? 0 : (seed % 4 < 2 ? 29 : 58) * Duration64.minute
-    let genesis = MarketGenesis(
+    var genesis = MarketGenesis(
       network: "test", time: start, clockStart: start + lead, clockRate: rate,
       underlyings: [UnderlyingTerms(symbol: "BTC"), UnderlyingTerms(symbol: "ETH")], custodian: cast.custodian,
       listingAuthority: cast.authority, validators: validators, accounts: Array(accounts), risk: risk, fees: fees,
       liquidation: liquidation(&random), trading: trading, custody: random.below(3) == 0 ? custody(&random) : nil)
+    if regime == .defaults { prepareDefaults(&genesis, &cast, &random) }
     return (genesis, Digest(words: (1, 2, 3, seed)), cast)
   }
 

@@ -25,8 +25,8 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     var missing: [String] = []
     // Some cases are rare, so the run goes on for a while if one is missing.
     while report.commands < (missing.isEmpty ? commands : 2 * commands) {
-      // A third of the markets go no further than version 3, whose default rules version 4 replaces.
-      var run = Differential(seed: seed, lastVersion: seed / 6 % 3 == 1 ? 3 : newestProtocolVersion)
+      // Versions 4 and 5 each replace default rules, so a third of the markets stop at version 3, and a third at version 4.
+      var run = Differential(seed: seed, lastVersion: [newestProtocolVersion, 3, 4][Int(seed / 6 % 3)])
       if let difference = run.run(commands: Self.perSeed) {
         Issue.record("seed \(seed), \(difference)")
         return

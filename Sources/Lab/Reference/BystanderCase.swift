@@ -1,0 +1,24 @@
+// What a run has reached of version 5's rules, so that a test can tell that its commands were not too tame.
+
+public enum BystanderCase: CaseIterable, Sendable {
+  /// GAP-4, GAP-5: a change was refused for a debt that the whole equity would cover, and one passed only as safer.
+  case jointGapRefused, saferBeyondAllowance
+  /// CHARGE-7
+  case withdrawalRecalled, bondRecalled
+  /// CHARGE-8: a refund to each layer, and one in a later block than the charge.
+  case refundToWinner, refundOfAssessment, refundToFundShare, refundToInsurance, refundToHouse, laterRefund
+  /// STOP-10
+  case cureInGrace, warningKeptInGrace, sliceSkippedInGrace
+  /// STOP-11: a debtor's limit was 1 % of its margin, because its debt was less.
+  case smallDebtLimit
+  /// STOP-12: a cure was put off altogether, and one closed only the account's other legs.
+  case cureAwaitsSmile, cureBesideSmile
+  /// STOP-13: what was unwound, and where the legs went.
+  case conversionUnwound, boxUnwound, marginRestored, unwindingSold, unwindingPassedOn, wholeExpiryClosed
+  /// STOP-14
+  case activationAwaitsGrace, activationDuringLiquidation
+}
+
+extension Model {
+  mutating func reach(_ reached: BystanderCase) { bystanderCases[reached, default: 0] += 1 }
+}

@@ -1,0 +1,55 @@
+// Where the engine and the model disagree about the records of version 5, about bonds, and about pending smiles.
+
+import Clearing
+import Governance
+import Ledger
+import Primitives
+import Wire
+
+extension Model {
+  private static let paymentsTable: TableID = TableID(108)
+  private static let lostHedgesTable: TableID = TableID(109)
+
+  func bystanderDifference(_ engine: ClearingHouse) -> String? {
+    let began = engine.market.rulebook.tables.bystanderRules[SingletonKey()]?.began
+    guard began == state.bystanderRulesBegan, engine.market.protectsBystanders == protectsBystanders else {
+      return "the beginning of version 5's rules: engine \(began ?? -1), model \(state.bystanderRulesBegan ?? -1)"
+    }
+    var bonds: [AccountID: Amount] = [:]
+    engine.market.rulebook.governance.bonds.forEach { bonds[$0] = $1 }
+    var isPending: [Series: Bool] = [:]
+    engine.market.oracle.tables.smiles.forEach { key, _, record in
+      isPending[Series(underlying: key.underlying, expiry: key.expiry)] = record.fault == .jump
+    }
+
+    // Default management keeps these two tables to itself, so they are compared as they are stored.
+    var stored = StoredRecords(of: [Self.paymentsTable, Self.lostHedgesTable])
+    var defaults = engine.defaults
+    defaults.visit(&stored)
+    var payments: [[UInt8]: [UInt8]] = [:]
+    for (payer, amount) in state.payments {
+      payments[AccountKey(payer.id).wireBytes + [payer.layer]] = StoredAmount(amount: Amount(amount)).wireBytes
+    }
+    return compare("bond", bonds, state.bonds) ?? compare("pending smile", isPending, state.smiles.mapValues { $0.pending != nil })
+      ?? compare("waterfall payment", stored.found[Self.paymentsTable] ?? [:], payments)
+      ?? compare("lost hedge", stored.found[Self.lostHedgesTable] ?? [:], [:])
+  }
+}
+
+private struct StoredAmount: WireEncodable {
+  let amount: Amount
+
+  func encode(to writer: inout WireWriter) { writer.write(amount) }
+}
+
+/// The encoded keys and records of some tables.
+private struct StoredRecords: TableVisitor {
+  private(set) var found: [TableID: [[UInt8]: [UInt8]]] = [:]
+
+  init(of tables: [TableID]) { for table in tables { found[table] = [:] } }
+
+  mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
+    guard found[table.id] != nil else { return }
+    for key in table.sortedKeys() { found[table.id]?[key.wireBytes] = table[key]?.wireBytes }
+  }
+}
