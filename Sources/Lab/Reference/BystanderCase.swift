@@ -9,12 +9,14 @@ public enum BystanderCase: CaseIterable, Sendable {
   case refundToWinner, refundOfAssessment, refundToFundShare, refundToInsurance, refundToHouse, laterRefund
   /// STOP-10
   case cureInGrace, warningKeptInGrace, sliceSkippedInGrace
-  /// STOP-11: a debtor's limit was 1 % of its margin, because its debt was less.
+  /// STOP-11: a debtor's limit was 1 % of its margin, because its debt was less or an earlier cure had used it.
   case smallDebtLimit
   /// STOP-12: a cure was put off altogether, and one closed only the account's other legs.
   case cureAwaitsSmile, cureBesideSmile
   /// STOP-13: what was unwound, and where the legs went.
   case conversionUnwound, boxUnwound, marginRestored, unwindingSold, unwindingPassedOn, wholeExpiryClosed
+  /// STOP-13: an unwinding was put off until a smile was confirmed.
+  case unwindingAwaitsSmile
   /// STOP-14
   case activationAwaitsGrace, activationDuringLiquidation
 }

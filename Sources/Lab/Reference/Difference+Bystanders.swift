@@ -30,9 +30,12 @@ extension Model {
     for (payer, amount) in state.payments {
       payments[AccountKey(payer.id).wireBytes + [payer.layer]] = StoredAmount(amount: Amount(amount)).wireBytes
     }
-    return compare("bond", bonds, state.bonds) ?? compare("pending smile", isPending, state.smiles.mapValues { $0.pending != nil })
+    var lostHedges: [[UInt8]: [UInt8]] = [:]
+    for (id, lost) in state.lostHedges { lostHedges[AccountKey(id).wireBytes] = StoredHedges(lost: lost).wireBytes }
+    return compare("bond", bonds, state.bonds) ?? compare(
+      "pending smile", isPending, state.smiles.mapValues { $0.pending != nil })
       ?? compare("waterfall payment", stored.found[Self.paymentsTable] ?? [:], payments)
-      ?? compare("lost hedge", stored.found[Self.lostHedgesTable] ?? [:], [:])
+      ?? compare("lost hedge", stored.found[Self.lostHedgesTable] ?? [:], lostHedges)
   }
 }
 
@@ -40,6 +43,20 @@ private struct StoredAmount: WireEncodable {
   let amount: Amount
 
   func encode(to writer: inout WireWriter) { writer.write(amount) }
+}
+
+private struct StoredHedges: WireEncodable {
+  let lost: Hedges
+
+  func encode(to writer: inout WireWriter) {
+    writer.write(UInt32(lost.riskless.count))
+    for series in lost.riskless { writer.write(FeedKey(series.underlying, series.expiry)) }
+    writer.write(UInt32(lost.margins.count))
+    for (underlying, amount) in lost.margins {
+      writer.write(underlying)
+      writer.write(Amount(amount))
+    }
+  }
 }
 
 /// The encoded keys and records of some tables.

@@ -17,8 +17,12 @@ extension Model {
     state.bystanderRulesBegan = state.timestamp
   }
 
-  /// STOP-10: whether the house acts on the account only below its stop level.
-  func isInGrace(_ firm: Firm) -> Bool { protectsBystanders && firm.usable.contains { isInGrace($0.underlying) } }
+  /// STOP-10: what the house counts and sells of an account that is above its stop level.
+  func outsideGraces(_ firm: Firm) -> Firm {
+    var outside = firm
+    outside.usable.removeAll { protectsBystanders && isInGrace($0.underlying) }
+    return outside
+  }
 
   /// STOP-12: the usable positions that the house may sell or tear up.
   func closable(_ firm: Firm) -> [InstrumentID] { firm.usable.filter { !protectsBystanders || !hasPendingSmile($0) } }

@@ -49,7 +49,7 @@ struct Cover {
 /// STOP-2: what the house may close of an account, and what it adds to its equity.
 struct Firm {
   let id: AccountID
-  let usable: [InstrumentID]
+  var usable: [InstrumentID]
   let openGain: Int128
   /// No open step can change its equity.
   let isComplete: Bool

@@ -140,7 +140,8 @@ extension Model {
     let trade = exchange(
       Deal(
         instrument: maker.instrument, price: price, lots: lots, side: taker.side, taker: taker.account,
-        maker: maker.account, takerOrder: taker.id, makerOrder: maker.id, waivesTakerFee: role == .forced && protectsBystanders))
+        maker: maker.account, takerOrder: taker.id, makerOrder: maker.id,
+        waivesTakerFee: role == .forced && protectsBystanders))
     taker.remaining -= lots
     state.emit(.trade(trade))
     state.outcome.fills.append(report(trade))

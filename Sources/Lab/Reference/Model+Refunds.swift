@@ -40,16 +40,21 @@ extension Model {
 
   // MARK: CHARGE-7
 
-  /// Gives each account with negative equity its waiting withdrawals back, the newest first, and then its bond.
+  /// Gives each account with negative equity its waiting withdrawals back, the newest first, and then its bond, until it
+  /// has 1 % of its maintenance margin.
   mutating func recallMoneyOfDebtors() {
     guard protectsBystanders else { return }
+    let debtors = state.positions.keys.filter { stepEquity($0) < 0 }
+    func missing(_ id: AccountID) -> Int128 {
+      debtors.contains(id) ? cover(held(by: id)).maintenance / 100 - stepEquity(id) : 0
+    }
     for (number, pending) in state.withdrawals.sorted(by: { $0.key > $1.key })
-    where pending.from > state.timestamp && stepEquity(pending.account) < 0 {
+    where pending.from > state.timestamp && missing(pending.account) > 0 {
       try? closeWithdrawal(number, false)
       reach(.withdrawalRecalled)
     }
-    for id in inOrder(state.bonds.keys) where stepEquity(id) < 0 && !isBondLocked(id) {
-      changeBond(of: id, by: -min(state.bonds[id] ?? 0, Amount(clamping: -stepEquity(id))))
+    for id in inOrder(state.bonds.keys) where missing(id) > 0 && !isBondLocked(id) {
+      changeBond(of: id, by: -min(state.bonds[id] ?? 0, Amount(clamping: missing(id))))
       reach(.bondRecalled)
     }
   }
@@ -92,9 +97,9 @@ extension Model {
     if let since { state.fundShares[payer.id]?.since = since }
   }
 
-  /// After a block's debts, and after its turns. Once no account in liquidation owes anything, nobody can be refunded.
+  /// After a block's debts, and after its turns. The payments are forgotten once only debtors in the stage `debt` owe anything.
   mutating func finishRefunds() {
     payRefunds()
-    if !state.liquidations.keys.contains(where: owesWaterfall) { state.payments = [:] }
+    if state.liquidations.values.allSatisfy({ $0.covered == 0 || $0.stage == .debt }) { state.payments = [:] }
   }
 }

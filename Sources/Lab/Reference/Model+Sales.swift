@@ -192,7 +192,8 @@ extension Model {
     let risk: Int128 = zip(package, risks).reduce(0) { $0 + Int128($1.0.lots) * $1.1 }
     let before = (state: state, sale: sale, package: package, margin: cover(firm).maintenance)
     for (index, id) in firm.usable.enumerated() {
-      while package[index].lots > 0, let best = bestFill(id, sale), forcedCost(best.part(1)) * risk <= allowed * risks[index]
+      while package[index].lots > 0, let best = bestFill(id, sale),
+        forcedCost(best.part(1)) * risk <= allowed * risks[index]
       {
         package[index].lots -= force(best.part(min(package[index].lots, best.remaining)), &sale)
       }
@@ -241,8 +242,8 @@ extension Model {
   }
 
   mutating func takeOver(_ bid: LiquidationBid, by bidder: AccountID) throws(Rejection) {
-    let sale = sale(firm(bid.account), .gradual)
-    let isPriced = !sale.firm.usable.isEmpty && !isInGrace(sale.firm) && !awaitsSmile(sale.firm)
+    let sale = sale(outsideGraces(firm(bid.account)), .gradual)
+    let isPriced = !sale.firm.usable.isEmpty && !awaitsSmile(sale.firm)
     guard isPriced, held(by: bidder).positions.keys.allSatisfy(hasFreshPrice) else {
       throw Rejection(.stalePrice)
     }

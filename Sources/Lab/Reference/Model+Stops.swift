@@ -14,10 +14,10 @@ struct Queues {
   var positions: [AccountID: [InstrumentID: Position]] = [:]
   /// By instrument and sign, over all three passes.
   var asked: [InstrumentID: [Int64: Int]] = [:]
-  /// The holders that have lost lots in this turn, with what they had before.
-  var closed: [AccountID: Hedges] = [:]
-  /// STOP-13: the holders that wait for their unwinding, and how often each has been unwound.
-  var lost: [AccountID: Hedges] = [:]
+  /// The holders that have lost lots in this turn.
+  var closed: Set<AccountID> = []
+  /// STOP-13: what each holder had before it first lost lots in this block, and how often it has been unwound.
+  var hedges: [AccountID: Hedges] = [:]
   var unwindings: [AccountID: Int] = [:]
 }
 
@@ -40,7 +40,8 @@ extension Model {
     if entry.stage != .warned || !isExcused(id, now) {
       if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }
       if entry.stage == .warned, cover.shortfall(to: share) > 0 {
-        if isInGrace(firm(id)) { reach(.warningKeptInGrace) } else { entry.stage = .book }
+        let isConfirmed = self.cover(outsideGraces(firm(id))).shortfall(to: share) > 0
+        if isConfirmed { entry.stage = .book } else { reach(.warningKeptInGrace) }
       }
     }
     state.liquidations[id] = entry
@@ -67,8 +68,8 @@ extension Model {
   /// STOP-6: whether a tear-up or a charge has left it in need of a cure.
   mutating func isHit(_ id: AccountID) -> Bool {
     let (entry, cover) = (entry(id), cover(firm(id)))
-    let isOnlyWarned = entry.stage == .warned && !isInGrace(firm(id))
-    guard !entry.isUrgent, isOnlyWarned ? cover.isBelowMaintenance : cover.isBelowStop else { return false }
+    let lacksMargin = entry.stage == .warned && self.cover(outsideGraces(firm(id))).isBelowMaintenance
+    guard !entry.isUrgent, cover.isBelowStop || lacksMargin else { return false }
     state.liquidations[id, default: entry].stage = .tearUp
     return true
   }
@@ -84,8 +85,8 @@ extension Model {
 
   // MARK: STOP-5
 
-  /// Cures first, by what is missing to the stop level; then whoever has waited longest. From version 5 the debtors are the first
-  /// of the cures, and everybody else has its refund before its turn (CHARGE-8).
+  /// Cures first, by what is missing to the stop level; then unwindings from earlier blocks; then whoever has waited longest.
+  /// From version 5 the debtors are the first of the cures, and everybody else has its refund before its turn (CHARGE-8).
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
     for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
@@ -94,19 +95,26 @@ extension Model {
       } else if entry(id).isUrgent, case let cover = cover(firm(id)) {
         due.append(((protectsBystanders && owesWaterfall(id) ? -1 : 0, cover.equity - cover.stop, age), id))
       } else if entry(id).stage != .warned, entry(id).acted < currentRound {
-        if isInGrace(firm(id)) { reach(.sliceSkippedInGrace) } else { due.append(((1, Int128(entry(id).acted), age), id)) }
+        if outsideGraces(firm(id)).usable.isEmpty {
+          reach(.sliceSkippedInGrace)
+        } else {
+          due.append(((2, Int128(entry(id).acted), age), id))
+        }
       }
+    }
+    for (age, id) in inOrder(state.lostHedges.keys).enumerated() where !awaitsSmile(firm(id)) {
+      due.append(((1, 0, age), id))
     }
     var (waiting, queues) = (due.sorted { $0.rank < $1.rank }.map(\.id), Queues())
     while !waiting.isEmpty {
       let id = waiting.removeFirst()
       if !owesWaterfall(id) { payRefunds() }
-      queues.closed = [:]
+      queues.closed = []
       unwind(id, &queues)
       takeTurn(firm(id), &queues)
-      for holder in inOrder(queues.closed.keys) {
-        let hedges = lost(of: queues.closed[holder] ?? Hedges(), by: holder)
-        if !hedges.isEmpty { queues.lost[holder, default: Hedges()].add(hedges) }
+      for holder in inOrder(queues.closed) {
+        let hedges = lost(of: queues.hedges[holder] ?? Hedges(), by: holder)
+        if !hedges.isEmpty { state.lostHedges[holder, default: Hedges()].add(hedges) }
         if isHit(holder) || !hedges.isEmpty { waiting.append(holder) }
       }
     }
@@ -119,13 +127,16 @@ extension Model {
     let (id, old, now) = (firm.id, entry(firm.id), cover(firm))
     let isVictim = old.stage == .tearUp && old.covered == 0
     let isUrgent = now.isBelowStop || isVictim && now.isBelowMaintenance
-    let isSliceDue = old.acted < currentRound && !isInGrace(firm) && shortfall(firm, now) > 0
+    let gradual = outsideGraces(firm)
+    let isSliceDue = old.acted < currentRound && !gradual.usable.isEmpty && shortfall(gradual) > 0
     guard !firm.usable.isEmpty, isUrgent || isSliceDue else {
       if old.isUrgent { state.liquidations[id]?.stage = .book }
       return
     }
     cancelForLiquidation(id)
-    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 || protectsBystanders ? old.covered : 0)
+    // STOP-11: from version 5, a debtor's later cures have the limit of the smallest debt.
+    let laterDebt = protectsBystanders ? min(1, old.covered) : 0
+    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 ? old.covered : laterDebt)
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
@@ -137,8 +148,8 @@ extension Model {
     }
     state.liquidations[id] = entry
     if !isUrgent {
-      var sale = sale(firm, .gradual)
-      announce(entry.stage, firm, reward: sale.offer)
+      var sale = sale(gradual, .gradual)
+      announce(entry.stage, gradual, reward: sale.offer)
       sellOnBook(&sale)
       if old.turns >= rules.bookTurns + rules.auctionTurns { callBackstop(&sale) }
     }
@@ -149,7 +160,7 @@ extension Model {
   private mutating func cure(_ firm: Firm, _ cause: Sale.Cause, _ queues: inout Queues) {
     var sale = sale(firm, cause)
     let (owed, isDebtor) = (cover(firm).debt, owesWaterfall(firm.id))
-    if isInGrace(firm) { reach(.cureInGrace) }
+    if outsideGraces(firm).usable != firm.usable { reach(.cureInGrace) }
     if awaitsSmile(firm) { reach(.cureBesideSmile) }
     if case .debt(let debt) = cause, sale.limit > debt { reach(.smallDebtLimit) }
     announce(.backstop, firm, reward: sale.offer)
@@ -189,9 +200,12 @@ extension Model {
     while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < 3 * holders.count {
       let (holder, pass) = (holders[index % holders.count], index / holders.count)
       let most = min(left, -sign * state.position(holder, id).quantity)
-      let given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
+      var given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
+      // STOP-13: a holder that has been unwound in this block gives nothing in the second pass.
+      if pass == 1, queues.unwindings[holder] != nil { given = 0 }
       if given > 0, case let before = hedges(of: holder, in: id), handOver(id, sign * given, from: debtor, to: holder) {
-        queues.closed[holder, default: Hedges()].add(before)
+        queues.closed.insert(holder)
+        queues.hedges[holder, default: Hedges()].add(before)
         left -= given
       }
       if left > 0 { queues.asked[id, default: [:]][sign] = index + 1 }

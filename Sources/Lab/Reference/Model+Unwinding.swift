@@ -1,12 +1,14 @@
 // What the house closes for a holder after a tear-up has taken its hedge: STOP-13.
 //
-// The model has no work limits, so every unwinding happens in the block of its tear-up.
+// The model has no work limits, so only a pending smile takes an unwinding beyond the block of its tear-up.
 
 import Clearing
 package import Primitives
 
 /// What a holder had before it lost lots.
 struct Hedges {
+  /// The expiries that have been looked at.
+  var known: Set<Series> = []
   /// The expiries in which it was riskless, in the order in which it lost lots there.
   var riskless: [Series] = []
   /// Its maintenance margin in each underlying, in the same order.
@@ -16,7 +18,8 @@ struct Hedges {
 
   /// What is known already stays.
   mutating func add(_ later: Hedges) {
-    riskless += later.riskless.filter { !riskless.contains($0) }
+    riskless += later.riskless.filter { !known.contains($0) && !riskless.contains($0) }
+    known.formUnion(later.known)
     margins += later.margins.filter { new in !margins.contains { $0.underlying == new.underlying } }
   }
 }
@@ -50,7 +53,7 @@ extension Model {
   func hedges(of holder: AccountID, in id: InstrumentID) -> Hedges {
     guard protectsBystanders else { return Hedges() }
     return Hedges(
-      riskless: isRiskless(holder, in: id.series) ? [id.series] : [],
+      known: [id.series], riskless: isRiskless(holder, in: id.series) ? [id.series] : [],
       margins: [(id.underlying, maintenance(of: holder, in: id.underlying))])
   }
 
@@ -68,16 +71,21 @@ extension Model {
 
   /// Does nothing unless the holder has lost a hedge.
   mutating func unwind(_ holder: AccountID, _ queues: inout Queues) {
-    guard let lost = queues.lost.removeValue(forKey: holder) else { return }
+    guard let lost = state.lostHedges.removeValue(forKey: holder) else { return }
     let (firm, firstEvent) = (firm(holder), state.nextEvent)
     queues.unwindings[holder, default: 0] += 1
     for series in lost.riskless { closeMatchingLegs(of: firm, in: series, since: firstEvent, &queues) }
-    for (underlying, margin) in lost.margins {
-      restore(margin, of: firm, in: underlying, since: firstEvent, &queues)
+    if awaitsSmile(firm), !lost.margins.isEmpty {
+      state.lostHedges[holder] = Hedges(margins: lost.margins)
+      reach(.unwindingAwaitsSmile)
+    } else {
+      for (underlying, margin) in lost.margins { restore(margin, of: firm, in: underlying, since: firstEvent, &queues) }
     }
     guard state.nextEvent > firstEvent else { return }
     if state.liquidations[holder]?.stage ?? .warned == .warned { state.emit(.liquidationEnded(account: holder)) }
-    if queues.closed.contains(where: { !self.lost(of: $1, by: $0).isEmpty }) { reach(.unwindingPassedOn) }
+    if queues.closed.contains(where: { !self.lost(of: queues.hedges[$0] ?? Hedges(), by: $0).isEmpty }) {
+      reach(.unwindingPassedOn)
+    }
   }
 
   /// The third attempt, and the holder's third turn in a block, close the whole expiry.

@@ -180,6 +180,8 @@ package struct State: Sendable {
   /// CHARGE-8: what has been paid for the debtors in liquidation and not refunded, and what they have repaid towards that.
   var payments: [Payer: Int128] = [:]
   var recovered: Int128 = 0
+  /// STOP-13: the holders that wait for their unwinding.
+  var lostHedges: [AccountID: Hedges] = [:]
   package var bonds: [AccountID: Amount] = [:]
   /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.
   var firmMarks: [InstrumentID: Int128] = [:]

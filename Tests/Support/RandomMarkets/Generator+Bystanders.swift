@@ -75,6 +75,7 @@ extension Generator {
     if !isGap, chance(500) { wishes += stake(on: model) }
     if chance(250) { wishes += quote(on: model) }
     if chance(400) { wishes += manageMoney(on: model) }
+    if chance(100) { wishes.append(replenishFunds()) }
     if chance(200) { wishes += changeRisk(on: model) }
     if !model.state.liquidations.isEmpty, chance(200) { wishes.append(Self.wish(bid(model), by: maker)) }
     if chance(300) { wishes += exploitDefaults(on: model) }
@@ -133,7 +134,8 @@ extension Generator {
   }
 
   /// An order for signed lots that ends after a few seconds. Its price is worse than the mark by `discountPpm` of it.
-  private func order(_ leg: Leg, by trader: PublicKey, discountPpm: Int64 = 0, seconds: Int64, on model: Model) -> Wish {
+  private func order(_ leg: Leg, by trader: PublicKey, discountPpm: Int64 = 0, seconds: Int64, on model: Model) -> Wish
+  {
     let mark = model.state.values[leg.id]?.mark ?? 0
     let price = max(1, mark - leg.lots.signum() * mark * discountPpm / 1_000_000) * 1_000
     var order = PlaceOrder(
@@ -153,7 +155,10 @@ extension Generator {
     let (underlying, expiry) = (UnderlyingID(between(0, 1)), pick(Self.expiries))
     let strikes = Self.strikes[Int(underlying)]
     func synthetic(_ strike: Price, _ sign: Quantity) -> [Leg] {
-      [(Self.contract(.call, underlying, expiry, strike), sign), (Self.contract(.put, underlying, expiry, strike), -sign)]
+      [
+        (Self.contract(.call, underlying, expiry, strike), sign),
+        (Self.contract(.put, underlying, expiry, strike), -sign),
+      ]
     }
     let future = Self.contract(.future, underlying, expiry)
     let otherFuture = Self.contract(.future, underlying, Self.expiries[expiry == Self.expiries[0] ? 1 : 0])
@@ -206,7 +211,14 @@ extension Generator {
 
   // MARK: Money
 
-  /// The bank keeps the others and the funds supplied. Gamblers put money aside (CHARGE-7), and holders join the default fund.
+  /// Every layer of the waterfall gets a little, so that a debt often goes through all of them.
+  private mutating func replenishFunds() -> Wish {
+    let amount = between(1, 20_000) * Self.usd
+    guard chance(500) else { return Self.wish(.fund(amount: amount), by: pick([maker, pick(holders)])) }
+    return Self.wish(.transfer(to: pick([SystemAccount.insurance, .houseCapital]).id, amount: amount), by: bank)
+  }
+
+  /// The bank keeps the others supplied, and gamblers put money aside (CHARGE-7).
   private mutating func manageMoney(on model: Model) -> [Wish] {
     let trader = pick(gamblers + gamblers + holders)
     let account = AccountID(trader)
@@ -216,14 +228,13 @@ extension Generator {
     }
     let amount = min(free, model.state.cash(account)) / pick([1, 2, 10, 50])
     let small = between(1, 5_000) * Self.usd
-    switch random.below(12) {
+    switch random.below(11) {
     case 0...3: return [Self.wish(.withdraw(amount: amount, destination: [1]), by: trader)]
     case 4...5: return [Self.wish(.postBond(amount: amount), by: trader)]
     case 6: return [Self.wish(.releaseBond(amount: model.state.bonds[account] ?? small), by: trader)]
-    case 7: return [Self.wish(.fund(amount: small), by: pick([trader, maker]))]
-    case 8: return [Self.wish(.transfer(to: pick([SystemAccount.insurance, .houseCapital]).id, amount: 5 * small), by: bank)]
-    case 9: return [Self.wish(.backstop(limit: pick([0, 0, 20 * small])), by: maker)]
-    case 10: return [Self.wish(.transfer(to: account, amount: 20 * small), by: bank)]
+    case 7: return [Self.wish(.fund(amount: small), by: trader)]
+    case 8: return [Self.wish(.backstop(limit: pick([0, 0, 20 * small])), by: maker)]
+    case 9: return [Self.wish(.transfer(to: account, amount: 20 * small), by: bank)]
     default:
       // An owner can have only so many open withdrawals.
       return model.state.withdrawals.keys.sorted().prefix(4).map {

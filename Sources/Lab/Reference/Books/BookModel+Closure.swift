@@ -22,9 +22,11 @@ extension BookModel {
       discardSheet(number)
     }
     if books[number].fixed == nil {
-      guard let marks = books[number].payoffs ?? (prices?.isFresh == true ? prices?.series.map(\.mark) : nil) else {
-        return
-      }
+      // STOP-10: a pool that the house is about to cure does not wait for the end of a grace.
+      let pool = market[books[number].pool]
+      let isCureDue = market.rules.protectsBystanders && pool.isInLiquidation && pool.isShortfallCertain
+      let isPriced = prices?.isFresh == true || isCureDue && !pool.lots.isEmpty && prices?.allowsTrading == true
+      guard let marks = books[number].payoffs ?? (isPriced ? prices?.series.map(\.mark) : nil) else { return }
       books[number].fixed = (marks, runningTime)
     }
     distribute(number)

@@ -42,7 +42,7 @@ import Testing
 
   /// In fifteen steps nobody owes anything that his own money does not pay; in one some become insolvent, and the
   /// waterfall pays for them.
-  @Test(arguments: [15, 1], TestVolume.first(1, of: [newestProtocolVersion, 3, 2, 1]))
+  @Test(arguments: [15, 1], TestVolume.first(1, of: (1...newestProtocolVersion).reversed()))
   func `A crowd loses 30 %: every invariant, and every unit is somebody's`(steps: Int, version: ProtocolVersion) {
     var market = CrowdedMarket(
       seed: 1, accounts: 120, symbols: ["BTC"], start: Self.start, rate: 3_600, version: version)

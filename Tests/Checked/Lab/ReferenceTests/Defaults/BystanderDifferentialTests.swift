@@ -9,19 +9,21 @@ import Testing
 
 @Suite struct BystanderDifferentialTests {
   private static let commandsPerSeed: Int = 2_000
+  /// These need dozens of markets.
+  private static let rare: Set<BystanderCase> = [.wholeExpiryClosed]
 
   @Test func `GAP-4, GAP-5, CHARGE-7, CHARGE-8, STOP-10 to STOP-14: both spare the same bystanders`() throws {
     var report = Differential.Report()
-    var missing = BystanderCase.allCases
+    var missing = BystanderCase.allCases.filter { TestVolume.isFull || !Self.rare.contains($0) }
     // Some cases are rare, so the run goes on for a while if one is missing.
-    for seed in 1...200 as ClosedRange<UInt64> where seed <= TestVolume.choose(quick: 6, full: 60) || !missing.isEmpty {
+    for seed in 1...200 as ClosedRange<UInt64> where seed <= TestVolume.choose(quick: 5, full: 60) || !missing.isEmpty {
       var run = Differential(seed: seed, regime: .defaults)
       let difference = run.run(commands: Self.commandsPerSeed)
       try #require(difference == nil, "seed \(seed)")
       report.add(run.report)
       missing.removeAll { report.bystanders[$0] != nil }
     }
-    print(report.commands, BystanderCase.allCases.map { "\($0): \(report.bystanders[$0] ?? 0)" }.joined(separator: ", "))
+    print(BystanderCase.allCases.map { "\($0): \(report.bystanders[$0] ?? 0)" }.joined(separator: ", "))
     #expect(missing == [])
   }
 

@@ -110,7 +110,7 @@ private struct Coalition {
 @Suite struct CoalitionTests {
   private func firstTheft(version: ProtocolVersion, isInRange: Bool, allowing allowed: (Coalition) -> Amount) -> String?
   {
-    // The sound versions share the seeds, each with all eight shapes.
+    // The sound versions take half of the seeds each, with all eight shapes.
     for seed in 0..<UInt64(TestVolume.choose(quick: 100, full: 1_000)) where version == 2 || seed / 8 % 2 == version % 2
     {
       let run = Coalition(seed: seed, version: version, isInRange: isInRange)
@@ -122,16 +122,17 @@ private struct Coalition {
     return nil
   }
 
-  @Test(arguments: [2, 3, newestProtocolVersion])
+  @Test(arguments: 2...newestProtocolVersion)
   func `After a move within the price range, a coalition gains at most 1 % of its loss`(version: ProtocolVersion) {
     let theft = firstTheft(version: version, isInRange: true) { $0.loss / 100 }
     #expect((theft != nil) == (version == 2), "\(theft ?? "no theft")")
   }
 
-  @Test(arguments: [2, 3, newestProtocolVersion])
+  /// Only version 4 limits a small debtor's sale to its debt. The others allow 1 % of its margin (DEFAULT-1, STOP-11).
+  @Test(arguments: 2...newestProtocolVersion)
   func `After a larger move, it gains at most its debt and the stated close-out cost`(version: ProtocolVersion) {
     let theft = firstTheft(version: version, isInRange: false) {
-      $0.debt + min(max($0.debt, version < 4 ? $0.margin / 100 : 0), $0.margin / 10)
+      $0.debt + min(max($0.debt, version == 4 ? 0 : $0.margin / 100), $0.margin / 10)
     }
     #expect((theft != nil) == (version == 2), "\(theft ?? "no theft")")
   }

@@ -6,11 +6,13 @@ import RandomMarkets
 import Testing
 
 struct LatePriceTests {
-  @Test(arguments: 1...12 as ClosedRange<UInt64>)
-  func `CHARGE-6: every debt is paid once the prices are back, whatever the winners take out`(seed: UInt64) {
+  @Test(arguments: 1...12 as ClosedRange<UInt64>, 4...newestProtocolVersion)
+  func `CHARGE-6: every debt is paid once the prices are back, whatever the winners take out`(
+    seed: UInt64, version: ProtocolVersion
+  ) {
     var random = SeededRandom(seed: seed)
     func below(_ bound: Int64) -> Int64 { Int64(random.below(UInt64(bound))) }
-    let market = DefaultMarket(version: newestProtocolVersion) { ($0.insurance, $0.grace) = (0, 2 * Duration64.second) }
+    let market = DefaultMarket(version: version) { ($0.insurance, $0.grace) = (0, 2 * Duration64.second) }
     let futures = (0..<3).map { market.instrument(.future, day: $0) }
     for trader in 1..<6 {
       market.trade(trader, 1_000, futures[trader % 3], with: DefaultMarket.bank)

@@ -67,10 +67,12 @@ import Testing
 
   /// From version 4 a debtor is closed at once, so only the depth of that block prevents a tear-up.
   private func expectCheapClosing(_ path: [Price]) {
-    let thin = run(path, depth: 10_000, version: newestProtocolVersion)
-    #expect(thin.defaults > 0 && thin.sold >= 10_000 && thin.cost <= 2 * thin.debt && thin.kept > 0, "\(thin)")
-    let deep = run(Array(path.prefix(10)), depth: 600_000, version: newestProtocolVersion)
-    #expect(deep.sold > 0 && deep.tornUp == 0 && deep.cost <= 2 * deep.debt, "\(deep)")
+    for version in 4...newestProtocolVersion {
+      let thin = run(path, depth: 10_000, version: version)
+      #expect(thin.defaults > 0 && thin.sold >= 10_000 && thin.cost <= 2 * thin.debt && thin.kept > 0, "\(thin)")
+      let deep = run(Array(path.prefix(10)), depth: 600_000, version: version)
+      #expect(deep.sold > 0 && deep.tornUp == 0 && deep.cost <= 2 * deep.debt, "\(deep)")
+    }
   }
 
   @Test func `STOP-4, STOP-5: a sudden crash costs at most twice its debts, and takes the bids first`() {
@@ -90,9 +92,12 @@ import Testing
       for (from, to) in zip(bar, bar.dropFirst()) { path += (0..<20).map { from + (to - from) * $0 / 20 } }
     }
     for depth in TestVolume.first(1, of: [10_000, 100] as [Quantity]) {
-      let (old, new) = (run(path, depth: depth, version: 3), run(path, depth: depth, version: newestProtocolVersion))
+      let old = run(path, depth: depth, version: 3)
       #expect(old.tornUp == 0 || depth < 10_000, "\(old)")
-      #expect(new.tornUp <= old.tornUp && new.defaults == 0 && new.kept >= 100, "\(new) against \(old)")
+      for version in 4...newestProtocolVersion {
+        let new = run(path, depth: depth, version: version)
+        #expect(new.tornUp <= old.tornUp && new.defaults == 0 && new.kept >= 100, "\(version): \(new) against \(old)")
+      }
     }
     let gap = [path[0] / 100 * 145] + path.prefix(180)
     let old = run(gap, depth: 10_000, version: 3)
