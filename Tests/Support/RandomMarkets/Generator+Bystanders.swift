@@ -165,7 +165,8 @@ extension Generator {
     let conversion = [(future, -1)] + synthetic(pick(strikes), 1)
     let box = synthetic(strikes[0], -1) + synthetic(strikes[1], 1)
     let calendar: [Leg] = [(future, -1), (otherFuture, 1)]
-    let legs = pick([conversion, conversion, box, calendar])
+    // The last gambler deals only in options, so that a pending smile can leave nothing to close (STOP-12).
+    let legs = gambler == gamblers.last ? box : pick([conversion, conversion, conversion, box, calendar, calendar])
 
     // A lot needs about a fifth of its value as margin.
     let marginPerLot = prices[Int(underlying)] / 5_000
