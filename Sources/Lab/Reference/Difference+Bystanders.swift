@@ -56,6 +56,7 @@ private struct StoredHedges: WireEncodable {
       writer.write(underlying)
       writer.write(Amount(amount))
     }
+    writer.write(lost.lotsWhenPostponed)
   }
 }
 

@@ -117,7 +117,6 @@ extension Model {
   }
 
   mutating func payDebts(from steps: [AccountID: [Int128]]) {
-    payRefunds()
     var gains = steps
     releaseDeferrals(into: &gains)
     recallMoneyOfDebtors()

@@ -114,7 +114,10 @@ extension Model {
       takeTurn(firm(id), &queues)
       for holder in inOrder(queues.closed) {
         let hedges = lost(of: queues.hedges[holder] ?? Hedges(), by: holder)
-        if !hedges.isEmpty { state.lostHedges[holder, default: Hedges()].add(hedges) }
+        if !hedges.isEmpty {
+          forgetMarginsIfGrown(holder)
+          state.lostHedges[holder, default: Hedges()].add(hedges)
+        }
         if isHit(holder) || !hedges.isEmpty { waiting.append(holder) }
       }
     }

@@ -13,6 +13,8 @@ struct Hedges {
   var riskless: [Series] = []
   /// Its maintenance margin in each underlying, in the same order.
   var margins: [(underlying: UnderlyingID, amount: Int128)] = []
+  /// All of its lots when its unwinding was put off for a smile, or zero.
+  var lotsWhenPostponed: Quantity = 0
 
   var isEmpty: Bool { riskless.isEmpty && margins.isEmpty }
 
@@ -67,16 +69,26 @@ extension Model {
       })
   }
 
+  /// A holder that has more lots than when its unwinding was put off has chosen a new margin.
+  mutating func forgetMarginsIfGrown(_ holder: AccountID) {
+    guard let lots = state.lostHedges[holder]?.lotsWhenPostponed, lots > 0, gross(held(by: holder)) > lots else {
+      return
+    }
+    state.lostHedges[holder]?.margins = []
+    state.lostHedges[holder]?.lotsWhenPostponed = 0
+  }
+
   // MARK: The turn
 
   /// Does nothing unless the holder has lost a hedge.
   mutating func unwind(_ holder: AccountID, _ queues: inout Queues) {
+    forgetMarginsIfGrown(holder)
     guard let lost = state.lostHedges.removeValue(forKey: holder) else { return }
     let (firm, firstEvent) = (firm(holder), state.nextEvent)
     queues.unwindings[holder, default: 0] += 1
     for series in lost.riskless { closeMatchingLegs(of: firm, in: series, since: firstEvent, &queues) }
     if awaitsSmile(firm), !lost.margins.isEmpty {
-      state.lostHedges[holder] = Hedges(margins: lost.margins)
+      state.lostHedges[holder] = Hedges(margins: lost.margins, lotsWhenPostponed: gross(held(by: holder)))
       reach(.unwindingAwaitsSmile)
     } else {
       for (underlying, margin) in lost.margins { restore(margin, of: firm, in: underlying, since: firstEvent, &queues) }

@@ -9,8 +9,10 @@ import Testing
 
 @Suite struct BystanderDifferentialTests {
   private static let commandsPerSeed: Int = 2_000
-  /// These need dozens of markets.
-  private static let rare: Set<BystanderCase> = [.wholeExpiryClosed]
+  /// These can take dozens of markets, so only the full volume waits for them.
+  private static let rare: Set<BystanderCase> = [
+    .smallDebtLimit, .unwindingSold, .wholeExpiryClosed, .activationAwaitsGrace,
+  ]
 
   @Test func `GAP-4, GAP-5, CHARGE-7, CHARGE-8, STOP-10 to STOP-14: both spare the same bystanders`() throws {
     var report = Differential.Report()
