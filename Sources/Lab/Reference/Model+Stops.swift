@@ -9,12 +9,16 @@ extension Liquidation {
 }
 
 /// STOP-6: a block's tear-ups go on in each queue where the last one stopped.
-private struct Queues {
+struct Queues {
   /// The positions by which the queues are ordered.
   var positions: [AccountID: [InstrumentID: Position]] = [:]
   /// By instrument and sign, over all three passes.
   var asked: [InstrumentID: [Int64: Int]] = [:]
+  /// The holders that have lost lots in this turn.
   var closed: Set<AccountID> = []
+  /// STOP-13: what each holder had before it first lost lots in this block, and how often it has been unwound.
+  var hedges: [AccountID: Hedges] = [:]
+  var unwindings: [AccountID: Int] = [:]
 }
 
 extension Model {
@@ -35,7 +39,10 @@ extension Model {
     // STOP-9
     if entry.stage != .warned || !isExcused(id, now) {
       if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }
-      if entry.stage == .warned, cover.shortfall(to: share) > 0 { entry.stage = .book }
+      if entry.stage == .warned, cover.shortfall(to: share) > 0 {
+        let isConfirmed = self.cover(outsideGraces(firm(id))).shortfall(to: share) > 0
+        if isConfirmed { entry.stage = .book } else { reach(.warningKeptInGrace) }
+      }
     }
     state.liquidations[id] = entry
   }
@@ -46,6 +53,7 @@ extension Model {
     if entry.covered > 0, hasRoom(SystemAccount.insurance.id) {
       let back = min(Int128(entry.covered), means(firm))
       pay(back, from: id, to: SystemAccount.insurance.id)
+      if protectsBystanders { state.recovered += back }
       state.liquidations[id]?.covered -= Int64(back)
       guard back == entry.covered || firm.isComplete else { return false }
     }
@@ -60,7 +68,8 @@ extension Model {
   /// STOP-6: whether a tear-up or a charge has left it in need of a cure.
   mutating func isHit(_ id: AccountID) -> Bool {
     let (entry, cover) = (entry(id), cover(firm(id)))
-    guard !entry.isUrgent, entry.stage == .warned ? cover.isBelowMaintenance : cover.isBelowStop else { return false }
+    let lacksMargin = entry.stage == .warned && self.cover(outsideGraces(firm(id))).isBelowMaintenance
+    guard !entry.isUrgent, cover.isBelowStop || lacksMargin else { return false }
     state.liquidations[id, default: entry].stage = .tearUp
     return true
   }
@@ -76,35 +85,61 @@ extension Model {
 
   // MARK: STOP-5
 
-  /// Cures first, by what is missing to the stop level; then whoever has waited longest.
+  /// Cures first, by what is missing to the stop level; then unwindings from earlier blocks; then whoever has waited longest.
+  /// From version 5 the debtors are the first of the cures, and everybody else has its refund before its turn (CHARGE-8).
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
     for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
-      if entry(id).isUrgent, case let cover = cover(firm(id)) {
-        due.append(((0, cover.equity - cover.stop, age), id))
+      if closable(firm(id)).isEmpty {
+        if entry(id).isUrgent { reach(.cureAwaitsSmile) }
+      } else if entry(id).isUrgent, case let cover = cover(firm(id)) {
+        due.append(((protectsBystanders && owesWaterfall(id) ? -1 : 0, cover.equity - cover.stop, age), id))
       } else if entry(id).stage != .warned, entry(id).acted < currentRound {
-        due.append(((1, Int128(entry(id).acted), age), id))
+        if outsideGraces(firm(id)).usable.isEmpty {
+          reach(.sliceSkippedInGrace)
+        } else {
+          due.append(((2, Int128(entry(id).acted), age), id))
+        }
       }
+    }
+    for (age, id) in inOrder(state.lostHedges.keys).enumerated() where !awaitsSmile(firm(id)) {
+      due.append(((1, 0, age), id))
     }
     var (waiting, queues) = (due.sorted { $0.rank < $1.rank }.map(\.id), Queues())
     while !waiting.isEmpty {
+      let id = waiting.removeFirst()
+      if !owesWaterfall(id) { payRefunds() }
       queues.closed = []
-      takeTurn(firm(waiting.removeFirst()), &queues)
-      for holder in inOrder(queues.closed) where isHit(holder) { waiting.append(holder) }
+      unwind(id, &queues)
+      takeTurn(firm(id), &queues)
+      for holder in inOrder(queues.closed) {
+        let hedges = lost(of: queues.hedges[holder] ?? Hedges(), by: holder)
+        if !hedges.isEmpty {
+          forgetMarginsIfGrown(holder)
+          state.lostHedges[holder, default: Hedges()].add(hedges)
+        }
+        if isHit(holder) || !hedges.isEmpty { waiting.append(holder) }
+      }
     }
+    finishRefunds()
   }
 
   private mutating func takeTurn(_ firm: Firm, _ queues: inout Queues) {
     guard entry(firm.id).stage != .warned, !finish(firm) else { return }
+    if awaitsSmile(firm), closable(firm).isEmpty { return }
     let (id, old, now) = (firm.id, entry(firm.id), cover(firm))
     let isVictim = old.stage == .tearUp && old.covered == 0
     let isUrgent = now.isBelowStop || isVictim && now.isBelowMaintenance
-    guard !firm.usable.isEmpty, isUrgent || old.acted < currentRound && shortfall(firm, now) > 0 else {
+    let gradual = outsideGraces(firm)
+    let isSliceDue = old.acted < currentRound && !gradual.usable.isEmpty && shortfall(gradual) > 0
+    guard !firm.usable.isEmpty, isUrgent || isSliceDue else {
       if old.isUrgent { state.liquidations[id]?.stage = .book }
       return
     }
     cancelForLiquidation(id)
-    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 ? old.covered : 0)
+    // STOP-11: from version 5, a debtor's later cures have the limit of the smallest debt.
+    let laterDebt = protectsBystanders ? min(1, old.covered) : 0
+    let debt = newDebts.removeValue(forKey: id) ?? Int128(old.insolventTurns == 0 ? old.covered : laterDebt)
     var entry = old
     entry.stage = old.turns >= rules.bookTurns || now.shortfall(to: rules.auctionBelow) > 0 ? .auction : .book
     entry.acted = currentRound
@@ -116,8 +151,8 @@ extension Model {
     }
     state.liquidations[id] = entry
     if !isUrgent {
-      var sale = sale(firm, .gradual)
-      announce(entry.stage, firm, reward: sale.offer)
+      var sale = sale(gradual, .gradual)
+      announce(entry.stage, gradual, reward: sale.offer)
       sellOnBook(&sale)
       if old.turns >= rules.bookTurns + rules.auctionTurns { callBackstop(&sale) }
     }
@@ -128,6 +163,9 @@ extension Model {
   private mutating func cure(_ firm: Firm, _ cause: Sale.Cause, _ queues: inout Queues) {
     var sale = sale(firm, cause)
     let (owed, isDebtor) = (cover(firm).debt, owesWaterfall(firm.id))
+    if outsideGraces(firm).usable != firm.usable { reach(.cureInGrace) }
+    if awaitsSmile(firm) { reach(.cureBesideSmile) }
+    if case .debt(let debt) = cause, sale.limit > debt { reach(.smallDebtLimit) }
     announce(.backstop, firm, reward: sale.offer)
     sellOnBook(&sale)
     callBackstop(&sale)
@@ -139,9 +177,7 @@ extension Model {
         guard case let lots = sellLast(unsold, of: id, &sale), lots > 0 else { continue }
         if !isAnnounced { announce(.tearUp, firm) }
         isAnnounced = true
-        guard case let left = tearUp(lots, of: id, firm.id, &queues), left > 0 else { continue }
-        (queues.positions, queues.asked) = (state.positions, [:])
-        _ = tearUp(left, of: id, firm.id, &queues)
+        tearUp(lots, of: id, firm.id, &queues)
       }
     }
     _ = drawOnFunds([(firm.id, cover(firm).debt - owed)])
@@ -149,8 +185,15 @@ extension Model {
 
   // MARK: STOP-6
 
+  /// If the queue runs out, the holders are listed anew.
+  mutating func tearUp(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues) {
+    guard case let left = askHolders(lots, of: id, debtor, &queues), left > 0 else { return }
+    (queues.positions, queues.asked) = (state.positions, [:])
+    _ = askHolders(left, of: id, debtor, &queues)
+  }
+
   /// Returns the lots for which the queue had no holder.
-  private mutating func tearUp(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues)
+  private mutating func askHolders(_ lots: Quantity, of id: InstrumentID, _ debtor: AccountID, _ queues: inout Queues)
     -> Quantity
   {
     let sign = state.position(debtor, id).quantity.signum()
@@ -160,9 +203,12 @@ extension Model {
     while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < 3 * holders.count {
       let (holder, pass) = (holders[index % holders.count], index / holders.count)
       let most = min(left, -sign * state.position(holder, id).quantity)
-      let given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
-      if given > 0, handOver(id, sign * given, from: debtor, to: holder) {
+      var given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
+      // STOP-13: a holder that has been unwound in this block gives nothing in the second pass.
+      if pass == 1, queues.unwindings[holder] != nil { given = 0 }
+      if given > 0, case let before = hedges(of: holder, in: id), handOver(id, sign * given, from: debtor, to: holder) {
         queues.closed.insert(holder)
+        queues.hedges[holder, default: Hedges()].add(before)
         left -= given
       }
       if left > 0 { queues.asked[id, default: [:]][sign] = index + 1 }
