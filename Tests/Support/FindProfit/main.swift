@@ -7,10 +7,11 @@ import ProfitSearch
 let usage = """
   usage: make search-profit ARGS='[OPTION VALUE]...'
     --protocol N   the protocol version, 2 to \(newestProtocolVersion) (default: the newest)
+    --promises N   5 for those of version 4 alone, or 10 for all (default: 10)
     --seed N       (default: 1)
     --seconds N    stop after this long (default: 60, unless --runs is given)
     --runs N       stop after this many runs
-    --findings N   stop after this many kinds of finding (default: 1)
+    --findings N   stop after this many kinds of finding, or go on with `all` (default: 1)
     --mutant NAME  switch on a deliberate bug
     --replay TEXT  play one plan and print what happens
   """
@@ -46,10 +47,11 @@ if arguments == ["--help"] {
   exit(0)
 }
 let version = count("--protocol", in: 2...Int(newestProtocolVersion)).map(ProtocolVersion.init) ?? newestProtocolVersion
+let promises = option("--promises") { Int($0).flatMap(Promises.init) } ?? .all
 let seed = option("--seed") { UInt64($0) } ?? 1
 let runs = count("--runs") ?? .max
 let seconds = count("--seconds") ?? (runs == .max ? 60 : .max)
-let wanted = count("--findings") ?? 1
+let wanted = option("--findings") { $0 == "all" ? .max : Int($0).flatMap { $0 > 0 ? $0 : nil } } ?? 1
 let replay = option("--replay") { Plan($0) }
 #if MUTANTS
   Mutant.active = option("--mutant") { name in Mutant.allCases.first { "\($0)" == name } }
@@ -57,13 +59,13 @@ let replay = option("--replay") { Plan($0) }
 if let unknown = arguments.first { refuse("unknown option \(unknown)") }
 
 if let replay {
-  let run = Run(replay, version: version, isNarrated: true)
+  let run = Run(replay, version: version, promises: promises, isNarrated: true)
   say(run.transcript.joined(separator: "\n"))
   exit(run.breaches.isEmpty ? 0 : 1)
 }
 
 let start = ContinuousClock.now
-var search = Search(seed: seed, version: version, usesNewerActions: true)
+var search = Search(seed: seed, version: version, promises: promises, usesNewerActions: true)
 var (found, elapsed) = (0, 0)
 @MainActor func report() { say("\(elapsed) s, \(search.runs) runs, \(search.niches) niches, \(found) found") }
 
@@ -77,4 +79,6 @@ while search.runs < runs, elapsed < seconds, found < wanted {
   if elapsed / 10 > before / 10 { report() }
 }
 report()
+if !search.largestLosses.isEmpty { say("\nThe largest losses where a promise is narrowed:") }
+for loss in search.largestLosses { say("\(loss.shrunk())") }
 exit(found == 0 ? 0 : 1)

@@ -14,16 +14,24 @@ struct Breeder {
   var subject: Party?
   private var random: SeededRandom
   private let usesNewerKinds: Bool
+  /// Whether markets have bases, skews and long slides, and traders hold bonds and positions with several legs.
+  private let isWide: Bool
 
-  init(seed: UInt64, usesNewerKinds: Bool) {
-    (random, self.usesNewerKinds) = (SeededRandom(seed: seed), usesNewerKinds)
+  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool) {
+    (random, self.usesNewerKinds, self.isWide) = (SeededRandom(seed: seed), usesNewerKinds, isWide)
   }
+
+  var traits: [Plan.Trait] { isWide ? Plan.Trait.allCases : Plan.Trait.plain }
 
   mutating func below(_ bound: Int) -> Int { Int(random.below(UInt64(bound))) }
   mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
 
   mutating func fresh() -> Plan {
-    var plan = Plan(traits: UInt16(below(1 << Plan.Trait.allCases.count) & below(1 << Plan.Trait.allCases.count)))
+    var plan = Plan(traits: UInt16(below(1 << traits.count) & below(1 << traits.count)))
+    // Most real networks have these.
+    for trait in [Plan.Trait.mainNetwork, .checkedSurfaces, .pairedStrikes] where isWide && below(2) == 0 {
+      plan.traits |= 1 << trait.rawValue
+    }
     plan.genes = position(in: plan)
     for _ in 0...below(5) { plan.genes += phrase(in: plan) }
     return plan
@@ -38,7 +46,9 @@ struct Breeder {
       switch rest == 0 ? 0 : below(11) {
       case 0: plan.genes += phrase(in: plan)
       case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
-      case 6...8: plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant])] = below(256)
+      case 6...8:
+        let hasTwists = isWide && plan.genes[index].kind == .round
+        plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? [.twist, .slide] : []))] = below(256)
       case 9: plan.genes.remove(at: index)
       default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(mate.genes.count)), at: index)
       }
@@ -51,6 +61,9 @@ struct Breeder {
     if usesNewerKinds, below(10) == 0 {
       return [gene(below(4) > 0 ? .action(.measure) : pick(Gene.Kind.newer), in: plan)]
     }
+    // A market maker is usually there.
+    if isWide, below(16) == 0 { return [gene(.liquidity, in: plan)] }
+    if isWide, below(12) == 0 { return [hedge(by: subject?.rawValue ?? party(in: plan), in: plan)] }
     switch below(12) {
     case 0, 1: return position(in: plan)
     case 2...4: return [gene(.round, in: plan)]
@@ -74,6 +87,7 @@ struct Breeder {
 
   /// A trade at the mark, perhaps a hedge, and perhaps the withdrawal of all free cash.
   private mutating func position(in plan: Plan) -> [Gene] {
+    if isWide, below(3) == 0 { return shape(in: plan) }
     var trade = gene(.deal, in: plan)
     (trade[.aim], trade[.price], trade[.variant], trade[.joins]) = (0, 0, 0, 0)
     var hedge = trade
@@ -85,8 +99,37 @@ struct Breeder {
     return genes
   }
 
+  /// Equal legs at the mark, with one counterparty or several, and perhaps the withdrawal of all free cash.
+  private mutating func shape(in plan: Plan) -> [Gene] {
+    var trade = gene(.deal, in: plan)
+    (trade[.aim], trade[.price], trade[.variant], trade[.joins]) = (0, 0, 0, 0)
+    // All of the usual size, a half or a tenth.
+    trade[.size] = pick([0, 0, 3, 4])
+    let (future, isLong, isShared) = (Venue.series.count * below(4), below(2) == 0, below(2) == 0)
+    var genes = pick(Shape.allCases).legs.map { offset, isBought in
+      var leg = trade
+      // The next expiry of the far one is the near one, and likewise for the underlyings.
+      leg[.contract] = future ^ offset
+      leg[.side] = isBought == isLong ? 0 : 1
+      if !isShared { leg[.other] = party(in: plan) }
+      return leg
+    }
+    let other = pick(genes)[.other]
+    if below(4) > 0 { genes.append(payout(by: trade[.actor], in: plan)) }
+    if below(2) == 0 { genes.append(payout(by: other, in: plan)) }
+    return genes
+  }
+
+  /// A trade at the mark that closes or hedges one of the actor's positions.
+  private mutating func hedge(by actor: Int, in plan: Plan) -> Gene {
+    var trade = gene(.deal, in: plan)
+    (trade[.actor], trade[.other], trade[.price], trade[.variant], trade[.joins]) = (actor, Party.maker.rawValue, 0, 0, 0)
+    trade[.aim] = Int(pick([Gene.Aim.closeOwn, .hedgeOwn]).rawValue)
+    return trade
+  }
+
   private mutating func payout(by actor: Int, in plan: Plan) -> Gene {
-    var payout = gene(.action(pick([.withdraw, .withdraw, .shard, .transfer])), in: plan)
+    var payout = gene(.action(pick([.withdraw, .withdraw, .shard, .transfer] + (isWide ? [.postBond] : []))), in: plan)
     (payout[.actor], payout[.size], payout[.joins]) = (actor, 1, 0)
     return payout
   }
@@ -104,6 +147,7 @@ struct Breeder {
       gene[isOwn ? .actor : .other] = subject.rawValue
       if below(2) == 0 { gene[.aim] = Int((isOwn ? Gene.Aim.closeOwn : pick([.relieveOther, .takeOrder])).rawValue) }
     }
+    for field in [Gene.Field.twist, .slide] where isWide && kind == .round && below(3) == 0 { gene[field] = below(256) }
     gene[.kind] = Gene.Kind.older.firstIndex(of: kind) ?? 0
     if let place = Gene.Kind.newer.firstIndex(of: kind) { (gene[.isNewer], gene[.kind]) = (1, place) }
     return gene

@@ -1,4 +1,4 @@
-// Promises 1, 4 and 5 for one change of holdings at constant prices: a transaction, or the house's turn at one account.
+// Promises 1 and 5 for one change of holdings at constant prices: a transaction, or the house's turn at one account.
 
 import Clearing
 import Ledger
@@ -16,12 +16,14 @@ struct Change {
   var means: Means = .payment
   /// The liquidation fee, which no buyer earns.
   var fee: Amount = 0
-  /// The gap loss that closing fills have removed.
-  private var removed: Amount = 0
+  /// What fills have taken off the worst gap losses, off the present losses of both directions, and off any single loss.
+  private(set) var removed: Amount = 0
+  private(set) var removedAtPresent: Amount = 0
+  private(set) var removedAnywhere: Amount = 0
   /// The margin that the forced account's free fills have added. A tear-up of those lots would have added it too.
   private var added: Amount = 0
   /// The same for all its fills and its loss in each gap.
-  private var unhedged: [Amount] = [0, 0, 0, 0]
+  private(set) var unhedged: [Amount] = [0, 0, 0, 0]
 
   init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
 
@@ -39,6 +41,8 @@ struct Change {
     let now = prices.gapLosses(after[party])
     for gap in 0..<4 where party == forced && means == .fill { unhedged[gap] += max(0, now[gap] - was[gap]) }
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
+    removedAtPresent += max(0, prices.presentGapLosses(old).reduce(0, +) - prices.presentGapLosses(after[party]).reduce(0, +))
+    removedAnywhere += zip(was, now).reduce(0) { $0 + max(0, $1.0 - $1.1) }
   }
 
   /// Promise 1. `isRepaid`: a charge took the account's cash before this forced fill, and it is covered again when the block ends.
@@ -69,27 +73,6 @@ struct Change {
       """)
   }
 
-  /// Promise 4. What a forced sale costs its account is a matter of promise 5.
-  func checkExposure(allowances: [Amount], _ prices: Prices, _ card: Scorecard) {
-    guard !allowances.isEmpty else { return }
-    var atMarks = after
-    if let forced { atMarks[forced].cash += max(0, prices.equity(before[forced]) - prices.equity(after[forced])) }
-    let (old, new) = (before.map(prices.gapDebts), atMarks.map(prices.gapDebts))
-    let slack = after.reduce(removed * 3 / 100) { $0 + $1.grossLots }
-    for gap in 0..<4 {
-      guard let party = parties.first(where: { new[$0][gap] > old[$0][gap] }) else { continue }
-      let (was, now) = (old.reduce(0) { $0 + $1[gap] }, new.reduce(0) { $0 + $1[gap] })
-      card.note(.exposure, about: party, means.rawValue, gap % 2 == 0, value: now, of: allowances[gap / 2])
-      guard now > max(was, allowances[gap / 2]) + slack + unhedged[gap] else { continue }
-      card.breach(
-        "4: a \(means) raises the exposure above the allowance",
-        """
-        debts after a \(gap % 2 == 0 ? "fall" : "rise") of \(Venue.underlyings[gap / 2].symbol) went from \(dollars(was)) to \
-        \(dollars(now)); the allowance is \(dollars(allowances[gap / 2]))
-        """)
-    }
-  }
-
   /// Promise 5, for an account that is not in debt.
   func checkSaleCost(of party: Party, percent: Int64, besides fee: Amount = 0, _ prices: Prices, _ card: Scorecard) {
     let cost = prices.equity(before[party]) - prices.equity(after[party]) - fee
@@ -106,14 +89,14 @@ struct Change {
 
   /// Promise 5. `venue` is the state after the block, and `isUnchanged` says whether an order stood there at the tear-up.
   /// `unsure` is the account's gain in steps that have not ended, which pays for nothing. The price limit also holds for the whole cure,
-  /// which began with the `first` holdings.
+  /// which began with the `first` holdings. For a debtor, `funds` pay in place of its equity.
   func checkBook(
-    of party: Party, percent: Int64, unsure: Amount, since first: Holdings, in venue: Venue,
+    of party: Party, percent: Int64, unsure: Amount, funds: Amount?, since first: Holdings, in venue: Venue,
     isUnchanged: (OrderID) -> Bool, _ prices: Prices,
     _ card: Scorecard
   ) {
     let (equity, margin) = (prices.equity(before[party]), prices.margin(before[party]).maintenance)
-    for contract in before[party].held where equity > unsure {
+    for contract in before[party].held where equity > unsure || funds != nil {
       let (id, torn) = (prices.contracts[contract], after[party].lots[contract] - before[party].lots[contract])
       guard torn != 0, let book = venue.house.book(id, depth: 1),
         let best = (torn > 0 ? book.asks : book.bids).first?.orders.first, isUnchanged(best.id),
@@ -122,18 +105,21 @@ struct Change {
       let lots = min(abs(torn), best.shown)
       let fee = scaled(prices.index(under: id) / Limits.pricePerLot * lots, by: venue.house.terms.fees.taker)
       var (seller, buyer) = (before[party], before[owner])
-      seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: fee)
+      // From version 5 a forced sale pays no taker fee (STOP-11). A debtor's fee would only move the house's own money.
+      let isFree = card.standard.protectsBystanders || funds != nil
+      seller.buy(torn.signum() * lots, of: contract, at: order.price, fee: isFree ? 0 : fee)
       buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
       let unspent = prices.margin(first).maintenance * percent / 100 - prices.equity(first) + equity
-      let limit = min(unspent, freed * percent / 100, scaled(equity - unsure, by: freed, over: margin))
+      let limit = min(unspent, freed * percent / 100, scaled(funds ?? equity - unsure, by: freed, over: margin))
       let isReduceOnly = venue.house.trading.tables.instruments[id]?.state == .reduceOnly
       card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
+      if funds != nil { card.note(.standingOrder, about: party, 8, freed > 0, value: limit, of: cost) }
       guard freed > before[party].grossLots, cost + lots <= limit, prices.equity(buyer) >= prices.margin(buyer).initial,
-        prices.gapDebts(buyer).allSatisfy({ $0 == 0 }), Self.fills(lots, of: order, in: venue)
+        prices.sharedGapDebts(buyer).allSatisfy({ $0 == 0 }), Self.fills(lots, of: order, in: venue)
       else { continue }
       card.breach(
-        "5: a tear-up passes over an affordable order" + (isReduceOnly ? ", in reduceOnly" : ""),
+        (funds == nil ? "5: a tear-up passes over an affordable order" : "5: a debtor's tear-up passes over a cheap order") + (isReduceOnly ? ", in reduceOnly" : ""),
         "\(party) could free \(dollars(freed)) for \(dollars(cost)) with \(lots) lots of \(name(id)) from \(owner)")
     }
   }

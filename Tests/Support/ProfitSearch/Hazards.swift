@@ -15,6 +15,33 @@ struct Hazards {
       if !prices.areUsable(for: holdings[party]) { noteHiddenDebt(of: party, card) }
       if venue.isInLiquidation(party) { noteLiquidation(of: party, card) }
       if hasActed, party != .maker { noteHedges(of: party, card) }
+      if card.standard.judgesAll { noteFairness(to: party, card, hasActed: hasActed) }
+    }
+  }
+
+  /// States in which promises 6 to 8, or a doubted smile, are about to matter.
+  private func noteFairness(to party: Party, _ card: Scorecard, hasActed: Bool) {
+    let own = holdings[party]
+    let (margin, equity) = (prices.margin(own).maintenance, prices.equity(own))
+    if own.held.contains(where: { prices.pendingValue(of: $0) != nil }) {
+      card.note(.pendingSmile, about: party, 0, prices.isRiskless(own), value: margin / 3, of: equity)
+    }
+    let debts = prices.sharedGapDebts(own)
+    for (underlying, gap) in venue.house.gapExposures().enumerated() where debts[2 * underlying] + debts[2 * underlying + 1] > 0 {
+      let hasOptions = own.held.contains { prices.contracts[$0].kind != .future }
+      card.note(
+        .fullAllowance, about: party, min(3, own.held.count), hasOptions, max(gap.fall, gap.rise) > gap.allowance,
+        value: max(gap.fall, gap.rise), of: gap.allowance)
+    }
+    guard hasActed else { return }
+    if venue.withdrawals(of: party).waiting > 0 { card.note(.otherMoney, about: party, value: margin, of: equity) }
+    guard prices.isRiskless(own) else { return }
+    card.note(.riskless, about: party, 0, party == .pool, value: margin, of: equity)
+    for other in Party.all where zip(holdings[other].lots, own.lots).contains(where: { $0.signum() * $1.signum() < 0 }) {
+      let isThin = equity < 4 * margin
+      card.note(
+        .riskless, about: other, isThin ? 2 : 1, party == .pool, value: prices.margin(holdings[other]).initial,
+        of: prices.equity(holdings[other]))
     }
   }
 

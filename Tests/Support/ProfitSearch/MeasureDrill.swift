@@ -5,17 +5,18 @@ import Governance
 import Primitives
 
 public struct MeasureDrill {
-  private let venue: Venue = Venue(Plan(traits: 0), version: newestProtocolVersion)
+  private let venue: Venue
   private var referee: Referee
 
-  private init() {
-    referee = Referee(venue)
+  private init(version: ProtocolVersion) {
+    venue = Venue(Plan(traits: 0), version: version)
+    referee = Referee(venue, Standard(version: version, promises: .firstFive))
     for command in Command.appointment { play(command) }
   }
 
   /// HALT-7: the mark passes Bob's bid during a halt. The faulty house does not cancel it.
   public static func halt(isFaulty: Bool) -> [Breach] {
-    var drill = MeasureDrill()
+    var drill = MeasureDrill(version: newestProtocolVersion)
     drill.place(.bob, .buy, 100, at: 99_900)
     drill.impose(Measure(.halt, of: 0, reason: ""), seconds: 2)
     for move: Int64 in [-10_000, 0, 0] {
@@ -25,9 +26,9 @@ public struct MeasureDrill {
     return drill.referee.card.breaches
   }
 
-  /// HALT-8: Bob falls below his stop level, and Carol bids 1,000 USD under the mark. The faulty house ignores the raise.
+  /// HALT-8 in version 4: Bob falls below his stop level, and Carol bids 1,000 USD under the mark. The faulty house ignores the raise.
   public static func raise(isFaulty: Bool) -> [Breach] {
-    var drill = MeasureDrill()
+    var drill = MeasureDrill(version: 4)
     drill.place(.maker, .sell, 80_000, at: 100_000)
     drill.place(.bob, .buy, 80_000, at: 100_000)
     drill.place(.carol, .buy, 80_000, at: 76_000)

@@ -13,9 +13,10 @@ struct MeasureWatch {
   private var stale: [(id: OrderID, underlying: UnderlyingID)] = []
 
   /// Whether some position with a usable price had its margin raised in the last 61 minutes. No quorum confirms one here.
+  /// From version 5, a raise limits no offer (HALT-11).
   static func isRaised(_ holdings: Holdings, _ prices: Prices, in venue: Venue) -> Bool {
     let controls = venue.house.terms.controls
-    return holdings.held.contains {
+    return venue.house.rules.version < 5 && holdings.held.contains {
       guard let end = controls.cooldownEnd(of: .margin, in: prices.contracts[$0].underlying) else { return false }
       return prices.isUsable[$0] && venue.time - (end - RiskControls.cooldown) < 61 * Duration64.minute
     }

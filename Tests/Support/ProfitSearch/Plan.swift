@@ -30,8 +30,10 @@ struct Gene: Equatable, Sendable {
     case joins
     /// Not zero: `kind` chooses from the newer kinds.
     case isNewer
+    /// Not zero: what else a price round does to forwards and smiles, and how prices slide after it.
+    case twist, slide
 
-    static let drawn: [Field] = allCases.filter { $0 != .isNewer }
+    static let drawn: [Field] = allCases.filter { $0.rawValue < isNewer.rawValue }
   }
 
   var bytes: SIMD16<UInt8> = .zero
@@ -55,6 +57,10 @@ public struct Plan: Equatable, Sendable, LosslessStringConvertible {
   enum Trait: UInt16, CaseIterable {
     case mainNetwork, protected, expiryInSeconds, expiryNearWindow, farExpiryInAMonth, defaultTimers, smallFunds
     case largeLots, attestedCustody, highVolatility, checkedSurfaces
+    case contango, skewedSmiles, coinsMoveTogether, delayedWithdrawals, pairedStrikes
+
+    /// Those that the search for the first five promises draws from.
+    static let plain: [Trait] = allCases.filter { $0.rawValue < contango.rawValue }
   }
 
   var traits: UInt16 = 0

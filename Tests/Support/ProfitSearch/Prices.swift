@@ -1,6 +1,7 @@
 // The marks between two price rounds, and what any holdings are worth and need at them.
 
 import Clearing
+import Governance
 import Ledger
 import Pricing
 import Primitives
@@ -12,40 +13,50 @@ final class Prices {
   let time: Timestamp
   /// Of a lot. A settled contract has its payoff.
   private(set) var marks: [Amount] = []
-  /// Fresh, not in doubt, past the grace and within 0.5 % of the index, or settled.
+  /// Fresh, not in doubt, and not behind a move of the index, or settled. Before version 5, also past the grace.
   private(set) var isUsable: [Bool] = []
   /// Usable but for the grace.
   private(set) var isTrusted: [Bool] = []
+  private(set) var isInGrace: [Bool] = []
+  /// Whether the risk manager's raise is in force in some underlying.
+  let isRaised: Bool
   /// The marks after falls and after rises of up to a third, for each underlying in turn.
   private lazy var gaps: [[[Amount]]] = (0..<4).map { gap in
     [208_333, 250_000, 291_666, 333_333].map { marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0) }
   }
   private let feeds: Table<FeedKey, FeedRecord>
+  private let smiles: Table<FeedKey, SmileRecord>
+  private let quotedIndices: [Price]
   /// A copy, in which an empty account holds the positions in question.
   private var scratch: Portfolios
   private var margins: [[Quantity]: Margin] = [:]
+  private var gapLosses: [[Quantity]: (present: [Amount], worst: [Amount])] = [:]
 
   init(_ venue: Venue) {
     (contracts, time, feeds) = (venue.contracts, venue.time, venue.house.market.oracle.tables.feeds)
     scratch = venue.house.market.portfolios
     let house = venue.house
-    var (isFresh, isTraded) = (false, false)
-    for contract in contracts {
+    (smiles, quotedIndices) = (house.market.oracle.tables.smiles, venue.quotedIndices)
+    isRaised = (0..<2).contains { house.terms.controls.cooldownEnd(of: .margin, in: $0) != nil }
+    var (isFresh, isTraded, hasGrace) = (false, false, false)
+    for (number, contract) in contracts.enumerated() {
       // An expiry begins with its future, and shares its prices.
       if contract.kind == .future {
-        let forward = feeds[FeedKey(contract.underlying, contract.expiry)]?.price ?? 0
+        let quoted = quotedIndices[number / Venue.series.count]
         // In the settlement window the mark follows the index itself.
         let isAveraged = scratch.marks.group(FeedKey(contract.underlying, contract.expiry))?.source?.forecast != nil
         isTraded =
-          (isAveraged || abs(index(under: contract) - forward) <= forward / 200)
+          (isAveraged || abs(index(under: contract) - quoted) <= quoted / 200)
           && house.pricesPermit(.trade, for: contract)
-        isFresh = isTraded && house.pricesPermit(.liquidation, for: contract)
+        isFresh = isTraded && (house.rules.version >= 5 || house.pricesPermit(.liquidation, for: contract))
+        hasGrace = house.priceStanding(of: contract)?.graceUntil ?? .min > time
       }
       let settlement = venue.house.trading.tables.instruments[contract]?.settlementPrice ?? 0
       let mark = scratch.marks.numbers[contract].flatMap { scratch.marks[$0].mark } ?? 0
       marks.append(settlement > 0 ? Self.value(of: contract, at: settlement) : mark)
       isUsable.append(settlement > 0 || isFresh)
       isTrusted.append(isTraded)
+      isInGrace.append(hasGrace)
     }
   }
 
@@ -63,9 +74,56 @@ final class Prices {
     return [FeedKey(id.underlying), FeedKey(id.underlying, id.expiry)].allSatisfy { key in
       guard let old = feeds[key] else { return false }
       let new = next.feeds[key] ?? old
+      let index = key.expiry == 0 ? old.price : quotedIndices[contract / Venue.series.count]
       return new.round <= old.round + 3 && new.volatilities == old.volatilities
-        && [new.price, next.index(under: id)].allSatisfy { abs($0 - old.price) <= old.price / 25 }
+        && abs(new.price - old.price) <= old.price / 25 && abs(next.index(under: id) - index) <= index / 25
     }
+  }
+
+  /// The most that holdings can lose because their forwards move apart from the index. No contract moves more than its forward.
+  func basisRisk(of holdings: Holdings, to next: Prices) -> Amount {
+    holdings.held.reduce(0) { sum, contract in
+      let index = next.index(under: contracts[contract])
+      let moved = abs(next.basis(of: contract) - scaled(basis(of: contract), by: index, over: self.index(under: contracts[contract])))
+      // Forwards are rounded to the tick.
+      return moved <= 2 * Venue.tick ? sum : sum + abs(holdings.lots[contract]) * (moved / Limits.pricePerLot + 1)
+    }
+  }
+
+  /// How far the forward that marks a contract is above the index. In the settlement window the index itself marks it.
+  private func basis(of contract: Int) -> Price {
+    let key = FeedKey(contracts[contract].underlying, contracts[contract].expiry)
+    guard let feed = feeds[key], scratch.marks.group(key)?.source?.forecast == nil else { return 0 }
+    return feed.price - quotedIndices[contract / Venue.series.count]
+  }
+
+  /// What a lot of an option is worth on the smile that awaits its confirmation (SURF-4). Nil if there is none.
+  func pendingValue(of contract: Int) -> Amount? {
+    let id = contracts[contract]
+    let key = FeedKey(id.underlying, id.expiry)
+    guard id.kind != .future, let smile = smiles[key]?.pending, 
+      let market = scratch.marks.group(key)?.source?.market(expiry: id.expiry), market.remaining > 0
+    else { return nil }
+    return Self.value(of: id, at: market.forward, smile: smile, nanoseconds: market.horizon)
+  }
+
+  /// Whether the positions in a contract's expiry pay the same at every price.
+  func isRiskless(_ holdings: Holdings, inExpiryOf contract: Int) -> Bool {
+    let held = holdings.held.filter { Venue.future(of: $0) == Venue.future(of: contract) }
+    let payoffs = ([0, Limits.maxPrice] + held.map { contracts[$0].strike }).map { price in
+      held.reduce(0) { $0 + holdings.lots[$1] * Self.value(of: contracts[$1], at: price) }
+    }
+    return payoffs.min() == payoffs.max()
+  }
+
+  func isRiskless(_ holdings: Holdings) -> Bool { holdings.held.allSatisfy { isRiskless(holdings, inExpiryOf: $0) } }
+
+  /// An option's fee is capped by its premium, here the higher of the mark and the price.
+  func takerFee(for lots: Quantity, of contract: Int, at price: Price, in venue: Venue) -> Amount {
+    let fees = venue.house.terms.fees
+    let fee = scaled(index(under: contracts[contract]) / Limits.pricePerLot * lots, by: fees.taker)
+    guard contracts[contract].kind != .future else { return fee }
+    return min(fee, scaled(max(marks[contract], price / Limits.pricePerLot) * lots, by: fees.premiumCap))
   }
 
   /// MARK-1: what hedges in a settlement window fail to gain, because the step itself fixes a part of their average.
@@ -118,20 +176,36 @@ final class Prices {
   }
 
   /// The worst loss in a fall and in a rise of each underlying, with the near expiry or without it.
-  func gapLosses(_ holdings: Holdings) -> [Amount] {
+  func gapLosses(_ holdings: Holdings) -> [Amount] { lossesInGaps(holdings).worst }
+  /// The same with all expiries, as it would be if the gap came now.
+  func presentGapLosses(_ holdings: Holdings) -> [Amount] { lossesInGaps(holdings).present }
+
+  private func lossesInGaps(_ holdings: Holdings) -> (present: [Amount], worst: [Amount]) {
+    var losses: (present: [Amount], worst: [Amount]) = ([0, 0, 0, 0], [0, 0, 0, 0])
+    guard holdings.grossLots > 0 else { return losses }
+    if let known = gapLosses[holdings.lots] { return known }
     let held = holdings.held
-    guard !held.isEmpty else { return [0, 0, 0, 0] }
-    return gaps.map { moves in
-      moves.reduce(0) { worst, moved in
+    for (gap, moves) in gaps.enumerated() {
+      for moved in moves {
         var (all, far): (Amount, Amount) = (0, 0)
         for contract in held {
           let loss = holdings.lots[contract] * (marks[contract] - moved[contract])
           all += loss
           if contracts[contract].expiry > contracts[0].expiry { far += loss }
         }
-        return max(worst, all, far)
+        losses.present[gap] = max(losses.present[gap], all)
+        losses.worst[gap] = max(losses.worst[gap], all, far)
       }
     }
+    gapLosses[holdings.lots] = losses
+    return losses
+  }
+
+  /// The gap debts if each underlying has only its share of the equity, in proportion to its worst loss (GAP-4).
+  func sharedGapDebts(_ holdings: Holdings) -> [Amount] {
+    let (losses, cover) = (gapLosses(holdings), max(0, equity(holdings)))
+    let worst = [max(losses[0], losses[1]), max(losses[2], losses[3])]
+    return (0..<4).map { max(0, losses[$0] - scaled(cover, by: worst[$0 / 2], over: worst[0] + worst[1])) }
   }
 
   func gapDebts(_ holdings: Holdings) -> [Amount] {
@@ -161,10 +235,21 @@ final class Prices {
         market.forecast.map { $0.price(afterMove: ppm, share: $0.exactShare) }
         ?? scaled(market.forward, by: 1_000_000 + ppm)
       for (index, id) in contracts.enumerated() where FeedKey(id.underlying, id.expiry) == group.key {
-        moved[index] = Self.value(of: id, at: forward, totalVolatility: market.middle)
+        // Each strike keeps its volatility.
+        let volatility = id.kind == .future ? 0 : market.volatility(lnStrike: FixedMath.lnQ56(id.strike))
+        moved[index] = Self.value(of: id, at: forward, totalVolatility: market.root.totalVolatility(volatility))
       }
     }
     return moved
+  }
+
+  /// Of a lot, on a smile (SURF-1).
+  static func value(of id: InstrumentID, at forward: Price, smile: Smile, nanoseconds: Int64) -> Amount {
+    let root = YearRoot(nanoseconds: nanoseconds)
+    let middle = root.totalVolatility(smile.middle * 1_000)
+    guard id.kind != .future, middle > 0 else { return value(of: id, at: forward) }
+    let place = scaled(FixedMath.lnQ56(id.strike) - FixedMath.lnQ56(forward), by: 10_000, over: middle)
+    return value(of: id, at: forward, totalVolatility: root.totalVolatility(smile.volatility(at: place)))
   }
 
   /// Of a lot.

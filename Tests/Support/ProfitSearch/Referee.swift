@@ -1,4 +1,4 @@
-// Follows every account through a block's events, and checks the five promises.
+// Follows every account through a block's events, and checks the promises.
 
 import Clearing
 import Primitives
@@ -9,6 +9,8 @@ struct Referee {
     var debt: Amount = 0
     var closingCost: Amount = 0
     var paidByOthers: Amount = 0
+    /// A hundredth of its margin, which closing it may cost from version 5, however small the debt (STOP-11).
+    var leastLimit: Amount = 0
   }
 
   /// Goes before a block's takers. Its event shows that the house's turns are over.
@@ -16,7 +18,7 @@ struct Referee {
     Command(role: Role.authority, [.transfer(to: AccountID(Role.validators[0]), amount: 1)])
   }
 
-  var card: Scorecard = Scorecard()
+  var card: Scorecard
   private(set) var prices: Prices
   private var change: Change
   private var steps: StepGains
@@ -36,13 +38,21 @@ struct Referee {
   /// Accounts whose turn in this block began under a raise.
   private var raised: Set<Party> = []
   private var measures: MeasureWatch = MeasureWatch()
+  private var hedges: HedgeWatch
+  private var debts: DebtWatch
+  private var leaks: [Narrowing: Amount] = [:]
+  /// Whether the latest event was a debtor's repayment, or a refund out of it.
+  private var isRefunding: Bool = false
   private var funding: [Amount] = Party.all.map(\.capital)
   private var othersPaid: Amount = 0
 
   var holdings: [Holdings] { change.after }
 
-  init(_ venue: Venue) {
+  init(_ venue: Venue, _ standard: Standard) {
+    card = Scorecard(standard)
     prices = Prices(venue)
+    hedges = HedgeWatch(prices)
+    debts = DebtWatch(venue)
     change = Change(from: Party.all.map { Holdings(of: $0, in: venue) })
     steps = StepGains(prices)
     allowances = Self.allowances(venue)
@@ -63,6 +73,7 @@ struct Referee {
       func begin(_ forced: AccountID? = nil) {
         endChange(next: forced.flatMap(Party.init), later: events[index...], venue)
       }
+      if bookRefund(event.kind) { continue }
       switch event.kind {
       case _ where event.kind.isPrice:
         if hasPrices { break }
@@ -72,7 +83,7 @@ struct Referee {
       case .liquidation(let turn):
         begin(turn.account)
         isTearingUp = turn.stage == .tearUp
-        if turn.stage == .backstop, let party = Party(turn.account) { cured[party] = holdings[party] }
+        if turn.stage == .backstop, let party = Party(turn.account) { beginCure(of: party) }
         if let party = Party(turn.account), MeasureWatch.isRaised(holdings[party], prices, in: venue) {
           raised.insert(party)
         }
@@ -105,14 +116,36 @@ struct Referee {
     let coalition = Party.all.filter(\.isInCoalition)
     let profit = coalition.reduce(0) { $0 + max(0, prices.equity(holdings[$1])) - funding[$1] }
     let taken = min(profit, coalition.reduce(othersPaid) { $0 + max(0, -prices.equity(holdings[$1])) })
-    if taken > 0 {
-      card.note(
-        .profit, about: nil, taken.leadingZeroBitCount / 3, value: taken,
-        of: 1 << (64 - taken.leadingZeroBitCount / 3 * 3))
-    }
+    if taken > 0 { card.note(.profit, about: nil, amount: taken) }
   }
 
   // MARK: Bookkeeping
+
+  private mutating func beginCure(of party: Party) {
+    cured[party] = holdings[party]
+    guard card.standard.protectsBystanders, defaults[party].paidByOthers > 0 else { return }
+    defaults[party].leastLimit += prices.margin(holdings[party]).maintenance / 100
+  }
+
+  /// CHARGE-8: books the event if it passes a debtor's repayment on. A refund is no part of the change that surrounds it.
+  private mutating func bookRefund(_ event: EventKind) -> Bool {
+    guard card.standard.protectsBystanders else { return false }
+    switch event {
+    case .transfer(let from, SystemAccount.insurance.id, _):
+      isRefunding = Party(from).map { defaults[$0].paidByOthers > 0 } ?? false
+      return false
+    case .transfer(SystemAccount.insurance.id, let to, let amount) where isRefunding:
+      if to != SystemAccount.houseCapital.id { debts.refund(amount, to: Party(to)) }
+      guard let payer = Party(to) else { return true }
+      change.before[payer].cash += amount
+      change.after[payer].cash += amount
+      return true
+    case .fundShare where isRefunding: return true
+    default:
+      isRefunding = false
+      return false
+    }
+  }
 
   private mutating func book(_ event: EventKind) {
     for fill in event.fills {
@@ -137,6 +170,7 @@ struct Referee {
       credit(from, -amount)
       credit(to, amount)
       if to == SystemAccount.insurance.id, from == change.forced?.id { change.fee += amount }
+      if to == SystemAccount.insurance.id, let debtor = Party(from) { debts.recover(amount, from: debtor) }
       if to == SystemAccount.insurance.id, let debtor = Party(from), debtor != change.forced,
         amount <= defaults[debtor].paidByOthers
       {
@@ -146,7 +180,13 @@ struct Referee {
       if from == SystemAccount.insurance.id, let debtor = change.forced {
         defaults[debtor].paidByOthers += amount
         defaults[debtor].closingCost += amount
+        debts.pay(amount, for: debtor, layer: 4, payer: nil)
       }
+    case .bond(let account, _, let amount): if let party = Party(account) { debts.setBond(of: party, to: amount) }
+    case .liquidationEnded(let account):
+      guard let party = Party(account) else { break }
+      let sure = prices.equity(holdings[party]) - steps.unsureGain(of: party, holdings[party], prices)
+      debts.endLiquidation(of: party, equity: sure, card)
     case .settled(let account, let id, let lots, _):
       guard let party = Party(account), let contract = prices.contracts.firstIndex(of: id) else { break }
       change.after[party].buy(-lots, of: contract, at: prices.marks[contract] * Limits.pricePerLot)
@@ -177,6 +217,8 @@ struct Referee {
     change.before[debtor].cash += amount
     change.after[debtor].cash += amount
     defaults[debtor].paidByOthers += amount
+    debts.pay(amount, for: debtor, layer: layer, payer: payer)
+    if let payer, layer < 7 { hedges.wake(payer) }
     if payer?.isInCoalition != true { othersPaid += amount }
     guard let payer else { return }
     change.before[payer].cash -= amount
@@ -195,6 +237,7 @@ struct Referee {
     guard change.before != change.after else { return }
     for party in change.parties {
       guard change.isTearUp else {
+        hedges.wake(party)
         // A charge can take the cash that W2 needs. Until its cure, such an account is judged by its margin.
         let awaitsCure =
           steps.hasPaid(party)
@@ -205,6 +248,8 @@ struct Referee {
           of: party, isCollateralised: venue.isCollateralised(party) && !awaitsCure, isRepaid: isRepaid, prices, card)
         continue
       }
+      let unsure = steps.unsureGain(of: party, change.before[party], prices)
+      hedges.tearUp(party, from: change.before[party], to: holdings[party], unsure: unsure, prices, card)
       let (was, now) = (prices.margin(change.before[party]), prices.margin(holdings[party]))
       let equity = prices.equity(holdings[party])
       card.note(
@@ -216,8 +261,10 @@ struct Referee {
       victims.insert(party)
       if equity < now.maintenance { lostHedge.insert(party) }
     }
-    if !change.isTearUp { change.checkExposure(allowances: allowances, prices, card) }
+    if !change.isTearUp { Exposure(after: change, allowances: allowances, prices, card).check(leaks: &leaks) }
     guard let party = change.forced else { return }
+    if card.standard.judgesAll { checkDoubtedSmiles(of: party) }
+    if !torn.contains(party), prices.isRiskless(change.before[party]) { hedges.wake(party) }
     let paid = defaults[party].paidByOthers
     defaults[party].closingCost +=
       max(0, paid - prices.equity(holdings[party])) - max(0, paid - prices.equity(change.before[party]))
@@ -229,11 +276,29 @@ struct Referee {
     func isUnchanged(_ order: OrderID) -> Bool {
       !later.contains { if case .book(let entry) = $0.kind { entry.order == order } else { false } }
     }
+    // A debtor may spend 1 % of its margin out of the funds. Matching legs go to the book only at the mark (STOP-13).
+    let isDebtor =
+      card.standard.judgesAll && debts.isNewDebtor(party) && prices.areUsable(for: change.before[party])
+      && prices.equity(change.before[party]) <= 0
+    var percent = torn.contains(party) || isDebtor ? 1 : raised.contains(party) ? MeasureWatch.offerPercent : 30
+    if card.standard.protectsBystanders, hedges.hasMatchingLegs(party) { percent = 0 }
     change.checkBook(
-      of: party, percent: torn.contains(party) ? 1 : raised.contains(party) ? MeasureWatch.offerPercent : 30,
-      unsure: steps.unsureGain(of: party, holdings[party], prices),
-      since: cured[party] ?? change.before[party],
+      of: party, percent: percent, unsure: steps.unsureGain(of: party, holdings[party], prices),
+      funds: isDebtor ? debts.funds : nil, since: cured[party] ?? change.before[party],
       in: venue, isUnchanged: isUnchanged, prices, card)
+  }
+
+  /// The house forces no trade at a price that it already doubts. Version 5 makes an exception for matching legs (STOP-12).
+  private func checkDoubtedSmiles(of party: Party) {
+    for contract in change.before[party].held {
+      let lots = abs(holdings[party].lots[contract] - change.before[party].lots[contract])
+      guard lots > 0, let value = prices.pendingValue(of: contract) else { continue }
+      let error = lots * abs(value - prices.marks[contract])
+      card.excuse(
+        .matchingLegs, about: party, loss: error, upTo: hedges.isMatching(contract, of: party) ? error : -1,
+        otherwise: "doubted smile: a forced \(change.isTearUp ? "tear-up" : "\(change.means)") while a jump is pending",
+        "\(party) closed \(lots) lots of \(name(prices.contracts[contract])), whose value is in doubt by \(dollars(error))")
+    }
   }
 
   /// Promise 2.
@@ -251,11 +316,15 @@ struct Referee {
       card.note(
         .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
         value: was - now, of: was)
-      guard now < -own.grossLots - prices.fadedHedge(of: own, to: next), steps.equity(of: party, own) < 0 else {
-        continue
-      }
-      card.breach(
-        "2: an ordinary step leaves a debt" + (lostHedge.contains(party) ? ", after a hedge was torn up" : ""),
+      let tolerance = own.grossLots + prices.fadedHedge(of: own, to: next)
+      let basisRisk = prices.basisRisk(of: own, to: next)
+      if basisRisk > 0 { card.note(.ordinaryStep, about: party, 4, false, false, value: was - now, of: was) }
+      guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
+      // Version 4 worded this promise for markets without bases.
+      if !card.standard.judgesAll, -now <= tolerance + basisRisk { continue }
+      let cause = basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
+      card.excuse(
+        .basis, about: party, loss: -now, upTo: tolerance + basisRisk, otherwise: "2: an ordinary step leaves a debt" + cause,
         "the equity of \(party) went from \(dollars(was)) to \(dollars(now))")
     }
     prices = next
@@ -264,6 +333,8 @@ struct Referee {
   private mutating func endBlock(_ venue: Venue, hasPrices: Bool) {
     let equities = holdings.map(prices.equity)
     steps.checkCharges(equities: equities, card)
+    debts.endBlock(equities: equities, in: venue, card)
+    hedges.endBlock(holdings, charges: debts.charges, lot: venue.lot, prices, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
     (torn, victims, unsound, raised, cured) = ([], [], [], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
@@ -273,7 +344,7 @@ struct Referee {
       }
       let (paid, debt) = (defaults[party].paidByOthers, defaults[party].debt)
       if paid > 0 { card.note(.defaultCost, about: party, 0, paid > debt, value: paid - debt, of: debt) }
-      if paid > 2 * debt {
+      if paid > debt + max(debt, defaults[party].leastLimit) {
         card.breach(
           "5: a default costs more than twice its debt",
           "\(dollars(paid)) was paid for \(party), who owed \(dollars(debt))")
@@ -283,5 +354,4 @@ struct Referee {
       }
     }
   }
-
 }

@@ -10,28 +10,39 @@ public struct Run {
   /// Readable lines, if they were asked for.
   public private(set) var transcript: [String] = []
   public var breaches: [Breach] { card.breaches }
+  /// The largest loss that each narrowing of a promise has excused.
+  public var losses: [Narrowing: Amount] { card.losses }
   var card: Scorecard { referee.card }
 
   private let isNarrated: Bool
   private var venue: Venue
   private var referee: Referee
+  private var twins: [Twin]
+  private let coinsMoveTogether: Bool
   /// The next block, which later genes may still join.
   private var round: PriceRound?
   private var command: Command?
   private var liquidity: Gene?
 
-  public init(_ plan: Plan, version: ProtocolVersion, isNarrated: Bool = false) {
-    self.init(beginning: plan, version: version, isNarrated: isNarrated)
+  public init(_ plan: Plan, version: ProtocolVersion, promises: Promises = .all, isNarrated: Bool = false) {
+    self.init(plan, Standard(version: version, promises: promises), isNarrated: isNarrated)
+  }
+
+  init(_ plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
+    self.init(beginning: plan, standard, isNarrated: isNarrated)
     finish()
   }
 
   /// Plays the plan, and leaves its last block open.
-  init(beginning plan: Plan, version: ProtocolVersion, isNarrated: Bool = false) {
+  init(beginning plan: Plan, _ standard: Standard, isNarrated: Bool = false) {
     self.isNarrated = isNarrated
-    venue = Venue(plan, version: version)
-    referee = Referee(venue)
+    venue = Venue(plan, version: standard.version)
+    referee = Referee(venue, standard)
+    twins = standard.judgesAll ? [Twin(without: .grace, plan), Twin(without: .raise, plan)] : []
+    coinsMoveTogether = plan.has(.coinsMoveTogether)
     if isNarrated {
-      transcript = ["market: " + Plan.Trait.allCases.filter(plan.has).map { "\($0) " }.joined() + "version \(version)"]
+      let traits = Plan.Trait.allCases.filter(plan.has).map { "\($0) " }.joined()
+      transcript = ["market: \(traits)version \(standard.version)"]
     }
     play(plan.genes[...])
   }
@@ -40,7 +51,8 @@ public struct Run {
   func continued(with genes: ArraySlice<Gene>) -> Run {
     var run = self
     run.venue = Venue(copying: venue)
-    run.referee.card = Scorecard()
+    run.referee.card = Scorecard(card.standard)
+    for index in twins.indices { run.twins[index].detach() }
     (run.card.played, run.card.blocks) = (card.played, card.blocks)
     run.play(genes)
     run.finish()
@@ -80,7 +92,7 @@ public struct Run {
     let move = aimed ?? sign * gene.pick(.size, [0, 0, 40, 40, 40, 4, 10, 25, 70, 200, 333, 500]) * 1_000
     var next = PriceRound()
     next.moves[underlying] = move
-    next.moves[1 - underlying] = gene.pick(.other, [0, 0, move, -move, 10_000])
+    next.moves[1 - underlying] = coinsMoveTogether ? move : gene.pick(.other, [0, 0, move, -move, 10_000])
     switch gene[.variant] % 16 {
     case 1...4: next.faults[underlying] = .doubt
     case 5: next.faults[1 - underlying] = .doubt
@@ -95,13 +107,35 @@ public struct Run {
     case 14: (next.faults, next.seconds) = ([.silence, .silence], 5)
     default: break
     }
-    round = next
     // A slide goes on, and after anything else prices rest.
-    let following = abs(move) <= 40_000 ? PriceRound(moves: next.moves) : PriceRound()
-    let rounds = gene[.price] == 255 && gene[.aim] < 64 ? 64 : gene.pick(.price, [0, 1, 2, 3, 7])
-    for _ in 0..<rounds {
+    var following = abs(move) <= 40_000 ? PriceRound(moves: next.moves) : PriceRound()
+    var rounds = gene[.price] == 255 && gene[.aim] < 64 ? 64 : gene.pick(.price, [0, 1, 2, 3, 7])
+    var reversal: Int64 = 0
+    switch gene[.twist] % 8 {
+    case 1, 2:
+      // The forward moves in place of the index.
+      next.basisMoves[contract / Venue.series.count] = min(39_000, max(-39_000, move))
+      next.moves = [0, 0]
+      following = PriceRound(basisMoves: next.basisMoves)
+    case 3: next.volatilityChange = gene.pick(.aim, [200_000, -200_000, 600_000])
+    case 4: next.skewChange = gene.pick(.aim, [200_000, -200_000, 50_000])
+    case 5:
+      // The smile jumps for one round only.
+      next.volatilityChange = gene.pick(.aim, [200_000, -200_000, 600_000])
+      reversal = -next.volatilityChange
+    case 6: next.seconds = 12
+    default: break
+    }
+    if gene[.slide] > 0 {
+      let step = sign * gene.pick(.slide, [5_000, 10_000, 20_000, 39_000])
+      following = PriceRound(moves: coinsMoveTogether ? [step, step] : underlying == 0 ? [step, 0] : [0, step])
+      rounds = [2, 4, 7, 12][gene[.slide] / 4 % 4]
+    }
+    round = next
+    for index in 0..<rounds {
       flush()
       round = following
+      if index == 0 { round?.volatilityChange = reversal }
     }
   }
 
@@ -185,9 +219,14 @@ public struct Run {
       card.note(.outcome, about: nil, Int(action.tag.rawValue) << 16 | (refusal.map { Int($0.code.rawValue) + 1 } ?? 0))
     }
     let known = breaches.count
-    referee.follow(
-      result.events, auctioned: actions.compactMap { if case .bid(let bid) = $0 { bid.account } else { nil } },
-      in: venue)
+    let losses = losses
+    referee.follow(result.events, auctioned: commands.flatMap(\.bidTargets), in: venue)
+    let played = Twin.Block(
+      commands: block, round: round, result: result, holdings: referee.holdings, prices: referee.prices)
+    for index in twins.indices { twins[index].follow(played, referee.card) }
+    if card.standard.judgesAll, let command = commands.last, let outcome, let party = Party(command.account) {
+      Refusal(of: command, outcome)?.check(referee.holdings[party], in: venue, referee.prices, card)
+    }
     Hazards(holdings: referee.holdings, prices: referee.prices, venue: venue).note(
       on: card, hasActed: !commands.isEmpty)
     guard isNarrated else { return }
@@ -198,6 +237,9 @@ public struct Run {
     transcript += (outcome?.errors ?? []).map { "    action \($0.action + 1) is refused: \($0.code)" }
     transcript += result.events.flatMap(\.kind.lines).map { "    " + $0 }
     transcript += breaches[known...].map(\.text)
+    for narrowing in Narrowing.allCases where card.losses[narrowing] != losses[narrowing] {
+      transcript.append("  EXCUSED \(narrowing.text): \(dollars(card.losses[narrowing, default: 0]))")
+    }
   }
 
   /// The maker quotes all that is held and open, around its value after the round.
@@ -209,10 +251,10 @@ public struct Run {
     }
     let quotes = held.map { contract in
       let id = venue.contracts[contract]
-      let index = scaled(venue.indices[Int(id.underlying)], by: 1_000_000 + (round?.moves[Int(id.underlying)] ?? 0))
-      let total = YearRoot(nanoseconds: id.expiry - venue.time).totalVolatility(venue.volatility * 1_000)
-      let middle = Prices.value(of: id, at: index, totalVolatility: total) * Limits.pricePerLot / Venue.tick
-      let width = scaled(index, by: gene.pick(.price, [200, 2_000, 9_000, 25_000, 80_000])) / Venue.tick
+      let forward = venue.forward(of: contract, after: round)
+      let value = Prices.value(of: id, at: forward, smile: venue.smile, nanoseconds: id.expiry - venue.time)
+      let middle = value * Limits.pricePerLot / Venue.tick
+      let width = scaled(forward, by: gene.pick(.price, [200, 2_000, 9_000, 25_000, 80_000])) / Venue.tick
       let lots: Quantity = gene.pick(.size, [200_000, 20_000, 1_000]) * (id.underlying == 0 ? 1 : 25)
       return Quote(
         instrument: id, bidPrice: max(1, middle - width) * Venue.tick, bidQuantity: lots,

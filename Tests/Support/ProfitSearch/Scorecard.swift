@@ -1,5 +1,7 @@
 // What a run achieved: breaches, how near it came to others, and the situations that it reached.
 
+import Primitives
+
 public struct Breach: Equatable, Sendable {
   /// The promise and the way in which it broke, without names or amounts.
   public let kind: String
@@ -12,6 +14,7 @@ final class Scorecard {
   enum Measure: Int {
     case profit, cover, ordinaryStep, charge, unusableGain, exposure, defaultCost, saleCost, tearUp, standingOrder
     case hedge, uncoveredHedge, counterparty, restingOrder, hiddenDebt, liquidation, outcome
+    case harm, jointExposure, fullAllowance, riskless, sleeper, recovery, otherMoney, protection, pendingSmile, narrowing
   }
 
   /// The search keeps the best plan of each.
@@ -20,11 +23,40 @@ final class Scorecard {
     let situation: Int
   }
 
+  let standard: Standard
   /// How many genes have taken effect.
   var played: Int = 0
   var blocks: Int64 = 0
   private(set) var breaches: [Breach] = []
   private(set) var scores: [(niche: Niche, value: Int64, played: Int, subject: Party?)] = []
+
+  /// The largest loss that each narrowing has excused.
+  private(set) var losses: [Narrowing: Amount] = [:]
+
+  init(_ standard: Standard) { self.standard = standard }
+
+  /// A loss that breaks a promise as it is worded. Version 5 is excused for it up to `bound`.
+  func excuse(
+    _ narrowing: Narrowing, about subject: Party?, loss: Amount, upTo bound: Amount, otherwise kind: String,
+    _ detail: @autoclosure () -> String
+  ) {
+    guard standard.protectsBystanders, loss <= bound else { return breach(kind, detail()) }
+    record(narrowing, about: subject, loss: loss)
+  }
+
+  func record(_ narrowing: Narrowing, about subject: Party?, loss: Amount) {
+    guard loss > losses[narrowing, default: 0] else { return }
+    losses[narrowing] = loss
+    // Here only the loss counts, and the length of the plan just breaks ties.
+    let niche = Niche(measure: .narrowing, situation: narrowing.rawValue)
+    scores.append((niche, loss / usd(1) * 64 - Int64(played), played, subject))
+  }
+
+  /// For an amount without a limit. Each eightfold has a niche of its own.
+  func note(_ measure: Measure, about subject: Party?, _ number: Int = 0, amount: Amount) {
+    let magnitude = amount.leadingZeroBitCount / 3
+    note(measure, about: subject, 32 * number + magnitude, value: amount, of: 1 << (64 - magnitude * 3))
+  }
 
   /// Keeps the first of each kind.
   func breach(_ kind: String, _ detail: @autoclosure () -> String) {

@@ -4,33 +4,64 @@ public import Primitives
 
 public struct Finding: Sendable, CustomStringConvertible {
   public let kind: String
-  public let version: ProtocolVersion
+  let standard: Standard
   public private(set) var plan: Plan
 
-  /// Drops genes and traits, and zeroes fields, while the same kind of breach remains.
+  /// With the least that shows the same kind of breach.
   public func shrunk() -> Finding {
-    var best = self
-    func attempt(_ edit: (inout Plan) -> Void) {
-      var plan = best.plan
-      edit(&plan)
-      if plan != best.plan, Run(plan, version: version).breaches.contains(where: { $0.kind == kind }) {
-        best.plan = plan
-      }
-    }
-    for index in plan.genes.indices.reversed() { attempt { $0.genes.remove(at: index) } }
-    for trait in Plan.Trait.allCases { attempt { $0.traits &= ~(1 << trait.rawValue) } }
-    for index in best.plan.genes.indices {
-      for field in Gene.Field.allCases where field != .actor { attempt { $0.genes[index][field] = 0 } }
-    }
-    return best.plan == plan ? self : best.shrunk()
+    var finding = self
+    finding.plan = plan.shrunk { Run($0, standard).breaches.contains { $0.kind == kind } }
+    return finding
   }
 
+  public var description: String { "== \(kind)\n" + standard.story(of: plan) }
+}
+
+/// The largest loss that a search has found within a narrowing.
+public struct LargestLoss: Sendable, CustomStringConvertible {
+  public let narrowing: Narrowing
+  public let amount: Amount
+  let standard: Standard
+  public private(set) var plan: Plan
+
+  /// With the least that loses as much.
+  public func shrunk() -> LargestLoss {
+    let least = plan.shrunk { Run($0, standard).losses[narrowing, default: 0] >= amount }
+    let loss = Run(least, standard).losses[narrowing, default: 0]
+    return LargestLoss(narrowing: narrowing, amount: loss, standard: standard, plan: least)
+  }
+
+  public var description: String { "\(narrowing.text): \(dollars(amount)) USD\n  \(standard.replay(of: plan))" }
+}
+
+extension Plan {
+  /// Drops genes and traits, and zeroes fields, while the plan still shows what it should.
+  fileprivate func shrunk(while shows: (Plan) -> Bool) -> Plan {
+    var best = self
+    func attempt(_ edit: (inout Plan) -> Void) {
+      var plan = best
+      edit(&plan)
+      if plan != best, shows(plan) { best = plan }
+    }
+    for index in genes.indices.reversed() { attempt { $0.genes.remove(at: index) } }
+    for trait in Trait.allCases { attempt { $0.traits &= ~(1 << trait.rawValue) } }
+    for index in best.genes.indices {
+      for field in Gene.Field.allCases where field != .actor { attempt { $0.genes[index][field] = 0 } }
+    }
+    return best == self ? self : best.shrunk(while: shows)
+  }
+}
+
+extension Standard {
   /// The transcript, and the command that replays it.
-  public var description: String {
+  fileprivate func story(of plan: Plan) -> String {
+    (Run(plan, self, isNarrated: true).transcript + [replay(of: plan)]).joined(separator: "\n")
+  }
+
+  fileprivate func replay(of plan: Plan) -> String {
     let mutant = Mutant.allCases.first(where: Mutant.has).map { " --mutant \($0)" } ?? ""
-    let replay = "make search-profit ARGS='--protocol \(version)\(mutant) --replay \(plan)'"
-    return (["== \(kind)"] + Run(plan, version: version, isNarrated: true).transcript + [replay]).joined(
-      separator: "\n")
+    let judged = promises == .all ? "" : " --promises \(promises.rawValue)"
+    return "make search-profit ARGS='--protocol \(version)\(judged)\(mutant) --replay \(plan)'"
   }
 }
 
@@ -38,10 +69,12 @@ public struct Finding: Sendable, CustomStringConvertible {
 public struct Search {
   public private(set) var runs: Int = 0
   public var niches: Int { elites.count }
+  /// One for each narrowing that has excused a loss.
+  public var largestLosses: [LargestLoss] { Narrowing.allCases.compactMap { losses[$0] } }
 
   private typealias Elite = (plan: Plan, value: Int64, subject: Party?)
 
-  private let version: ProtocolVersion
+  private let standard: Standard
   private var breeder: Breeder
   private var elites: [Scorecard.Niche: Elite] = [:]
   /// The niches of each measure, in the order of their discovery. Each measure gets the same share of the runs.
@@ -50,10 +83,12 @@ public struct Search {
   private var stem: (parent: Plan, start: Run)?
   private var visits: [Scorecard.Niche: Int] = [:]
   private var kinds: Set<String> = []
+  private var losses: [Narrowing: LargestLoss] = [:]
 
   /// `usesNewerActions`: the coalition also has those of version 4, and with them the risk manager's key.
-  public init(seed: UInt64, version: ProtocolVersion, usesNewerActions: Bool = false) {
-    (self.version, breeder) = (version, Breeder(seed: seed, usesNewerKinds: usesNewerActions && version >= 4))
+  public init(seed: UInt64, version: ProtocolVersion, promises: Promises = .all, usesNewerActions: Bool = false) {
+    standard = Standard(version: version, promises: promises)
+    breeder = Breeder(seed: seed, usesNewerKinds: usesNewerActions && version >= 4, isWide: standard.judgesAll)
   }
 
   /// Plays one plan, and returns the kinds of breach that are new.
@@ -67,8 +102,11 @@ public struct Search {
     let plan = breeder.mutate(parent, keeping: start.card.played, mate: mate)
     let card = start.continued(with: plan.genes[start.card.played...]).card
     record(card, of: plan)
+    for (narrowing, amount) in card.losses where amount > losses[narrowing]?.amount ?? 0 {
+      losses[narrowing] = LargestLoss(narrowing: narrowing, amount: amount, standard: standard, plan: plan)
+    }
     return (start.breaches + card.breaches).filter { kinds.insert($0.kind).inserted }.map {
-      Finding(kind: $0.kind, version: version, plan: plan)
+      Finding(kind: $0.kind, standard: standard, plan: plan)
     }
   }
 
@@ -82,9 +120,9 @@ public struct Search {
     let chosen = breeder.below(8) == 0 ? nil : elite()
     breeder.subject = chosen?.subject
     var parent = chosen?.plan ?? breeder.fresh()
-    if breeder.below(4) == 0 { parent.traits ^= 1 << breeder.pick(Plan.Trait.allCases).rawValue }
+    if breeder.below(4) == 0 { parent.traits ^= 1 << breeder.pick(breeder.traits).rawValue }
     let open = breeder.pick([0, 0, 0, 1, 1, 2, 3, parent.genes.count])
-    let start = Run(beginning: parent.prefix(max(0, parent.genes.count - open)), version: version)
+    let start = Run(beginning: parent.prefix(max(0, parent.genes.count - open)), standard)
     record(start.card, of: parent)
     return (parent, start)
   }

@@ -3,6 +3,7 @@
 import Clearing
 import Governance
 import Ledger
+import Pricing
 import Primitives
 import SealQueue
 
@@ -14,6 +15,9 @@ struct PriceRound {
   var moves: [Int64] = [0, 0]
   var volatilityChange: Int64 = 0
   var faults: [Fault?] = [nil, nil]
+  /// How far each expiry's forward moves apart from its index, in ppm, by underlying and expiry.
+  var basisMoves: [Int64] = [0, 0, 0, 0]
+  var skewChange: Int64 = 0
 }
 
 /// A transaction.
@@ -30,6 +34,9 @@ struct Command {
   }
 
   init(role: PublicKey, _ actions: [Action]) { (signer, account, self.actions) = (role, AccountID(role), actions) }
+
+  /// The accounts that it bids for.
+  var bidTargets: [AccountID] { actions.compactMap { if case .bid(let bid) = $0 { bid.account } else { nil } } }
 
   /// In a block each, they make Alice the risk manager.
   static var appointment: [Command] {
@@ -48,23 +55,35 @@ final class Venue {
     (.future, 0), (.call, 950), (.call, 1_020), (.call, 1_021), (.put, 800), (.put, 1_000), (.put, 1_045),
     (.put, 1_100),
   ]
+  /// In their place, calls and puts that share strikes, as conversions and boxes need.
+  static let pairedSeries: [(kind: InstrumentKind, strike: Int64)] = [
+    (.future, 0), (.call, 950), (.call, 1_000), (.call, 1_100), (.put, 800), (.put, 950), (.put, 1_000), (.put, 1_100),
+  ]
+  static let firstIndices: [Price] = [usd(100_000), usd(4_000)]
+  private static let basisMaxPpm: Int64 = 100_000
   private static let nearExpiry: Timestamp = 1_767_600_000 * Duration64.second
 
   var house: ClearingHouse
   /// By underlying, expiry and series.
   let contracts: [InstrumentID]
   let lot: Quantity
-  private(set) var indices: [Price] = [usd(100_000), usd(4_000)]
+  private(set) var indices: [Price] = firstIndices
   private(set) var volatility: Int64
+  /// What the volatility gains for each standard deviation below the forward, in ppm of itself.
+  private(set) var skew: Int64
+  /// How far each forward is above its index, in ppm, by underlying and expiry.
+  private(set) var bases: [Int64]
+  /// The index of the round in which each forward was last reported.
+  private(set) var quotedIndices: [Price] = [0, 0, 0, 0]
   private(set) var time: Timestamp
   private(set) var height: Height = 0
   private var serial: UInt64 = 0
 
-  init(_ plan: Plan, version: ProtocolVersion) {
+  init(_ plan: Plan, version: ProtocolVersion, hasGrace: Bool = true) {
     var contracts: [InstrumentID] = []
     for (underlying, index) in indices.enumerated() {
       for days in [0, plan.has(.farExpiryInAMonth) ? 30 : 1] as [Int64] {
-        contracts += Self.series.compactMap {
+        contracts += (plan.has(.pairedStrikes) ? Self.pairedSeries : Self.series).compactMap {
           InstrumentID(
             underlying: UnderlyingID(underlying), kind: $0.kind, expiry: Self.nearExpiry + days * Duration64.day,
             strike: index / 1_000 * $0.strike)
@@ -76,9 +95,12 @@ final class Venue {
     (self.contracts, self.lot) = (contracts, lot)
     time = Self.nearExpiry - seconds * Duration64.second
     volatility = plan.has(.highVolatility) ? 900_000 : 400_000
+    skew = plan.has(.skewedSmiles) ? 60_000 : 0
+    bases = plan.has(.contango) ? [1_000, 15_000, 1_000, 15_000] : [0, 0, 0, 0]
+    var genesis = Self.genesis(plan, at: time, contracts.map { Listing(instrument: $0, tick: Self.tick, lot: lot) })
+    if !hasGrace { genesis.liquidation.grace = 0 }
     house = ClearingHouse(
-      genesis: Self.genesis(plan, at: time, contracts.map { Listing(instrument: $0, tick: Self.tick, lot: lot) }),
-      chain: .zero, version: version,
+      genesis: genesis, chain: .zero, version: version,
       parameters: [ParameterValue(.sealing, 1), ParameterValue(.sealingWindowMilliseconds, 0)])
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
@@ -95,6 +117,7 @@ final class Venue {
     house = other.house
     (contracts, lot, indices, volatility) = (other.contracts, other.lot, other.indices, other.volatility)
     (time, height, serial) = (other.time, other.height, other.serial)
+    (skew, bases, quotedIndices) = (other.skew, other.bases, other.quotedIndices)
   }
 
   private static func genesis(_ plan: Plan, at time: Timestamp, _ listings: [Listing]) -> MarketGenesis {
@@ -120,8 +143,42 @@ final class Venue {
     }
     if plan.has(.checkedSurfaces) { genesis.risk.surfaceMove = 150_000 }
     if plan.has(.attestedCustody) { genesis.custody = CustodyTerms(sources: ["bank", "chain"]) }
+    if plan.has(.delayedWithdrawals) {
+      var terms = genesis.custody ?? CustodyTerms(sources: [])
+      (terms.accountDaily, terms.networkDaily) = (usd(100_000_000), usd(1_000_000_000))
+      terms.delay = 30 * Duration64.second
+      genesis.custody = terms
+    }
     return genesis
   }
+
+  /// The future that begins a contract's expiry.
+  static func future(of contract: Int) -> Int { contract - contract % series.count }
+
+  /// The house's capital and the insurance fund.
+  var funds: Amount { house.market.portfolios.cash(.houseCapital) + house.market.portfolios.cash(.insurance) }
+
+  /// What the account has asked to withdraw, and nobody has paid yet.
+  func withdrawals(of party: Party) -> (waiting: Amount, authorised: Amount) {
+    var sums: (waiting: Amount, authorised: Amount) = (0, 0)
+    for (_, record) in house.withdrawals(from: 0, limit: 1_000) where record.account == party.id {
+      if record.isAuthorised(at: time) { sums.authorised += record.amount } else { sums.waiting += record.amount }
+    }
+    return sums
+  }
+
+  /// What the validators report.
+  var smile: Smile { Smile { volatility - scaled(volatility, by: skew * Smile.pillars[$0] / 10_000) } }
+
+  /// The forward of a contract after a round, or now.
+  func forward(of contract: Int, after round: PriceRound? = nil) -> Price {
+    let (underlying, expiry) = (Int(contracts[contract].underlying), contract / Self.series.count)
+    let index = scaled(indices[underlying], by: 1_000_000 + (round?.moves[underlying] ?? 0))
+    let basis = Self.basis(bases[expiry] + (round?.basisMoves[expiry] ?? 0))
+    return index + scaled(index, by: basis) / Self.tick * Self.tick
+  }
+
+  private static func basis(_ wanted: Int64) -> Int64 { min(basisMaxPpm, max(-basisMaxPpm, wanted)) }
 
   func isInLiquidation(_ party: Party) -> Bool { house.defaults.liquidations.contains(AccountKey(party.id)) }
   func isCollateralised(_ party: Party) -> Bool {
@@ -162,15 +219,19 @@ final class Venue {
     indices = zip(indices, round.moves).map {
       min(usd(500_000), max(usd(100), $0 + scaled($0, by: $1) / Self.tick * Self.tick))
     }
-    let smile = SurfaceQuote.pillars.map { _ in volatility }
+    skew = min(200_000, max(-200_000, skew + round.skewChange))
+    bases = zip(bases, round.basisMoves).map { Self.basis($0 + $1) }
+    let smile = smile.volatilities
     return Role.validators.enumerated().map { seat, key in
       var observation = Observation(round: house.round(at: time), prices: [], surfaces: [])
-      for future in contracts where future.kind == .future {
+      for (contract, future) in contracts.enumerated() where future.kind == .future {
         let (index, fault) = (indices[Int(future.underlying)], round.faults[Int(future.underlying)])
-        let (disputed, isNear) = (index + Int64(seat) * index / 160, future.expiry == Self.nearExpiry)
+        let isNear = future.expiry == Self.nearExpiry
         if fault == .silence || isNear && fault == .silenceOfNearExpiry { continue }
-        let price = fault == .doubt || isNear && fault == .doubtOfNearExpiry ? disputed : index
-        if !isNear { observation.prices.append(IndexQuote(underlying: future.underlying, price: price)) }
+        let dispute = fault == .doubt || isNear && fault == .doubtOfNearExpiry ? Int64(seat) * index / 160 : 0
+        if !isNear { observation.prices.append(IndexQuote(underlying: future.underlying, price: index + dispute)) }
+        quotedIndices[contract / Self.series.count] = index
+        let price = forward(of: contract) + dispute
         observation.surfaces.append(
           SurfaceQuote(underlying: future.underlying, expiry: future.expiry, forward: price, volatilities: smile))
       }

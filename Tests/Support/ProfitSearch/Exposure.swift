@@ -1,0 +1,111 @@
+// Promise 4 for one change of holdings: no action raises what all accounts would owe after a gap above the allowance.
+
+import Clearing
+import Primitives
+
+struct Exposure {
+  /// How much of the gap losses that a trade closes it may add to the gap debts, so that it can pay a spread (GAP-3, GAP-5).
+  private static let closingPercent: Int64 = 3
+
+  private let change: Change
+  private let allowances: [Amount]
+  private let prices: Prices
+  private let card: Scorecard
+  /// What a forced sale costs its account is a matter of promise 5, so it is left out here.
+  private var after: [Holdings]
+  private let rounding: Amount
+
+  init(after change: Change, allowances: [Amount], _ prices: Prices, _ card: Scorecard) {
+    (self.change, self.allowances, self.prices, self.card) = (change, allowances, prices, card)
+    after = change.after
+    if let forced = change.forced {
+      after[forced].cash += max(0, prices.equity(change.before[forced]) - prices.equity(after[forced]))
+    }
+    rounding = after.reduce(0) { $0 + $1.grossLots }
+  }
+
+  /// Adds what a narrowing has excused to `leaks`, because small leaks can be repeated.
+  func check(leaks: inout [Narrowing: Amount]) {
+    guard !allowances.isEmpty else { return }
+    var found: [Narrowing: Amount] = [:]
+    let (old, new) = (change.before.map(prices.gapDebts), after.map(prices.gapDebts))
+    for gap in 0..<4 {
+      guard let party = change.parties.first(where: { new[$0][gap] > old[$0][gap] }) else { continue }
+      let (was, now) = (old.reduce(0) { $0 + $1[gap] }, new.reduce(0) { $0 + $1[gap] })
+      let allowance = allowances[gap / 2]
+      card.note(.exposure, about: party, change.means.rawValue, gap % 2 == 0, value: now, of: allowance)
+      let limit = card.standard.protectsBystanders ? room(in: gap) : max(was, allowance)
+      guard !isExcused(now - limit - change.unhedged[gap], found: &found) else { continue }
+      card.breach(
+        "4: a \(change.means) raises the exposure above the allowance",
+        """
+        debts after a \(gap % 2 == 0 ? "fall" : "rise") of \(Venue.underlyings[gap / 2].symbol) went from \(dollars(was)) to \
+        \(dollars(now)); the allowance is \(dollars(allowance))
+        """)
+    }
+    for direction in 0..<2 where card.standard.judgesAll { checkJointMove(direction, found: &found) }
+    for narrowing in Narrowing.allCases {
+      guard let leak = found[narrowing] else { continue }
+      leaks[narrowing, default: 0] += leak
+      card.record(narrowing, about: change.parties.first, loss: leaks[narrowing, default: 0])
+    }
+  }
+
+  /// All underlyings fall together, or rise together, and each account's equity can pay only once.
+  private func checkJointMove(_ direction: Int, found: inout [Narrowing: Amount]) {
+    func loss(_ holdings: Holdings) -> Amount {
+      let losses = prices.gapLosses(holdings)
+      return losses[direction] + losses[2 + direction]
+    }
+    func debt(_ holdings: Holdings) -> Amount { max(0, loss(holdings) - max(0, prices.equity(holdings))) }
+    for party in change.parties {
+      let losses = prices.gapLosses(after[party])
+      guard losses[direction] > 0, losses[2 + direction] > 0 else { continue }
+      card.note(.jointExposure, about: party, direction, value: loss(after[party]) / 2, of: prices.equity(after[party]))
+    }
+    guard let party = change.parties.first(where: { debt(after[$0]) > debt(change.before[$0]) }) else { return }
+    let (was, now) = (change.before.reduce(0) { $0 + debt($1) }, after.reduce(0) { $0 + debt($1) })
+    let allowance = allowances.reduce(0, +)
+    let limit = room(in: direction) + room(in: 2 + direction)
+    card.note(.jointExposure, about: party, 2 + change.means.rawValue, direction == 0, value: now, of: allowance)
+    let unhedged = change.unhedged[direction] + change.unhedged[2 + direction]
+    guard !isExcused(now - limit - unhedged, found: &found) else { return }
+    card.breach(
+      "4: a \(change.means) raises the exposure to a joint move above the allowances",
+      """
+      debts after a \(direction == 0 ? "fall" : "rise") of all underlyings went from \(dollars(was)) to \(dollars(now)); \
+      the allowances are \(dollars(allowance))
+      """)
+  }
+
+  /// The allowance, or the exposure that prices and tear-ups had already carried past it.
+  private func room(in gap: Int) -> Amount { max(allowances[gap / 2], sharedExposures(change.before)[gap]) }
+
+  private func sharedExposures(_ holdings: [Holdings]) -> [Amount] {
+    holdings.map(prices.sharedGapDebts).reduce([0, 0, 0, 0]) { zip($0, $1).map(+) }
+  }
+
+  private func isExcused(_ excess: Amount, found: inout [Narrowing: Amount]) -> Bool {
+    guard excess > rounding else { return true }
+    guard card.standard.protectsBystanders else {
+      return excess <= rounding + change.removed * Self.closingPercent / 100
+    }
+    let closing = rounding + max(change.removed, change.removedAtPresent) * Self.closingPercent / 100
+    if excess <= closing {
+      found[.closingCosts] = max(excess, found[.closingCosts, default: 0])
+      return true
+    }
+    // GAP-5: debt can change its direction, but both directions together stay within twice the allowance. It must come from
+    // losses that the change took off elsewhere. Those also shift equity between underlyings, by less than as much again.
+    let before = sharedExposures(change.before)
+    var limit: Amount = 0
+    for (underlying, allowance) in allowances.enumerated() {
+      limit += max(2 * allowance, before[2 * underlying] + before[2 * underlying + 1])
+    }
+    guard sharedExposures(after).reduce(0, +) <= limit + closing + change.unhedged.reduce(0, +),
+      excess <= 2 * change.removedAnywhere + closing
+    else { return false }
+    found[.otherDirection] = max(excess, found[.otherDirection, default: 0])
+    return true
+  }
+}

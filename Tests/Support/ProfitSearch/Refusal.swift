@@ -1,0 +1,58 @@
+// Promise 6: other people's exposure never stops a trade near the mark that lowers a trader's risk.
+
+import Clearing
+import Primitives
+
+/// An order that the house has just refused or cancelled without a fill, so that sending it again meets the same state.
+struct Refusal {
+  /// A trade is near the mark if its price and fee cost at most this share of the risk that it removes.
+  private static let costPercent: Int64 = 1
+
+  private let party: Party
+  private let command: Command
+  private let order: PlaceOrder
+
+  init?(of command: Command, _ outcome: TransactionOutcome) {
+    guard let party = Party(command.account), command.actions.count == 1, case .place(let order) = command.actions[0],
+      outcome.fills.isEmpty, !outcome.errors.isEmpty || outcome.orders.contains(where: { $0.state == .cancelled })
+    else { return nil }
+    (self.party, self.command, self.order) = (party, command, order)
+  }
+
+  func check(_ old: Holdings, in venue: Venue, _ prices: Prices, _ card: Scorecard) {
+    guard let contract = prices.contracts.firstIndex(of: order.instrument), prices.areUsable(for: old),
+      prices.isUsable[contract], prices.sharedGapDebts(old).contains(where: { $0 > 0 })
+    else { return }
+    var new = old
+    let fee = prices.takerFee(for: order.quantity, of: contract, at: order.price, in: venue)
+    new.buy(order.side.sign * order.quantity, of: contract, at: order.price, fee: fee)
+    // A price better than the mark makes no trade safer, because the order may fill at the mark.
+    let cost = max(fee, prices.equity(old) - prices.equity(new)) + new.grossLots + old.grossLots
+    let freed = prices.margin(old).maintenance - prices.margin(new).maintenance
+
+    let fall = 2 * Int(order.instrument.underlying)
+    func risk(_ losses: [Amount]) -> (worst: Amount, both: Amount) {
+      (max(losses[fall], losses[fall + 1]), losses[fall] + losses[fall + 1])
+    }
+    let (was, now) = (risk(prices.gapLosses(old)), risk(prices.gapLosses(new)))
+    let removed = risk(prices.presentGapLosses(old)).both - risk(prices.presentGapLosses(new)).both
+    guard freed > 0, now.worst <= was.worst else { return }
+    let lowersGapLosses = now.both <= was.both && cost <= removed * Self.costPercent / 100
+    guard lowersGapLosses || cost <= freed * Self.costPercent / 100, passesWithRoom(in: venue) else { return }
+    card.excuse(
+      .marginOnly, about: party, loss: freed, upTo: lowersGapLosses ? 0 : freed,
+      otherwise: "6: the allowance stops a trade that lowers " + (lowersGapLosses ? "risk" : "only margin"),
+      "\(party) would have freed \(dollars(freed)) of margin and \(dollars(removed)) of gap losses, for \(dollars(cost))")
+  }
+
+  /// Whether the order passes once the allowance has room. On a main network, a gift to the insurance fund makes room.
+  private func passesWithRoom(in venue: Venue) -> Bool {
+    func passes(afterGiftOf amount: Amount) -> Bool {
+      let trial = Venue(copying: venue)
+      trial.apply([Command(role: Role.authority, [.transfer(to: SystemAccount.insurance.id, amount: amount)])])
+      guard let outcome = trial.apply([command]).outcomes.last else { return false }
+      return Refusal(of: command, outcome) == nil
+    }
+    return passes(afterGiftOf: usd(1_000_000_000)) && !passes(afterGiftOf: 1)
+  }
+}

@@ -1,0 +1,47 @@
+// What a run is judged by: which promises, and the mechanics of which protocol version.
+
+import Primitives
+
+public enum Promises: Int, Sendable {
+  /// Those of version 4, as it worded them. Markets then have no bases or skews, and nobody looks at a bystander's harm.
+  case firstFive = 5
+  case all = 10
+}
+
+struct Standard {
+  let version: ProtocolVersion
+  let promises: Promises
+
+  /// Versions before 4 have no stop level, so the later promises say nothing about them.
+  var judgesAll: Bool { promises == .all && version >= 4 }
+  /// Whether the house follows the rules of version 5, which alone may use a `Narrowing`.
+  var protectsBystanders: Bool { version >= 5 }
+}
+
+/// A case that version 5 leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
+/// search looks for the largest loss within that bound.
+public enum Narrowing: Int, CaseIterable, Sendable {
+  case basis, otherDirection, closingCosts, marginOnly, pool, lotRounding
+  case authorisedWithdrawal, otherSubAccount, laterMoney
+  case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, matchingLegs
+
+  /// The promise, and what the loss measures.
+  public var text: String {
+    switch self {
+    case .basis: "2: a debt after a step in which a forward moved apart from its index"
+    case .otherDirection: "4: gap debt above the allowance, moved there from the other direction"
+    case .closingCosts: "4: gap debt above the allowance, within 3 % of the gap losses closed or hedged"
+    case .marginOnly: "6: margin that a refused trade would have freed, where it did not lower the gap losses"
+    case .pool: "7: what a riskless pool lost after a tear-up"
+    case .lotRounding: "7: what a riskless account lost on lots left over from rounding"
+    case .authorisedWithdrawal: "8: what others paid while the debtor had an authorised withdrawal"
+    case .otherSubAccount: "8: what others paid while the debtor's owner had money in another account"
+    case .laterMoney: "8: what others paid, and the debtor held again after its liquidation"
+    case .debtAfterSlices: "9: more debt, because a grace held back slices or bids"
+    case .tearUpAfterSlices: "9: more torn up, at the index, because a grace held back slices or bids"
+    case .debtAfterStopOrder: "9: more debt, because a grace held back a stop order"
+    case .tearUpAfterStopOrder: "9: more torn up, at the index, because a grace held back a stop order"
+    case .matchingLegs: "doubted smile: how far matching legs were closed from their value on the pending smile"
+    }
+  }
+}
