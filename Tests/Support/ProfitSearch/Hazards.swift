@@ -11,23 +11,24 @@ struct Hazards {
 
   func note(on card: Scorecard, hasActed: Bool) {
     noteOrders(card)
+    let gaps = venue.read { $0.gapExposures() }
     for party in Party.all where holdings[party].grossLots > 0 {
       if !prices.areUsable(for: holdings[party]) { noteHiddenDebt(of: party, card) }
       if venue.isInLiquidation(party) { noteLiquidation(of: party, card) }
       if hasActed, party != .maker { noteHedges(of: party, card) }
-      if card.standard.judgesAll { noteFairness(to: party, card, hasActed: hasActed) }
+      if card.standard.judgesAll { noteFairness(to: party, gaps: gaps, card, hasActed: hasActed) }
     }
   }
 
   /// States in which promises 6 to 8, or a doubted smile, are about to matter.
-  private func noteFairness(to party: Party, _ card: Scorecard, hasActed: Bool) {
+  private func noteFairness(to party: Party, gaps: [GapView], _ card: Scorecard, hasActed: Bool) {
     let own = holdings[party]
     let (margin, equity) = (prices.margin(own).maintenance, prices.equity(own))
     if own.held.contains(where: { prices.pendingValue(of: $0) != nil }) {
       card.note(.pendingSmile, about: party, 0, prices.isRiskless(own), value: margin / 3, of: equity)
     }
     let debts = prices.sharedGapDebts(own)
-    for (underlying, gap) in venue.house.gapExposures().enumerated() where debts[2 * underlying] + debts[2 * underlying + 1] > 0 {
+    for (underlying, gap) in gaps.enumerated() where debts[2 * underlying] + debts[2 * underlying + 1] > 0 {
       let hasOptions = own.held.contains { prices.contracts[$0].kind != .future }
       card.note(
         .fullAllowance, about: party, min(3, own.held.count), hasOptions, max(gap.fall, gap.rise) > gap.allowance,

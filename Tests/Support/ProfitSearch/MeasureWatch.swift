@@ -15,8 +15,9 @@ struct MeasureWatch {
   /// Whether some position with a usable price had its margin raised in the last 61 minutes. No quorum confirms one here.
   /// From version 5, a raise limits no offer (HALT-11).
   static func isRaised(_ holdings: Holdings, _ prices: Prices, in venue: Venue) -> Bool {
-    let controls = venue.house.terms.controls
-    return venue.house.rules.version < 5 && holdings.held.contains {
+    guard venue.read({ !$0.rules.protectsBystanders }) else { return false }
+    let controls = venue.read { $0.terms.controls }
+    return holdings.held.contains {
       guard let end = controls.cooldownEnd(of: .margin, in: prices.contracts[$0].underlying) else { return false }
       return prices.isUsable[$0] && venue.time - (end - RiskControls.cooldown) < 61 * Duration64.minute
     }
@@ -24,7 +25,7 @@ struct MeasureWatch {
 
   /// `prices` and `venue` are those after the block.
   mutating func follow(_ events: [Event], _ prices: Prices, in venue: Venue, _ card: Scorecard) {
-    let terms = venue.house.terms
+    let terms = venue.read { $0.terms }
     for (id, underlying) in stale where !terms.controls.halts(underlying) {
       let isCancelled = events.contains { if case .orderCancelled(id, _, _, _, _) = $0.kind { true } else { false } }
       if !isCancelled { card.breach("HALT-7: an order keeps its old price after a halt", "order \(id)") }

@@ -24,6 +24,8 @@ final class Prices {
   private lazy var gaps: [[[Amount]]] = (0..<4).map { gap in
     [208_333, 250_000, 291_666, 333_333].map { marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0) }
   }
+  /// The expiries that a move of the index can still reach, each with the total volatility of its contracts.
+  private lazy var movable: [(market: ExpiryMarket, contracts: [(number: Int, volatility: Int64)])] = findMovable()
   private let feeds: Table<FeedKey, FeedRecord>
   private let smiles: Table<FeedKey, SmileRecord>
   private let quotedIndices: [Price]
@@ -35,9 +37,9 @@ final class Prices {
   init(_ venue: Venue) {
     (contracts, time, feeds) = (venue.contracts, venue.time, venue.house.market.oracle.tables.feeds)
     scratch = venue.house.market.portfolios
-    let house = venue.house
-    (smiles, quotedIndices) = (house.market.oracle.tables.smiles, venue.quotedIndices)
-    isRaised = (0..<2).contains { house.terms.controls.cooldownEnd(of: .margin, in: $0) != nil }
+    (smiles, quotedIndices) = (venue.house.market.oracle.tables.smiles, venue.quotedIndices)
+    let (controls, rules) = venue.read { ($0.terms.controls, $0.rules) }
+    isRaised = (0..<2).contains { controls.cooldownEnd(of: .margin, in: $0) != nil }
     var (isFresh, isTraded, hasGrace) = (false, false, false)
     for (number, contract) in contracts.enumerated() {
       // An expiry begins with its future, and shares its prices.
@@ -47,9 +49,9 @@ final class Prices {
         let isAveraged = scratch.marks.group(FeedKey(contract.underlying, contract.expiry))?.source?.forecast != nil
         isTraded =
           (isAveraged || abs(index(under: contract) - quoted) <= quoted / 200)
-          && house.pricesPermit(.trade, for: contract)
-        isFresh = isTraded && (house.rules.version >= 5 || house.pricesPermit(.liquidation, for: contract))
-        hasGrace = house.priceStanding(of: contract)?.graceUntil ?? .min > time
+          && venue.read { $0.pricesPermit(.trade, for: contract) }
+        isFresh = isTraded && (rules.protectsBystanders || venue.read { $0.pricesPermit(.liquidation, for: contract) })
+        hasGrace = venue.read { $0.priceStanding(of: contract) }?.graceUntil ?? .min > time
       }
       let settlement = venue.house.trading.tables.instruments[contract]?.settlementPrice ?? 0
       let mark = scratch.marks.numbers[contract].flatMap { scratch.marks[$0].mark } ?? 0
@@ -227,20 +229,30 @@ final class Prices {
 
   private func marks(moving underlying: Int, by ppm: Int64) -> [Amount] {
     var moved = marks
-    for group in scratch.marks.groups where group.key.underlying == underlying {
-      guard let market = group.source?.market(expiry: group.key.expiry) else { continue }
-      // The index cannot move a settlement price once it is past the expiry.
-      guard feeds[FeedKey(group.key.underlying)]?.marketTime ?? 0 < group.key.expiry else { continue }
+    for (market, members) in movable where contracts[members[0].number].underlying == underlying {
       let forward =
         market.forecast.map { $0.price(afterMove: ppm, share: $0.exactShare) }
         ?? scaled(market.forward, by: 1_000_000 + ppm)
-      for (index, id) in contracts.enumerated() where FeedKey(id.underlying, id.expiry) == group.key {
-        // Each strike keeps its volatility.
-        let volatility = id.kind == .future ? 0 : market.volatility(lnStrike: FixedMath.lnQ56(id.strike))
-        moved[index] = Self.value(of: id, at: forward, totalVolatility: market.root.totalVolatility(volatility))
+      for (number, volatility) in members {
+        moved[number] = Self.value(of: contracts[number], at: forward, totalVolatility: volatility)
       }
     }
     return moved
+  }
+
+  private func findMovable() -> [(market: ExpiryMarket, contracts: [(number: Int, volatility: Int64)])] {
+    stride(from: 0, to: contracts.count, by: Venue.series.count).compactMap { future in
+      let key = FeedKey(contracts[future].underlying, contracts[future].expiry)
+      // The index cannot move a settlement price once it is past the expiry.
+      guard feeds[FeedKey(key.underlying)]?.marketTime ?? 0 < key.expiry,
+        let market = scratch.marks.group(key)?.source?.market(expiry: key.expiry)
+      else { return nil }
+      // Each strike keeps its volatility.
+      let options = (future + 1..<future + Venue.series.count).map {
+        ($0, market.root.totalVolatility(market.volatility(lnStrike: FixedMath.lnQ56(contracts[$0].strike))))
+      }
+      return (market, [(future, 0)] + options)
+    }
   }
 
   /// Of a lot, on a smile (SURF-1).

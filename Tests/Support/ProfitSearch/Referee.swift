@@ -41,8 +41,8 @@ struct Referee {
   private var hedges: HedgeWatch
   private var debts: DebtWatch
   private var leaks: [Narrowing: Amount] = [:]
-  /// Whether the latest event was a debtor's repayment, or a refund out of it.
-  private var isRefunding: Bool = false
+  /// Who got a refund in the latest event.
+  private var refunded: Party?
   private var funding: [Amount] = Party.all.map(\.capital)
   private var othersPaid: Amount = 0
 
@@ -59,7 +59,7 @@ struct Referee {
   }
 
   private static func allowances(_ venue: Venue) -> [Amount] {
-    venue.house.rules.boundsGapLosses ? venue.house.gapExposures().map(\.allowance) : []
+    venue.read { $0.rules.boundsGapLosses ? $0.gapExposures().map(\.allowance) : [] }
   }
 
   /// `auctioned` are the accounts that the block's transactions bid for.
@@ -127,24 +127,26 @@ struct Referee {
     defaults[party].leastLimit += prices.margin(holdings[party]).maintenance / 100
   }
 
-  /// CHARGE-8: books the event if it passes a debtor's repayment on. A refund is no part of the change that surrounds it.
+  /// CHARGE-8: books the event if it passes a recovery on. A refund is no part of the change that surrounds it.
   private mutating func bookRefund(_ event: EventKind) -> Bool {
+    let previous = refunded
+    refunded = nil
     guard card.standard.protectsBystanders else { return false }
-    switch event {
-    case .transfer(let from, SystemAccount.insurance.id, _):
-      isRefunding = Party(from).map { defaults[$0].paidByOthers > 0 } ?? false
-      return false
-    case .transfer(SystemAccount.insurance.id, let to, let amount) where isRefunding:
-      if to != SystemAccount.houseCapital.id { debts.refund(amount, to: Party(to)) }
-      guard let payer = Party(to) else { return true }
+    func credit(_ payer: Party?, _ amount: Amount) {
+      guard let payer else { return }
       change.before[payer].cash += amount
       change.after[payer].cash += amount
-      return true
-    case .fundShare where isRefunding: return true
-    default:
-      isRefunding = false
-      return false
     }
+    switch event {
+    case .transfer(SystemAccount.insurance.id, let to, let amount):
+      if to != SystemAccount.houseCapital.id { debts.refund(amount, to: Party(to)) }
+      refunded = Party(to)
+      credit(refunded, amount)
+    // What a member's share had paid goes back into it.
+    case .fundShare(previous?.id, let amount, _): credit(previous, -amount)
+    default: return false
+    }
+    return true
   }
 
   private mutating func book(_ event: EventKind) {
@@ -180,7 +182,6 @@ struct Referee {
       if from == SystemAccount.insurance.id, let debtor = change.forced {
         defaults[debtor].paidByOthers += amount
         defaults[debtor].closingCost += amount
-        debts.pay(amount, for: debtor, layer: 4, payer: nil)
       }
     case .bond(let account, _, let amount): if let party = Party(account) { debts.setBond(of: party, to: amount) }
     case .liquidationEnded(let account):

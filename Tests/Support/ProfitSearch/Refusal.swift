@@ -38,21 +38,32 @@ struct Refusal {
     let removed = risk(prices.presentGapLosses(old)).both - risk(prices.presentGapLosses(new)).both
     guard freed > 0, now.worst <= was.worst else { return }
     let lowersGapLosses = now.both <= was.both && cost <= removed * Self.costPercent / 100
-    guard lowersGapLosses || cost <= freed * Self.costPercent / 100, passesWithRoom(in: venue) else { return }
+    guard lowersGapLosses || cost <= freed * Self.costPercent / 100, venue.lacksOnlyRoom(for: command) else { return }
     card.excuse(
       .marginOnly, about: party, loss: freed, upTo: lowersGapLosses ? 0 : freed,
       otherwise: "6: the allowance stops a trade that lowers " + (lowersGapLosses ? "risk" : "only margin"),
       "\(party) would have freed \(dollars(freed)) of margin and \(dollars(removed)) of gap losses, for \(dollars(cost))")
   }
+}
 
-  /// Whether the order passes once the allowance has room. On a main network, a gift to the insurance fund makes room.
-  private func passesWithRoom(in venue: Venue) -> Bool {
+extension Venue {
+  /// Whether a command fails now, and passes once the gap allowance has room.
+  func lacksOnlyRoom(for command: Command) -> Bool {
     func passes(afterGiftOf amount: Amount) -> Bool {
-      let trial = Venue(copying: venue)
-      trial.apply([Command(role: Role.authority, [.transfer(to: SystemAccount.insurance.id, amount: amount)])])
-      guard let outcome = trial.apply([command]).outcomes.last else { return false }
-      return Refusal(of: command, outcome) == nil
+      guard let outcome = outcome(of: command, afterGiftOf: amount) else { return false }
+      return outcome.errors.isEmpty && Refusal(of: command, outcome) == nil
     }
-    return passes(afterGiftOf: usd(1_000_000_000)) && !passes(afterGiftOf: 1)
+    return passes(afterGiftOf: Self.ampleGift) && !passes(afterGiftOf: 1)
+  }
+
+  /// On a main network the allowance is the funds, so this gift to the insurance fund makes room for anything.
+  static let ampleGift: Amount = usd(5_000_000_000)
+
+  /// On a copy of the house.
+  func outcome(of command: Command, afterGiftOf amount: Amount) -> TransactionOutcome? {
+    let gift = Command(role: Role.authority, [.transfer(to: SystemAccount.insurance.id, amount: amount)])
+    let trial = Venue(copying: self)
+    trial.apply([gift])
+    return trial.apply([command]).outcomes.last
   }
 }

@@ -10,7 +10,7 @@ public struct Finding: Sendable, CustomStringConvertible {
   /// With the least that shows the same kind of breach.
   public func shrunk() -> Finding {
     var finding = self
-    finding.plan = plan.shrunk { Run($0, standard).breaches.contains { $0.kind == kind } }
+    finding.plan = plan.shrunk(isThorough: true) { Run($0, standard).breaches.contains { $0.kind == kind } }
     return finding
   }
 
@@ -24,9 +24,9 @@ public struct LargestLoss: Sendable, CustomStringConvertible {
   let standard: Standard
   public private(set) var plan: Plan
 
-  /// With the least that loses as much.
+  /// Without the genes and traits that add nothing to the loss.
   public func shrunk() -> LargestLoss {
-    let least = plan.shrunk { Run($0, standard).losses[narrowing, default: 0] >= amount }
+    let least = plan.shrunk(isThorough: false) { Run($0, standard).losses[narrowing, default: 0] >= amount }
     let loss = Run(least, standard).losses[narrowing, default: 0]
     return LargestLoss(narrowing: narrowing, amount: loss, standard: standard, plan: least)
   }
@@ -35,8 +35,8 @@ public struct LargestLoss: Sendable, CustomStringConvertible {
 }
 
 extension Plan {
-  /// Drops genes and traits, and zeroes fields, while the plan still shows what it should.
-  fileprivate func shrunk(while shows: (Plan) -> Bool) -> Plan {
+  /// Drops genes and traits, and if thorough also zeroes fields, while the plan still shows what it should.
+  fileprivate func shrunk(isThorough: Bool, while shows: (Plan) -> Bool) -> Plan {
     var best = self
     func attempt(_ edit: (inout Plan) -> Void) {
       var plan = best
@@ -45,10 +45,11 @@ extension Plan {
     }
     for index in genes.indices.reversed() { attempt { $0.genes.remove(at: index) } }
     for trait in Trait.allCases { attempt { $0.traits &= ~(1 << trait.rawValue) } }
+    guard isThorough else { return best }
     for index in best.genes.indices {
       for field in Gene.Field.allCases where field != .actor { attempt { $0.genes[index][field] = 0 } }
     }
-    return best == self ? self : best.shrunk(while: shows)
+    return best == self ? self : best.shrunk(isThorough: true, while: shows)
   }
 }
 

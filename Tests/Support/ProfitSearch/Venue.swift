@@ -152,16 +152,19 @@ final class Venue {
     return genesis
   }
 
+  /// Asks the house in place. Calling a method of `house` directly would first copy all of it.
+  func read<Value>(_ query: (inout ClearingHouse) -> Value) -> Value { query(&house) }
+
   /// The future that begins a contract's expiry.
   static func future(of contract: Int) -> Int { contract - contract % series.count }
 
   /// The house's capital and the insurance fund.
-  var funds: Amount { house.market.portfolios.cash(.houseCapital) + house.market.portfolios.cash(.insurance) }
+  var funds: Amount { read { $0.market.portfolios.cash(.houseCapital) + $0.market.portfolios.cash(.insurance) } }
 
   /// What the account has asked to withdraw, and nobody has paid yet.
   func withdrawals(of party: Party) -> (waiting: Amount, authorised: Amount) {
     var sums: (waiting: Amount, authorised: Amount) = (0, 0)
-    for (_, record) in house.withdrawals(from: 0, limit: 1_000) where record.account == party.id {
+    for (_, record) in read({ $0.withdrawals(from: 0, limit: 1_000) }) where record.account == party.id {
       if record.isAuthorised(at: time) { sums.authorised += record.amount } else { sums.waiting += record.amount }
     }
     return sums
@@ -223,7 +226,7 @@ final class Venue {
     bases = zip(bases, round.basisMoves).map { Self.basis($0 + $1) }
     let smile = smile.volatilities
     return Role.validators.enumerated().map { seat, key in
-      var observation = Observation(round: house.round(at: time), prices: [], surfaces: [])
+      var observation = Observation(round: read { $0.round(at: time) }, prices: [], surfaces: [])
       for (contract, future) in contracts.enumerated() where future.kind == .future {
         let (index, fault) = (indices[Int(future.underlying)], round.faults[Int(future.underlying)])
         let isNear = future.expiry == Self.nearExpiry
