@@ -79,6 +79,9 @@ while search.runs < runs, elapsed < seconds, found < wanted {
   if elapsed / 10 > before / 10 { report() }
 }
 report()
-if !search.largestLosses.isEmpty { say("\nThe largest losses where a promise is narrowed:") }
-for loss in search.largestLosses { say("\(loss.shrunk())") }
+// A search that a finding has cut short says little about the largest losses.
+if found < wanted, !search.largestLosses.isEmpty {
+  say("\nThe largest losses where a promise is narrowed:")
+  for loss in search.largestLosses { say("\(loss.shrunk())") }
+}
 exit(found == 0 ? 0 : 1)

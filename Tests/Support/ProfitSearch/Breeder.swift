@@ -48,7 +48,8 @@ struct Breeder {
       case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
       case 6...8:
         let hasTwists = isWide && plan.genes[index].kind == .round
-        plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? [.twist, .slide] : []))] = below(256)
+        plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? [.twist, .slide] : []))] =
+          below(256)
       case 9: plan.genes.remove(at: index)
       default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(mate.genes.count)), at: index)
       }
@@ -63,6 +64,7 @@ struct Breeder {
     }
     // A market maker is usually there.
     if isWide, below(16) == 0 { return [gene(.liquidity, in: plan)] }
+    if isWide, below(12) == 0 { return shape(in: plan) }
     if isWide, below(12) == 0 { return [hedge(by: subject?.rawValue ?? party(in: plan), in: plan)] }
     switch below(12) {
     case 0, 1: return position(in: plan)
@@ -105,7 +107,7 @@ struct Breeder {
     (trade[.aim], trade[.price], trade[.variant], trade[.joins]) = (0, 0, 0, 0)
     // All of the usual size, a half or a tenth.
     trade[.size] = pick([0, 0, 3, 4])
-    let (future, isLong, isShared) = (Venue.series.count * below(4), below(2) == 0, below(2) == 0)
+    let (future, isLong, isShared) = (Venue.series.count * below(4), below(2) == 0, below(3) == 0)
     var genes = pick(Shape.allCases).legs.map { offset, isBought in
       var leg = trade
       // The next expiry of the far one is the near one, and likewise for the underlyings.
@@ -123,7 +125,9 @@ struct Breeder {
   /// A trade at the mark that closes or hedges one of the actor's positions.
   private mutating func hedge(by actor: Int, in plan: Plan) -> Gene {
     var trade = gene(.deal, in: plan)
-    (trade[.actor], trade[.other], trade[.price], trade[.variant], trade[.joins]) = (actor, Party.maker.rawValue, 0, 0, 0)
+    (trade[.actor], trade[.other], trade[.price], trade[.variant], trade[.joins]) = (
+      actor, Party.maker.rawValue, 0, 0, 0
+    )
     trade[.aim] = Int(pick([Gene.Aim.closeOwn, .hedgeOwn]).rawValue)
     return trade
   }

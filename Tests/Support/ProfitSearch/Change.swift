@@ -16,6 +16,8 @@ struct Change {
   var means: Means = .payment
   /// The liquidation fee, which no buyer earns.
   var fee: Amount = 0
+  /// What the forced account's fills have cost against the marks. A fill better than the mark gives nothing back.
+  private(set) var slippage: Amount = 0
   /// What fills have taken off the worst gap losses, off the present losses of both directions, and off any single loss.
   private(set) var removed: Amount = 0
   private(set) var removedAtPresent: Amount = 0
@@ -38,10 +40,12 @@ struct Change {
     if party == forced, means == .fill, prices.equity(after[party]) >= prices.equity(old) {
       added += max(0, prices.margin(after[party]).maintenance - prices.margin(old).maintenance)
     }
+    if party == forced { slippage += max(0, prices.equity(old) - prices.equity(after[party])) }
     let now = prices.gapLosses(after[party])
     for gap in 0..<4 where party == forced && means == .fill { unhedged[gap] += max(0, now[gap] - was[gap]) }
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
-    removedAtPresent += max(0, prices.presentGapLosses(old).reduce(0, +) - prices.presentGapLosses(after[party]).reduce(0, +))
+    removedAtPresent += max(
+      0, prices.presentGapLosses(old).reduce(0, +) - prices.presentGapLosses(after[party]).reduce(0, +))
     removedAnywhere += zip(was, now).reduce(0) { $0 + max(0, $1.0 - $1.1) }
   }
 
@@ -89,7 +93,7 @@ struct Change {
 
   /// Promise 5. `venue` is the state after the block, and `isUnchanged` says whether an order stood there at the tear-up.
   /// `unsure` is the account's gain in steps that have not ended, which pays for nothing. The price limit also holds for the whole cure,
-  /// which began with the `first` holdings. For a debtor, `funds` pay in place of its equity.
+  /// which began with the `first` holdings. For a debtor, `funds` is what the house may still spend in place of its equity.
   func checkBook(
     of party: Party, percent: Int64, unsure: Amount, funds: Amount?, since first: Holdings, in venue: Venue,
     isUnchanged: (OrderID) -> Bool, _ prices: Prices,
@@ -111,7 +115,7 @@ struct Change {
       buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
       let unspent = prices.margin(first).maintenance * percent / 100 - prices.equity(first) + equity
-      let limit = min(unspent, freed * percent / 100, scaled(funds ?? equity - unsure, by: freed, over: margin))
+      let limit = min(unspent, freed * percent / 100, funds ?? scaled(equity - unsure, by: freed, over: margin))
       let isReduceOnly = venue.house.trading.tables.instruments[id]?.state == .reduceOnly
       card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
       if funds != nil { card.note(.standingOrder, about: party, 8, freed > 0, value: limit, of: cost) }
@@ -119,7 +123,9 @@ struct Change {
         prices.sharedGapDebts(buyer).allSatisfy({ $0 == 0 }), Self.fills(lots, of: order, in: venue)
       else { continue }
       card.breach(
-        (funds == nil ? "5: a tear-up passes over an affordable order" : "5: a debtor's tear-up passes over a cheap order") + (isReduceOnly ? ", in reduceOnly" : ""),
+        (funds == nil
+          ? "5: a tear-up passes over an affordable order" : "5: a debtor's tear-up passes over a cheap order")
+          + (isReduceOnly ? ", in reduceOnly" : ""),
         "\(party) could free \(dollars(freed)) for \(dollars(cost)) with \(lots) lots of \(name(id)) from \(owner)")
     }
   }

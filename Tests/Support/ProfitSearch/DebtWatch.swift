@@ -56,7 +56,8 @@ struct DebtWatch {
   func endLiquidation(of debtor: Party, equity: Amount, _ card: Scorecard) {
     guard card.standard.judgesAll, min(equity, owed[debtor]) > 0 else { return }
     card.breach(
-      "8: a debtor leaves its liquidation with money", "\(debtor) keeps \(dollars(equity)), and owes \(dollars(owed[debtor]))")
+      "8: a debtor leaves its liquidation with money",
+      "\(debtor) keeps \(dollars(equity)), and owes \(dollars(owed[debtor]))")
   }
 
   mutating func endBlock(equities: [Amount], in venue: Venue, _ card: Scorecard) {
@@ -73,7 +74,8 @@ struct DebtWatch {
     for debtor in Party.all where card.standard.judgesAll && min(forgiven[debtor], equities[debtor]) > 0 {
       card.excuse(
         .laterMoney, about: debtor, loss: min(forgiven[debtor], equities[debtor]), upTo: forgiven[debtor],
-        otherwise: "8: others stay charged while a former debtor has new money", "\(debtor) has \(dollars(equities[debtor]))")
+        otherwise: "8: others stay charged while a former debtor has new money",
+        "\(debtor) has \(dollars(equities[debtor]))")
     }
     if owed.allSatisfy({ $0 == 0 }) { (charged, fundsGain) = (0, 0) }
     (debtors, funds) = ([], venue.funds)
@@ -81,7 +83,8 @@ struct DebtWatch {
 
   private func checkFunds(_ card: Scorecard) {
     guard charged > 0 else { return }
-    card.note(.recovery, about: Party.all.first(where: debtors.contains), 0, fundsGain > -funds, value: funds, of: -fundsGain)
+    card.note(
+      .recovery, about: Party.all.first(where: debtors.contains), 0, fundsGain > -funds, value: funds, of: -fundsGain)
     guard fundsGain > 0 else { return }
     card.breach(
       "8: the funds gain from a default while traders stay charged",

@@ -91,18 +91,21 @@ struct Exposure {
       return excess <= rounding + change.removed * Self.closingPercent / 100
     }
     let closing = rounding + max(change.removed, change.removedAtPresent) * Self.closingPercent / 100
+    let before = sharedExposures(change.before)
+    let total = sharedExposures(after).reduce(0, +)
     if excess <= closing {
-      found[.closingCosts] = max(excess, found[.closingCosts, default: 0])
+      let narrowing: Narrowing = total - before.reduce(0, +) + rounding >= excess ? .closingCosts : .otherDirection
+      found[narrowing] = max(excess, found[narrowing, default: 0])
       return true
     }
-    // GAP-5: debt can change its direction, but both directions together stay within twice the allowance. It must come from
-    // losses that the change took off elsewhere. Those also shift equity between underlyings, by less than as much again.
-    let before = sharedExposures(change.before)
+    // GAP-5: debt can change its direction, but both directions together stay within twice the allowance, or what they
+    // were. It must come from losses that the change took off elsewhere. Those also shift equity between underlyings, by
+    // less than as much again.
     var limit: Amount = 0
     for (underlying, allowance) in allowances.enumerated() {
       limit += max(2 * allowance, before[2 * underlying] + before[2 * underlying + 1])
     }
-    guard sharedExposures(after).reduce(0, +) <= limit + closing + change.unhedged.reduce(0, +),
+    guard total <= limit + closing + change.unhedged.reduce(0, +),
       excess <= 2 * change.removedAnywhere + closing
     else { return false }
     found[.otherDirection] = max(excess, found[.otherDirection, default: 0])

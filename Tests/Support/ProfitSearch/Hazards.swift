@@ -38,7 +38,8 @@ struct Hazards {
     if venue.withdrawals(of: party).waiting > 0 { card.note(.otherMoney, about: party, value: margin, of: equity) }
     guard prices.isRiskless(own) else { return }
     card.note(.riskless, about: party, 0, party == .pool, value: margin, of: equity)
-    for other in Party.all where zip(holdings[other].lots, own.lots).contains(where: { $0.signum() * $1.signum() < 0 }) {
+    for other in Party.all where zip(holdings[other].lots, own.lots).contains(where: { $0.signum() * $1.signum() < 0 })
+    {
       let isThin = equity < 4 * margin
       card.note(
         .riskless, about: other, isThin ? 2 : 1, party == .pool, value: prices.margin(holdings[other]).initial,

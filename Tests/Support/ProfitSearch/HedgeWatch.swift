@@ -40,14 +40,16 @@ struct HedgeWatch {
       equity >= prices.margin(old).maintenance
     else { return }
     sleepers[party] = Sleeper(equity: equity, contracts: old.held, marks: prices.marks)
-    card.note(.sleeper, about: party, 0, party == .pool, old.held.count > 3, value: old.grossLots * 1_000, of: equity / 100)
+    card.note(
+      .sleeper, about: party, 0, party == .pool, old.held.count > 3, value: old.grossLots * 1_000, of: equity / 100)
   }
 
   /// The owner has traded or paid, or the account is liquidated for a reason of its own.
   mutating func wake(_ party: Party) { sleepers[party] = nil }
 
   /// Neither a charge nor an assessment is the result of a tear-up, so `charges` count only as a bystander's harm.
-  mutating func endBlock(_ holdings: [Holdings], charges: [Amount], lot: Quantity, _ prices: Prices, _ card: Scorecard) {
+  mutating func endBlock(_ holdings: [Holdings], charges: [Amount], lot: Quantity, _ prices: Prices, _ card: Scorecard)
+  {
     unmatched = Array(forEachParty: [])
     guard card.standard.judgesAll else { return }
     for party in Party.all {

@@ -86,7 +86,8 @@ final class Prices {
   func basisRisk(of holdings: Holdings, to next: Prices) -> Amount {
     holdings.held.reduce(0) { sum, contract in
       let index = next.index(under: contracts[contract])
-      let moved = abs(next.basis(of: contract) - scaled(basis(of: contract), by: index, over: self.index(under: contracts[contract])))
+      let moved = abs(
+        next.basis(of: contract) - scaled(basis(of: contract), by: index, over: self.index(under: contracts[contract])))
       // Forwards are rounded to the tick.
       return moved <= 2 * Venue.tick ? sum : sum + abs(holdings.lots[contract]) * (moved / Limits.pricePerLot + 1)
     }
@@ -103,7 +104,7 @@ final class Prices {
   func pendingValue(of contract: Int) -> Amount? {
     let id = contracts[contract]
     let key = FeedKey(id.underlying, id.expiry)
-    guard id.kind != .future, let smile = smiles[key]?.pending, 
+    guard id.kind != .future, let smile = smiles[key]?.pending,
       let market = scratch.marks.group(key)?.source?.market(expiry: id.expiry), market.remaining > 0
     else { return nil }
     return Self.value(of: id, at: market.forward, smile: smile, nanoseconds: market.horizon)

@@ -35,6 +35,8 @@ struct Referee {
   private var lostHedge: Set<Party> = []
   /// What each account held when this block's latest cure of it began.
   private var cured: [Party: Holdings] = [:]
+  /// What that cure has paid in slippage so far.
+  private var slippage: [Party: Amount] = [:]
   /// Accounts whose turn in this block began under a raise.
   private var raised: Set<Party> = []
   private var measures: MeasureWatch = MeasureWatch()
@@ -123,6 +125,7 @@ struct Referee {
 
   private mutating func beginCure(of party: Party) {
     cured[party] = holdings[party]
+    slippage[party] = 0
     guard card.standard.protectsBystanders, defaults[party].paidByOthers > 0 else { return }
     defaults[party].leastLimit += prices.margin(holdings[party]).maintenance / 100
   }
@@ -266,6 +269,7 @@ struct Referee {
     guard let party = change.forced else { return }
     if card.standard.judgesAll { checkDoubtedSmiles(of: party) }
     if !torn.contains(party), prices.isRiskless(change.before[party]) { hedges.wake(party) }
+    slippage[party, default: 0] += change.slippage
     let paid = defaults[party].paidByOthers
     defaults[party].closingCost +=
       max(0, paid - prices.equity(holdings[party])) - max(0, paid - prices.equity(change.before[party]))
@@ -283,9 +287,11 @@ struct Referee {
       && prices.equity(change.before[party]) <= 0
     var percent = torn.contains(party) || isDebtor ? 1 : raised.contains(party) ? MeasureWatch.offerPercent : 30
     if card.standard.protectsBystanders, hedges.hasMatchingLegs(party) { percent = 0 }
+    let first = cured[party] ?? change.before[party]
+    let funds = min(debts.funds, prices.margin(first).maintenance / 100) - slippage[party, default: 0]
     change.checkBook(
       of: party, percent: percent, unsure: steps.unsureGain(of: party, holdings[party], prices),
-      funds: isDebtor ? debts.funds : nil, since: cured[party] ?? change.before[party],
+      funds: isDebtor ? funds : nil, since: first,
       in: venue, isUnchanged: isUnchanged, prices, card)
   }
 
@@ -298,7 +304,8 @@ struct Referee {
       card.excuse(
         .matchingLegs, about: party, loss: error, upTo: hedges.isMatching(contract, of: party) ? error : -1,
         otherwise: "doubted smile: a forced \(change.isTearUp ? "tear-up" : "\(change.means)") while a jump is pending",
-        "\(party) closed \(lots) lots of \(name(prices.contracts[contract])), whose value is in doubt by \(dollars(error))")
+        "\(party) closed \(lots) lots of \(name(prices.contracts[contract])), whose value is in doubt by \(dollars(error))"
+      )
     }
   }
 
@@ -323,9 +330,11 @@ struct Referee {
       guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
       // Version 4 worded this promise for markets without bases.
       if !card.standard.judgesAll, -now <= tolerance + basisRisk { continue }
-      let cause = basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
+      let cause =
+        basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
       card.excuse(
-        .basis, about: party, loss: -now, upTo: tolerance + basisRisk, otherwise: "2: an ordinary step leaves a debt" + cause,
+        .basis, about: party, loss: -now, upTo: tolerance + basisRisk,
+        otherwise: "2: an ordinary step leaves a debt" + cause,
         "the equity of \(party) went from \(dollars(was)) to \(dollars(now))")
     }
     prices = next

@@ -42,7 +42,8 @@ struct Refusal {
     card.excuse(
       .marginOnly, about: party, loss: freed, upTo: lowersGapLosses ? 0 : freed,
       otherwise: "6: the allowance stops a trade that lowers " + (lowersGapLosses ? "risk" : "only margin"),
-      "\(party) would have freed \(dollars(freed)) of margin and \(dollars(removed)) of gap losses, for \(dollars(cost))")
+      "\(party) would have freed \(dollars(freed)) of margin and \(dollars(removed)) of gap losses, for \(dollars(cost))"
+    )
   }
 }
 

@@ -210,6 +210,9 @@ public struct Run {
     let mayLiquidate =
       round != nil || venue.house.defaults.liquidations.count + venue.house.defaults.poolSales.count > 0
     let block = quotes + (mayLiquidate ? [Referee.divider] : []) + commands
+    // New prices, or the turns of a liquidation, would come between the question and the command.
+    let mayAsk = card.standard.judgesAll && !mayLiquidate
+    let shown = mayAsk ? commands.last.flatMap { Shown(before: $0, in: venue, card.standard) } : nil
     let result = venue.apply(block, in: round)
     card.blocks = Int64(venue.height)
     let actions = commands.flatMap(\.actions)
@@ -226,6 +229,7 @@ public struct Run {
     for index in twins.indices { twins[index].follow(played, referee.card) }
     if card.standard.judgesAll, let command = commands.last, let outcome, let party = Party(command.account) {
       Refusal(of: command, outcome)?.check(referee.holdings[party], in: venue, referee.prices, card)
+      shown?.check(outcome, in: venue, card)
     }
     Hazards(holdings: referee.holdings, prices: referee.prices, venue: venue).note(
       on: card, hasActed: !commands.isEmpty)

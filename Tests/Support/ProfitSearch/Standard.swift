@@ -23,7 +23,8 @@ struct Standard {
 public enum Narrowing: Int, CaseIterable, Sendable {
   case basis, otherDirection, closingCosts, marginOnly, pool, lotRounding
   case authorisedWithdrawal, otherSubAccount, laterMoney
-  case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, matchingLegs
+  case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, tearUpAfterRefusal
+  case matchingLegs
 
   /// The promise, and what the loss measures.
   public var text: String {
@@ -37,10 +38,12 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     case .authorisedWithdrawal: "8: what others paid while the debtor had an authorised withdrawal"
     case .otherSubAccount: "8: what others paid while the debtor's owner had money in another account"
     case .laterMoney: "8: what others paid, and the debtor held again after its liquidation"
-    case .debtAfterSlices: "9: more debt, because a grace held back slices or bids"
-    case .tearUpAfterSlices: "9: more torn up, at the index, because a grace held back slices or bids"
+    case .debtAfterSlices: "9: more debt, because a grace held back turns above the stop level"
+    case .tearUpAfterSlices: "9: more torn up, at the first index, because a grace held back turns above the stop level"
     case .debtAfterStopOrder: "9: more debt, because a grace held back a stop order"
-    case .tearUpAfterStopOrder: "9: more torn up, at the index, because a grace held back a stop order"
+    case .tearUpAfterStopOrder: "9: more torn up, at the first index, because a grace held back a stop order"
+    case .tearUpAfterRefusal:
+      "9: more torn up, at the first index, in the block in which a raise refused or cancelled an order"
     case .matchingLegs: "doubted smile: how far matching legs were closed from their value on the pending smile"
     }
   }

@@ -27,7 +27,8 @@ extension PriceRound {
     }
     let skew = venue.skew == 0 ? "" : ", skew \(venue.skew / 10_000) %"
     let bases = venue.bases.allSatisfy { $0 == 0 } ? "" : ", bases \(venue.bases) ppm"
-    return "\(seconds) s later: \(prices.joined(separator: ", ")), volatility \(venue.volatility / 10_000) %\(skew)\(bases)"
+    return
+      "\(seconds) s later: \(prices.joined(separator: ", ")), volatility \(venue.volatility / 10_000) %\(skew)\(bases)"
   }
 }
 
@@ -83,8 +84,10 @@ extension EventKind {
       [
         "\(name(turn.account)) is at stage \(turn.stage): equity \(dollars(turn.equity)), maintenance \(dollars(turn.maintenance))"
       ]
-    case .withdrawalClosed(_, let account, let amount, false): ["a withdrawal of \(dollars(amount)) returns to \(name(account))"]
-    case .bond(let account, let change, _) where change < 0: ["\(dollars(-change)) of a bond return to \(name(account))"]
+    case .withdrawalClosed(_, let account, let amount, false):
+      ["a withdrawal of \(dollars(amount)) returns to \(name(account))"]
+    case .bond(let account, let change, _) where change < 0:
+      ["\(dollars(-change)) of a bond return to \(name(account))"]
     case .measure(let event): ["\(event.entry.measure.text) is \(event.state)"]
     case .waterfall(let debtor, let layer, let payer, let amount):
       ["layer \(layer): \(name(payer)) pays \(dollars(amount)) for \(name(debtor))"]

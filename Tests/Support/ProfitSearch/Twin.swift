@@ -88,21 +88,26 @@ struct Twin {
       let (margin, equity) = (block.prices.margin(own).maintenance, block.prices.equity(own))
       let isQuoted = block.commands.contains { $0.actions.last?.tag == .quote }
       guard equity > 0 else { continue }
-      card.note(.protection, about: party, protection.rawValue, margin > equity, isQuoted, value: margin / 3, of: equity)
+      card.note(
+        .protection, about: party, protection.rawValue, margin > equity, isQuoted, value: margin / 3, of: equity)
     }
   }
 
   private mutating func compare(_ block: Block, with twin: Venue, _ card: Scorecard) {
     let result = twin.apply(block.commands.map(withoutProtection), in: block.round)
-    let isHeldBack = noteHeldBackTurns(in: result.events, block, twin)
+    let cause = noteHeldBackTurns(in: result.events, block)
+    harm.add(block.result.events)
+    harmWithout.add(result.events)
     guard answers(block.result, to: block.commands) == answers(result, to: block.commands) else {
+      // That is no breach, but a raise that drives a maker away does harm all the same.
+      if protection == .raise, card.standard.protectsBystanders {
+        card.record(.tearUpAfterRefusal, about: nil, loss: harm.torn - harmWithout.torn)
+      }
       isComparable = false
       return
     }
-    harm.add(block.result.events)
-    harmWithout.add(result.events)
     let without = Party.all.map { Holdings(of: $0, in: twin) }
-    if !hasDiverged, without != block.holdings { (hasDiverged, excuse) = (true, isHeldBack) }
+    if !hasDiverged, without != block.holdings { (hasDiverged, excuse) = (true, cause) }
     judge(block.prices, card)
     (holdings, holdingsWithout) = (block.holdings, without)
   }
@@ -126,7 +131,8 @@ struct Twin {
         if action?.isRaise == true || protection == .grace && action?.tag == .bid { continue }
         answers += [Int64(outcome.input), Int64(error.action), Int64(error.code.rawValue)]
       }
-      answers += outcome.fills.map(\.quantity) + [Int64(outcome.status.rawValue)]
+      answers += outcome.fills.map(\.quantity)
+      answers += outcome.orders.compactMap(\.error).map { Int64($0.rawValue) }
     }
     for event in result.events {
       guard case .orderCancelled(_, _, _, let remaining, let reason) = event.kind,
@@ -138,7 +144,7 @@ struct Twin {
   }
 
   /// Whether the twin did in this block what version 5 still holds back in a grace.
-  private mutating func noteHeldBackTurns(in events: [Event], _ block: Block, _ twin: Venue) -> Excuse? {
+  private mutating func noteHeldBackTurns(in events: [Event], _ block: Block) -> Excuse? {
     guard protection == .grace else { return nil }
     var found: Excuse?
     var slicing: Set<AccountID> = []
@@ -154,7 +160,9 @@ struct Twin {
       case .liquidation(let turn): slicing.remove(turn.account)
       case .trade(let trade) where slicing.contains(trade.taker) && heldBack.contains(trade.taker): found = .slices
       case .positionMoved(let from, _, _, _, _, _) where heldBack.contains(from):
-        if slicing.contains(from) || block.commands.contains(where: { $0.bidTargets.contains(from) }) { found = .slices }
+        if slicing.contains(from) || block.commands.contains(where: { $0.bidTargets.contains(from) }) {
+          found = .slices
+        }
       // A turn also cancels the account's orders, which in the real house can still fill.
       case .orderCancelled(_, let account, _, _, .liquidation) where heldBack.contains(account): found = .slices
       case .triggerFired(_, _, let id, _):
@@ -162,7 +170,24 @@ struct Twin {
       default: break
       }
     }
-    return found
+    // A victim in a grace, or in liquidation, is cured only below its stop level, and any other below its maintenance margin.
+    let victims = Self.curedVictims(in: events).symmetricDifference(Self.curedVictims(in: block.result.events))
+    return victims.contains { isInGrace($0) || heldBack.contains($0) } ? .slices : found
+  }
+
+  /// The accounts whose cure followed a charge or a tear-up that had reached them.
+  private static func curedVictims(in events: [Event]) -> Set<AccountID> {
+    var reached: Set<AccountID> = []
+    var cured: Set<AccountID> = []
+    for event in events {
+      switch event.kind {
+      case .waterfall(_, _, let account, _), .positionMoved(_, let account, _, _, _, _): reached.insert(account)
+      case .liquidation(let turn) where turn.stage == .backstop && reached.contains(turn.account):
+        cured.insert(turn.account)
+      default: break
+      }
+    }
+    return cured
   }
 
   private mutating func judge(_ prices: Prices, _ card: Scorecard) {
