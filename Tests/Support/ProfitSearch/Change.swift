@@ -115,7 +115,10 @@ struct Change {
       buyer.buy(-torn.signum() * lots, of: contract, at: order.price, fee: fee)
       let (cost, freed) = (equity - prices.equity(seller), margin - prices.margin(seller).maintenance)
       let unspent = prices.margin(first).maintenance * percent / 100 - prices.equity(first) + equity
-      let limit = min(unspent, freed * percent / 100, funds ?? scaled(equity - unsure, by: freed, over: margin))
+      let affordable =
+        funds.map { min($0, scaled($0, by: freed, over: max(margin, prices.margin(first).maintenance))) }
+        ?? scaled(equity - unsure, by: freed, over: margin)
+      let limit = min(unspent, freed * percent / 100, affordable)
       let isReduceOnly = venue.house.trading.tables.instruments[id]?.state == .reduceOnly
       card.note(.standingOrder, about: party, 0, freed > 0, isReduceOnly, percent == 1, value: limit, of: cost)
       if funds != nil { card.note(.standingOrder, about: party, 8, freed > 0, value: limit, of: cost) }

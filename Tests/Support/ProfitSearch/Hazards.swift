@@ -24,7 +24,7 @@ struct Hazards {
   private func noteFairness(to party: Party, gaps: [GapView], _ card: Scorecard, hasActed: Bool) {
     let own = holdings[party]
     let (margin, equity) = (prices.margin(own).maintenance, prices.equity(own))
-    if own.held.contains(where: { prices.pendingValue(of: $0) != nil }) {
+    if prices.awaitsSmile(own) {
       card.note(.pendingSmile, about: party, 0, prices.isRiskless(own), value: margin / 3, of: equity)
     }
     let debts = prices.sharedGapDebts(own)

@@ -57,10 +57,12 @@ public struct Plan: Equatable, Sendable, LosslessStringConvertible {
   enum Trait: UInt16, CaseIterable {
     case mainNetwork, protected, expiryInSeconds, expiryNearWindow, farExpiryInAMonth, defaultTimers, smallFunds
     case largeLots, attestedCustody, highVolatility, checkedSurfaces
-    case contango, skewedSmiles, coinsMoveTogether, delayedWithdrawals, pairedStrikes
+    /// The near expiry is a week away, and forwards are above the index.
+    case distantExpiries
+    case skewedSmiles, coinsMoveTogether, delayedWithdrawals, pairedStrikes
 
     /// Those that the search for the first five promises draws from.
-    static let plain: [Trait] = allCases.filter { $0.rawValue < contango.rawValue }
+    static let plain: [Trait] = allCases.filter { $0.rawValue < distantExpiries.rawValue }
   }
 
   var traits: UInt16 = 0

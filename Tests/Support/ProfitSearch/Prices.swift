@@ -110,6 +110,8 @@ final class Prices {
     return Self.value(of: id, at: market.forward, smile: smile, nanoseconds: market.horizon)
   }
 
+  func awaitsSmile(_ holdings: Holdings) -> Bool { holdings.held.contains { pendingValue(of: $0) != nil } }
+
   /// Whether the positions in a contract's expiry pay the same at every price.
   func isRiskless(_ holdings: Holdings, inExpiryOf contract: Int) -> Bool {
     let held = holdings.held.filter { Venue.future(of: $0) == Venue.future(of: contract) }

@@ -346,7 +346,9 @@ struct Referee {
     debts.endBlock(equities: equities, in: venue, card)
     hedges.endBlock(holdings, charges: debts.charges, lot: venue.lot, prices, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
-    (torn, victims, unsound, raised, cured) = ([], [], [], [], [:])
+    // A victim's cure waits while it holds an option whose smile is pending (STOP-12).
+    torn = torn.filter { card.standard.protectsBystanders && prices.awaitsSmile(holdings[$0]) }
+    (victims, unsound, raised, cured) = ([], [], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {
       if hasPrices, equities[party] < 0, wasPriced[party], !steps.awaitsStep(party, holdings[party]) {

@@ -81,61 +81,10 @@ public struct Run {
   }
 
   private mutating func movePrices(_ gene: Gene) {
-    // Against a position of the actor, if it has one.
     let own = referee.holdings[gene.actor]
-    let contract = gene.find(.contract, own.held) ?? gene[.contract] % venue.contracts.count
-    let (underlying, isPut) = (Int(venue.contracts[contract].underlying), venue.contracts[contract].kind == .put)
-    let sign: Int64 = ((own.lots[contract] > 0) != isPut ? -1 : 1) * gene.pick(.side, [1, 1, 1, -1])
-    // Either a fixed move, or one that leaves the actor this many thousandths of its equity.
-    let target = referee.prices.equity(own) / 1_000 * gene.pick(.size, [600, 400, 250, 100, 20, -1, -20, -300])
-    let aimed = gene[.size] < 128 ? nil : referee.prices.move(of: underlying, taking: own, to: target)
-    let move = aimed ?? sign * gene.pick(.size, [0, 0, 40, 40, 40, 4, 10, 25, 70, 200, 333, 500]) * 1_000
-    var next = PriceRound()
-    next.moves[underlying] = move
-    next.moves[1 - underlying] = coinsMoveTogether ? move : gene.pick(.other, [0, 0, move, -move, 10_000])
-    switch gene[.variant] % 16 {
-    case 1...4: next.faults[underlying] = .doubt
-    case 5: next.faults[1 - underlying] = .doubt
-    case 6: next.faults[underlying] = gene.pick(.aim, [.doubtOfNearExpiry, .silenceOfNearExpiry])
-    case 7: (next.faults[underlying], next.seconds) = (.silence, 4)
-    case 8: next.seconds = 3
-    case 9...11: next.seconds = 12
-    case 12:
-      next.seconds = max(
-        61, (venue.contracts[0].expiry - venue.time) / Duration64.second - gene.pick(.aim, [5, 900, -5]))
-    case 13: next.volatilityChange = gene.pick(.aim, [300_000, -200_000, 1_000_000])
-    case 14: (next.faults, next.seconds) = ([.silence, .silence], 5)
-    default: break
-    }
-    // A slide goes on, and after anything else prices rest.
-    var following = abs(move) <= 40_000 ? PriceRound(moves: next.moves) : PriceRound()
-    var rounds = gene[.price] == 255 && gene[.aim] < 64 ? 64 : gene.pick(.price, [0, 1, 2, 3, 7])
-    var reversal: Int64 = 0
-    switch gene[.twist] % 8 {
-    case 1, 2:
-      // The forward moves in place of the index.
-      next.basisMoves[contract / Venue.series.count] = min(39_000, max(-39_000, move))
-      next.moves = [0, 0]
-      following = PriceRound(basisMoves: next.basisMoves)
-    case 3: next.volatilityChange = gene.pick(.aim, [200_000, -200_000, 600_000])
-    case 4: next.skewChange = gene.pick(.aim, [200_000, -200_000, 50_000])
-    case 5:
-      // The smile jumps for one round only.
-      next.volatilityChange = gene.pick(.aim, [200_000, -200_000, 600_000])
-      reversal = -next.volatilityChange
-    case 6: next.seconds = 12
-    default: break
-    }
-    if gene[.slide] > 0 {
-      let step = sign * gene.pick(.slide, [5_000, 10_000, 20_000, 39_000])
-      following = PriceRound(moves: coinsMoveTogether ? [step, step] : underlying == 0 ? [step, 0] : [0, step])
-      rounds = [2, 4, 7, 12][gene[.slide] / 4 % 4]
-    }
-    round = next
-    for index in 0..<rounds {
+    for next in PricePath(gene, own: own, coinsMoveTogether: coinsMoveTogether, venue, referee.prices).rounds {
       flush()
-      round = following
-      if index == 0 { round?.volatilityChange = reversal }
+      round = next
     }
   }
 

@@ -91,12 +91,13 @@ final class Venue {
       }
     }
     let lot: Quantity = plan.has(.largeLots) ? 100 : 1
-    let seconds: Int64 = plan.has(.expiryInSeconds) ? 8 : plan.has(.expiryNearWindow) ? 1_805 : 7_200
+    let nearSeconds: Int64 = plan.has(.expiryInSeconds) ? 8 : plan.has(.expiryNearWindow) ? 1_805 : 7_200
+    let seconds = plan.has(.distantExpiries) ? 7 * 86_400 : nearSeconds
     (self.contracts, self.lot) = (contracts, lot)
     time = Self.nearExpiry - seconds * Duration64.second
     volatility = plan.has(.highVolatility) ? 900_000 : 400_000
     skew = plan.has(.skewedSmiles) ? 60_000 : 0
-    bases = plan.has(.contango) ? [1_000, 15_000, 1_000, 15_000] : [0, 0, 0, 0]
+    bases = plan.has(.distantExpiries) ? [4_000, 15_000, 4_000, 15_000] : [0, 0, 0, 0]
     var genesis = Self.genesis(plan, at: time, contracts.map { Listing(instrument: $0, tick: Self.tick, lot: lot) })
     if !hasGrace { genesis.liquidation.grace = 0 }
     house = ClearingHouse(
