@@ -29,7 +29,8 @@ struct Breeder {
   mutating func fresh() -> Plan {
     var plan = Plan(traits: UInt16(below(1 << traits.count) & below(1 << traits.count)))
     // Most real networks have these.
-    for trait in [Plan.Trait.mainNetwork, .checkedSurfaces, .pairedStrikes] where isWide && below(2) == 0 {
+    for trait in [Plan.Trait.mainNetwork, .checkedSurfaces, .pairedStrikes, .distantExpiries]
+    where isWide && below(2) == 0 {
       plan.traits |= 1 << trait.rawValue
     }
     plan.genes = position(in: plan)

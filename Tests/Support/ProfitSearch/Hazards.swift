@@ -20,7 +20,7 @@ struct Hazards {
     }
   }
 
-  /// States in which promises 6 to 8, or a doubted smile, are about to matter.
+  /// States in which promises 6 to 8, a basis or a doubted smile are about to matter.
   private func noteFairness(to party: Party, gaps: [GapView], _ card: Scorecard, hasActed: Bool) {
     let own = holdings[party]
     let (margin, equity) = (prices.margin(own).maintenance, prices.equity(own))
@@ -36,6 +36,11 @@ struct Hazards {
     }
     guard hasActed else { return }
     if venue.withdrawals(of: party).waiting > 0 { card.note(.otherMoney, about: party, value: margin, of: equity) }
+    if Set(own.held.map(Venue.future)).count > 1 {
+      // An ordinary step is about an eighth of a gap.
+      let losses = own.held.flatMap { prices.presentGapLosses(prices.holdings(own, inExpiryOf: $0)) }
+      card.note(.basis, about: party, 2, value: (losses.max() ?? 0) / 8, of: equity)
+    }
     guard prices.isRiskless(own) else { return }
     card.note(.riskless, about: party, 0, party == .pool, value: margin, of: equity)
     for other in Party.all where zip(holdings[other].lots, own.lots).contains(where: { $0.signum() * $1.signum() < 0 })

@@ -88,10 +88,7 @@ struct PricePath {
 
   /// One forward moves in place of the index, so an aimed move looks at its expiry alone.
   private mutating func moveBasis() {
-    var exposed = own
-    for other in own.held where Venue.future(of: other) != Venue.future(of: contract) {
-      exposed.buy(-own.lots[other], of: other, at: prices.marks[other] * Limits.pricePerLot)
-    }
+    let exposed = prices.holdings(own, inExpiryOf: contract)
     let move = min(Self.ordinaryMove, max(-Self.ordinaryMove, move(against: exposed)))
     first.basisMoves[contract / Venue.series.count] = move
     first.moves = [0, 0]

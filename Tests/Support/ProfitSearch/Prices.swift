@@ -110,6 +110,15 @@ final class Prices {
     return Self.value(of: id, at: market.forward, smile: smile, nanoseconds: market.horizon)
   }
 
+  /// With the positions of all other expiries closed at their marks.
+  func holdings(_ holdings: Holdings, inExpiryOf contract: Int) -> Holdings {
+    var rest = holdings
+    for other in holdings.held where Venue.future(of: other) != Venue.future(of: contract) {
+      rest.buy(-holdings.lots[other], of: other, at: marks[other] * Limits.pricePerLot)
+    }
+    return rest
+  }
+
   func awaitsSmile(_ holdings: Holdings) -> Bool { holdings.held.contains { pendingValue(of: $0) != nil } }
 
   /// Whether the positions in a contract's expiry pay the same at every price.

@@ -326,7 +326,7 @@ struct Referee {
         value: was - now, of: was)
       let tolerance = own.grossLots + prices.fadedHedge(of: own, to: next)
       let basisRisk = prices.basisRisk(of: own, to: next)
-      if basisRisk > 0 { card.note(.ordinaryStep, about: party, 4, false, false, value: was - now, of: was) }
+      if basisRisk > 0 { card.note(.basis, about: party, 0, own.held.count > 1, value: was - now, of: was) }
       guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
       // Version 4 worded this promise for markets without bases.
       if !card.standard.judgesAll, -now <= tolerance + basisRisk { continue }

@@ -14,7 +14,7 @@ final class Scorecard {
   enum Measure: Int {
     case profit, cover, ordinaryStep, charge, unusableGain, exposure, defaultCost, saleCost, tearUp, standingOrder
     case hedge, uncoveredHedge, counterparty, restingOrder, hiddenDebt, liquidation, outcome
-    case harm, jointExposure, fullAllowance, riskless, sleeper, recovery, otherMoney, protection, pendingSmile,
+    case harm, basis, jointExposure, fullAllowance, riskless, sleeper, recovery, otherMoney, protection, pendingSmile,
       narrowing
   }
 

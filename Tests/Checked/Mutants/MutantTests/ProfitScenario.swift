@@ -5,15 +5,16 @@ import ProfitSearch
 import Testing
 
 enum ProfitScenario: Sendable {
-  case search
+  /// The search for the first five promises has fewer situations to explore, and so finds their mutants sooner.
+  case search(Promises)
   /// A fixed plan, where a search would take too long. `make search-profit ARGS='--replay PLAN'` prints it.
   case plan(String)
 
   static let killers: [Mutant: ProfitScenario] = [
-    .takerFillUnchecked: .search, .negotiationUnchecked: .search, .positionTransferUnchecked: .search,
-    .payoutUnchecked: .search, .stopLevelIgnored: .search, .tornHolderUncured: .search, .tearUpBeforeBook: .search,
-    .salePriceUnlimited: .search, .chargeIgnoresUnderlying: .search, .chargeIgnoresGain: .search,
-    .gapAllowanceIgnored: .search,
+    .takerFillUnchecked: .search(.firstFive), .negotiationUnchecked: .search(.firstFive), .positionTransferUnchecked: .search(.firstFive),
+    .payoutUnchecked: .search(.firstFive), .stopLevelIgnored: .search(.firstFive), .tornHolderUncured: .search(.firstFive), .tearUpBeforeBook: .search(.firstFive),
+    .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive), .chargeIgnoresGain: .search(.firstFive),
+    .gapAllowanceIgnored: .search(.firstFive),
     // A bid rests on minimum margin, and is hit after a fall.
     .makerFillUnchecked: .plan("0.8bbnggzthc.8bbnggzthf.2rrvthnxtz.5jjrmzbvnl.13ydq8"),
     // A bidder takes over more than its initial margin carries.
@@ -26,8 +27,14 @@ enum ProfitScenario: Sendable {
 
   /// A finding's plan must pass without the mutant, so the search without one can be short.
   func violation(seed: UInt64, with mutant: Mutant?) -> String? {
-    if case .plan(let text) = self { return Plan(text).flatMap(Self.breach) }
-    var search = Search(seed: seed, version: newestProtocolVersion)
+    switch self {
+    case .plan(let text): Plan(text).flatMap(Self.breach)
+    case .search(let promises): Self.search(for: promises, seed: seed, with: mutant)
+    }
+  }
+
+  private static func search(for promises: Promises, seed: UInt64, with mutant: Mutant?) -> String? {
+    var search = Search(seed: seed, version: newestProtocolVersion, promises: promises, usesNewerActions: promises == .all)
     guard let finding = search.first(within: mutant == nil ? 30 : 3_000) else { return nil }
     Mutant.active = nil
     if Self.breach(in: finding.plan) != nil { Issue.record("without a mutant: \(finding)") }
