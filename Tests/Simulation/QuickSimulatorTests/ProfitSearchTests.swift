@@ -14,11 +14,62 @@ import Testing
     #expect(Run(plan, version: newestProtocolVersion).breaches == [])
   }
 
-  @Test func theNewestVersionKeepsItsPromises() {
+  @Test func version4KeepsOnlyTheFirstFivePromises() {
+    var narrow = Search(seed: 1, version: 4, promises: .firstFive, usesNewerActions: true)
+    #expect(narrow.first(within: 24)?.description == nil)
+    var wide = Search(seed: 1, version: 4, usesNewerActions: true)
+    #expect(wide.first(within: 24) != nil)
+  }
+
+  /// The search found each plan on version 4.
+  @Test(arguments: [
+    ("GAP-4", "1.74.1gsijpqo00", "4: a fill raises the exposure to a joint move above the allowances"),
+    ("STOP-11", "0.8fls.16q.ejte1tqomip", "5: a debtor's tear-up passes over a cheap order"),
+    ("GAP-5", "1.b8qo.b5vb5s5faip.8jjts9jdpt4ikg", "6: the allowance stops a trade that lowers risk"),
+    (
+      "STOP-13", "pa8.8bcyt7xkw0.8br3v6yby8.8bdanehp1c.2rrvthnyfb.t0mow6no2k1s.pe2odrckiefwz5amau4h",
+      "7: a tear-up ruins a riskless account"
+    ),
+    ("CHARGE-8", "0.74.1g67.cuuclsy1ypt", "8: the funds gain from a default while traders stay charged"),
+    ("CHARGE-7", "cn4.48hs.2rrvthnyfb.cuuclsy1xq9", "8: others pay while the debtor has a waiting withdrawal"),
+    ("CHARGE-7", "0.0.2rrvthnyu2.abdsfrr3xtt", "8: others pay while the debtor has a bond"),
+    ("STOP-10", "0.74.obo1kqu2be339eqc8001", "9: a grace adds to the debts"),
+    (
+      "HALT-11", "0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l",
+      "9: a margin raise adds to the tear-ups"
+    ),
+    ("GAP-2", "1.74.jbneumfwg74.808jx715rlt.2rrvthny13", "10: a payment within what is shown is refused"),
+    ("GAP-2", "1.b8qo.bu6zklc.b8qo", "10: a what-if disagrees with its order"),
+    ("GAP-2", "1.b8qo.bu6zklc.b8qo", "10: a refusal names the wrong rule"),
+    ("STOP-12", "sg.17eoh88w.6vd0uy7sxig1lvuqbr5", "doubted smile: a forced tear-up while a jump is pending"),
+  ])
+  func version5KeepsAPromiseThatVersion4Breaks(rule: String, text: String, kind: String) throws {
+    let plan = try #require(Plan(text))
+    #expect(Run(plan, version: 4).breaches.map(\.kind).contains(kind))
+    #expect(Run(plan, version: 5).breaches == [], "\(rule) should prevent this")
+  }
+
+  @Test(arguments: [
+    ("0.zik581s.f37yg041ekg.ewoemy2o.fmbt3nr4.2rrvthnymh.emlcchuiz29.3f52gzazf5tcbnr7vnl", Narrowing.basis),
+    ("0.1bokvzri8.2rrvthnytj.96hq4bups01", .authorisedWithdrawal),
+  ])
+  func onlyVersion5IsExcusedAndItsLossIsRecorded(text: String, narrowing: Narrowing) throws {
+    let plan = try #require(Plan(text))
+    let old = Run(plan, version: 4)
+    #expect(old.breaches != [])
+    #expect(old.losses == [:])
+    let new = Run(plan, version: 5)
+    #expect(new.breaches == [])
+    #expect(new.losses[narrowing, default: 0] > 0)
+  }
+
+  @Test func theNewestVersionKeepsItsPromises() throws {
     var search = Search(seed: 1, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)
+    let loss = try #require(search.largestLosses.first)
+    #expect(Run(loss.plan, version: newestProtocolVersion).losses[loss.narrowing] == loss.amount)
   }
 
   @Test(arguments: [
@@ -32,6 +83,16 @@ import Testing
     "0.hty752m2ku8.36fsj7cw.1du.jh89qf662krup",
     // During an auction, a victim can afford a bid only if its price pays the fee.
     "eq.58guijzebk0.4npmuj9c.cmj3d5uadxc.9vd5.nsgxqah9hjy77l.a9gqo.ce7paw02bk1.52n546brp0hmgx",
+    // A debtor that could not be closed gains in the next step, and that step's debt needs the gain.
+    "sw.1bcqpbsw.b350jsp91c.2rrvthny99.nt12aa0w0.2rrvthnytl.14430pdywdfow6hrv0wzl",
+    // A victim's cure waits for a pending smile.
+    "sg.ijxo0f99hj4.bu6od8g.1ei.290v67xbf58ua.3g7ydyz517pd6azgt8h",
+    // The funds have too little left to pay a debtor's spread.
+    "1s.8fls.rmft79c.2rrvthnz1p.6mcm0g76ubm.fs5s6xlbnr5",
+    // A victim in a grace is cured later than without one.
+    "vls.b34umpipds.b3j1npjaps.2rrvthny99.b0bre5g5slc.2e4t0kgbuo.j7bei9vld4bbdvkgjm69",
+    // A maker lacks the raise, and loses its quotes.
+    "0.aevvegow.k0mps.si.2rrvthnytj.5h3q7lgcsecqbcw0.78it304l5a9",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

@@ -11,18 +11,28 @@ enum ProfitScenario: Sendable {
   case plan(String)
 
   static let killers: [Mutant: ProfitScenario] = [
-    .takerFillUnchecked: .search(.firstFive), .negotiationUnchecked: .search(.firstFive), .positionTransferUnchecked: .search(.firstFive),
-    .payoutUnchecked: .search(.firstFive), .stopLevelIgnored: .search(.firstFive), .tornHolderUncured: .search(.firstFive), .tearUpBeforeBook: .search(.firstFive),
-    .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive), .chargeIgnoresGain: .search(.firstFive),
+    .takerFillUnchecked: .search(.firstFive), .negotiationUnchecked: .search(.firstFive),
+    .positionTransferUnchecked: .search(.firstFive),
+    .payoutUnchecked: .search(.firstFive), .stopLevelIgnored: .search(.firstFive),
+    .tearUpBeforeBook: .search(.firstFive),
+    .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive),
+    .chargeIgnoresGain: .search(.firstFive),
     .gapAllowanceIgnored: .search(.firstFive),
+    .equityCountsForEachCoin: .search(.all), .allowanceBlocksHedges: .search(.all), .fundsKeepRecoveries: .search(.all),
+    .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all), .raiseLimitsOffer: .search(.all),
+    .pendingSmileTraded: .search(.all), .withdrawableIgnoresAllowance: .search(.all),
+    // A conversion loses one leg to a tear-up, and prices move on.
+    .matchingLegsLeftOpen: .plan("pa8.e13wu2v4.3y29jpc.ecy3ieps.mtwcuiud0bfqh7a5t2wx"),
     // A bid rests on minimum margin, and is hit after a fall.
     .makerFillUnchecked: .plan("0.8bbnggzthc.8bbnggzthf.2rrvthnxtz.5jjrmzbvnl.13ydq8"),
     // A bidder takes over more than its initial margin carries.
-    .bidderUnchecked: .plan("1t.acwud728.a31oubr4.2gqwsn4d8g.6xfl9beo.ll.2rrvthny99.9xgj6br4.c5wdnfj2h35.ld.lp"),
+    .bidderUnchecked: .plan("0.70u8.2rrvthnxtz.jef6qfnkzr.8bbnggzton.tn17adx0rgh.7h"),
     // A hedged winner's firm equity is negative while one expiry is in doubt.
     .hiddenDebtForgotten: .plan("0.1f218heyo0.jsfrivrfcctm38.ehogx6vwajyzup.cs2oq0plzpd"),
-    // A gap's winner closes its position in the grace.
-    .stepForgetsTrades: .plan("0.0.2rrvthnxtz.z1d9z0dq3rldt.a2fi8.13f0kjf8h3i9"),
+    // A hedged trader closes its losing leg while prices are in doubt.
+    .stepForgetsTrades: .plan("0.70u8.2rrvthnxtz.fs8z9xc.3w65qrwd1fv29.egw5tbls.1"),
+    // A charge takes the cash that a fully collateralised winner needs.
+    .tornHolderUncured: .plan("0.76h2124g.1dz.8feo.hh4tmydybr5"),
   ]
 
   /// A finding's plan must pass without the mutant, so the search without one can be short.
@@ -34,7 +44,8 @@ enum ProfitScenario: Sendable {
   }
 
   private static func search(for promises: Promises, seed: UInt64, with mutant: Mutant?) -> String? {
-    var search = Search(seed: seed, version: newestProtocolVersion, promises: promises, usesNewerActions: promises == .all)
+    var search = Search(
+      seed: seed, version: newestProtocolVersion, promises: promises, usesNewerActions: promises == .all)
     guard let finding = search.first(within: mutant == nil ? 30 : 3_000) else { return nil }
     Mutant.active = nil
     if Self.breach(in: finding.plan) != nil { Issue.record("without a mutant: \(finding)") }
