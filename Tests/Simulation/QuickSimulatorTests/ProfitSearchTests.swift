@@ -64,7 +64,7 @@ import Testing
   }
 
   @Test func theNewestVersionKeepsItsPromises() throws {
-    var search = Search(seed: 1, version: newestProtocolVersion, usesNewerActions: true)
+    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)
@@ -93,6 +93,12 @@ import Testing
     "vls.b34umpipds.b3j1npjaps.2rrvthny99.b0bre5g5slc.2e4t0kgbuo.j7bei9vld4bbdvkgjm69",
     // A maker lacks the raise, and loses its quotes.
     "0.aevvegow.k0mps.si.2rrvthnytj.5h3q7lgcsecqbcw0.78it304l5a9",
+    // A smile stays pending because its feed falls silent.
+    "so.2b8u2xs83k.4pl6w3ovgmaysj78oht.nde4e3knxak1t",
+    // A price better than the mark pays for gap debt in the other direction.
+    "1t.1ntecbfu2o.b34euggn40.b3ilvgmups.dpbvbtcd9fl.2ekey30o5hvys",
+    // An account is riskless only in the middle of a chain of tear-ups.
+    "pa8.8bpqjezcow.8bbrej9czk.8bbxbmliww.8bq0ekjmkg.8bbngh5gjk.2rrvthnyul.1e53rvpkl4yi39a5mtn9d",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

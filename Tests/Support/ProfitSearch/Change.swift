@@ -19,6 +19,7 @@ struct Change {
   /// What the forced account's fills have cost against the marks. A fill better than the mark gives nothing back.
   private(set) var slippage: Amount = 0
   /// What fills have taken off the worst gap losses, off the present losses of both directions, and off any single loss.
+  /// A price better than the mark lowers gap debts too, so it counts for the last.
   private(set) var removed: Amount = 0
   private(set) var removedAtPresent: Amount = 0
   private(set) var removedAnywhere: Amount = 0
@@ -46,6 +47,7 @@ struct Change {
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
     removedAtPresent += max(
       0, prices.presentGapLosses(old).reduce(0, +) - prices.presentGapLosses(after[party]).reduce(0, +))
+    removedAnywhere += max(0, prices.equity(after[party]) - prices.equity(old))
     removedAnywhere += zip(was, now).reduce(0) { $0 + max(0, $1.0 - $1.1) }
   }
 

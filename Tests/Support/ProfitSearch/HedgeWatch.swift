@@ -17,6 +17,8 @@ struct HedgeWatch {
   private var lost: [Holdings]
   /// For each account, the riskless expiries that a tear-up has reached in this block, by their first contract.
   private var unmatched: [Set<Int>] = Array(forEachParty: [])
+  /// The accounts that a tear-up has reached in this block. What they hold in the middle of a chain is not their own choice.
+  private var reached: Set<Party> = []
 
   init(_ prices: Prices) {
     lost = Array(forEachParty: Holdings(cash: 0, lots: prices.contracts.map { _ in 0 }))
@@ -36,7 +38,8 @@ struct HedgeWatch {
       if prices.isRiskless(old, inExpiryOf: contract) { unmatched[party].insert(Venue.future(of: contract)) }
     }
     let equity = prices.equity(old) - unsure
-    guard card.standard.judgesAll, sleepers[party] == nil, prices.isRiskless(old), equity > 0,
+    guard card.standard.judgesAll, reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
+      equity > 0,
       equity >= prices.margin(old).maintenance
     else { return }
     sleepers[party] = Sleeper(equity: equity, contracts: old.held, marks: prices.marks)
@@ -51,6 +54,7 @@ struct HedgeWatch {
   mutating func endBlock(_ holdings: [Holdings], charges: [Amount], lot: Quantity, _ prices: Prices, _ card: Scorecard)
   {
     unmatched = Array(forEachParty: [])
+    reached = []
     guard card.standard.judgesAll else { return }
     for party in Party.all {
       let harm = charges[party] + max(0, prices.equity(lost[party]))

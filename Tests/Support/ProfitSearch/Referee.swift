@@ -328,6 +328,11 @@ struct Referee {
       let basisRisk = prices.basisRisk(of: own, to: next)
       if basisRisk > 0 { card.note(.basis, about: party, 0, own.held.count > 1, value: was - now, of: was) }
       guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
+      // STOP-12: the house could not close the options, and a silent feed has neither confirmed the jump nor taken it back.
+      if card.standard.protectsBystanders, prices.awaitsSmile(own) {
+        card.record(.pendingSmile, about: party, loss: -now)
+        continue
+      }
       // Version 4 worded this promise for markets without bases.
       if !card.standard.judgesAll, -now <= tolerance + basisRisk { continue }
       let cause =

@@ -21,7 +21,7 @@ struct Standard {
 /// A case that version 5 leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
 /// search looks for the largest loss within that bound.
 public enum Narrowing: Int, CaseIterable, Sendable {
-  case basis, otherDirection, closingCosts, marginOnly, pool, lotRounding
+  case basis, pendingSmile, otherDirection, closingCosts, marginOnly, pool, lotRounding
   case authorisedWithdrawal, otherSubAccount, laterMoney
   case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, tearUpAfterRefusal
   case matchingLegs
@@ -30,6 +30,7 @@ public enum Narrowing: Int, CaseIterable, Sendable {
   public var text: String {
     switch self {
     case .basis: "2: a debt after a step in which a forward moved apart from its index"
+    case .pendingSmile: "2: a debt after a step through which a jump of the smile stayed pending"
     case .otherDirection: "4: gap debt above the allowance, moved there from the other direction"
     case .closingCosts: "4: gap debt above the allowance, within 3 % of the gap losses closed or hedged"
     case .marginOnly: "6: margin that a refused trade would have freed, where it did not lower the gap losses"

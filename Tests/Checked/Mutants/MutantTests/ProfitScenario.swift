@@ -12,12 +12,10 @@ enum ProfitScenario: Sendable {
 
   static let killers: [Mutant: ProfitScenario] = [
     .takerFillUnchecked: .search(.firstFive), .negotiationUnchecked: .search(.firstFive),
-    .positionTransferUnchecked: .search(.firstFive),
-    .payoutUnchecked: .search(.firstFive), .stopLevelIgnored: .search(.firstFive),
-    .tearUpBeforeBook: .search(.firstFive),
+    .positionTransferUnchecked: .search(.firstFive), .payoutUnchecked: .search(.firstFive),
+    .stopLevelIgnored: .search(.firstFive), .tearUpBeforeBook: .search(.firstFive),
     .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive),
-    .chargeIgnoresGain: .search(.firstFive),
-    .gapAllowanceIgnored: .search(.firstFive),
+    .chargeIgnoresGain: .search(.firstFive), .gapAllowanceIgnored: .search(.firstFive),
     .equityCountsForEachCoin: .search(.all), .allowanceBlocksHedges: .search(.all), .fundsKeepRecoveries: .search(.all),
     .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all), .raiseLimitsOffer: .search(.all),
     .pendingSmileTraded: .search(.all), .withdrawableIgnoresAllowance: .search(.all),
