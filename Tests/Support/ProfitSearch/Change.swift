@@ -18,11 +18,9 @@ struct Change {
   var fee: Amount = 0
   /// What the forced account's fills have cost against the marks. A fill better than the mark gives nothing back.
   private(set) var slippage: Amount = 0
-  /// What fills have taken off the worst gap losses, off the present losses of both directions, and off any single loss.
-  /// A price better than the mark lowers gap debts too, so it counts for the last.
+  /// What fills have taken off the worst gap losses, and off the worst present ones.
   private(set) var removed: Amount = 0
   private(set) var removedAtPresent: Amount = 0
-  private(set) var removedAnywhere: Amount = 0
   /// The margin that the forced account's free fills have added. A tear-up of those lots would have added it too.
   private var added: Amount = 0
   /// The same for all its fills and its loss in each gap.
@@ -45,10 +43,10 @@ struct Change {
     let now = prices.gapLosses(after[party])
     for gap in 0..<4 where party == forced && means == .fill { unhedged[gap] += max(0, now[gap] - was[gap]) }
     removed += max(0, max(was[fall], was[fall + 1]) - max(now[fall], now[fall + 1]))
+    let presentWas = prices.presentGapLosses(old)
+    let presentNow = prices.presentGapLosses(after[party])
     removedAtPresent += max(
-      0, prices.presentGapLosses(old).reduce(0, +) - prices.presentGapLosses(after[party]).reduce(0, +))
-    removedAnywhere += max(0, prices.equity(after[party]) - prices.equity(old))
-    removedAnywhere += zip(was, now).reduce(0) { $0 + max(0, $1.0 - $1.1) }
+      0, max(presentWas[fall], presentWas[fall + 1]) - max(presentNow[fall], presentNow[fall + 1]))
   }
 
   /// Promise 1. `isRepaid`: a charge took the account's cash before this forced fill, and it is covered again when the block ends.

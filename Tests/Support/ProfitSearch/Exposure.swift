@@ -85,28 +85,33 @@ struct Exposure {
     holdings.map(prices.sharedGapDebts).reduce([0, 0, 0, 0]) { zip($0, $1).map(+) }
   }
 
+  /// By underlying, with each account counted in its worse direction.
+  private func worstDebts(of parties: [Party], _ holdings: [Holdings]) -> [Amount] {
+    parties.reduce([0, 0]) { sums, party in
+      let debts = prices.sharedGapDebts(holdings[party])
+      return [sums[0] + max(debts[0], debts[1]), sums[1] + max(debts[2], debts[3])]
+    }
+  }
+
   private func isExcused(_ excess: Amount, found: inout [Narrowing: Amount]) -> Bool {
     guard excess > rounding else { return true }
     guard card.standard.protectsBystanders else {
       return excess <= rounding + change.removed * Self.closingPercent / 100
     }
     let closing = rounding + max(change.removed, change.removedAtPresent) * Self.closingPercent / 100
-    let before = sharedExposures(change.before)
-    let total = sharedExposures(after).reduce(0, +)
+    let before = worstDebts(of: Party.all, change.before)
+    let total = worstDebts(of: Party.all, after).reduce(0, +)
     if excess <= closing {
       let narrowing: Narrowing = total - before.reduce(0, +) + rounding >= excess ? .closingCosts : .otherDirection
       found[narrowing] = max(excess, found[narrowing, default: 0])
       return true
     }
-    // GAP-5: debt can change its direction, but both directions together stay within twice the allowance, or what they
-    // were. It must come from losses that the change took off elsewhere. Those also shift equity between underlyings, by
-    // less than as much again.
-    var limit: Amount = 0
-    for (underlying, allowance) in allowances.enumerated() {
-      limit += max(2 * allowance, before[2 * underlying] + before[2 * underlying + 1])
-    }
+    // GAP-5: only debt that the parties had already can appear in the other direction. The worst debts of all accounts
+    // together stay within twice the allowance, or what they were.
+    let limit = zip(allowances, before).reduce(0) { $0 + max(2 * $1.0, $1.1) }
+    let involved = Party.all.filter { change.before[$0] != after[$0] }
     guard total <= limit + closing + change.unhedged.reduce(0, +),
-      excess <= 2 * change.removedAnywhere + closing
+      excess <= worstDebts(of: involved, change.before).reduce(closing, +)
     else { return false }
     found[.otherDirection] = max(excess, found[.otherDirection, default: 0])
     return true

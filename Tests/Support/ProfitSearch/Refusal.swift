@@ -31,13 +31,10 @@ struct Refusal {
     let freed = prices.margin(old).maintenance - prices.margin(new).maintenance
 
     let fall = 2 * Int(order.instrument.underlying)
-    func risk(_ losses: [Amount]) -> (worst: Amount, both: Amount) {
-      (max(losses[fall], losses[fall + 1]), losses[fall] + losses[fall + 1])
-    }
-    let (was, now) = (risk(prices.gapLosses(old)), risk(prices.gapLosses(new)))
-    let removed = risk(prices.presentGapLosses(old)).both - risk(prices.presentGapLosses(new)).both
-    guard freed > 0, now.worst <= was.worst else { return }
-    let lowersGapLosses = now.both <= was.both && cost <= removed * Self.costPercent / 100
+    func worst(_ losses: [Amount]) -> Amount { max(losses[fall], losses[fall + 1]) }
+    let removed = worst(prices.presentGapLosses(old)) - worst(prices.presentGapLosses(new))
+    guard freed > 0, worst(prices.gapLosses(new)) <= worst(prices.gapLosses(old)) else { return }
+    let lowersGapLosses = cost <= removed * Self.costPercent / 100
     guard lowersGapLosses || cost <= freed * Self.costPercent / 100, venue.lacksOnlyRoom(for: command) else { return }
     card.excuse(
       .marginOnly, about: party, loss: freed, upTo: lowersGapLosses ? 0 : freed,

@@ -10,7 +10,6 @@ struct GapAmounts: TableRecord {
   var rise: Amount = 0
 
   var worst: Amount { max(fall, rise) }
-  var sum: Int128 { Int128(fall) + Int128(rise) }
 
   /// The debts that these losses would leave.
   func beyond(_ equity: Amount) -> GapAmounts {
@@ -42,7 +41,7 @@ struct GapSums: TableRecord {
     rise &+= Int128(new.rise) - Int128(old.rise)
   }
 
-  /// The directions in which an account with a gap debt may only get safer (GAP-5).
+  /// The directions in which the allowance has no room (GAP-5).
   ///
   /// A trade that makes an account safer can turn its debt from one direction to the other, whatever the allowance. The room
   /// that this frees must not be filled and turned again, so both directions together have a limit too.

@@ -32,7 +32,7 @@ struct GapRisk {
 
   /// By underlying: the worst losses, now or once earlier expiries are gone.
   let losses: [GapAmounts]
-  /// The sum, over all underlyings and both directions, of what a gap would cost now, with every hedge still in place.
+  /// What the worst gap of all underlyings would cost now, with every hedge still in place.
   private let presentLoss: Int128
   private let cover: GapCover
 
@@ -50,21 +50,30 @@ struct GapRisk {
 
   /// Whether the account is at least as safe as `before`, so that no allowance stands in its way (GAP-5).
   ///
-  /// Its gap debts, plus 3 % of its present gap losses, must not have risen. Both are functions of the account alone, so no
-  /// sequence of such changes returns to the same positions with less equity.
+  /// What it would owe in the worst gap, plus 3 % of its present gap loss, must not have risen. Both are functions of the account
+  /// alone, so no sequence of such changes returns to the same positions with less equity.
   func isSafer(than before: GapRisk) -> Bool {
     // A change in several underlyings could otherwise move debt from one that has room into one that has none.
     let mayOffset = losses.indices.count { losses[$0] != before.losses[$0] } <= 1
     var growth: Int128 = 0
     for underlying in losses.indices {
-      let old = before.debts(underlying)
-      let new = debts(underlying)
-      if Mutant.has(.allowanceBlocksHedges), new.fall > old.fall || new.rise > old.rise { return false }
-      let change = new.sum - old.sum
+      let change = Int128(debts(underlying).worst) - Int128(before.debts(underlying).worst)
       growth += mayOffset ? change : max(0, change)
     }
-    return growth * 100 <= (before.presentLoss - presentLoss) * Self.closingCostPercent
+    return growth * 100 <= credit(since: before) && !Mutant.has(.allowanceBlocksHedges)
   }
+
+  /// The directions in which a change that is not safer needs room: those whose debt has risen, or has not fallen by 3 % of what
+  /// the change adds to the present gap loss. Giving up a hedge thus takes back what buying it was allowed to cost (GAP-5).
+  func directionsNeedingRoom(_ underlying: Int, since before: GapRisk) -> GapDirections {
+    let old = before.debts(underlying)
+    let new = debts(underlying)
+    let changeMax = min(0, credit(since: before))
+    return (fall: Int128(new.fall - old.fall) * 100 > changeMax, rise: Int128(new.rise - old.rise) * 100 > changeMax)
+  }
+
+  /// What a change may cost for the present gap loss that it removes, in hundredths of a unit. It is negative if that loss has risen.
+  private func credit(since before: GapRisk) -> Int128 { (before.presentLoss - presentLoss) * Self.closingCostPercent }
 }
 
 extension Portfolios {
@@ -79,7 +88,7 @@ extension Portfolios {
     for underlying in marks.rates.indices {
       let ladder = gapLadder(account, underlying, after: fills)
       losses.append(ladder.worst)
-      if marks.protectsBystanders { presentLoss += ladder.present.sum }
+      if marks.protectsBystanders { presentLoss += Int128(ladder.present.worst) }
     }
     return GapRisk(equity: equity, losses: losses, presentLoss: presentLoss, isJoint: joinsGaps)
   }

@@ -119,7 +119,9 @@ public struct SolvencyCheck {
         let allowance = Int128(all.gapAllowance(of: underlying))
         let isBarred: GapDirections
         if all.marks.protectsBystanders {
-          isBarred = exposure.directionsBeyond(allowance)
+          let isFull = exposure.directionsBeyond(allowance)
+          let needsRoom = after.directionsNeedingRoom(underlying, since: before)
+          isBarred = (fall: isFull.fall && needsRoom.fall, rise: isFull.rise && needsRoom.rise)
         } else {
           isBarred = Self.barredInVersion4(underlying, from: before, to: after, exposure, allowance: allowance)
         }

@@ -85,6 +85,22 @@ struct JointGapTests: RiskSuite {
     #expect(venue.held(alice, put) == (version == 4 ? 0 : 4_000))
   }
 
+  /// The future expires before the calls, so it does not lower her gap debt in a rise, and it gives her one in a fall.
+  @Test func `GAP-5: a call seller can hedge with an earlier future although neither direction has room`() throws {
+    let call = Market.option(95_000, expiry: Market.friday + 30 * Duration64.day)
+    let venue = market(funds: 50_000, listing: [call], version: 5)
+    venue.trade(alice, -2_000, call)
+    fillAllowance(of: venue, isLong: false)
+    venue.price(111_000)
+    let before = try venue.margin(alice)
+    venue.order(maker, -2_000, btc)
+    #expect(venue.order(alice, 2_000, btc) == nil && venue.held(alice, btc) == 2_000)
+    #expect(try venue.margin(alice).maintenance < before.maintenance)
+    let limits = venue.market.house.limits(of: AccountID(alice))
+    let gap = try #require(limits?.gaps.first)
+    #expect(gap.fallDebt > 0 && gap.fallRoom == 0 && gap.riseRoom == 0)
+  }
+
   @Test func `GAP-5: a full allowance still refuses new risk and payouts`() {
     let venue = market(funds: 100_000, listing: [], version: 5)
     venue.trade(alice, 4_000, btc)
