@@ -222,18 +222,22 @@ import Wire
     pair.expectSound()
   }
 
-  @Test func `CHARGE-2: a parcel with an open gain waits for the end of its step`() throws {
-    let pair = LinkedPair()
+  /// Version 4 keeps a step open throughout the grace after an outage. Version 5 ends it with the first usable price (STOP-10).
+  @Test(arguments: [4, 5] as [ProtocolVersion])
+  func `CHARGE-2: a parcel with an open gain waits for the end of its step`(version: ProtocolVersion) throws {
+    let pair = LinkedPair(version: version)
     let parcel = try refusedFuture(pair)
     let before = pair.a.cash(pair.alice.account)
     pair.a.indexPrices[0] = dollars(101_000)
     pair.skip(11 * Duration64.second)
     pair.relay(from: pair.b, to: pair.a)
     pair.a.restart()
-    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .stalePrice)
-    pair.a.advance(by: Duration64.minute)
-    #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == nil && pair.a.links.parcels.isEmpty)
-    #expect(pair.a.cash(pair.alice.account) == before + dollars(27_000))
+    if version == 4 {
+      #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == .stalePrice)
+      pair.a.advance(by: Duration64.minute)
+      #expect(pair.a.run(.collect(parcel: parcel), by: pair.alice) == nil)
+    }
+    #expect(pair.a.links.parcels.isEmpty && pair.a.cash(pair.alice.account) == before + dollars(27_000))
     pair.expectSound()
   }
 
