@@ -68,6 +68,11 @@ extension StopRules {
     var cures: [(rank: Int, aboveStop: Int128, account: AccountIndex)] = []
     var slices: [(acted: Round, account: AccountIndex)] = []
     for (account, record) in candidates where market.portfolios.holdsAny(account, of: isUsable) {
+      // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
+      let hasHadTurn = record.hasBegun && record.acted >= now
+      if market.protectsBystanders, record.isUrgent, hasHadTurn, market.portfolios.holdsAny(account, of: awaitsSmile) {
+        continue
+      }
       // A pool's book may have closed since its review, which changes the equity that counts.
       if record.isUrgent || ofPools {
         let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
@@ -149,6 +154,10 @@ extension StopRules {
     }
     let remainder = FirmAccount(firm.account, trading: trading, defaults: defaults, in: &market)
     releaseIfCovered(remainder, defaults: &defaults, in: &market)
+    // The cure stays due, because the owner may close those options itself and leave positions that the house can close.
+    if remainder.awaitsSmile, remainder.mustStop(remainder.cover(in: &market)) {
+      defaults.liquidations.update(firm.key) { $0.stage = .backstop }
+    }
   }
 
   /// Whether the account has had no turn in this round, and still has a shortfall.

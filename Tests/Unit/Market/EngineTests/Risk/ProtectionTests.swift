@@ -165,6 +165,23 @@ struct ProtectionTests: RiskSuite {
     #expect(wholeDollars(venue.equity(bob)) == (version == 4 ? 1_101_350 : 1_120_641))
   }
 
+  /// The short futures hedge her puts, so the house leaves them until she has bought the puts back herself.
+  @Test func `STOP-12: a cure goes on as soon as the owner has closed the options that held it up`() {
+    let put = Market.option(100_000, .put)
+    let venue = RiskMarket.protected(funds: [215_000, 5_000_000], listing: [put])
+    venue.trade(alice, -10_000, put, with: bob)
+    venue.trade(alice, -2_000, btc, with: bob)
+    venue.volatility = 800_000
+    venue.price(72_000)
+    #expect(venue.stage(alice) == .backstop && venue.held(alice, btc) == -2_000)
+    let turns = venue.turns.count
+    venue.block()
+    #expect(venue.turns.count == turns)
+    venue.trade(alice, 10_000, put, with: bob)
+    venue.block()
+    #expect(venue.held(alice, btc) > -2_000 && venue.equity(alice) >= 0)
+  }
+
   @Test func `STOP-12: an option that waits for its smile shields no future, and its holder is not taken over`() {
     let call = Market.option(130_000)
     let venue = RiskMarket.protected(funds: [200_000, 1_000_000, 1_000_000], listing: [call])
