@@ -19,7 +19,7 @@ import Testing
   /// These seeds draw many systems, and incidents at nearly the same step. If a change parts a pair, add a seed whose
   /// `meetings` in `novation simulate --combined --json` have it.
   @Test func `the promises hold where every pair of systems meets`() {
-    let seeds: [UInt64] = [19_344_751, 32_320_480, 156_585_450, 164_865_336]
+    let seeds: [UInt64] = [19_344_751, 32_320_480, 156_585_450, 164_865_336, 34_897]
     let reports = seeds.map { check(.combined(seed: $0)) }
     for system in WorldSystem.allCases {
       let met = Set(reports.flatMap { $0.meetings[system] ?? [] })

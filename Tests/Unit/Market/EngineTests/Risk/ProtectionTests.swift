@@ -168,7 +168,7 @@ struct ProtectionTests: RiskSuite {
   /// The short futures hedge her puts, so the house leaves them until she has bought the puts back herself.
   @Test func `STOP-12: a cure goes on as soon as the owner has closed the options that held it up`() {
     let put = Market.option(100_000, .put)
-    let venue = RiskMarket.protected(funds: [215_000, 5_000_000], listing: [put])
+    let venue = RiskMarket.protected(funds: [211_000, 5_000_000], listing: [put])
     venue.trade(alice, -10_000, put, with: bob)
     venue.trade(alice, -2_000, btc, with: bob)
     venue.volatility = 800_000
