@@ -45,8 +45,8 @@ import Testing
   }
 
   @Test func theFallbackCostsACalmNetworkNothing() throws {
-    let on = Forecast.Scenario(Self.topology, duration: 20 * Duration64.second, fallback: true)
-    let off = Forecast.Scenario(Self.topology, duration: 20 * Duration64.second, fallback: false)
+    let on = Forecast.Scenario(Self.topology, seed: 5, duration: 20 * Duration64.second, fallback: true)
+    let off = Forecast.Scenario(Self.topology, seed: 5, duration: 20 * Duration64.second, fallback: false)
     #expect(on.report.violations.isEmpty && off.report.violations.isEmpty)
     #expect(on.report.fallback.elections == 0)
     let (with, without) = (

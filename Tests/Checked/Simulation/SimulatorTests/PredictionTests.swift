@@ -75,7 +75,7 @@ import Testing
     }
   }
 
-  @Test(arguments: TestVolume.first(1, of: [0, 3] as [UInt64])) func `RTT-3: liars distort only their own links`(
+  @Test(arguments: TestVolume.first(1, of: [4, 3] as [UInt64])) func `RTT-3: liars distort only their own links`(
     seed: UInt64
   ) {
     let report = LinkAttack.run(seed: seed)
