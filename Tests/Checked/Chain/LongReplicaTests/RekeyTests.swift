@@ -252,9 +252,9 @@ import Wire
     for node in [returner, confirmed] {
       #expect(cluster.nodes[node].adoptions == 1 && schedule(cluster, node)?.generation == 1)
     }
-    // Its only block is the genesis, which is no recent pin.
+    // Its only block is the genesis, which is no recent pin. It can tell so only once enough peers have offered a checkpoint.
+    #expect(cluster.run(for: 5 * Self.second) { cluster.nodes[outdated].replica?.stateProgress?.needsGroupKey == true })
     #expect(cluster.nodes[outdated].adoptions == 0 && cluster.nodes[outdated].reports.isEmpty)
-    #expect(cluster.nodes[outdated].replica?.stateProgress?.needsGroupKey == true)
     expectAgreement(cluster)
   }
 
