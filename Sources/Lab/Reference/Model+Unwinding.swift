@@ -94,6 +94,7 @@ extension Model {
       for (underlying, margin) in lost.margins { restore(margin, of: firm, in: underlying, since: firstEvent, &queues) }
     }
     guard state.nextEvent > firstEvent else { return }
+    _ = isHit(holder)
     if state.liquidations[holder]?.stage ?? .warned == .warned { state.emit(.liquidationEnded(account: holder)) }
     if queues.closed.contains(where: { !self.lost(of: queues.hedges[$0] ?? Hedges(), by: $0).isEmpty }) {
       reach(.unwindingPassedOn)

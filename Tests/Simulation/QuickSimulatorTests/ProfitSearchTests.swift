@@ -99,6 +99,10 @@ import Testing
     "1t.1ntecbfu2o.b34euggn40.b3ilvgmups.dpbvbtcd9fl.2ekey30o5hvys",
     // An account is riskless only in the middle of a chain of tear-ups.
     "pa8.8bpqjezcow.8bbrej9czk.8bbxbmliww.8bq0ekjmkg.8bbngh5gjk.2rrvthnyul.1e53rvpkl4yi39a5mtn9d",
+    // An account below its stop level closes the options that have held up its cure.
+    "2rk.8man6clpaf4.mom8t8fd7tlq18hiwx.is9bjte0zk0.9zmkg",
+    // Unwinding a fully collateralised spread leaves a part of its short leg uncovered.
+    "sh.1fat5w5c.fidqvke8.1w3pmghqo8q9t.4hqs3ie58g.awuttntgrzxhaxmzaby9",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

@@ -74,7 +74,10 @@ struct Unwinding {
         unwinding.restore(margin, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
       }
     }
-    if unwinding.isAnnounced, !defaults.isInLiquidation(key) { market.emit(.liquidationEnded(account: key.id)) }
+    guard unwinding.isAnnounced else { return }
+    // The closed legs may have hedged something else, such as the rest of a fully collateralised account's short option.
+    StopRules.reviewVictim(holder, defaults: &defaults, trading: trading, in: &market)
+    if !defaults.isInLiquidation(key) { market.emit(.liquidationEnded(account: key.id)) }
   }
 
   private static func lotsHeld(by holder: AccountIndex, in market: MarketState) -> Quantity {
