@@ -98,11 +98,13 @@ struct CostLimit {
   }
 
   /// What closing a debtor may cost from version 5, however small its debt is (STOP-11).
-  static func leastForDebtor(withMargin margin: Amount) -> Amount {
-    Amount(Int128(margin) * Int128(debtorCostMinPpm) / Ppm.million)
-  }
+  static func leastForDebtor(withMargin margin: Amount) -> Amount { share(debtorCostMinPpm, of: margin) }
 
-  private func shareOfMargin(_ sharePpm: Int64) -> Amount { Amount(Int128(margin) * Int128(sharePpm) / Ppm.million) }
+  private func shareOfMargin(_ sharePpm: Int64) -> Amount { Self.share(sharePpm, of: margin) }
+
+  private static func share(_ sharePpm: Int64, of margin: Amount) -> Amount {
+    Amount(Int128(margin) * Int128(sharePpm) / Ppm.million)
+  }
 
   /// The fraction of `whole` that freeing so much of the margin earns, but no more than is left of the limit.
   func part(of whole: Amount, freeing freed: Amount) -> Amount {

@@ -55,24 +55,14 @@ extension StopRules {
     let now = market.currentRound
     let candidates = turnCandidates(ofPools: ofPools, defaults: defaults, in: market)
     guard !candidates.isEmpty || defaults.lostHedges.count > 0 else { return [] }
-    var isUsable = [Bool](repeating: false, count: market.marks.instruments.count)
-    var isPastGrace = isUsable
-    var awaitsSmile = isUsable
-    var isAnyInGrace = false
-    for number in trading.heldContracts(in: market) where !trading.isStepOpen(number, in: market) {
-      awaitsSmile[number.offset] = market.awaitsSmile(number)
-      isUsable[number.offset] = !awaitsSmile[number.offset]
-      if market.waitsForGrace(number) { isAnyInGrace = true } else { isPastGrace[number.offset] = true }
-    }
+    let contracts = ClosableContracts(trading: trading, in: market)
 
     var cures: [(rank: Int, aboveStop: Int128, account: AccountIndex)] = []
     var slices: [(acted: Round, account: AccountIndex)] = []
-    for (account, record) in candidates where market.portfolios.holdsAny(account, of: isUsable) {
+    for (account, record) in candidates where contracts.canClosePosition(of: account, in: market) {
       // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
       let hasHadTurn = record.hasBegun && record.acted >= now
-      if market.protectsBystanders, record.isUrgent, hasHadTurn, market.portfolios.holdsAny(account, of: awaitsSmile) {
-        continue
-      }
+      if market.protectsBystanders, record.isUrgent, hasHadTurn, contracts.awaitsSmile(account, in: market) { continue }
       // A pool's book may have closed since its review, which changes the equity that counts.
       if record.isUrgent || ofPools {
         let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
@@ -83,12 +73,12 @@ extension StopRules {
           continue
         }
       }
-      if isAnyInGrace, !market.portfolios.holdsAny(account, of: isPastGrace) { continue }
+      if contracts.awaitsGraces(account, in: market) { continue }
       if record.acted < now { slices.append((record.acted, account)) }
     }
     cures.sort { $0 < $1 }
     slices.sort { $0 < $1 }
-    let unwindings = ofPools ? [] : Unwinding.waiting(unlessHolding: awaitsSmile, defaults: defaults, in: market)
+    let unwindings = ofPools ? [] : Unwinding.waiting(among: contracts, defaults: defaults, in: market)
     let urgent = cures.map(\.account) + unwindings
     return urgent.map { (isCure: true, $0) } + slices.map { (isCure: false, $0.account) }
   }

@@ -157,12 +157,9 @@ enum StopRules {
   ) -> Bool {
     let key = market.portfolios[account].key
     guard defaults.isInLiquidation(key) else { return false }
-    if market.protectsBystanders {
-      let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
-      if firm.isInGrace { return firm.mustStop(firm.cover(in: &market)) || defaults.owesWaterfall(key) }
-    }
-    if market.hasFreshPrices(account) { return true }
-    return !FirmAccount(account, trading: trading, defaults: defaults, in: &market).usable.isEmpty
+    let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+    if firm.isInGrace { return firm.mustStop(firm.cover(in: &market)) || defaults.owesWaterfall(key) }
+    return !firm.usable.isEmpty || market.hasFreshPrices(account)
   }
 }
 

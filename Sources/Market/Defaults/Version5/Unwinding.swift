@@ -33,16 +33,15 @@ struct Unwinding {
     return true
   }
 
-  /// The holders whose turns are still due from an earlier block, oldest account first.
-  ///
-  /// - Parameter awaitsSmile: By instrument, whether it cannot be closed yet. Only riskless positions do not wait for that.
-  static func waiting(unlessHolding awaitsSmile: [Bool], defaults: DefaultManagement, in market: MarketState)
+  /// The holders whose turns are still due from an earlier block, oldest account first. Only riskless positions do not wait for
+  /// a smile to be confirmed.
+  static func waiting(among contracts: ClosableContracts, defaults: DefaultManagement, in market: MarketState)
     -> [AccountIndex]
   {
     var holders: [AccountIndex] = []
     defaults.lostHedges.forEach { key, _, lost in
       guard let holder = market.portfolios.find(key.id) else { return }
-      if !lost.risklessExpiries.isEmpty || !market.portfolios.holdsAny(holder, of: awaitsSmile) {
+      if !lost.risklessExpiries.isEmpty || !contracts.awaitsSmile(holder, in: market) {
         holders.append(holder)
       }
     }

@@ -155,18 +155,26 @@ extension Portfolios {
   /// The most that an account loses in any gap: of all underlyings together (GAP-4), or in version 4 of a single one.
   mutating func worstGapLoss(_ account: AccountIndex) -> Amount {
     var loss: Amount = 0
-    for underlying in marks.rates.indices { loss = joining(loss, gapLosses(account, underlying).worst) }
+    for underlying in marks.rates.indices {
+      let worst = gapLosses(account, underlying).worst
+      loss = joining(loss, worst)
+    }
     return loss
   }
 
   /// At least `worstGapLoss`, and much cheaper. It differs between nodes.
   private mutating func gapLossBound(_ account: AccountIndex) -> Amount {
     var bound: Amount = 0
-    for underlying in marks.rates.indices { bound = joining(bound, sums(account, underlying).gapBound) }
+    for underlying in marks.rates.indices {
+      let inUnderlying = sums(account, underlying).gapBound
+      bound = joining(bound, inUnderlying)
+    }
     return bound
   }
 
   /// What an account can lose at once, given its worst losses in two different underlyings.
+  ///
+  /// Do not call a mutating method in its arguments. The compiler would first copy `self`, and with it the caches of all accounts.
   @inline(__always) func joining(_ first: Amount, _ second: Amount) -> Amount {
     joinsGaps ? first.saturatingAdding(second) : max(first, second)
   }

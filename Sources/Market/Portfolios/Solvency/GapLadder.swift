@@ -8,6 +8,16 @@ struct GapLosses: Sendable {
 
   var swing: Amount { points.indices.reduce(0) { max($0, abs(points[$1])) } }
 
+  /// The greatest loss in each direction, or zero.
+  @inline(__always) fileprivate var worst: GapAmounts {
+    var worst = GapAmounts()
+    for point in 0..<4 {
+      worst.fall = max(worst.fall, points[point])
+      worst.rise = max(worst.rise, points[point + 4])
+    }
+    return worst
+  }
+
   @inline(__always) fileprivate mutating func add(_ other: GapLosses, times lots: Quantity) {
     for point in 0..<8 { points[point] &+= lots &* other.points[point] }
   }
@@ -28,9 +38,9 @@ struct GapLadder: Sendable {
     var (sum, worst) = (GapLosses(), GapAmounts())
     for rung in rungs {
       sum.add(rung.losses, times: 1)
-      for point in 0..<4 {
-        (worst.fall, worst.rise) = (max(worst.fall, sum.points[point]), max(worst.rise, sum.points[point + 4]))
-      }
+      let remaining = sum.worst
+      worst.fall = max(worst.fall, remaining.fall)
+      worst.rise = max(worst.rise, remaining.rise)
     }
     return worst
   }
@@ -39,11 +49,6 @@ struct GapLadder: Sendable {
   var present: GapAmounts {
     var sum = GapLosses()
     for rung in rungs { sum.add(rung.losses, times: 1) }
-    var present = GapAmounts()
-    for point in 0..<4 {
-      present.fall = max(present.fall, sum.points[point])
-      present.rise = max(present.rise, sum.points[point + 4])
-    }
-    return present
+    return sum.worst
   }
 }
