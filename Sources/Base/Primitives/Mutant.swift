@@ -37,6 +37,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // The promises to bystanders.
   case equityCountsForEachCoin, allowanceBlocksHedges, matchingLegsLeftOpen, fundsKeepRecoveries
   case waitingWithdrawalEscapes, graceDelaysCure, raiseLimitsOffer, pendingSmileTraded, withdrawableIgnoresAllowance
+  // Carried surfaces.
+  case surfaceNotCarried, doubtedSurfaceCarried, carriedSurfaceNeedsNoReserve, carriedSurfaceNeverOverdue
+  case carriedOptionTornUpEarly
   // Raised margin, and the bands of options.
   case raiseAwaitsNotice, raiseCreditsOrderPrice, raiseHindersLiquidation, optionBandReachesZero
   // A large house.

@@ -128,6 +128,8 @@ public let newestProtocolVersion: ProtocolVersion = 5
   @inlinable public var protectsBystanders: Bool { includes(5) }
   /// RESUME-10: a resumed chain takes a debt out of the debtor's held withdrawals before it authorises any of them.
   @inlinable public var collectsFromHeldWithdrawals: Bool { includes(5) }
+  /// CARRY-1 to CARRY-6: an expiry that gets no new surface keeps its last one, on the live index.
+  @inlinable public var carriesSurfaces: Bool { includes(5) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }

@@ -16,7 +16,10 @@ extension Oracle {
   public mutating func copyFeed(_ key: FeedKey, from source: Oracle) {
     guard !tables.feeds.contains(key) else { return }
     // A feed without a round gets here again with each of its instruments, so its other records may have been copied before.
-    if let record = source.tables.feeds[key] { tables.feeds.load(record, for: key) }
+    if let record = source.tables.feeds[key] {
+      tables.feeds.load(record, for: key)
+      tables.keeper.copy(key, from: source.tables.keeper)
+    }
     if let record = source.tables.surfaces[key], !tables.surfaces.contains(key) {
       tables.surfaces.load(record, for: key)
     }

@@ -10,6 +10,7 @@
 //   *in doubt* (Y5). The other index rounds are *trusted*, and are kept for the settlement price. Before version 3, rounds in
 //   doubt are kept as well.
 // - The *grace* is the time after an outage of an index in which traders can repair their accounts before liquidation resumes.
+// - An expiry for which the validators report nothing is *carried*: its last trusted surface moves with the index (CARRY-2).
 // - A shard has no observations of its own. It adopts the rounds that its *anchor*, the network above it, has completed.
 //
 // What it touches
@@ -19,7 +20,8 @@
 //
 // Invariants
 //
-// 1. The rounds of a feed only ascend, and so do those of one validator's observations of it.
+// 1. The rounds of a feed only ascend, and so do those of one validator's observations of it. Only a carried record repeats the
+//    round before it.
 // 2. `trustedRounds` lists the keys of the history table, by underlying and ascending. It is derived, and never stored.
 // 3. Storing the smile of an expiry removes its SVI slice.
 // 4. Every observed feed has been examined by the end of the block.
@@ -56,12 +58,14 @@ public struct Oracle: StateTables {
     public internal(set) var ranges: Table<FeedKey, RangeRecord> = Table(id: TableID(54))
     /// The gaps between index rounds, and the margin add-on that follows from them. Tables 59 to 61.
     public internal(set) var outages: OutageMonitor = OutageMonitor()
+    /// The surfaces that are carried when the validators report none. Tables 110 and 111.
+    var keeper: SurfaceKeeper = SurfaceKeeper()
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(&feeds), visitor.list(&observations), visitor.list(&history), visitor.list(&graces),
         visitor.list(&anchorHistories), visitor.list(&surfaces), visitor.list(&smiles), visitor.list(&ranges),
-        visitor.list(&outages)
+        visitor.list(&outages), visitor.list(&keeper)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }

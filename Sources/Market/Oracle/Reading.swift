@@ -49,6 +49,7 @@ extension Oracle {
     var source = MarkSource(feed, risk: rulebook.terms.risk, range: range, rules: rulebook.rules)
     source.smile = tables.smiles[key]
     source.slice = tables.surfaces[key]
+    source.origin = origin(of: feed, of: key, under: rulebook)
     return source
   }
 
@@ -58,13 +59,16 @@ extension Oracle {
     var feeds: [FeedView] = []
     for key in tables.feeds.sortedKeys().sorted(by: { $0.precedes($1) }) {
       guard let record = tables.feeds[key], Int(key.underlying) < underlyings.count else { continue }
-      feeds.append(
+      var view =
         FeedView(
           underlying: underlyings[Int(key.underlying)].symbol, expiry: key.expiry, round: record.round,
           time: record.time, price: record.price, volatilities: record.volatilities, confidence: record.confidence,
           slice: tables.surfaces[key], smile: tables.smiles[key],
           priceRange: priceRange(key.underlying, under: rulebook.terms),
-          nextPriceRange: nextPriceRange(key.underlying, under: rulebook.terms)))
+          nextPriceRange: nextPriceRange(key.underlying, under: rulebook.terms))
+      view.origin = origin(of: record, of: key, under: rulebook)
+      view.observedAt -= record.carriedFor(under: rulebook)
+      feeds.append(view)
     }
     return OracleView(round: rulebook.round(at: now), marketTime: rulebook.marketTime(at: now), feeds: feeds)
   }

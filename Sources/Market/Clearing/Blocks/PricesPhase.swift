@@ -59,8 +59,15 @@ extension ClearingHouse {
   private mutating func completeRounds() {
     guard market.oracle.hasObservedFeeds else { return }
     let context = roundContext
+    var underlyings: Set<UnderlyingID> = []
     for feed in market.oracle.takeObservedFeeds() {
-      if let round = market.oracle.completeRound(of: feed, context, under: market.rulebook) { publish(round) }
+      guard let round = market.oracle.completeRound(of: feed, context, under: market.rulebook) else { continue }
+      publish(round)
+      underlyings.insert(feed.underlying)
+    }
+    // Only now is it known which expiries have got no round of their own (CARRY-2).
+    for expiry in context.expiries where underlyings.contains(expiry.underlying) {
+      if let round = market.oracle.carrySurface(of: expiry, context, under: market.rulebook) { publish(round) }
     }
   }
 

@@ -38,7 +38,7 @@ public struct TermPrices: Hashable, Sendable {
   public var isFresh: Bool
   /// Whether they permit a hedge, which they also do in the grace after an outage.
   public var allowsTrading: Bool
-  /// Y4: an option among the series stands on a degraded surface.
+  /// Y4: an option among the series stands on a degraded surface, other than one that is merely carried (CARRY-3).
   public var isDegraded: Bool
   /// HALT-10: a series is halted, or a measure restricts the underlying.
   public var isSuspended: Bool = false
@@ -77,7 +77,7 @@ extension ClearingHouse {
       }
       if !market.permits(.irreversible, standing) { prices.isFresh = false }
       if !market.permits(.trade, standing) { prices.allowsTrading = false }
-      if market.marks[number].isDegraded { prices.isDegraded = true }
+      if !market.marks[number].hasSurfaceForBooks { prices.isDegraded = true }
       if isSuspended(number) { prices.isSuspended = true }
       prices.series.append(risk(of: number, mark: mark))
     }
@@ -149,7 +149,7 @@ extension HousePort {
       else { return false }
       // Their order differs after a restart.
       return group.instruments.contains {
-        !portfolios.marks[$0].isDegraded && !house.isSuspended($0)
+        portfolios.marks[$0].hasSurfaceForBooks && !house.isSuspended($0)
           && market.pricesPermit(.irreversible, for: portfolios.marks[$0].id)
       }
     }

@@ -171,8 +171,9 @@ public struct OrderRecord: TableRecord {
 
 /// Prices of one feed: the index, or forward and volatilities of an expiry.
 public struct FeedRecord: TableRecord {
+  /// The latest round that a quorum has reported.
   public var round: Round
-  /// Real time that the freshness is counted from.
+  /// Real time that the freshness is counted from. It is after the start of `round` only if the surface is carried (CARRY-2).
   public var time: Timestamp
   /// Market time of the prices.
   public var marketTime: Timestamp

@@ -427,6 +427,10 @@ public struct FeedView: Hashable, Sendable {
   /// Z4: of an index, in force and from the next round that counts on, in 1e-6.
   public var priceRange: Int64
   public var nextPriceRange: Int64
+  /// Whether an expiry's prices were observed or are carried. An index is always observed.
+  public package(set) var origin: SurfaceOrigin = .observed
+  /// The real time at which the validators last reported this feed. It is earlier than `time` only while a surface is carried.
+  public package(set) var observedAt: Timestamp
 
   /// The version 1 slice, or the one nearest to `smile`, which is fitted on each call. Nil where surfaces are not checked.
   public var surface: SurfaceRecord? { smile?.approximation(round: round) ?? slice }
@@ -446,6 +450,7 @@ public struct FeedView: Hashable, Sendable {
     self.smile = smile
     self.priceRange = priceRange
     self.nextPriceRange = nextPriceRange
+    observedAt = time
   }
 }
 

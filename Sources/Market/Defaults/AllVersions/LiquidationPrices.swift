@@ -23,6 +23,12 @@ extension MarketState {
     protectsBystanders && isInGrace(marks[number].id.underlying)
   }
 
+  /// Whether it is an option on carried volatilities. Its mark may miss a spike, so the house tears it up only for an account that
+  /// is about to be in debt (CARRY-5).
+  func avoidsTearUp(of number: InstrumentIndex) -> Bool {
+    marks[number].origin.isCarried && !Mutant.has(.carriedOptionTornUpEarly)
+  }
+
   /// The rounds that mark an account's positions. An event names them so that anybody can audit the decision (LIQ-3).
   func priceReferences(of account: AccountIndex) -> [PriceReference] {
     var keys: [FeedKey] = []

@@ -100,6 +100,11 @@ struct FirmAccount {
 
   var isInGrace: Bool { inGrace != 0 }
 
+  /// Whether it still holds an option that is torn up only below the stop level (CARRY-5).
+  func holdsCarriedOption(in market: MarketState) -> Bool {
+    usable.contains { market.avoidsTearUp(of: $0) && market.portfolios.held(account, $0) != 0 }
+  }
+
   /// The account as the house sees it above its stop level. There it neither counts the margin of an underlying whose grace is
   /// running, nor sells any of it, so that the trader has time to act (STOP-10).
   func outsideGraces(in market: MarketState) -> FirmAccount {

@@ -26,8 +26,9 @@ extension StopRules {
     let mustClose = sale.goal == .flat
     for attempt in 1...packagesMax {
       let cover = firm.cover(in: &market)
-      let isInBreach = firm.mustStop(cover) || (cause == .victim && cover.isBelowMaintenance)
-      guard mustClose || isInBreach else { break }
+      // A victim with carried options is left to the turns above the stop level, which tear up nothing (CARRY-5).
+      let isUncuredVictim = cause == .victim && cover.isBelowMaintenance && !firm.holdsCarriedOption(in: market)
+      guard mustClose || firm.mustStop(cover) || isUncuredVictim else { break }
       let isWhole = attempt == packagesMax || mustClose || cover.equity <= 0
       closePackage(
         of: &sale, isWhole: isWhole, holders: &holders, budget: &defaults.budget, trading: &trading, in: &market)

@@ -121,7 +121,8 @@ struct Unwinding {
     }
   }
 
-  /// Offers the lots to the book, and tears up the rest.
+  /// Offers the lots to the book, and tears up the rest. Of carried options it tears up only the matching legs of riskless
+  /// positions, whose value together depends on no volatility (CARRY-5).
   private mutating func close(
     _ leg: Portfolios.Lots, in sale: inout ForcedSale, holders: inout HolderQueues, budget: inout DefaultBudget,
     trading: inout Trading, in market: inout MarketState
@@ -129,7 +130,7 @@ struct Unwinding {
     if !isAnnounced { StopRules.announce(.tearUp, of: firm, reward: 0, in: &market) }
     isAnnounced = true
     let unsold = sale.sellBeforeTearUp(leg.lots, of: leg.of, budget: &budget, trading: &trading, in: &market)
-    guard unsold > 0 else { return }
+    guard unsold > 0, sale.cause == .matching || !market.avoidsTearUp(of: leg.of) else { return }
     holders.tearUp(unsold, of: leg.of, for: firm.account, budget: &budget, trading: &trading, in: &market)
   }
 }

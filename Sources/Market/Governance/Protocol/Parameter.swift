@@ -18,6 +18,7 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
   case sealingFeeMicros = 22
   case fallback = 30
   case marginNoticeSeconds = 40
+  case surfaceCarrySeconds = 50
 
   /// What a parameter means and which values it takes.
   public struct Terms: Sendable {
@@ -67,6 +68,10 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
       Terms(
         summary: "Time from an upgrade until its maintenance margin and stop level apply, in seconds.",
         range: 1...2_592_000, initial: 86_400, since: 3)
+    case .surfaceCarrySeconds:
+      Terms(
+        summary: "How long new option risk is accepted on a carried surface, in seconds.", range: 0...604_800,
+        initial: 21_600, since: 5)
     }
   }
 

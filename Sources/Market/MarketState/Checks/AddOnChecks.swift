@@ -1,7 +1,7 @@
 // Margin that new risk needs beyond the initial margin. Neither kind causes a margin call.
 //
 // The *outage add-on* follows from how long prices have been missing lately (DSR-7). The *reserve* is a quarter of the
-// initial margin, and is needed where a volatility surface has failed its checks (Y4).
+// initial margin, and is needed where a volatility surface has failed its checks (Y4) or is carried (CARRY-3).
 
 import Primitives
 
@@ -48,9 +48,26 @@ extension MarketState {
 
   // MARK: The reserve
 
-  /// Whether equity is enough for more risk in one instrument. A fully collateralised account needs no surface.
+  /// Whether equity is enough for more risk in one instrument. A fully collateralised account needs no surface. For any other,
+  /// no equity is enough once a carried surface is overdue (CARRY-4).
   public func hasReserve(_ requirement: Requirement, _ instrument: InstrumentIndex, _ account: AccountIndex) -> Bool {
-    !marks[instrument].isDegraded || portfolios.isCollateralised(account) || requirement.coversReserve
+    guard marks[instrument].isDegraded, !portfolios.isCollateralised(account) else { return true }
+    return requirement.coversReserve && marks[instrument].origin != .overdue
+  }
+
+  /// Whether an order needs no reserve, because its surface is carried and it adds no risk. A failed check passes within seconds,
+  /// but a surface can be carried for hours, and traders have to be able to hedge meanwhile (CARRY-3).
+  public mutating func hedgesOnCarriedSurface(_ order: Hypothesis, of account: AccountIndex) -> Bool {
+    marks[order.instrument].origin.isCarried && !increasesRisk(order, of: account)
+  }
+
+  /// After a trade off the book in an option whose surface is carried, refuses a party that has taken on risk without the reserve.
+  public mutating func requireReserve(of parties: [MarginBefore], in instrument: InstrumentIndex) throws(Rejection) {
+    for party in parties {
+      let after = portfolios.requirement(party.account)
+      guard after.initialWithAddOn > party.requirement.initialWithAddOn else { continue }
+      guard hasReserve(after, instrument, party.account) else { throw Rejection(.degradedSurface) }
+    }
   }
 
   /// The same for an action that takes money or positions away, judged by all that the account holds and orders.

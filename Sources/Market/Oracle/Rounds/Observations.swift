@@ -92,6 +92,7 @@ extension Oracle {
     tables.feeds.remove(key)
     tables.surfaces.remove(key)
     tables.smiles.remove(key)
+    tables.keeper.drop(key)
     for index in 0..<validators {
       tables.observations.remove(ObservationKey(key, ValidatorIndex(truncatingIfNeeded: index)))
     }

@@ -62,6 +62,11 @@ extension Oracle {
 
     let median = Self.median(observations.map(\.price))
     let record = Self.record(ofRound: round, key, from: observations, median: median, under: rulebook, at: context.now)
+    // A validator that returns can complete a round from long ago. The carried prices are better than that (CARRY-2).
+    let overtakenAfter = Int64(Self.carriedAfterRounds) * Limits.roundLength
+    if rulebook.rules.carriesSurfaces, let last = tables.feeds[key], last.time - record.time >= overtakenAfter {
+      return nil
+    }
     var completed = adopt(record, of: key, unroundedPrice: median, history: nil, context, under: rulebook)
     if key.isIndex {
       // A validator's distance from the index is measured before the index is rounded (COIN-1).
@@ -119,7 +124,10 @@ extension Oracle {
     under rulebook: Rulebook
   ) -> CompletedRound {
     let previous = tables.feeds[key]
-    invariant(previous.map { $0.round < record.round } ?? true, "the rounds of a feed went backwards")
+    if let previous {
+      let carriesOn = rulebook.rules.carriesSurfaces && !key.isIndex && previous.round == record.round
+      invariant(previous.round < record.round || carriesOn, "the rounds of a feed went backwards")
+    }
     let anchorHistory = history?.index(of: key.underlying)
     if key.isIndex {
       // A round in doubt is no part of a settlement price (DOUBT-5).
@@ -134,6 +142,7 @@ extension Oracle {
       }
     }
     tables.feeds.put(record, for: key)
+    judgeAge(of: record, of: key, under: rulebook)
     fitSurface(of: key, to: record, following: history, expiries: context.expiries, under: rulebook)
     return CompletedRound(key: key, record: record, previous: previous, anchorAddOn: anchorHistory?.addOn)
   }

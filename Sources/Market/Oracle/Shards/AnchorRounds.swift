@@ -44,7 +44,11 @@ extension Oracle {
   public mutating func adoptAnchorRound(
     _ proven: FeedRecord, of key: FeedKey, history: PriceHistory?, _ context: RoundContext, under rulebook: Rulebook
   ) -> CompletedRound? {
-    if let last = tables.feeds[key], last.round >= proven.round { return nil }
+    if let last = tables.feeds[key], last.round >= proven.round {
+      // The anchor's carried prices repeat the last observed round, and only their time moves on (CARRY-6).
+      let isCarried = !key.isIndex && proven.carriedFor(under: rulebook) > 0
+      guard isCarried, proven.round == last.round, proven.time > last.time else { return nil }
+    }
     guard Self.isUsable(proven, of: key, context, under: rulebook) else { return nil }
     let anchorTime = max(proven.time, rulebook.genesis.time)
     var record = proven

@@ -34,8 +34,7 @@ extension Oracle {
     guard let medians = Smile(feed.volatilities) else { return }
     // The first round after the upgrade from version 1 is compared with the slice (SURF-6).
     let previous = tables.smiles[key] ?? tables.surfaces[key].flatMap { SmileRecord($0, left: timeLeft) }
-    let rules = rulebook.rules
-    let earlier = confirmedSmile(before: key, asOf: feed, expiries: expiries, under: rules)
+    let earlier = confirmedSmile(before: key, asOf: feed, expiries: expiries, under: rulebook)
     let checks = ArbitrageChecks(nanoseconds: timeLeft, earlier: earlier)
     let smile = SmileRecord(
       medians: medians, previous: previous, checks: checks, jumpLimit: rulebook.terms.risk.surfaceMove)
@@ -48,14 +47,16 @@ extension Oracle {
   }
 
   /// The smile that the calendar check compares with: that of the nearest earlier expiry which is fresh and confirmed. Any other
-  /// might lift this one to a wrong level (SURF-2).
+  /// might lift this one to a wrong level (SURF-2). For the same reason, a carried smile never lifts an observed one.
   private func confirmedSmile(
-    before key: FeedKey, asOf feed: FeedRecord, expiries: [FeedKey], under rules: ProtocolRules
+    before key: FeedKey, asOf feed: FeedRecord, expiries: [FeedKey], under rulebook: Rulebook
   ) -> ArbitrageChecks.Earlier? {
+    let isObserved = feed.carriedFor(under: rulebook) == 0
     for earlier in expiries.reversed() where earlier.underlying == key.underlying && earlier.expiry < key.expiry {
       guard let record = tables.smiles[earlier], record.fault != .jump, let standing = standing(ofFeed: earlier),
-        standing.permits(.trade, at: feed.time, under: rules)
+        standing.permits(.trade, at: feed.time, under: rulebook.rules)
       else { continue }
+      if isObserved, tables.feeds[earlier]?.carriedFor(under: rulebook) != 0 { continue }
       return ArbitrageChecks.Earlier(smile: record.smile, nanoseconds: earlier.expiry - feed.marketTime)
     }
     return nil

@@ -18,11 +18,15 @@ public struct LiveInstrument: Sendable {
   public var forecast: SettlementForecast?
   /// Y4, of an option or of a leg.
   public var isDegraded: Bool = false
+  /// Where the volatilities of an option, or of a combo's oldest leg, come from. A future needs none, and counts as observed.
+  public var origin: SurfaceOrigin = .observed
   /// Of the round that it is marked on.
   var standing: PriceStanding?
 
   @inlinable public var kind: InstrumentKind { id.kind ?? .future }
   @inlinable public var underlying: Int { Int(id.underlying) }
+  /// Whether a private book can be valued on its surface. A carried one will do until it is overdue (CARRY-3).
+  public var hasSurfaceForBooks: Bool { !isDegraded || origin == .carried }
   /// Contracts in one of it: more than one for a combo.
   @inlinable public var weight: Int64 { combo?.weight ?? 1 }
   /// Per contract.

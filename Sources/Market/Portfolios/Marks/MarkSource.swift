@@ -10,6 +10,7 @@ public struct MarkSource: Equatable, Sendable {
   let rules: ProtocolRules
   public var smile: SmileRecord?
   public var slice: SurfaceRecord?
+  public var origin: SurfaceOrigin = .observed
   /// MARK-1, with the index round and the least number of rounds that it was derived for.
   public var forecast: SettlementForecast?
   public var forecastIndex: FeedRecord?
@@ -24,7 +25,8 @@ public struct MarkSource: Equatable, Sendable {
   public func market(expiry: Timestamp) -> ExpiryMarket {
     let curve = VolatilityCurve(medians: feed.volatilities, smile: smile, slice: slice, rules: rules)
     return ExpiryMarket(
-      feed, expiry: expiry, risk: risk, range: range, curve: curve, forecast: forecast, movingShare: movingShare)
+      feed, expiry: expiry, risk: risk, range: range, curve: curve, origin: origin, forecast: forecast,
+      movingShare: movingShare)
   }
 }
 

@@ -167,7 +167,8 @@ public struct Marks: Sendable {
       let value = lots.mark(number, id, isOption ? prices : nil, market: market)
       instruments[number.offset] = LiveInstrument(
         id: id, slot: slot, combo: nil, mark: value.mark, delta: value.delta, vega: value.vega,
-        forecast: market.forecast, isDegraded: isOption && market.isDegraded, standing: market.standing)
+        forecast: market.forecast, isDegraded: isOption && market.isDegraded,
+        origin: isOption ? market.origin : .observed, standing: market.standing)
     }
   }
 
@@ -179,6 +180,7 @@ public struct Marks: Sendable {
       sum.mark = sum.mark.flatMap { before in self[leg].mark.map { before + ratio * $0 } }
       (sum.delta, sum.vega) = (sum.delta + ratio * self[leg].delta, sum.vega + ratio * self[leg].vega)
       sum.isDegraded = sum.isDegraded || self[leg].isDegraded
+      if sum.origin != .overdue, self[leg].origin.isCarried { sum.origin = self[leg].origin }
     }
     instruments[number.offset] = sum
     lots.mark(combo: number, sum.id, combo, at: sum.mark ?? 0)

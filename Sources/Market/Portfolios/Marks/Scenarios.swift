@@ -35,6 +35,7 @@ public struct ExpiryMarket: Sendable {
   let standing: PriceStanding
   /// Y4.
   let isDegraded: Bool
+  let origin: SurfaceOrigin
   /// Z3: part of a long option's value that is no collateral, in 1e-6.
   let haircut: Int64
 
@@ -49,7 +50,7 @@ public struct ExpiryMarket: Sendable {
 
   init(
     _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, curve: VolatilityCurve,
-    forecast: SettlementForecast?, movingShare: Int64?
+    origin: SurfaceOrigin, forecast: SettlementForecast?, movingShare: Int64?
   ) {
     (self.forecast, standing) = (forecast, PriceStanding(time: feed.time, isInDoubt: feed.isInDoubt))
     forward = forecast?.price ?? feed.price
@@ -70,9 +71,10 @@ public struct ExpiryMarket: Sendable {
     shock = VolatilityShock(nanoseconds: horizon)
     tilt = SurfaceTilt(nanoseconds: horizon, shock: shock, skew: risk.skew, term: risk.term)
     self.curve = curve
-    isDegraded = curve.fault != .none
+    self.origin = origin
+    isDegraded = curve.fault != .none || origin.isCarried && !Mutant.has(.carriedSurfaceNeedsNoReserve)
     // A jump only waits for a second round that says the same.
-    let isInDoubt = isDegraded && curve.fault != .jump || feed.isInDoubt
+    let isInDoubt = curve.fault != .none && curve.fault != .jump || feed.isInDoubt
     haircut = isInDoubt && remaining <= Limits.settlementWindow ? 1_000_000 : risk.haircut
     for slot in 0..<Self.gapSlots.upperBound {
       let (move, weight) = Self.move(slot, range: range)

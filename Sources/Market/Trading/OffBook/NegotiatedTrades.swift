@@ -36,16 +36,21 @@ extension Trading {
       var parts: [NegotiatedPart] = []
       var margins: [MarginBefore] = []
       var check = SolvencyCheck()
+      let carriedLegs = package.legs.map(\.number).filter { market.marks[$0].origin.isCarried }
+      var marginsForReserve: [MarginBefore] = []
       market.noteMargin(of: account, in: &margins)
+      if !carriedLegs.isEmpty { market.noteMargin(of: account, in: &marginsForReserve, always: true) }
       market.include(account, in: &check)
       for use in uses {
         let maker = try admitQuote(use, for: package, taker: account, in: &market)
         parties.append(maker)
         market.noteMargin(of: maker, in: &margins)
+        if !carriedLegs.isEmpty { market.noteMargin(of: maker, in: &marginsForReserve, always: true) }
         market.include(maker, in: &check)
         parts.append(try executeQuote(use, for: package, taker: account, maker: maker, in: &market))
       }
       try requireMargin(of: parties, after: package, check, in: &market)
+      for leg in carriedLegs { try market.requireReserve(of: marginsForReserve, in: leg) }
       try market.requireOutageAddOn(of: margins)
       let event = NegotiatedTradeEvent(
         taker: market.portfolios[account].id, takerSide: first.side.opposite, legs: first.legs, parts: parts)
@@ -184,8 +189,11 @@ extension Trading {
     }
   }
 
+  /// It leaves out carried surfaces, on which only a party that takes on risk needs the reserve (CARRY-3).
   private func firstDegradedLeg(of package: Package, in market: MarketState) -> InstrumentIndex? {
-    for leg in package.legs where market.marks[leg.number].isDegraded { return leg.number }
+    for leg in package.legs where market.marks[leg.number].isDegraded && !market.marks[leg.number].origin.isCarried {
+      return leg.number
+    }
     return nil
   }
 }

@@ -31,8 +31,11 @@ extension Trading {
     let parties = [sender, receiver]
     var margins: [MarginBefore] = []
     var check = SolvencyCheck()
+    let overdueLeg = Self.firstOverdueLeg(of: transfer, in: market)
+    var marginsForReserve: [MarginBefore] = []
     for party in parties {
       market.noteMargin(of: party, in: &margins)
+      if overdueLeg != nil { market.noteMargin(of: party, in: &marginsForReserve, always: true) }
       market.include(party, in: &check)
     }
     let point = savepoint(in: &market)
@@ -47,6 +50,7 @@ extension Trading {
         let requirement = market.portfolios.requirement(party)
         guard market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
       }
+      if let overdueLeg { try market.requireReserve(of: marginsForReserve, in: overdueLeg) }
       try market.requireOutageAddOn(of: margins, payer: payer)
       let event = PositionTransferEvent(
         from: market.portfolios[sender].id, to: transfer.account,
@@ -77,6 +81,16 @@ extension Trading {
     market.portfolios.move(senderFee, from: sender, to: .fees)
     market.portfolios.move(receiverFee, from: receiver, to: .fees)
     return (senderFee, receiverFee)
+  }
+
+  /// An option on an overdue surface, in which a transfer must not give either party new risk (CARRY-4).
+  private static func firstOverdueLeg(of transfer: PositionTransfer, in market: MarketState) -> InstrumentIndex? {
+    for position in transfer.positions {
+      if let number = market.marks.numbers[position.instrument], market.marks[number].origin == .overdue {
+        return number
+      }
+    }
+    return nil
   }
 
   /// Moves a whole position, or whole lots of it, at the mark. Returns the fees of such a trade (P1).
