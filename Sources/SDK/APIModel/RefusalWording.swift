@@ -1,4 +1,4 @@
-// Words for a refusal whose code has several rules behind it.
+// Words for a refusal whose code has several rules behind it, or has gained a rule since its own words were fixed.
 //
 // The message and hint of a code never change, because verifiers recompute them from a receipt's proof. These words
 // replace them wherever nothing is to be verified.
@@ -39,7 +39,7 @@ extension BindingRule {
     case .cash: "the cash balance"
     case .initialMargin: "the initial margin"
     case .outageAddOn: "the outage add-on"
-    case .reserve: "the reserve for a degraded surface"
+    case .reserve: "the reserve for a degraded or carried surface"
     case .openGain: "a gain at prices that are not usable yet"
     case .stalePrice: "prices that are not usable now"
     case .debt: "a debt"
@@ -48,15 +48,29 @@ extension BindingRule {
   }
 }
 
+extension RejectionCode {
+  /// Why a request was refused under `rule`, and what a trader can do about it. Nil where the code's own words say that.
+  public func wording(under rule: BindingRule?) -> (message: String, hint: String)? {
+    guard self == .degradedSurface else { return rule?.wording }
+    // Its own words promise a new price soon, but a surface can be carried for hours (CARRY-3, CARRY-4).
+    return (
+      "On a degraded or carried surface, equity must exceed the initial margin by 25 %. An overdue one takes no new option risk.",
+      "Orders that reduce a position are still accepted. `novation query oracle` shows each surface; unless it is overdue, a deposit helps too."
+    )
+  }
+}
+
 extension ErrorDocument.Detail {
   init(_ code: RejectionCode, by rule: BindingRule?) {
-    let wording = rule?.wording
+    let wording = code.wording(under: rule)
     self.init(code: code.name, message: wording?.message ?? code.message, hint: wording?.hint ?? code.hint)
     self.rule = rule?.rawValue
   }
 
   fileprivate mutating func useWordsOfCode() {
-    guard rule != nil, let known = RejectionCode.allCases.first(where: { $0.name == code }) else { return }
+    guard let known = RejectionCode.allCases.first(where: { $0.name == code }),
+      rule != nil || known.wording(under: nil) != nil
+    else { return }
     message = known.message
     hint = known.hint
   }
@@ -66,7 +80,11 @@ extension ReceiptDocument {
   /// Adds the proof, and puts back the messages and hints that a verifier expects. The names of the rules stay.
   public mutating func attach(_ proof: CertificateDocument?) {
     self.proof = proof
-    guard proof != nil else { return }
+    if proof != nil { useWordsOfCodes() }
+  }
+
+  /// Puts back the messages and hints that never change, which are those of a proven receipt.
+  public mutating func useWordsOfCodes() {
     error?.useWordsOfCode()
     for index in (refused ?? []).indices { refused?[index].error.useWordsOfCode() }
   }

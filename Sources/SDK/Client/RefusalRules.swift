@@ -10,8 +10,13 @@ extension JSONValue {
   public var bindingRule: BindingRule? { self["rule"]?.string.flatMap { BindingRule(rawValue: $0) } }
 
   /// Of an error.
-  public var refusalMessage: String? { bindingRule?.wording?.message ?? self["message"]?.string }
-  var refusalHint: String? { bindingRule?.wording?.hint ?? self["hint"]?.string }
+  public var refusalMessage: String? { wording?.message ?? self["message"]?.string }
+  var refusalHint: String? { wording?.hint ?? self["hint"]?.string }
+
+  private var wording: (message: String, hint: String)? {
+    let code = RejectionCode.allCases.first { $0.name == self["code"]?.string }
+    return code?.wording(under: bindingRule) ?? bindingRule?.wording
+  }
 
   /// This proven receipt with the known rules that the node has named in its own form of it. No proof covers them, and they
   /// only explain a refusal that is proven.

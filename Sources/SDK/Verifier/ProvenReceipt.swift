@@ -52,7 +52,9 @@ enum ProvenReceipt {
       transaction: outcome.hash, height: record.height, index: UInt32(truncatingIfNeeded: index),
       stateRoot: stateRoot, outcome: outcome)
     let signed: Transaction? = try transaction(in: inclusion, at: field, hash: outcome.hash)
-    var members = JSONValue.members(of: ReceiptDocument(receipt, of: signed, underlyings: record.underlyings))
+    var document = ReceiptDocument(receipt, of: signed, underlyings: record.underlyings)
+    document.useWordsOfCodes()
+    var members = JSONValue.members(of: document)
     members["proof"] = .object((certified.expected.object ?? [:]).merging([member: inclusion]) { $1 })
     return .object(members)
   }

@@ -172,7 +172,7 @@ extension ReceiptView {
     guard let first = orders.first, orders.allSatisfy(isRefused),
       let code = RejectionCode.allCases.first(where: { $0.name == first.text("error") })
     else { return nil }
-    let wording = first.bindingRule?.wording
+    let wording = code.wording(under: first.bindingRule)
     return CommandFailure(
       .failed, "order in \(printable(first.text("instrument"))) rejected: \(wording?.message ?? code.message)",
       hint: wording?.hint)

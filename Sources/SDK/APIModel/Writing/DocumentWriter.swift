@@ -158,7 +158,7 @@ public struct DocumentWriter: ~Copyable {
   }
 
   private mutating func detail(_ code: RejectionCode, by rule: BindingRule?) {
-    let wording = rule?.wording
+    let wording = code.wording(under: rule)
     json.open("{")
     json.key("code")
     json.string(code.name)

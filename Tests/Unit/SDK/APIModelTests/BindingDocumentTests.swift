@@ -13,13 +13,15 @@ import Testing
   private let dollar: Amount = 1_000_000
   private let point: ReadPoint = ReadPoint(StatePoint(height: 1, root: .zero, consistency: .local))
 
-  private func receipt(_ status: TransactionStatus, by rule: BindingRule?) -> ReceiptDocument {
+  private func receipt(_ status: TransactionStatus, by rule: BindingRule?, code: RejectionCode = .insufficientMargin)
+    -> ReceiptDocument
+  {
     var outcome = TransactionOutcome(hash: .zero, input: 0, status: status)
-    outcome.errors = [ActionError(action: 0, code: .insufficientMargin, rule: rule)]
+    outcome.errors = [ActionError(action: 0, code: code, rule: rule)]
     outcome.orders = [
       OrderOutcome(
         action: 0, id: 0, clientID: nil, instrument: InstrumentID(raw: 0), filled: 0, remaining: 1, state: .rejected,
-        error: .insufficientMargin, rule: rule)
+        error: code, rule: rule)
     ]
     let receipt = Receipt(transaction: .zero, height: 1, index: 0, stateRoot: .zero, outcome: outcome)
     return ReceiptDocument(receipt, of: nil, underlyings: [])
@@ -34,6 +36,14 @@ import Testing
     #expect(receipt(.executed, by: .gapAllowance).refused?.map(\.error.rule) == ["gapAllowance"])
     #expect(receipt(.rejected, by: .initialMargin).error?.message == RejectionCode.insufficientMargin.message)
     #expect(!JSONText.render(receipt(.rejected, by: nil)).contains("\"rule\""))
+  }
+
+  @Test func `CARRY-4: a refusal promises no new price, but a proven one keeps its released words`() {
+    var rejected = receipt(.rejected, by: nil, code: .degradedSurface)
+    #expect(rejected.error?.message.contains("overdue") == true && rejected.error?.hint.contains("Wait") == false)
+    rejected.useWordsOfCodes()
+    #expect(rejected.error?.message == RejectionCode.degradedSurface.message)
+    #expect(rejected.error?.hint == "Wait for the next price update; orders that reduce a position are still accepted.")
   }
 
   @Test func aWhatIfAnswerHasTheVerdictAndTheLimits() throws {
