@@ -1797,7 +1797,7 @@ paths:
       x-listeners: [socket]
       tags: [writes]
       summary: "Submit feeder prices for this validator to sign, as JSON lines"
-      description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. Each line is validated separately. Lines that are malformed, unlisted, stale, early or wild (outliers) are rejected and counted. At most 1024 lines."
+      description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. It may add sources, and a surface surfaceTime, for the status and the metrics. Each line is validated separately. Lines that are malformed, unlisted, stale, early or wild (outliers) are rejected and counted. At most 1024 lines."
       requestBody:
         required: true
         content:
@@ -2576,6 +2576,11 @@ components:
           description: "Why underlyings cannot be traded, the worst first; empty while all are open. The wording may change."
           items:
             type: string
+        priceWarnings:
+          type: array
+          description: "About surfaces that are carried or overdue, and about prices for which this validator has at most one source. Absent while there are none. The wording may change."
+          items:
+            type: string
         allowanceWarnings:
           type: array
           description: "About gap allowances that permit no leverage, or are full. Absent while there are none. The wording may change."
@@ -2612,6 +2617,50 @@ components:
           description: "Those in force. Absent in the answers of 0.3.0."
           items:
             $ref: "#/components/schemas/Measure"
+        surface:
+          description: "Absent while no open expiry has a surface, and in the answers of releases before 0.5.0."
+          $ref: "#/components/schemas/SurfaceStatus"
+        feeder:
+          description: "Absent unless this node is a validator whose feeder tells, and always on the trading listener."
+          $ref: "#/components/schemas/FeederSources"
+    SurfaceStatus:
+      type: object
+      description: "The network's forwards and volatilities of one underlying."
+      required: [ageSeconds, expiries, carriedExpiries, overdueExpiries, carryLeftSeconds]
+      properties:
+        ageSeconds:
+          type: integer
+          description: "The time since a quorum last reported the expiry that has waited longest."
+        expiries:
+          type: integer
+          description: "The open expiries that have a surface."
+        carriedExpiries:
+          type: integer
+          description: "Those whose surface is carried (CARRY-2), whether or not it is overdue."
+        overdueExpiries:
+          type: integer
+          description: "Those that take no new option risk (CARRY-4)."
+        carryLeftSeconds:
+          type: [integer, "null"]
+          description: "The time until the oldest carried surface is overdue, or surfaceCarrySeconds while none is carried. Null before protocol version 5."
+    FeederSources:
+      type: object
+      description: "What this validator's feeder says about its lines of the last three seconds. Nothing checks it."
+      required: [indexSources, optionSources, surfaceAgeSeconds]
+      properties:
+        indexSources:
+          type: [array, "null"]
+          description: "The venues behind the index. Null if the feeder names none."
+          items:
+            type: string
+        optionSources:
+          type: [array, "null"]
+          description: "The live option venues. Empty while the feeder uses a chain that it has kept, and null if it does not tell."
+          items:
+            type: string
+        surfaceAgeSeconds:
+          type: [integer, "null"]
+          description: "The age of the oldest option chain behind the feeder's surfaces. Null if it does not tell."
     Measure:
       type: object
       description: "A restriction of one underlying, from protocol version 4 (spec/market/controls.md)."
@@ -4618,6 +4667,12 @@ components:
           oneOf:
             - $ref: "#/components/schemas/OracleSurface"
             - type: "null"
+        origin:
+          type: string
+          description: "observed; carried while the engine moves the last surface with the index (CARRY-2); or overdue once that takes no new option risk (CARRY-4). Absent in the answers of releases before 0.5.0."
+        observedAt:
+          description: "The real time of the round in which a quorum last reported this expiry. Absent in the answers of releases before 0.5.0."
+          $ref: "#/components/schemas/Time"
     OracleSurface:
       type: object
       required: [slice, fault]

@@ -214,6 +214,8 @@ public struct StatusDocument: Codable, Sendable {
   public var marketWarnings: [String]?
   /// About gap allowances that permit no leverage, or no more. Absent while there are none.
   public var allowanceWarnings: [String]?
+  /// About carried surfaces, and about prices that depend on one source. Absent while there are none.
+  public var priceWarnings: [String]?
   public var warnings: [String]
   /// Always "local": a node says this of itself.
   public var consistency: String
@@ -229,7 +231,7 @@ public struct StatusDocument: Codable, Sendable {
     shares: SharesDocument? = nil, safeToStop: SafeToStopDocument? = nil,
     ledger: LedgerForecast? = nil, sealing: SealingStatusDocument? = nil, fallback: FallbackDocument? = nil,
     interchain: InterchainStatus? = nil, underlyings: [UnderlyingStatus]? = nil, marketWarnings: [String]? = nil,
-    allowanceWarnings: [String]? = nil, warnings: [String], consistency: String
+    allowanceWarnings: [String]? = nil, priceWarnings: [String]? = nil, warnings: [String], consistency: String
   ) {
     self.chainId = chainId
     self.name = name
@@ -272,6 +274,7 @@ public struct StatusDocument: Codable, Sendable {
     self.underlyings = underlyings
     self.marketWarnings = marketWarnings
     self.allowanceWarnings = allowanceWarnings
+    self.priceWarnings = priceWarnings
     self.warnings = warnings
     self.consistency = consistency
   }
@@ -609,6 +612,10 @@ public struct OracleDocument: Codable, Sendable {
     public var volatilities: [String]
     /// Null where none is fitted.
     @Nullable public var surface: Surface?
+    /// observed | carried | overdue (CARRY-2, CARRY-4). Absent in the answers of releases before 0.5.0, like `observedAt`.
+    public var origin: String?
+    /// The real time of `round`, in which a quorum last reported this expiry.
+    public var observedAt: String?
   }
 
   /// w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)), total variance at k = ln(strike / forward).

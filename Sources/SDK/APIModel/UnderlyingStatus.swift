@@ -22,10 +22,14 @@ public struct UnderlyingStatus: Codable, Sendable {
   @Nullable public var warning: String?
   /// Those in force. Absent in the answers of 0.3.0.
   public var measures: [MeasureDocument]?
+  /// Absent while no open expiry has a surface, and in the answers of releases before 0.5.0.
+  public var surface: SurfaceStatus?
+  /// Absent unless this node is a validator whose feeder tells, and always on the trading listener.
+  public var feeder: FeederSources?
 
   public init(
     name: String, condition: Condition, priceAgeSeconds: Int64?, fedValidators: Int?, warning: String?,
-    measures: [MeasureDocument]? = nil
+    measures: [MeasureDocument]? = nil, surface: SurfaceStatus? = nil
   ) {
     self.name = name
     self.condition = condition
@@ -33,5 +37,6 @@ public struct UnderlyingStatus: Codable, Sendable {
     self.fedValidators = fedValidators
     self.warning = warning
     self.measures = measures
+    self.surface = surface
   }
 }

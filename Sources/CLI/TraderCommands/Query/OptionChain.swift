@@ -63,7 +63,8 @@ struct OptionChain {
   }
 
   private func slice(of options: [JSONValue], expiry: String, feed: JSONValue) -> JSONValue {
-    let forward = feed["expiries"]?.array?.first { $0.text("expiry") == expiry }?.text("forward") ?? ""
+    let prices = feed["expiries"]?.array?.first { $0.text("expiry") == expiry }
+    let forward = prices?.text("forward") ?? ""
     let left = ISO8601.parse(expiry).flatMap { end in
       ISO8601.parse(oracle.text("marketTime")).flatMap { end.subtracting($0) }
     }
@@ -84,6 +85,7 @@ struct OptionChain {
     return [
       "expiry": .string(expiry), "name": .string(Self.label(options.first) ?? ""), "forward": .string(forward),
       "days": .string(Decimal.format(nanoseconds / 864_000_000_000, scale: 2)), "rows": .array(rows),
+      "origin": prices?["origin"] ?? .null, "observedAt": prices?["observedAt"] ?? .null,
     ]
   }
 

@@ -15,6 +15,7 @@ enum OptionChainView {
     for expiry in chain["expiries"]?.array ?? [] {
       text += "\n" + style(.bold, printable(expiry.text("name")))
       text += printable("  forward \(HumanText.decimal(expiry.text("forward"))), \(expiry.text("days")) days") + "\n"
+      if let note = MarketView.carryNote(expiry) { text += style(.yellow, note) + "\n" }
       text += tables(expiry, style)
     }
     return text

@@ -339,14 +339,25 @@ enum MarketView {
     for expiry in expiries {
       let volatilities = expiry["volatilities"]?.array ?? []
       let middle = volatilities.isEmpty ? "" : volatilities[volatilities.count / 2].scalarText ?? ""
-      let fault = expiry["surface"]?.text("fault") ?? ""
-      let surface = fault.isEmpty ? "interpolated" : fault == "none" ? "fitted" : "degraded: \(fault)"
       table.add([
         plain(expiry, "expiry"), money(expiry, "forward"), TextTable.Cell(HumanText.decimal(middle)),
-        money(expiry, "confidence"), TextTable.Cell(printable(surface)),
+        money(expiry, "confidence"), TextTable.Cell(printable(surface(of: expiry))),
       ])
     }
-    return table.render(style: style)
+    let notes = expiries.compactMap(carryNote).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
+    return table.render(style: style) + notes.map { style(.yellow, $0) + "\n" }.joined()
+  }
+
+  private static func surface(of expiry: JSONValue) -> String {
+    if carryNote(expiry) != nil { return expiry.text("origin") }
+    let fault = expiry["surface"]?.text("fault") ?? ""
+    return fault.isEmpty ? "interpolated" : fault == "none" ? "fitted" : "degraded: \(fault)"
+  }
+
+  /// When an expiry's carried or overdue surface was last observed. Nil for any other.
+  static func carryNote(_ expiry: JSONValue) -> String? {
+    guard let origin = SurfaceOrigin(rawValue: expiry.text("origin")), origin.isCarried else { return nil }
+    return "\(origin.rawValue) surface, last observed \(printable(HumanText.time(expiry.text("observedAt"))))"
   }
 }
 

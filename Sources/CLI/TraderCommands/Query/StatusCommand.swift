@@ -26,7 +26,7 @@ enum StatusView {
   static func render(_ status: JSONValue, style: Style) -> String {
     var warnings = MarketWarnings(status: status).render(style)
     warnings += MeasuresInForce(status: status).with("kind", "margin").render(style)
-    for warning in ["warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
+    for warning in ["priceWarnings", "warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
     var facts = Facts()
@@ -49,6 +49,7 @@ enum StatusView {
     addTotals(status, to: &facts)
     InterchainStatusView.add(status["interchain"], to: &facts)
     facts.add("ledger", ledger(status["ledger"]))
+    addPrices(status, to: &facts)
     facts.add("market time", market(status))
     facts.add("protocol", version(status))
     facts.add("margin notice", status["marginNoticeEnd"]?.string.map { "new maintenance margin from \($0)" })
@@ -177,6 +178,14 @@ enum StatusView {
     facts.add(
       "contains", sum([("accounts", "accounts"), ("instruments", "instruments"), ("openOrders", "open orders")]))
     facts.add("views", sum([("fastFinal", "fast"), ("slowFinal", "slow"), ("viewsSkipped", "skipped")]))
+  }
+
+  /// One line for each underlying whose sources or surface the node tells.
+  private static func addPrices(_ status: JSONValue, to facts: inout Facts) {
+    for entry in status["underlyings"]?.array ?? [] {
+      guard let underlying = JSONText.parse(UnderlyingStatus.self, Array(JSONText.render(entry).utf8)) else { continue }
+      facts.add("prices", underlying.priceSummary.map { printable("\(underlying.name): \($0)") })
+    }
   }
 
   private static func market(_ status: JSONValue) -> String? {

@@ -42,7 +42,7 @@ struct TopView {
     text += MeasuresInForce(status: look.status).with("kind", "margin").render(style)
     text += head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
     // Before the market's figures, which a short screen cuts off.
-    for warning in look.status["warnings"]?.array ?? [] {
+    for warning in ["warnings", "priceWarnings"].flatMap({ look.status[$0]?.array ?? [] }) {
       text += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
     if let trouble { text += style(.red, "no response:") + " " + printable(trouble) + "\n" }

@@ -114,7 +114,7 @@ struct ReplaySession {
     if !known.instruments.isEmpty {
       voice.note(
         "the network already lists \(HumanText.count(Int64(known.instruments.count))) instruments, and those that the "
-          + "data lack get no prices; for a clean replay, create the devnet with --no-instruments")
+          + "data lack get no new surfaces; for a clean replay, create the devnet with --no-instruments")
     }
     let deposits = takers.dropFirst(2).map { taker in
       Action.deposit(

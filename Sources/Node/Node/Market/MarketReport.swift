@@ -30,9 +30,8 @@ public struct MarketReport: Sendable {
     var explanation: String = ""
 
     func headline(about symbols: [String]) -> String {
-      let names = [symbols.dropLast().joined(separator: ", "), symbols.last ?? ""].filter { !$0.isEmpty }
       let verb = condition == .unknown ? "may be" : symbols.count == 1 ? "is" : "are"
-      return "\(names.joined(separator: " and ")) \(verb) \(state): \(symptom)"
+      return "\(MarketReport.list(symbols)) \(verb) \(state): \(symptom)"
     }
 
     func sentence(about symbols: [String]) -> String { headline(about: symbols) + explanation }
@@ -85,7 +84,8 @@ public struct MarketReport: Sendable {
     return UnderlyingStatus(
       name: survey.symbol, condition: isRestricted ? .halted : trouble?.condition ?? .open,
       priceAgeSeconds: survey.age.map { $0 / Duration64.second }, fedValidators: fed,
-      warning: sentences.isEmpty ? nil : sentences.joined(separator: ". "), measures: survey.measures)
+      warning: sentences.isEmpty ? nil : sentences.joined(separator: ". "), measures: survey.measures,
+      surface: survey.surface)
   }
 
   private static func trouble(_ survey: UnderlyingSurvey, lasted: Int64, _ source: Source, _ sight: Sight) -> Trouble? {
@@ -127,6 +127,11 @@ public struct MarketReport: Sendable {
     if survey.fed < quorum { return accepted + fed + " (\(quorum) needed); check the feeders" }
     return accepted + fed
       + (survey.condition == .disputed ? "; compare the feeders' venues" : ", but late; check their clocks and links")
+  }
+
+  /// For example, "BTC, ETH and SOL".
+  static func list(_ symbols: [String]) -> String {
+    [symbols.dropLast().joined(separator: ", "), symbols.last ?? ""].filter { !$0.isEmpty }.joined(separator: " and ")
   }
 
   /// In whole seconds, and at least one.

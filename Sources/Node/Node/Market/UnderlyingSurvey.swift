@@ -34,6 +34,8 @@ struct UnderlyingSurvey {
   private(set) var acceptsReducing: Bool = true
   /// Validators whose observation of that price could still count in a round (rule 17).
   private(set) var fed: Int = 0
+  /// A carried surface is as fresh as its index (CARRY-2), so `condition` does not show it.
+  private(set) var surface: SurfaceStatus?
 
   /// Whether nothing, or no option, takes new risk.
   var isClosed: Bool {
@@ -51,10 +53,15 @@ struct UnderlyingSurvey {
       if id.kind != .future || listed[place].byExpiry[id.expiry] == nil { listed[place].byExpiry[id.expiry] = id }
       if record.state != .halted, record.state != .cancelOnly { listed[place].isAnyAdmitted = true }
     }
+    let feeds = clearing.oracle().feeds
+    let carrySeconds = clearing.rules.carriesSurfaces ? clearing.parameter(.surfaceCarrySeconds) : nil
     var surveys: [UnderlyingSurvey] = []
     for (place, symbol) in symbols.enumerated() {
-      surveys.append(
-        UnderlyingSurvey(symbol, UnderlyingID(truncatingIfNeeded: place), listed[place], in: clearing, at: now))
+      var survey = UnderlyingSurvey(
+        symbol, UnderlyingID(truncatingIfNeeded: place), listed[place], in: clearing, at: now)
+      let surfaces = feeds.filter { $0.underlying == symbol && listed[place].byExpiry[$0.expiry] != nil }
+      survey.surface = PriceReport.surface(of: surfaces, carrySeconds: carrySeconds, now: now)
+      surveys.append(survey)
     }
     return surveys
   }

@@ -31,10 +31,11 @@ public struct FeedJudge: Sendable {
 
   /// - Parameters:
   ///   - reference: what the network completed last of this feed.
+  ///   - observedAt: when a quorum last reported the feed, if that was before the time of `reference` (CARRY-2).
   ///   - isListed: whether the network has use for the feed.
   /// Bounded: only listed feeds are remembered, and `forget` drops those that are no longer listed.
   public mutating func take(
-    _ quote: TimedQuote, reference: FeedRecord?, isListed: Bool, now: Timestamp
+    _ quote: TimedQuote, reference: FeedRecord?, observedAt: Timestamp? = nil, isListed: Bool, now: Timestamp
   ) throws(ObservationRefusal) {
     guard isListed else { throw .init(.unlisted, "nothing is listed with expiry \(ISO8601.format(quote.feed.expiry))") }
     let age = now.subtracting(quote.time) ?? .max
@@ -54,7 +55,7 @@ public struct FeedJudge: Sendable {
     }
     defer { states[quote.feed] = state }
     if let fault = Self.rangeFault(quote.price, quote.volatilities) { throw .init(.wild, fault) }
-    let known = Self.reference(state.last, reference, now: now)
+    let known = Self.reference(state.last, reference, observedAt: observedAt, now: now)
     if let known, !Self.isNear(quote, known, Self.jumpMax, Self.volatilityJumpMax), !Self.confirms(quote, &state) {
       throw .init(
         .wild,
@@ -82,10 +83,16 @@ public struct FeedJudge: Sendable {
   }
 
   /// The network's word before the feeder's own.
-  private static func reference(_ last: TimedQuote?, _ record: FeedRecord?, now: Timestamp) -> Known? {
-    if let record, now - record.time <= memory { return Known(price: record.price, volatilities: record.volatilities) }
-    guard let last, now - last.time <= memory else { return nil }
-    return Known(price: last.price, volatilities: last.volatilities)
+  ///
+  /// A carried forward follows the live index, so it stays a reference. Carried volatilities lapse like any old price. Otherwise a
+  /// feeder that returns in a crisis, with volatilities that are far higher and still moving, could never confirm them.
+  private static func reference(_ last: TimedQuote?, _ record: FeedRecord?, observedAt: Timestamp?, now: Timestamp)
+    -> Known?
+  {
+    let own = last.flatMap { now - $0.time <= memory ? Known(price: $0.price, volatilities: $0.volatilities) : nil }
+    guard let record, now - record.time <= memory else { return own }
+    let isRecent = now - (observedAt ?? record.time) <= memory
+    return Known(price: record.price, volatilities: isRecent ? record.volatilities : own?.volatilities ?? [])
   }
 
   /// The bounds of the engine, which refuses the whole observation beyond them.

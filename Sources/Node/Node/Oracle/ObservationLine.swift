@@ -1,5 +1,5 @@
 // One line of a price feeder: `{"underlying","price","time"}`, or `{"underlying","expiry","forward","volatilities","time"}`
-// for the surface of an expiry.
+// for the surface of an expiry. `sources` and `surfaceTime` are advisory, so no value of theirs gets a line refused.
 
 public import APIModel
 public import Clearing
@@ -26,12 +26,21 @@ public struct TimedQuote: Equatable, Sendable {
   /// Empty for the index.
   public var volatilities: [Int64]
   public var time: Timestamp
+  /// The venues that the feeder names for the index, or the option venues that it has live. Nil if it does not tell.
+  public var sources: [String]?
+  /// When the feeder asked for the newest option chain behind a surface. Nil if it does not tell.
+  public var surfaceTime: Timestamp?
 
-  public init(feed: FeedKey, price: Price, volatilities: [Int64], time: Timestamp) {
+  public init(
+    feed: FeedKey, price: Price, volatilities: [Int64], time: Timestamp, sources: [String]? = nil,
+    surfaceTime: Timestamp? = nil
+  ) {
     self.feed = feed
     self.price = price
     self.volatilities = volatilities
     self.time = time
+    self.sources = sources
+    self.surfaceTime = surfaceTime
   }
 }
 
@@ -49,7 +58,7 @@ public enum ObservationLine {
     guard let time = line["time"].flatMap(instant) else {
       throw malformed("time is missing, or neither ISO 8601 nor a number of seconds or milliseconds since 1970")
     }
-    guard surfaceKeys.allSatisfy({ line[$0] == nil }) else { return try surface(line, subject, time) }
+    if line.isSurface { return try surface(line, subject, time) }
     // Other keys are the feeder's own, but a forward must not pass for the index because of a misspelling.
     for key in line.members.keys.sorted() where line[key] != nil {
       let isList: Bool = line[key]?.array != nil
@@ -59,13 +68,15 @@ public enum ObservationLine {
     }
     return TimedQuote(
       feed: FeedKey(subject.underlying), price: try positive(line["price"], "price", parse: subject.price),
-      volatilities: [], time: time)
+      volatilities: [], time: time, sources: line.sources)
   }
 
   /// The keys whose values `parse` does not read.
   public static func unusedKeys(in bytes: [UInt8]) -> [String] {
     guard let line = try? Fields(bytes) else { return [] }
-    let used = ["underlying", "time"] + (surfaceKeys.contains { line[$0] != nil } ? surfaceKeys : ["price"])
+    var used = ["underlying", "time"] + (line.isSurface ? surfaceKeys : ["price"])
+    if line.sources != nil { used.append("sources") }
+    if line.surfaceTime != nil { used.append("surfaceTime") }
     return line.members.keys.filter { line[$0] != nil && !used.contains($0) }.sorted()
   }
 
@@ -88,6 +99,16 @@ public enum ObservationLine {
     }
 
     subscript(name: String) -> JSONValue? { members[name] == .null ? nil : members[name] }
+
+    var isSurface: Bool { surfaceKeys.contains { self[$0] != nil } }
+
+    /// A surface can outlive its venues, but an index cannot. So an empty list means something only for a surface.
+    var sources: [String]? {
+      guard let names = self["sources"]?.string.flatMap(SourceNames.parse) else { return nil }
+      return isSurface || !names.isEmpty ? names : nil
+    }
+
+    var surfaceTime: Timestamp? { isSurface ? self["surfaceTime"].flatMap(instant) : nil }
   }
 
   private static func surface(
@@ -102,7 +123,7 @@ public enum ObservationLine {
     return TimedQuote(
       feed: FeedKey(subject.underlying, expiry), price: try positive(line["forward"], "forward", parse: subject.price),
       volatilities: try volatilities(list),
-      time: time)
+      time: time, sources: line.sources, surfaceTime: line.surfaceTime)
   }
 
   private static func malformed(_ message: String) -> ObservationRefusal { .init(.malformed, message) }

@@ -121,8 +121,9 @@ public final class PricePublisher: @unchecked Sendable {
     for (place, line) in lines.enumerated() {
       do throws(ObservationRefusal) {
         let quote = try line.get()
+        let reference = host.replica.clearing.market.oracle.tables.feeds[quote.feed]
         try feeder.take(
-          quote, reference: host.replica.clearing.market.oracle.tables.feeds[quote.feed],
+          quote, reference: reference, observedAt: reference.map(observationTime),
           isListed: quote.feed.expiry == 0 || listed.contains(quote.feed), now: now)
         note(.accepted)
         document.accepted += 1
@@ -137,6 +138,14 @@ public final class PricePublisher: @unchecked Sendable {
     for verdict in ObservationVerdict.allCases { document.totals[verdict.rawValue] = verdicts[verdict] ?? 0 }
     return document
   }
+
+  /// A carried record has the time of the index, but the round in which it was last observed (CARRY-2).
+  private func observationTime(of record: FeedRecord) -> Timestamp {
+    min(record.time, genesis.market.time + Timestamp(record.round) * Limits.roundLength)
+  }
+
+  /// The feeder's lines that this validator would publish now. On the loop.
+  public var freshQuotes: [TimedQuote] { feeder.fresh(now: host.clock.wall) }
 
   private func note(_ verdict: ObservationVerdict) {
     verdicts[verdict, default: 0] += 1

@@ -31,7 +31,7 @@ extension APIServer {
     let outlook: LedgerOutlook? =
       isPublic ? nil : try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
     let damage = isPublic ? [] : host.scrubber.warnings
-    return try await host.readSpeculative { [host, info] replica in
+    return try await host.readSpeculative { [host, info, publisher, isPublic] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
       let statistics = replica.consensus.statistics
@@ -41,6 +41,8 @@ extension APIServer {
       let fallback: FallbackReport = FallbackReport(replica, host)
       let interchain: InterchainStatus = InterchainStatus(replica, genesis: info.genesis)
       let market = host.market.report(replica, host)
+      // Whoever knows that one venue is left knows which one to manipulate.
+      let prices = PriceReport(market.underlyings, quotes: isPublic ? [] : publisher.freshQuotes, now: host.clock.wall)
       let allowances = AllowanceWarnings.sentences(
         behind ? [] : replica.clearing.gapExposures(), underlyings: replica.clearing.terms.underlyings)
       let warnings: [String] = [
@@ -80,8 +82,9 @@ extension APIServer {
         marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) }, notices: Self.notices(replica),
         shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
-        underlyings: market.underlyings, marketWarnings: market.warnings,
-        allowanceWarnings: allowances.isEmpty ? nil : allowances, warnings: warnings, consistency: "local")
+        underlyings: prices.underlyings, marketWarnings: market.warnings,
+        allowanceWarnings: allowances.isEmpty ? nil : allowances,
+        priceWarnings: prices.warnings.isEmpty ? nil : prices.warnings, warnings: warnings, consistency: "local")
     }
   }
 

@@ -22,6 +22,7 @@ struct NodeFigures: Sendable {
   private let funds: FundsView
   private let feeds: [FeedView]
   private let underlyings: [UnderlyingStatus]
+  private let prices: PriceReport
   private let books: [Int]
   private let openInterest: Quantity
   private let inLiquidation: Int
@@ -52,7 +53,7 @@ struct NodeFigures: Sendable {
   private let now: Timestamp
 
   /// On the host's loop.
-  init(_ host: ReplicaHost, _ replica: inout Replica) {
+  init(_ host: ReplicaHost, _ replica: inout Replica, publisher: PricePublisher) {
     now = host.clock.wall
     consensus = replica.consensus.statistics
     lanes = replica.lanes.statistics
@@ -62,6 +63,7 @@ struct NodeFigures: Sendable {
     funds = replica.clearing.funds(required: host.stressLoss(replica))
     feeds = replica.clearing.oracle().feeds.filter { $0.expiry == 0 }
     underlyings = host.market.report(replica, host).underlyings
+    prices = PriceReport(underlyings, quotes: publisher.freshQuotes, now: now)
     books = replica.clearing.booksBySides
     openInterest = replica.clearing.openInterest
     inLiquidation = replica.clearing.defaults.count
@@ -102,6 +104,7 @@ struct NodeFigures: Sendable {
     renderLanes(&text)
     renderEngine(&text)
     renderUnderlyings(&text)
+    prices.render(into: &text)
     renderMoney(&text)
     text.add(.gauge("novation_pruning_holds_stuck", "Holds on pruning that make no progress."), Double(stuckHolds))
   }
@@ -284,8 +287,8 @@ struct NodeFigures: Sendable {
 extension APIServer {
   func metrics() async throws -> Response {
     let (figures, interchain): (NodeFigures, InterchainStatus) = try await host.readSpeculative {
-      [host, info] replica in
-      (NodeFigures(host, &replica), InterchainStatus(replica, genesis: info.genesis))
+      [host, info, publisher] replica in
+      (NodeFigures(host, &replica, publisher: publisher), InterchainStatus(replica, genesis: info.genesis))
     }
     var text = PrometheusText()
     figures.render(into: &text)

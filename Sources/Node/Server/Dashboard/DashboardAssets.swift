@@ -37,7 +37,7 @@ enum DashboardAssets {
     #halts ul{color:var(--bad);border:2px solid;font-size:16px;font-weight:600;list-style:none;padding:10px 14px}
     .lost #state{display:none}.lost main{filter:grayscale(1)}.lost #live{color:var(--bad);font-weight:600;
     border:1px solid;border-radius:6px;padding:2px 8px;display:inline-block}
-    .quote h2{display:flex;flex-wrap:wrap;gap:0 10px;align-items:baseline;margin:0}.quote b{margin-left:auto}.quote p{margin:0}
+    .quote h2{display:flex;flex-wrap:wrap;gap:0 10px;align-items:baseline;margin:0}.quote b{margin-left:auto}.quote p{margin:0;overflow-wrap:anywhere}
     .quote strong{font-size:24px;font-variant-numeric:tabular-nums}figure{margin:6px 0 0}figcaption,button{font-size:12px}
     #prices svg{height:190px}#prices .line{stroke-linecap:round;stroke-linejoin:round}figcaption{min-height:24px}
     .iv{background:var(--bg)}.chain th,.chain td{padding:3px 6px}h1,.warnings{overflow-wrap:anywhere}

@@ -18,8 +18,10 @@ struct DashboardChains {
     var shown: Int = 0
     for (expiry, series) in Dictionary(grouping: listed, by: \.expiry).sorted(by: { $0.key < $1.key }) {
       guard shown < Self.instrumentsMax else { return text + HTML.nothing("Later expiries are not shown.") }
-      let forward: Price? = surfaces.first { $0.expiry == expiry }?.price
+      let surface: FeedView? = surfaces.first { $0.expiry == expiry }
+      let forward: Price? = surface?.price
       let facts: [String?] = [
+        surface.flatMap { $0.origin.isCarried ? "<b class=warn>\($0.origin.rawValue) surface</b>" : nil },
         forward.map { "forward \(HTML.usd($0))" }, series.first { !$0.kind.isOption }.map(summary(ofFuture:)),
       ]
       text += "<details id=x-\(escaped(symbol))-\(expiry / Duration64.hour)\(shown == 0 ? " open" : "")>"

@@ -34,7 +34,7 @@ struct DashboardPage {
       <style nonce=\(nonce)>\(DashboardAssets.style)</style></head><body>
       \(Self.alerts(status.marketWarnings ?? [], id: "halts"))
       <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
-      <main>\(Self.alerts(raises + status.warnings, id: "warnings"))
+      <main>\(Self.alerts(raises + (status.priceWarnings ?? []) + status.warnings, id: "warnings"))
       \(prices)\(tiles)
       \(markets)
       <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>

@@ -1,4 +1,4 @@
-// The top of the dashboard: each underlying's index price, whether it can be traded, and room for its chart.
+// The top of the dashboard: each underlying's index price, whether it can be traded, its sources, and room for its chart.
 
 import APIModel
 import Clearing
@@ -40,10 +40,13 @@ struct DashboardPrices {
       "\(HumanText.count(Int64(listed.count))) instruments",
       "open interest \(HTML.contracts(listed.reduce(0) { $0.saturatingAdding($1.openInterest) }))",
     ]
+    let isCarried = status?.surface?.carriedExpiries ?? 0 > 0
+    let sources = status?.priceSummary.map { "<p class=\(isCarried ? "warn" : "quiet")>\(escaped($0))</p>" }
     return """
       <article data-symbol="\(name)"><div id="quote-\(name)" class=quote data-history=\(history.rawValue)\(point ?? "")>\
       <h2>\(name) index <strong>\(feed.map { HTML.usd($0.price) } ?? "no price yet")</strong> \
-      <b class=\(style)>\(escaped(state))</b></h2><p class=quiet>\(facts.compactMap { $0 }.joined(separator: ", "))</p></div>\
+      <b class=\(style)>\(escaped(state))</b></h2><p class=quiet>\(facts.compactMap { $0 }.joined(separator: ", "))</p>\
+      \(sources ?? "")</div>\
       <figure hidden><svg role=img></svg><figcaption class=quiet><span></span> <button hidden \
       title="The node starts its history index, which takes processor time and disk from then on.">Load history</button>\
       </figcaption></figure></article>

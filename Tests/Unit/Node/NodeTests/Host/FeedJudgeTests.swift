@@ -131,6 +131,38 @@ import Testing
     #expect(verdict(odd) == .wild)
   }
 
+  /// The network has a forward of 100 and volatilities of 50 %, which were last observed at `observedAt`.
+  private mutating func verdict(
+    forward: Int64 = 100, points: Int64, after seconds: Int64, observedAt: Timestamp
+  ) -> ObservationVerdict {
+    let now = Self.now + seconds * Duration64.second
+    let carried = FeedRecord(
+      round: 1, time: now, marketTime: now, price: 100 * Self.usd, volatilities: Array(repeating: 500_000, count: 9))
+    let quote = TimedQuote(
+      feed: FeedKey(0, Self.now * 2), price: forward * Self.usd,
+      volatilities: Array(repeating: points * 10_000, count: 9),
+      time: now)
+    do throws(ObservationRefusal) {
+      try judge.take(quote, reference: carried, observedAt: observedAt, isListed: true, now: now)
+      return .accepted
+    } catch { return error.verdict }
+  }
+
+  @Test mutating func `CARRY-2: a feeder that returns after hours is not held to the carried volatilities`() {
+    let observedAt = Self.now - 3 * Duration64.hour
+    for second in 0..<5 as Range<Int64> {
+      #expect(verdict(points: 110 + 5 * second, after: second, observedAt: observedAt) == .accepted)
+    }
+    // Its own last volatilities and the carried forward still guard against a slip.
+    #expect(verdict(points: 190, after: 5, observedAt: observedAt) == .wild)
+    #expect(verdict(forward: 121, points: 130, after: 6, observedAt: observedAt) == .wild)
+  }
+
+  @Test mutating func `CARRY-2: carried volatilities are a reference for a minute`() {
+    #expect(verdict(points: 110, after: 60, observedAt: Self.now) == .wild)
+    #expect(verdict(points: 115, after: 61, observedAt: Self.now) == .accepted)
+  }
+
   @Test mutating func onlyListedFeedsAreRemembered() {
     let expiry = Self.now + Duration64.day
     #expect(verdict(quote(100, 0, FeedKey(0, expiry)), isListed: false) == .unlisted)
