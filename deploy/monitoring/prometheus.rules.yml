@@ -263,6 +263,47 @@ groups:
         annotations:
           summary: "{{ $labels.underlying }} is not open for trading"
           description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
+      - alert: NovationSurfaceCarried
+        # Trading goes on, and a venue's ordinary maintenance causes this, so it wakes nobody.
+        expr: max by (underlying) (novation_surface_carried_expiries unless ignoring (underlying) novation_syncing == 1) > 0
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} expiries of {{ $labels.underlying }} are priced on a carried surface"
+          description: "No quorum reports forwards and volatilities. Check the feeders' option venues."
+      - alert: NovationSurfaceNearlyOverdue
+        expr: |
+          min by (underlying) (
+            novation_surface_carry_left_seconds < 3600
+            and novation_surface_carried_expiries > 0 and novation_surface_overdue_expiries == 0
+            unless ignoring (underlying) novation_syncing == 1
+          )
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The carried surface of {{ $labels.underlying }} takes new option risk for only {{ $value }} s more"
+          description: "Give a quorum of feeders an option venue, or have a quorum raise surfaceCarrySeconds."
+      - alert: NovationSurfaceOverdue
+        expr: max by (underlying) (novation_surface_overdue_expiries unless ignoring (underlying) novation_syncing == 1) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} expiries of {{ $labels.underlying }} have an overdue surface, and take no new option risk"
+          description: "Closing, futures, withdrawals and liquidation go on, at old volatilities. Check the feeders' option venues."
+      - alert: NovationOneSourceLeft
+        # A feeder that has only ever had one source has it by design. `novation status` still warns of that.
+        expr: novation_oracle_sources == 1 and max_over_time(novation_oracle_sources[1d]) > 1
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has one {{ $labels.kind }} source left for {{ $labels.underlying }}"
+          description: "`novation status` names it, and the feeder's log says why the others are dropped."
+      - alert: NovationNoOptionSource
+        expr: novation_oracle_sources{kind="option"} == 0
+        for: 2m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has no live option source for {{ $labels.underlying }}, and repeats old volatilities"
       - alert: NovationUnconfirmedMeasure
         expr: max by (underlying) (novation_unconfirmed_measures unless ignoring (underlying) novation_syncing == 1) > 0
         labels: { severity: page }
@@ -313,14 +354,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no index for {{ $labels.underlying }}: the venues are missing or disagree"
       - alert: NovationSingleVenue
-        expr: sum without (source) (novation_feeder_source_up{source!="deribit-chain"}) == 1
+        expr: sum without (source) (novation_feeder_source_up{source!~".*-chain"}) == 1
         for: 1m
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} prices {{ $labels.underlying }} from one venue alone"
       - alert: NovationOldOptionChain
-        # Before chain.max_age, 10 minutes by default, ends the use of the chain.
-        expr: novation_feeder_source_age_seconds{source="deribit-chain"} > 180
+        # Before chain.max_age, 10 minutes by default, ends the use of the newest chain.
+        expr: min without (source) (novation_feeder_source_age_seconds{source=~".*-chain"}) > 180
         labels: { severity: page }
         annotations:
           summary: "The volatilities of {{ $labels.underlying }} at {{ $labels.instance }} are {{ $value }} s old"

@@ -600,6 +600,85 @@ tests:
               summary: "BTC is not open for trading"
               description: "It is halted, or a price is missing, old or disputed. `novation status` says which."
 
+  - name: a surface is carried until it is overdue, while a node catches up on an earlier outage
+    interval: 1m
+    input_series:
+      - { series: 'novation_surface_carried_expiries{job="novation",instance="a",underlying="BTC"}', values: '0 3 0 3x8 0x3' }
+      - { series: 'novation_surface_overdue_expiries{job="novation",instance="a",underlying="BTC"}', values: '0x8 3x2 0x3' }
+      - { series: 'novation_surface_carry_left_seconds{job="novation",instance="a",underlying="BTC"}', values: '21600x2 3720-60x5 0x2 21600x3' }
+      - { series: 'novation_surface_carried_expiries{job="novation",instance="b",underlying="ETH"}', values: '3x15' }
+      - { series: 'novation_surface_overdue_expiries{job="novation",instance="b",underlying="ETH"}', values: '0x7 3x7' }
+      - { series: 'novation_surface_carry_left_seconds{job="novation",instance="b",underlying="ETH"}', values: '60x15' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '1x15' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationSurfaceCarried, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationSurfaceCarried
+        exp_alerts:
+          - exp_labels: { severity: ticket, underlying: BTC }
+            exp_annotations:
+              summary: "3 expiries of BTC are priced on a carried surface"
+              description: "No quorum reports forwards and volatilities. Check the feeders' option venues."
+      - { eval_time: 6m, alertname: NovationSurfaceNearlyOverdue, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: NovationSurfaceNearlyOverdue
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: BTC }
+            exp_annotations:
+              summary: "The carried surface of BTC takes new option risk for only 3480 s more"
+              description: "Give a quorum of feeders an option venue, or have a quorum raise surfaceCarrySeconds."
+      - { eval_time: 8m, alertname: NovationSurfaceOverdue, exp_alerts: [] }
+      - { eval_time: 10m, alertname: NovationSurfaceNearlyOverdue, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: NovationSurfaceOverdue
+        exp_alerts:
+          - exp_labels: { severity: page, underlying: BTC }
+            exp_annotations:
+              summary: "3 expiries of BTC have an overdue surface, and take no new option risk"
+              description: "Closing, futures, withdrawals and liquidation go on, at old volatilities. Check the feeders' option venues."
+      - { eval_time: 13m, alertname: NovationSurfaceOverdue, exp_alerts: [] }
+      - { eval_time: 13m, alertname: NovationSurfaceCarried, exp_alerts: [] }
+
+  - name: a short limit on carrying pages nobody while surfaces are observed
+    interval: 1m
+    input_series:
+      - { series: 'novation_surface_carried_expiries{job="novation",instance="a",underlying="BTC"}', values: '0x5' }
+      - { series: 'novation_surface_overdue_expiries{job="novation",instance="a",underlying="BTC"}', values: '0x5' }
+      - { series: 'novation_surface_carry_left_seconds{job="novation",instance="a",underlying="BTC"}', values: '600x5' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: NovationSurfaceNearlyOverdue, exp_alerts: [] }
+
+  - name: a feeder loses sources, beside one that has a single option venue by design
+    interval: 1m
+    input_series:
+      - { series: 'novation_oracle_sources{job="novation",instance="a",kind="index",underlying="BTC"}', values: '4x2 1x3 4x10' }
+      - { series: 'novation_oracle_sources{job="novation",instance="a",kind="option",underlying="BTC"}', values: '3x7 1x3 0x4' }
+      - { series: 'novation_oracle_sources{job="novation",instance="b",kind="option",underlying="BTC"}', values: '1x16' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationOneSourceLeft, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationOneSourceLeft
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a, kind: index, underlying: BTC }
+            exp_annotations:
+              summary: "a has one index source left for BTC"
+              description: "`novation status` names it, and the feeder's log says why the others are dropped."
+      - { eval_time: 7m, alertname: NovationOneSourceLeft, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: NovationOneSourceLeft
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a, kind: option, underlying: BTC }
+            exp_annotations:
+              summary: "a has one option source left for BTC"
+              description: "`novation status` names it, and the feeder's log says why the others are dropped."
+      - { eval_time: 13m, alertname: NovationNoOptionSource, exp_alerts: [] }
+      - eval_time: 14m
+        alertname: NovationNoOptionSource
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a, kind: option, underlying: BTC }
+            exp_annotations:
+              summary: "a has no live option source for BTC, and repeats old volatilities"
+
   - name: a quorum confirms a measure, while a node catches up on it
     interval: 1m
     input_series:
@@ -759,6 +838,7 @@ tests:
       - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="kraken",underlying="BTC"}', values: '1x14 0x5' }
       - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="deribit",underlying="BTC"}', values: '1x20' }
       - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="deribit-chain",underlying="BTC"}', values: '1x20' }
+      - { series: 'novation_feeder_source_up{job="novation-oracle",instance="a",source="okx-chain",underlying="BTC"}', values: '1x20' }
     alert_rule_test:
       - { eval_time: 6m, alertname: NovationPriceSourceDropped, exp_alerts: [] }
       - { eval_time: 14m, alertname: NovationSingleVenue, exp_alerts: [] }
@@ -773,6 +853,14 @@ tests:
           - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
             exp_annotations: { summary: "a prices BTC from one venue alone" }
 
+  - name: one venue's chain stops while another's goes on
+    interval: 1m
+    input_series:
+      - { series: 'novation_feeder_source_age_seconds{job="novation-oracle",instance="a",source="deribit-chain",underlying="BTC"}', values: '5+60x15' }
+      - { series: 'novation_feeder_source_age_seconds{job="novation-oracle",instance="a",source="okx-chain",underlying="BTC"}', values: '5x15' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationOldOptionChain, exp_alerts: [] }
+
   - name: Deribit's chain stops and expires
     interval: 1m
     input_series:
@@ -784,7 +872,7 @@ tests:
       - eval_time: 3m
         alertname: NovationOldOptionChain
         exp_alerts:
-          - exp_labels: { severity: page, job: novation-oracle, instance: a, source: deribit-chain, underlying: BTC }
+          - exp_labels: { severity: page, job: novation-oracle, instance: a, underlying: BTC }
             exp_annotations: { summary: "The volatilities of BTC at a are 185 s old" }
       - eval_time: 12m
         alertname: NovationUnpricedExpiries

@@ -41,7 +41,8 @@ extension NetworkTests {
         Moment.wait { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
       try #require(Moment.wait { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
       try expectAlerts([], devnet, validatorsUp: 4)
-      try expectOnlyRealSeries(in: scrape(devnet, 0), scrapeFeeder(of: devnet))
+      try expectOnlyRealSeries(in: scrapeWithSources(devnet), scrapeFeeder(of: devnet))
+      #expect(try scrape(devnet, 4).value("novation_surface_age_seconds", ["underlying": "BTC"]) != nil)
 
       #expect(devnet.signal(SIGTERM, 3))
       try expectAlerts([("NovationPeerLost", "validator")], devnet, validatorsUp: 3)
@@ -59,6 +60,27 @@ extension NetworkTests {
 
     private func scrape(_ devnet: Devnet, _ node: Int) throws -> Exposition {
       try Exposition(devnet.api(node).get("/metrics").body)
+    }
+
+    /// A validator has series about sources only while a line names some. One repeats the network's index here, and has lapsed when
+    /// this returns.
+    private func scrapeWithSources(_ devnet: Devnet) throws -> Exposition {
+      let api = devnet.api(0)
+      let series = #"novation_oracle_source_live{underlying="BTC",kind="index",source="kraken"} 1"#
+      var page = ""
+      let isNamed = Moment.wait {
+        let price = api.get("/v1/oracle?consistency=local").json["underlyings"][0]["index"].text
+        let time = Date().timeIntervalSince1970
+        let line = #"{"underlying": "BTC", "price": "\#(price)", "time": \#(time), "sources": "kraken"}"#
+        guard api.post("/v1/oracle/lines", Array(line.utf8)).status == 200 else { return false }
+        page = api.get("/metrics").body
+        return page.contains(series) && page.contains("novation_surface_age_seconds{")
+          && api.status["priceWarnings"].list.contains(
+            .string("BTC has only one index source at this validator: kraken"))
+      }
+      try #require(isNamed, devnet.logs())
+      #expect(Moment.wait { !api.get("/metrics").body.contains(series) })
+      return try Exposition(page)
     }
 
     /// The feeder talks to the observer, which takes no prices, so the market stays as it is.
