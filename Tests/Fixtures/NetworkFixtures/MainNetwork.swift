@@ -12,7 +12,12 @@ final class MainNetwork {
   private var accounts: [String: String] = [:]
 
   /// Creates the homes, the keys and a genesis that funds `traders`. Nothing runs yet.
-  init(validators: Int, underlyings: [String], traders: [String]) throws {
+  ///
+  /// - Parameters:
+  ///   - kind: "test" for a network that needs its own market clock.
+  ///   - options: further options of `genesis create`.
+  init(validators: Int, underlyings: [String], traders: [String], kind: String = "main", options: [String] = []) throws
+  {
     folder = try #require(TemporaryFolder())
     size = validators
     for name in ["custodian", "listing"] + traders {
@@ -21,7 +26,7 @@ final class MainNetwork {
     }
     let genesis = folder.path("genesis.json")
     try succeed(
-      ["genesis", "create", genesis, "--name", "market", "--network", "main"]
+      ["genesis", "create", genesis, "--name", "market", "--network", kind] + options
         + ["--custodian", account("custodian"), "--listing-authority", account("listing")]
         + underlyings.flatMap { ["--underlying", $0] })
     for name in traders { try succeed(["genesis", "add", genesis, "--account", account(name), "--amount", "1000000"]) }
@@ -64,6 +69,13 @@ final class MainNetwork {
     for node in 0..<size {
       try #require(Moment.wait { run(["query", "certificate"], node: node).code == 0 }, nodes[node].summary)
     }
+  }
+
+  /// Kills every validator, and starts them all again.
+  func restart() throws {
+    nodes = []
+    for node in 0..<size { Ports.reserve(forNodeAt: home(node)) }
+    try start()
   }
 
   func kill(_ node: Int) { nodes[node].send(SIGKILL) }
