@@ -185,7 +185,7 @@ area("Node") {
 area("Services") {
   // What all services share: failover, the chain's time, health and the watchdog
   module("ServiceRuntime", uses: ["Client", "HTTPServing", "ServiceKit"], .unoptimised)
-  // Live prices from Coinbase, Kraken and Deribit
+  // Live prices from public spot and option venues
   module("Feeder", uses: ["Clearing", "ServiceRuntime", "SmileFit"], .unoptimised)
   // The relayer; a shard's signer, attester and watcher
   module("InterchainServices", uses: ["Segments", "ServiceRuntime"], .unoptimised)

@@ -4,10 +4,16 @@ import Clearing
 import Client
 import NIOCore
 import Platform
-import Primitives
+package import Primitives
 public import ServiceKit
 
-public struct FeederConfiguration: Sendable {
+public struct FeederConfiguration: Equatable, Sendable {
+  /// The venues that a file need not name. Any other is contacted only if the file gives its URL, so that installing a
+  /// release never makes a host contact somebody new.
+  private static let defaultVenues: [Venue] = [.coinbase, .kraken, .deribit]
+  /// A ticker that is asked for less often would be stale before the next reply.
+  private static let tickerIntervalMax: Instant = Limits.freshFor - 500 * Duration64.millisecond
+
   public private(set) var socket: String = ServiceLayout(instance: nil).socket
   private(set) var fallbackSockets: [String] = []
   public private(set) var underlyings: [String] = ["BTC", "ETH"]
@@ -21,17 +27,22 @@ public struct FeederConfiguration: Sendable {
   private(set) var logLevel: LogLevel = .info
   private(set) var logFormat: LogFormat = .text
   private var toleranceText: String = "0.5%"
-  private var coinbase: String = "https://api.exchange.coinbase.com"
-  private var kraken: String = "https://api.kraken.com"
-  private var deribit: String = "https://www.deribit.com"
+  private var urls: [Venue: String] = Dictionary(uniqueKeysWithValues: defaultVenues.map { ($0, $0.api.url) })
+
+  /// A URL as the file writes it, where "" leaves the venue out.
+  private subscript(url venue: Venue) -> String {
+    get { urls[venue] ?? "" }
+    set { urls[venue] = newValue.isEmpty ? nil : newValue }
+  }
 
   /// The largest relative difference at which two prices agree.
   package var tolerance: Double { Self.fraction(toleranceText) ?? 0 }
 
+  /// How long a chain counts as live: a request may fail, and the next may be slow.
+  var chainLiveFor: Instant { 2 * chainInterval + VenuePoller.chainTimeout }
+
   /// The venues that are enabled.
-  var endpoints: [Venue: Endpoint] {
-    [Venue.coinbase: coinbase, .kraken: kraken, .deribit: deribit].compactMapValues { try? Endpoint(url: $0) }
-  }
+  var endpoints: [Venue: Endpoint] { urls.compactMapValues { try? Endpoint(url: $0) } }
 
   /// The names of those venues.
   public var venues: [String] { endpoints.keys.sorted().map(\.rawValue) }
@@ -41,17 +52,39 @@ public struct FeederConfiguration: Sendable {
   }
 
   /// The enabled venues that quote an underlying.
-  func venues(of underlying: String) -> [Venue] {
-    endpoints.keys.sorted().filter { symbols(of: underlying).ticker(at: $0) != nil }
+  package func indexVenues(of underlying: String) -> [Venue] {
+    Venue.indexVenues.filter { urls[$0] != nil && symbols(of: underlying).tickers[$0] != nil }
   }
 
-  /// What `novation init` writes for the validator at `socket`.
+  /// The enabled venues that list options on an underlying, in their order of precedence.
+  package func optionVenues(of underlying: String) -> [Venue] {
+    Venue.optionVenues.filter { urls[$0] != nil && symbols(of: underlying).options[$0] != nil }
+  }
+
+  /// How often each of a venue's tickers is asked for: every second, unless that would exceed its rate limit.
+  package func tickerInterval(at venue: Venue) -> Instant {
+    let quoted = underlyings.count { indexVenues(of: $0).contains(venue) }
+    let requests = venue.tickerAPI?.joinsTickers == true ? 1 : quoted
+    return max(Duration64.second, Instant(requests) * venue.api.requestSpacing)
+  }
+
+  /// The same for its option chains.
+  func chainInterval(at venue: Venue) -> Instant {
+    let requests = underlyings.count { optionVenues(of: $0).contains(venue) }
+    return max(chainInterval, Instant(requests) * venue.api.requestSpacing)
+  }
+
+  /// What `novation init` writes for the validator at `socket`. It names every venue.
   public static func text(socket: String) -> String {
     """
     # Configuration of `novation oracle feed`. /usr/share/doc/novation/oracle.toml explains every setting.
 
     [node]
     socket = \(JSONText.render(JSONValue.string(socket)))
+
+    [venues]
+    # Check that each venue's terms allow your use of its data. "" leaves a venue out.
+    \(Venue.allCases.map { "\($0.rawValue) = \"\($0.api.url)\"" }.joined(separator: "\n"))
 
     """
   }
@@ -80,16 +113,16 @@ public struct FeederConfiguration: Sendable {
   /// deploy/examples/oracle.toml documents each key.
   package static var settings: [Setting<Self>] {
     let second: Instant = Duration64.second
-    return [
+    let node: [Setting<Self>] = [
       .setting("node", "socket", .path(\.socket)),
       .setting(
         "node", "fallback_sockets",
         .list(\.fallbackSockets, accepted: "a list of absolute paths of sockets") {
           $0.hasPrefix("/") && $0.utf8.count <= UnixSocketPath.bytesMax && !$0.utf8.contains(0)
         }),
-      .setting("venues", "coinbase", url(\.coinbase, isOptional: true)),
-      .setting("venues", "kraken", url(\.kraken, isOptional: true)),
-      .setting("venues", "deribit", url(\.deribit, isOptional: false)),
+    ]
+    let venues: [Setting<Self>] = Venue.allCases.map { .setting("venues", $0.rawValue, url(\.[url: $0])) }
+    return node + venues + [
       .setting("venues", "ca_file", .optionalPath(\.caFile)),
       .setting(
         "index", "underlyings",
@@ -112,10 +145,11 @@ public struct FeederConfiguration: Sendable {
 
   private var symbolSettings: [Setting<Self>] {
     symbols.indices.flatMap { (index: Int) -> [Setting<Self>] in
-      let places: [(name: String, place: Setting<Self>.Place<String>)] = [
-        ("coinbase", \.symbols[index].coinbase), ("kraken", \.symbols[index].kraken),
-        ("deribit_index", \.symbols[index].deribitIndex), ("deribit_options", \.symbols[index].deribitOptions),
-      ]
+      var places: [(name: String, place: Setting<Self>.Place<String>)] = []
+      for venue in Venue.indexVenues { places.append((VenueSymbols.tickerKey(venue), \.symbols[index][ticker: venue])) }
+      for venue in Venue.optionVenues {
+        places.append((VenueSymbols.optionsKey(venue), \.symbols[index][options: venue]))
+      }
       return places.map {
         .setting(
           symbols[index].underlying, $0.name,
@@ -125,10 +159,10 @@ public struct FeederConfiguration: Sendable {
   }
 
   /// Anyone on the path could forge prices that arrive over plain HTTP.
-  private static func url(_ place: Setting<Self>.Place<String>, isOptional: Bool) -> Setting<Self>.Kind {
-    let accepted: String = "an https:// URL without a query (http:// only on loopback)"
-    return .text(place, accepted: accepted + (isOptional ? ", or \"\" to leave the venue out" : "")) { text in
-      guard let endpoint = try? Endpoint(url: text) else { return isOptional && text.isEmpty }
+  private static func url(_ place: Setting<Self>.Place<String>) -> Setting<Self>.Kind {
+    let accepted = "an https:// URL without a query (http:// only on loopback), or \"\" to leave the venue out"
+    return .text(place, accepted: accepted) { text in
+      guard let endpoint = try? Endpoint(url: text) else { return text.isEmpty }
       return endpoint.usesTLS || endpoint.isLoopback
     }
   }
@@ -153,11 +187,7 @@ public struct FeederConfiguration: Sendable {
       found.append(
         (["node", "socket"], "expected a path of at most \(UnixSocketPath.bytesMax) bytes, found \"\(socket)\""))
     }
-    if endpoints.count < 2 {
-      found.append((["venues", "kraken"], "an index needs a second venue beside Deribit: set coinbase or kraken"))
-    } else if let fault = underlyingsFault {
-      found.append((["index", "underlyings"], fault))
-    }
+    if let conflict = venueConflict { found.append(conflict) }
     if chainAgeMax < 2 * chainInterval {
       found.append(
         (
@@ -174,14 +204,34 @@ public struct FeederConfiguration: Sendable {
     return found
   }
 
+  /// The first reason why the venues cannot price the underlyings.
+  private var venueConflict: (key: [String], message: String)? {
+    if Venue.indexVenues.count(where: { urls[$0] != nil }) < 2 {
+      return (["venues"], "an index needs two of \(Self.list(Venue.indexVenues.map(\.rawValue)))")
+    }
+    if Venue.optionVenues.allSatisfy({ urls[$0] == nil }) {
+      return (["venues"], "forwards and volatilities need one of \(Self.list(Venue.optionVenues.map(\.rawValue)))")
+    }
+    if let fault = underlyingsFault { return (["index", "underlyings"], fault) }
+    return Venue.indexVenues.first { tickerInterval(at: $0) > Self.tickerIntervalMax }.map { venue in
+      let count = Self.tickerIntervalMax / venue.api.requestSpacing
+      return (
+        ["venues", venue.rawValue], "its rate limit allows \(count) underlyings; leave it out of the others' sections"
+      )
+    }
+  }
+
   private var underlyingsFault: String? {
     guard (1...Limits.maxUnderlyings).contains(underlyings.count), Set(underlyings).count == underlyings.count else {
       return "expected 1 to \(Limits.maxUnderlyings) underlyings, each at most once"
     }
-    return underlyings.first {
-      venues(of: $0).count < 2 || symbols(of: $0).deribitIndex.isEmpty || symbols(of: $0).deribitOptions.isEmpty
-    }.map { "\($0) needs a section [\($0)] with deribit_index, deribit_options, and coinbase or kraken" }
+    let tickers = Self.list(Venue.indexVenues.filter { urls[$0] != nil }.map(VenueSymbols.tickerKey))
+    let options = Self.list(Venue.optionVenues.filter { urls[$0] != nil }.map(VenueSymbols.optionsKey))
+    return underlyings.first { indexVenues(of: $0).count < 2 || optionVenues(of: $0).isEmpty }
+      .map { "\($0) needs a section [\($0)] with two of \(tickers) and one of \(options)" }
   }
+
+  private static func list(_ keys: [String]) -> String { "(" + keys.joined(separator: ", ") + ")" }
 
   func trustRoots() throws -> TrustRoots { caFile.isEmpty ? .system : try TrustRoots(file: caFile) }
 }

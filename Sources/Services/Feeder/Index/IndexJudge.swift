@@ -1,4 +1,4 @@
-// Decides the index of one underlying from up to three venues' prices. docs/spec/market/price-feed.md states the rules.
+// Decides the index of one underlying from the venues' prices. docs/spec/market/price-feed.md states the rules.
 // Pure: time is an input.
 
 import Clearing
@@ -10,6 +10,8 @@ package struct IndexJudge: Sendable {
     package var price: Double
     /// The venues that bear the price out.
     package var sources: Set<Venue>
+    /// The venues that agree with it, but had no vote.
+    package var standby: Set<Venue> = []
   }
 
   private typealias Prices = [Venue: Double]
@@ -24,6 +26,8 @@ package struct IndexJudge: Sendable {
   static let loneJumpMax: Double = 0.1
   /// Continuity decides only if one venue is so many times further from the last price than the other.
   private static let clarity: Double = 3
+  /// So many independent venues outvote a liar without the help of one whose price is derived from theirs.
+  private static let independentVenuesNeeded: Int = 3
 
   /// Why a venue is left out.
   private struct Doubt {
@@ -76,15 +80,38 @@ package struct IndexJudge: Sendable {
       if case .fresh(let price) = reading { prices[venue] = price }
     }
     dismissWitnesses(readings)
-    let decision: Decision? = choose(prices, network: network, now: now)
-    if decision != nil || prices.keys.count(where: { !isOutlier($0) }) != 1 { heldSince = nil }
-    guard let decision else { return nil }
+    let needsEveryVenue = prices.keys.count(where: \.isIndependent) < Self.independentVenuesNeeded
+    let voters = prices.filter { needsEveryVenue || $0.key.isIndependent }
+    let chosen = choose(voters, network: network, now: now)
+    if chosen != nil || voters.keys.count(where: { !isOutlier($0) }) != 1 { heldSince = nil }
+    guard var decision = chosen else { return nil }
+    if voters.count > 3 {
+      // Whoever is trusted, the highest and the lowest of four prices may be a lie, and the two between them cannot be.
+      let sorted = voters.values.sorted()
+      decision.price = min(max(decision.price, sorted[1]), sorted[sorted.count - 2])
+    }
+    for (venue, price) in prices where voters[venue] == nil {
+      if gap(price, decision.price) <= tolerance {
+        doubts[venue] = nil
+        decision.standby.insert(venue)
+      } else {
+        doubt(venue, witnesses: decision.sources, now: now)
+      }
+    }
     trail = trail.filter { now - $0.time <= Self.continuityFor } + [(now, prices)]
     return decision
   }
 
+  /// The price that the others are compared with: the median. Four venues can split evenly, so of four, only the trusted
+  /// ones count if they are three, or two that agree.
+  private func centre(of prices: Prices) -> Double? {
+    let trusted = prices.filter { !isOutlier($0.key) }.map(\.value)
+    let isDecisive = trusted.count > 2 || (trusted.count == 2 && gap(trusted[0], trusted[1]) <= tolerance)
+    return median(prices.count > 3 && isDecisive ? trusted : Array(prices.values))
+  }
+
   private mutating func choose(_ prices: Prices, network: Double?, now: Instant) -> Decision? {
-    guard let middle = median(Array(prices.values)) else { return nil }
+    guard let middle = centre(of: prices) else { return nil }
     let reach: Double = prices.count == 2 ? tolerance / 2 : tolerance
     let agreeing: Prices = prices.filter { gap($0.value, middle) <= reach }
     review(agreeing: agreeing.count >= 2 ? Set(agreeing.keys) : [], among: prices, now: now)
@@ -92,8 +119,8 @@ package struct IndexJudge: Sendable {
       for venue in prices.keys where agreeing[venue] == nil { doubt(venue, witnesses: Set(agreeing.keys), now: now) }
       return combine(agreeing.filter { !isOutlier($0.key) }, network: network, now: now)
     }
-    // All three have left the last price, each by another amount: a crash, not a lie.
-    if prices.count == 3, !doubts.values.contains(where: \.isConfirmed), let last,
+    // Three or more venues have all left the last price, each by another amount: a crash, not a lie.
+    if prices.count >= 3, !doubts.values.contains(where: \.isConfirmed), let last,
       prices.values.allSatisfy({ gap($0, last.price) > tolerance })
     {
       doubts = [:]
@@ -102,14 +129,16 @@ package struct IndexJudge: Sendable {
       doubt(stray.venue, witnesses: Set(prices.keys).subtracting([stray.venue]), now: now)
     }
     let trusted: Prices = prices.filter { !isOutlier($0.key) }
-    if trusted.count == 2, let decision = arbitrate(trusted, network: network, now: now) { return decision }
-    if trusted.count == 1, let (venue, price) = trusted.first,
+    if prices.count <= 3, trusted.count == 2, let decision = arbitrate(trusted, network: network, now: now) {
+      return decision
+    }
+    if prices.count <= 3, trusted.count == 1, let (venue, price) = trusted.first,
       let decision = follow(venue, at: price, among: prices, network: network, now: now)
     {
       return decision
     }
-    // With one liar, the median of three lies between two honest prices.
-    guard prices.count == 3 else { return nil }
+    // With one liar, the median of three or more lies between two honest prices.
+    guard prices.count >= 3 else { return nil }
     last = Reference(price: middle, time: now, sole: nil, isAgreed: true)
     return Decision(price: middle, sources: Set(prices.keys))
   }
@@ -132,7 +161,7 @@ package struct IndexJudge: Sendable {
 
   /// Confirms the doubts about venues that still disagree, and lifts those about venues that agree again.
   private mutating func review(agreeing: Set<Venue>, among prices: Prices, now: Instant) {
-    let needsNoProbation: Bool = agreeing.count == 3 || agreeing.allSatisfy(isOutlier)
+    let needsNoProbation: Bool = agreeing.count >= 3 || agreeing.allSatisfy(isOutlier)
     for (venue, var doubt) in doubts {
       doubt.agreesSince = agreeing.contains(venue) ? doubt.agreesSince ?? now : nil
       if let since = doubt.agreesSince, needsNoProbation || !doubt.isConfirmed || now - since >= Self.probation {

@@ -105,7 +105,9 @@ public struct FeederProcess: Sendable {
     }
     guard report.index != nil else { return .init(reason: "no index", detail: "the venues are missing or disagree") }
     guard report.unpriced > 0 else { return nil }
-    let cause: String = report.chainExpiries == 0 ? "there is no recent option chain" : "they are far beyond Deribit's"
+    let cause: String =
+      report.chainExpiries == 0
+      ? "there is no recent option chain" : "the option venues disagree on them, or list nothing near them"
     return .init(reason: "expiries without prices", detail: "\(report.unpriced) expiries: \(cause)")
   }
 }

@@ -11,14 +11,7 @@ struct FeederStatus: Sendable {
   /// Lines since the start, by the validator's verdict.
   var verdicts: [ObservationVerdict: Int] = [:]
 
-  var summary: String {
-    let parts: [String] = reports.map { report in
-      let down: [String] = report.sources.filter { $0.fault != nil }.map(\.name)
-      return "\(report.symbol) \(report.index.map { "\(Int64($0))" } ?? "has no index")"
-        + (down.isEmpty ? "" : " without \(down.joined(separator: ", "))")
-    }
-    return printable((nodeProblem.map { [$0] } ?? parts).joined(separator: "; "))
-  }
+  var summary: String { printable(nodeProblem ?? reports.map(Self.summary).joined(separator: "; ")) }
 
   var metrics: PrometheusText {
     var text: PrometheusText = PrometheusText()
@@ -32,6 +25,17 @@ struct FeederStatus: Sendable {
         "novation_feeder_unpriced_expiries",
         "Listed expiries for which no forward and volatilities are sent, by `underlying`."),
       perUnderlying { Double($0.unpriced) })
+    text.add(
+      .gauge("novation_feeder_index_venues", "Venues that bear the index out, by `underlying`."),
+      perUnderlying { Double($0.indexVenues.count) })
+    text.add(
+      .gauge("novation_feeder_option_venues", "Option venues that are live and in use, by `underlying`."),
+      perUnderlying { Double($0.optionVenues.count) })
+    text.add(
+      .gauge(
+        "novation_feeder_surface_age_seconds",
+        "Time since the request for the newest chain behind the oldest surface in use, by `underlying`."),
+      perUnderlying(\.surfaceAgeSeconds))
     text.add(.gauge("novation_feeder_node_up", "1 while the validator answers."), nodeProblem == nil ? 1 : 0)
     text.add(
       .counter("novation_feeder_lines_total", "Lines sent to the validator, by `verdict`."),
@@ -39,11 +43,23 @@ struct FeederStatus: Sendable {
     return text
   }
 
+  /// For example, "BTC 97000 (coinbase, kraken), surface 4 s old (only okx), without gemini, deribit-chain".
+  private static func summary(_ report: UnderlyingReport) -> String {
+    func list(_ venues: [String]) -> String {
+      venues.isEmpty ? "no live venue" : (venues.count == 1 ? "only " : "") + venues.joined(separator: ", ")
+    }
+    let index = report.index.map { "\(Int64($0)) (\(list(report.indexVenues)))" } ?? "has no index"
+    let surface = report.surfaceAgeSeconds.map { "surface \(Int64($0)) s old (\(list(report.optionVenues)))" }
+    let down = report.sources.filter { $0.fault != nil }.map(\.name)
+    return "\(report.symbol) \(index), \(surface ?? "no surface")"
+      + (down.isEmpty ? "" : ", without \(down.joined(separator: ", "))")
+  }
+
   private typealias Sample = (labels: [(String, String)], value: Double)
 
   private func addSources(to text: inout PrometheusText) {
     text.add(
-      .gauge("novation_feeder_source_up", "1 while the source is in use, by `source` and `underlying`."),
+      .gauge("novation_feeder_source_up", "1 while the source is in use or on standby, by `source` and `underlying`."),
       perSource { $0.fault == nil ? 1 : 0 })
     text.add(
       .gauge(

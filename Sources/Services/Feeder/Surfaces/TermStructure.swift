@@ -1,4 +1,4 @@
-// Forward bases and volatilities for any expiry, from those of the expiries that Deribit lists.
+// Forward bases and volatilities for any expiry, from those of the expiries that one venue lists.
 
 import Glibc
 import Primitives
@@ -12,7 +12,9 @@ struct TermStructure: Sendable {
     var volatilities: [Double]
   }
 
-  /// Nothing is extrapolated beyond this multiple of the longest time to expiry.
+  /// The largest annual rate of carry, in either direction, that is plausible in an orderly market.
+  static let carryMax: Double = 0.5
+  /// A venue can price an expiry on its own up to this multiple of its longest time to expiry.
   private static let reach: Double = 2
 
   /// By expiry.
@@ -22,8 +24,14 @@ struct TermStructure: Sendable {
     (Double(expiry) - Double(now)) / Double(365 * Duration64.day)
   }
 
+  func lists(_ expiry: Timestamp) -> Bool { slices.contains { $0.expiry == expiry } }
+
+  func reaches(_ expiry: Timestamp, now: Timestamp) -> Bool {
+    slices.last.map { Self.years(to: expiry, from: now) <= Self.reach * Self.years(to: $0.expiry, from: now) } ?? false
+  }
+
   /// Between two slices, the basis and each pillar's total variance are linear in time, which adds no calendar arbitrage.
-  /// Outside them, the nearest slice's volatilities and rate of carry apply. Nil for an expiry that is out of reach.
+  /// Outside them, the nearest slice's volatilities and rate of carry apply. Nil if the expiry or all slices have passed.
   func slice(at expiry: Timestamp, now: Timestamp) -> Slice? {
     guard expiry > now else { return nil }
     let after: Slice? = slices.first { $0.expiry >= expiry }
@@ -32,9 +40,10 @@ struct TermStructure: Sendable {
     let time: Double = Self.years(to: expiry, from: now)
     guard let before, let after else {
       guard let nearest = before ?? after else { return nil }
-      let ratio: Double = time / Self.years(to: nearest.expiry, from: now)
-      guard ratio <= Self.reach else { return nil }
-      return Slice(expiry: expiry, basis: nearest.basis * ratio, volatilities: nearest.volatilities)
+      let basis = nearest.basis * time / Self.years(to: nearest.expiry, from: now)
+      // Out of reach, a small error in a short expiry's basis would grow without bound.
+      let limit = reaches(expiry, now: now) ? .infinity : Self.carryMax * time
+      return Slice(expiry: expiry, basis: min(max(basis, -limit), limit), volatilities: nearest.volatilities)
     }
     let start: Double = Self.years(to: before.expiry, from: now)
     let end: Double = Self.years(to: after.expiry, from: now)

@@ -3,12 +3,17 @@
 import Platform
 import Primitives
 
-enum Kraken {
-  /// One request for all pairs, because Kraken allows about one a second.
-  static func tickerTarget(_ pairs: [String]) -> String { "/0/public/Ticker?pair=" + pairs.joined(separator: ",") }
+struct Kraken: TickerAPI {
+  let url: String = "https://api.kraken.com"
+  /// The limit is about one request a second, so one request asks for all pairs.
+  let requestSpacing: Instant = Duration64.second
+  let joinsTickers: Bool = true
+  let standardTickers: [String: String] = ["BTC": "XBTUSD", "ETH": "ETHUSD"]
+
+  func tickerTarget(_ pairs: String) -> String { "/0/public/Ticker?pair=\(pairs)" }
 
   /// An entry that starts with W is only a warning.
-  static func error(in document: JSONValue, now: Timestamp) -> SourceFault? {
+  func fault(in document: JSONValue, status: Int, now: Timestamp) -> SourceFault? {
     guard let text = document["error"]?.array?.compactMap(\.string).first(where: { !$0.hasPrefix("W") }) else {
       return nil
     }
@@ -21,7 +26,7 @@ enum Kraken {
   }
 
   /// The ticker has no timestamp. Its best bid and ask with their sizes, last trade, volume and trade count show activity.
-  static func quote(_ pair: String, in document: JSONValue, size: Double) throws(SourceFault) -> Quote {
+  func quote(_ pair: String, in document: JSONValue, size: Double) throws(SourceFault) -> Quote {
     guard let result = document["result"] else { throw SourceFault(.malformed, "the reply has no result") }
     // Older pairs are answered under another name than the one that was asked for: XBTUSD as XXBTZUSD.
     guard let ticker = result["X\(pair.dropLast(3))Z\(pair.suffix(3))"] ?? result[pair] else {

@@ -1,70 +1,77 @@
-// The venues, what they quote, and why a quote can be missing.
+// The venues, and the interface behind which each one's file hides its requests, replies and limits.
+//
+// To add a venue, write a type that conforms to `TickerAPI`, `ChainAPI` or both, and give it a case here. Its keys in the
+// configuration, its pollers and its metrics follow from that.
 
-import Clearing
-package import Platform
-package import Primitives
+import Platform
+import Primitives
 
 package enum Venue: String, CaseIterable, Comparable, Sendable {
-  case coinbase, kraken, deribit
+  case coinbase, kraken, bitstamp, gemini, deribit, okx, bybit
+
+  /// The venues that quote a price for the index.
+  package static let indexVenues: [Venue] = allCases.filter { $0.tickerAPI != nil }
+  /// The venues that list options, in their order of precedence.
+  package static let optionVenues: [Venue] = allCases.filter { $0.chainAPI != nil }
+
+  var api: any VenueAPI {
+    switch self {
+    case .coinbase: Coinbase()
+    case .kraken: Kraken()
+    case .bitstamp: Bitstamp()
+    case .gemini: Gemini()
+    case .deribit: Deribit()
+    case .okx: OKX()
+    case .bybit: Bybit()
+    }
+  }
+
+  var tickerAPI: (any TickerAPI)? { api as? any TickerAPI }
+  var chainAPI: (any ChainAPI)? { api as? any ChainAPI }
+
+  /// Whether the venue's price comes from its own order book. Deribit's index is an average of the other venues' prices.
+  var isIndependent: Bool { self != .deribit }
+
+  /// What metrics, the log and `--once` call the venue's option chain.
+  package var chainName: String { rawValue + "-chain" }
 
   package static func < (left: Venue, right: Venue) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// A venue's price of one underlying.
-package struct Quote: Equatable, Sendable {
-  /// In USD for a contract.
-  package var price: Double
-  /// The venue's own timestamp, if it sends one.
-  package var time: Timestamp?
-  /// Such a time gets old in a quiet market, while the book still moves.
-  var isTimeOfLastTrade: Bool = false
-  /// The parts of the reply that change when the market does. They reveal a venue that repeats itself.
-  var activity: [JSONValue]
+/// A venue's public HTTP API.
+protocol VenueAPI: Sendable {
+  /// Where the venue serves it.
+  var url: String { get }
+  /// The average time between two requests that keeps one host within the venue's rate limit.
+  var requestSpacing: Instant { get }
 
-  static let rangeNote: String = " (a contract must cost 0.001 to 1,000,000 USD)"
-  /// A book that is wider than this says little about the price.
-  private static let spreadMax: Double = 0.02
-
-  package init(price: Double, time: Timestamp?, activity: [JSONValue]) {
-    self.price = price
-    self.time = time
-    self.activity = activity
-  }
-
-  /// A number, or a number in a string, that the engine accepts as a price once it is multiplied by the contract size.
-  static func price(_ value: JSONValue?, size: Double = 1) -> Double? {
-    let range: ClosedRange<Double> = Double(Limits.pricePerLot) / 1e6...Double(Limits.maxPrice) / 1e6
-    guard let number = value?.double ?? value?.string.flatMap({ JSONNumber($0)?.double }) else { return nil }
-    return range.contains(number * size) ? number * size : nil
-  }
-
-  static func mid(bid: JSONValue?, ask: JSONValue?, size: Double) throws(SourceFault) -> Double {
-    guard let bid = price(bid, size: size), let ask = price(ask, size: size) else {
-      throw SourceFault(.empty, "no usable bid and ask" + rangeNote)
-    }
-    guard abs(ask - bid) <= spreadMax * bid else { throw SourceFault(.empty, "bid \(bid) is far from ask \(ask)") }
-    return (bid + ask) / 2
-  }
+  /// The error, maintenance or rate limit that a reply reports in the venue's own way. `document` is null if the reply is
+  /// not JSON. A status other than 200 is a fault in any case.
+  func fault(in document: JSONValue, status: Int, now: Timestamp) -> SourceFault?
 }
 
-/// Why a source is not used.
-package struct SourceFault: Error, Equatable, Sendable {
-  /// The label of `novation_feeder_source_dropped_total`.
-  package enum Reason: String, CaseIterable, Sendable {
-    case unreachable, certificate, timeout, limited, refused, malformed, empty, stale, outlier
-  }
+/// A venue that quotes coins in USD.
+protocol TickerAPI: VenueAPI {
+  /// The venue's symbols for BTC and ETH.
+  var standardTickers: [String: String] { get }
+  /// Whether one request asks for all symbols, joined by commas.
+  var joinsTickers: Bool { get }
 
-  private static let detailScalarsMax: Int = 300
+  func tickerTarget(_ symbol: String) -> String
+  /// Venues quote one coin, and a contract is for `size` of them.
+  func quote(_ symbol: String, in document: JSONValue, size: Double) throws(SourceFault) -> Quote
+}
 
-  package let reason: Reason
-  /// Safe to print, although it may quote the venue.
-  package let detail: String
-  /// How long the venue asked to be left alone.
-  var retryAfter: Instant?
+extension TickerAPI {
+  var joinsTickers: Bool { false }
+}
 
-  package init(_ reason: Reason, _ detail: String, retryAfter: Instant? = nil) {
-    self.reason = reason
-    self.detail = printable(String(detail.unicodeScalars.prefix(Self.detailScalarsMax)))
-    self.retryAfter = retryAfter
-  }
+/// A venue that lists options.
+protocol ChainAPI: VenueAPI {
+  /// What the names of the venue's options on BTC and ETH begin with.
+  var standardOptions: [String: String] { get }
+
+  func chainTarget(_ symbol: String) -> String
+  /// Skips rows that are not options on `symbol`, or that lack a forward or a volatility.
+  func chain(_ symbol: String, in document: JSONValue, size: Double) throws(SourceFault) -> OptionChain
 }

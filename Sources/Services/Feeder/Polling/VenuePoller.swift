@@ -23,35 +23,42 @@ final class VenueConnection: Sendable {
 }
 
 struct VenuePoller: Sendable {
+  static let tickerTimeout: Instant = 5 * Duration64.second
+  static let chainTimeout: Instant = 10 * Duration64.second
+
   private let connection: VenueConnection
   private let symbols: [VenueSymbols]
   private let target: String
   private let isChain: Bool
   private let interval: Instant
 
-  /// One request a second for each ticker. That is Kraken's limit, and a fifth or less of the others'.
   static func all(for configuration: FeederConfiguration) throws -> [VenuePoller] {
-    let trustRoots: TrustRoots = try configuration.trustRoots()
-    return configuration.endpoints.flatMap { (venue: Venue, endpoint: Endpoint) -> [VenuePoller] in
-      let connection: VenueConnection = VenueConnection(venue, at: endpoint, trustRoots: trustRoots)
-      let underlyings = configuration.underlyings.map(configuration.symbols).filter { $0.ticker(at: venue) != nil }
-      func poller(_ symbols: [VenueSymbols], _ target: String, isChain: Bool = false) -> VenuePoller {
-        VenuePoller(
-          connection: connection, symbols: symbols, target: target, isChain: isChain,
-          interval: isChain ? configuration.chainInterval : Duration64.second)
-      }
-      switch venue {
-      case .coinbase: return underlyings.map { poller([$0], Coinbase.tickerTarget($0.coinbase)) }
-      case .kraken:
-        return underlyings.isEmpty ? [] : [poller(underlyings, Kraken.tickerTarget(underlyings.map(\.kraken)))]
-      case .deribit:
-        return underlyings.flatMap {
-          [
-            poller([$0], Deribit.indexTarget($0.deribitIndex)),
-            poller([$0], Deribit.chainTarget($0.deribitOptions), isChain: true),
-          ]
-        }
-      }
+    let trustRoots = try configuration.trustRoots()
+    return configuration.endpoints.flatMap { venue, endpoint in
+      let connection = VenueConnection(venue, at: endpoint, trustRoots: trustRoots)
+      return tickers(on: connection, configuration) + chains(on: connection, configuration)
+    }
+  }
+
+  private static func tickers(on connection: VenueConnection, _ configuration: FeederConfiguration) -> [VenuePoller] {
+    let venue = connection.venue
+    let quoted = configuration.underlyings.map(configuration.symbols).filter { $0.tickers[venue] != nil }
+    guard let api = venue.tickerAPI, !quoted.isEmpty else { return [] }
+    return (api.joinsTickers ? [quoted] : quoted.map { [$0] }).map { symbols in
+      VenuePoller(
+        connection: connection, symbols: symbols,
+        target: api.tickerTarget(symbols.map { $0[ticker: venue] }.joined(separator: ",")), isChain: false,
+        interval: configuration.tickerInterval(at: venue))
+    }
+  }
+
+  private static func chains(on connection: VenueConnection, _ configuration: FeederConfiguration) -> [VenuePoller] {
+    let venue = connection.venue
+    guard let api = venue.chainAPI else { return [] }
+    return configuration.underlyings.map(configuration.symbols).filter { $0.options[venue] != nil }.map { symbols in
+      VenuePoller(
+        connection: connection, symbols: [symbols], target: api.chainTarget(symbols[options: venue]), isChain: true,
+        interval: configuration.chainInterval(at: venue))
     }
   }
 
@@ -108,7 +115,8 @@ struct VenuePoller: Sendable {
     let reply: HTTPReply
     do {
       let client: HTTPClient = isChain ? connection.chains : connection.tickers
-      reply = try await client.send(.get(target), timeout: .seconds(isChain ? 10 : 5))
+      reply = try await client.send(
+        .get(target), timeout: .nanoseconds(isChain ? Self.chainTimeout : Self.tickerTimeout))
     } catch {
       return .failure(SourceFault(error))
     }
@@ -117,10 +125,10 @@ struct VenuePoller: Sendable {
 
   private func delivery(of symbols: VenueSymbols, from document: Result<JSONValue, SourceFault>) -> Delivery {
     let venue: Venue = connection.venue
-    let symbol = isChain ? symbols.deribitOptions : symbols.ticker(at: venue) ?? ""
+    let symbol = isChain ? symbols[options: venue] : symbols[ticker: venue]
     let size = Double(UnderlyingTerms(symbol: symbols.underlying).contractSize)
     return isChain
-      ? .chain(Result { () throws(SourceFault) in try Deribit.chain(symbol, in: document.get(), size: size) })
+      ? .chain(venue, Result { () throws(SourceFault) in try venue.chain(symbol, in: document.get(), size: size) })
       : .quote(venue, Result { () throws(SourceFault) in try venue.quote(symbol, in: document.get(), size: size) })
   }
 }

@@ -1,4 +1,4 @@
-// From a venue's HTTP reply to a JSON document, or to the fault that the reply reports.
+// From a venue's HTTP reply to a quote or a chain, or to the fault that the reply reports.
 
 package import Client
 package import Platform
@@ -10,7 +10,7 @@ extension Venue {
     let parsed: Result<JSONValue, JSONFault> = Result { () throws(JSONFault) in
       try JSONText.read(JSONValue.self, reply.body)
     }
-    let reported: SourceFault? = (try? parsed.get()).flatMap { error(in: $0, now: now) }
+    let reported: SourceFault? = api.fault(in: (try? parsed.get()) ?? .null, status: reply.status, now: now)
     if reply.status != 200 || reported != nil {
       let detail: [String?] = [reply.status == 200 ? nil : "HTTP \(reply.status)", reported?.detail]
       throw SourceFault(
@@ -26,20 +26,20 @@ extension Venue {
 
   /// `symbol` is the venue's own. Venues quote one coin, and a contract is for `size` of them.
   package func quote(_ symbol: String, in document: JSONValue, size: Double = 1) throws(SourceFault) -> Quote {
-    switch self {
-    case .coinbase: try Coinbase.quote(in: document, size: size)
-    case .kraken: try Kraken.quote(symbol, in: document, size: size)
-    case .deribit: try Deribit.quote(in: document, size: size)
-    }
+    guard let tickerAPI else { throw SourceFault(.empty, "\(rawValue) has no ticker") }
+    return try tickerAPI.quote(symbol, in: document, size: size)
   }
 
-  private func error(in document: JSONValue, now: Timestamp) -> SourceFault? {
-    switch self {
-    case .coinbase: Coinbase.error(in: document)
-    case .kraken: Kraken.error(in: document, now: now)
-    case .deribit: Deribit.error(in: document)
-    }
+  /// The same for the options whose names begin with `symbol`.
+  package func chain(_ symbol: String, in document: JSONValue, size: Double = 1) throws(SourceFault) -> OptionChain {
+    guard let chainAPI else { throw SourceFault(.empty, "\(rawValue) lists no options") }
+    return try chainAPI.chain(symbol, in: document, size: size)
   }
+}
+
+extension JSONValue {
+  /// A whole number of `unit` since 1970, which may be in a string. Nil if it does not fit.
+  func timestamp(in unit: Instant) -> Timestamp? { (integer ?? string.flatMap { Int64($0) })?.multiplied(by: unit) }
 }
 
 extension SourceFault {
