@@ -50,7 +50,7 @@ class Network:
 
 
 class Venues:
-    """Local servers in place of the three exchanges."""
+    """Local servers in place of the exchanges."""
 
     def __init__(self, folder: Path) -> None:
         script = Path(__file__).parent.parent / "Venues/venues.py"
@@ -63,7 +63,7 @@ class Venues:
         direct.open(self._places["control"], json.dumps({"prices": {"BTC": price}}).encode(), 10).close()
 
     def configuration(self, socket: Path) -> str:
-        urls = "".join(f'{name} = "{self._places[name]}"\n' for name in ("coinbase", "kraken", "deribit"))
+        urls = "".join(f'{name} = "{url}"\n' for name, url in self._places.items() if name not in ("control", "ca"))
         return f'[node]\nsocket = "{socket}"\n[venues]\n{urls}[metrics]\nlisten = ""\n'
 
 

@@ -50,10 +50,11 @@ for host in 0 1 2 3; do
     --dir "${machines[$host]}/root/venues" >>"$log" 2>&1 &
   containers+=("$!")
   until_true 30 test -e "${machines[$host]}/root/venues/venues.json"
-  {
-    echo '[venues]'
-    grep -oE '"(coinbase|kraken|deribit)": "[^"]*"' "${machines[$host]}/root/venues/venues.json" | sed 's/:/ =/'
-  } >>"${machines[$host]}/etc/novation/oracle.toml"
+  for venue in coinbase kraken bitstamp gemini deribit okx bybit; do
+    sed -i "s|^$venue = .*|$(grep -o "\"$venue\": \"[^\"]*\"" "${machines[$host]}/root/venues/venues.json" | sed 's/:/ =/')|" \
+      "${machines[$host]}/etc/novation/oracle.toml"
+  done
+  if grep -q 'https://' "${machines[$host]}/etc/novation/oracle.toml"; then refuse "${names[$host]} would ask a real venue"; fi
 done
 on 0
 # The page's command would ask for passwords.

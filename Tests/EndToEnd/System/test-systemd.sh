@@ -83,15 +83,15 @@ cp venues/ca.pem /usr/local/share/ca-certificates/venues.crt
 update-ca-certificates
 sample=/usr/share/doc/novation/oracle.toml
 sed -i 's|^# socket = .*|socket = "/run/novation/a/novation.sock"|' $sample
-for venue in coinbase kraken deribit; do
-  sed -i "s|^# $venue = .*|$(grep -o "\"$venue\": \"[^\"]*\"" venues/venues.json | sed 's/:/ =/')|" $sample
+for venue in coinbase kraken bitstamp gemini deribit okx bybit; do
+  sed -i "s|^\(# \)\?$venue = .*|$(grep -o "\"$venue\": \"[^\"]*\"" venues/venues.json | sed 's/:/ =/')|" $sample
 done
-[ "$(grep -c '= "https://localhost:' $sample)" = 3 ]
+[ "$(grep -c '= "https://localhost:' $sample)" = 7 ]
 END
 play feeder
 feeder() { inside systemctl show -p "$1" --value novation-oracle; }
 is_feeding() {
-  feeder StatusText | grep -qE '^BTC [0-9]+; ETH [0-9]+$' &&
+  feeder StatusText | grep -qE '^((BTC|; ETH) [0-9]+ \([a-z, ]+\), surface [0-9]+ s old \(bybit, deribit, okx\)){2}$' &&
     inside curl -s --unix-socket "$(socket a)" http://node/metrics | grep -q '^novation_oracle_lines_total{verdict="accepted"} [1-9]'
 }
 until_true 30 is_feeding

@@ -19,11 +19,20 @@ enum Program {
   /// In the environment of every process that a test starts, so that nodes check their invariants.
   static let assertions: String = "NOVATION_ASSERTIONS=1"
 
+  /// In the environment of every feeder that a test starts, so that none can reach a real venue whatever its configuration
+  /// says. An invalid proxy fails a request before its host is looked up, and does not apply to loopback addresses.
+  static let loopbackOnly: String = "ALL_PROXY=forbidden://"
+
+  /// The variables that every run with these arguments gets.
+  private static func variables(for arguments: [String]) -> [String] {
+    [assertions] + (arguments.contains(["oracle", "feed"]) ? [loopbackOnly] : [])
+  }
+
   /// A process that runs the executable with assertions on; not started yet.
   static func process(_ arguments: [String], environment: [String] = []) throws -> Process {
     let process: Process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = ["-i", assertions] + environment + [try #require(path)] + arguments
+    process.arguments = ["-i"] + variables(for: arguments) + environment + [try #require(path)] + arguments
     return process
   }
 
@@ -77,7 +86,7 @@ enum Program {
     posix_spawn_file_actions_addopen(&actions, 1, files.out, O_WRONLY | O_CREAT, 0o600)
     posix_spawn_file_actions_addopen(&actions, 2, files.error, O_WRONLY | O_CREAT, 0o600)
     var pid = pid_t()
-    guard spawn(&pid, path, [path] + arguments, environment + [assertions], &actions) == 0 else {
+    guard spawn(&pid, path, [path] + arguments, environment + variables(for: arguments), &actions) == 0 else {
       return Result(code: 127, output: "", error: "cannot start \(path)")
     }
     let code = wait(for: pid, seconds: seconds)

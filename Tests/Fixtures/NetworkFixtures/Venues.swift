@@ -1,4 +1,4 @@
-// The local Coinbase, Kraken and Deribit servers of Tests/EndToEnd/Venues, and feeders that use them.
+// The local venue servers of Tests/EndToEnd/Venues, and feeders that use them.
 
 import Foundation
 import Glibc
@@ -6,16 +6,23 @@ import Testing
 
 /// The servers stop when the last reference goes.
 final class Venues {
+  static let all: [String] = ["coinbase", "kraken", "bitstamp", "gemini", "deribit", "okx", "bybit"]
+  /// Those that a configuration need not name.
+  static let three: [String] = ["coinbase", "kraken", "deribit"]
+
+  /// The venues that feeders are configured with.
+  let names: [String]
   let folder: TemporaryFolder
   private let process = Process()
   private var places: JSON = .null
 
   /// - Parameter certificate: "good", "other-host", "expired", "other-ca", or "none" for plain HTTP.
-  init(certificate: String = "good") throws {
+  init(_ names: [String] = Venues.all, certificate: String = "good") throws {
+    self.names = names
     folder = try #require(TemporaryFolder())
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     process.arguments = [
-      "python3", Package.path("Tests/EndToEnd/Venues/venues.py"), "--dir", folder.directory, "--certificate",
+      "python3", "-B", Package.path("Tests/EndToEnd/Venues/venues.py"), "--dir", folder.directory, "--certificate",
       certificate,
     ]
     try process.run()
@@ -56,13 +63,13 @@ final class Venues {
 
   /// The part of a configuration that names these servers.
   func section(trustsCA: Bool = true) -> String {
-    """
-    [venues]
-    coinbase = "\(places["coinbase"].text)"
-    kraken = "\(places["kraken"].text)"
-    deribit = "\(places["deribit"].text)"
-    ca_file = "\(trustsCA ? places["ca"].text : "")"
-    """
+    let urls = names.map { "\($0) = \"\(places[$0].text)\"\n" }
+    return "[venues]\n" + urls.joined() + "ca_file = \"\(trustsCA ? places["ca"].text : "")\""
+  }
+
+  /// A configuration that `novation init` wrote, with each venue's URL replaced by that of its server.
+  func redirecting(_ configuration: String) -> String {
+    configuration.replacing(#/(?m)^(\w+) = "https://[^"]*"/#) { "\($0.1) = \"\(places[String($0.1)].text)\"" }
   }
 
   var controlPort: Int { Int(places["control"].text.split(separator: ":").last ?? "") ?? 0 }
@@ -103,7 +110,7 @@ final class RunningFeeder {
     }
   }
 
-  /// Whether a source ("coinbase", "kraken", "deribit" or "deribit-chain") is in use; nil while the feeder starts.
+  /// Whether a source such as "kraken" or "okx-chain" is in use; nil while the feeder starts.
   func isUp(_ source: String, _ underlying: String = "BTC") -> Bool? {
     value(#"novation_feeder_source_up{source="\#(source)",underlying="\#(underlying)"}"#).map { $0 == 1 }
   }

@@ -41,7 +41,7 @@ extension NetworkTests {
         let made = try shell.run(
           commands("home-init")[0].replacing("alpha", with: host).replacing("127.0.0.1:7470", with: address))
         shell.setting += "\(host.uppercased())=\(try #require(made.firstMatch(of: /public key +(\w{64})/)).1)\n"
-        shell.folder.write("\(host)/oracle.toml", shell.folder.read("\(host)/oracle.toml") + venues.section())
+        shell.folder.write("\(host)/oracle.toml", venues.redirecting(shell.folder.read("\(host)/oracle.toml")))
         #expect(!shell.folder.read("\(host)/keys/identity.key").contains("secret ="))
       }
       try #require(genesis.ranges(of: "@127.0.0.1:").count == genesis.count { $0 == "@" })
@@ -94,7 +94,7 @@ private final class Shell {
     folder = try #require(TemporaryFolder())
     folder.write("password", "what the operator would type\n")
     let bin = URL(fileURLWithPath: try #require(Program.path)).deletingLastPathComponent().path
-    setting = "set -eu; cd \(folder.directory); export PATH=\(bin):$PATH HOME=$PWD NO_COLOR=1\n"
+    setting = "set -eu; cd \(folder.directory); export PATH=\(bin):$PATH HOME=$PWD NO_COLOR=1 \(Program.loopbackOnly)\n"
   }
 
   deinit {

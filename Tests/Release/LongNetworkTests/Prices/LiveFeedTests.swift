@@ -22,13 +22,13 @@ extension NetworkTests {
       return result
     }
 
-    /// Why each source of BTC was dropped, in the order coinbase, deribit, kraken, deribit-chain.
+    /// Why each source of BTC was dropped, with the tickers by name and then the chains.
     private func reasons(_ result: Program.Result) -> [String] {
       result.json["underlyings"][0]["sources"].list.map { $0["dropped"]["reason"].text }
     }
 
     @Test func oneFetchDropsAVenueThatIsTooSlowToUse() throws {
-      let venues = try Venues(certificate: "none")
+      let venues = try Venues(Venues.three, certificate: "none")
       venues.set(#"{"kraken": {"mode": "slow"}}"#)
       let configuration = venues.configuration(socket: "none.sock")
       let result = Program.run(["oracle", "feed", "--once", "--json", "--config", configuration])
@@ -39,41 +39,74 @@ extension NetworkTests {
       let venues = try Venues()
       venues.set(#"{"prices": {"BTC": 70000}, "coinbase": {"lie": 1.001}, "kraken": {"lie": 1.002}}"#)
       let good = once(venues)
-      #expect(good.code == 0 && reasons(good) == ["", "", "", ""], good.summary)
-      #expect(abs((Double(good.json["underlyings"][0]["index"].text) ?? 0) - 70_070) < 0.1, good.summary)
+      #expect(good.code == 0 && reasons(good) == Array(repeating: "", count: 8), good.summary)
+      #expect(abs((Double(good.json["underlyings"][0]["index"].text) ?? 0) - 70_035) < 0.1, good.summary)
 
+      func setAll(_ mode: String) {
+        for name in venues.names { venues.set(#"{"\#(name)": {"mode": "\#(mode)"}}"#) }
+      }
       for (mode, reason) in [
         ("down", "unreachable"), ("error", "refused"), ("limited", "limited"), ("empty", "empty"),
         ("garbage", "refused"), ("huge", "malformed"),
       ] {
-        venues.set(
-          #"{"coinbase": {"mode": "\#(mode)"}, "kraken": {"mode": "\#(mode)"}, "deribit": {"mode": "\#(mode)"}}"#)
+        setAll(mode)
         let result = once(venues)
-        #expect(result.code == 1 && reasons(result) == Array(repeating: reason, count: 4), result.summary)
+        #expect(result.code == 1 && reasons(result) == Array(repeating: reason, count: 8), result.summary)
         #expect(result.json["underlyings"][0]["index"] == .null)
       }
 
-      venues.set(#"{"coinbase": {"mode": "ok"}, "kraken": {"mode": "ok", "lie": 1.1}, "deribit": {"mode": "ok"}}"#)
+      setAll("ok")
+      venues.set(#"{"kraken": {"lie": 1.1}, "okx": {"volatility_lie": 0.2}}"#)
       let table = once(venues, [])
-      #expect(table.code == 1 && table.output.contains(/BTC +kraken +7\d+\.\d\d +9\.9\d+ % +outlier/), table.summary)
+      #expect(
+        table.code == 1 && table.output.contains(/BTC +kraken +7\d+\.\d\d +(9\.9|10\.0)\d+ % +outlier/), table.summary)
+      #expect(table.output.contains(/BTC +deribit .* standby/), table.summary)
+      #expect(table.output.contains(/BTC-\w+ +7\d+ 55\.0% +7\d+ 55\.0% +~7\d+ 75\.0% +7\d+ 55\.0%/), table.summary)
+      let last = try #require(once(venues).json["underlyings"][0]["expiries"].list.last)
+      let said = (last["venues"].list + [last]).map { ((Double($0["volatility"].text) ?? 0) * 100).rounded() }
+      #expect(said == [55, 75, 55, 55] && last["venues"][1]["name"].text == "okx", "\(last.rendered)")
+    }
+
+    @Test func aConfigurationOfThreeVenuesAsksNoOther() throws {
+      let venues = try Venues(Venues.three, certificate: "none")
+      let result = once(venues)
+      let names = result.json["underlyings"][0]["sources"].list.map { $0["name"].text }
+      #expect(result.code == 0 && names == ["coinbase", "deribit", "kraken", "deribit-chain"], result.summary)
+    }
+
+    @Test func aCoinWithoutDeribitIsPriced() throws {
+      let venues = try Venues(certificate: "none")
+      let sections = """
+        [index]
+        underlyings = ["SOL"]
+        [SOL]
+        bitstamp = "solusd"
+        gemini = "solusd"
+        bybit_options = "SOL"
+        """
+      let result = once(venues, sections: sections)
+      let volatility = Double(result.json["underlyings"][0]["expiries"].list.last?["volatility"].text ?? "")
+      #expect(result.code == 0 && abs((volatility ?? 0) - 0.55) < 0.002, result.summary)
+      #expect(venues.state["deribit"]["requests"].integer == 0)
     }
 
     @Test func theManualsThirdUnderlyingIsPricedByEveryVenue() throws {
       let venues = try Venues(certificate: "none")
       let result = once(venues, sections: try Package.runbook("third-underlying", in: "docs/live-prices.md"))
       let third = result.json["underlyings"][2]
-      #expect(result.code == 0 && third["name"].text == "SOL" && third["sources"].list.count == 4, result.summary)
+      #expect(result.code == 0 && third["name"].text == "SOL" && third["sources"].list.count == 8, result.summary)
       #expect(abs((Double(third["index"].text) ?? 0) - 150) < 0.1 && third["chainExpiries"].integer > 3, result.summary)
     }
 
-    @Test func theManualsFurtherFeederLeavesKrakenAlone() throws {
+    @Test func theManualsFurtherFeederLeavesKrakenAndGeminiAlone() throws {
       let venues = try Venues(certificate: "none")
       let block = try Package.runbook("without-kraken", in: "docs/live-prices.md")
       try #require(block.contains(/(?m)^kraken = ""$/), "the default is the live venue")
-      let others = venues.section().replacing(/\[venues\]|kraken = .*/, with: "")
+      let others = venues.section().replacing(/\[venues\]|(kraken|gemini) = .*/, with: "")
       venues.folder.write("further.toml", block + others)
       let result = Program.run(["oracle", "feed", "--once", "--json", "--config", venues.folder.path("further.toml")])
-      #expect(reasons(result).count == 3 && venues.state["kraken"]["requests"].integer == 0, result.summary)
+      #expect(reasons(result).count == 6, result.summary)
+      #expect(["kraken", "gemini"].allSatisfy { venues.state[$0]["requests"].integer == 0 })
     }
 
     @Test(arguments: ["other-host", "expired", "other-ca", "good"]) func aBadCertificateGivesNoPrice(_ kind: String)
@@ -81,7 +114,7 @@ extension NetworkTests {
     {
       let venues = try Venues(certificate: kind)
       let result = once(venues, trustsCA: kind != "good")
-      #expect(result.code == 1 && reasons(result) == Array(repeating: "certificate", count: 4), result.summary)
+      #expect(result.code == 1 && reasons(result) == Array(repeating: "certificate", count: 8), result.summary)
       #expect(venues.state["coinbase"]["requests"].integer == 0)
     }
 
@@ -90,7 +123,7 @@ extension NetworkTests {
       let broken = venues.configuration(socket: "a.sock", more: "[chain]\ninterval = 5")
       let result = Program.run(["oracle", "feed", "--config", broken])
       #expect(
-        result.code == 1 && result.error.contains(".toml:11: chain.interval: expected a duration"), result.summary)
+        result.code == 1 && result.error.contains(".toml:15: chain.interval: expected a duration"), result.summary)
       let taken = venues.configuration(socket: "a.sock", metricsPort: venues.controlPort)
       let second = Program.run(["oracle", "feed", "--config", taken])
       #expect(second.code == 1 && second.error.contains("metrics.listen: cannot listen on"), second.summary)
@@ -115,13 +148,13 @@ extension NetworkTests {
       #expect(Moment.wait { !feeder.process.isRunning } && feeder.process.terminationStatus == 0, feeder.summary)
     }
 
-    /// The quick suite lets Kraken fail and Deribit lie. `IndexTests` has every case without the network.
+    /// Of three venues, the quick suite lets Kraken fail and Deribit lie. `IndexTests` has every case without the network.
     @Test(
       arguments: TestVolume.choose(
         quick: [["kraken", "deribit"]],
         full: [["kraken", "deribit"], ["deribit", "coinbase"], ["coinbase", "kraken"]]))
     func marksFollowTheOneHonestVenue(_ cast: [String]) throws {
-      let venues = try Venues()
+      let venues = try Venues(Venues.three)
       venues.set(#"{"prices": {"BTC": 70000}, "market": {"volatility": 0.6, "skew": 0, "curve": 0, "carry": 0.1}}"#)
       let network = try MainNetwork(validators: 1, underlyings: ["BTC", "ETH"], traders: [])
       try network.start()
@@ -189,20 +222,14 @@ extension NetworkTests {
           let years = expiry.timeIntervalSinceNow / (365 * 86_400)
           // An expiry in its settlement window is valued on an average.
           guard years > 1.0 / 8760 else { return 0.0 }
-          let value = Self.value(of: instrument, forward: price * exp(0.1 * years), deviation: 0.6 * sqrt(years))
+          let value = ExpectedMark.value(
+            of: instrument, forward: price * exp(0.1 * years), deviation: 0.6 * sqrt(years))
           return Double(instrument["markPrice"].text).map { abs($0 - value) } ?? .infinity
         }
         (count, worst) = (errors.count, errors.max() ?? .infinity)
         return count > 40 && worst < 25
       }
       try #require(isRight, "\(count) marks are up to \(worst) USD off\n\(feeder.log)")
-    }
-
-    private static func value(of instrument: JSON, forward: Double, deviation: Double) -> Double {
-      guard let strike = Double(instrument["strike"].text) else { return forward }
-      let d = log(forward / strike) / deviation + deviation / 2
-      let call = (forward * erfc(-d / sqrt(2)) - strike * erfc((deviation - d) / sqrt(2))) / 2
-      return instrument["kind"].text == "call" ? call : call - forward + strike
     }
   }
 }

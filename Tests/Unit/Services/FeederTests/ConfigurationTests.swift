@@ -1,14 +1,19 @@
 import Foundation
 import Node
+import Primitives
 import ServiceKit
 import TestSupport
 import Testing
 import Feeder
 
 @Suite struct ConfigurationTests {
+  private func parse(_ text: String) throws(ConfigurationError) -> FeederConfiguration {
+    try FeederConfiguration.parse(text, file: "/etc/o.toml")
+  }
+
   private func problems(_ text: String) -> [String] {
     do {
-      _ = try FeederConfiguration.parse(text, file: "/etc/o.toml")
+      _ = try parse(text)
       return []
     } catch {
       return error.problems.map(\.description)
@@ -17,10 +22,51 @@ import Feeder
 
   @Test func theExampleShowsEveryKeyWithItsDefault() throws {
     let example = try String(contentsOfFile: PackageRoot.path("deploy/examples/oracle.toml"), encoding: .utf8)
-    let keys = /(?m)^# (\w+ = )/
+    let keys = #/(?m)^(# )?\w+ = /#
     #expect(example.matches(of: keys).count == FeederConfiguration.settings.count)
-    let uncommented = try FeederConfiguration.parse(example.replacing(keys) { $0.1 }, file: "/etc/o.toml")
-    #expect(try "\(uncommented)" == "\(FeederConfiguration.parse("", file: "/etc/o.toml"))")
+    let uncommented = example.replacing(/(?m)^# (\w+ = )/) { $0.1 }
+    let written = try parse(FeederConfiguration.text(socket: parse("").socket))
+    #expect(try parse(uncommented) == written && parse(example) == written)
+  }
+
+  @Test(arguments: [
+    "", "[node]\nsocket = \"novation.sock\"", "[venues]\nderibit = \"https://deribit.invalid\"",
+    """
+    index.underlyings = ["BTC", "SOL"]
+    SOL = { coinbase = "SOL-USD", kraken = "SOLUSD", deribit_index = "sol_usdc", deribit_options = "SOL_USDC" }
+    """,
+  ]) func aReleasedConfigurationContactsNoNewHost(_ text: String) throws {
+    #expect(try parse(text).venues == ["coinbase", "deribit", "kraken"])
+  }
+
+  @Test func initNamesEveryVenueAndSoDoesTheUpgradeStep() throws {
+    let written = try parse(FeederConfiguration.text(socket: "/n.sock"))
+    #expect(written.indexVenues(of: "ETH") == [.coinbase, .kraken, .bitstamp, .gemini, .deribit])
+    #expect(written.optionVenues(of: "ETH") == [.deribit, .okx, .bybit])
+    let page = try String(contentsOfFile: PackageRoot.path("docs/upgrades.md"), encoding: .utf8)
+    let step = try #require(page.firstMatch(of: /<!-- runbook: add-venues -->\n```toml\n([^`]*)```/)).1
+    #expect(try parse("node.socket = \"/n.sock\"\n" + step) == written)
+  }
+
+  @Test(arguments: Venue.allCases) func noVenueIsRequired(_ venue: Venue) throws {
+    let text = FeederConfiguration.text(socket: "/n.sock").split(separator: "\n")
+      .map { $0.hasPrefix("\(venue) =") ? "\(venue) = \"\"" : $0 }
+    let venues = try parse(text.joined(separator: "\n")).venues
+    #expect(venues.count == Venue.allCases.count - 1 && !venues.contains(venue.rawValue))
+  }
+
+  @Test func geminisRateLimitSlowsItsTickersAndBoundsItsUnderlyings() throws {
+    func text(adding coins: [String]) -> String {
+      "index.underlyings = \(["BTC", "ETH"] + coins)\n"
+        + coins.map { "\($0) = { gemini = \"a\", bitstamp = \"a\", bybit_options = \"A\" }\n" }.joined()
+        + FeederConfiguration.text(socket: "/n.sock")
+    }
+    let configuration = try parse(text(adding: ["SOL", "XRP"]))
+    #expect(configuration.tickerInterval(at: .gemini) == 2_400 * Duration64.millisecond)
+    #expect(configuration.tickerInterval(at: .kraken) == Duration64.second)
+    #expect(configuration.optionVenues(of: "XRP") == [.bybit])
+    let found = problems(text(adding: ["SOL", "XRP", "DOGE"]))
+    #expect(found.count == 1 && found[0].contains("venues.gemini: its rate limit allows 4 underlyings"), "\(found)")
   }
 
   @Test func valuesAreRead() throws {

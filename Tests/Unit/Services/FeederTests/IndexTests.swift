@@ -17,7 +17,7 @@ import Feeder
     #expect(market.decision?.sources.count == 3)
   }
 
-  @Test(arguments: Venue.allCases) func anOutlierIsDroppedUntilItAgrees(_ liar: Venue) {
+  @Test(arguments: threeVenues) func anOutlierIsDroppedUntilItAgrees(_ liar: Venue) {
     var market = Market.calm()
     market.conduct[liar] = .lying(1.02)
     #expect(market.run(seconds: 20) < Self.exact)
@@ -210,7 +210,7 @@ import Feeder
     (market.volatility, market.noise) = (0.000_2, 0.000_1)
     for _ in 0..<100 {
       let size = [0.001, 0.006, 0.05, 0.9][Int(abs(market.draw()) * 3.99)]
-      market.conduct[Venue.allCases[Int(seed % 3)]] = .lying(1 + size * market.draw())
+      market.conduct[threeVenues[Int(seed % 3)]] = .lying(1 + size * market.draw())
       #expect(market.run(seconds: 1 + Int(abs(market.draw()) * 3)) < 0.001)
       #expect(market.decision != nil)
     }
@@ -253,7 +253,7 @@ import Feeder
     var market = Market.calm(seed: seed)
     for _ in 0..<60 {
       let conducts: [Market.Conduct] = [.honest, .down, .frozen, .lying(1 + market.draw() / 2), .lying(1.003)]
-      market.conduct[Venue.allCases[Int(abs(market.draw()) * 2.99)]] = conducts[Int(abs(market.draw()) * 4.99)]
+      market.conduct[threeVenues[Int(abs(market.draw()) * 2.99)]] = conducts[Int(abs(market.draw()) * 4.99)]
       market.price *= 1 + market.draw() / 50
       market.run(seconds: Int(abs(market.draw()) * 8))
     }

@@ -1,4 +1,4 @@
-// A simulated market with three venues, polled in turn like the real ones.
+// A simulated market whose venues are polled in turn like the real ones.
 
 import Platform
 import Primitives
@@ -15,6 +15,7 @@ struct Market {
 
   static let step = 250 * Duration64.millisecond
 
+  let venues: [Venue]
   var price = 100_000.0
   var conduct: [Venue: Conduct] = [:]
   var network: Double?
@@ -30,14 +31,15 @@ struct Market {
   /// The step within each second at which a venue is polled.
   private var phases: [Venue: Int64] = [:]
 
-  init(seed: UInt64 = 1) {
+  init(seed: UInt64 = 1, venues: [Venue] = threeVenues) {
+    self.venues = venues
     random = SeededRandom(seed: seed)
-    for venue in Venue.allCases { phases[venue] = Int64(random.below(4)) }
+    for venue in venues { phases[venue] = Int64(random.below(4)) }
   }
 
   /// A market whose venues have agreed for a while.
-  static func calm(seed: UInt64 = 1) -> Market {
-    var market = Market(seed: seed)
+  static func calm(seed: UInt64 = 1, venues: [Venue] = threeVenues) -> Market {
+    var market = Market(seed: seed, venues: venues)
     market.run(seconds: 3)
     return market
   }
@@ -66,10 +68,10 @@ struct Market {
   mutating func step() {
     now += Self.step
     price *= 1 + volatility * draw()
-    for venue in Venue.allCases where now / Self.step % 4 == phases[venue] {
+    for venue in venues where now / Self.step % 4 == phases[venue] {
       _ = board.take(reply(of: venue), from: venue, askedAt: now, wall: now)
     }
-    let readings = Dictionary(uniqueKeysWithValues: Venue.allCases.map { ($0, board.reading(of: $0, now: now)) })
+    let readings = Dictionary(uniqueKeysWithValues: venues.map { ($0, board.reading(of: $0, now: now)) })
     decision = judge.decide(readings, network: network, now: now)
   }
 
@@ -86,9 +88,12 @@ struct Market {
   }
 }
 
+/// The venues of a configuration that names none.
+let threeVenues: [Venue] = [.coinbase, .kraken, .deribit]
+
 /// Every way to cast the three venues.
-let casts: [[Venue]] = Venue.allCases.flatMap { first in
-  Venue.allCases.filter { $0 != first }.map { second in
-    [first, second] + Venue.allCases.filter { $0 != first && $0 != second }
+let casts: [[Venue]] = threeVenues.flatMap { first in
+  threeVenues.filter { $0 != first }.map { second in
+    [first, second] + threeVenues.filter { $0 != first && $0 != second }
   }
 }

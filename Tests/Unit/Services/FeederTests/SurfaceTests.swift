@@ -19,6 +19,7 @@ import Feeder
     var deribitLie = 1.0
     var version: ProtocolVersion = newestProtocolVersion
     var expiries: [(time: Timestamp, average: Double?)] = [(SurfaceTests.start + 30 * SurfaceTests.day, nil)]
+    private var flicker = 0.0
     private(set) var report: UnderlyingReport
 
     init() throws {
@@ -26,22 +27,26 @@ import Feeder
       report = feed.pass(list: nil, now: now, wall: now)
     }
 
-    /// Expiries in 1, 10 and 30 days, with 10 % of carry and flat volatilities of 80, 60 and 50 %.
+    /// Expiries in 1, 10 and 30 days, with 10 % of carry and flat volatilities of 80, 60 and 50 %. Like a live venue's, they
+    /// are never quite the same twice.
     mutating func sendChain(forwardLie: Double = 1, indexLie: Double = 1, age: Instant = 0) {
+      flicker += 1e-9
       let expiries = [(1, 0.8), (10, 0.6), (30, 0.5)].map { (days: Int64, volatility: Double) in
         let time = SurfaceTests.start + days * SurfaceTests.day
         let forward = price * forwardLie * exp(0.1 * Double(time - now) / Double(365 * SurfaceTests.day))
-        let options = (80...120).map { ChainQuote(strike: Double($0) * 1000, isCall: true, volatility: volatility) }
+        let options = (80...120).map {
+          ChainQuote(strike: Double($0) * 1000, isCall: true, volatility: volatility + flicker)
+        }
         return OptionChain.Expiry(time: time, forward: forward, options: options)
       }
       let chain = OptionChain(time: now - age, index: price * indexLie, expiries: expiries)
-      feed.take(.chain(.success(chain)), askedAt: now, wall: now)
+      feed.take(.chain(.deribit, .success(chain)), askedAt: now, wall: now)
     }
 
     /// The surface lines, by expiry.
     @discardableResult mutating func pass(after span: Instant = Duration64.second) throws -> [Surface] {
       now += span
-      for venue in Venue.allCases {
+      for venue in threeVenues {
         let quote = Quote(price: price * (venue == .deribit ? deribitLie : 1), time: now, activity: [.integer(now)])
         feed.take(.quote(venue, .success(quote)), askedAt: now, wall: now)
       }
