@@ -126,7 +126,7 @@ package struct UnderlyingFeed: Sendable {
     for (expiry, verdict) in zip(wanted.expiries, verdicts) {
       guard let decision = verdict.decision else { continue }
       var members = Self.surface(decision.slice, average: expiry.average, index: index.price, list: list)
-      members["surfaceTime"] = .string(ISO8601.format(wall - (now - decision.askedAt)))
+      members["surfaceTime"] = .string(ISO8601.format(max(wall - (now - decision.askedAt), 0)))
       report.lines.append(line(members, time: time, sources: report.optionVenues))
       report.unpriced -= 1
     }

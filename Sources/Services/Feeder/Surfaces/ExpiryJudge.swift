@@ -91,7 +91,8 @@ struct ExpiryJudge: Sendable {
   /// The opinions that are about as recent as the newest trusted one. When all venues stop, their last chains thus stay.
   private func voters(among opinions: [Opinion]) -> [Opinion] {
     let trusted = opinions.filter { doubts[$0.venue]?.isConfirmed != true }
-    guard let newest = trusted.map(\.askedAt).max() else { return [] }
+    // If only distrusted venues are left, they can still clear each other by agreeing.
+    guard let newest = (trusted.isEmpty ? opinions : trusted).map(\.askedAt).max() else { return [] }
     let recent = opinions.filter { newest - $0.askedAt <= liveFor }
     let inReach = recent.filter(\.isInReach)
     // A far extrapolation can break a tie or bear out another one. It is too rough to contradict a single venue, or to stand

@@ -74,6 +74,15 @@ extension NetworkTests {
       #expect(result.code == 0 && names == ["coinbase", "deribit", "kraken", "deribit-chain"], result.summary)
     }
 
+    @Test func theUpgradeStepAddsTheOtherFourVenues() throws {
+      let venues = try Venues(Venues.three, certificate: "none")
+      let step = try Package.runbook("add-venues", in: "docs/upgrades.md")
+      venues.folder.write("upgraded.toml", venues.redirecting(step) + venues.section().replacing("[venues]", with: ""))
+      let result = Program.run(["oracle", "feed", "--once", "--json", "--config", venues.folder.path("upgraded.toml")])
+      #expect(reasons(result).count == 8, result.summary)
+      #expect(Venues.all.allSatisfy { venues.state[$0]["requests"].integer > 0 })
+    }
+
     @Test func aCoinWithoutDeribitIsPriced() throws {
       let venues = try Venues(certificate: "none")
       let sections = """

@@ -177,6 +177,18 @@ import Feeder
     #expect(market.surfaces.isEmpty && market.report.lines.count == 1)
   }
 
+  @Test func twoVenuesThatWereOutvotedCountAgainOnceTheyAgree() throws {
+    var market = try OptionMarket.calm()
+    market.conduct = [.okx: .volatility(0.2), .bybit: .volatility(-0.2)]
+    market.run(seconds: 25)
+    market.conduct[.deribit] = .limited
+    market.run(seconds: 605)
+    #expect(market.surfaces.isEmpty)
+    market.conduct = [.deribit: .limited]
+    market.run(seconds: 10)
+    #expect(isAt(0.6, market) && market.surfaces[1]?.sources == "bybit,okx")
+  }
+
   @Test(arguments: [(Conduct.silent, 0), (.limited, 0), (.frozen, 0), (.frozenVolatilities, 300)])
   func whenEveryOptionVenueStopsTheSurfacesAgeAndEndButTheIndexGoesOn(fault: Conduct, unnoticedFor: Int) throws {
     var market = try OptionMarket.calm()
