@@ -23,9 +23,6 @@ package struct FeedList: Sendable {
   var rules: ProtocolRules
   var underlyings: [String: Underlying]
 
-  /// From version 5, the engine keeps an expiry open on its last surface while no new one comes.
-  var engineCarriesSurfaces: Bool { rules.version >= 5 }
-
   package init(marketTime: Timestamp, rules: ProtocolRules, underlyings: [String: Underlying]) {
     self.marketTime = marketTime
     self.rules = rules

@@ -55,7 +55,7 @@ package struct UnderlyingFeed: Sendable {
     }
     let listed = surfaces.listedExpiries(now: now)
     let verdicts = surfaces.decide(
-      wanted?.expiries.map(\.time) ?? listed, engineCarriesSurfaces: list?.engineCarriesSurfaces ?? true,
+      wanted?.expiries.map(\.time) ?? listed, engineCarriesSurfaces: list?.rules.carriesSurfaces ?? true,
       marketTime: marketTime, now: now)
 
     var report = UnderlyingReport(symbol: symbol, index: decision?.price)

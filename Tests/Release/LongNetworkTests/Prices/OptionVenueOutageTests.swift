@@ -75,9 +75,8 @@ extension NetworkTests {
 
     // MARK: Stages
 
-    /// Venues are asked at different moments, so during the slide they differ by a step. The tolerance lets that pass as agreement.
     private func startFeeders() throws -> [RunningFeeder] {
-      let sections = "[index]\nunderlyings = [\"BTC\"]\ntolerance = \"2%\"\n[chain]\ninterval = \"2s\""
+      let sections = "[index]\nunderlyings = [\"BTC\"]"
       return try (0..<network.size).map { try RunningFeeder(venues, socket: network.socket($0), more: sections) }
     }
 
