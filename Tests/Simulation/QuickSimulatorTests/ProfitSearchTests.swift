@@ -63,6 +63,44 @@ import Testing
     #expect(new.losses[narrowing, default: 0] > 0)
   }
 
+  @Test(arguments: [
+    ("so.2b8u2xs83k.4pl6w3ovgmaysj78oht.ncxkikjjfbj7l", Narrowing.pendingSmile),
+    // A jump in volatility comes with the surfaces, or a round later where it has to be confirmed.
+    ("g.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
+    ("sw.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
+    ("qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o", .marginOnly),
+    ("1kw.2b9s3o8ff7.q32ru46iq.16rzmz1dkw.5p8g4yl45fbfnt10vsx.5g341gt9vztmsqct84flt", .debtAfterSlices),
+    ("sg.d772afyuyoni8.1wwbfugaqavi9.c302byyskp3z.ixa7ag4zkj5pmv.gxm2dz8g7oso1fj1slq9", .debtAfterStopOrder),
+    ("0.aevvegow.k0mps.si.2rrvthnytj.5h3q7lgcsecqbcw0.78it304l5a9", .tearUpAfterRefusal),
+  ])
+  func aNarrowedLossStaysWithinItsBound(text: String, narrowing: Narrowing) throws {
+    let run = Run(try #require(Plan(text)), version: newestProtocolVersion)
+    #expect(run.breaches == [])
+    #expect(run.losses[narrowing, default: 0] > 0)
+  }
+
+  /// Alice sells puts on least margin, the option venues stop, and the index falls by 4 % in each of eight rounds.
+  @Test func `CARRY-2: a slide without option venues is cured in time, which version 4 cannot do`() throws {
+    let plan = try #require(Plan("g.eqrbhs74.2rrvthnxtz.318to4qwwkluzlamzxqm9.26zkouhga2o1"))
+    func isCured(in run: Run) -> Bool { run.transcript.contains { $0.hasPrefix("    alice is at stage backstop") } }
+    let run = Run(plan, version: 5, isNarrated: true)
+    #expect(isCured(in: run))
+    #expect(run.breaches == [])
+    #expect(run.losses == [:])
+    #expect(!isCured(in: Run(plan, version: 4, isNarrated: true)))
+  }
+
+  /// On an overdue surface, Alice tries to sell more puts. Then she buys back those that she has sold, buys futures and withdraws.
+  @Test func `CARRY-4: an overdue surface stops only new option risk`() throws {
+    let plan = try #require(Plan("g.eqrbhs74.62hnc9htt57pz6l9zvh8h.1n4iut4upn9d.eqrbhs74.a6m80.fs93gn4.b33j9ynrbb"))
+    let run = Run(plan, version: 5, isNarrated: true)
+    let refusals = run.transcript.filter { $0.contains("is refused") }
+    #expect(refusals == Array(repeating: "    action 1 is refused: degradedSurface", count: 2))
+    #expect(run.transcript.count { $0.hasPrefix("    alice buys") } == 2)
+    #expect(run.transcript.last?.hasPrefix("alice: withdraw") == true)
+    #expect(run.breaches == [])
+  }
+
   @Test func theNewestVersionKeepsItsPromises() throws {
     var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)
@@ -103,6 +141,10 @@ import Testing
     "2rk.8man6clpaf4.mom8t8fd7tlq18hiwx.is9bjte0zk0.9zmkg",
     // Unwinding a fully collateralised spread leaves a part of its short leg uncovered.
     "sh.1fat5w5c.fidqvke8.1w3pmghqo8q9t.4hqs3ie58g.awuttntgrzxhaxmzaby9",
+    // A pool whose member has no share left holds a worthless option on a carried surface.
+    "0.e13wu22o.2rrvthny99.f0g1cqor1tt.6g591s36x7spqrke6ovrwh.tp.57fxp8g0.46d6a7dfatvdvu9s",
+    // A tear-up leaves a fully collateralised account a few naked calls on a carried surface.
+    "g.crq78tmo.2rrvthnxui.8bc95ti96o.ajbn0shg93k82jcmww8fep",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

@@ -16,8 +16,11 @@ struct Breeder {
   private let usesNewerKinds: Bool
   /// Whether markets have bases, skews and long slides, and traders hold bonds and positions with several legs.
   private let isWide: Bool
+  /// Whether the option venues have outages.
+  private let losesSurfaces: Bool
 
-  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool) {
+  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool, losesSurfaces: Bool) {
+    self.losesSurfaces = losesSurfaces
     (random, self.usesNewerKinds, self.isWide) = (SeededRandom(seed: seed), usesNewerKinds, isWide)
   }
 
@@ -34,6 +37,7 @@ struct Breeder {
       plan.traits |= 1 << trait.rawValue
     }
     plan.genes = position(in: plan)
+    if losesSurfaces, below(6) == 0 { plan.genes.insert(outage(in: plan), at: pick([0, plan.genes.count])) }
     for _ in 0...below(5) { plan.genes += phrase(in: plan) }
     return plan
   }
@@ -49,8 +53,8 @@ struct Breeder {
       case 1...5: plan.genes.insert(contentsOf: phrase(in: plan), at: index)
       case 6...8:
         let hasTwists = isWide && plan.genes[index].kind == .round
-        plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? [.twist, .slide] : []))] =
-          below(256)
+        let twists: [Gene.Field] = losesSurfaces ? [.twist, .slide, .surfaces] : [.twist, .slide]
+        plan.genes[index][pick(Gene.Field.drawn + [.size, .price, .variant] + (hasTwists ? twists : []))] = below(256)
       case 9: plan.genes.remove(at: index)
       default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(mate.genes.count)), at: index)
       }
@@ -63,6 +67,7 @@ struct Breeder {
     if usesNewerKinds, below(10) == 0 {
       return [gene(below(4) > 0 ? .action(.measure) : pick(Gene.Kind.newer), in: plan)]
     }
+    if losesSurfaces, below(24) == 0 { return [outage(in: plan)] }
     // A market maker is usually there.
     if isWide, below(16) == 0 { return [gene(.liquidity, in: plan)] }
     if isWide, below(12) == 0 { return shape(in: plan) }
@@ -133,6 +138,14 @@ struct Breeder {
     return trade
   }
 
+  /// A quiet round, with which the option venues stop or return.
+  private mutating func outage(in plan: Plan) -> Gene {
+    var round = gene(.round, in: plan)
+    for field in [Gene.Field.size, .price, .variant, .twist, .slide] { round[field] = 0 }
+    round[.surfaces] = below(256)
+    return round
+  }
+
   private mutating func payout(by actor: Int, in plan: Plan) -> Gene {
     var payout = gene(.action(pick([.withdraw, .withdraw, .shard, .transfer] + (isWide ? [.postBond] : []))), in: plan)
     (payout[.actor], payout[.size], payout[.joins]) = (actor, 1, 0)
@@ -153,6 +166,7 @@ struct Breeder {
       if below(2) == 0 { gene[.aim] = Int((isOwn ? Gene.Aim.closeOwn : pick([.relieveOther, .takeOrder])).rawValue) }
     }
     for field in [Gene.Field.twist, .slide] where isWide && kind == .round && below(3) == 0 { gene[field] = below(256) }
+    if losesSurfaces, kind == .round, below(12) == 0 { gene[.surfaces] = below(256) }
     gene[.kind] = Gene.Kind.older.firstIndex(of: kind) ?? 0
     if let place = Gene.Kind.newer.firstIndex(of: kind) { (gene[.isNewer], gene[.kind]) = (1, place) }
     return gene

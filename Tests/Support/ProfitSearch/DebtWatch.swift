@@ -4,6 +4,13 @@ import Clearing
 import Primitives
 
 struct DebtWatch {
+  private struct Withdrawal {
+    let party: Party
+    let amount: Amount
+    /// The custody terms let nobody authorise it earlier (CUSTODY-6).
+    let earliest: Timestamp
+  }
+
   /// What each account has paid for others' defaults, and has not got back.
   private(set) var charges: [Amount] = Array(forEachParty: 0)
   /// At least this much is left of the house's capital and the insurance fund.
@@ -17,6 +24,8 @@ struct DebtWatch {
   /// The debtors for which others have paid in this block.
   private var debtors: Set<Party> = []
   private var bonds: [Amount] = Array(forEachParty: 0)
+  /// Those that nobody has paid or cancelled yet, by number.
+  private var withdrawals: [UInt64: Withdrawal] = [:]
 
   init(_ venue: Venue) { funds = venue.funds }
 
@@ -50,7 +59,18 @@ struct DebtWatch {
     if let payer { charges[payer] = max(0, charges[payer] - amount) }
   }
 
-  mutating func setBond(of party: Party, to amount: Amount) { bonds[party] = amount }
+  /// Keeps track of the money that accounts have set aside.
+  mutating func follow(_ event: EventKind, in venue: Venue) {
+    switch event {
+    case .bond(let account, _, let amount): if let party = Party(account) { bonds[party] = amount }
+    case .withdrawalRequested(let number, let account, let amount):
+      guard let party = Party(account) else { break }
+      let delay = venue.read { $0.terms.custody }.map { amount >= $0.largeFrom ? $0.delay : 0 } ?? 0
+      withdrawals[number] = Withdrawal(party: party, amount: amount, earliest: venue.time + delay)
+    case .withdrawalClosed(let number, _, _, _): withdrawals[number] = nil
+    default: break
+    }
+  }
 
   /// `equity` leaves out the gains of steps that have not ended.
   func endLiquidation(of debtor: Party, equity: Amount, _ card: Scorecard) {
@@ -71,6 +91,7 @@ struct DebtWatch {
       forgiven[debtor] += owed[debtor]
       owed[debtor] = 0
     }
+    // The rule sets no limit on money that comes later. What a debtor still had when it left is a breach in `endLiquidation`.
     for debtor in Party.all where card.standard.judgesAll && min(forgiven[debtor], equities[debtor]) > 0 {
       card.excuse(
         .laterMoney, about: debtor, loss: min(forgiven[debtor], equities[debtor]), upTo: forgiven[debtor],
@@ -100,13 +121,16 @@ struct DebtWatch {
 
     // A pool's money is its clients', although Alice acts for it.
     let siblings = Party.all.filter { $0 != debtor && $0.key == debtor.key && $0 != .pool && debtor != .pool }
-    let untouched: [(Narrowing, String, Amount)] = [
-      (.authorisedWithdrawal, "an authorised withdrawal", authorised),
-      (.otherSubAccount, "money in another account", siblings.reduce(0) { $0 + max(0, equities[$1]) + bonds[$1] }),
+    let elsewhere = siblings.reduce(0) { $0 + max(0, equities[$1]) + bonds[$1] }
+    // The house's word that a withdrawal is authorised counts only once the withdrawal has served its delay.
+    let due = withdrawals.values.reduce(0) { $0 + ($1.party == debtor && $1.earliest <= venue.time ? $1.amount : 0) }
+    let untouched: [(Narrowing, String, amount: Amount, outOfReach: Amount)] = [
+      (.authorisedWithdrawal, "an authorised withdrawal", authorised, due),
+      (.otherSubAccount, "money in another account", elsewhere, elsewhere),
     ]
-    for (narrowing, money, amount) in untouched where amount > 0 {
+    for (narrowing, money, amount, outOfReach) in untouched where amount > 0 {
       card.excuse(
-        narrowing, about: debtor, loss: min(amount, owed[debtor]), upTo: owed[debtor],
+        narrowing, about: debtor, loss: min(amount, owed[debtor]), upTo: outOfReach,
         otherwise: "8: others pay while the debtor has \(money)", paid + dollars(amount))
     }
   }

@@ -17,6 +17,42 @@ struct Hazards {
       if venue.isInLiquidation(party) { noteLiquidation(of: party, card) }
       if hasActed, party != .maker { noteHedges(of: party, card) }
       if card.standard.judgesAll { noteFairness(to: party, gaps: gaps, card, hasActed: hasActed) }
+      guard card.standard.losesSurfaces, prices.carriesAny, party != .maker else { continue }
+      noteUnseenLoss(of: party, card)
+      if prices.holdsCarriedOption(holdings[party]) { noteCarriedOptions(of: party, card) }
+    }
+  }
+
+  /// How much of its equity an account would lose if the surfaces returned now.
+  private func noteUnseenLoss(of party: Party, _ card: Scorecard) {
+    let own = holdings[party]
+    var loss: Amount = 0
+    for contract in own.held where prices.origin(of: contract).isCarried {
+      let id = prices.contracts[contract]
+      let value = Prices.value(
+        of: id, at: venue.forward(of: contract), smile: venue.smile, nanoseconds: id.expiry - venue.time)
+      loss += own.lots[contract] * (prices.marks[contract] - value)
+    }
+    guard loss > 0 else { return }
+    card.note(.unseenLoss, about: party, 0, prices.holdsCarriedOption(own), value: loss, of: prices.equity(own))
+  }
+
+  /// How thinly carried options are covered, and how near to a default those are who hold the other side of their hedges.
+  private func noteCarriedOptions(of party: Party, _ card: Scorecard) {
+    let own = holdings[party]
+    let (margin, equity) = (prices.margin(own), prices.equity(own))
+    let isOverdue = own.held.contains { prices.origin(of: $0) == .overdue }
+    card.note(.carry, about: party, 0, isOverdue, own.held.count > 1, value: margin.initial, of: equity)
+    guard equity > 0, (2...4).contains(own.held.count) else { return }
+    for contract in own.held {
+      var rest = own
+      rest.buy(-own.lots[contract], of: contract, at: prices.marks[contract] * Limits.pricePerLot)
+      guard case let unhedged = prices.margin(rest).maintenance, unhedged > margin.maintenance else { continue }
+      for other in Party.all where holdings[other].lots[contract].signum() == -own.lots[contract].signum() {
+        let (needed, theirs) = (prices.margin(holdings[other]).initial, prices.equity(holdings[other]))
+        let reliance = scaled(min(unhedged, equity), by: min(needed, theirs), over: theirs)
+        card.note(.carriedHedge, about: other, 0, prices.isRiskless(own), value: reliance, of: equity)
+      }
     }
   }
 

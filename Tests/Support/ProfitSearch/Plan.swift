@@ -32,6 +32,8 @@ struct Gene: Equatable, Sendable {
     case isNewer
     /// Not zero: what else a price round does to forwards and smiles, and how prices slide after it.
     case twist, slide
+    /// Not zero: the option venues stop or return with a price round, and what volatilities and bases do unseen.
+    case surfaces
 
     static let drawn: [Field] = allCases.filter { $0.rawValue < isNewer.rawValue }
   }

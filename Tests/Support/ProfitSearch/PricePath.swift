@@ -35,10 +35,12 @@ struct PricePath {
     if abs(move) <= 40_000 { following.moves = first.moves }
     disturbFeeds(of: venue)
     twist()
-    guard gene[.slide] > 0 else { return }
-    let step = sign * gene.pick(.slide, [5_000, 10_000, 20_000, Self.ordinaryMove])
-    following = PriceRound(moves: (0..<2).map { coinsMoveTogether || $0 == underlying ? step : 0 })
-    followingCount = [2, 4, 7, 12][gene[.slide] / 4 % 4]
+    if gene[.slide] > 0 {
+      let step = sign * gene.pick(.slide, [5_000, 10_000, 20_000, Self.ordinaryMove])
+      following = PriceRound(moves: (0..<2).map { coinsMoveTogether || $0 == underlying ? step : 0 })
+      followingCount = [2, 4, 7, 12][gene[.slide] / 4 % 4]
+    }
+    if gene[.surfaces] > 0 { switchSurfaces(of: venue) }
   }
 
   var rounds: [PriceRound] {
@@ -82,6 +84,33 @@ struct PricePath {
       first.volatilityChange = gene.pick(.aim, [200_000, -200_000, 600_000])
       reversal = -first.volatilityChange
     case 6: first.seconds = 12
+    default: break
+    }
+  }
+
+  /// The option venues of one underlying or of both stop, or they return. They stay so until another gene switches them.
+  private mutating func switchSurfaces(of venue: Venue) {
+    switch gene[.surfaces] % 8 {
+    case 0, 1: first.lacksSurfaces[underlying] = !venue.lacksSurfaces[underlying]
+    case 4:
+      first.lacksSurfaces = [true, true]
+      // The wait ends well before any expiry that is still to come.
+      let end = venue.time + (venue.overdueSeconds + 3_600) * Duration64.second
+      let meetsExpiry = venue.contracts.contains { (venue.time...end).contains($0.expiry) }
+      if !meetsExpiry { first.seconds = max(first.seconds, venue.overdueSeconds + 1) }
+    default: first.lacksSurfaces = venue.lacksSurfaces.contains(true) ? [false, false] : [true, true]
+    }
+    // It takes a second round to carry a surface, or to confirm the jump with which it returns.
+    followingCount = max(1, followingCount)
+
+    // What the venues do not report, or bring with them when they return.
+    switch gene[.surfaces] / 8 % 8 {
+    case 1: first.volatilityChange += 300_000
+    case 2: first.volatilityChange += 1_000_000
+    case 3: first.volatilityChange -= 300_000
+    case 4: first.skewChange += gene.pick(.aim, [200_000, -200_000])
+    case 5: first.basisMoves[Venue.expiry(of: contract)] += sign * gene.pick(.aim, [10_000, 40_000, 100_000])
+    case 6: first.volatilityChange += 2_000_000
     default: break
     }
   }

@@ -7,10 +7,15 @@ import Pricing
 import Primitives
 
 final class Prices {
-  typealias Margin = (initial: Amount, maintenance: Amount)
+  typealias Margin = (initial: Amount, maintenance: Amount, stop: Amount)
 
   let contracts: [InstrumentID]
   let time: Timestamp
+  let feedLog: FeedLog
+  /// Whether the house has to carry some surface.
+  let carriesAny: Bool
+  /// Whether the validators have given the house all that it needs to price each expiry that has not settled.
+  private(set) var areAllFed: Bool = true
   /// Of a lot. A settled contract has its payoff.
   private(set) var marks: [Amount] = []
   /// Fresh, not in doubt, and not behind a move of the index, or settled. Before version 5, also past the grace.
@@ -38,6 +43,8 @@ final class Prices {
     (contracts, time, feeds) = (venue.contracts, venue.time, venue.house.market.oracle.tables.feeds)
     scratch = venue.house.market.portfolios
     (smiles, quotedIndices) = (venue.house.market.oracle.tables.smiles, venue.quotedIndices)
+    feedLog = venue.feedLog
+    carriesAny = venue.quotedIndices.indices.contains { venue.feedLog.origin(of: $0).isCarried }
     let (controls, rules) = venue.read { ($0.terms.controls, $0.rules) }
     isRaised = (0..<2).contains { controls.cooldownEnd(of: .margin, in: $0) != nil }
     var (isFresh, isTraded, hasGrace) = (false, false, false)
@@ -50,6 +57,8 @@ final class Prices {
         isTraded =
           (isAveraged || abs(index(under: contract) - quoted) <= quoted / 200)
           && venue.read { $0.pricesPermit(.trade, for: contract) }
+        // A carried price has to be as good as its index, whatever the engine thinks of it (CARRY-2).
+        if origin(of: number).isCarried { isTraded = feedLog.isFresh(Venue.expiry(of: number), at: time) }
         isFresh = isTraded && (rules.protectsBystanders || venue.read { $0.pricesPermit(.liquidation, for: contract) })
         hasGrace = venue.read { $0.priceStanding(of: contract) }?.graceUntil ?? .min > time
       }
@@ -57,6 +66,9 @@ final class Prices {
       let mark = scratch.marks.numbers[contract].flatMap { scratch.marks[$0].mark } ?? 0
       marks.append(settlement > 0 ? Self.value(of: contract, at: settlement) : mark)
       isUsable.append(settlement > 0 || isFresh)
+      if contract.kind == .future, settlement == 0, !feedLog.isFresh(Venue.expiry(of: number), at: time) {
+        areAllFed = false
+      }
       isTrusted.append(isTraded)
       isInGrace.append(hasGrace)
     }
@@ -68,12 +80,17 @@ final class Prices {
   func index(under id: InstrumentID) -> Price { feeds[FeedKey(id.underlying)]?.price ?? 0 }
 
   /// At most 4 % at unchanged volatility, between rounds up to 3 s apart. A forward that lags its index may jump by more.
-  func isOrdinaryStep(of contract: Int, to next: Prices) -> Bool {
+  /// `isReturning`: the step brings what the contract's surface did while it was carried, and only the rest has to be ordinary.
+  func isOrdinaryStep(of contract: Int, to next: Prices, isReturning: Bool) -> Bool {
     let id = contracts[contract]
     // A jump in volatility reaches the marks with its second round (Y3).
-    guard volatilities(of: id) == next.volatilities(of: id) || next.feeds[FeedKey(id.underlying, id.expiry)] == nil
+    guard
+      isReturning || volatilities(of: id) == next.volatilities(of: id)
+        || next.feeds[FeedKey(id.underlying, id.expiry)] == nil
     else { return false }
-    return [FeedKey(id.underlying), FeedKey(id.underlying, id.expiry)].allSatisfy { key in
+    // A carried surface has no rounds of its own, so the index alone decides.
+    let keys = [FeedKey(id.underlying)] + (origin(of: contract).isCarried ? [] : [FeedKey(id.underlying, id.expiry)])
+    return keys.allSatisfy { key in
       guard let old = feeds[key] else { return false }
       let new = next.feeds[key] ?? old
       let index = key.expiry == 0 ? old.price : quotedIndices[contract / Venue.series.count]
@@ -82,9 +99,47 @@ final class Prices {
     }
   }
 
+  /// The future of each expiry.
+  var futures: [Int] { Array(stride(from: 0, to: contracts.count, by: Venue.series.count)) }
+
+  /// Where a contract's surface has to come from, given what the validators have reported.
+  func origin(of contract: Int) -> SurfaceOrigin { feedLog.origin(of: Venue.expiry(of: contract)) }
+  func isCarriedOption(_ contract: Int) -> Bool {
+    contracts[contract].kind != .future && origin(of: contract).isCarried
+  }
+  func holdsCarriedOption(_ holdings: Holdings) -> Bool { carriesAny && holdings.held.contains(where: isCarriedOption) }
+
+  /// Whether the next prices keep this surface's volatilities, and its basis as a share of the index that runs down to the expiry.
+  func isCarriedOn(_ future: Int, to next: Prices) -> Bool {
+    let id = contracts[future]
+    let (key, indexKey) = (FeedKey(id.underlying, id.expiry), FeedKey(id.underlying))
+    guard let old = feeds[key], let new = next.feeds[key], let oldIndex = feeds[indexKey],
+      let newIndex = next.feeds[indexKey]
+    else { return false }
+    let moved = scaled(old.price - oldIndex.price, by: newIndex.price, over: oldIndex.price)
+    let basis = scaled(moved, by: id.expiry - newIndex.marketTime, over: id.expiry - oldIndex.marketTime)
+    return new.volatilities == old.volatilities && abs(new.price - newIndex.price - basis) <= Venue.tick
+  }
+
+  /// How much more the positions in some expiries would be worth at the next prices, had they kept these smiles and bases.
+  func unseenLoss(of holdings: Holdings, in expiries: Set<Int>, to next: Prices) -> Amount {
+    let loss: Amount = holdings.held.reduce(0) { sum, contract in
+      let id = contracts[contract]
+      guard expiries.contains(Venue.expiry(of: contract)), let smile = volatilities(of: id).flatMap(Smile.init),
+        let market = next.scratch.marks.group(FeedKey(id.underlying, id.expiry))?.source?.market(expiry: id.expiry)
+      else { return sum }
+      let keptBasis = scaled(basis(of: contract), by: next.index(under: id), over: index(under: id))
+      let forward = market.forward - next.basis(of: contract) + keptBasis
+      let value = Self.value(of: id, at: forward, smile: smile, nanoseconds: market.horizon)
+      return sum + holdings.lots[contract] * (value - next.marks[contract])
+    }
+    return max(0, loss)
+  }
+
   /// The most that holdings can lose because their forwards move apart from the index. No contract moves more than its forward.
-  func basisRisk(of holdings: Holdings, to next: Prices) -> Amount {
+  func basisRisk(of holdings: Holdings, outside expiries: Set<Int>, to next: Prices) -> Amount {
     holdings.held.reduce(0) { sum, contract in
+      if expiries.contains(Venue.expiry(of: contract)) { return sum }
       let index = next.index(under: contracts[contract])
       let moved = abs(
         next.basis(of: contract) - scaled(basis(of: contract), by: index, over: self.index(under: contracts[contract])))
@@ -119,6 +174,7 @@ final class Prices {
     return rest
   }
 
+  func hasPendingSmile(inExpiry expiry: Int) -> Bool { pendingValue(of: expiry * Venue.series.count + 1) != nil }
   func awaitsSmile(_ holdings: Holdings) -> Bool { holdings.held.contains { pendingValue(of: $0) != nil } }
 
   /// Whether the positions in a contract's expiry pay the same at every price.
@@ -164,7 +220,7 @@ final class Prices {
 
   /// Of the positions alone, by the engine's formula, which `MarginSearch` checks.
   func margin(_ holdings: Holdings) -> Margin {
-    guard holdings.grossLots > 0, let account = scratch.find(AccountID(Role.authority)) else { return (0, 0) }
+    guard holdings.grossLots > 0, let account = scratch.find(AccountID(Role.authority)) else { return (0, 0, 0) }
     if let known = margins[holdings.lots] { return known }
     let positions = holdings.held.compactMap { index in
       scratch.marks.numbers[contracts[index]].map { ($0, holdings.lots[index]) }
@@ -173,7 +229,7 @@ final class Prices {
     let requirement = scratch.statement(account)
     for (number, _) in positions { scratch.setPosition(account, number, lots: 0, entry: 0) }
     // The promises are about the margin without a raise, so that no measure can weaken them.
-    let margin: Margin = (requirement.initial - requirement.raise, requirement.maintenance)
+    let margin: Margin = (requirement.initial - requirement.raise, requirement.maintenance, requirement.stop ?? 0)
     margins[holdings.lots] = margin
     return margin
   }
@@ -187,6 +243,22 @@ final class Prices {
       }
       return sum - (values.min() ?? 0)
     }
+  }
+
+  /// The same as the house measures it for a fully collateralised account (W2). Cash has to cover the losses up to the highest
+  /// strike, and no cash covers a lot whose loss has no limit.
+  func uncoveredAmount(_ holdings: Holdings) -> Amount {
+    var spare = holdings.cash
+    var nakedLots: Quantity = 0
+    for future in futures {
+      let held = holdings.held.filter { Venue.future(of: $0) == future }
+      let values = ([0] + held.map { contracts[$0].strike }).map { price in
+        held.reduce(0) { $0 + holdings.lots[$1] * Self.value(of: contracts[$1], at: price) }
+      }
+      spare += values.min() ?? 0
+      nakedLots += max(0, held.reduce(0) { contracts[$1].kind == .put ? $0 : $0 - holdings.lots[$1] })
+    }
+    return max(0, -spare) + nakedLots * (Limits.maxPrice / Limits.pricePerLot)
   }
 
   /// The worst loss in a fall and in a rise of each underlying, with the near expiry or without it.

@@ -42,6 +42,8 @@ struct Referee {
   private var measures: MeasureWatch = MeasureWatch()
   private var hedges: HedgeWatch
   private var debts: DebtWatch
+  private var carry: CarryWatch = CarryWatch()
+  private var smiles: SmileWatch = SmileWatch()
   private var leaks: [Narrowing: Amount] = [:]
   /// Who got a refund in the latest event.
   private var refunded: Party?
@@ -80,7 +82,7 @@ struct Referee {
       case _ where event.kind.isPrice:
         if hasPrices { break }
         begin()
-        step(to: Prices(venue))
+        step(to: Prices(venue), venue)
         hasPrices = true
       case .liquidation(let turn):
         begin(turn.account)
@@ -103,6 +105,11 @@ struct Referee {
       default: break
       }
       book(event.kind)
+      debts.follow(event.kind, in: venue)
+      if !isTearingUp, let party = change.forced, prices.holdsCarriedOption(holdings[party]) {
+        let unsure = steps.unsureGain(of: party, holdings[party], prices)
+        carry.observe(party, holdings[party], unsure: unsure, isCollateralised: venue.isCollateralised(party), prices)
+      }
     }
     endChange(next: nil, later: [], venue)
     endBlock(venue, hasPrices: hasPrices)
@@ -126,6 +133,8 @@ struct Referee {
   private mutating func beginCure(of party: Party) {
     cured[party] = holdings[party]
     slippage[party] = 0
+    carry.beginCure(of: party)
+    smiles.beginCure(of: party)
     guard card.standard.protectsBystanders, defaults[party].paidByOthers > 0 else { return }
     defaults[party].leastLimit += prices.margin(holdings[party]).maintenance / 100
   }
@@ -186,7 +195,6 @@ struct Referee {
         defaults[debtor].paidByOthers += amount
         defaults[debtor].closingCost += amount
       }
-    case .bond(let account, _, let amount): if let party = Party(account) { debts.setBond(of: party, to: amount) }
     case .liquidationEnded(let account):
       guard let party = Party(account) else { break }
       let sure = prices.equity(holdings[party]) - steps.unsureGain(of: party, holdings[party], prices)
@@ -240,6 +248,7 @@ struct Referee {
     }
     guard change.before != change.after else { return }
     for party in change.parties {
+      if change.before[party].lots != holdings[party].lots { smiles.noteTrade(of: party) }
       guard change.isTearUp else {
         hedges.wake(party)
         // A charge can take the cash that W2 needs. Until its cure, such an account is judged by its margin.
@@ -259,6 +268,9 @@ struct Referee {
       card.note(
         .tearUp, about: party, min(2, torn.count), venue.isCollateralised(party), now.initial > was.initial,
         value: now.maintenance / 8, of: equity)
+      if card.standard.losesSurfaces, prices.holdsCarriedOption(holdings[party]) {
+        card.note(.carriedHedge, about: party, 2, now.initial > was.initial, value: now.maintenance, of: equity)
+      }
       torn.insert(party)
       if equity < was.initial, !victims.contains(party) { unsound.insert(party) }
       guard equity >= was.initial, !unsound.contains(party) else { continue }
@@ -278,6 +290,11 @@ struct Referee {
       change.checkSaleCost(of: party, percent: MeasureWatch.offerPercent, besides: change.fee, prices, card)
     }
     guard change.isTearUp else { return }
+    if paid == 0, let contract = change.torn.flatMap(prices.contracts.firstIndex) {
+      // The house closes no matching legs for a pool (STOP-13).
+      let isMatching = party != .pool && hedges.isMatching(contract, of: party)
+      carry.checkTearUp(of: contract, for: party, change.before[party], isMatching: isMatching, prices, card)
+    }
     func isUnchanged(_ order: OrderID) -> Bool {
       !later.contains { if case .book(let entry) = $0.kind { entry.order == order } else { false } }
     }
@@ -310,8 +327,9 @@ struct Referee {
   }
 
   /// Promise 2.
-  private mutating func step(to next: Prices) {
+  private mutating func step(to next: Prices, _ venue: Venue) {
     steps.endSteps(at: next, holdings, card)
+    let returning = carry.step(from: prices, to: next, card)
     for party in Party.all {
       let (own, record) = (holdings[party], defaults[party])
       let (was, now) = (prices.equity(own), next.equity(own))
@@ -319,18 +337,34 @@ struct Referee {
       let worth = min(now, steps.equity(of: party, own))
       defaults[party].debt = max(record.debt, record.paidByOthers - worth - record.closingCost)
       guard own.grossLots > 0, wasPriced[party], was >= 0, prices.areUsable(for: own), next.areUsable(for: own),
-        own.held.allSatisfy({ prices.isOrdinaryStep(of: $0, to: next) })
+        own.held.allSatisfy({
+          prices.isOrdinaryStep(of: $0, to: next, isReturning: returning.contains(Venue.expiry(of: $0)))
+        })
       else { continue }
-      card.note(
-        .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
-        value: was - now, of: was)
+      let isReturning = own.held.contains { returning.contains(Venue.expiry(of: $0)) }
+      if !isReturning {
+        card.note(
+          .ordinaryStep, about: party, min(3, own.held.count), lostHedge.contains(party), party == .pool,
+          value: was - now, of: was)
+      }
+      if card.standard.losesSurfaces, isReturning || own.held.contains(where: { prices.origin(of: $0).isCarried }) {
+        card.note(.carry, about: party, 2, isReturning, own.held.count > 1, value: was - now, of: was)
+      }
       let tolerance = own.grossLots + prices.fadedHedge(of: own, to: next)
-      let basisRisk = prices.basisRisk(of: own, to: next)
+      let basisRisk = prices.basisRisk(of: own, outside: returning, to: next)
       if basisRisk > 0 { card.note(.basis, about: party, 0, own.held.count > 1, value: was - now, of: was) }
       guard now < -tolerance, steps.equity(of: party, own) < 0 else { continue }
-      // STOP-12: the house could not close the options, and a silent feed has neither confirmed the jump nor taken it back.
-      if card.standard.protectsBystanders, prices.awaitsSmile(own) {
-        card.record(.pendingSmile, about: party, loss: -now)
+      let detail = "the equity of \(party) went from \(dollars(was)) to \(dollars(now))"
+      if isReturning || card.standard.protectsBystanders && prices.awaitsSmile(own) {
+        let isCollateralised = venue.isCollateralised(party)
+        let keptOpen = smiles.lossKeptOpen(of: party, own, isCollateralised: isCollateralised, from: prices, to: next)
+        let unseen = prices.unseenLoss(of: own, in: returning, to: next)
+        let cause = isReturning ? "the surfaces return" : "a smile is pending"
+        card.excuse(
+          unseen > 0 ? .surfaceReturn : .pendingSmile, about: party, loss: -now,
+          upTo: tolerance + basisRisk + keptOpen + unseen,
+          otherwise: "2: an ordinary step leaves a debt, when \(cause)",
+          detail)
         continue
       }
       // Version 4 worded this promise for markets without bases.
@@ -339,8 +373,7 @@ struct Referee {
         basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
       card.excuse(
         .basis, about: party, loss: -now, upTo: tolerance + basisRisk,
-        otherwise: "2: an ordinary step leaves a debt" + cause,
-        "the equity of \(party) went from \(dollars(was)) to \(dollars(now))")
+        otherwise: "2: an ordinary step leaves a debt" + cause, detail)
     }
     prices = next
   }
@@ -353,6 +386,7 @@ struct Referee {
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
     // A victim's cure waits while it holds an option whose smile is pending (STOP-12).
     torn = torn.filter { card.standard.protectsBystanders && prices.awaitsSmile(holdings[$0]) }
+    carry.endBlock()
     (victims, unsound, raised, cured) = ([], [], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {

@@ -162,6 +162,8 @@ public struct Run {
     // New prices, or the turns of a liquidation, would come between the question and the command.
     let mayAsk = card.standard.judgesAll && !mayLiquidate
     let shown = mayAsk ? commands.last.flatMap { Shown(before: $0, in: venue, card.standard) } : nil
+    let carried =
+      mayAsk ? commands.last.flatMap { CarriedCommand(before: $0, referee.holdings, referee.prices, in: venue) } : nil
     let result = venue.apply(block, in: round)
     card.blocks = Int64(venue.height)
     let actions = commands.flatMap(\.actions)
@@ -176,9 +178,11 @@ public struct Run {
     let played = Twin.Block(
       commands: block, round: round, result: result, holdings: referee.holdings, prices: referee.prices)
     for index in twins.indices { twins[index].follow(played, referee.card) }
-    if card.standard.judgesAll, let command = commands.last, let outcome, let party = Party(command.account) {
-      Refusal(of: command, outcome)?.check(referee.holdings[party], in: venue, referee.prices, card)
+    if card.standard.judgesAll, let command = commands.last, let outcome, Party(command.account) != nil {
+      Refusal(of: command, outcome)?.check(referee.holdings, in: venue, referee.prices, card)
       shown?.check(outcome, in: venue, card)
+      carried?.checkReserve(referee.holdings, after: result.events, referee.prices, in: venue, card)
+      CarriedCommand.checkRefusals(of: command, outcome, referee.prices, card)
     }
     Hazards(holdings: referee.holdings, prices: referee.prices, venue: venue).note(
       on: card, hasActed: !commands.isEmpty)

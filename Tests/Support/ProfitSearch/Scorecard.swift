@@ -16,6 +16,7 @@ final class Scorecard {
     case hedge, uncoveredHedge, counterparty, restingOrder, hiddenDebt, liquidation, outcome
     case harm, basis, jointExposure, fullAllowance, riskless, sleeper, recovery, otherMoney, protection, pendingSmile,
       narrowing
+    case carry, carriedHedge, unseenLoss
   }
 
   /// The search keeps the best plan of each.

@@ -89,7 +89,9 @@ public struct Search {
   /// `usesNewerActions`: the coalition also has those of version 4, and with them the risk manager's key.
   public init(seed: UInt64, version: ProtocolVersion, promises: Promises = .all, usesNewerActions: Bool = false) {
     standard = Standard(version: version, promises: promises)
-    breeder = Breeder(seed: seed, usesNewerKinds: usesNewerActions && version >= 4, isWide: standard.judgesAll)
+    breeder = Breeder(
+      seed: seed, usesNewerKinds: usesNewerActions && version >= 4, isWide: standard.judgesAll,
+      losesSurfaces: standard.losesSurfaces)
   }
 
   /// Plays one plan, and returns the kinds of breach that are new.

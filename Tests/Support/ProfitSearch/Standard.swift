@@ -16,12 +16,14 @@ struct Standard {
   var judgesAll: Bool { promises == .all && version >= 4 }
   /// Whether the house follows the rules of version 5, which alone may use a `Narrowing`.
   var protectsBystanders: Bool { version >= 5 }
+  /// Whether the search takes the option venues away. Earlier versions carry no surface, so their markets would only stand still.
+  var losesSurfaces: Bool { judgesAll && version >= 5 }
 }
 
 /// A case that version 5 leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
 /// search looks for the largest loss within that bound.
 public enum Narrowing: Int, CaseIterable, Sendable {
-  case basis, pendingSmile, otherDirection, closingCosts, marginOnly, pool, lotRounding
+  case basis, pendingSmile, surfaceReturn, otherDirection, closingCosts, marginOnly, pool, lotRounding
   case authorisedWithdrawal, otherSubAccount, laterMoney
   case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, tearUpAfterRefusal
   case matchingLegs
@@ -31,6 +33,7 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     switch self {
     case .basis: "2: a debt after a step in which a forward moved apart from its index"
     case .pendingSmile: "2: a debt after a step through which a jump of the smile stayed pending"
+    case .surfaceReturn: "2: a debt after the step that brings what volatilities and bases did while they were carried"
     case .otherDirection: "4: gap debt above the allowance, moved there from the other direction"
     case .closingCosts: "4: gap debt above the allowance, within 3 % of the gap losses closed or hedged"
     case .marginOnly: "6: margin that a refused trade would have freed, where it did not lower the gap losses"

@@ -23,7 +23,9 @@ private func contracts(_ lots: Quantity, _ id: InstrumentID) -> String {
 extension PriceRound {
   func text(in venue: Venue) -> String {
     let prices = venue.indices.indices.map { index in
-      "\(Venue.underlyings[index].symbol) \(dollars(venue.indices[index]))" + (faults[index].map { " (\($0))" } ?? "")
+      let fault = faults[index].map { " (\($0))" } ?? ""
+      let outage = venue.lacksSurfaces[index] ? " (no surfaces)" : ""
+      return "\(Venue.underlyings[index].symbol) \(dollars(venue.indices[index]))\(fault)\(outage)"
     }
     let skew = venue.skew == 0 ? "" : ", skew \(venue.skew / 10_000) %"
     let bases = venue.bases.allSatisfy { $0 == 0 } ? "" : ", bases \(venue.bases) ppm"

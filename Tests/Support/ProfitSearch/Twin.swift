@@ -20,24 +20,14 @@ struct Twin {
     let prices: Prices
   }
 
-  /// The debts that prices have revealed, and the value of all that was torn up, at the first index.
-  private struct Harm: Equatable {
+  /// Over all accounts and all blocks that were compared.
+  private struct Totals {
     var debt: Amount = 0
     var torn: Amount = 0
 
-    mutating func add(_ events: [Event]) {
-      var stage = LiquidationStage.debt
-      var account: AccountID?
-      for event in events {
-        switch event.kind {
-        case .liquidation(let turn): (stage, account) = (turn.stage, turn.account)
-        case .waterfall(_, _, _, let amount) where stage == .debt || stage == .insolvent: debt += amount
-        case .positionMoved(let from, _, let id, let lots, _, _) where stage == .tearUp && from == account:
-          torn += abs(lots) * (Venue.firstIndices[Int(id.underlying)] / Limits.pricePerLot)
-        case .liquidationEnded, .transfer: if stage == .tearUp { account = nil }
-        default: break
-        }
-      }
+    mutating func add(_ harm: Harm) {
+      debt += harm.debt
+      torn += harm.tearUps
     }
   }
 
@@ -50,16 +40,13 @@ struct Twin {
   private var waiting: [Block] = []
   private var wasInForce: Bool = false
   private var isComparable: Bool = true
-  private var harm: Harm = Harm()
-  private var harmWithout: Harm = Harm()
-  /// After the last block that was compared.
-  private var holdings: [Holdings] = []
-  private var holdingsWithout: [Holdings] = []
+  private var harm: Totals = Totals()
+  private var harmWithout: Totals = Totals()
+  private var divergence: Divergence = Divergence()
   private var hasDiverged: Bool = false
   /// The accounts that had a turn above their stop level in the twin, while the real house was in a grace.
   private var heldBack: Set<AccountID> = []
   private var excuse: Excuse?
-  private var hasMoreDebt: Bool = false
 
   init(without protection: Protection, _ plan: Plan) { (self.protection, self.plan) = (protection, plan.prefix(0)) }
 
@@ -72,9 +59,7 @@ struct Twin {
     let isInForce = protection == .grace ? block.prices.isInGrace.contains(true) : block.prices.isRaised
     wasInForce = wasInForce || isInForce
     if isInForce { noteHazards(block, card) }
-    var added = Harm()
-    added.add(block.result.events)
-    guard wasInForce, added != Harm() else { return }
+    guard wasInForce, case let added = Harm(of: block.result.events), added.debt + added.tearUps > 0 else { return }
     let twin = venue ?? Venue(plan, version: card.standard.version, hasGrace: protection != .grace)
     venue = twin
     for block in waiting where isComparable { compare(block, with: twin, card) }
@@ -96,20 +81,24 @@ struct Twin {
   private mutating func compare(_ block: Block, with twin: Venue, _ card: Scorecard) {
     let result = twin.apply(block.commands.map(withoutProtection), in: block.round)
     let cause = noteHeldBackTurns(in: result.events, block)
-    harm.add(block.result.events)
-    harmWithout.add(result.events)
+    let (added, addedWithout) = (Harm(of: block.result.events), Harm(of: result.events))
+    harm.add(added)
+    harmWithout.add(addedWithout)
+    divergence.explain(added, without: addedWithout, block.prices)
     guard answers(block.result, to: block.commands) == answers(result, to: block.commands) else {
       // That is no breach, but a raise that drives a maker away does harm all the same.
       if protection == .raise, card.standard.protectsBystanders {
-        card.record(.tearUpAfterRefusal, about: nil, loss: harm.torn - harmWithout.torn)
+        judgeTearUps(as: .tearUpAfterRefusal, upTo: divergence.tearUps, card)
       }
       isComparable = false
       return
     }
     let without = Party.all.map { Holdings(of: $0, in: twin) }
     if !hasDiverged, without != block.holdings { (hasDiverged, excuse) = (true, cause) }
-    judge(block.prices, card)
-    (holdings, holdingsWithout) = (block.holdings, without)
+    judgeDebts(upTo: excuse == nil ? 0 : divergence.debt, card)
+    let narrowing: Narrowing = excuse == .stopOrder ? .tearUpAfterStopOrder : .tearUpAfterSlices
+    judgeTearUps(as: narrowing, upTo: excuse == nil ? 0 : divergence.tearUps, card)
+    divergence.endBlock(block.holdings, without: without, block.prices)
   }
 
   /// A raise becomes an action that is refused, so that all others keep their places.
@@ -149,8 +138,8 @@ struct Twin {
     var found: Excuse?
     var slicing: Set<AccountID> = []
     func isInGrace(_ account: AccountID) -> Bool {
-      guard let party = Party(account), !holdings.isEmpty else { return false }
-      return (holdings[party].held + block.holdings[party].held).contains { block.prices.isInGrace[$0] }
+      guard let party = Party(account), let held = divergence.held(by: party) else { return false }
+      return (held + block.holdings[party].held).contains { block.prices.isInGrace[$0] }
     }
     for event in events {
       switch event.kind {
@@ -172,6 +161,7 @@ struct Twin {
     }
     // A victim in a grace, or in liquidation, is cured only below its stop level, and any other below its maintenance margin.
     let victims = Self.curedVictims(in: events).symmetricDifference(Self.curedVictims(in: block.result.events))
+    for party in heldBack.union(victims).compactMap(Party.init) { divergence.include(party) }
     return victims.contains { isInGrace($0) || heldBack.contains($0) } ? .slices : found
   }
 
@@ -190,26 +180,21 @@ struct Twin {
     return cured
   }
 
-  private mutating func judge(_ prices: Prices, _ card: Scorecard) {
-    let name = protection == .grace ? "a grace" : "a margin raise"
-    let (debt, torn) = (harm.debt - harmWithout.debt, harm.torn - harmWithout.torn)
-    if debt > 0 {
-      // The lots that the twin sold can explain a first debt only as far as they have lost since. After it, the houses have
-      // different defaults, and each has its own consequences.
-      let forgone = zip(holdings, holdingsWithout).reduce(0) { sum, pair in
-        sum + max(0, max(0, prices.equity(pair.1)) - prices.equity(pair.0))
-      }
-      let isBounded = !hasMoreDebt && holdings.allSatisfy(prices.areUsable)
-      card.excuse(
-        excuse == .stopOrder ? .debtAfterStopOrder : .debtAfterSlices, about: nil, loss: debt,
-        upTo: excuse == nil ? 0 : isBounded ? forgone : debt, otherwise: "9: \(name) adds to the debts",
-        "they are \(dollars(harm.debt)) with it, and \(dollars(harmWithout.debt)) without")
-      hasMoreDebt = true
-    }
-    guard torn > 0 else { return }
+  private var name: String { protection == .grace ? "a grace" : "a margin raise" }
+
+  private func judgeDebts(upTo bound: Amount, _ card: Scorecard) {
+    guard harm.debt > harmWithout.debt else { return }
     card.excuse(
-      excuse == .stopOrder ? .tearUpAfterStopOrder : .tearUpAfterSlices, about: nil, loss: torn,
-      upTo: excuse == nil ? 0 : torn, otherwise: "9: \(name) adds to the tear-ups",
+      excuse == .stopOrder ? .debtAfterStopOrder : .debtAfterSlices, about: nil, loss: harm.debt - harmWithout.debt,
+      upTo: bound, otherwise: "9: \(name) adds to the debts",
+      "they are \(dollars(harm.debt)) with it, and \(dollars(harmWithout.debt)) without")
+  }
+
+  private func judgeTearUps(as narrowing: Narrowing, upTo bound: Amount, _ card: Scorecard) {
+    guard harm.torn > harmWithout.torn else { return }
+    card.excuse(
+      narrowing, about: nil, loss: harm.torn - harmWithout.torn, upTo: bound,
+      otherwise: "9: \(name) adds to the tear-ups",
       "they are worth \(dollars(harm.torn)) with it, and \(dollars(harmWithout.torn)) without")
   }
 }

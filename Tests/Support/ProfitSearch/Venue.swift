@@ -18,6 +18,8 @@ struct PriceRound {
   /// How far each expiry's forward moves apart from its index, in ppm, by underlying and expiry.
   var basisMoves: [Int64] = [0, 0, 0, 0]
   var skewChange: Int64 = 0
+  /// Whether each underlying's option venues are down from this round on. Nil leaves them as they are.
+  var lacksSurfaces: [Bool?] = [nil, nil]
 }
 
 /// A transaction.
@@ -73,7 +75,12 @@ final class Venue {
   private(set) var skew: Int64
   /// How far each forward is above its index, in ppm, by underlying and expiry.
   private(set) var bases: [Int64]
-  /// The index of the round in which each forward was last reported.
+  /// By underlying. Its volatilities and bases go on moving, but the validators report only its index.
+  private(set) var lacksSurfaces: [Bool] = [false, false]
+  private(set) var feedLog: FeedLog
+  /// How long a surface is carried before it is overdue (CARRY-4).
+  let overdueSeconds: Int64
+  /// The index of the round in which each forward was last reported, or had to be carried.
   private(set) var quotedIndices: [Price] = [0, 0, 0, 0]
   private(set) var time: Timestamp
   private(set) var height: Height = 0
@@ -100,9 +107,15 @@ final class Venue {
     bases = plan.has(.distantExpiries) ? [4_000, 15_000, 4_000, 15_000] : [0, 0, 0, 0]
     var genesis = Self.genesis(plan, at: time, contracts.map { Listing(instrument: $0, tick: Self.tick, lot: lot) })
     if !hasGrace { genesis.liquidation.grace = 0 }
-    house = ClearingHouse(
-      genesis: genesis, chain: .zero, version: version,
-      parameters: [ParameterValue(.sealing, 1), ParameterValue(.sealingWindowMilliseconds, 0)])
+    var parameters = [ParameterValue(.sealing, 1), ParameterValue(.sealingWindowMilliseconds, 0)]
+    overdueSeconds = plan.has(.defaultTimers) ? 6 * 3_600 : 30
+    if version >= 5, !plan.has(.defaultTimers) {
+      parameters.append(ParameterValue(.surfaceCarrySeconds, overdueSeconds))
+    }
+    feedLog = FeedLog(
+      expiries: contracts.filter { $0.kind == .future }.map(\.expiry),
+      overdueAfter: version >= 5 ? overdueSeconds * Duration64.second : nil, grace: genesis.liquidation.grace, at: time)
+    house = ClearingHouse(genesis: genesis, chain: .zero, version: version, parameters: parameters)
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
     var pool = Command(.alice, [.port(PortRequest(.book, body: []))])
@@ -119,6 +132,7 @@ final class Venue {
     (contracts, lot, indices, volatility) = (other.contracts, other.lot, other.indices, other.volatility)
     (time, height, serial) = (other.time, other.height, other.serial)
     (skew, bases, quotedIndices) = (other.skew, other.bases, other.quotedIndices)
+    (lacksSurfaces, feedLog, overdueSeconds) = (other.lacksSurfaces, other.feedLog, other.overdueSeconds)
   }
 
   private static func genesis(_ plan: Plan, at time: Timestamp, _ listings: [Listing]) -> MarketGenesis {
@@ -158,6 +172,9 @@ final class Venue {
 
   /// The future that begins a contract's expiry.
   static func future(of contract: Int) -> Int { contract - contract % series.count }
+
+  /// The number of a contract's expiry, counted over both underlyings.
+  static func expiry(of contract: Int) -> Int { contract / series.count }
 
   /// The house's capital and the insurance fund.
   var funds: Amount { read { $0.market.portfolios.cash(.houseCapital) + $0.market.portfolios.cash(.insurance) } }
@@ -225,21 +242,32 @@ final class Venue {
     }
     skew = min(200_000, max(-200_000, skew + round.skewChange))
     bases = zip(bases, round.basisMoves).map { Self.basis($0 + $1) }
+    lacksSurfaces = zip(lacksSurfaces, round.lacksSurfaces).map { $1 ?? $0 }
     let smile = smile.volatilities
-    return Role.validators.enumerated().map { seat, key in
+    let commands = Role.validators.enumerated().map { seat, key in
       var observation = Observation(round: read { $0.round(at: time) }, prices: [], surfaces: [])
       for (contract, future) in contracts.enumerated() where future.kind == .future {
         let (index, fault) = (indices[Int(future.underlying)], round.faults[Int(future.underlying)])
         let isNear = future.expiry == Self.nearExpiry
         if fault == .silence || isNear && fault == .silenceOfNearExpiry { continue }
-        let dispute = fault == .doubt || isNear && fault == .doubtOfNearExpiry ? Int64(seat) * index / 160 : 0
-        if !isNear { observation.prices.append(IndexQuote(underlying: future.underlying, price: index + dispute)) }
-        quotedIndices[contract / Self.series.count] = index
+        let isDisputed = fault == .doubt || isNear && fault == .doubtOfNearExpiry
+        let dispute = isDisputed ? Int64(seat) * index / 160 : 0
+        if !isNear {
+          observation.prices.append(IndexQuote(underlying: future.underlying, price: index + dispute))
+          feedLog.reportIndex(of: Int(future.underlying), at: time, isDisputed: isDisputed)
+        }
+        if lacksSurfaces[Int(future.underlying)] { continue }
+        feedLog.reportSurface(of: Self.expiry(of: contract), at: time, isDisputed: isDisputed)
+        quotedIndices[Self.expiry(of: contract)] = index
         let price = forward(of: contract) + dispute
         observation.surfaces.append(
           SurfaceQuote(underlying: future.underlying, expiry: future.expiry, forward: price, volatilities: smile))
       }
       return Command(role: key, [.observe(observation)])
     }
+    for expiry in quotedIndices.indices where feedLog.origin(of: expiry).isCarried {
+      if round.faults[expiry / 2] != .silence { quotedIndices[expiry] = indices[expiry / 2] }
+    }
+    return commands
   }
 }

@@ -295,6 +295,7 @@ extension Mutant {
   var seed: UInt64 { Self.seeds[self] ?? (ProfitScenario.killers[self] == nil ? 1 : 2) }
 
   private static let seeds: [Mutant: UInt64] = [
+    .raiseLimitsOffer: 3, .withdrawableIgnoresAllowance: 3,
     .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 24, .finalizeAfterFallback: 20,
     .voteUnverified: 5, .headerUnverified: 20, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 17,
     .timestampUnchecked: 13, .amnesiacVotes: 21, .amnesiaFloorForgotten: 11, .votesNotRewritten: 42,

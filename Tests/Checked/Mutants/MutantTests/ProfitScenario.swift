@@ -19,6 +19,8 @@ enum ProfitScenario: Sendable {
     .equityCountsForEachCoin: .search(.all), .allowanceBlocksHedges: .search(.all), .fundsKeepRecoveries: .search(.all),
     .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all), .raiseLimitsOffer: .search(.all),
     .pendingSmileTraded: .search(.all), .withdrawableIgnoresAllowance: .search(.all),
+    .surfaceNotCarried: .search(.all), .carriedSurfaceNeedsNoReserve: .search(.all),
+    .carriedOptionTornUpEarly: .search(.all),
     // A conversion loses one leg to a tear-up, and prices move on.
     .matchingLegsLeftOpen: .plan("pa8.e13wu2v4.3y29jpc.ecy3ieps.mtwcuiud0bfqh7a5t2wx"),
     // A bid rests on minimum margin, and is hit after a fall.
