@@ -59,15 +59,3 @@ private struct StoredHedges: WireEncodable {
     writer.write(lost.lotsWhenPostponed)
   }
 }
-
-/// The encoded keys and records of some tables.
-private struct StoredRecords: TableVisitor {
-  private(set) var found: [TableID: [[UInt8]: [UInt8]]] = [:]
-
-  init(of tables: [TableID]) { for table in tables { found[table] = [:] } }
-
-  mutating func visit<Key, Record>(_ table: inout Table<Key, Record>) {
-    guard found[table.id] != nil else { return }
-    for key in table.sortedKeys() { found[table.id]?[key.wireBytes] = table[key]?.wireBytes }
-  }
-}

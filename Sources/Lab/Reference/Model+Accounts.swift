@@ -60,6 +60,10 @@ extension Model {
     }
     try checkItems(receiver)
     try require(parties)
+    for (party, old) in zip([giver, receiver], before) {
+      try requireReserve(of: portfolio(party))
+      try refuseOverdueRisk(of: party, in: transfer.positions.map(\.instrument), since: old, .overdueTransferRefused)
+    }
     try requireAddOn(of: giver, ifRiskierThan: before[0], .positionGiver, else: .positionTransfer)
     try requireAddOn(of: receiver, ifRiskierThan: before[1], .positionReceiver, else: .positionTransfer)
     let payer: Portfolio = portfolio(transfer.cash > 0 ? giver : receiver)

@@ -148,6 +148,7 @@ extension Model {
     }
     state.feeds[series] = nil
     state.spoken[series] = nil
+    forgetTrustedSurface(of: series)
     (state.holds[series], state.heldMeans[series]) = (nil, nil)
     state.emit(
       .expirySettled(

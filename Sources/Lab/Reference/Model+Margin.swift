@@ -376,7 +376,6 @@ extension Model {
     var with = before
     with.orders.append(order)
     let margin = requirement(with)
-    if margin.excess >= 0, !isReducing { try requireReserve(of: with, for: legs(order.instrument).map(\.instrument)) }
     if margin.excess >= 0 || margin.baseExcess >= 0 && closesSpread(order, before) { return .covered }
     guard checksSolvency ? isHedge : (isReducing || isHedge) && mayReduce(before, before, order, order.quantity) else {
       throw Rejection(.insufficientMargin)

@@ -123,7 +123,7 @@ extension Model {
     guard isTopUp ? isPricedAfresh(portfolio) : mayPayOut(portfolio) else { throw Rejection(.stalePrice) }
     guard requirement(portfolio).excess >= Int128(amount) else { throw Rejection(.insufficientMargin) }
     portfolio.cash -= Int128(amount)
-    try requireReserve(of: portfolio, for: Array(portfolio.positions.keys) + portfolio.orders.map(\.instrument))
+    try requireReserve(of: portfolio)
     try requireAddOn(of: portfolio, path)
     if checksSolvency { try require([party(account, .covered, payment: amount)]) }
   }

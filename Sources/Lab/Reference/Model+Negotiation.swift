@@ -28,6 +28,9 @@ extension Model {
     // RFQ-4.
     try require(judged)
     for (party, old) in zip(parties, before) {
+      try requireReserve(of: party, trading: first.legs.map(\.instrument), since: old)
+    }
+    for (party, old) in zip(parties, before) {
       let path: AdmissionPath = party == taker ? .firmQuoteTaker : .firmQuoteMaker
       try requireAddOn(of: party, ifRiskierThan: old, path, else: .firmQuote)
     }

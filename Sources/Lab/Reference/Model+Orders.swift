@@ -59,6 +59,7 @@ extension Model {
       reduceOnly: order.reduceOnly, postOnly: order.postOnly, slides: order.slides, selfTrade: order.selfTrade,
       clientID: order.clientID, label: order.label, isQuote: isQuote)
     let role = try checkRisk(entry)
+    try requireReserve(for: entry)
     try requireAddOn(for: entry, path)
     let atMark = entry.part(entry.quantity, at: Int64(mark(order.instrument)) * 1_000)
     guard beyondAllowance([party(account, role, fills: [atMark])]) == nil else {

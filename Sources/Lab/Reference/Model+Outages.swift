@@ -101,6 +101,8 @@ extension Model {
     if after.excess >= 0, after.free < 0 { reach(.exemption(exemption)) }
   }
 
+  func increasesRisk(_ order: Order, _ before: Portfolio) -> Bool { exemption(of: order, before) == nil }
+
   /// Nil if the order increases risk.
   private func exemption(of order: Order, _ before: Portfolio) -> AddOnExemption? {
     if stillClosable(order.side, order.instrument, before) >= order.quantity { return .closingOrder }

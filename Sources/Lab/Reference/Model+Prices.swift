@@ -46,7 +46,9 @@ extension Model {
   private func isPrice(_ price: Price) -> Bool { (1_000...1_000_000_000_000).contains(price) }
 
   mutating func completeRounds() {
+    let before = state.feeds
     for series in state.spoken.keys.sorted() { complete(series) }
+    keepSurfaces(of: Set(state.feeds.filter { before[$0.key] != $0.value }.keys.map(\.underlying)))
     revalue()
   }
 
@@ -61,6 +63,7 @@ extension Model {
     let fresh = spoken.filter { $0.round + 2 >= round }
     let time = min(state.timestamp, genesis.time + Int64(round) * Self.second)
     var feed = Feed(round: round, time: time, marketTime: marketTime(time), price: median(fresh.map(\.price)))
+    guard !isOvertaken(feed, of: series) else { return reach(carry: .oldRoundIgnored) }
     let middle = feed.price
     if series.expiry == 0 {
       feed.price -= feed.price % 1_000
@@ -73,16 +76,24 @@ extension Model {
         PastIndex(round: round, marketTime: feed.marketTime, price: feed.price))
     }
     if series.expiry == 0, feed.confidence >= 550_000 { followRange(series.underlying, middle, feed.marketTime) }
+    let wasCarried = isCarried(series)
+    publish(feed, of: series)
+    if wasCarried { reach(carry: state.smiles[series]?.pending == nil ? .surfaceReturned : .returnedWithJump) }
+  }
+
+  /// Makes a record the latest of its feed, whether a quorum has reported it or it is carried.
+  mutating func publish(_ feed: Feed, of series: Series) {
     let gap = state.feeds[series].map { feed.time - $0.time } ?? 0
     if series.expiry == 0, gap > 10 * Self.second {
       state.graces[series.underlying] = state.timestamp + inForce.liquidation.grace
     }
     checkSmile(of: series, feed)
     state.feeds[series] = feed
+    judgeAge(of: feed, series)
     state.rounds += 1
     if gap > 60 * Self.second { callAfterOutage(of: series) }
-    state.emit(.price(underlying: series.underlying, expiry: series.expiry, round: round, price: feed.price))
-    if series.expiry == 0 { recordRound(round, of: series.underlying) }
+    state.emit(.price(underlying: series.underlying, expiry: series.expiry, round: feed.round, price: feed.price))
+    if series.expiry == 0 { recordRound(feed.round, of: series.underlying) }
   }
 
   /// Z4. The square of each hour's move, for a day, comes in with a weight of 0.001268 an hour.
@@ -137,7 +148,7 @@ extension Model {
   /// DOUBT-1. Before version 3, doubt is only a greater age.
   func isInDoubt(_ feed: Feed) -> Bool { protocolRules.separatesDoubtFromAge && feed.confidence < 550_000 }
 
-  func isInDoubt(_ id: InstrumentID) -> Bool {
+  package func isInDoubt(_ id: InstrumentID) -> Bool {
     guard let terms = Terms(id), let index = state.feeds[Series(underlying: terms.underlying)] else { return false }
     return isInDoubt(index) || state.feeds[terms.series].map(isInDoubt) == true
       || protocolRules.separatesDoubtFromAge && terms.expiry <= index.marketTime

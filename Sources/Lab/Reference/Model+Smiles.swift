@@ -1,9 +1,9 @@
-// Jumps of a smile, which wait for a second round, and the reserve that is asked for meanwhile: SURF-4 and SURF-5.
+// Jumps of a smile, which wait for a second round: SURF-4.
 //
-// The model repairs no smile, and asks for the reserve only from orders and payments. So a market that checks its surfaces can be
-// compared only from version 2, on smiles without arbitrage, and without firm quotes or transfers of positions.
+// The model repairs no smile. So a market that checks its surfaces can be compared only from version 2, and on smiles without
+// arbitrage.
 
-import Clearing
+package import Clearing
 import Primitives
 
 /// What an expiry's options are marked on.
@@ -39,14 +39,7 @@ extension Model {
     return leeway.indices.contains { abs(new[$0] - old[$0]) / leeway[$0] > inForce.risk.surfaceMove }
   }
 
-  func hasPendingSmile(_ id: InstrumentID) -> Bool {
+  package func hasPendingSmile(_ id: InstrumentID) -> Bool {
     (id.kind == .call || id.kind == .put) && state.smiles[id.series]?.pending != nil
-  }
-
-  /// SURF-5: more risk in one of these instruments needs five quarters of the initial margin while its smile is pending.
-  func requireReserve(of portfolio: Portfolio, for instruments: [InstrumentID]) throws(Rejection) {
-    guard !portfolio.isCollateralised, instruments.contains(where: hasPendingSmile) else { return }
-    let margin = requirement(portfolio)
-    guard 4 * margin.equity >= 5 * margin.initial else { throw Rejection(.degradedSurface) }
   }
 }

@@ -174,11 +174,18 @@ extension Model {
     for attempt in isDebtor ? [3] : [1, 2, 3] {
       let now = cover(firm)
       guard isDebtor || now.isBelowStop || cause == .victim && now.isBelowMaintenance else { break }
+      // CARRY-5
+      let holdsCarriedOption = firm.usable.contains { isCarriedOption($0) && state.position(firm.id, $0).quantity != 0 }
+      if holdsCarriedOption, !isDebtor, !now.isBelowStop {
+        reach(carry: .victimSpared)
+        break
+      }
       var isAnnounced = false
       for (id, unsold) in sellPackage(&sale, isWhole: attempt == 3 || now.equity <= 0) {
         guard case let lots = sellLast(unsold, of: id, &sale), lots > 0 else { continue }
         if !isAnnounced { announce(.tearUp, firm) }
         isAnnounced = true
+        if isCarriedOption(id) { reach(carry: .optionTornUp) }
         tearUp(lots, of: id, firm.id, &queues)
       }
     }

@@ -168,6 +168,9 @@ extension Model {
     if state.nextEvent == firstEvent { announce(.tearUp, sale.firm) }
     let unsold = sellLast(lots, of: id, &sale)
     if unsold < lots { reach(.unwindingSold) }
-    if unsold > 0 { tearUp(unsold, of: id, sale.firm.id, &queues) }
+    guard unsold > 0 else { return }
+    // CARRY-5
+    guard sale.cause == .matching || !isCarriedOption(id) else { return reach(carry: .hedgeLeftOpen) }
+    tearUp(unsold, of: id, sale.firm.id, &queues)
   }
 }

@@ -28,6 +28,8 @@ public struct Model: Sendable {
   package var gapRefusals: Int = 0
   /// Likewise, the cases of version 5's rules.
   package var bystanderCases: [BystanderCase: Int] = [:]
+  /// Likewise, the cases of carried surfaces.
+  package var carryCases: [CarryCase: Int] = [:]
   /// The time of the opening block, while its batch executes (SEAL-9).
   var openingTime: Timestamp?
 

@@ -250,6 +250,10 @@ package struct State: Sendable {
   var rules: [UnderlyingID: RuleInForce] = [:]
   var feeds: [Series: Feed] = [:]
   var smiles: [Series: CheckedSmile] = [:]
+  /// CARRY-1
+  var trustedSurfaces: [Series: TrustedSurface] = [:]
+  /// CARRY-4: the time of the first record that was overdue.
+  var overdueSince: [Series: Timestamp] = [:]
   var spoken: [Series: [PublicKey: Spoken]] = [:]
   var history: [UnderlyingID: [PastIndex]] = [:]
   var ranges: [UnderlyingID: PriceRange] = [:]

@@ -47,10 +47,12 @@ public struct CacheAudit {
   public private(set) var trades: [ProtocolVersion: Int] = [:]
 
   /// A market whose seed is a multiple of six stays at its version. The others may upgrade.
-  public init(seed: UInt64, version: ProtocolVersion, regime: Generator.Regime = .ordinary) {
+  public init(seed: UInt64, version: ProtocolVersion, regime: Generator.Regime = .ordinary, losesSurfaces: Bool = false)
+  {
     let (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if seed % 3 == 1 { generator.sealer = Sealer(seed: seed) }
+    if losesSurfaces { generator.surfaceOutages = SurfaceOutages(seed: seed) }
     generator.isGoverned = seed % 3 == 2
     detours = SeededRandom(seed: seed).stream(2)
     model = Model(genesis: genesis, chain: chain, version: version)

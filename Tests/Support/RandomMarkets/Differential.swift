@@ -54,6 +54,7 @@ public struct Differential {
     public var outages: [OutageCase: Int] = [:]
     public var solvency: [SolvencyCase: Int] = [:]
     public var bystanders: [BystanderCase: Int] = [:]
+    public var carries: [CarryCase: Int] = [:]
     public var sealing: [SealingCase: Int] = [:]
     /// By kind and state, such as "payment refused".
     public var marketChanges: [String: Int] = [:]
@@ -88,6 +89,7 @@ public struct Differential {
       outages.merge(other.outages) { $0 + $1 }
       solvency.merge(other.solvency) { $0 + $1 }
       bystanders.merge(other.bystanders) { $0 + $1 }
+      carries.merge(other.carries) { $0 + $1 }
       sealing.merge(other.sealing) { $0 + $1 }
       marketChanges.merge(other.marketChanges) { $0 + $1 }
     }
@@ -96,13 +98,14 @@ public struct Differential {
   /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
   public init(
     seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
-    hasRogueManager: Bool = false,
+    hasRogueManager: Bool = false, losesSurfaces: Bool = false,
     listingRules: [ListingRule] = [], lastVersion: ProtocolVersion = newestProtocolVersion
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
     genesis.listingRules = listingRules
     generator = Generator(seed: seed, cast: cast, regime: regime)
     if isSealing { generator.sealer = Sealer(seed: seed) }
+    if losesSurfaces { generator.surfaceOutages = SurfaceOutages(seed: seed) }
     generator.isGoverned = isGoverned
     generator.hasRogueManager = hasRogueManager
     generator.lastVersion = lastVersion
@@ -135,6 +138,7 @@ public struct Differential {
     count(block, outcomes)
     report.outages = model.outageCases
     report.bystanders = model.bystanderCases
+    report.carries = model.carryCases
     countVersionRules(isActivation: model.state.version != before.state.version)
     for found in SealingCase.all(in: block, outcomes, before: before.state, model: model) {
       report.sealing[found, default: 0] += 1

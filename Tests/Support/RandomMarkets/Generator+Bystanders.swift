@@ -80,6 +80,7 @@ extension Generator {
     if !model.state.liquidations.isEmpty, chance(200) { wishes.append(Self.wish(bid(model), by: maker)) }
     if chance(300) { wishes += exploitDefaults(on: model) }
     if hasRogueManager { wishes += measures(on: model) }
+    if surfaceOutages != nil, chance(150) { wishes += stakeOnFirmQuote(on: model) }
     return wishes + changeRules(on: model)
   }
 
@@ -177,6 +178,20 @@ extension Generator {
     let partner = chance(300) ? pick(holders.filter { $0 != holder }) : bank
     return trade((legs[0].id, -legs[0].lots * lots), of: gambler, with: holder, on: model)
       + legs.dropFirst().flatMap { trade(($0.id, $0.lots * lots), of: holder, with: partner, on: model) }
+  }
+
+  /// A gambler sells calls on the bank's firm quote, for about as much margin as it has free (CARRY-3, CARRY-4).
+  private mutating func stakeOnFirmQuote(on model: Model) -> [Wish] {
+    let gambler = pick(gamblers)
+    let call = Self.contract(.call, 0, pick(Self.expiries), Self.strikes[0][0])
+    let lots = free(gambler, model) / (prices[0] / 5_000) * between(50, 150) / 100
+    guard lots > 0, let mark = model.state.values[call]?.mark else { return [] }
+    nextNonce += 1
+    let quote = FirmQuote(
+      chain: model.chain, signer: bank, taker: AccountID(gambler), legs: [ComboLeg(instrument: call, ratio: 1)],
+      side: .buy, price: max(1, mark) * 1_000, quantity: lots, number: Nonce.make(time: time, random: nextNonce),
+      expiry: time + Model.second)
+    return [Self.wish(.negotiate([QuoteUse(quote: quote, quantity: lots)]), by: gambler)]
   }
 
   private mutating func position(of trader: PublicKey, on model: Model) -> Leg? {

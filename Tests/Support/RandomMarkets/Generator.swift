@@ -3,6 +3,7 @@
 
 public import Reference
 public import Clearing
+import Governance
 public import Primitives
 
 /// Who acts in a generated market.
@@ -63,6 +64,8 @@ public struct Generator: Sendable {
   var leaders: SeededRandom
   /// Nil for a market without sealed orders.
   var sealer: Sealer?
+  /// Nil for a market whose validators lose no surfaces on purpose.
+  var surfaceOutages: SurfaceOutages?
   /// Whether quorums change the market.
   var isGoverned: Bool = false
   /// Whether a trader holds the risk manager's key.
@@ -169,7 +172,10 @@ public struct Generator: Sendable {
   public mutating func block(on model: Model) -> BlockInput {
     time = max(time, model.state.timestamp)
     var inputs: [TransactionInput] = []
-    for wish in outageWishes(on: model) ?? ordinaryWishes(on: model) { inputs.append(input(wish, model)) }
+    var wishes = outageWishes(on: model) ?? ordinaryWishes(on: model)
+    wishes = surfaceOutages?.withhold(from: wishes, at: time, on: model) ?? wishes
+    if let value = surfaceOutages?.parameter(on: model) { wishes += votes(for: .parameter(value), on: model) }
+    for wish in wishes { inputs.append(input(wish, model)) }
     if chance(20), !inputs.isEmpty { inputs.append(inputs[Int(random.below(UInt64(inputs.count)))]) }
     let block: BlockInput = BlockInput(
       height: model.state.height + 1, timestamp: chance(10) ? pick([0, .min, time - Model.second]) : time,

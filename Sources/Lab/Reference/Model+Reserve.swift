@@ -1,0 +1,67 @@
+// What options on a degraded surface need beyond the initial margin: Y4, SURF-5, CARRY-3 and CARRY-4.
+
+import Clearing
+import Primitives
+
+extension Model {
+  private func isDegraded(_ id: InstrumentID) -> Bool { hasPendingSmile(id) || isCarriedOption(id) }
+
+  /// Whether its equity is below five quarters of its initial margin. A fully collateralised account needs no reserve.
+  private func lacksReserve(_ portfolio: Portfolio) -> Bool {
+    let margin = requirement(portfolio)
+    return !portfolio.isCollateralised && 4 * margin.equity < 5 * margin.initial
+  }
+
+  /// Y4: for a portfolio after cash or positions have been moved, if it holds or orders a degraded option.
+  mutating func requireReserve(of portfolio: Portfolio) throws(Rejection) {
+    let held = Array(portfolio.positions.keys) + portfolio.orders.flatMap { legs($0.instrument).map(\.instrument) }
+    guard held.contains(where: isDegraded), lacksReserve(portfolio) else { return }
+    if held.contains(where: isCarriedOption) { reach(carry: .paymentRefused) }
+    throw Rejection(.degradedSurface)
+  }
+
+  /// For an order that has passed rule 24 and is not in the book.
+  mutating func requireReserve(for order: Order) throws(Rejection) {
+    let contracts = legs(order.instrument).map(\.instrument)
+    guard contracts.contains(where: isDegraded) else { return }
+    let before = portfolio(order.account)
+    guard !before.isCollateralised, stillClosable(order.side, order.instrument, before) < order.quantity else { return }
+    var resting = before
+    resting.orders.append(order)
+    guard requirement(resting).excess >= 0 else { return }
+    let isShort = lacksReserve(resting)
+    guard isShort || contracts.contains(where: isOverdueOption) else { return }
+    if contracts.contains(where: isCarriedOption) {
+      guard increasesRisk(order, before) else { return reach(carry: .hedgeAdmitted) }
+      reach(carry: isShort ? .orderRefused : .overdueOrderRefused)
+    }
+    throw Rejection(.degradedSurface)
+  }
+
+  /// For a party to a trade on firm quotes, after the trade. `before` is its margin before it.
+  mutating func requireReserve(of party: AccountID, trading contracts: [InstrumentID], since before: Requirement)
+    throws(Rejection)
+  {
+    guard contracts.contains(where: isDegraded) else { return }
+    let after = portfolio(party)
+    if contracts.contains(where: { hasPendingSmile($0) && !isCarriedOption($0) }), lacksReserve(after) {
+      throw Rejection(.degradedSurface)
+    }
+    if contracts.contains(where: isCarriedOption), requirement(after).total > before.total, lacksReserve(after) {
+      reach(carry: .firmQuoteRefused)
+      throw Rejection(.degradedSurface)
+    }
+    try refuseOverdueRisk(of: party, in: contracts, since: before, .overdueFirmQuoteRefused)
+  }
+
+  /// CARRY-4, after a trade on firm quotes or a position transfer.
+  mutating func refuseOverdueRisk(
+    of party: AccountID, in contracts: [InstrumentID], since before: Requirement, _ reached: CarryCase
+  ) throws(Rejection) {
+    guard contracts.contains(where: isOverdueOption) else { return }
+    let after = portfolio(party)
+    guard !after.isCollateralised, requirement(after).total > before.total else { return }
+    reach(carry: reached)
+    throw Rejection(.degradedSurface)
+  }
+}
