@@ -10,8 +10,11 @@ final class TriggerMarket {
   let market: Market
   var future: InstrumentID { Self.future }
 
-  init(funds: Int64 = 1_000_000, liquidation: LiquidationParameters = .off, trading: TradingRules = TradingRules()) {
-    market = Market(funds: funds, liquidation: liquidation, trading: trading)
+  init(
+    funds: Int64 = 1_000_000, liquidation: LiquidationParameters = .off, trading: TradingRules = TradingRules(),
+    version: ProtocolVersion = newestProtocolVersion
+  ) {
+    market = Market(Market.genesis(funds: funds, liquidation: liquidation, trading: trading), version: version)
     market.order(Market.bob, .sell, Self.future, 10_000, at: 100_000)
     market.order(Market.alice, .buy, Self.future, 10_000, at: 100_000)
   }

@@ -6,13 +6,15 @@ import Primitives
 
 /// Returns the first fault. With a `gap`, the settlement price leaves debts that its winners must pay.
 package func crowdedExpiry(gap: Bool) -> String? {
-  let market = LargeHouse(funds: (0..<800).map { $0 == 700 ? 4_000 : 100_000 })
+  let market = LargeHouse(funds: (0..<800).map { $0 == 700 ? 4_000 : 100_000 }, version: 4)
   let (expiring, later) = (market.contracts.prefix(11), market.contracts[22])
   market.block(
     market.traders.enumerated().flatMap { number, trader in
       let legs = expiring.map { (Quantity(number == 700 && $0.kind == .future ? 150 : number % 2 * 3 - 1), $0) }
       return market.trade(trader, legs + (number % 3 == 0 ? [(Quantity(1), later)] : []))
     })
+  // The expiry's last surface is from version 4, so it is never carried (CARRY-1).
+  for _ in 4..<newestProtocolVersion { market.upgrade() }
   market.time = LargeHouse.expiries[0] - 3 * Duration64.second
   market.prices[0] = gap ? 60_000_000_000 : 101_000_000_000
   // No mark of the expiry is usable again, so its step ends with the settlement.
@@ -31,6 +33,7 @@ package func crowdedExpiry(gap: Bool) -> String? {
     }
   }
   let twin = Twin(of: market) { true }
+  twin.require(market.house.protocolVersion == newestProtocolVersion, "the house has not upgraded")
   var (unpaid, won, charged): (Int, Amount, Amount) = (0, 0, 0)
   /// Returns the number of positions that the block has paid.
   @discardableResult func follow() -> Int {

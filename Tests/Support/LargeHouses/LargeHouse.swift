@@ -1,6 +1,7 @@
 // An engine with one maker, many traders and three expiries of two underlyings, driven block by block.
 
 package import Clearing
+import Governance
 import Ledger
 package import Primitives
 
@@ -72,6 +73,13 @@ package final class LargeHouse {
     house.apply(block, into: &result)
     house.releaseBlock()
     didApply(block)
+  }
+
+  /// Runs blocks without prices through the activation of the next protocol version.
+  package func upgrade() {
+    let upgrade = Upgrade(version: house.protocolVersion + 1, from: house.height + 3)
+    block([input(Self.key(3), [.proposeChange(.upgrade(upgrade))])])
+    while house.height < upgrade.from { block() }
   }
 
   /// A block with new prices, a second later.

@@ -42,8 +42,8 @@ import Testing
     options.upgrade?.proposeAt = 5 * Duration64.second
     let report = Simulation(options).run()
     #expect(report.violations.isEmpty, "\(report.violations)")
-    // Versions 4 and 5 have no new action.
-    #expect(report.marks[.upgradeActivated] == 1 && (report.marks[.prematureActionOrdered] > 0) == (version == 2))
+    // Versions 3 and 5 each have a new parameter, which somebody proposes too early.
+    #expect(report.marks[.upgradeActivated] == 1 && report.marks[.prematureActionOrdered] > 0)
     #expect(report.marks[.envelopeOpened] > 0 && report.marks[.envelopeAbandoned] == 0)
     #expect(!isAttacked || report.fallback.finalised > 0)
   }

@@ -77,7 +77,7 @@ import Wire
     market.upgradeNow()
     #expect([0, 1, 2].map(market.house.version(ofCommittee:)) == [1, 2, 3])
     #expect(market.house.parameter(.epochSeconds) == 45)
-    #expect(Parameter.allCases.allSatisfy { market.house.parameterRecord($0) != nil })
+    #expect(Parameter.allCases.allSatisfy { (market.house.parameterRecord($0) != nil) == ($0.terms.since <= 3) })
   }
 
   @Test(arguments: 2...newestProtocolVersion)

@@ -231,20 +231,24 @@ import Wire
   }
 
   /// Also where nobody is liquidated.
-  @Test(arguments: [true, false]) func `TRIG-4: nothing fires on a stale price or in the grace after an outage`(
-    isLiquidated: Bool
+  @Test(arguments: [true, false], [4, newestProtocolVersion])
+  func `TRIG-4: nothing fires on a stale price or in the grace after an outage`(
+    isLiquidated: Bool, version: ProtocolVersion
   ) {
-    let setup = TriggerMarket(liquidation: isLiquidated ? LiquidationParameters() : .off)
+    let setup = TriggerMarket(liquidation: isLiquidated ? LiquidationParameters() : .off, version: version)
     setup.place(Setup.stop(.sell, 1_000, at: 90_000, level: 95_000))
-    // The index alone moves on, the surface that the expiry's mark stands on does not.
+    // The index alone moves on, the surface that the expiry's mark stands on does not. From version 5 that would be carried,
+    // so there the validators disagree about the forward.
     for round in 0..<8 {
       setup.market.time += second
-      let observation = Observation(
-        round: setup.market.house.round(at: setup.market.time),
-        prices: [IndexQuote(underlying: 0, price: usd(round < 4 ? 100_000 : 90_000))], surfaces: [])
+      let index: Int64 = round < 4 ? 100_000 : 90_000
       setup.market.block(
-        Market.validators.map {
-          setup.market.input(setup.market.transaction($0, [.observe(observation)]))
+        Market.validators.enumerated().map { seat, validator in
+          let disputed = Market.surface(0, Market.friday, index + (seat < 2 ? 2_000 : 0))
+          let observation = Observation(
+            round: setup.market.house.round(at: setup.market.time),
+            prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: version == 4 ? [] : [disputed])
+          return setup.market.input(setup.market.transaction(validator, [.observe(observation)]))
         })
       #expect(setup.fired.isEmpty)
     }

@@ -49,7 +49,7 @@ struct ChargeTests: RiskSuite {
     #expect(venue.withdraw(bob, 20_000) == nil)
   }
 
-  /// In version 4 the grace keeps the step open until the settlement. From version 5 it takes a missing forward.
+  /// In version 4 the grace keeps the step open until the settlement. From version 5 it takes a forward in doubt.
   @Test(arguments: [4, newestProtocolVersion])
   func `CHARGE-1: a settlement ends its step, and its winners pay`(version: ProtocolVersion) {
     let future = Market.future(expiry: soon)
@@ -57,7 +57,7 @@ struct ChargeTests: RiskSuite {
       ($0.clockRate, $0.liquidation.grace) = (360, Duration64.minute)
     }
     venue.trade(alice, 1_000, future, with: bob)
-    if version > 4 { venue.dead = [FeedKey(0, soon)] }
+    if version > 4 { venue.spoilPrices(of: future) }
     venue.price(60_000, every: 11)
     venue.price(60_000, rounds: 7)
     #expect(venue.layers.isEmpty)
@@ -122,19 +122,22 @@ struct ChargeTests: RiskSuite {
     #expect(venue.withdraw(bob, 10_000) == nil)
   }
 
-  @Test func `CHARGE-6: a hedge whose price is late costs nobody anything`() {
-    let venue = RiskMarket(funds: [100_000, 1_000_000], insurance: 50_000, listing: [laterBTC])
+  /// From version 5 a price can be only one round late, because it is then carried.
+  @Test(arguments: [(4, 2), (newestProtocolVersion, 1)] as [(ProtocolVersion, Int)])
+  func `CHARGE-6: a hedge whose price is late costs nobody anything`(version: ProtocolVersion, rounds: Int) {
+    let venue = RiskMarket(funds: [100_000, 1_000_000], insurance: 50_000, listing: [laterBTC], version: version)
     venue.hedgeBobAgainstAlice()
     venue.dead = [FeedKey(0, laterBTC.expiry)]
-    venue.price(130_000, rounds: 2)
+    venue.price(130_000, rounds: rounds)
     #expect(venue.equity(bob) == usd(-24_000) && venue.withdraw(alice, 100_000) == .stalePrice)
     venue.dead = []
     venue.price(130_000)
     #expect(venue.turns.isEmpty && venue.equity(bob) == usd(6_000) && venue.withdraw(alice, 100_000) == nil)
   }
 
-  @Test func `CHARGE-6: gains are free again once the hidden debt has gone`() {
-    let venue = RiskMarket(funds: [100_000, 1_000_000], listing: [laterBTC])
+  @Test(arguments: [4, newestProtocolVersion])
+  func `CHARGE-6: gains are free again once the hidden debt has gone`(version: ProtocolVersion) {
+    let venue = RiskMarket(funds: [100_000, 1_000_000], listing: [laterBTC], version: version)
     venue.hedgeBobAgainstAlice()
     (venue.isReplayed, venue.dead) = (true, [FeedKey(0, laterBTC.expiry)])
     venue.price(130_000)

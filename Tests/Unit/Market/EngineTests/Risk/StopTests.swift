@@ -47,27 +47,31 @@ struct StopTests: RiskSuite {
     arguments: [Market.future(underlying: 1), Market.option(100_000, expiry: Market.friday + Duration64.day)],
     [83_000, 70_000] as [Int64])
   func `STOP-2: dust without a price shields nobody`(dust: InstrumentID, index: Int64) {
-    let venue = RiskMarket(insurance: 50_000, listing: dust == eth ? [] : [dust])
-    venue.trade(alice, 1_000, btc)
-    venue.trade(alice, 1, dust)
-    venue.dead = [FeedKey(1), FeedKey(dust.underlying, dust.expiry)]
-    venue.price(100_000, every: 4)
-    venue.price(index)
-    #expect(venue.held(alice, btc) < 250 && venue.held(alice, dust) == 1)
-    // The credits of one lot are less than the price range of 18 USD.
-    #expect(venue.equity(alice) > usd(-18))
-    venue.dead = []
-    venue.price(index)
-    #expect(venue.equity(alice) >= 0)
+    for version in [4, newestProtocolVersion] {
+      let venue = RiskMarket(insurance: 50_000, listing: dust == eth ? [] : [dust], version: version)
+      venue.trade(alice, 1_000, btc)
+      venue.trade(alice, 1, dust)
+      if dust == eth { venue.dead = [FeedKey(1), FeedKey(1, eth.expiry)] } else { venue.spoilPrices(of: dust) }
+      venue.price(100_000, every: 4)
+      venue.price(index)
+      #expect(venue.held(alice, btc) < 250 && venue.held(alice, dust) == 1)
+      // The credits of one lot are less than the price range of 18 USD.
+      #expect(venue.equity(alice) > usd(-18))
+      venue.dead = []
+      venue.disputed = []
+      venue.price(index)
+      #expect(venue.equity(alice) >= 0)
+    }
   }
 
-  @Test func `STOP-2: options without a price get no credit for a move that they do not hedge`() {
+  @Test(arguments: [4, newestProtocolVersion])
+  func `STOP-2: options without a price get no credit for a move that they do not hedge`(version: ProtocolVersion) {
     let call = Market.option(110_000, expiry: soon)
-    let venue = RiskMarket(listing: [call])
+    let venue = RiskMarket(listing: [call], version: version)
     venue.trade(alice, 25_000, eth)
     venue.trade(alice, 1, btc)
     venue.trade(alice, 3_000, call)
-    venue.dead = [FeedKey(0, soon)]
+    venue.spoilPrices(of: call)
     for price in stride(from: Int64(3_900), through: 3_000, by: -100) { venue.price(100_000, eth: price) }
     #expect(venue.held(alice, eth) < 25_000 && venue.equity(alice) >= 0 && venue.layers.isEmpty)
   }
