@@ -93,6 +93,8 @@ public struct WorldOptions: Sendable {
   public var version: ProtocolVersion?
   /// Otherwise a network ends at this one. It begins a version earlier for each of its upgrades, but not before version 2.
   public var lastVersion: ProtocolVersion = newestProtocolVersion
+  /// Whether some or all validators keep losing their surfaces during the faults. No seed draws this.
+  public var withholdsSurfaces: Bool = false
   /// Whether nodes are rebuilt from their records now and then. It must make no difference.
   public var restarts: Bool = true
 

@@ -38,6 +38,11 @@ public enum WorldMark: String, Sendable, CaseIterable {
   case noticesEnded, noticesEndedOnShards, underlyingsAdded, rolesReplaced, feesPaidOut, payoutsRefused
 }
 
+/// The same for what only a run has whose validators lose their surfaces.
+public enum CarryMark: String, Sendable, CaseIterable {
+  case surfacesCarried, carriedMarksOnShards
+}
+
 /// Losses and delays that a checker has held to their bounds. Some are too rare for a campaign to require them.
 public enum Excuse: String, Sendable {
   case clientShortfall, bookClosedByGap, shareTakenByHaircut, debtBeyondWaterfall, parcelLeftToExpiry, shardCutOff
@@ -48,7 +53,8 @@ public struct WorldReport: Hashable, Sendable {
   public let seed: UInt64
   /// Those of the first step that had any. The run ends there.
   public let violations: [WorldViolation]
-  /// By the names of `InterchainMark`, `WorldMark`, `Excuse` and `BookMark.names`, and by those of a book's other refusals.
+  /// By the names of `InterchainMark`, `WorldMark`, `CarryMark`, `Excuse` and `BookMark.names`, and by those of a book's other
+  /// refusals.
   public let counts: [String: Int]
   /// For each system, the others that were at work on the same network at the same time.
   public let meetings: [WorldSystem: Set<WorldSystem>]

@@ -42,6 +42,7 @@ public final class WorldSimulation {
   private var swaps: [SwapTraffic] = []
   private var links: [LinkTraffic] = []
   private var adversaries: [LinkAdversary] = []
+  private var withholders: [SurfaceWithholder] = []
   private var shards: [ShardTraffic] = []
   private var books: BookTraffic?
   /// In the order of `allSites`, in a run that winds down.
@@ -77,6 +78,10 @@ public final class WorldSimulation {
       for site in allSites { NoticeChecker(of: site, run: run).start() }
     }
     for site in sites { ChargeChecker(of: site, run: run).start() }
+    for (number, site) in sites.enumerated() where options.withholdsSurfaces {
+      withholders.append(SurfaceWithholder(on: site.network, number: number, run: run))
+      CarryChecker(of: site, run: run).start()
+    }
     guard options.windsDown else { return }
     for site in allSites {
       let isShard = !sites.contains { $0 === site }
@@ -221,6 +226,7 @@ public final class WorldSimulation {
       run.count(.validatorChangesInDisputes)
     }
     weather.pass(over: sites, isBatchWaiting: books?.hasLiveBatch ?? false)
+    for number in withholders.indices { withholders[number].act() }
     check()
     act()
     for site in allSites { site.advance() }

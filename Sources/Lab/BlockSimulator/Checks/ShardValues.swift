@@ -10,6 +10,8 @@ import Shards
 final class ShardValues {
   private struct Values {
     var marks: [InstrumentID: Price] = [:]
+    /// The expiries whose surfaces are carried.
+    let carried: Set<Timestamp>
     let priceRange: Int64?
     /// Before the parameters limit it.
     let recordedRange: Int64?
@@ -20,7 +22,9 @@ final class ShardValues {
       for id in network.market.instruments where id.expiry > house.marketTime(at: house.timestamp) {
         marks[id] = house.instrument(id)?.markPrice
       }
-      priceRange = house.oracle().feeds.first?.priceRange
+      let feeds = house.oracle().feeds
+      carried = Set(feeds.filter(\.origin.isCarried).map(\.expiry))
+      priceRange = feeds.first?.priceRange
       recordedRange = house.market.oracle.tables.ranges[ShardValues.index]?.range
       risk = house.terms.risk
     }
@@ -55,6 +59,11 @@ final class ShardValues {
     let (house, market) = (shard.network.house, shard.network.market)
     for id in market.instruments {
       guard let mark = ours.marks[id], let due = theirs.marks[id] else { continue }
+      if theirs.carried.contains(id.expiry) {
+        // A shard that has yet to follow its anchor to version 5 lets such an expiry become stale (CARRY-6).
+        guard house.rules.carriesSurfaces else { continue }
+        run.count(.carriedMarksOnShards)
+      }
       run.require(mark == due, .anchorValues, on: shard, "a mark is \(mark), but \(due) on the anchor")
       if id == market.nearFuture, id.expiry - house.marketTime(at: house.timestamp) < Limits.settlementWindow {
         run.count(.shardMarksInSettlementWindow)

@@ -15,6 +15,8 @@ public enum FeedCondition: Hashable, Sendable {
 struct SimulatedFeeders {
   /// By underlying.
   var conditions: [FeedCondition]
+  /// The validators in so many of the first seats report every index, but no surface.
+  var seatsWithoutSurfaces: Int = 0
   /// Every index that a validator has falsely reported.
   private(set) var falsePrices: Set<Price> = []
   private var observedRound: Round?
@@ -24,7 +26,8 @@ struct SimulatedFeeders {
   /// After a block with observations was lost.
   mutating func repeatRound() { observedRound = nil }
 
-  /// By seat; empty if this round has been reported. A quorum reports, and in a dispute everybody.
+  /// By seat; empty if this round has been reported. A quorum reports, and everybody in a dispute or while some have no
+  /// surfaces.
   mutating func observations(
     of prices: [Price], round: Round, expiries: @autoclosure () -> [(underlying: UnderlyingID, expiry: Timestamp)],
     seats: Int, quorum: Int
@@ -38,10 +41,11 @@ struct SimulatedFeeders {
       falsePrices.insert(lies[underlying])
     }
     let expiries = expiries()
-    return (0..<(lies == prices ? quorum : seats)).map { seat in
+    let isUntroubled = lies == prices && seatsWithoutSurfaces == 0
+    return (0..<(isUntroubled ? quorum : seats)).map { seat in
       var observation = SimulatedMarket.observation(round: round, prices: seat < 2 ? lies : prices, expiries: expiries)
       observation.prices.removeAll { conditions[Int($0.underlying)] == .down }
-      observation.surfaces.removeAll { conditions[Int($0.underlying)] == .down }
+      observation.surfaces.removeAll { seat < seatsWithoutSurfaces || conditions[Int($0.underlying)] == .down }
       return observation
     }
   }

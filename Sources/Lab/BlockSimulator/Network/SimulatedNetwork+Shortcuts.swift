@@ -55,6 +55,12 @@ extension SimulatedNetwork {
     set { feeders.conditions = newValue }
   }
 
+  /// How many validators withhold their surfaces. With more than f of them, the engine has to carry the last ones (CARRY-2).
+  public var seatsWithoutSurfaces: Int {
+    get { feeders.seatsWithoutSurfaces }
+    set { feeders.seatsWithoutSurfaces = newValue }
+  }
+
   /// SEAL-8
   public var isLocked: Bool { executor.sealing?.batch != nil }
 

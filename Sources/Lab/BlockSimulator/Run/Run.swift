@@ -62,6 +62,7 @@ final class Run {
 
   func count(_ mark: InterchainMark) { count(named: mark.rawValue) }
   func count(_ mark: WorldMark) { count(named: mark.rawValue) }
+  func count(_ mark: CarryMark) { count(named: mark.rawValue) }
   func count(_ excuse: Excuse) { count(named: excuse.rawValue) }
   func count(named name: String) { counts[name, default: 0] += 1 }
 
