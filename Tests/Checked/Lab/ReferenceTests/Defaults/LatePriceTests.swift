@@ -22,8 +22,10 @@ struct LatePriceTests {
     for trader in 1..<6 { market.withdraw(trader) }
 
     var hasDeferred = false
+    // From version 5 a price is late for one round and is then carried, so other expiries fall silent in each round (CARRY-2).
+    let roundsOfSilence = version >= 5 ? 1 : 3
     for round in 0..<12 {
-      if round % 3 == 0 { market.silentDays = [below(3), below(3)] }
+      if round % roundsOfSilence == 0 { market.silentDays = [below(3), below(3)] }
       market.run(1, at: (60_000 + below(80_000)) * DefaultMarket.usd)
       hasDeferred = hasDeferred || !market.engine.market.portfolios.deferrals.isEmpty
       for trader in 1..<6 {
