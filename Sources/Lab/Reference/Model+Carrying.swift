@@ -30,18 +30,23 @@ extension Model {
       guard let own = state.feeds[series], let index = state.feeds[Series(underlying: series.underlying)],
         index.marketTime < series.expiry
       else { continue }
-      if own.round == index.round { remember(own, of: series, beside: index) }
+      if own.round == index.round { remember(own, of: series, beside: index, indexPrice: index.price) }
+      if own.round + 1 == index.round,
+        let then = state.history[series.underlying]?.last(where: { $0.round == own.round })
+      {
+        remember(own, of: series, beside: index, indexPrice: then.price)
+      }
       if own.round + 2 <= index.round, own.time < index.time { carry(series, observedIn: own.round, on: index) }
     }
   }
 
-  /// CARRY-1
-  private mutating func remember(_ own: Feed, of series: Series, beside index: Feed) {
+  /// CARRY-1. `index` is the latest, and `indexPrice` that of the expiry's own round.
+  private mutating func remember(_ own: Feed, of series: Series, beside index: Feed, indexPrice: Price) {
     guard !isInDoubt(own), !isInDoubt(index) else { return reach(carry: .doubtPassedOver) }
     guard state.smiles[series]?.pending == nil else { return reach(carry: .jumpPassedOver) }
     var trusted = TrustedSurface(
-      marketTime: own.marketTime, index: index.price, forward: own.price, volatilities: own.volatilities)
-    if let known = state.trustedSurfaces[series], known.forward == own.price, known.index != index.price {
+      marketTime: own.marketTime, index: indexPrice, forward: own.price, volatilities: own.volatilities)
+    if let known = state.trustedSurfaces[series], known.forward == own.price, known.index != indexPrice {
       trusted.index = known.index
       reach(carry: .forwardRepeated)
     }

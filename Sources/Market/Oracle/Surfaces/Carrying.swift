@@ -27,6 +27,13 @@ extension Oracle {
       if isTrusted(last, of: key, beside: index) { tables.keeper.remember(last, of: key, index: index.price) }
       return nil
     }
+    // A quorum may complete each round of an expiry only after the next one of the index. Unless those rounds are remembered
+    // too, a carry would bring back a surface from long ago.
+    if last.round + 1 == index.round, isTrusted(last, of: key, beside: index),
+      let indexThen = tables.history[HistoryKey(key.underlying, last.round)]
+    {
+      tables.keeper.remember(last, of: key, index: indexThen.price)
+    }
     guard last.round + Self.carriedAfterRounds <= index.round, last.time < index.time, !Mutant.has(.surfaceNotCarried),
       let record = tables.keeper.carried(last, of: key, on: index)
     else { return nil }

@@ -128,6 +128,20 @@ struct CarriedPriceTests: RiskSuite {
     #expect(try venue.mark(btc) == usd(97_000))
   }
 
+  @Test func `CARRY-1: surfaces that always come a round after the index are remembered too`() throws {
+    let venue = RiskMarket(listing: [call])
+    venue.loseSurfaces()
+    venue.volatility = 900_000
+    venue.price(100_000)
+    for index in [99_000, 98_000, 97_000] as [Int64] {
+      venue.price(index)
+      venue.reportSurface(forward: index + 1_000, roundsLate: 1)
+    }
+    venue.price(97_000)
+    let feed = try venue.feed(of: call)
+    #expect(feed.origin == .carried && feed.price == usd(97_000) && feed.volatilities.allSatisfy { $0 == 900_000 })
+  }
+
   @Test func `CARRY-1: an expiry without a trusted surface under version 5 is not carried`() throws {
     let venue = RiskMarket(version: 4)
     venue.loseSurfaces()
