@@ -1,7 +1,7 @@
 // What a run has reached of the rules for carried surfaces, so that a test can tell that its commands were not too tame.
 
 public enum CarryCase: CaseIterable, Sendable {
-  /// CARRY-1: a round was not remembered, and one repeated the remembered forward beside another index.
+  /// CARRY-1: a round or its jump was not remembered, and one repeated the remembered forward beside another index.
   case doubtPassedOver, jumpPassedOver, forwardRepeated
   /// CARRY-2: an expiry got a carried record, and one got it in its settlement window.
   case carried, carriedInWindow

@@ -41,7 +41,8 @@ extension Model {
       else { throw Rejection(.notAccepted) }
       state.acceptances[receiver]?[giver] = nil
     }
-    let before: [Requirement] = [giver, receiver].map { requirement(portfolio($0)) }
+    let formerPortfolios = [portfolio(giver), portfolio(receiver)]
+    let before: [Requirement] = formerPortfolios.map { requirement($0) }
     let parties = [party(giver), party(receiver)]
     var (giversFee, receiversFee) = (Amount(0), Amount(0))
     for moved in transfer.positions {
@@ -60,9 +61,10 @@ extension Model {
     }
     try checkItems(receiver)
     try require(parties)
-    for (party, old) in zip([giver, receiver], before) {
+    let overdue = transfer.positions.map(\.instrument).filter(isOverdueOption)
+    for (party, old) in zip([giver, receiver], formerPortfolios) {
       try requireReserve(of: portfolio(party))
-      try refuseOverdueRisk(of: party, in: transfer.positions.map(\.instrument), since: old, .overdueTransferRefused)
+      try refuseOverdueRisk(of: party, in: overdue, since: old, .overdueTransferRefused)
     }
     try requireAddOn(of: giver, ifRiskierThan: before[0], .positionGiver, else: .positionTransfer)
     try requireAddOn(of: receiver, ifRiskierThan: before[1], .positionReceiver, else: .positionTransfer)

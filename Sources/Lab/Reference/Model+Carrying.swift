@@ -43,9 +43,12 @@ extension Model {
   /// CARRY-1. `index` is the latest, and `indexPrice` that of the expiry's own round.
   private mutating func remember(_ own: Feed, of series: Series, beside index: Feed, indexPrice: Price) {
     guard !isInDoubt(own), !isInDoubt(index) else { return reach(carry: .doubtPassedOver) }
-    guard state.smiles[series]?.pending == nil else { return reach(carry: .jumpPassedOver) }
     var trusted = TrustedSurface(
       marketTime: own.marketTime, index: indexPrice, forward: own.price, volatilities: own.volatilities)
+    if let smile = state.smiles[series], smile.pending != nil {
+      trusted.volatilities = smile.volatilities
+      reach(carry: .jumpPassedOver)
+    }
     if let known = state.trustedSurfaces[series], known.forward == own.price, known.index != indexPrice {
       trusted.index = known.index
       reach(carry: .forwardRepeated)

@@ -17,7 +17,8 @@ extension Model {
       guard age <= 3 * Self.second else { throw Rejection(.stalePrice) }
     }
     let parties: [AccountID] = [taker] + uses.map(\.quote.maker)
-    let before: [Requirement] = parties.map { requirement(portfolio($0)) }
+    let formerPortfolios = parties.map { portfolio($0) }
+    let before: [Requirement] = formerPortfolios.map { requirement($0) }
     let judged = parties.indices.filter { parties.firstIndex(of: parties[$0]) == $0 }.map { party(parties[$0]) }
     var parts: [NegotiatedPart] = []
     for use in uses {
@@ -27,7 +28,7 @@ extension Model {
     for party in parties { try checkItems(party) }
     // RFQ-4.
     try require(judged)
-    for (party, old) in zip(parties, before) {
+    for (party, old) in zip(parties, formerPortfolios) {
       try requireReserve(of: party, trading: first.legs.map(\.instrument), since: old)
     }
     for (party, old) in zip(parties, before) {

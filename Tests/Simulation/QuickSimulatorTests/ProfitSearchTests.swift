@@ -143,6 +143,10 @@ import Testing
     "sh.1fat5w5c.fidqvke8.1w3pmghqo8q9t.4hqs3ie58g.awuttntgrzxhaxmzaby9",
     // A pool whose member has no share left holds a worthless option on a carried surface.
     "0.e13wu22o.2rrvthny99.f0g1cqor1tt.6g591s36x7spqrke6ovrwh.tp.57fxp8g0.46d6a7dfatvdvu9s",
+    // A pool on sale is a victim, and holds options on a carried surface.
+    "0.crq78t1c.d1ld4bgg.3ccsd32jp4w.52oa0ewhs.7l426bva9fingz8lhudc1.4jip5by8hdt",
+    // A friend pays more than the mark for options on a carried surface.
+    "0.318to4qwwkluzlamzxqm9.101cbgxi0n2tc",
     // A tear-up leaves a fully collateralised account a few naked calls on a carried surface.
     "g.crq78tmo.2rrvthnxui.8bc95ti96o.ajbn0shg93k82jcmww8fep",
   ])

@@ -26,9 +26,11 @@ extension StopRules {
     let mustClose = sale.goal == .flat
     for attempt in 1...packagesMax {
       let cover = firm.cover(in: &market)
-      // A victim with carried options is left to the turns above the stop level, which tear up nothing (CARRY-5).
-      let isUncuredVictim = cause == .victim && cover.isBelowMaintenance && !firm.holdsCarriedOption(in: market)
-      guard mustClose || firm.mustStop(cover) || isUncuredVictim else { break }
+      // A victim with carried options is left to the turns above the stop level, which tear up nothing. That holds for a pool on
+      // sale too (CARRY-5).
+      if cause == .victim, !firm.mustStop(cover), firm.holdsCarriedOption(in: market) { break }
+      let isInBreach = firm.mustStop(cover) || (cause == .victim && cover.isBelowMaintenance)
+      guard mustClose || isInBreach else { break }
       let isWhole = attempt == packagesMax || mustClose || cover.equity <= 0
       closePackage(
         of: &sale, isWhole: isWhole, holders: &holders, budget: &defaults.budget, trading: &trading, in: &market)

@@ -55,19 +55,20 @@ extension MarketState {
     return requirement.coversReserve && marks[instrument].origin != .overdue
   }
 
-  /// Whether an order needs no reserve, because its surface is carried and it adds no risk. A failed check passes within seconds,
-  /// but a surface can be carried for hours, and traders have to be able to hedge meanwhile (CARRY-3).
-  public mutating func hedgesOnCarriedSurface(_ order: Hypothesis, of account: AccountIndex) -> Bool {
-    marks[order.instrument].origin.isCarried && !increasesRisk(order, of: account)
-  }
-
-  /// After a trade off the book in an option whose surface is carried, refuses a party that has taken on risk without the reserve.
-  public mutating func requireReserve(of parties: [MarginBefore], in instrument: InstrumentIndex) throws(Rejection) {
-    for party in parties {
-      let after = portfolios.requirement(party.account)
-      guard after.initialWithAddOn > party.requirement.initialWithAddOn else { continue }
-      guard hasReserve(after, instrument, party.account) else { throw Rejection(.degradedSurface) }
-    }
+  /// The same for an order that does not only reduce a position. `requirement` is the account's with the order resting.
+  ///
+  /// A failed check passes within seconds, but a surface can be carried for hours. Traders must be able to close a spread or to buy
+  /// protection meanwhile. Writing an option is never exempt, because what it hedges could be cancelled or closed next (CARRY-3).
+  public mutating func hasReserve(_ requirement: Requirement, for order: Hypothesis, of account: AccountIndex) -> Bool {
+    let number = order.instrument
+    guard marks[number].origin.isCarried else { return hasReserve(requirement, number, account) }
+    // The margin of an order is net of its gain over the mark. That gain becomes equity, so it counts once and not five quarters.
+    let gain = max(0, Int128(order.lots) * Int128(marks.lots[number].edge(over: order.price)))
+    var reserved = requirement
+    reserved.initial = Amount(clamping: Int128(requirement.initial) + (gain + 4) / 5)
+    if hasReserve(reserved, number, account) { return true }
+    if marks[number].combo != nil { return onlyClosesLegs(order, of: account) }
+    return order.lots > 0 && !increasesRisk(order, of: account)
   }
 
   /// The same for an action that takes money or positions away, judged by all that the account holds and orders.

@@ -7,6 +7,7 @@ public import ClearingModel
 import Governance
 import Ledger
 import Portfolios
+import Pricing
 import Primitives
 public import Rulebook
 
@@ -23,27 +24,25 @@ extension Oracle {
     guard rulebook.rules.carriesSurfaces, let index = tables.feeds[FeedKey(key.underlying)],
       let last = tables.feeds[key], index.marketTime < key.expiry
     else { return nil }
-    if last.round == index.round {
-      if isTrusted(last, of: key, beside: index) { tables.keeper.remember(last, of: key, index: index.price) }
+    if last.round + Self.carriedAfterRounds > index.round {
+      if !index.isInDoubt { rememberIfTrusted(last, of: key) }
       return nil
     }
-    // A quorum may complete each round of an expiry only after the next one of the index. Unless those rounds are remembered
-    // too, a carry would bring back a surface from long ago.
-    if last.round + 1 == index.round, isTrusted(last, of: key, beside: index),
-      let indexThen = tables.history[HistoryKey(key.underlying, last.round)]
-    {
-      tables.keeper.remember(last, of: key, index: indexThen.price)
-    }
-    guard last.round + Self.carriedAfterRounds <= index.round, last.time < index.time, !Mutant.has(.surfaceNotCarried),
+    guard last.time < index.time, !Mutant.has(.surfaceNotCarried),
       let record = tables.keeper.carried(last, of: key, on: index)
     else { return nil }
     return adopt(record, of: key, unroundedPrice: record.price, history: nil, context, under: rulebook)
   }
 
-  /// Carrying a round makes it usable for hours. So it must not be in doubt, and must not be left to confirm its own jump (SURF-4).
-  private func isTrusted(_ feed: FeedRecord, of key: FeedKey, beside index: FeedRecord) -> Bool {
-    if Mutant.has(.doubtedSurfaceCarried) { return true }
-    return !feed.isInDoubt && !index.isInDoubt && tables.smiles[key]?.fault != .jump
+  /// Carrying a round makes it usable for hours. So neither it nor the index round of the same number may be in doubt, and of a
+  /// jump only the confirmed part counts (SURF-4).
+  private mutating func rememberIfTrusted(_ feed: FeedRecord, of key: FeedKey) {
+    guard !feed.isInDoubt, let index = tables.history[HistoryKey(key.underlying, feed.round)] else { return }
+    var trusted = feed
+    if let checked = tables.smiles[key], checked.fault == .jump, !Mutant.has(.doubtedSurfaceCarried) {
+      trusted.volatilities = checked.smile.volatilities
+    }
+    tables.keeper.remember(trusted, of: key, index: index.price)
   }
 
   /// Notes whether the record that an expiry has just got is overdue.

@@ -36,21 +36,20 @@ extension Trading {
       var parts: [NegotiatedPart] = []
       var margins: [MarginBefore] = []
       var check = SolvencyCheck()
-      let carriedLegs = package.legs.map(\.number).filter { market.marks[$0].origin.isCarried }
-      var marginsForReserve: [MarginBefore] = []
+      var carryCheck = CarryCheck(options: carriedLegs(of: package, in: market))
       market.noteMargin(of: account, in: &margins)
-      if !carriedLegs.isEmpty { market.noteMargin(of: account, in: &marginsForReserve, always: true) }
+      carryCheck.include(account, in: &market)
       market.include(account, in: &check)
       for use in uses {
         let maker = try admitQuote(use, for: package, taker: account, in: &market)
         parties.append(maker)
         market.noteMargin(of: maker, in: &margins)
-        if !carriedLegs.isEmpty { market.noteMargin(of: maker, in: &marginsForReserve, always: true) }
+        carryCheck.include(maker, in: &market)
         market.include(maker, in: &check)
         parts.append(try executeQuote(use, for: package, taker: account, maker: maker, in: &market))
       }
       try requireMargin(of: parties, after: package, check, in: &market)
-      for leg in carriedLegs { try market.requireReserve(of: marginsForReserve, in: leg) }
+      try carryCheck.require(in: &market)
       try market.requireOutageAddOn(of: margins)
       let event = NegotiatedTradeEvent(
         taker: market.portfolios[account].id, takerSide: first.side.opposite, legs: first.legs, parts: parts)
@@ -187,6 +186,10 @@ extension Trading {
         throw Rejection(.degradedSurface)
       }
     }
+  }
+
+  private func carriedLegs(of package: Package, in market: MarketState) -> [InstrumentIndex] {
+    package.legs.map(\.number).filter { market.marks[$0].origin.isCarried }
   }
 
   /// It leaves out carried surfaces, on which only a party that takes on risk needs the reserve (CARRY-3).

@@ -31,11 +31,10 @@ extension Trading {
     let parties = [sender, receiver]
     var margins: [MarginBefore] = []
     var check = SolvencyCheck()
-    let overdueLeg = Self.firstOverdueLeg(of: transfer, in: market)
-    var marginsForReserve: [MarginBefore] = []
+    var carryCheck = CarryCheck(options: Self.overdueOptions(of: transfer, in: market))
     for party in parties {
       market.noteMargin(of: party, in: &margins)
-      if overdueLeg != nil { market.noteMargin(of: party, in: &marginsForReserve, always: true) }
+      carryCheck.include(party, in: &market)
       market.include(party, in: &check)
     }
     let point = savepoint(in: &market)
@@ -50,7 +49,7 @@ extension Trading {
         let requirement = market.portfolios.requirement(party)
         guard market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
       }
-      if let overdueLeg { try market.requireReserve(of: marginsForReserve, in: overdueLeg) }
+      try carryCheck.require(in: &market)
       try market.requireOutageAddOn(of: margins, payer: payer)
       let event = PositionTransferEvent(
         from: market.portfolios[sender].id, to: transfer.account,
@@ -83,14 +82,9 @@ extension Trading {
     return (senderFee, receiverFee)
   }
 
-  /// An option on an overdue surface, in which a transfer must not give either party new risk (CARRY-4).
-  private static func firstOverdueLeg(of transfer: PositionTransfer, in market: MarketState) -> InstrumentIndex? {
-    for position in transfer.positions {
-      if let number = market.marks.numbers[position.instrument], market.marks[number].origin == .overdue {
-        return number
-      }
-    }
-    return nil
+  /// The options in which a transfer must not give either party new risk (CARRY-4).
+  private static func overdueOptions(of transfer: PositionTransfer, in market: MarketState) -> [InstrumentIndex] {
+    transfer.positions.compactMap { market.marks.numbers[$0.instrument] }.filter { market.marks[$0].origin == .overdue }
   }
 
   /// Moves a whole position, or whole lots of it, at the mark. Returns the fees of such a trade (P1).

@@ -125,9 +125,7 @@ extension Trading {
 
     if requirement.excess >= 0 {
       if isReducing { return .covered }
-      if !market.hasReserve(requirement, number, account), !market.hedgesOnCarriedSurface(resting, of: account) {
-        throw Rejection(.degradedSurface)
-      }
+      guard market.hasReserve(requirement, for: resting, of: account) else { throw Rejection(.degradedSurface) }
       // An account that cannot pay the outage add-on may not add risk. Orders that were admitted earlier are exempt.
       if requirement.free < 0, !market.transaction.repricesRestingOrders, market.increasesRisk(resting, of: account) {
         throw Rejection(.insufficientMargin, by: .outageAddOn)

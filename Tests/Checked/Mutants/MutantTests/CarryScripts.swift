@@ -1,4 +1,4 @@
-// Scripts for a market whose validators report the index, but no surfaces (CARRY-1, CARRY-3, CARRY-4).
+// Scripts for a market whose validators report the index, but no surfaces (CARRY-1, CARRY-4).
 
 import Clearing
 import Governance
@@ -11,16 +11,6 @@ func carriedJump() -> String? {
   market.publishPrices(volatility: 1_200_000)
   market.loseSurfaces(forRounds: 4)
   return abs(market.markOfCall - before) < usd(10) ? nil : "a carried mark follows a jump that nobody has confirmed"
-}
-
-/// The violation, if a trader sells options on a carried surface with no more than their initial margin.
-func carriedRiskWithoutReserve() -> String? {
-  // One contract needs about 18,000 USD.
-  let market = ScriptedMarket(funds: 20_000)
-  func sell(by trader: PublicKey) -> OrderOutcome? { market.place(trader, .sell, 1_000, at: usd(2_600)) }
-  guard sell(by: ScriptedMarket.alice)?.state == .open else { return "the initial margin is not covered" }
-  market.loseSurfaces(forRounds: 2)
-  return sell(by: ScriptedMarket.bob)?.error == .degradedSurface ? nil : "new option risk needed no reserve"
 }
 
 /// The violation, if a trader sells options on a surface that has been carried for longer than the parameter allows.

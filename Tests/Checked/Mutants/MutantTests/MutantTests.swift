@@ -172,7 +172,6 @@ extension Mutant {
     case .takeoverInHalt: .script(rewardInHalt)
     case .confidenceAfterRounding: .script(doubtFromRounding)
     case .doubtedSurfaceCarried: .script(carriedJump)
-    case .carriedSurfaceNeedsNoReserve: .script(carriedRiskWithoutReserve)
     case .carriedSurfaceNeverOverdue: .script(riskOnOverdueSurface)
     case .periodsRunInOutage: .script(noticeInOutage)
     case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)

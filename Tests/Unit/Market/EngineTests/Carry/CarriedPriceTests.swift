@@ -117,6 +117,18 @@ struct CarriedPriceTests: RiskSuite {
     #expect(smile.fault == .none && smile.smile.volatilities.allSatisfy { $0 == carried })
   }
 
+  @Test func `CARRY-1: a spike that is still rising is carried as far as it was confirmed`() throws {
+    let venue = checkedMarket()
+    for volatility in [600_000, 800_000, 1_000_000, 1_200_000] as [Int64] {
+      venue.volatility = volatility
+      venue.price(100_000)
+    }
+    venue.carry(until: .carried)
+    venue.price(100_000)
+    let smile = try #require(venue.market.house.market.oracle.tables.smiles[expiry])
+    #expect(smile.fault == .none && smile.smile.volatilities.allSatisfy { $0 == 1_000_000 })
+  }
+
   @Test func `CARRY-1: a forward that is repeated while the index falls is no change of the basis`() throws {
     let venue = RiskMarket()
     for fall in [1_000, 2_000, 3_000] as [Int64] {

@@ -164,6 +164,27 @@ struct CarriedTradingTests: RiskSuite {
     }
   }
 
+  @Test func `CARRY-4: no option is written on an overdue surface, even if that lowers the margin`() throws {
+    let venue = optionMarket()
+    venue.trade(alice, 10_000, btc)
+    venue.carry(until: .overdue)
+    #expect(venue.order(alice, -1_000, call) == .degradedSurface)
+    // The maker is short the futures, so the calls would hedge it too.
+    #expect(try venue.takeQuote(alice, -1_000, alone(call)) == .degradedSurface)
+  }
+
+  @Test func `CARRY-3: a price above the mark lowers the reserve by no more than it brings in`() throws {
+    let venue = optionMarket()
+    let price = try wholeDollars(venue.mark(call)) + 4_000
+    try venue.setEquity(of: alice, percent: 125, after: -1_000, call)
+    let reserve = wholeDollars(venue.equity(alice))
+    venue.carry(until: .carried)
+    venue.setEquity(of: alice, to: reserve - 4_500)
+    #expect(venue.order(alice, -1_000, call, at: price) == .degradedSurface)
+    venue.setEquity(of: alice, to: reserve - 3_500)
+    #expect(venue.order(alice, -1_000, call, at: price) == nil)
+  }
+
   @Test(arguments: origins, [124, 126] as [Int64])
   func `CARRY-3, CARRY-4: a what-if agrees with the order that follows it`(origin: SurfaceOrigin, percent: Int64) throws
   {
