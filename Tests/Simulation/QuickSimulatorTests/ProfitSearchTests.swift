@@ -143,6 +143,8 @@ import Testing
     "sh.1fat5w5c.fidqvke8.1w3pmghqo8q9t.4hqs3ie58g.awuttntgrzxhaxmzaby9",
     // A pool whose member has no share left holds a worthless option on a carried surface.
     "0.e13wu22o.2rrvthny99.f0g1cqor1tt.6g591s36x7spqrke6ovrwh.tp.57fxp8g0.46d6a7dfatvdvu9s",
+    // A charge takes the last cash of a fully collateralised account, whose options are on a carried surface.
+    "0.b33j9ynsow.b3hobxpybk.b33v45c4jk.1e1.e13x5b7k.99synqi8jiysor2i9t3cht.2p03xo69xj5",
     // A pool on sale is a victim, and holds options on a carried surface.
     "0.crq78t1c.d1ld4bgg.3ccsd32jp4w.52oa0ewhs.7l426bva9fingz8lhudc1.4jip5by8hdt",
     // A friend pays more than the mark for options on a carried surface.

@@ -9,6 +9,10 @@ struct Holdings: Equatable {
   var cash: Amount
   /// In the order of `Venue.contracts`.
   var lots: [Quantity]
+  /// What the open futures were entered at, by contract. Only W2 tells that from cash, so it is no part of a comparison.
+  var entries: [Int: Amount] = [:]
+
+  static func == (left: Holdings, right: Holdings) -> Bool { left.cash == right.cash && left.lots == right.lots }
 
   var held: [Int] { lots.indices.filter { lots[$0] != 0 } }
   /// Marks are rounded to 1e-6 USD a lot, so this also bounds the rounding error of a change in value.
@@ -17,8 +21,18 @@ struct Holdings: Equatable {
   func equity(at marks: [Amount]) -> Amount { zip(lots, marks).reduce(cash) { $0 + $1.0 * $1.1 } }
 
   mutating func buy(_ quantity: Quantity, of contract: Int, at price: Price, fee: Amount = 0) {
+    if Venue.future(of: contract) == contract { enter(quantity, of: contract, at: price) }
     lots[contract] += quantity
     cash -= quantity * (price / Limits.pricePerLot) + fee
+  }
+
+  /// Lots that close release their share of the entry value, and lots that open add their price to it.
+  private mutating func enter(_ quantity: Quantity, of future: Int, at price: Price) {
+    let held = lots[future]
+    let closing = held.signum() == -quantity.signum() ? min(abs(held), abs(quantity)) : 0
+    var entry = entries[future] ?? 0
+    if closing > 0 { entry -= scaled(entry, by: closing, over: abs(held)) }
+    entries[future] = entry + (quantity - quantity.signum() * closing) * (price / Limits.pricePerLot)
   }
 }
 
@@ -28,7 +42,9 @@ extension Holdings {
     for contract in venue.contracts {
       let position = venue.house.market.portfolios.tables.positions[PositionKey(party.id, contract)]
       lots.append(position?.quantity ?? 0)
-      if contract.kind == .future { cash -= position?.entry ?? 0 }
+      guard contract.kind == .future, let entry = position?.entry else { continue }
+      cash -= entry
+      entries[lots.count - 1] = entry
     }
   }
 }

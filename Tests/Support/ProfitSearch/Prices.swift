@@ -255,7 +255,8 @@ final class Prices {
       let values = ([0] + held.map { contracts[$0].strike }).map { price in
         held.reduce(0) { $0 + holdings.lots[$1] * Self.value(of: contracts[$1], at: price) }
       }
-      spare += values.min() ?? 0
+      // What an expiry is sure to pay at settlement covers nothing.
+      spare += min(values.min() ?? 0, holdings.entries[future] ?? 0)
       nakedLots += max(0, held.reduce(0) { contracts[$1].kind == .put ? $0 : $0 - holdings.lots[$1] })
     }
     return max(0, -spare) + nakedLots * (Limits.maxPrice / Limits.pricePerLot)

@@ -113,6 +113,10 @@ struct Referee {
     }
     endChange(next: nil, later: [], venue)
     endBlock(venue, hasPrices: hasPrices)
+    // Events tell the entry values of futures only up to rounding.
+    for party in Party.all where venue.isCollateralised(party) {
+      change.after[party].entries = Holdings(of: party, in: venue).entries
+    }
     measures.follow(events, prices, in: venue, card)
     allowances = published
   }
