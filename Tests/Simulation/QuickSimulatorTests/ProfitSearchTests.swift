@@ -145,6 +145,8 @@ import Testing
     "0.e13wu22o.2rrvthny99.f0g1cqor1tt.6g591s36x7spqrke6ovrwh.tp.57fxp8g0.46d6a7dfatvdvu9s",
     // A charge takes the last cash of a fully collateralised account, whose options are on a carried surface.
     "0.b33j9ynsow.b3hobxpybk.b33v45c4jk.1e1.e13x5b7k.99synqi8jiysor2i9t3cht.2p03xo69xj5",
+    // A withdrawal takes room for a rise, and the same command turns that debt into one for a fall.
+    "pa9.1bcqpc74.y71d6wfsw.2rrvthnymf.189fdjq1og.2rrvthny87.1zilolcqflrnzdhc",
     // A pool on sale is a victim, and holds options on a carried surface.
     "0.crq78t1c.d1ld4bgg.3ccsd32jp4w.52oa0ewhs.7l426bva9fingz8lhudc1.4jip5by8hdt",
     // A friend pays more than the mark for options on a carried surface.

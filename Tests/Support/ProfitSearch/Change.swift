@@ -26,6 +26,9 @@ struct Change {
   /// The same for all its fills and its loss in each gap.
   private(set) var unhedged: [Amount] = [0, 0, 0, 0]
 
+  /// What each party held before each of its trades. A change can span several actions, and each is judged by what came before it.
+  private var stages: [(party: Party, holdings: Holdings)] = []
+
   init(from holdings: [Holdings]) { (before, after) = (holdings, holdings) }
 
   var isTearUp: Bool { torn != nil }
@@ -35,6 +38,7 @@ struct Change {
   {
     let fall = 2 * Int(prices.contracts[contract].underlying)
     let (old, was) = (after[party], prices.gapLosses(after[party]))
+    stages.append((party, old))
     after[party].buy(lots, of: contract, at: price, fee: fee)
     if party == forced, means == .fill, prices.equity(after[party]) >= prices.equity(old) {
       added += max(0, prices.margin(after[party]).maintenance - prices.margin(old).maintenance)
@@ -47,6 +51,12 @@ struct Change {
     let presentNow = prices.presentGapLosses(after[party])
     removedAtPresent += max(
       0, max(presentWas[fall], presentWas[fall + 1]) - max(presentNow[fall], presentNow[fall + 1]))
+  }
+
+  /// The most that a party would have owed, before any of its trades, after a fall (0) or a rise (1) of all underlyings.
+  func largestGapDebt(of party: Party, direction: Int, _ prices: Prices) -> Amount {
+    let debts = stages.filter { $0.party == party }.map { prices.sharedGapDebts($0.holdings) }
+    return debts.map { $0[direction] + $0[2 + direction] }.max() ?? 0
   }
 
   /// Promise 1. `isRepaid`: a charge took the account's cash before this forced fill, and it is covered again when the block ends.

@@ -35,7 +35,7 @@ struct Exposure {
       let allowance = allowances[gap / 2]
       card.note(.exposure, about: party, change.means.rawValue, gap % 2 == 0, value: now, of: allowance)
       let limit = card.standard.protectsBystanders ? room(in: gap) : max(was, allowance)
-      guard !isExcused(now - limit - change.unhedged[gap], found: &found) else { continue }
+      guard !isExcused(now - limit - change.unhedged[gap], direction: gap % 2, found: &found) else { continue }
       card.breach(
         "4: a \(change.means) raises the exposure above the allowance",
         """
@@ -69,7 +69,7 @@ struct Exposure {
     let limit = room(in: direction) + room(in: 2 + direction)
     card.note(.jointExposure, about: party, 2 + change.means.rawValue, direction == 0, value: now, of: allowance)
     let unhedged = change.unhedged[direction] + change.unhedged[2 + direction]
-    guard !isExcused(now - limit - unhedged, found: &found) else { return }
+    guard !isExcused(now - limit - unhedged, direction: direction, found: &found) else { return }
     card.breach(
       "4: a \(change.means) raises the exposure to a joint move above the allowances",
       """
@@ -93,7 +93,7 @@ struct Exposure {
     }
   }
 
-  private func isExcused(_ excess: Amount, found: inout [Narrowing: Amount]) -> Bool {
+  private func isExcused(_ excess: Amount, direction: Int, found: inout [Narrowing: Amount]) -> Bool {
     guard excess > rounding else { return true }
     guard card.standard.protectsBystanders else {
       return excess <= rounding + change.removed * Self.closingPercent / 100
@@ -110,9 +110,13 @@ struct Exposure {
     // together stay within twice the allowance, or what they were.
     let limit = zip(allowances, before).reduce(0) { $0 + max(2 * $1.0, $1.1) }
     let involved = Party.all.filter { change.before[$0] != after[$0] }
-    guard total <= limit + closing + change.unhedged.reduce(0, +),
-      excess <= worstDebts(of: involved, change.before).reduce(closing, +)
-    else { return false }
+    var had: Amount = 0
+    for party in involved {
+      // An earlier action of this change may have taken room in the other direction.
+      let meanwhile = change.largestGapDebt(of: party, direction: 1 - direction, prices)
+      had += max(meanwhile, worstDebts(of: [party], change.before).reduce(0, +))
+    }
+    guard total <= limit + closing + change.unhedged.reduce(0, +), excess <= closing + had else { return false }
     found[.otherDirection] = max(excess, found[.otherDirection, default: 0])
     return true
   }
