@@ -70,6 +70,8 @@ import Testing
     ("sw.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
     ("qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o", .marginOnly),
     ("1kw.2b9s3o8ff7.q32ru46iq.16rzmz1dkw.5p8g4yl45fbfnt10vsx.5g341gt9vztmsqct84flt", .debtAfterSlices),
+    // A grace keeps a private book open until prices have recovered, and a gap then meets its whole position.
+    ("0.2l5cyzh62o.d6yjjsa9a0x2pt.si.lrhq1icadeg58u145lhd.cpasu5yq29t", .debtAfterSlices),
     ("sg.d772afyuyoni8.1wwbfugaqavi9.c302byyskp3z.ixa7ag4zkj5pmv.gxm2dz8g7oso1fj1slq9", .debtAfterStopOrder),
     ("0.aevvegow.k0mps.si.2rrvthnytj.5h3q7lgcsecqbcw0.78it304l5a9", .tearUpAfterRefusal),
   ])

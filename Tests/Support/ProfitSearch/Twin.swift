@@ -80,7 +80,7 @@ struct Twin {
 
   private mutating func compare(_ block: Block, with twin: Venue, _ card: Scorecard) {
     let result = twin.apply(block.commands.map(withoutProtection), in: block.round)
-    let cause = noteHeldBackTurns(in: result.events, block)
+    let cause = noteHeldBackTurns(in: result.events, of: twin, block)
     let (added, addedWithout) = (Harm(of: block.result.events), Harm(of: result.events))
     harm.add(added)
     harmWithout.add(addedWithout)
@@ -133,7 +133,7 @@ struct Twin {
   }
 
   /// Whether the twin did in this block what version 5 still holds back in a grace.
-  private mutating func noteHeldBackTurns(in events: [Event], _ block: Block) -> Excuse? {
+  private mutating func noteHeldBackTurns(in events: [Event], of twin: Venue, _ block: Block) -> Excuse? {
     guard protection == .grace else { return nil }
     var found: Excuse?
     var slicing: Set<AccountID> = []
@@ -141,6 +141,9 @@ struct Twin {
       guard let party = Party(account), let held = divergence.held(by: party) else { return false }
       return (held + block.holdings[party].held).contains { block.prices.isInGrace[$0] }
     }
+    // A grace also keeps a private book open, whose pool the twin goes on selling after that grace has ended (DOUBT-6).
+    let isPoolOnSale = twin.house.defaults.poolSales.contains(AccountKey(Party.pool.id))
+    if isPoolOnSale, isInGrace(Party.pool.id) { heldBack.insert(Party.pool.id) }
     for event in events {
       switch event.kind {
       case .liquidation(let turn) where turn.stage == .book || turn.stage == .auction:
