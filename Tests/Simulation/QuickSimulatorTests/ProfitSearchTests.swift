@@ -149,6 +149,8 @@ import Testing
     "0.b33j9ynsow.b3hobxpybk.b33v45c4jk.1e1.e13x5b7k.99synqi8jiysor2i9t3cht.2p03xo69xj5",
     // A withdrawal takes room for a rise, and the same command turns that debt into one for a fall.
     "pa9.1bcqpc74.y71d6wfsw.2rrvthnymf.189fdjq1og.2rrvthny87.1zilolcqflrnzdhc",
+    // A charge leaves a fully collateralised strangle without cash, and its order fills while a smile holds up its cure.
+    "si.d5xqpvvgb28.326wwkcg.cwfyxigy2odds0.639z1u62bdjvoum3t35",
     // A pool on sale is a victim, and holds options on a carried surface.
     "0.crq78t1c.d1ld4bgg.3ccsd32jp4w.52oa0ewhs.7l426bva9fingz8lhudc1.4jip5by8hdt",
     // A friend pays more than the mark for options on a carried surface.

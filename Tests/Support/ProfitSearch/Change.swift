@@ -68,6 +68,9 @@ struct Change {
       card.note(
         .cover, about: party, -1 - means.rawValue, was > 0, new.held.count > 1, value: new.cash + now, of: new.cash)
       guard now > max(0, was), !isRepaid else { return }
+      // After a charge, only a sure payoff may have covered the account, and W2 counts none. Then it must not lack more (COVER-2).
+      let lacked = prices.uncoveredAmount(old)
+      if was <= 0, lacked > 0, prices.uncoveredAmount(new) <= lacked { return }
       return card.breach(
         "1: a \(means) uncovers a fully collateralised account",
         "the uncovered loss of \(party) went from \(dollars(was)) to \(dollars(now))")
