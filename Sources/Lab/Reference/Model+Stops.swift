@@ -90,7 +90,8 @@ extension Model {
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
     for (age, id) in inOrder(state.liquidations.keys).enumerated() where !firm(id).usable.isEmpty {
-      let hasHadTurn = (entry(id).turns > 0 || entry(id).insolventTurns > 0) && entry(id).acted >= currentRound
+      let hasBegun = entry(id).turns > 0 || entry(id).insolventTurns > 0 || entry(id).acted > entry(id).found
+      let hasHadTurn = hasBegun && entry(id).acted >= currentRound
       if closable(firm(id)).isEmpty || entry(id).isUrgent && hasHadTurn && awaitsSmile(firm(id)) {
         if entry(id).isUrgent { reach(.cureAwaitsSmile) }
       } else if entry(id).isUrgent, case let cover = cover(firm(id)) {
@@ -159,7 +160,11 @@ extension Model {
     }
     if isUrgent || cover(firm).isBelowStop { cure(firm, debt > 0 ? .debt(debt) : isVictim ? .victim : .stop, &queues) }
     _ = finish(self.firm(id))
-    if awaitsSmile(self.firm(id)), cover(self.firm(id)).isBelowStop { state.liquidations[id]?.stage = .backstop }
+    guard awaitsSmile(self.firm(id)) else { return }
+    let left = cover(self.firm(id))
+    if left.isBelowStop || isVictim && left.isBelowMaintenance {
+      state.liquidations[id]?.stage = isVictim ? .tearUp : .backstop
+    }
   }
 
   private mutating func cure(_ firm: Firm, _ cause: Sale.Cause, _ queues: inout Queues) {

@@ -151,6 +151,8 @@ import Testing
     "pa9.1bcqpc74.y71d6wfsw.2rrvthnymf.189fdjq1og.2rrvthny87.1zilolcqflrnzdhc",
     // A charge leaves a fully collateralised strangle without cash, and its order fills while a smile holds up its cure.
     "si.d5xqpvvgb28.326wwkcg.cwfyxigy2odds0.639z1u62bdjvoum3t35",
+    // A pending smile interrupts a victim's cure, which must go on at a victim's limit.
+    "qgw.3ccvzlkw.fcgnt7nk.2rrvthnygd.3p0o0d7gg.buta45kepz6.u8tnr33ke2xm9a6329",
     // A pool on sale is a victim, and holds options on a carried surface.
     "0.crq78t1c.d1ld4bgg.3ccsd32jp4w.52oa0ewhs.7l426bva9fingz8lhudc1.4jip5by8hdt",
     // A friend pays more than the mark for options on a carried surface.

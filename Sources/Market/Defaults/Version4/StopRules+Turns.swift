@@ -61,7 +61,7 @@ extension StopRules {
     var slices: [(acted: Round, account: AccountIndex)] = []
     for (account, record) in candidates where contracts.canClosePosition(of: account, in: market) {
       // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
-      let hasHadTurn = record.hasBegun && record.acted >= now
+      let hasHadTurn = (record.hasBegun || record.acted > record.found) && record.acted >= now
       if market.protectsBystanders, record.isUrgent, hasHadTurn, contracts.awaitsSmile(account, in: market) { continue }
       // A pool's book may have closed since its review, which changes the equity that counts.
       if record.isUrgent || ofPools {
@@ -144,9 +144,12 @@ extension StopRules {
     }
     let remainder = FirmAccount(firm.account, trading: trading, defaults: defaults, in: &market)
     releaseIfCovered(remainder, defaults: &defaults, in: &market)
-    // The cure stays due, because the owner may close those options itself and leave positions that the house can close.
-    if remainder.awaitsSmile, remainder.mustStop(remainder.cover(in: &market)) {
-      defaults.liquidations.update(firm.key) { $0.stage = .backstop }
+    // The cure stays due, because the owner may close those options itself and leave positions that the house can close. A
+    // victim stays one, and so keeps its low limit (STOP-12).
+    guard remainder.awaitsSmile else { return }
+    let remainingCover = remainder.cover(in: &market)
+    if remainder.mustStop(remainingCover) || (isVictim && remainingCover.isBelowMaintenance) {
+      defaults.liquidations.update(firm.key) { $0.stage = isVictim ? .tearUp : .backstop }
     }
   }
 
