@@ -72,6 +72,8 @@ import Testing
     ("1kw.2b9s3o8ff7.q32ru46iq.16rzmz1dkw.5p8g4yl45fbfnt10vsx.5g341gt9vztmsqct84flt", .debtAfterSlices),
     // A grace keeps a private book open until prices have recovered, and a gap then meets its whole position.
     ("0.2l5cyzh62o.d6yjjsa9a0x2pt.si.lrhq1icadeg58u145lhd.cpasu5yq29t", .debtAfterSlices),
+    // Without the grace, a turn would have cancelled an order that an auction fills a block later.
+    ("y.74.10oh142onwd1c.48flm29ka2r.aertvwchjoe8tvnhraucjl.75.4jip5by8g01", .debtAfterSlices),
     ("sg.d772afyuyoni8.1wwbfugaqavi9.c302byyskp3z.ixa7ag4zkj5pmv.gxm2dz8g7oso1fj1slq9", .debtAfterStopOrder),
     ("0.aevvegow.k0mps.si.2rrvthnytj.5h3q7lgcsecqbcw0.78it304l5a9", .tearUpAfterRefusal),
   ])

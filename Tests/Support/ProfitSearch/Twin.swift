@@ -46,6 +46,8 @@ struct Twin {
   private var hasDiverged: Bool = false
   /// The accounts that had a turn above their stop level in the twin, while the real house was in a grace.
   private var heldBack: Set<AccountID> = []
+  /// Whether such a turn has cancelled an order. In the real house that order can still fill, also in a later block.
+  private var hasCancelledOrder: Bool = false
   private var excuse: Excuse?
 
   init(without protection: Protection, _ plan: Plan) { (self.protection, self.plan) = (protection, plan.prefix(0)) }
@@ -155,17 +157,26 @@ struct Twin {
         if slicing.contains(from) || block.commands.contains(where: { $0.bidTargets.contains(from) }) {
           found = .slices
         }
-      // A turn also cancels the account's orders, which in the real house can still fill.
-      case .orderCancelled(_, let account, _, _, .liquidation) where heldBack.contains(account): found = .slices
       case .triggerFired(_, _, let id, _):
         if block.prices.contracts.firstIndex(of: id).map({ block.prices.isInGrace[$0] }) == true { found = .stopOrder }
       default: break
       }
     }
+    let cancelled = Self.accountsWithCancelledOrders(in: events)
+      .subtracting(Self.accountsWithCancelledOrders(in: block.result.events))
+    if !cancelled.isDisjoint(with: heldBack) { hasCancelledOrder = true }
+    if hasCancelledOrder, found == nil { found = .slices }
     // A victim in a grace, or in liquidation, is cured only below its stop level, and any other below its maintenance margin.
     let victims = Self.curedVictims(in: events).symmetricDifference(Self.curedVictims(in: block.result.events))
     for party in heldBack.union(victims).compactMap(Party.init) { divergence.include(party) }
     return victims.contains { isInGrace($0) || heldBack.contains($0) } ? .slices : found
+  }
+
+  /// The accounts whose orders a turn or a cure has cancelled.
+  private static func accountsWithCancelledOrders(in events: [Event]) -> Set<AccountID> {
+    var accounts: Set<AccountID> = []
+    for case .orderCancelled(_, let account, _, _, .liquidation) in events.map(\.kind) { accounts.insert(account) }
+    return accounts
   }
 
   /// The accounts whose cure followed a charge or a tear-up that had reached them.
