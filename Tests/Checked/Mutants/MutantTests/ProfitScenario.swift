@@ -17,10 +17,12 @@ enum ProfitScenario: Sendable {
     .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive),
     .chargeIgnoresGain: .search(.firstFive), .gapAllowanceIgnored: .search(.firstFive),
     .equityCountsForEachCoin: .search(.all), .allowanceBlocksHedges: .search(.all), .fundsKeepRecoveries: .search(.all),
-    .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all), .raiseLimitsOffer: .search(.all),
+    .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all),
     .pendingSmileTraded: .search(.all), .withdrawableIgnoresAllowance: .search(.all),
     .surfaceNotCarried: .search(.all), .carriedSurfaceNeedsNoReserve: .search(.all),
     .carriedOptionTornUpEarly: .search(.all),
+    // A margin raise is in force when a cure meets a bid near the mark.
+    .raiseLimitsOffer: .plan("0.1kw.a519tds0.hed1r4waeiq.2rrvthnzeo.5hhcqgjy9g0odlvk.ao0iy3shko3l"),
     // A conversion loses one leg to a tear-up, and prices move on.
     .matchingLegsLeftOpen: .plan("pa8.e13wu2v4.3y29jpc.ecy3ieps.mtwcuiud0bfqh7a5t2wx"),
     // A bid rests on minimum margin, and is hit after a fall.
