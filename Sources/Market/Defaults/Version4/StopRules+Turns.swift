@@ -61,6 +61,7 @@ extension StopRules {
     var slices: [(acted: Round, account: AccountIndex)] = []
     for (account, record) in candidates where contracts.canClosePosition(of: account, in: market) {
       // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
+      // A victim's turns are not counted, so only `acted` shows them, and only after the round in which it was found.
       let hasHadTurn = (record.hasBegun || record.acted > record.found) && record.acted >= now
       if market.protectsBystanders, record.isUrgent, hasHadTurn, contracts.awaitsSmile(account, in: market) { continue }
       // A pool's book may have closed since its review, which changes the equity that counts.

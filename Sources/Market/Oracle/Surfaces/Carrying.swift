@@ -1,6 +1,6 @@
 // When the oracle remembers a surface and when it carries one (CARRY-1, CARRY-2, CARRY-4). `SurfaceKeeper` has the arithmetic.
 //
-// A carried record is stored like an observed one, so marks, margins, steps and shards need to know nothing about it. It keeps the
+// A carried record is stored like an observed one, so marks, margins and steps are computed from it in the same way. It keeps the
 // number of the last observed round, but has the time of the index. That is how anybody, a shard too, can tell its age.
 
 public import ClearingModel
