@@ -72,6 +72,9 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case repairedShareUnchecked
   // Epochs and key succession.
   case successionWithoutQuorum, epochIgnoresTime
+  // Validator changes, healing and attestation keys.
+  case newcomerNotAwaited, hastyResharingCounts, handoverDuringLock, failingChangeGoesFirst, changeSilencesValidators
+  case healingIgnoresOperators, healingIgnoresLikeness, attestationKeyCountsTwice, attestationKeyReverses
   // Sealed orders.
   case bundleReleasedOnNotarization, sealLabelUnbound, pricesBeforeBatch, batchAtOpeningTime
   case bundleUnchecked, abandonedWithoutDenials, sealFeeNotRefunded, queuedCopyAnswered

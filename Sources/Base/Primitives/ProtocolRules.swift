@@ -75,6 +75,13 @@ public let newestProtocolVersion: ProtocolVersion = 5
   /// ASYNC-9: a committee can make threshold keys of its own, beside the group key.
   @inlinable public var makesCommitteeKeys: Bool { includes(2) }
 
+  // MARK: Validators
+
+  /// CHANGE-2 to CHANGE-7: changes of the validators go one at a time, each as soon as it is approved.
+  @inlinable public var changesValidatorsPromptly: Bool { includes(5) }
+  /// HEAL-1, HEAL-2: a rule gives a seat to the standby that concentrates the set least.
+  @inlinable public var healsWithoutConcentrating: Bool { includes(5) }
+
   // MARK: Clearing
 
   /// MARK-1: in the settlement window an expiry is marked on its expected settlement price.

@@ -44,10 +44,13 @@ public struct BlockExecutor: Sendable {
     let endorsements: [KeySuccession.Endorsement]? = system.keys.replacement.proposed.map {
       SuccessionVote.endorsements(of: $0.generation, in: block.batches)
     }
+    let isPrompt = committee.protocolRules.changesValidatorsPromptly
+    var terms = KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing)
+    if isPrompt { terms.handover = handoverTerms() }
+    let next = isPrompt ? clearing.validatorsAfterNextChange : clearing.nextValidators
     let steps = system.advance(
-      height: height, messages: block.keyMessages, endorsements: endorsements ?? [],
-      next: clearing.nextValidators?.map(\.key),
-      terms: KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing))
+      height: height, messages: block.keyMessages, endorsements: endorsements ?? [], next: next?.map(\.key),
+      terms: terms)
     var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
       conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))],
@@ -75,6 +78,13 @@ public struct BlockExecutor: Sendable {
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
       receiptsProof: receiptsProof(),
       sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
+  }
+
+  /// CHANGE-4. Mutating, so that the executor is not copied.
+  private mutating func handoverTerms() -> HandoverTerms {
+    guard system.keys.handover != nil else { return HandoverTerms() }
+    return HandoverTerms(
+      areCommitteeKeysReady: system.haveSuccessorsCommitteeKeys, isBatchLocked: sealing?.batch != nil)
   }
 
   /// Mutating, so that the executor is not copied.
@@ -120,7 +130,10 @@ public struct BlockExecutor: Sendable {
   private func blocksToHandOver(after height: Height, from committee: Committee) -> UInt64? {
     guard system.keys.holders.keys == committee.keys else { return 0 }
     var last: Height? = clearing.upgrade?.from
-    if let successors = system.keys.successors?.keys, successors != committee.keys {
+    if let handover = system.keys.handover {
+      // CHANGE-4: it waits for a batch that is locked, so it needs no notice before it is due.
+      if handover.dueSince != nil { return 0 }
+    } else if let successors = system.keys.successors?.keys, successors != committee.keys {
       last = [last, system.keys.earliestNextEpoch(after: height)].compactMap { $0 }.min()
     }
     return last.map { $0.subtracting(height) ?? 0 }

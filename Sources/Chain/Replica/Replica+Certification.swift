@@ -194,6 +194,7 @@ extension Replica {
     let schedule = system.finalKeys
     // Those of another committee count its places: it adopts them itself.
     let next = schedule.successors == nil ? schedule.pending : nil
+    if next == nil, let active = schedule.active { certifier.giveUpSharings(after: active.epoch) }
     for keys in [isCommitteeOver ? nil : schedule.active, next].compactMap({ $0 }) { certifier.adopt(keys) }
   }
 

@@ -12,7 +12,7 @@ import Threshold
 
 extension Replica {
   /// A node further behind than this would speak only in ceremonies that are over.
-  private static let ceremonyLagMax: Height = 1024
+  static let ceremonyLagMax: Height = 1024
 
   /// The active coin key of the final state.
   public var coinKey: ThresholdKey? { system.finalCoinKeys.active }

@@ -168,7 +168,7 @@ extension Replica {
       ordering.noteFinal(block.header, under: committee.protocolRules)
       if let report = executed.barrier { sealing.noteFinal(report) }
       if executed.changesMembers, !executed.endsCommittee { tellMembers(into: &effects) }
-      takePart(at: block.header.height, now, into: &effects)
+      takePart(after: block.header, now, into: &effects)
       holdCommitteeKeys(after: block.header, at: now, into: &effects)
       reportLate(at: block.header.height, now)
       rejoin(at: block.header.height, now, into: &effects)

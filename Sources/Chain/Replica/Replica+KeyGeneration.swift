@@ -10,14 +10,17 @@ import Threshold
 extension Replica {
   /// This node's part in the key generation under way, after each final block, for a phase may last only one: seeds and
   /// shares are durable before anything that follows from them leaves.
-  mutating func takePart(at height: Height, _ now: Moment, into effects: inout [Effect]) {
-    let schedule = system.finalKeys
+  mutating func takePart(after header: Header, _ now: Moment, into effects: inout [Effect]) {
+    let (schedule, height) = (system.finalKeys, header.height)
     guard schedule.settings.isOn else { return }
     followReplacement(in: schedule, at: height, now, into: &effects)
-    guard let running = schedule.running else { return certifier.leaveCeremony(into: &effects) }
+    guard let running = schedule.running else {
+      return certifier.leaveCeremony(blockTime: header.timestamp, into: &effects)
+    }
     // What a node that catches up says in a phase that is over nobody hears. Who is to become a validator is always some
     // blocks behind.
-    guard networkHeight < running.deadline else { return }
+    let isHandover = schedule.handover != nil
+    guard networkHeight < (isHandover ? height.saturatingAdding(Self.ceremonyLagMax) : running.deadline) else { return }
     guard running.ceremony.dealers.contains(identity.key) || running.ceremony.recipients.contains(identity.key),
       let party = certifier.party(in: running, schedule, signer: identity.signer, into: &effects)
     else { return }
@@ -29,17 +32,18 @@ extension Replica {
     }
     guard !ordering.isLaneSuspended else { return }
     // What was said is not worked out again while it is on its way.
-    if certifier.hasJustSpoken(in: running.phaseNumber, at: height) { return }
+    let pause = isHandover ? Certifier.handoverResendPause : 0
+    if certifier.hasJustSpoken(in: running.phaseNumber, at: height, now: now.monotonic, pause: pause) { return }
     for message in party.messages(running) {
       let bytes = KeyMessageEnvelope.encode(message)
       guard role.isValidator else {
         // RECONF-4: who is to become a validator speaks through those who are.
-        certifier.noteSpoken(in: running.phaseNumber, at: height)
+        certifier.noteSpoken(in: running.phaseNumber, at: height, now: now.monotonic)
         sendThroughValidators(bytes, into: &effects)
         continue
       }
       guard lanes.canAccept(bytes: bytes.count) else { break }
-      certifier.noteSpoken(in: running.phaseNumber, at: height)
+      certifier.noteSpoken(in: running.phaseNumber, at: height, now: now.monotonic)
       ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
     }
   }

@@ -169,6 +169,7 @@ public struct Replica {
     watchClock(now, into: &effects)
     switch input {
     case .start:
+      certifier.noteStart(at: now.wall)
       journal.finishHandOver(
         to: committee.epoch, isAmnesiac: consensus.isAmnesiac || role.mayHaveForgottenVotes, into: &effects)
       expectValidators(at: now.monotonic, into: &effects)

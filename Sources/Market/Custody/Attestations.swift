@@ -40,7 +40,7 @@ extension Custody {
       guard !needsQuorum || completesQuorum(attestation, signer: signer, in: market) else { return }
       try execute(step, during: hold, trading: &trading, defaults: defaults, in: &market)
     } else {
-      _ = try market.requireValidator(signer, account)
+      try Self.requireAttester(signer, account, of: attestation, in: market)
       try validate(attestation, in: market)
       guard completesQuorum(attestation, signer: signer, in: market) else { return }
       try execute(attestation, defaults: defaults, in: &market)
@@ -48,13 +48,28 @@ extension Custody {
     tables.attestations.remove(attestation.key)
   }
 
-  /// Whether a quorum now agrees with the attestation. If not, it is stored in place of the signer's earlier one.
+  /// Refuses anybody but a validator's voting key or attestation key. Only the former can take a deposit back (ATTEST-2).
+  private static func requireAttester(
+    _ signer: PublicKey, _ account: AccountIndex, of attestation: Attestation, in market: MarketState
+  ) throws(Rejection) {
+    let isReversal = (attestation.booking?.amount ?? 0) < 0 && !Mutant.has(.attestationKeyReverses)
+    let isOwner = market.portfolios[account].id == AccountID(signer)
+    if !isReversal, isOwner, market.rulebook.governance.attesters.place(of: signer) != nil { return }
+    try market.requireValidator(signer, account)
+  }
+
+  /// Whether a quorum now agrees with the attestation. If not, it is stored in place of its validator's earlier one, whichever
+  /// of that validator's keys signed them (ATTEST-2).
   private mutating func completesQuorum(_ attestation: Attestation, signer: PublicKey, in market: MarketState) -> Bool {
     let lapsedUntil = market.now - Limits.attestationLifetime
-    let voters = market.rulebook.voters
+    let attesters = market.rulebook.governance.attesters
     let stored = tables.attestations[attestation.key]?.entries ?? []
+    var counted = Set([attesters.place(of: signer)])
     var entries = stored.filter { entry in
-      entry.validator != signer && entry.time > lapsedUntil && voters.place(of: entry.validator) != nil
+      guard entry.validator != signer, entry.time > lapsedUntil, let place = attesters.place(of: entry.validator) else {
+        return false
+      }
+      return counted.insert(place).inserted || Mutant.has(.attestationKeyCountsTwice)
     }
     entries.append(AttestationsRecord.Entry(validator: signer, time: market.now, attestation: attestation))
     let agreeing = entries.count { $0.attestation == attestation }

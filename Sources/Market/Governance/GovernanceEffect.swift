@@ -14,6 +14,8 @@ public enum GovernanceEffect: Hashable, Sendable {
   case bondChanged(account: AccountID, change: Amount, amount: Amount)
   /// Emit the event for an offence.
   case offence(OffenceEvent)
+  /// CHANGE-6: emit the event for what became of a change.
+  case changeOutcome(ChangeOutcome)
   /// V7: delete all price observations, because they are keyed by an index in the former committee.
   case discardObservations
 }

@@ -7,10 +7,14 @@ public enum GovernanceLimits {
   public static let maxChanges: Int = 32
   public static let maxChangesOfOne: Int = 4
   /// Key generations for a change before it is given up (V6): each of f liars can spoil two.
-  static func changeAttempts(validators: Int) -> UInt32 {
+  public static func changeAttempts(validators: Int) -> UInt32 {
     let f: Int = (validators - 1) / 3
     return UInt32(truncatingIfNeeded: max(3, 2 * f + 1))
   }
+  /// CHANGE-6: the state keeps this many outcomes of approved changes, and as many of others.
+  public static let maxOutcomes: Int = 16
+  /// ATTEST-1: for one voting key.
+  public static let maxAttestationKeysPerDay: UInt32 = 16
   /// No removal leaves fewer (V3).
   public static let minValidators: Int = 4
   /// Blocks after a committee was replaced in which evidence about it counts, and bonds of its keys are locked (J4, G3).

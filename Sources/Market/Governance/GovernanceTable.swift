@@ -16,4 +16,6 @@ public enum GovernanceTable {
   @inlinable public static var activations: TableID { TableID(55) }
   @inlinable public static var parameters: TableID { TableID(56) }
   @inlinable public static var operatorKeys: TableID { TableID(106) }
+  @inlinable public static var changeOutcomes: TableID { TableID(93) }
+  @inlinable public static var attestationKeys: TableID { TableID(94) }
 }

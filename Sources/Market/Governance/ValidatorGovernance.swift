@@ -20,6 +20,7 @@ public struct ValidatorGovernance: StateTables {
   public private(set) var health: HealthMonitor = HealthMonitor()
   public private(set) var standbys: StandbyPool = StandbyPool()
   public private(set) var operatorKeys: OperatorKeys = OperatorKeys()
+  public private(set) var attestationKeys: AttestationKeys = AttestationKeys()
   public private(set) var protocolState: ProtocolState
   /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
   private let byAddress: any Sendable = 0
@@ -29,7 +30,8 @@ public struct ValidatorGovernance: StateTables {
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(&validatorSet), visitor.list(&changes), visitor.list(&bonds), visitor.list(&offences),
-      visitor.list(&health), visitor.list(&standbys), visitor.list(&operatorKeys), visitor.list(&protocolState)
+      visitor.list(&health), visitor.list(&standbys), visitor.list(&operatorKeys), visitor.list(&attestationKeys),
+      visitor.list(&protocolState)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -55,6 +57,15 @@ public struct ValidatorGovernance: StateTables {
     let fold: (validators: [Validator], waiting: [ChangeID]) = changes.folded(into: committee.validators)
     return fold.waiting.isEmpty ? nil : fold.validators
   }
+
+  /// CHANGE-2: the committee after the one change whose turn it is; nil if none waits, or one is under way.
+  public var validatorsAfterNextChange: [Validator]? { changes.next(for: committee.validators)?.validators }
+
+  /// ATTEST-2
+  public var attesters: Attesters { Attesters(voters: voters, keys: attestationKeys) }
+
+  /// Of a validator, a standby or an approved candidate, by its identity key.
+  public func attestationKey(of identity: PublicKey) -> PublicKey? { attestationKeys[votingKey(of: identity)] }
 
   /// Who is decided to become a validator, or stands by to take one's place.
   public var expectedValidators: [PublicKey] {
@@ -107,6 +118,15 @@ public struct ValidatorGovernance: StateTables {
   /// Of validators, standbys and those who are decided to join.
   private var identities: [PublicKey] { committee.validators.map(\.key) + expectedValidators }
 
+  /// OPERATOR-1
+  private func votingKey(of identity: PublicKey) -> PublicKey { operatorKeys[identity] ?? identity }
+
+  /// OPERATOR-5, ATTEST-3: ends the operator keys and attestation keys of everybody else.
+  private mutating func keepKeys(of identities: [PublicKey]) {
+    operatorKeys.keep(only: identities)
+    attestationKeys.keep(only: identities.map(votingKey))
+  }
+
   /// Those who act for the market have accounts, so that their commands have nonces.
   private var memberAccounts: [GovernanceEffect] {
     committee.validators.map { AccountID($0.key) }.filter { !$0.isReserved }.map { .ensureAccount($0) }
@@ -128,7 +148,7 @@ public struct ValidatorGovernance: StateTables {
     // Else whoever held the former keys could send somebody after the new validators (H8).
     standbys.removeAll()
     health.removeAll()
-    operatorKeys.keep(only: validators.map(\.key))
+    keepKeys(of: validators.map(\.key))
     validatorSet.install(validators, number: committee.number &+ 1, at: height)
     if hasMinimumPeriods { validatorSet.startEvidencePeriod(at: time) }
     return [.discardObservations] + memberAccounts
@@ -144,7 +164,14 @@ public struct ValidatorGovernance: StateTables {
     health.watch(context.canChangeValidators ? conduct : nil, of: committee)
     let orderedBy: Epoch = committee.number
     let isActivation: Bool = protocolState.stepVersion(&changes, at: height)
+    changes.beginBlock(at: height, under: protocolState.rules)
     let effects: [GovernanceEffect] = steps.isEmpty ? [] : stepMembership(steps, at: height)
+    if protocolState.rules.changesValidatorsPromptly {
+      if committee.number != orderedBy { health.forgetReports() }
+      if !steps.isEmpty || changes.isAnyScheduled, !Mutant.has(.changeSilencesValidators) {
+        health.excuseSilence(in: committee)
+      }
+    }
     if protocolState.needsMigration {
       // VER-3. A validator change in the same block has ended the committee already.
       if isActivation, committee.number == orderedBy { validatorSet.beginCommittee(at: height) }
@@ -186,12 +213,17 @@ public struct ValidatorGovernance: StateTables {
   }
 
   /// J5, H2, H8: queues the removal of jailed validators and, at the end of an epoch, the replacement of a faulty one.
-  public mutating func endBlock(conduct: BlockConduct?, in context: inout GovernanceContext) {
-    offences.enforceJail(on: committee, changes: &changes, version: protocolState.rules.version, in: &context)
-    guard health.isWatched, conduct?.endsEpoch == true else { return }
-    health.endEpoch(of: committee)
-    standbys.rest()
-    replaceWorst(in: &context)
+  /// Returns the outcomes of changes in this block (CHANGE-6).
+  public mutating func endBlock(conduct: BlockConduct?, in context: inout GovernanceContext) -> [GovernanceEffect] {
+    let rules = protocolState.rules
+    offences.enforceJail(on: committee, changes: &changes, version: rules.version, in: &context)
+    if rules.changesValidatorsPromptly { changes.dropUnfit(for: committee) }
+    if health.isWatched, conduct?.endsEpoch == true {
+      health.endEpoch(of: committee)
+      standbys.rest()
+      if rules.healsWithoutConcentrating { heal(in: &context) } else { replaceWorst(in: &context) }
+    }
+    return changes.endBlock().map(GovernanceEffect.changeOutcome)
   }
 
   /// Changes of the committee come into force or fail, and with them those who stand by.
@@ -199,11 +231,16 @@ public struct ValidatorGovernance: StateTables {
     let former: Members = committee
     let scheduled: [ChangeQueue.Entry] = changes.all.filter { $0.record.scheduledAt != nil }
     var effects: [GovernanceEffect] = []
+    var failure: ChangeFailure = .resharingFailed
     for step in steps {
       switch step {
       case .adopt: effects += adopt(at: height)
       case .schedule: changes.schedule(for: committee, at: height)
-      case .fail: changes.failScheduled(for: committee)
+      case .scheduleNext: changes.scheduleNext(for: committee, at: height)
+      case .fail: changes.failScheduled(for: committee, because: failure)
+      case .failAttempt(let reason):
+        failure = reason
+        changes.failScheduled(for: committee, because: failure)
       }
     }
     let records: [ChangeRecord] = scheduled.map(\.record)
@@ -217,8 +254,8 @@ public struct ValidatorGovernance: StateTables {
       health.admit(validator.key, removals: removals)
     }
     if !left.isEmpty { standbys.forgetNominations(outside: voters) }
-    for (id, record) in scheduled where record.cause == .health { settleEntry(id, record) }
-    operatorKeys.keep(only: identities)
+    for (id, record) in scheduled where record.cause == .health { settleEntry(id, record, failure: failure) }
+    keepKeys(of: identities)
     return effects
   }
 
@@ -232,21 +269,33 @@ public struct ValidatorGovernance: StateTables {
     return isNewCommittee ? [.discardObservations] + memberAccounts : []
   }
 
-  /// H10: drops a replacement whose key generation failed, unless it is already being retried.
-  private mutating func settleEntry(_ id: ChangeID, _ record: ChangeRecord) {
+  /// H10: drops a replacement whose key generation failed, unless it is already being retried, or only others were absent.
+  private mutating func settleEntry(_ id: ChangeID, _ record: ChangeRecord, failure: ChangeFailure) {
+    let standby = record.change.newcomer?.key
     if let open = changes[id] {
       guard open.scheduledAt == nil else { return }
-      changes.drop(id)
+      if case .absent(let keys) = failure, !keys.contains(where: { $0 == standby }) { return }
+      changes.drop(id, because: failure)
     }
-    if case .add(let validator) = record.change { standbys.noteFailedEntry(of: validator.key) }
+    if let standby { standbys.noteFailedEntry(of: standby) }
   }
 
-  /// H8
+  /// H8, HEAL-1, HEAL-2: one seat at a time, and what operators have decided comes first.
+  private mutating func heal(in context: inout GovernanceContext) {
+    guard changes.decided.isEmpty else { return }
+    let constraints = self.constraints
+    let healing = Healing(of: committee, ready: standbys.ready)
+    for change in healing.changes(vacated: standbys.vacated, faulty: health.faultyValidators(of: committee)) {
+      if changes.changeByRule(change, cause: .health, under: constraints, in: &context) { return }
+    }
+  }
+
+  /// H8 before version 5.
   private mutating func replaceWorst(in context: inout GovernanceContext) {
     // One at a time, and what operators have decided comes first.
     guard changes.decided.isEmpty else { return }
     let isVacant: Bool = standbys.hasVacancy
-    let worst: PublicKey? = isVacant ? nil : health.worstValidator(of: committee)
+    let worst: PublicKey? = isVacant ? nil : health.faultyValidators(of: committee).first?.key
     guard isVacant || worst != nil else { return }
     let constraints: ChangeConstraints = self.constraints
     for standby in standbys.ready where !offences.isJailed(standby.validator.key, at: context.height) {
@@ -264,16 +313,18 @@ public struct ValidatorGovernance: StateTables {
 
   // MARK: Actions
 
-  /// V1 to V4, V8, V11, OPERATOR-2.
+  /// V1 to V4, V8, V11, OPERATOR-2, ATTEST-1.
   public mutating func propose(
     _ change: ValidatorChange, by sender: ActionSender, in context: inout GovernanceContext
   ) throws(GovernanceError) -> [GovernanceEffect] {
+    if case .attestationKey(let key) = change { return try name(attestationKey: key, by: sender, at: context.time) }
     if case .operatorKey(let key, let identity) = change {
       try judge(operatorKey: key, of: identity)
       let isFirst = operatorKeys[identity] == nil || Mutant.has(.identityKeyReplacesOperator)
       if isFirst, sender.key == identity, sender.isOwner {
         // Else a thief would outlast the rotation that is meant to shut it out.
-        for case .replaceKey(identity, _) in changes.decided.map(\.record.change) { throw .validatorConflict }
+        let isRotating = changes.decided.contains { $0.record.change.rotation?.former == identity }
+        guard !isRotating else { throw .validatorConflict }
         return install(operatorKey: key, of: identity)
       }
     }
@@ -309,10 +360,30 @@ public struct ValidatorGovernance: StateTables {
 
   /// OPERATOR-4. The key gets an account, so that its commands have nonces.
   private mutating func install(operatorKey key: PublicKey, of identity: PublicKey) -> [GovernanceEffect] {
-    let former = operatorKeys[identity] ?? identity
+    let former = votingKey(of: identity)
     operatorKeys.set(key, for: identity)
+    attestationKeys.keep(only: identities.map(votingKey))
     changes.replaceVoter(former, by: key)
     standbys.forgetVotes(of: former)
+    return [.ensureAccount(AccountID(key))]
+  }
+
+  /// ATTEST-1, ATTEST-3. The key gets an account, so that its commands have nonces.
+  private mutating func name(
+    attestationKey key: PublicKey?, by sender: ActionSender, at time: Timestamp
+  ) throws(GovernanceError) -> [GovernanceEffect] {
+    let known = identities
+    guard sender.isOwner, known.map(votingKey).contains(sender.key) else { throw .notAuthorized }
+    guard let key else {
+      attestationKeys.revoke(for: sender.key)
+      return []
+    }
+    guard attestationKeys[sender.key] != key else { return [] }
+    guard !AccountID(key).isReserved else { throw .badTerms }
+    guard !known.contains(key), !operatorKeys.contains(key), !attestationKeys.contains(key) else {
+      throw .validatorConflict
+    }
+    try attestationKeys.name(key, for: sender.key, at: time)
     return [.ensureAccount(AccountID(key))]
   }
 
@@ -330,7 +401,7 @@ public struct ValidatorGovernance: StateTables {
       return try standbys.nominate(validator, by: sender, of: voters, for: committee, in: context)
     case .dismiss(let key):
       try standbys.dismiss(key, by: sender, of: voters)
-      operatorKeys.keep(only: identities)
+      keepKeys(of: identities)
     case .rejoin:
       try standbys.rejoin(sender, isJailed: offences.isJailed(sender.key, at: context.height), at: context.height)
     }

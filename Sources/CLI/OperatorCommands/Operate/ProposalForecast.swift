@@ -34,7 +34,11 @@ struct ProposalForecast {
     switch change {
     case .remove(let key): leaver = present.firstIndex { $0.text("publicKey") == key.hex }
     case .add(let new): joiner = new.name
-    case .replaceKey, .address, .data, .upgrade, .parameter, .market, .operatorKey: break
+    case .replace(let key, let new):
+      (leaver, joiner) = (present.firstIndex { $0.text("publicKey") == key.hex }, new.name)
+    case .replaceKey, .replaceKeyAndAddress, .address, .data, .upgrade, .parameter, .market, .operatorKey,
+      .attestationKey:
+      break
     }
     let after = present.count + (joiner == nil ? 0 : 1) - (leaver == nil ? 0 : 1)
     let (scenarios, remark) = Self.simulate(present, without: leaver, with: joiner, at: latency)

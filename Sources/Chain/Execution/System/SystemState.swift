@@ -24,12 +24,13 @@ public struct SystemTables: StateTables {
   public var barrier: SealBarrier = SealBarrier()
   /// Tables 80 to 126.
   public var interchain: InterchainSystem = InterchainSystem()
+  var handover: Table<SystemKey, HandoverRecord> = Table(id: TableID(127), limit: 1, since: 5)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
       visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
-      visitor.list(&interchain)
+      visitor.list(&interchain), visitor.list(&handover)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -86,7 +87,7 @@ public struct SystemState: Sendable {
     }
     keys.restore(
       record.schedule, supplement: tables.keySupplement[SystemKey()] ?? KeySchedule.Supplement(),
-      successions: successions)
+      successions: successions, handover: tables.handover[SystemKey()] ?? HandoverRecord())
     guard let since = record.schedule.running?.since, since < top else { return }
     var next: UInt32 = 0
     for height in (since + 1)...top {
@@ -107,13 +108,22 @@ public struct SystemState: Sendable {
     earlier.append((keys, committeeKeys))
     guard keys.settings.isOn else { return [] }
     for endorsement in endorsements { keys.endorse(endorsement) }
-    return applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms).map { step in
+    let steps = applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms)
+    return steps.flatMap { step -> [MembershipStep] in
       switch step {
-      case .scheduled: .schedule
-      case .adopted: .adopt
-      case .failed: .fail
+      case .scheduled: [.schedule]
+      case .adopted: [.adopt]
+      case .failed: [.fail]
+      case .handoverBegan: [.scheduleNext]
+      case .handoverFailed(let absent): [.failAttempt(absent.isEmpty ? .tooFewDealings : .absent(absent))]
+      case .holdersKept: [.scheduleNext, .adopt]
       }
     }
+  }
+
+  /// CHANGE-4: whether the successors have a key of their own for each purpose for which the present members have one.
+  public var haveSuccessorsCommitteeKeys: Bool {
+    KeyPurpose.allCases.allSatisfy { committeeKeys[$0].active == nil || committeeKeys[$0].upcoming != nil }
   }
 
   /// ASYNC-9, after `advance`. `isOn` says whether the rules and parameters ask for the purpose's key. `lockedKey` is a key
@@ -192,6 +202,9 @@ public struct SystemState: Sendable {
     let record = KeyScheduleRecord(schedule: keys.record, messages: count)
     if tables.keys[SystemKey()] != record { tables.keys.put(record, for: SystemKey()) }
     storeSupplement()
+    if keys.handoverRecord != tables.handover[SystemKey()] ?? HandoverRecord() {
+      tables.handover.put(keys.handoverRecord, for: SystemKey())
+    }
     return steps
   }
 

@@ -32,6 +32,9 @@ struct Certifier {
   static let preparationBlocks: Height = 16
   /// Blocks after which a key generation message that is not on the chain is sent again.
   static let resendBlocks: Height = 4
+  /// In a hand-over, whose phases also count time, it waits this long as well. A validator takes only a few such messages a
+  /// second from a node that has no lane.
+  static let handoverResendPause: Instant = 250 * Duration64.millisecond
   /// Certificates kept for the ledger: their blocks were not committed yet.
   static let pendingMax = 1024
   /// OVERLAY-7: certificates that come without their blocks are taken for so many heights below the ledger's end, each
@@ -63,7 +66,9 @@ struct Certifier {
   private var toldHeight: Height = 0
   private var party: (ceremony: Digest, party: KeyGenerationParty)?
   /// The phase for which messages were given to the lane, and when.
-  private var said: (phase: Int, at: Height)?
+  private var said: (phase: Int, at: Height, time: Instant)?
+  /// The wall clock at this node's start.
+  private var startedAt: Timestamp = 0
   /// The final height and the view that the duties were last done for.
   private var attendedTo: (height: Height, view: View)?
   /// Difference of the clocks at the last step: a jump may be a restored machine (TSS-4).
@@ -124,6 +129,13 @@ struct Certifier {
 
   /// The shares of an epoch have proven themselves: older ones are let go, and wiped.
   mutating func retire(before epoch: Epoch) { drop { $0 < epoch } }
+
+  /// CHANGE-2: forgets shares that were made for the next epoch and will never sign.
+  mutating func giveUpSharings(after epoch: Epoch) {
+    guard let newest = keys.last?.epoch, newest > epoch else { return }
+    keys.removeAll { $0.epoch > epoch }
+    drop { $0 > epoch }
+  }
 
   /// TSS-4: memory may have been copied or restored. Nothing prepared before is ever used, nor what it came from, which
   /// the copy has as well. True if there was something.
@@ -376,18 +388,24 @@ extension Certifier {
     return party
   }
 
-  /// No ceremony is under way: wipes what is left of the last one.
-  mutating func leaveCeremony(into effects: inout [Effect]) {
+  mutating func noteStart(at time: Timestamp) { startedAt = time }
+
+  /// No ceremony is under way after a block of this time: wipes what is left of the last one.
+  ///
+  /// A restarted node executes its last blocks again, and may hold the seed of a ceremony that began after them. So it wipes
+  /// nothing before it has passed the time of its start.
+  mutating func leaveCeremony(blockTime: Timestamp, into effects: inout [Effect]) {
     (party, said) = (nil, nil)
+    guard blockTime >= startedAt else { return }
     if keeper.forgetSeeds(except: nil) { effects.append(.keepSecrets(keeper.contents)) }
   }
 
   /// Whether this node's messages for `phase` were sent too recently to be sent again.
-  func hasJustSpoken(in phase: Int, at height: Height) -> Bool {
-    said.map { $0.phase == phase && height < $0.at + Self.resendBlocks } ?? false
+  func hasJustSpoken(in phase: Int, at height: Height, now: Instant, pause: Instant) -> Bool {
+    said.map { $0.phase == phase && (height < $0.at + Self.resendBlocks || now < $0.time + pause) } ?? false
   }
 
-  mutating func noteSpoken(in phase: Int, at height: Height) { said = (phase, height) }
+  mutating func noteSpoken(in phase: Int, at height: Height, now: Instant) { said = (phase, height, now) }
 
   /// REKEY-2: this validator's signature on the proposed succession, if it is due.
   mutating func successionVote(

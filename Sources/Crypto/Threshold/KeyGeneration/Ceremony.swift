@@ -169,7 +169,7 @@ public struct Ceremony: Sendable {
       // for.
       dealers.firstIndex(of: recipients[place]).map {
         old.publicShares[$0] != nil && !excused.contains(recipients[place])
-      } ?? true
+      } ?? !Mutant.has(.newcomerNotAwaited)
     }.map { Participant(truncatingIfNeeded: $0 + 1) }
   }
 

@@ -13,10 +13,14 @@ public struct KeyScheduleTerms: Hashable, Sendable {
   public var rekeyAfter: Int64?
   /// Whether a validator that the last resharing left out may deal from a repaired share.
   public var dealsFromRepairedShares: Bool
+  /// CHANGE-2: with these, a change of the committee begins at once instead of with an epoch.
+  public var handover: HandoverTerms?
 
   public init(
-    time: Timestamp = 0, minimumEpoch: Int64? = nil, rekeyAfter: Int64? = nil, dealsFromRepairedShares: Bool = false
+    time: Timestamp = 0, minimumEpoch: Int64? = nil, rekeyAfter: Int64? = nil, dealsFromRepairedShares: Bool = false,
+    handover: HandoverTerms? = nil
   ) {
+    self.handover = handover
     self.dealsFromRepairedShares = dealsFromRepairedShares
     self.time = time
     self.minimumEpoch = minimumEpoch

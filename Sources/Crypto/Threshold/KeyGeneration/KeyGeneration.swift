@@ -121,6 +121,41 @@ public struct KeyGeneration: Sendable {
     }
   }
 
+  /// Identity keys of the recipients or dealers that the present phase waits for.
+  public var silent: [PublicKey] { awaited ?? silentDealers }
+
+  /// Identity keys of those who may deal and have not.
+  var silentDealers: [PublicKey] {
+    (1...ceremony.dealers.count).map { Participant(truncatingIfNeeded: $0) }.filter { !hasDealt($0) }
+      .compactMap(ceremony.dealerKey)
+  }
+
+  /// Whether the present phase has heard enough to end without those who are silent.
+  var canGoOn: Bool {
+    switch phase {
+    case .keys: isEnough { hasPublishedKey($0) }
+    case .dealing: accepted.count >= ceremony.dealingsNeeded
+    case .complaints: isEnough { hasAcknowledged($0) }
+    case .life: isEnough { isAlive($0) }
+    case .done, .failed: true
+    }
+  }
+
+  private func isEnough(_ hasSpoken: (Participant) -> Bool) -> Bool {
+    ceremony.required.allSatisfy(hasSpoken)
+      && (1...ceremony.recipients.count).count { hasSpoken(Participant(truncatingIfNeeded: $0)) } >= ceremony.threshold
+  }
+
+  /// Identity keys of the recipients whose silence has made it fail. Unlike `missed`, they include those who were not required.
+  var absent: [PublicKey] {
+    guard missed.isEmpty else { return missed }
+    switch phase {
+    case .failed(.tooFewKeys): return awaited { hasPublishedKey($0) }
+    case .failed(.tooFewAlive): return awaited { isAlive($0) }
+    default: return []
+    }
+  }
+
   /// Identity keys of those that it has waited for in vain; empty unless it has failed for want of them.
   var missed: [PublicKey] {
     let absent =

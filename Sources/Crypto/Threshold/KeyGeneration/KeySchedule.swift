@@ -79,6 +79,12 @@ public struct KeySchedule: Sendable {
     case adopted
     /// They have not got their shares.
     case failed
+    /// CHANGE-2: a hand-over to the successors that were named has begun.
+    case handoverBegan
+    /// CHANGE-5: it has failed, for want of these recipients or, without any, of dealings.
+    case handoverFailed(absent: [PublicKey])
+    /// CHANGE-2: the successors that were named are the holders themselves, so their change needs no new shares.
+    case holdersKept
   }
 
   /// Resharings that fail for want of the same holder before one goes on without it.
@@ -96,7 +102,7 @@ public struct KeySchedule: Sendable {
   private var missed: [PublicKey] = []
   /// Whose shares sign now; nil until the first key is there.
   public private(set) var active: GroupKeys?
-  /// Made in this epoch, active from the next one on.
+  /// Made in this epoch, and active from the next one on or from the hand-over.
   public private(set) var pending: GroupKeys?
   public private(set) var running: KeyGeneration?
   /// Height of the block that started `running`.
@@ -112,6 +118,10 @@ public struct KeySchedule: Sendable {
   private var repairedSharesDealFrom: Height?
   /// Every replacement of the group key, oldest first.
   public private(set) var successions: [ActivatedSuccession] = []
+  public private(set) var handoverRecord: HandoverRecord = HandoverRecord()
+
+  /// The change of the committee that is under way, unless it waits for an epoch as before version 5.
+  public var handover: Handover? { handoverRecord.current }
 
   /// - Parameters:
   ///   - committee: the first one.
@@ -129,20 +139,23 @@ public struct KeySchedule: Sendable {
 
   private mutating func start(epoch: Epoch, at height: Height) {
     let source = replacement.isUnderWay ? .fresh : active.map { Ceremony.Source.resharing($0) } ?? .fresh
-    let failures: UInt32 = active == nil ? failuresInARow : replacement.failedAttempts
-    let windows =
-      source == .fresh
-      ? settings.windows.firstKey(failures: failures, atMost: Self.longestWindow)
-      : CeremonyWindows(resharingWithin: blocksLeft(after: height))
     runningSince = height
     retryAt = nil
     let recipients = successors ?? holders
     running = Ceremony(
       chain: chain, epoch: epoch, attempt: failuresInARow, source: source, dealers: holders.keys,
-      recipients: recipients.keys, threshold: Int(recipients.threshold), windows: windows,
+      recipients: recipients.keys, threshold: Int(recipients.threshold), windows: windows(for: source, at: height),
       excused: holders.keys.filter { key in missed.count { $0 == key } >= Self.patience },
       dealsFromRepairedShares: repairedSharesDealFrom.map { height >= $0 } ?? false
     ).map { KeyGeneration($0, scheme: scheme, startingAt: height) }
+  }
+
+  private func windows(for source: Ceremony.Source, at height: Height) -> CeremonyWindows {
+    // A hand-over keeps its own deadlines.
+    guard handover == nil else { return CeremonyWindows() }
+    guard source == .fresh else { return CeremonyWindows(resharingWithin: blocksLeft(after: height)) }
+    let failures = active == nil ? failuresInARow : replacement.failedAttempts
+    return settings.windows.firstKey(failures: failures, atMost: Self.longestWindow)
   }
 
   /// Blocks until the next multiple of `epochBlocks`, where the next epoch begins at the earliest.
@@ -171,7 +184,8 @@ public struct KeySchedule: Sendable {
     if terms.dealsFromRepairedShares, repairedSharesDealFrom == nil { repairedSharesDealFrom = height }
     var steps: [Step] = []
     let formerKey: PublicKey? = active?.groupKey
-    running?.endBlock(height)
+    let isChanging = successors != nil
+    endBlockOfCeremony(height, terms)
     switch running?.phase {
     case .done(let keys): complete(with: keys, at: height)
     case .failed(let failure): steps = fail(failure, at: height, terms)
@@ -179,17 +193,64 @@ public struct KeySchedule: Sendable {
     }
     if let due = retryAt, height >= due { start(epoch: height / settings.epochBlocks, at: height) }
     activateReplacement(at: height)
+    guard terms.handover != nil else {
+      let mayChange = terms.rekeyAfter == nil || !isKeyInDoubt
+      return steps + renewShares(at: height, next: mayChange ? next : nil, formerKey: formerKey)
+    }
+    // CHANGE-2: a hand-over takes the place of the resharing of an epoch that begins meanwhile.
+    guard handover == nil else { return handOverIfDue(at: height, terms) }
+    steps += renewShares(at: height, next: nil, formerKey: formerKey)
+    if let next, !isChanging { steps += beginChange(to: next, at: height, time: terms.time) }
+    return steps
+  }
+
+  private mutating func endBlockOfCeremony(_ height: Height, _ terms: KeyScheduleTerms) {
+    guard var ceremony = running.take() else { return }
+    if handover == nil { ceremony.endBlock(height) }
+    handoverRecord.current?.advance(&ceremony, to: height, terms)
+    running = ceremony
+    guard handover?.wasTooHasty(for: ceremony) == true else { return }
+    startHandover(Handover(startingAt: height, time: terms.time, awaitsEveryDealer: true), at: height)
+  }
+
+  /// Begins the resharing that is due in this block, if any. `formerKey` is the group key before the block.
+  private mutating func renewShares(at height: Height, next: KeyCommittee?, formerKey: PublicKey?) -> [Step] {
     // REKEY-2: no other key generation begins during a replacement.
-    guard let active, !replacement.isUnderWay else { return steps }
-    if clock.startsEpoch(height, epochBlocks: settings.epochBlocks) {
-      steps += beginEpoch(at: height, next: terms.rekeyAfter != nil && isKeyInDoubt ? nil : next)
-    } else if active.groupKey != formerKey, active.publicShares.contains(nil),
+    guard let active, !replacement.isUnderWay else { return [] }
+    if clock.startsEpoch(height, epochBlocks: settings.epochBlocks) { return beginEpoch(at: height, next: next) }
+    if active.groupKey != formerKey, active.publicShares.contains(nil),
       blocksLeft(after: height) >= settings.epochBlocks / 2
     {
       // TSS-10: whoever missed a new key is one too few already, so it does not wait for the next epoch.
       start(epoch: nextEpoch(at: height), at: height)
     }
-    return steps
+    return []
+  }
+
+  /// CHANGE-2: the new shares come from those that sign, so any that were being made for the next epoch are given up.
+  private mutating func beginChange(to next: KeyCommittee, at height: Height, time: Timestamp) -> [Step] {
+    guard next != holders else { return [.holdersKept] }
+    guard active != nil, !replacement.isUnderWay, !isKeyInDoubt else { return [] }
+    successors = next
+    startHandover(Handover(startingAt: height, time: time), at: height)
+    return [.handoverBegan]
+  }
+
+  /// Its shares get a number above all that a node may hold, which also makes the ceremony's identifier a new one.
+  private mutating func startHandover(_ handover: Handover, at height: Height) {
+    let givenUp = pending?.epoch ?? running?.ceremony.epoch ?? 0
+    handoverRecord.lastEpoch = max(nextEpoch(at: height), givenUp.saturatingAdding(1))
+    handoverRecord.current = handover
+    pending = nil
+    start(epoch: handoverRecord.lastEpoch, at: height)
+  }
+
+  /// CHANGE-4
+  private mutating func handOverIfDue(at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
+    let faults = (holders.keys.count - 1) / 3
+    guard pending != nil, handoverRecord.current?.isDue(at: height, faults: faults, terms) == true else { return [] }
+    handoverRecord.current = nil
+    return activatePending()
   }
 
   private mutating func complete(with keys: GroupKeys, at height: Height) {
@@ -211,7 +272,8 @@ public struct KeySchedule: Sendable {
   }
 
   private mutating func fail(_ failure: KeyGenerationFailure, at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
-    let steps: [Step] = successors == nil ? [] : [.failed]
+    let step: Step = handover == nil ? .failed : .handoverFailed(absent: running?.absent ?? [])
+    let steps: [Step] = successors == nil ? [] : [step]
     let absent: [PublicKey] = running?.missed ?? []
     // REKEY-1: a failure that is blamed on an absent validator cannot repeat for ever. Any other one can.
     let suggestsLoss: Bool = failure == .tooFewDealings || (isPatienceSpent && successors == nil && absent.isEmpty)
@@ -220,6 +282,7 @@ public struct KeySchedule: Sendable {
     failuresInARow = failuresInARow.saturatingAdding(1)
     lastFailure = failure
     successors = nil
+    handoverRecord.current = nil
     if active == nil {
       // Without any key there is no epoch to wait for, but whoever is missing needs time to come back.
       retryAt = height.saturatingAdding(min(Self.pause << UInt64(min(failuresInARow, 10)), settings.epochBlocks))
@@ -241,17 +304,17 @@ public struct KeySchedule: Sendable {
     replacement = KeyReplacement()
   }
 
+  /// Lets the new shares sign, if there are any. If they were made for successors, those are the holders from now on.
+  private mutating func activatePending() -> [Step] {
+    guard let keys = pending.take() else { return [] }
+    active = keys
+    guard let committee = successors.take() else { return [] }
+    holders = committee
+    return [.adopted]
+  }
+
   private mutating func beginEpoch(at height: Height, next: KeyCommittee?) -> [Step] {
-    var steps: [Step] = []
-    if let keys = pending {
-      active = keys
-      pending = nil
-      if let committee = successors {
-        holders = committee
-        successors = nil
-        steps.append(.adopted)
-      }
-    }
+    var steps: [Step] = activatePending()
     // TSS-10: a resharing is over before its epoch is.
     successors = next
     if next != nil { steps.append(.scheduled) }
@@ -259,9 +322,9 @@ public struct KeySchedule: Sendable {
     return steps
   }
 
-  /// The number of shares whose generation starts now. A replacement key may already have taken the usual one.
+  /// The number of shares whose generation starts now. A replacement key or a hand-over may have taken the usual one.
   private func nextEpoch(at height: Height) -> Epoch {
-    max(height / settings.epochBlocks, active?.epoch ?? 0).saturatingAdding(1)
+    max(height / settings.epochBlocks, active?.epoch ?? 0, handoverRecord.lastEpoch).saturatingAdding(1)
   }
 
   /// More resharings have failed in a row than absent holders can account for.
@@ -393,8 +456,10 @@ public struct KeySchedule: Sendable {
   /// As it was when `record` was taken, but for a key generation under way, which is at its start: then come the
   /// messages and `replayEnd` of all blocks after `runningSince`.
   public mutating func restore(
-    _ record: Record, supplement: Supplement = Supplement(), successions: [ActivatedSuccession] = []
+    _ record: Record, supplement: Supplement = Supplement(), successions: [ActivatedSuccession] = [],
+    handover: HandoverRecord = HandoverRecord()
   ) {
+    handoverRecord = handover
     clock = supplement.clock
     replacement = supplement.replacement
     repairedSharesDealFrom = supplement.repairedSharesDealFrom
@@ -412,7 +477,11 @@ public struct KeySchedule: Sendable {
   }
 
   /// After `restore`: ends a past block for the key generation under way. Everything else has already seen that block.
-  public mutating func replayEnd(of height: Height) { running?.endBlock(height) }
+  public mutating func replayEnd(of height: Height) {
+    guard var ceremony = running.take() else { return }
+    if let handover { handover.replay(&ceremony, at: height) } else { ceremony.endBlock(height) }
+    running = ceremony
+  }
 }
 
 extension KeyGenerationFailure: WireCodable {

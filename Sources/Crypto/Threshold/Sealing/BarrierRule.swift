@@ -56,8 +56,11 @@ public enum BarrierRule {
   /// SEAL-6: whether a block may close a batch. `blocksToHandOver` is the number of blocks that follow it up to and
   /// including the last one before other members or another version take over; nil if nothing is scheduled.
   public static func mayClose(blocksToHandOver: UInt64?, faults: Int) -> Bool {
-    blocksToHandOver.map { $0 >= UInt64(clamping: faults) + 8 } ?? true
+    blocksToHandOver.map { $0 >= noticeBlocks(faults: faults) } ?? true
   }
+
+  /// SEAL-11: the blocks that a batch gets to open before other members or another version take over.
+  static func noticeBlocks(faults: Int) -> UInt64 { UInt64(clamping: faults) + 8 }
 
   /// SEAL-7: whether a holder may release its bundle for a closing block that it has executed.
   public static func mayRelease(isFinal: Bool, ownVotesAreDurable: Bool) -> Bool {

@@ -20,11 +20,23 @@ extension ClearingHouse {
   public var changes: [(id: ChangeID, record: ChangeRecord)] { market.rulebook.governance.changes.all }
   /// V6: the committee with everything that is scheduled or approved; nil where nothing waits to be scheduled.
   public var nextValidators: [Validator]? { market.rulebook.governance.nextValidators }
+  /// CHANGE-2: the committee after the one change whose turn it is; nil if none waits, or one is under way.
+  public var validatorsAfterNextChange: [Validator]? { market.rulebook.governance.validatorsAfterNextChange }
+  /// CHANGE-6: what became of the latest changes of the validators, oldest first.
+  public var changeOutcomes: [ChangeOutcome] { market.rulebook.governance.changes.outcomes.all }
   /// Who is decided to become a validator, or stands by to take one's place.
   public var expectedValidators: [PublicKey] { market.rulebook.governance.expectedValidators }
 
   /// Nil unless this validator or standby has one.
   public func operatorKey(of identity: PublicKey) -> PublicKey? { market.rulebook.governance.operatorKeys[identity] }
+
+  /// ATTEST-1: nil unless this validator or standby has one.
+  public func attestationKey(of identity: PublicKey) -> PublicKey? {
+    market.rulebook.governance.attestationKey(of: identity)
+  }
+
+  /// ATTEST-2: for which validator a key attests.
+  public var attesters: Attesters { market.rulebook.governance.attesters }
 
   /// Identity keys of a committee, present or past.
   public func committeeKeys(_ number: Epoch) -> [PublicKey]? {

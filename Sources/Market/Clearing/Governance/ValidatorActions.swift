@@ -14,8 +14,9 @@ enum ValidatorActions {
 
   static func endBlock(_ input: BlockInput, in market: inout MarketState) {
     var context = context(in: market)
-    market.rulebook.governance.endBlock(conduct: input.conduct, in: &context)
+    let effects = market.rulebook.governance.endBlock(conduct: input.conduct, in: &context)
     market.log.setNextChangeNumber(context.nextChange)
+    apply(effects, in: &market)
   }
 
   /// Compares each validator's observation with a completed round of an index, and slashes for outliers (H6, J7).
@@ -174,6 +175,7 @@ enum ValidatorActions {
       case .forfeit(let amount): transfer(amount, from: .bonds, to: SystemAccount.insurance.id, in: &market)
       case .bondChanged(let id, let change, let amount): market.emit(.bond(account: id, change: change, amount: amount))
       case .offence(let event): market.emit(.offence(event))
+      case .changeOutcome(let outcome): market.emit(.validatorChange(outcome))
       case .discardObservations: market.oracle.discardObservations()
       }
     }

@@ -264,6 +264,7 @@ extension EventKind: WireCodable {
     case .privateBook(let event): writer.write(event)
     case .measure(let event): writer.write(event)
     case .marketChange(let event): writer.write(event)
+    case .validatorChange(let outcome): writer.write(outcome)
     }
   }
 
@@ -366,6 +367,7 @@ extension EventKind: WireCodable {
     case .privateBook: self = .privateBook(try PrivateBookEvent(from: &reader))
     case .measure: self = .measure(try MeasureEvent(from: &reader))
     case .marketChange: self = .marketChange(try MarketChangeEvent(from: &reader))
+    case .validatorChange: self = .validatorChange(try ChangeOutcome(from: &reader))
     case .subAccountOpened:
       self = .subAccountOpened(
         owner: try reader.readBytes32(), number: try reader.read(), account: try reader.readBytes32())

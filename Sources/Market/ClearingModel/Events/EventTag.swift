@@ -54,6 +54,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case privateBook = 53
   case marketChange = 54
   case settlementSpread = 55
+  case validatorChange = 56
   case measure = 60
 
   /// The engine must not emit the event under an earlier version: events are hashed into the state root.
@@ -69,6 +70,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
       2
     case .marketChange: 3
     case .settlementSpread, .measure: 4
+    case .validatorChange: 5
     }
   }
 }
@@ -123,6 +125,7 @@ extension EventKind {
     case .privateBook: .privateBook
     case .marketChange: .marketChange
     case .measure: .measure
+    case .validatorChange: .validatorChange
     case .settlementSpread: .settlementSpread
     }
   }

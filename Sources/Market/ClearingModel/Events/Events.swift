@@ -233,4 +233,6 @@ public enum EventKind: Hashable, Sendable {
   indirect case privateBook(PrivateBookEvent)
   indirect case marketChange(MarketChangeEvent)
   indirect case measure(MeasureEvent)
+  /// CHANGE-6: a change of the validators is in force, is tried again, or was dropped.
+  indirect case validatorChange(ChangeOutcome)
 }

@@ -176,17 +176,19 @@ public struct OffenceRegister: StateTables {
     let about: [ChangeQueue.Entry] = changes.all.filter {
       $0.record.change.subject == key || $0.record.change.newKey == key
     }
-    for (id, record) in about where record.scheduledAt == nil && record.change.newKey == key { changes.drop(id) }
+    for (id, record) in about where record.scheduledAt == nil && record.change.newKey == key {
+      changes.drop(id, because: .keyJailed)
+    }
     // Who signs in its place from the next committee on is barred as it is.
     for (_, record) in about where record.scheduledAt != nil {
-      if case .replaceKey(let former, let next) = record.change, former == key {
+      if let (former, next) = record.change.rotation, former == key {
         inherit(key, next, at: context.height)
       }
     }
     guard committee.place(of: key) != nil else {
       return !about.contains { $0.record.scheduledAt != nil && $0.record.change.newKey == key }
     }
-    if !about.contains(where: { $0.record.approvedAt != nil && $0.record.change == .remove(key) }) {
+    if !about.contains(where: { $0.record.approvedAt != nil && $0.record.change.leaver == key }) {
       let constraints: ChangeConstraints = ChangeConstraints(committee: committee, version: version, offences: self)
       _ = changes.changeByRule(.remove(key), cause: .evidence, under: constraints, in: &context)
     }

@@ -107,20 +107,37 @@ public struct HealthMonitor: StateTables {
     }
   }
 
-  /// With the most faults that count; then who missed more views, then who comes first in the committee.
-  func worstValidator(of committee: Members) -> PublicKey? {
-    var worst: (key: PublicKey, faults: Int, missed: UInt32)?
-    for validator in committee.validators {
+  /// Those with a fault that counts. The one with the most comes first; then who missed more views, then who comes first in the
+  /// committee.
+  func faultyValidators(of committee: Members) -> [Validator] {
+    var faulty: [(place: Int, faults: Int, missed: UInt32)] = []
+    for (place, validator) in committee.validators.enumerated() {
       guard let record = tables.records[HealthKey(validator.key)] else { continue }
       let faults: Int = counted(record, in: committee).rawValue.nonzeroBitCount
-      guard faults > 0 else { continue }
-      if let found = worst, (found.faults, found.missed) >= (faults, record.missed) { continue }
-      worst = (validator.key, faults, record.missed)
+      if faults > 0 { faulty.append((place, faults, record.missed)) }
     }
-    return worst?.key
+    return faulty.sorted { ($1.faults, $1.missed, $0.place) < ($0.faults, $0.missed, $1.place) }
+      .map { committee.validators[$0.place] }
   }
 
   // MARK: Committee changes
+
+  /// CHANGE-7: a change can take the place of the resharing in which every validator speaks, and a newcomer may have no lane before
+  /// the epoch ends. So nobody falls silent in this epoch. One that is silent already has to speak.
+  mutating func excuseSilence(in committee: Members) {
+    for (place, validator) in committee.validators.enumerated() {
+      let record = tables.records[HealthKey(validator.key)] ?? HealthRecord()
+      guard !record.spoke, !record.faults.contains(.silent) else { continue }
+      update(ValidatorIndex(truncatingIfNeeded: place), of: committee) { $0.spoke = true }
+    }
+  }
+
+  /// CHANGE-7: reports of lateness name places, which mean other validators in another committee.
+  mutating func forgetReports() {
+    for key in tables.records.sortedKeys() where tables.records[key]?.reporters.isEmpty == false {
+      tables.records.update(key) { $0.reporters = [] }
+    }
+  }
 
   /// H9: a new validator carries over how often it was put on standby.
   mutating func admit(_ key: PublicKey, removals: UInt32) {

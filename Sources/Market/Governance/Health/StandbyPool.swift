@@ -33,6 +33,12 @@ public struct StandbyPool: StateTables {
   /// H8: whether a rule removed a validator that has not been replaced yet.
   var hasVacancy: Bool { all.contains(where: \.leavesSeat) }
 
+  /// H8: those validators, in the order in which they left.
+  var vacated: [Validator] {
+    all.filter(\.leavesSeat).sorted { ($0.approvedAt ?? 0, $0.validator.key) < ($1.approvedAt ?? 0, $1.validator.key) }
+      .map(\.validator)
+  }
+
   // MARK: Actions
 
   /// H7
@@ -128,7 +134,7 @@ public struct StandbyPool: StateTables {
 
   /// H8, H9: whoever leaves by a rule stands by from then on.
   mutating func leave(_ validator: Validator, removals: UInt32, by changes: [ChangeRecord], at height: Height) {
-    guard let change = changes.first(where: { $0.change == .remove(validator.key) }), change.cause != .proposal else {
+    guard let change = changes.first(where: { $0.change.leaver == validator.key }), change.cause != .proposal else {
       return
     }
     makeRoom()
@@ -137,7 +143,7 @@ public struct StandbyPool: StateTables {
     record.removals = min(removals &+ 1, HealthRules.most)
     record.restEpochs = HealthRules.restEpochs << min(record.removals - 1, HealthRules.restDoublings)
     invariant(record.restEpochs >= HealthRules.restEpochs, "a removed validator has no cooldown")
-    record.leavesSeat = true
+    record.leavesSeat = change.change.newcomer == nil
     records.put(record, for: HealthKey(validator.key))
   }
 

@@ -14,6 +14,8 @@
 // V7  When the new shares sign, the new committee is in force: it is numbered, and remembered for ever. Observations of
 //     prices are made anew.
 // V8  A network without a group key has the committee of its genesis.
+//
+// From version 5, CHANGE-2 and CHANGE-5 take the place of V6's epochs: one change is scheduled at a time, as soon as it is approved.
 
 public import Ledger
 import Primitives
@@ -26,6 +28,10 @@ public enum MembershipStep: Hashable, Sendable {
   case schedule
   /// They could not be made.
   case fail
+  /// CHANGE-2: the one change whose turn it is has begun.
+  case scheduleNext
+  /// CHANGE-5: its shares could not be made.
+  case failAttempt(ChangeFailure)
 }
 
 /// The state against which a change is validated.
@@ -41,9 +47,10 @@ public struct ChangeQueue: StateTables {
   public typealias Entry = (id: ChangeID, record: ChangeRecord)
 
   private var records: Table<ChangeKey, ChangeRecord> = Table(id: GovernanceTable.changes)
+  public private(set) var outcomes: ChangeOutcomes = ChangeOutcomes()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
-    let listed = visitor.list(&records)
+    let listed = (visitor.list(&records), visitor.list(&outcomes))
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
 
@@ -86,6 +93,21 @@ public struct ChangeQueue: StateTables {
     return result
   }
 
+  /// CHANGE-2: the change whose turn it is, and the committee after it. Nil while another is under way.
+  ///
+  /// One that has failed goes behind the others, so it holds them up for one attempt at most.
+  func next(for validators: [Validator]) -> (id: ChangeID, validators: [Validator])? {
+    guard !isEmpty, !isAnyScheduled else { return nil }
+    let waiting = decided.sorted { ($0.record.failures, $0.id) < ($1.record.failures, $1.id) }
+    for (id, record) in Mutant.has(.failingChangeGoesFirst) ? decided : waiting {
+      var after = validators
+      if after.take(record.change) == nil { return (id, after) }
+    }
+    return nil
+  }
+
+  var isAnyScheduled: Bool { !isEmpty && all.contains { $0.record.scheduledAt != nil } }
+
   // MARK: Actions
 
   /// V1 to V4, V8.
@@ -126,7 +148,7 @@ public struct ChangeQueue: StateTables {
     guard let record = self[id] else { throw .unknownChange }
     guard record.cause == .proposal, record.proposer == sender.key else { throw .notAuthorized }
     guard record.scheduledAt == nil else { throw .changeClosed }
-    drop(id)
+    drop(id, because: .withdrawn)
   }
 
   /// A removal or addition that a rule of the book asks for, not a validator: approved from the start. False where it does
@@ -153,6 +175,12 @@ public struct ChangeQueue: StateTables {
     records.remove(ChangeKey(id))
   }
 
+  /// Removes a change that will not take effect, and notes why (CHANGE-6).
+  mutating func drop(_ id: ChangeID, because failure: ChangeFailure) {
+    if let record = self[id] { outcomes.note(.dropped(failure), of: id, record) }
+    drop(id)
+  }
+
   private mutating func enter(_ record: ChangeRecord, in context: inout GovernanceContext) -> ChangeID {
     let id: ChangeID = context.takeChangeID()
     records.put(record, for: ChangeKey(id))
@@ -173,14 +201,14 @@ public struct ChangeQueue: StateTables {
       let isReplaced: Bool =
         switch record.change {
         // V5
-        case .remove(let leaver): earlier.change.subject == leaver
+        case .remove(let leaver), .replace(let leaver, _): earlier.change.subject == leaver
         // V13
         case .upgrade: earlier.change.upgrade != nil
         // VER-8
         case .parameter(let new): earlier.change.parameter == new.parameter
         default: false
         }
-      if isReplaced { drop(other) }
+      if isReplaced { drop(other, because: .superseded(by: id)) }
     }
   }
 
@@ -209,7 +237,7 @@ public struct ChangeQueue: StateTables {
     guard others.count < GovernanceLimits.maxChanges else { throw .limitReached }
     if let subject = change.subject {
       guard committee.place(of: subject) != nil else { throw .unknownValidator }
-      if case .remove = change {
+      if change.leaver != nil {
         others.removeAll { $0.record.isApprovedOnly && $0.record.change.subject == subject }
       }
       guard !others.contains(where: { $0.record.change.subject == subject }) else { throw .validatorConflict }
@@ -233,6 +261,20 @@ public struct ChangeQueue: StateTables {
 
   // MARK: Steps
 
+  /// Before any other step of a block.
+  mutating func beginBlock(at height: Height, under rules: ProtocolRules) {
+    outcomes.beginBlock(at: height, under: rules)
+  }
+
+  /// CHANGE-6: last of a block. Returns what became of changes in it.
+  mutating func endBlock() -> [ChangeOutcome] { outcomes.endBlock() }
+
+  /// CHANGE-2: the change whose turn it is begins.
+  mutating func scheduleNext(for committee: Members, at height: Height) {
+    guard let id = next(for: committee.validators)?.id else { return invariant(false, "no change was waiting") }
+    records.update(ChangeKey(id)) { $0.scheduledAt = height }
+  }
+
   /// V6: key generation begins for the approved changes that fit.
   mutating func schedule(for committee: Members, at height: Height) {
     for id in folded(into: committee.validators).waiting {
@@ -244,15 +286,16 @@ public struct ChangeQueue: StateTables {
   }
 
   /// V6: key generation failed.
-  mutating func failScheduled(for committee: Members) {
+  mutating func failScheduled(for committee: Members, because failure: ChangeFailure) {
     for (id, record) in all where record.scheduledAt != nil {
       var record: ChangeRecord = record
       record.scheduledAt = nil
       record.failures &+= 1
       if record.failures < GovernanceLimits.changeAttempts(validators: committee.validators.count) {
         records.put(record, for: ChangeKey(id))
+        outcomes.note(.retrying(failure), of: id, record)
       } else {
-        drop(id)
+        drop(id, because: failure)
       }
     }
   }
@@ -262,6 +305,7 @@ public struct ChangeQueue: StateTables {
     var new: [Validator] = committee.validators
     for (id, record) in decided where record.scheduledAt != nil {
       _ = new.take(record.change)
+      outcomes.note(.inForce, of: id, record)
       drop(id)
     }
     return new
@@ -274,8 +318,15 @@ public struct ChangeQueue: StateTables {
       let isVoid: Bool =
         record.change.subject.map { committee.place(of: $0) == nil }
         ?? record.change.newKey.map { committee.place(of: $0) != nil } ?? false
-      if isOrphan || isVoid { drop(id) }
+      if isOrphan || isVoid { drop(id, because: isVoid ? .noLongerFits : .proposerLeft) }
     }
+  }
+
+  /// CHANGE-5: drops the approved changes that needed one that is gone. Left waiting, they could take effect by surprise much later.
+  mutating func dropUnfit(for committee: Members) {
+    guard !isEmpty, !isAnyScheduled else { return }
+    let fitting = folded(into: committee.validators).waiting
+    for (id, _) in decided where !fitting.contains(id) { drop(id, because: .noLongerFits) }
   }
 
   /// OPERATOR-4
@@ -285,7 +336,7 @@ public struct ChangeQueue: StateTables {
     }
     for (id, record) in all where record.approvedAt == nil && record.approvals.contains(key) {
       if record.proposer == key {
-        drop(id)
+        drop(id, because: .proposerLeft)
       } else {
         records.update(ChangeKey(id)) { $0.approvals.removeAll { $0 == key } }
       }
@@ -298,6 +349,6 @@ public struct ChangeQueue: StateTables {
 }
 
 extension ChangeRecord {
-  /// Waits for the next epoch to begin.
+  /// Waits for its resharing to begin.
   var isApprovedOnly: Bool { approvedAt != nil && scheduledAt == nil }
 }

@@ -39,7 +39,7 @@ public struct OperatorKeys: StateTables {
 
   /// OPERATOR-5: after the changes were adopted.
   mutating func followRotations(in changes: [ChangeQueue.Entry], to committee: Members) {
-    for case .replaceKey(let former, let next) in changes.map(\.record.change)
+    for (former, next) in changes.compactMap(\.record.change.rotation)
     where committee.place(of: former) == nil && committee.place(of: next) != nil {
       if let record = records.remove(HealthKey(former)) { records.put(record, for: HealthKey(next)) }
     }

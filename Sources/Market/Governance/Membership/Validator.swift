@@ -88,12 +88,18 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   case market(MarketChange)
   /// OPERATOR-2, OPERATOR-3: the key that votes for a validator or a standby.
   case operatorKey(PublicKey, of: PublicKey)
+  /// CHANGE-1: another validator takes the seat of this one.
+  case replace(PublicKey, by: Validator)
+  /// CHANGE-1: the same validator signs with another identity key, at another address.
+  case replaceKeyAndAddress(PublicKey, by: PublicKey, host: String, port: UInt16)
+  /// ATTEST-1, ATTEST-3: the key that attests for the proposer, or nil to revoke it. It needs no approval.
+  case attestationKey(PublicKey?)
 
-  /// Whether it changes the validators, and so needs new shares and waits for an epoch.
-  var isOfCommittee: Bool {
+  /// Whether it changes the validators, and so takes effect through the key schedule.
+  public var isOfCommittee: Bool {
     switch self {
-    case .add, .remove, .replaceKey, .address, .data: true
-    case .upgrade, .parameter, .market, .operatorKey: false
+    case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data: true
+    case .upgrade, .parameter, .market, .operatorKey, .attestationKey: false
     }
   }
 
@@ -106,17 +112,37 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
   /// The present validator that it is about; nil for a new one.
   public var subject: PublicKey? {
     switch self {
-    case .add, .upgrade, .parameter, .market, .operatorKey: nil
-    case .remove(let key), .replaceKey(let key, _), .address(let key, _, _), .data(let key, _): key
+    case .add, .upgrade, .parameter, .market, .operatorKey, .attestationKey: nil
+    case .remove(let key), .replace(let key, _), .replaceKey(let key, _), .replaceKeyAndAddress(let key, _, _, _),
+      .address(let key, _, _), .data(let key, _):
+      key
     }
   }
 
   /// The key that nobody may have yet.
-  var newKey: PublicKey? {
+  public var newKey: PublicKey? { newcomer?.key ?? rotation?.next }
+
+  /// The validator that it brings in.
+  public var newcomer: Validator? {
     switch self {
-    case .add(let validator): validator.key
-    case .replaceKey(_, let key): key
-    case .remove, .address, .data, .upgrade, .parameter, .market, .operatorKey: nil
+    case .add(let validator), .replace(_, let validator): validator
+    default: nil
+    }
+  }
+
+  /// The validator that it takes out.
+  public var leaver: PublicKey? {
+    switch self {
+    case .remove(let key), .replace(let key, _): key
+    default: nil
+    }
+  }
+
+  /// The identity keys of a validator that keeps its seat under another one.
+  public var rotation: (former: PublicKey, next: PublicKey)? {
+    switch self {
+    case .replaceKey(let former, let next), .replaceKeyAndAddress(let former, let next, _, _): (former, next)
+    default: nil
     }
   }
 
@@ -154,6 +180,19 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
       writer.write(UInt8(8))
       writer.write(key)
       writer.write(identity)
+    case .replace(let key, let validator):
+      writer.write(UInt8(9))
+      writer.write(key)
+      writer.write(validator)
+    case .replaceKeyAndAddress(let key, let other, let host, let port):
+      writer.write(UInt8(10))
+      writer.write(key)
+      writer.write(other)
+      writer.write(host)
+      writer.write(port)
+    case .attestationKey(let key):
+      writer.write(UInt8(11))
+      writer.write(key)
     }
   }
 
@@ -172,6 +211,17 @@ public enum ValidatorChange: Hashable, Sendable, WireCodable {
     case 8:
       try reader.require(version: 4)
       self = .operatorKey(try reader.readBytes32(), of: try reader.readBytes32())
+    case 9:
+      try reader.require(version: 5)
+      self = .replace(try reader.readBytes32(), by: try Validator(from: &reader))
+    case 10:
+      try reader.require(version: 5)
+      self = .replaceKeyAndAddress(
+        try reader.readBytes32(), by: try reader.readBytes32(),
+        host: try reader.readString(limit: Validator.hostBytesMax), port: try reader.read())
+    case 11:
+      try reader.require(version: 5)
+      self = .attestationKey(try reader.readOptional())
     default: throw reader.invalid("validator change")
     }
   }

@@ -20,7 +20,7 @@ extension OperatorData {
 
 extension [Validator] {
   /// V3: these validators after the change; as they are, and why, where it does not fit.
-  mutating func take(_ change: ValidatorChange) -> GovernanceError? {
+  public mutating func take(_ change: ValidatorChange) -> GovernanceError? {
     let place = change.subject.flatMap { key in firstIndex { $0.key == key } }
     if change.subject != nil, place == nil { return .unknownValidator }
     if let key = change.newKey, contains(where: { $0.key == key }) { return .validatorConflict }
@@ -33,7 +33,16 @@ extension [Validator] {
     case (.remove, let place?):
       guard count > GovernanceLimits.minValidators else { return .tooFewValidators }
       remove(at: place)
+    case (.replace(let key, let new), let place?):
+      guard new.isComplete else { return .badTerms }
+      guard !contains(where: { $0.key != key && ($0.name == new.name || $0.isAt(new.host, new.port)) }) else {
+        return .validatorConflict
+      }
+      self[place] = new
     case (.replaceKey(_, let key), let place?): self[place].key = key
+    case (.replaceKeyAndAddress(let former, let key, let host, let port), let place?):
+      if let error = take(.address(former, host: host, port: port)) { return error }
+      self[place].key = key
     case (.address(let key, let host, let port), let place?):
       guard port > 0, Validator.isHost(host) else { return .badTerms }
       guard !contains(where: { $0.key != key && $0.isAt(host, port) }) else { return .validatorConflict }
@@ -43,7 +52,7 @@ extension [Validator] {
       guard data.isWithinBounds else { return .badTerms }
       self[place].data = data
     // It leaves them as they are.
-    case (.upgrade, _), (.parameter, _), (.market, _), (.operatorKey, _): break
+    case (.upgrade, _), (.parameter, _), (.market, _), (.operatorKey, _), (.attestationKey, _): break
     case (_, nil): return .unknownValidator
     }
     return nil

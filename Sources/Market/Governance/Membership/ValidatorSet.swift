@@ -32,6 +32,11 @@ public struct Members: Sendable {
   func hasQuorum(among keys: [PublicKey]) -> Bool { keys.count(where: { place(of: $0) != nil }) >= quorum }
 }
 
+extension Members {
+  /// A set that need not be the committee, and so has no number.
+  init(_ validators: [Validator]) { self.init(validators: validators) }
+}
+
 /// The last committee that each key was in; derived from the committees.
 private struct Seats: Sendable {
   private(set) var through: Epoch?

@@ -79,15 +79,17 @@ struct AnchorGuard: Sendable {
       // Postponing is how a quorum saves a shard whose upgrade is scheduled already.
       if let scheduled = replica.clearing.upgrade, scheduled.from < upgrade.from { return nil }
       return withAnchor { obstacle(toVersion: upgrade.version, $0, in: replica) }
-    case .add(let validator): return withAnchor { Self.missingBond(of: validator.key, $0) }
-    case .replaceKey(_, let key): return withAnchor { Self.missingBond(of: key, $0) }
+    case .add(let validator), .replace(_, let validator):
+      return withAnchor { Self.missingBond(of: validator.key, $0) }
+    case .replaceKey(_, let key), .replaceKeyAndAddress(_, let key, _, _):
+      return withAnchor { Self.missingBond(of: key, $0) }
     case .remove(let key):
       let changes = others + replica.clearing.changes.filter { $0.record.approvedAt != nil }.map(\.record.change)
       let staying = (replica.clearing.nextValidators ?? replica.members).map(\.key).filter {
         !changes.contains(.remove($0))
       }
       return withAnchor { $0.bonded.contains(key.hex) ? Self.missingQuorum(among: staying, $0) : nil }
-    case .address, .data, .parameter, .market, .operatorKey: return nil
+    case .address, .data, .parameter, .market, .operatorKey, .attestationKey: return nil
     }
   }
 

@@ -38,6 +38,17 @@ struct ChangeDescription {
         values.filter { !$0.1.isEmpty }.map { ChangedValue($0, old: nil, new: $1) }
       )
     case .remove(let key): return ("remove", "remove \(name(key))", [])
+    case .replace(let key, let new):
+      let address = Self.address(new.host, new.port)
+      return (
+        "replace", "replace \(name(key)) with \(new.name) (\(new.key.hex)) at \(address)",
+        describe(.add(new)).values
+      )
+    case .replaceKeyAndAddress(let key, let new, let host, let port):
+      let (rotation, move) = (describe(.replaceKey(key, by: new)), describe(.address(key, host: host, port: port)))
+      return ("replaceKey", "\(rotation.summary), and \(move.summary)", rotation.values + move.values)
+    case .attestationKey(let key):
+      return ("attestationKey", key.map { "let \($0.hex) attest" } ?? "revoke the attestation key", [])
     case .replaceKey(let key, let new):
       let kept = operatorKey(of: key).map { ", and keep its operator key \($0.hex)" } ?? ""
       return (

@@ -1,0 +1,135 @@
+// The timing of a change of the committee that waits for no epoch (CHANGE-3 and CHANGE-4 of docs/spec/protocol/validators.md).
+//
+// A busy network makes hundreds of blocks a second, and a halted one makes none. So every wait here lasts both a number of
+// blocks and a time.
+
+public import Primitives
+public import Wire
+
+/// What a block tells a hand-over about the rest of the state before it.
+public struct HandoverTerms: Hashable, Sendable {
+  /// Whether the successors have made the keys for sealed orders and elections that they will need.
+  public var areCommitteeKeysReady: Bool
+  /// Whether a batch of sealed orders waits to be opened.
+  public var isBatchLocked: Bool
+
+  public init(areCommitteeKeysReady: Bool = true, isBatchLocked: Bool = false) {
+    self.areCommitteeKeysReady = areCommitteeKeysReady
+    self.isBatchLocked = isBatchLocked
+  }
+}
+
+/// One attempt to give the group key to another committee: the phases of its resharing, and then the wait until it takes over.
+public struct Handover: Hashable, Sendable, WireCodable {
+  private struct Wait {
+    let blocks: UInt64
+    let nanoseconds: Int64
+
+    /// For those without whom the resharing can go on.
+    static var short: Wait { Wait(blocks: 4, nanoseconds: Duration64.second) }
+
+    /// For those whom it needs. A holder is left out after two such waits, which together last as long as the shortest epoch.
+    static func long(under terms: KeyScheduleTerms) -> Wait {
+      let halfEpoch = (terms.minimumEpoch ?? 0) / 2
+      return Wait(blocks: 32, nanoseconds: min(max(halfEpoch, 2 * Duration64.second), Duration64.minute))
+    }
+  }
+
+  private static let phases: Int = 4
+  /// The place of the complaints among the phases, counted from 1.
+  private static let complaintsPhase: Int = 3
+
+  /// Whether every dealer gets the long wait.
+  private let awaitsEveryDealer: Bool
+  /// The blocks that ended the phases so far.
+  private var phaseEnds: [Height] = []
+  /// The block that began the present phase, or that ended the last one.
+  private var since: Height
+  private var sinceTime: Timestamp
+  /// The block from which only a locked batch holds the hand-over up. No batch closes from then on.
+  public private(set) var dueSince: Height?
+
+  init(startingAt height: Height, time: Timestamp, awaitsEveryDealer: Bool = false) {
+    self.awaitsEveryDealer = awaitsEveryDealer
+    since = height
+    sinceTime = time
+  }
+
+  /// CHANGE-3: ends the present phase of `resharing` if everybody has spoken, or the wait for the others is over.
+  mutating func advance(_ resharing: inout KeyGeneration, to height: Height, _ terms: KeyScheduleTerms) {
+    if !resharing.silent.isEmpty {
+      let isPatient = awaitsEveryDealer && resharing.phase == .dealing
+      let wait = resharing.canGoOn && !isPatient ? Wait.short : Wait.long(under: terms)
+      guard hasPassed(wait, at: height, time: terms.time) else { return }
+    }
+    resharing.endPhase()
+    phaseEnds.append(height)
+    (since, sinceTime) = (height, terms.time)
+  }
+
+  /// After a restart: ends a phase of `resharing` if the block at `height` did.
+  func replay(_ resharing: inout KeyGeneration, at height: Height) {
+    if phaseEnds.contains(height) { resharing.endPhase() }
+  }
+
+  /// CHANGE-3: whether `resharing`, which has failed, lost dealings to complaints after it had stopped waiting for others.
+  /// Those others might have made up for them, so the failure is nobody's.
+  func wasTooHasty(for resharing: KeyGeneration) -> Bool {
+    resharing.phase == .failed(.tooFewDealings) && phaseEnds.count == Self.complaintsPhase && !awaitsEveryDealer
+      && !resharing.silentDealers.isEmpty && !Mutant.has(.hastyResharingCounts)
+  }
+
+  /// CHANGE-4, in each block once the successors have proven their shares: whether they take over after this one.
+  mutating func isDue(at height: Height, faults: Int, _ terms: KeyScheduleTerms) -> Bool {
+    let state = terms.handover ?? HandoverTerms()
+    if dueSince == nil {
+      guard state.areCommitteeKeysReady || hasPassed(.long(under: terms), at: height, time: terms.time) else {
+        return false
+      }
+      dueSince = height
+    }
+    guard state.isBatchLocked, !Mutant.has(.handoverDuringLock), let dueSince else { return true }
+    return height - dueSince >= BarrierRule.noticeBlocks(faults: faults)
+  }
+
+  private func hasPassed(_ wait: Wait, at height: Height, time: Timestamp) -> Bool {
+    height >= since.saturatingAdding(wait.blocks) && time >= sinceTime.saturatingAdding(wait.nanoseconds)
+  }
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(awaitsEveryDealer)
+    writer.write(UInt32(truncatingIfNeeded: phaseEnds.count))
+    for height in phaseEnds { writer.write(height) }
+    writer.write(since)
+    writer.write(sinceTime)
+    writer.write(dueSince != nil)
+    if let dueSince { writer.write(dueSince) }
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    awaitsEveryDealer = try reader.readBool()
+    for _ in 0..<(try reader.readCount(limit: Self.phases)) { phaseEnds.append(try reader.readOrdinal()) }
+    since = try reader.readOrdinal()
+    sinceTime = try reader.read()
+    dueSince = try reader.readBool() ? try reader.readOrdinal() : nil
+  }
+}
+
+/// The state that protocol version 5 adds to a key schedule. It keeps its initial value until the first hand-over.
+public struct HandoverRecord: Hashable, Sendable, WireCodable {
+  var current: Handover?
+  /// The number of the latest hand-over's shares. Later shares get higher ones, also if it has failed.
+  var lastEpoch: Epoch = 0
+
+  public init() {}
+
+  public func encode(to writer: inout WireWriter) {
+    writer.write(current)
+    writer.write(lastEpoch)
+  }
+
+  public init(from reader: inout WireReader) throws(WireError) {
+    current = try reader.readOptional()
+    lastEpoch = try reader.readOrdinal()
+  }
+}
