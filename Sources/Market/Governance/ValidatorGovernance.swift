@@ -231,16 +231,14 @@ public struct ValidatorGovernance: StateTables {
     let former: Members = committee
     let scheduled: [ChangeQueue.Entry] = changes.all.filter { $0.record.scheduledAt != nil }
     var effects: [GovernanceEffect] = []
-    var failure: ChangeFailure = .resharingFailed
     for step in steps {
       switch step {
       case .adopt: effects += adopt(at: height)
       case .schedule: changes.schedule(for: committee, at: height)
       case .scheduleNext: changes.scheduleNext(for: committee, at: height)
-      case .fail: changes.failScheduled(for: committee, because: failure)
-      case .failAttempt(let reason):
-        failure = reason
-        changes.failScheduled(for: committee, because: failure)
+      case .fail: changes.failScheduled(for: committee, because: .resharingFailed)
+      case .failAttempt(let failure): changes.failScheduled(for: committee, because: failure)
+      case .retry(let absent): changes.retryScheduled(because: .absent(absent))
       }
     }
     let records: [ChangeRecord] = scheduled.map(\.record)
@@ -254,7 +252,7 @@ public struct ValidatorGovernance: StateTables {
       health.admit(validator.key, removals: removals)
     }
     if !left.isEmpty { standbys.forgetNominations(outside: voters) }
-    for (id, record) in scheduled where record.cause == .health { settleEntry(id, record, failure: failure) }
+    for (id, record) in scheduled where record.cause == .health { settleEntry(id, record, after: steps) }
     keepKeys(of: identities)
     return effects
   }
@@ -266,15 +264,22 @@ public struct ValidatorGovernance: StateTables {
     let isNewCommittee: Bool = validatorSet.adopt(new, at: height)
     operatorKeys.followRotations(in: decided, to: committee)
     changes.dropStale(for: committee, voters: voters)
+    if protocolState.rules.healsWithoutConcentrating { changes.dropWaitingHealing() }
     return isNewCommittee ? [.discardObservations] + memberAccounts : []
   }
 
-  /// H10: drops a replacement whose key generation failed, unless it is already being retried, or only others were absent.
-  private mutating func settleEntry(_ id: ChangeID, _ record: ChangeRecord, failure: ChangeFailure) {
+  /// H10: drops a replacement whose key generation failed, unless it is already being retried, or the state shows that the
+  /// standby was not at fault.
+  private mutating func settleEntry(_ id: ChangeID, _ record: ChangeRecord, after steps: [MembershipStep]) {
     let standby = record.change.newcomer?.key
+    var failure: ChangeFailure = .resharingFailed
+    switch steps.first {
+    case .failAttempt(.absent(let keys)) where keys.contains(where: { $0 == standby }): failure = .absent(keys)
+    case .failAttempt, .retry: return
+    default: break
+    }
     if let open = changes[id] {
       guard open.scheduledAt == nil else { return }
-      if case .absent(let keys) = failure, !keys.contains(where: { $0 == standby }) { return }
       changes.drop(id, because: failure)
     }
     if let standby { standbys.noteFailedEntry(of: standby) }
@@ -325,6 +330,8 @@ public struct ValidatorGovernance: StateTables {
         // Else a thief would outlast the rotation that is meant to shut it out.
         let isRotating = changes.decided.contains { $0.record.change.rotation?.former == identity }
         guard !isRotating else { throw .validatorConflict }
+        // ATTEST-2: else one validator could give another's attestation key a vote.
+        guard !attestationKeys.contains(key) else { throw .validatorConflict }
         return install(operatorKey: key, of: identity)
       }
     }

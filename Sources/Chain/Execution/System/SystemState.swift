@@ -116,6 +116,7 @@ public struct SystemState: Sendable {
       case .failed: [.fail]
       case .handoverBegan: [.scheduleNext]
       case .handoverFailed(let absent): [.failAttempt(absent.isEmpty ? .tooFewDealings : .absent(absent))]
+      case .handoverDelayed(let absent): [.retry(absent: absent)]
       case .holdersKept: [.scheduleNext, .adopt]
       }
     }

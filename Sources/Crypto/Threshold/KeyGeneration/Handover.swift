@@ -25,10 +25,10 @@ public struct Handover: Hashable, Sendable, WireCodable {
     let blocks: UInt64
     let nanoseconds: Int64
 
-    /// For those without whom the resharing can go on.
+    /// For dealers without whom the resharing can go on.
     static var short: Wait { Wait(blocks: 4, nanoseconds: Duration64.second) }
 
-    /// For those whom it needs. A holder is left out after two such waits, which together last as long as the shortest epoch.
+    /// For everybody else. A holder is left out after two such waits, which together last as long as the shortest epoch.
     static func long(under terms: KeyScheduleTerms) -> Wait {
       let halfEpoch = (terms.minimumEpoch ?? 0) / 2
       return Wait(blocks: 32, nanoseconds: min(max(halfEpoch, 2 * Duration64.second), Duration64.minute))
@@ -58,8 +58,7 @@ public struct Handover: Hashable, Sendable, WireCodable {
   /// CHANGE-3: ends the present phase of `resharing` if everybody has spoken, or the wait for the others is over.
   mutating func advance(_ resharing: inout KeyGeneration, to height: Height, _ terms: KeyScheduleTerms) {
     if !resharing.silent.isEmpty {
-      let isPatient = awaitsEveryDealer && resharing.phase == .dealing
-      let wait = resharing.canGoOn && !isPatient ? Wait.short : Wait.long(under: terms)
+      let wait = resharing.hasEnoughDealings && !awaitsEveryDealer ? Wait.short : Wait.long(under: terms)
       guard hasPassed(wait, at: height, time: terms.time) else { return }
     }
     resharing.endPhase()
@@ -115,21 +114,26 @@ public struct Handover: Hashable, Sendable, WireCodable {
   }
 }
 
-/// The state that protocol version 5 adds to a key schedule. It keeps its initial value until the first hand-over.
+/// The state that protocol version 5 adds to a key schedule. It keeps its initial value under earlier versions.
 public struct HandoverRecord: Hashable, Sendable, WireCodable {
   var current: Handover?
   /// The number of the latest hand-over's shares. Later shares get higher ones, also if it has failed.
   var lastEpoch: Epoch = 0
+  /// CHANGE-2: the group key has been in doubt, and no new shares have signed since. Changes that keep failing would otherwise
+  /// displace every routine resharing, and old shares would never be wiped.
+  var awaitsNewShares: Bool = false
 
   public init() {}
 
   public func encode(to writer: inout WireWriter) {
     writer.write(current)
     writer.write(lastEpoch)
+    writer.write(awaitsNewShares)
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
     current = try reader.readOptional()
     lastEpoch = try reader.readOrdinal()
+    awaitsNewShares = try reader.readBool()
   }
 }

@@ -130,21 +130,8 @@ public struct KeyGeneration: Sendable {
       .compactMap(ceremony.dealerKey)
   }
 
-  /// Whether the present phase has heard enough to end without those who are silent.
-  var canGoOn: Bool {
-    switch phase {
-    case .keys: isEnough { hasPublishedKey($0) }
-    case .dealing: accepted.count >= ceremony.dealingsNeeded
-    case .complaints: isEnough { hasAcknowledged($0) }
-    case .life: isEnough { isAlive($0) }
-    case .done, .failed: true
-    }
-  }
-
-  private func isEnough(_ hasSpoken: (Participant) -> Bool) -> Bool {
-    ceremony.required.allSatisfy(hasSpoken)
-      && (1...ceremony.recipients.count).count { hasSpoken(Participant(truncatingIfNeeded: $0)) } >= ceremony.threshold
-  }
+  /// Whether it waits only for dealers that it can do without.
+  var hasEnoughDealings: Bool { phase == .dealing && accepted.count >= ceremony.dealingsNeeded }
 
   /// Identity keys of the recipients whose silence has made it fail. Unlike `missed`, they include those who were not required.
   var absent: [PublicKey] {

@@ -83,6 +83,8 @@ public struct KeySchedule: Sendable {
     case handoverBegan
     /// CHANGE-5: it has failed, for want of these recipients or, without any, of dealings.
     case handoverFailed(absent: [PublicKey])
+    /// CHANGE-5: it has failed only for want of these holders, who will be left out if they stay away.
+    case handoverDelayed(absent: [PublicKey])
     /// CHANGE-2: the successors that were named are the holders themselves, so their change needs no new shares.
     case holdersKept
   }
@@ -197,6 +199,7 @@ public struct KeySchedule: Sendable {
       let mayChange = terms.rekeyAfter == nil || !isKeyInDoubt
       return steps + renewShares(at: height, next: mayChange ? next : nil, formerKey: formerKey)
     }
+    if isKeyInDoubt { handoverRecord.awaitsNewShares = true }
     // CHANGE-2: a hand-over takes the place of the resharing of an epoch that begins meanwhile.
     guard handover == nil else { return handOverIfDue(at: height, terms) }
     steps += renewShares(at: height, next: nil, formerKey: formerKey)
@@ -230,18 +233,21 @@ public struct KeySchedule: Sendable {
   /// CHANGE-2: the new shares come from those that sign, so any that were being made for the next epoch are given up.
   private mutating func beginChange(to next: KeyCommittee, at height: Height, time: Timestamp) -> [Step] {
     guard next != holders else { return [.holdersKept] }
-    guard active != nil, !replacement.isUnderWay, !isKeyInDoubt else { return [] }
+    guard active != nil, !replacement.isUnderWay, !areChangesPaused else { return [] }
     successors = next
     startHandover(Handover(startingAt: height, time: time), at: height)
     return [.handoverBegan]
   }
 
-  /// Its shares get a number above all that a node may hold, which also makes the ceremony's identifier a new one.
+  /// Its shares get a number above all that sign or were about to, so no two hand-overs have the same ceremony.
   private mutating func startHandover(_ handover: Handover, at height: Height) {
     let givenUp = pending?.epoch ?? running?.ceremony.epoch ?? 0
     handoverRecord.lastEpoch = max(nextEpoch(at: height), givenUp.saturatingAdding(1))
     handoverRecord.current = handover
-    pending = nil
+    // Whoever the shares that are given up had left out has been waited for already.
+    for (holder, share) in zip(holders.keys, pending.take()?.publicShares ?? []) where share == nil {
+      missed += Array(repeating: holder, count: Self.patience)
+    }
     start(epoch: handoverRecord.lastEpoch, at: height)
   }
 
@@ -272,8 +278,7 @@ public struct KeySchedule: Sendable {
   }
 
   private mutating func fail(_ failure: KeyGenerationFailure, at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
-    let step: Step = handover == nil ? .failed : .handoverFailed(absent: running?.absent ?? [])
-    let steps: [Step] = successors == nil ? [] : [step]
+    let steps: [Step] = successors == nil ? [] : [failedChange]
     let absent: [PublicKey] = running?.missed ?? []
     // REKEY-1: a failure that is blamed on an absent validator cannot repeat for ever. Any other one can.
     let suggestsLoss: Bool = failure == .tooFewDealings || (isPatienceSpent && successors == nil && absent.isEmpty)
@@ -295,11 +300,19 @@ public struct KeySchedule: Sendable {
     return steps
   }
 
+  /// What the failure of the running resharing means for the change that it was for.
+  private var failedChange: Step {
+    guard handover != nil, let running else { return .failed }
+    let isOnlyDelayed = !running.missed.isEmpty && running.missed.allSatisfy(holders.keys.contains)
+    return isOnlyDelayed ? .handoverDelayed(absent: running.missed) : .handoverFailed(absent: running.absent)
+  }
+
   /// REKEY-2
   private mutating func activateReplacement(at height: Height) {
     guard let (keys, succession) = replacement.endorsed(quorum: Int(holders.threshold)) else { return }
     assert(pending == nil && successors == nil && running == nil, "nothing else runs during a replacement")
     active = keys
+    handoverRecord.awaitsNewShares = false
     successions.append(ActivatedSuccession(succession, activatedAt: height))
     replacement = KeyReplacement()
   }
@@ -308,6 +321,7 @@ public struct KeySchedule: Sendable {
   private mutating func activatePending() -> [Step] {
     guard let keys = pending.take() else { return [] }
     active = keys
+    handoverRecord.awaitsNewShares = false
     guard let committee = successors.take() else { return [] }
     holders = committee
     return [.adopted]
@@ -332,6 +346,9 @@ public struct KeySchedule: Sendable {
 
   /// REKEY-1: validator changes wait, so that they neither use up their attempts nor hide the loss behind other failures.
   public var isKeyInDoubt: Bool { replacement.strikes > 0 || isPatienceSpent }
+
+  /// CHANGE-2: changes that need new shares wait while the key is in doubt, and then until a routine resharing's shares sign.
+  public var areChangesPaused: Bool { isKeyInDoubt || handoverRecord.awaitsNewShares }
 
   /// How often the group key has been replaced.
   public var generation: UInt32 { UInt32(truncatingIfNeeded: successions.count) }

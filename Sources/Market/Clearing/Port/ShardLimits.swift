@@ -30,7 +30,8 @@ enum ShardLimits {
     guard market.blockWork < Limits.maxShardWork else { throw Rejection(.shardFull) }
     switch action {
     case .observe: if !Mutant.has(.shardAcceptsObservations) { throw Rejection(.notOnShard) }
-    case .deposit, .withdraw, .closeWithdrawal, .attest, .list, .setState, .setListingRule, .measure:
+    case .deposit, .withdraw, .closeWithdrawal, .attest, .list, .setState, .setListingRule, .measure,
+      .proposeChange(.attestationKey):
       throw Rejection(.notOnShard)
     // Closing a position at once leaves no new record, so it works on a full shard too.
     case .place(let order) where order.reduceOnly && order.timeInForce.isImmediate: break

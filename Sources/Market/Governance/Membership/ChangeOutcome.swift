@@ -80,7 +80,7 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
   case superseded(by: ChangeID)
   /// It had no quorum yet when its proposer's key lost its vote.
   case proposerLeft
-  /// The set has changed, or a change that it needed was dropped, so V3 would now refuse it.
+  /// The set has changed, or a change that it needed was dropped, so V3 would now refuse it or healing chooses again.
   case noLongerFits
   /// The key that it would bring in is barred (J5).
   case keyJailed

@@ -18,7 +18,7 @@
 // From version 5, CHANGE-2 and CHANGE-5 take the place of V6's epochs: one change is scheduled at a time, as soon as it is approved.
 
 public import Ledger
-import Primitives
+public import Primitives
 
 /// What key generation has decided about the committee, before the first transaction of a block.
 public enum MembershipStep: Hashable, Sendable {
@@ -32,6 +32,8 @@ public enum MembershipStep: Hashable, Sendable {
   case scheduleNext
   /// CHANGE-5: its shares could not be made.
   case failAttempt(ChangeFailure)
+  /// CHANGE-5: only these present validators kept its shares from being made, which costs the change no attempt.
+  case retry(absent: [PublicKey])
 }
 
 /// The state against which a change is validated.
@@ -300,6 +302,14 @@ public struct ChangeQueue: StateTables {
     }
   }
 
+  /// CHANGE-5: the scheduled change is approved as before, and keeps its place in the queue.
+  mutating func retryScheduled(because failure: ChangeFailure) {
+    for (id, record) in all where record.scheduledAt != nil {
+      records.update(ChangeKey(id)) { $0.scheduledAt = nil }
+      outcomes.note(.retrying(failure), of: id, record)
+    }
+  }
+
   /// V7: removes the scheduled changes and returns the validators that result from them.
   mutating func takeScheduled(for committee: Members) -> [Validator] {
     var new: [Validator] = committee.validators
@@ -325,8 +335,17 @@ public struct ChangeQueue: StateTables {
   /// CHANGE-5: drops the approved changes that needed one that is gone. Left waiting, they could take effect by surprise much later.
   mutating func dropUnfit(for committee: Members) {
     guard !isEmpty, !isAnyScheduled else { return }
-    let fitting = folded(into: committee.validators).waiting
-    for (id, _) in decided where !fitting.contains(id) { drop(id, because: .noLongerFits) }
+    var (validators, unfit) = (committee.validators, decided)
+    // One can need a later one, which was under way when it was approved and has failed since.
+    while let place = unfit.firstIndex(where: { validators.take($0.record.change) == nil }) { unfit.remove(at: place) }
+    for (id, _) in unfit { drop(id, because: .noLongerFits) }
+  }
+
+  /// HEAL-2: what healing has chosen for one set may concentrate the next. It chooses again at the end of the epoch.
+  mutating func dropWaitingHealing() {
+    for (id, record) in all where record.cause == .health && record.scheduledAt == nil {
+      drop(id, because: .noLongerFits)
+    }
   }
 
   /// OPERATOR-4
