@@ -125,9 +125,9 @@ extension StateTables {
 
 // MARK: - Savepoints
 
-/// A savepoint in a set of at most 80 tables: the length of each undo log, in list order.
+/// A savepoint in a set of at most 96 tables: the length of each undo log, in list order.
 @frozen public struct TableMarks: Sendable {
-  @usableFromInline var lengths: InlineArray<80, UInt32> = InlineArray(repeating: 0)
+  @usableFromInline var lengths: InlineArray<96, UInt32> = InlineArray(repeating: 0)
   /// By table number: its position in the list.
   @usableFromInline var positions: InlineArray<256, UInt8> = InlineArray(repeating: 0)
 
