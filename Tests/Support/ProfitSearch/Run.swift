@@ -38,7 +38,8 @@ public struct Run {
     self.isNarrated = isNarrated
     venue = Venue(plan, version: standard.version)
     referee = Referee(venue, standard)
-    twins = standard.judgesAll ? [Twin(without: .grace, plan), Twin(without: .raise, plan)] : []
+    let protections: [Twin.Protection] = standard.judgesAll ? [.grace, .raise] : []
+    twins = protections.map { Twin(without: $0, plan, isNarrated: isNarrated) }
     coinsMoveTogether = plan.has(.coinsMoveTogether)
     if isNarrated {
       let traits = Plan.Trait.allCases.filter(plan.has).map { "\($0) " }.joined()
@@ -193,6 +194,7 @@ public struct Run {
     }
     transcript += (outcome?.errors ?? []).map { "    action \($0.action + 1) is refused: \($0.code)" }
     transcript += result.events.flatMap(\.kind.lines).map { "    " + $0 }
+    transcript += twins.flatMap(\.transcript)
     transcript += breaches[known...].map(\.text)
     for narrowing in Narrowing.allCases where card.losses[narrowing] != losses[narrowing] {
       transcript.append("  EXCUSED \(narrowing.text): \(dollars(card.losses[narrowing, default: 0]))")

@@ -34,6 +34,10 @@ struct Twin {
   /// Why version 5 lets the holdings differ (STOP-10).
   private enum Excuse { case slices, stopOrder }
 
+  /// What the twin did in the latest block, if the run is narrated and the real house did something else.
+  private(set) var transcript: [String] = []
+
+  private let isNarrated: Bool
   private let protection: Protection
   private let plan: Plan
   private var venue: Venue?
@@ -50,18 +54,24 @@ struct Twin {
   private var hasCancelledOrder: Bool = false
   private var excuse: Excuse?
 
-  init(without protection: Protection, _ plan: Plan) { (self.protection, self.plan) = (protection, plan.prefix(0)) }
+  init(without protection: Protection, _ plan: Plan, isNarrated: Bool) {
+    self.isNarrated = isNarrated
+    self.protection = protection
+    self.plan = plan.prefix(0)
+  }
 
   /// Lets a copy of a run go its own way.
   mutating func detach() { venue = venue.map(Venue.init(copying:)) }
 
   mutating func follow(_ block: Block, _ card: Scorecard) {
+    transcript = []
     guard isComparable else { return }
     waiting.append(block)
     let isInForce = protection == .grace ? block.prices.isInGrace.contains(true) : block.prices.isRaised
     wasInForce = wasInForce || isInForce
     if isInForce { noteHazards(block, card) }
-    guard wasInForce, case let added = Harm(of: block.result.events), added.debt + added.tearUps > 0 else { return }
+    guard wasInForce, case let added = Harm(of: block.result.events), isNarrated || added.debt + added.tearUps > 0
+    else { return }
     let twin = venue ?? Venue(plan, version: card.standard.version, hasGrace: protection != .grace)
     venue = twin
     for block in waiting where isComparable { compare(block, with: twin, card) }
@@ -82,6 +92,7 @@ struct Twin {
 
   private mutating func compare(_ block: Block, with twin: Venue, _ card: Scorecard) {
     let result = twin.apply(block.commands.map(withoutProtection), in: block.round)
+    if isNarrated { narrate(result.events, beside: block.result.events) }
     let cause = noteHeldBackTurns(in: result.events, of: twin, block)
     let (added, addedWithout) = (Harm(of: block.result.events), Harm(of: result.events))
     harm.add(added)
@@ -101,6 +112,12 @@ struct Twin {
     let narrowing: Narrowing = excuse == .stopOrder ? .tearUpAfterStopOrder : .tearUpAfterSlices
     judgeTearUps(as: narrowing, upTo: excuse == nil ? 0 : divergence.tearUps, card)
     divergence.endBlock(block.holdings, without: without, block.prices)
+  }
+
+  private mutating func narrate(_ events: [Event], beside real: [Event]) {
+    let lines = events.flatMap(\.kind.lines)
+    guard lines != real.flatMap(\.kind.lines) else { return }
+    transcript = ["  without \(name):"] + (lines.isEmpty ? ["nothing happens"] : lines).map { "    | " + $0 }
   }
 
   /// A raise becomes an action that is refused, so that all others keep their places.
