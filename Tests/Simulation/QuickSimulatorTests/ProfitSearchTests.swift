@@ -74,6 +74,16 @@ import Testing
     ("0.2l5cyzh62o.d6yjjsa9a0x2pt.si.lrhq1icadeg58u145lhd.cpasu5yq29t", .debtAfterSlices),
     // Without the grace, a turn would have cancelled an order that an auction fills a block later.
     ("y.74.10oh142onwd1c.48flm29ka2r.aertvwchjoe8tvnhraucjl.75.4jip5by8g01", .debtAfterSlices),
+    // Without the grace, a victim would have been in liquidation a round earlier, and would have sold slices after its end.
+    (
+      "1kx.7gk6xto5w2nqohzp26szy9.1845ymidj4.by4qplhc.f0mh22o0.1fxdu5x4ow.bw5phbsw.2rrvthnygd.8bcl005iww.10oh142odwrgi.16gkta0np432d5t9831fl",
+      .tearUpAfterSlices
+    ),
+    // Without the grace, a stop order would have fired, and would have rested in the book until a cure needed it.
+    (
+      "ts.b3i446tf5s.2rrvthnzfx.2rrvthnytl.38nqz17hvcosmrjyf5.daueximez7jean.wux40vivdrtquwc22ept",
+      .tearUpAfterStopOrder
+    ),
     ("sg.d772afyuyoni8.1wwbfugaqavi9.c302byyskp3z.ixa7ag4zkj5pmv.gxm2dz8g7oso1fj1slq9", .debtAfterStopOrder),
     ("0.aevvegow.k0mps.si.2rrvthnytj.5h3q7lgcsecqbcw0.78it304l5a9", .tearUpAfterRefusal),
   ])

@@ -17,9 +17,6 @@ struct Divergence {
   private var holdingsWithout: [Holdings] = []
   private var wereAllUsable: Bool = true
 
-  /// The contracts that an account held in the house after the last block that was compared. Nil before the first.
-  func held(by party: Party) -> [Int]? { holdings.isEmpty ? nil : holdings[party].held }
-
   /// The two houses hold the account at different stages of a liquidation, although its holdings may be the same.
   mutating func include(_ party: Party) { affected.insert(party) }
 

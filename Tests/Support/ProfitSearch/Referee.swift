@@ -330,6 +330,19 @@ struct Referee {
     }
   }
 
+  /// Promise 9: no protection holds up a cure. A missing price or a pending smile may do so (STOP-2, STOP-12).
+  private func checkCures(in venue: Venue) {
+    guard prices.isRaised || prices.isInGrace.contains(true), !prices.isUsable.contains(false) else { return }
+    for party in Party.all where holdings[party].grossLots > 0 && !prices.awaitsSmile(holdings[party]) {
+      // The engine's own record has the exact entry values, which a fully collateralised account is judged by.
+      let own = Holdings(of: party, in: venue)
+      let missing =
+        venue.isCollateralised(party) ? prices.uncoveredAmount(own) : prices.margin(own).stop - prices.equity(own)
+      guard missing > own.grossLots else { continue }
+      card.breach("9: a protection holds up a cure", "\(party) stays \(dollars(missing)) below its stop level")
+    }
+  }
+
   /// Promise 2.
   private mutating func step(to next: Prices, _ venue: Venue) {
     steps.endSteps(at: next, holdings, card)
@@ -388,6 +401,7 @@ struct Referee {
     debts.endBlock(equities: equities, in: venue, card)
     hedges.endBlock(holdings, charges: debts.charges, lot: venue.lot, prices, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
+    if hasPrices, card.standard.judgesAll, card.standard.protectsBystanders { checkCures(in: venue) }
     // A victim's cure waits while it holds an option whose smile is pending (STOP-12).
     torn = torn.filter { card.standard.protectsBystanders && prices.awaitsSmile(holdings[$0]) }
     carry.endBlock()

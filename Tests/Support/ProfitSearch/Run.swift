@@ -177,7 +177,8 @@ public struct Run {
     let losses = losses
     referee.follow(result.events, auctioned: commands.flatMap(\.bidTargets), in: venue)
     let played = Twin.Block(
-      commands: block, round: round, result: result, holdings: referee.holdings, prices: referee.prices)
+      commands: block, round: round, result: result, holdings: referee.holdings,
+      progress: LiquidationProgress.ofAll(after: result.events, in: venue), prices: referee.prices)
     for index in twins.indices { twins[index].follow(played, referee.card) }
     if card.standard.judgesAll, let command = commands.last, let outcome, Party(command.account) != nil {
       Refusal(of: command, outcome)?.check(referee.holdings, in: venue, referee.prices, card)

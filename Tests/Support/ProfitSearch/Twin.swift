@@ -17,6 +17,7 @@ struct Twin {
     let round: PriceRound?
     let result: BlockResult
     let holdings: [Holdings]
+    let progress: [LiquidationProgress]
     let prices: Prices
   }
 
@@ -31,9 +32,6 @@ struct Twin {
     }
   }
 
-  /// Why version 5 lets the holdings differ (STOP-10).
-  private enum Excuse { case slices, stopOrder }
-
   /// What the twin did in the latest block, if the run is narrated and the real house did something else.
   private(set) var transcript: [String] = []
 
@@ -47,12 +45,7 @@ struct Twin {
   private var harm: Totals = Totals()
   private var harmWithout: Totals = Totals()
   private var divergence: Divergence = Divergence()
-  private var hasDiverged: Bool = false
-  /// The accounts that had a turn above their stop level in the twin, while the real house was in a grace.
-  private var heldBack: Set<AccountID> = []
-  /// Whether such a turn has cancelled an order. In the real house that order can still fill, also in a later block.
-  private var hasCancelledOrder: Bool = false
-  private var excuse: Excuse?
+  private var grace: GraceWatch = GraceWatch()
 
   init(without protection: Protection, _ plan: Plan, isNarrated: Bool) {
     self.isNarrated = isNarrated
@@ -93,7 +86,12 @@ struct Twin {
   private mutating func compare(_ block: Block, with twin: Venue, _ card: Scorecard) {
     let result = twin.apply(block.commands.map(withoutProtection), in: block.round)
     if isNarrated { narrate(result.events, beside: block.result.events) }
-    let cause = noteHeldBackTurns(in: result.events, of: twin, block)
+    let without = Party.all.map { Holdings(of: $0, in: twin) }
+    if protection == .grace {
+      let progress = LiquidationProgress.ofAll(after: result.events, in: twin)
+      grace.follow(block, without: result.events, progress, without)
+      for party in Party.all where progress[party] != block.progress[party] { divergence.include(party) }
+    }
     let (added, addedWithout) = (Harm(of: block.result.events), Harm(of: result.events))
     harm.add(added)
     harmWithout.add(addedWithout)
@@ -106,11 +104,9 @@ struct Twin {
       isComparable = false
       return
     }
-    let without = Party.all.map { Holdings(of: $0, in: twin) }
-    if !hasDiverged, without != block.holdings { (hasDiverged, excuse) = (true, cause) }
-    judgeDebts(upTo: excuse == nil ? 0 : divergence.debt, card)
-    let narrowing: Narrowing = excuse == .stopOrder ? .tearUpAfterStopOrder : .tearUpAfterSlices
-    judgeTearUps(as: narrowing, upTo: excuse == nil ? 0 : divergence.tearUps, card)
+    judgeDebts(upTo: grace.cause == nil ? 0 : divergence.debt, card)
+    let narrowing: Narrowing = grace.cause == .stopOrder ? .tearUpAfterStopOrder : .tearUpAfterSlices
+    judgeTearUps(as: narrowing, upTo: grace.cause == nil ? 0 : divergence.tearUps, card)
     divergence.endBlock(block.holdings, without: without, block.prices)
   }
 
@@ -129,11 +125,12 @@ struct Twin {
   }
 
   /// The refusals, fills and cancellations that the traders' own actions and orders met. Whether a bid or a stop order acts is
-  /// up to the protection, and so is left out.
+  /// up to a grace, and so is left out there.
   private func answers(_ result: BlockResult, to commands: [Command]) -> [Int64] {
     var answers: [Int64] = []
-    for outcome in result.outcomes where outcome.input < commands.count {
-      let actions = commands[Int(outcome.input)].actions
+    for outcome in result.outcomes {
+      // A sealed order is answered a block later, under the place that it had in its own block.
+      let actions = outcome.input < commands.count ? commands[Int(outcome.input)].actions : []
       for error in outcome.errors {
         let action = actions.indices.contains(Int(error.action)) ? actions[Int(error.action)] : nil
         if action?.isRaise == true || protection == .grace && action?.tag == .bid { continue }
@@ -143,72 +140,14 @@ struct Twin {
       answers += outcome.orders.compactMap(\.error).map { Int64($0.rawValue) }
     }
     for event in result.events {
-      guard case .orderCancelled(_, _, _, let remaining, let reason) = event.kind,
-        [.margin, .band, .reduceOnly].contains(reason)
-      else { continue }
-      answers += [remaining, Int64(reason.rawValue)]
+      switch event.kind {
+      case .orderCancelled(_, _, _, let remaining, let reason) where [.margin, .band, .reduceOnly].contains(reason):
+        answers += [remaining, Int64(reason.rawValue)]
+      case .triggerRejected(_, _, _, let code) where protection == .raise: answers.append(Int64(code.rawValue))
+      default: break
+      }
     }
     return answers
-  }
-
-  /// Whether the twin did in this block what version 5 still holds back in a grace.
-  private mutating func noteHeldBackTurns(in events: [Event], of twin: Venue, _ block: Block) -> Excuse? {
-    guard protection == .grace else { return nil }
-    var found: Excuse?
-    var slicing: Set<AccountID> = []
-    func isInGrace(_ account: AccountID) -> Bool {
-      guard let party = Party(account), let held = divergence.held(by: party) else { return false }
-      return (held + block.holdings[party].held).contains { block.prices.isInGrace[$0] }
-    }
-    // A grace also keeps a private book open, whose pool the twin goes on selling after that grace has ended (DOUBT-6).
-    let isPoolOnSale = twin.house.defaults.poolSales.contains(AccountKey(Party.pool.id))
-    if isPoolOnSale, isInGrace(Party.pool.id) { heldBack.insert(Party.pool.id) }
-    for event in events {
-      switch event.kind {
-      case .liquidation(let turn) where turn.stage == .book || turn.stage == .auction:
-        if isInGrace(turn.account) { heldBack.insert(turn.account) }
-        slicing.insert(turn.account)
-      case .liquidation(let turn): slicing.remove(turn.account)
-      case .trade(let trade) where slicing.contains(trade.taker) && heldBack.contains(trade.taker): found = .slices
-      case .positionMoved(let from, _, _, _, _, _) where heldBack.contains(from):
-        if slicing.contains(from) || block.commands.contains(where: { $0.bidTargets.contains(from) }) {
-          found = .slices
-        }
-      case .triggerFired(_, _, let id, _):
-        if block.prices.contracts.firstIndex(of: id).map({ block.prices.isInGrace[$0] }) == true { found = .stopOrder }
-      default: break
-      }
-    }
-    let cancelled = Self.accountsWithCancelledOrders(in: events)
-      .subtracting(Self.accountsWithCancelledOrders(in: block.result.events))
-    if !cancelled.isDisjoint(with: heldBack) { hasCancelledOrder = true }
-    if hasCancelledOrder, found == nil { found = .slices }
-    // A victim in a grace, or in liquidation, is cured only below its stop level, and any other below its maintenance margin.
-    let victims = Self.curedVictims(in: events).symmetricDifference(Self.curedVictims(in: block.result.events))
-    for party in heldBack.union(victims).compactMap(Party.init) { divergence.include(party) }
-    return victims.contains { isInGrace($0) || heldBack.contains($0) } ? .slices : found
-  }
-
-  /// The accounts whose orders a turn or a cure has cancelled.
-  private static func accountsWithCancelledOrders(in events: [Event]) -> Set<AccountID> {
-    var accounts: Set<AccountID> = []
-    for case .orderCancelled(_, let account, _, _, .liquidation) in events.map(\.kind) { accounts.insert(account) }
-    return accounts
-  }
-
-  /// The accounts whose cure followed a charge or a tear-up that had reached them.
-  private static func curedVictims(in events: [Event]) -> Set<AccountID> {
-    var reached: Set<AccountID> = []
-    var cured: Set<AccountID> = []
-    for event in events {
-      switch event.kind {
-      case .waterfall(_, _, let account, _), .positionMoved(_, let account, _, _, _, _): reached.insert(account)
-      case .liquidation(let turn) where turn.stage == .backstop && reached.contains(turn.account):
-        cured.insert(turn.account)
-      default: break
-      }
-    }
-    return cured
   }
 
   private var name: String { protection == .grace ? "a grace" : "a margin raise" }
@@ -216,7 +155,8 @@ struct Twin {
   private func judgeDebts(upTo bound: Amount, _ card: Scorecard) {
     guard harm.debt > harmWithout.debt else { return }
     card.excuse(
-      excuse == .stopOrder ? .debtAfterStopOrder : .debtAfterSlices, about: nil, loss: harm.debt - harmWithout.debt,
+      grace.cause == .stopOrder ? .debtAfterStopOrder : .debtAfterSlices, about: nil,
+      loss: harm.debt - harmWithout.debt,
       upTo: bound, otherwise: "9: \(name) adds to the debts",
       "they are \(dollars(harm.debt)) with it, and \(dollars(harmWithout.debt)) without")
   }
