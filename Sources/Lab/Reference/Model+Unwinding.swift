@@ -80,11 +80,12 @@ extension Model {
 
   // MARK: The turn
 
-  /// Does nothing unless the holder has lost a hedge.
+  /// Does nothing unless the holder has lost a hedge. A debtor is left to its cure, unless a smile holds that up.
   mutating func unwind(_ holder: AccountID, _ queues: inout Queues) {
     forgetMarginsIfGrown(holder)
     guard let lost = state.lostHedges.removeValue(forKey: holder) else { return }
     let (firm, firstEvent) = (firm(holder), state.nextEvent)
+    if owesWaterfall(holder), !awaitsSmile(firm) { return }
     queues.unwindings[holder, default: 0] += 1
     for series in lost.riskless { closeMatchingLegs(of: firm, in: series, since: firstEvent, &queues) }
     if awaitsSmile(firm), !lost.margins.isEmpty {

@@ -171,6 +171,8 @@ import Testing
     "0.318to4qwwkluzlamzxqm9.101cbgxi0n2tc",
     // A tear-up leaves a fully collateralised account a few naked calls on a carried surface.
     "g.crq78tmo.2rrvthnxui.8bc95ti96o.ajbn0shg93k82jcmww8fep",
+    // A pending smile puts off the repair of a hedge, and the next step makes its holder a debtor.
+    "2ds.8bcj158hkw.pc02a91xc.35mr8l49khu.doryw02kg.4sz2ujvty0p3mxqfe8nabl.1bcqxreo.fgeq1bls.1n6xnhts.ssz3reouixlw12zijjep.4ponsxz4.b33n87cjk0.vv2njduli0hxcuzegioe9",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

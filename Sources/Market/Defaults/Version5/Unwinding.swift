@@ -57,6 +57,9 @@ struct Unwinding {
     guard defaults.lostHedges.count > 0, var lost = defaults.lostHedges.remove(key) else { return }
     lost.dropMarginsIfGrown(to: lotsHeld(by: holder, in: market))
     var unwinding = Unwinding(firm: FirmAccount(holder, trading: trading, defaults: defaults, in: &market))
+    // A debtor's cure follows and closes everything, at a limit that the funds pay (STOP-11). An unwinding could offer the book
+    // nothing, and would tear up holders beside a cheap order. Only a pending smile keeps that cure from doing the work.
+    if defaults.owesWaterfall(key), !unwinding.firm.awaitsSmile { return }
     defaults.budget.cures -= DefaultBudget.workPerTurn + unwinding.firm.usable.count
     defaults.budget.unwindings[holder, default: 0] += 1
 

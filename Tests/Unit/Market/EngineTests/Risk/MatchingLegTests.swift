@@ -112,6 +112,18 @@ struct MatchingLegTests: RiskSuite {
     #expect(venue.positions(bob).isEmpty)
   }
 
+  /// The fall leaves Alice and Bob in debt, and her tear-up takes his hedge before his own turn.
+  @Test func `STOP-13: a debtor that loses a hedge is closed at a debtor's limit`() {
+    let venue = long()
+    venue.trade(bob, 14_000, laterBTC, with: carol)
+    venue.setEquity(of: bob, to: 110_000)
+    venue.order(dave, 14_000, laterBTC, at: 71_990)
+    venue.isReplayed = true
+    venue.price(72_000)
+    #expect(venue.positions(bob).isEmpty)
+    #expect(venue.held(dave, laterBTC) == 14_000 && venue.held(carol, laterBTC) == -14_000)
+  }
+
   @Test func `STOP-13: a holder whose margin stays small beside its equity keeps its other legs`() {
     let venue = long()
     venue.trade(bob, 10_000, laterBTC)
