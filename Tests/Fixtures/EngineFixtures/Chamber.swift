@@ -11,12 +11,14 @@ struct Chamber {
   let validators: [PublicKey]
   var house: ClearingHouse { market.house }
 
-  init(_ count: Int = 4, version: ProtocolVersion = newestProtocolVersion) {
+  /// `declared` is what the first validators say about themselves.
+  init(_ count: Int = 4, version: ProtocolVersion = newestProtocolVersion, declared: [OperatorData] = []) {
     validators = (0..<count).map { $0 < 4 ? Market.validators[$0] : key(1_000 + UInt64($0)) }
     var genesis = Market.genesis()
     genesis.validators = validators
     let members = validators.enumerated().map {
-      Validator(name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000)
+      Validator(
+        name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000, data: declared.dropFirst($0).first ?? OperatorData())
     }
     market.house = ClearingHouse(genesis: genesis, chain: Market.chain, validators: members, version: version)
     market.genesisChanges.removeAll()
@@ -61,6 +63,27 @@ struct Chamber {
     #expect(market.house.checkInvariants().isEmpty)
     if release { market.house.releaseBlock() }
   }
+
+  /// Puts every approved change in force, by the steps that key generation takes under the present version.
+  func enact() {
+    guard house.rules.changesValidatorsPromptly else {
+      block([.schedule])
+      return block([.adopt])
+    }
+    while house.validatorsAfterNextChange != nil {
+      block([.scheduleNext])
+      block([.adopt])
+    }
+  }
+
+  /// The change whose turn it is begins, and fails in the following block.
+  func failNext(_ failure: ChangeFailure) {
+    block([.scheduleNext])
+    block([.failAttempt(failure)])
+  }
+
+  /// What the state keeps of a change's end or last failure (CHANGE-6).
+  func outcome(of id: ChangeID) -> ChangeOutcome.State? { house.changeOutcomes.first { $0.id == id }?.state }
 
   var outcomes: [RejectionCode?] { market.result.outcomes.map(\.rejection) }
   var keys: [PublicKey] { house.validators.map(\.key) }

@@ -14,11 +14,14 @@ final class Ward {
   var house: ClearingHouse { market.house }
   var keys: [PublicKey] { chamber.keys }
   var view: UInt64 = 0
-  /// As key generation goes: what was scheduled comes into force an epoch later, or fails.
-  var isScheduled = false
-  var failsEntry = false
+  /// The blocks that a resharing takes from version 5.
+  let handover: Height = 4
+  /// The keys that take no part in a resharing. One that brings them in or keeps them fails.
+  var absent: [PublicKey] = []
 
-  init(_ count: Int = 4) { chamber = Chamber(count) }
+  init(_ count: Int = 4, version: ProtocolVersion = newestProtocolVersion, declared: [OperatorData] = []) {
+    chamber = Chamber(count, version: version, declared: declared)
+  }
 
   /// One block; the leaders of views rotate, and those in `down` neither lead nor speak. `report`: who finds whom late.
   func block(
@@ -40,15 +43,7 @@ final class Ward {
 
   func apply(_ conduct: BlockConduct?, _ transactions: [Transaction] = [], release: Bool = true) {
     market.height += 1
-    var steps: [MembershipStep] = []
-    if market.height % epoch == 0 {
-      if isScheduled { steps.append(failsEntry ? .fail : .adopt) }
-      isScheduled = false
-      if house.nextValidators != nil {
-        steps.append(.schedule)
-        isScheduled = true
-      }
-    }
+    let steps = house.rules.changesValidatorsPromptly ? stepsOfHandover() : stepsOfEpoch()
     market.time += 10 * Duration64.millisecond
     market.house.apply(
       BlockInput(
@@ -59,6 +54,35 @@ final class Ward {
     #expect(house.validators.count >= 4)
     if release { market.house.releaseBlock() }
   }
+
+  private var scheduled: [ChangeRecord] { house.changes.map(\.record).filter { $0.scheduledAt != nil } }
+
+  /// Those among `absent` that the resharing under way waits for.
+  private var awaitedInVain: [PublicKey] {
+    var successors = house.validators
+    for record in scheduled { _ = successors.take(record.change) }
+    return successors.map(\.key).filter(absent.contains)
+  }
+
+  /// CHANGE-2: one change at a time begins at once, and ends a few blocks later.
+  private func stepsOfHandover() -> [MembershipStep] {
+    if let since = scheduled.first?.scheduledAt {
+      guard market.height >= since + handover else { return [] }
+      return [awaitedInVain.isEmpty ? .adopt : .failAttempt(.absent(awaitedInVain))]
+    }
+    guard let next = house.validatorsAfterNextChange else { return [] }
+    return next.map(\.key) == keys ? [.scheduleNext, .adopt] : [.scheduleNext]
+  }
+
+  /// V6 before version 5: what is approved when an epoch begins is scheduled, and ends an epoch later.
+  private func stepsOfEpoch() -> [MembershipStep] {
+    guard market.height % epoch == 0 else { return [] }
+    let ending: [MembershipStep] = scheduled.isEmpty ? [] : [awaitedInVain.isEmpty ? .adopt : .fail]
+    return ending + (house.nextValidators == nil ? [] : [.schedule])
+  }
+
+  /// From version 5: the blocks in which the change whose turn it is begins and ends.
+  func attempt(down: Set<Int> = []) { for _ in 0...handover { block(down: down) } }
 
   /// To the last block of the epoch; `reporters` say in the middle that everybody in `late` is.
   func epoch(down: Set<Int> = [], mute: Set<Int> = [], reporters: [Int] = [], late: [Int] = []) {
@@ -89,14 +113,16 @@ final class Ward {
     return outcome.rejection ?? outcome.errors.first?.code
   }
 
-  func nominate(_ number: UInt64, by places: [Int]) {
-    for place in places { #expect(act(keys[place], .standby(.nominate(Chamber.new(number)))) == nil) }
+  func nominate(_ number: UInt64, declaring data: OperatorData = OperatorData(), by places: [Int]) {
+    var candidate = Chamber.new(number)
+    candidate.data = data
+    for place in places { #expect(act(keys[place], .standby(.nominate(candidate))) == nil) }
   }
 
   /// Nominated by a quorum, and ready.
-  func standBy(_ number: UInt64) {
+  func standBy(_ number: UInt64, declaring data: OperatorData = OperatorData()) {
     let n = keys.count
-    nominate(number, by: Array(0..<((n + (n - 1) / 3) / 2 + 1)))
+    nominate(number, declaring: data, by: Array(0..<((n + (n - 1) / 3) / 2 + 1)))
     #expect(act(key(number), .standby(.rejoin)) == nil)
   }
 

@@ -16,8 +16,7 @@ import Wire
     let chamber = Chamber(5, version: upgrades ? 2 : version)
     let rogue = chamber.bonded(4)
     prices(chamber, [100_000, 100_000, 100_000, 100_000, 125_000], rounds: 300)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     if upgrades, version == 3 { chamber.market.upgradeNow() }
     chamber.skip(to: chamber.market.height + 100_001, after: GovernanceLimits.farJailTime - Duration64.minute)
     #expect(chamber.house.isJailed(rogue) == (version == 3))

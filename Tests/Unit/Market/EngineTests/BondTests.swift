@@ -54,8 +54,7 @@ import Wire
     #expect(chamber.post(leaver, 1_000) == nil)
     #expect(chamber.release(leaver, 1) == .bondLocked)
     chamber.agree(.remove(leaver), 1)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     let left = chamber.market.height
     #expect(chamber.release(leaver, 1) == .bondLocked)
     // The last block in which evidence counts is the last one in which it is locked.
@@ -77,9 +76,10 @@ import Wire
     #expect(chamber.release(joiner, 10) == nil, "only proposed")
     chamber.approveAll(1)
     #expect(chamber.release(joiner, 10) == .bondLocked)
-    chamber.block([.schedule])
+    chamber.block([.scheduleNext])
     #expect(chamber.release(joiner, 10) == .bondLocked)
-    for _ in 0..<3 { chamber.block([.fail, .schedule]) }
+    chamber.block([.failAttempt(.absent([joiner]))])
+    for _ in 0..<2 { chamber.failNext(.absent([joiner])) }
     #expect(chamber.house.changes.isEmpty)
     #expect(chamber.release(joiner, 90) == nil, "it never was one")
   }

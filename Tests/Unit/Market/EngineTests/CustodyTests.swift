@@ -73,7 +73,7 @@ import Wire
     let (old, new) = (Market.validators[0], key(200))
     market.act(Market.validators[0], .proposeChange(.replaceKey(old, by: new)))
     for validator in Market.validators[1...2] { market.act(validator, .approveChange(1)) }
-    for step in [MembershipStep.schedule, .adopt] {
+    for step in [MembershipStep.scheduleNext, .adopt] {
       market.height += 1
       market.house.apply(
         BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: [step]),

@@ -55,8 +55,7 @@ import Wire
     let chamber = Chamber(5)
     let rogue = chamber.bonded(4)
     chamber.agree(.remove(chamber.validators[0]), 1)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     let since = chamber.market.height
     #expect(chamber.accuse(rogue, at: 1) == nil, "a former committee's")
     // With the old number for the new committee's keys, and the other way round, it is nothing.
@@ -79,13 +78,11 @@ import Wire
     #expect(chamber.accuse(rogue, .laneFork, at: 99) == .limitReached)
     #expect(chamber.house.offences.count == GovernanceLimits.maxOffences)
     chamber.agree(.remove(chamber.validators[0]), 1)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.house.offences.count == GovernanceLimits.maxOffences)
     chamber.skip(to: chamber.market.height + GovernanceLimits.evidenceWindow)
     chamber.agree(.remove(chamber.validators[1]), by: 2, 2)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.house.offences.isEmpty)
   }
 
@@ -107,8 +104,7 @@ import Wire
     let rogue = chamber.bonded(4)
     let market = chamber.market
     chamber.agree(.remove(rogue), 1)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     chamber.skip(to: market.height + GovernanceLimits.evidenceWindow - 1)
     market.block([
       market.input(market.transaction(rogue, [.releaseBond(amount: usd(1_000))])),
@@ -145,7 +141,7 @@ import Wire
     var twin = market.house
     twin.rebuildIndices()
     var result = BlockResult()
-    for steps in [[MembershipStep.schedule], [.adopt], []] {
+    for steps in [[MembershipStep.scheduleNext], [.adopt], []] {
       chamber.block(steps)
       twin.apply(
         BlockInput(height: market.height, timestamp: market.time, transactions: [], membership: steps), into: &result)

@@ -58,8 +58,7 @@ extension Chamber {
     let change = chamber.house.changes.first
     #expect(change?.record.change == .remove(rogue) && change?.record.cause == .evidence)
     #expect(chamber.market.act(rogue, .withdrawChange(change?.id ?? 0)).rejection == .notAuthorized)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.keys == Array(chamber.validators.prefix(4)) && chamber.house.changes.isEmpty)
     #expect(chamber.propose(.add(Validator(name: "back", key: rogue, host: "back", port: 1))) == .jailed)
     #expect(chamber.propose(.replaceKey(chamber.validators[0], by: rogue)) == .jailed)
@@ -74,8 +73,7 @@ extension Chamber {
     #expect(chamber.house.changes.isEmpty && chamber.keys == chamber.validators)
     chamber.agree(.add(Chamber.new(200)), 1)
     #expect(chamber.house.changes.map(\.record.change) == [.add(Chamber.new(200)), .remove(rogue)])
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.keys == Array(chamber.validators.prefix(3)) + [key(200)])
   }
 
@@ -83,9 +81,8 @@ extension Chamber {
     let chamber = Chamber(5)
     let rogue = chamber.validators[4]
     #expect(chamber.accuse(rogue) == nil)
-    for _ in 0..<4 { chamber.block([.schedule, .fail]) }
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    for _ in 0..<4 { chamber.failNext(.tooFewDealings) }
+    chamber.enact()
     #expect(!chamber.keys.contains(rogue))
   }
 
@@ -95,14 +92,13 @@ extension Chamber {
       let chamber = Chamber(5)
       let rogue = chamber.validators[4]
       chamber.agree(.replaceKey(rogue, by: key(300)), 1)
-      if isScheduled { chamber.block([.schedule]) }
+      if isScheduled { chamber.block([.scheduleNext]) }
       #expect(chamber.accuse(rogue) == nil)
       if isScheduled {
         chamber.block([.adopt])
         #expect(chamber.keys.last == key(300) && chamber.house.isJailed(key(300)))
       }
-      chamber.block([.schedule])
-      chamber.block([.adopt])
+      chamber.enact()
       #expect(chamber.keys == Array(chamber.validators.prefix(4)))
     }
   }
@@ -111,8 +107,7 @@ extension Chamber {
     let chamber = Chamber(5)
     let rogue = chamber.validators[4]
     chamber.agree(.remove(rogue), 1)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     chamber.agree(.add(Validator(name: "back", key: rogue, host: "back", port: 1)), 2)
     #expect(chamber.accuse(rogue) == nil)
     #expect(chamber.house.changes.isEmpty)
@@ -138,8 +133,7 @@ extension Chamber {
     #expect(chamber.bond(rogue) == usd(990))
     let through = chamber.offences.first?.jailedThrough ?? 0
     #expect(through > chamber.market.height && chamber.house.changes.map(\.record.change) == [.remove(rogue)])
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     let back = Validator(name: "back", key: rogue, host: "back", port: 1)
     chamber.skip(to: through - 1)
     #expect(chamber.propose(.add(back)) == .jailed)

@@ -39,7 +39,7 @@ import Wire
     ward.epoch(reporters: Array(0..<quorum - 1), late: [count - 1])
     #expect(ward.faults(count - 1).isEmpty && ward.house.changes.isEmpty)
     ward.epoch(reporters: Array(0..<quorum), late: [count - 1])
-    #expect(ward.faults(count - 1) == .late && ward.house.changes.count == 2)
+    #expect(ward.faults(count - 1) == .late && ward.house.changes.count == 1)
   }
 
   /// What ails more than n - Q is nobody's fault: nobody is replaced for it.
@@ -53,7 +53,7 @@ import Wire
     ward.epoch(reporters: [0, 1, 2, 3], late: [0, 1])
     #expect(ward.shown(0) == .late && ward.faults(0).isEmpty && ward.house.changes.isEmpty)
     ward.epoch(mute: [0])
-    #expect(ward.faults(0) == .silent && ward.house.changes.count == 2, "now it is one alone")
+    #expect(ward.faults(0) == .silent && ward.house.changes.count == 1, "now it is one alone")
   }
 
   @Test func aWordThatDoesNotFitIsRefused() {
@@ -76,9 +76,9 @@ import Wire
     #expect(ward.market.result.outcomes[0].rejection == .notAuthorized)
   }
 
-  /// An operators' decision is not overtaken, and what a rule wants waits for it.
+  /// In version 4, an operators' decision is not overtaken, and what a rule wants waits for it.
   @Test func whatOperatorsDecideComesFirst() {
-    let ward = Ward()
+    let ward = Ward(version: 4)
     ward.standBy(500)
     ward.align()
     #expect(ward.act(ward.keys[0], .proposeChange(.data(ward.keys[3], OperatorData(country: "FI")))) == nil)
@@ -158,13 +158,13 @@ import Wire
     let (height, time, view) = (ward.market.height, ward.market.time, ward.view)
     for _ in 0..<3 { ward.block(down: [1], release: false) }
     let after = ward.market.state()
-    #expect(ward.house.changes.count == 2)
+    #expect(ward.house.changes.map(\.record.scheduledAt) == [height + 2])
     for _ in 0..<3 {
       var changes: [RecordChange] = []
       ward.market.house.rollbackBlock(into: &changes)
     }
     #expect(ward.market.state() == before && ward.house.changes.isEmpty)
-    (ward.market.height, ward.market.time, ward.view, ward.isScheduled) = (height, time, view, false)
+    (ward.market.height, ward.market.time, ward.view) = (height, time, view)
     var restarted = ClearingHouse(restoring: ward.house.genesis, chain: Market.chain)
     var dump = Dump()
     ward.market.house.visitTables(&dump)

@@ -158,8 +158,8 @@ import Wire
     #expect(ward.act(Market.alice, .standby(.dismiss(key(200)))) == .notAuthorized)
   }
 
-  @Test func `H8: a ready standby takes the place of the one that fails, an epoch after`() {
-    let ward = Ward()
+  @Test func `H8 in version 4: a ready standby takes the place of the one that fails, an epoch after`() {
+    let ward = Ward(version: 4)
     ward.standBy(200)
     ward.epoch()
     let failing = ward.keys[1]
@@ -185,7 +185,7 @@ import Wire
     #expect(ward.shown(1) == [.leader, .late, .silent] && ward.faults(1) == [.late, .silent])
     #expect(ward.act(key(200), .standby(.rejoin), down: [1]) == nil)
     ward.epoch(down: [1])
-    #expect(ward.house.changes.count == 2)
+    #expect(ward.house.changes.map(\.record.change) == [.replace(ward.keys[1], by: Chamber.new(200))])
   }
 
   @Test func `H9: who was put on standby rests, longer each time, and comes back by its own word`() {
@@ -196,8 +196,7 @@ import Wire
       let victim = ward.chamber.validators[1]
       let place = ward.keys.firstIndex(of: victim) ?? 0
       ward.epoch(down: [place], reporters: (0..<4).filter { $0 != place }, late: [place])
-      ward.epoch(down: [place])
-      ward.block(down: [place])
+      ward.attempt(down: [place])
       #expect(!ward.keys.contains(victim))
       #expect(ward.standby(victim)?.removals == UInt32(round + 1) && ward.standby(victim)?.restEpochs == UInt32(rest))
       for left in (1...rest).reversed() {
@@ -210,8 +209,7 @@ import Wire
       let other = ward.keys.firstIndex { $0 != victim } ?? 0
       let gone = ward.keys[other]
       ward.epoch(down: [other], reporters: (0..<4).filter { $0 != other }, late: [other])
-      ward.epoch(down: [other])
-      ward.block(down: [other])
+      ward.attempt(down: [other])
       #expect(ward.keys.contains(victim) && !ward.keys.contains(gone))
       // And so that somebody is ready for the next round.
       let rested = Int(ward.standby(gone)?.restEpochs ?? 0)
@@ -221,15 +219,15 @@ import Wire
     }
   }
 
-  @Test func `H10: with whom no shares can be made, that one goes behind the others, and out after three times`() {
-    let ward = Ward()
+  @Test func `H10 in version 4: a standby that fails to join goes behind the others, and out after three times`() {
+    let ward = Ward(version: 4)
     ward.standBy(200)
     ward.standBy(201)
     ward.align()
-    ward.failsEntry = true
+    ward.absent = [key(200), key(201)]
     for attempt in 0..<6 {
       ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-      let joining = ward.house.changes.compactMap { $0.record.change.joining }
+      let joining = ward.house.changes.compactMap { $0.record.change.newcomer?.key }
       #expect(joining == [key(200 + UInt64(attempt % 2))], "\(attempt)")
       ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
       ward.block(down: [1])
@@ -240,15 +238,11 @@ import Wire
     ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
     #expect(ward.house.changes.isEmpty && ward.house.standbys.allSatisfy { $0.readySince == nil })
     // Its word counts anew.
-    ward.failsEntry = false
+    ward.absent = []
     #expect(ward.act(key(201), .standby(.rejoin), down: [1]) == nil)
     ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
     ward.epoch(down: [1])
     ward.block(down: [1])
     #expect(ward.keys.contains(key(201)) && ward.keys.count == 4)
   }
-}
-
-extension ValidatorChange {
-  var joining: PublicKey? { if case .add(let validator) = self { validator.key } else { nil } }
 }

@@ -21,8 +21,7 @@ import Testing
     #expect(chamber.propose(shield, by: 4) == nil)
     #expect(chamber.propose(.remove(rogue)) == nil)
     chamber.approveAll(2)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.keys == Array(chamber.validators.prefix(4)))
     #expect(chamber.house.changes.isEmpty, "nor does it stay behind")
   }
@@ -35,8 +34,7 @@ import Testing
     chamber.agree(.remove(rogue), 2)
     #expect(chamber.record(1) == nil)
     #expect(chamber.propose(.data(rogue, OperatorData()), by: 4) == .validatorConflict)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.keys == Array(chamber.validators.prefix(4)))
   }
 
@@ -47,8 +45,7 @@ import Testing
     let usurper = Chamber.new(200, host: "10.0.0.0")
     if chamber.propose(.add(usurper), by: 1) == nil {
       chamber.approveAll(2)
-      chamber.block([.schedule])
-      chamber.block([.adopt])
+      chamber.enact()
     }
     #expect(Set(chamber.house.validators.map { "\($0.host):\($0.port)" }).count == chamber.house.validators.count)
   }
@@ -58,8 +55,7 @@ import Testing
     #expect(chamber.propose(.remove(chamber.validators[4])) == nil)
     if chamber.propose(.add(Chamber.new(200, name: "v4")), by: 1) == nil {
       chamber.approveAll(2)
-      chamber.block([.schedule])
-      chamber.block([.adopt])
+      chamber.enact()
     }
     #expect(Set(chamber.house.validators.map(\.name)).count == chamber.house.validators.count)
   }
@@ -70,19 +66,17 @@ import Testing
     #expect(chamber.propose(.add(Chamber.new(200))) == nil)
     #expect(chamber.propose(.remove(chamber.validators[3]), by: 1) == .tooFewValidators, "an open addition is no fifth")
     chamber.approveAll(1)
-    chamber.block([.schedule])
+    chamber.block([.scheduleNext])
     chamber.agree(.remove(chamber.validators[3]), by: 1, 2)
-    chamber.block([.fail])
-    chamber.block([.schedule])
-    chamber.block([.adopt, .schedule])
-    chamber.block([.adopt])
+    chamber.block([.failAttempt(.tooFewDealings)])
+    chamber.enact()
     #expect(chamber.keys == Array(chamber.validators.prefix(3)) + [key(200)])
     #expect(chamber.house.changes.isEmpty)
   }
 
-  /// What failed goes back to its place before what was approved meanwhile: each is in force in the end, none twice.
+  /// In version 4, what failed goes back to its place before what was approved meanwhile: each is in force in the end, none twice.
   @Test func whatDoesNotFitInItsTurnWaits() {
-    let chamber = Chamber()
+    let chamber = Chamber(version: 4)
     #expect(chamber.propose(.data(chamber.validators[0], OperatorData(version: "2"))) == nil)
     chamber.agree(.add(Chamber.new(200)), by: 1, 2)
     chamber.block([.schedule])
@@ -103,8 +97,7 @@ import Testing
     let left = chamber.validators[4]
     #expect(chamber.propose(.data(chamber.validators[0], OperatorData(country: "XX")), by: 4) == nil)
     chamber.agree(.remove(left), 2)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.market.act(left, .withdrawChange(1)).rejection == .notAuthorized)
     #expect(chamber.record(1) == nil)
   }
@@ -118,10 +111,22 @@ import Testing
     #expect(chamber.propose(.add(Chamber.new(300)), by: 8) == nil)
   }
 
+  /// What key generation can decide in the next block.
+  private func possibleSteps(in house: ClearingHouse) -> [[MembershipStep]] {
+    guard house.rules.changesValidatorsPromptly else {
+      return [[], [], [.schedule], [.adopt], [.fail], [.adopt, .schedule]]
+    }
+    if house.changes.contains(where: { $0.record.scheduledAt != nil }) {
+      return [[], [.adopt], [.failAttempt(.tooFewDealings)]]
+    }
+    return house.validatorsAfterNextChange == nil ? [[]] : [[], [.scheduleNext]]
+  }
+
   /// Byzantine approvals, refused ones and those of strangers, in any order: only Q present validators approve.
-  @Test(arguments: TestVolume.first(2, of: 0..<4 as Range<UInt64>)) func noOrderOfCommandsGetsPastQ(seed: UInt64) {
+  @Test(arguments: TestVolume.first(2, of: 0..<4 as Range<UInt64>), [4, 5] as [ProtocolVersion])
+  func noOrderOfCommandsGetsPastQ(seed: UInt64, version: ProtocolVersion) {
     var random = SeededRandom(seed: 50 + seed)
-    let chamber = Chamber(5)
+    let chamber = Chamber(5, version: version)
     var pool = (0..<8).map { key(400 + UInt64($0)) }
     pool += chamber.validators + [Market.alice, Market.custodian]
     for _ in 0..<300 {
@@ -132,12 +137,14 @@ import Testing
         switch random.below(6) {
         case 0: .proposeChange(.add(Chamber.new(400 + random.below(8))))
         case 1: .proposeChange(.remove(other))
+        case 2 where version >= 5 && random.below(2) == 0:
+          .proposeChange(.replace(other, by: Chamber.new(400 + random.below(8))))
         case 2: .proposeChange(.replaceKey(other, by: pool[Int(random.below(8))]))
         case 3: .withdrawChange(id)
         default: .approveChange(id)
         }
-      let steps: [MembershipStep] =
-        [[], [], [.schedule], [.adopt], [.fail], [.adopt, .schedule]][Int(random.below(6))]
+      let possible = possibleSteps(in: chamber.house)
+      let steps = possible[Int(random.below(UInt64(possible.count)))]
       chamber.market.time += second / 10
       let before = (keys: chamber.keys, number: chamber.house.committeeNumber)
       chamber.block(steps, [chamber.market.transaction(signer, [action])])

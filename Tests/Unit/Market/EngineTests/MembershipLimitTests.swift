@@ -20,8 +20,9 @@ import Wire
     let (left, old) = (chamber.validators[4], chamber.validators[1])
     chamber.agree(.replaceKey(old, by: key(300)), 1)
     chamber.agree(.remove(left), 2)
+    chamber.enact()
     chamber.agree(.add(Chamber.new(200)), 3)
-    chamber.block([.schedule])
+    chamber.block([.scheduleNext])
     // In the very block of the adoption, for it comes before the first transaction.
     let names: [ValidatorChange] = [200, 300, 400, 500].map { .add(Chamber.new($0 + 1)) }
     chamber.block(
@@ -54,8 +55,7 @@ import Wire
     #expect(chamber.propose(.add(Chamber.new(200))) == nil)
     #expect(chamber.approve(1, by: [1]) == [nil])
     chamber.agree(.replaceKey(chamber.validators[1], by: key(300)), 2)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.approve(1, by: [1]) == [.notAuthorized])
     #expect(chamber.approve(1, by: [2]) == [nil])
     #expect(chamber.record(1)?.approvals == [chamber.validators[0], chamber.validators[2]])
@@ -85,8 +85,7 @@ import Wire
     chamber.approveAll(2)
     #expect(chamber.propose(.add(Chamber.new(201)), by: 1) == nil)
     chamber.approveAll(3)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.keys.count == Limits.maxValidators && chamber.keys.suffix(2) == [key(200), key(201)])
     #expect(chamber.propose(.add(Chamber.new(202))) == .limitReached)
     // All of them may approve: the record still decodes.
@@ -119,8 +118,7 @@ import Wire
     longer.host = "fits"
     longer.data.version += "b"
     #expect(chamber.propose(.add(longer)) == .badTerms)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.house.validators.last == longest && chamber.house.validators[0].data == data)
   }
 
@@ -133,8 +131,9 @@ import Wire
 
   // MARK: V4, V5, V8
 
-  @Test func `V4: a fair share of thirty-two, and room again when one is decided`() {
-    let chamber = Chamber(9)
+  @Test(arguments: [4, 5] as [ProtocolVersion])
+  func `V4: a fair share of thirty-two, and room again when one is decided`(version: ProtocolVersion) {
+    let chamber = Chamber(9, version: version)
     for number in 0..<27 as Range<UInt64> {
       #expect(chamber.propose(.add(Chamber.new(200 + number)), by: Int(number) / 3) == nil)
     }
@@ -150,21 +149,21 @@ import Wire
     for (id, record) in chamber.house.changes where record.approvedAt == nil { chamber.approveAll(id) }
     #expect(chamber.house.changes.count == GovernanceLimits.maxChanges)
     #expect(chamber.propose(.add(Chamber.new(250))) == .limitReached, "as many are decided as may be")
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     let first = (0..<27 as Range<UInt64>).filter { $0 != 23 }.map { key(200 + $0) }
     #expect(Array(chamber.keys.dropFirst(9)) == first + (240..<246 as Range<UInt64>).map { key($0) })
-    #expect(chamber.house.committeeNumber == 1 && chamber.house.changes.isEmpty)
+    #expect(chamber.house.committeeNumber == (version == 4 ? 1 : 32) && chamber.house.changes.isEmpty)
   }
 
   @Test func `V5: too late in the block that schedules it`() {
     let chamber = Chamber()
     chamber.agree(.add(Chamber.new(200)), 1)
-    chamber.block([.schedule], [chamber.market.transaction(chamber.validators[0], [.withdrawChange(1)])])
+    chamber.block([.scheduleNext], [chamber.market.transaction(chamber.validators[0], [.withdrawChange(1)])])
     #expect(chamber.outcomes == [.changeClosed])
-    chamber.block([.fail], [chamber.market.transaction(chamber.validators[0], [.withdrawChange(1)])])
+    chamber.block(
+      [.failAttempt(.tooFewDealings)], [chamber.market.transaction(chamber.validators[0], [.withdrawChange(1)])])
     #expect(chamber.outcomes == [nil] && chamber.house.changes.isEmpty)
-    chamber.block([.fail, .adopt, .schedule])
+    chamber.enact()
     #expect(chamber.keys == chamber.validators && chamber.house.committeeNumber == 0)
   }
 
@@ -182,8 +181,8 @@ import Wire
 
   // MARK: V6, V7
 
-  @Test func `V6: one block adopts what was scheduled and schedules what is approved`() {
-    let chamber = Chamber()
+  @Test func `V6 in version 4: one block adopts what was scheduled and schedules what is approved`() {
+    let chamber = Chamber(version: 4)
     chamber.agree(.add(Chamber.new(200)), 1)
     chamber.block([.schedule])
     chamber.agree(.replaceKey(chamber.validators[0], by: key(300)), by: 1, 2)
@@ -200,8 +199,8 @@ import Wire
     #expect(chamber.house.committeeKeys(1) == chamber.validators + [joiner])
   }
 
-  @Test func `V6: a failure takes only what was scheduled back`() {
-    let chamber = Chamber()
+  @Test func `V6 in version 4: a failure takes only what was scheduled back`() {
+    let chamber = Chamber(version: 4)
     chamber.agree(.add(Chamber.new(200)), 1)
     chamber.block([.schedule])
     chamber.agree(.add(Chamber.new(201)), by: 1, 2)
@@ -226,7 +225,9 @@ import Wire
     chamber.prices(Array(chamber.keys.prefix(3)), 100_000)
     #expect(chamber.index == usd(100_000))
     for number in 0..<3 as Range<UInt64> { chamber.agree(.add(Chamber.new(200 + number)), 1 + number) }
-    chamber.block([.schedule])
+    for steps in [[.scheduleNext], [.adopt], [.scheduleNext], [.adopt], [.scheduleNext]] as [[MembershipStep]] {
+      chamber.block(steps)
+    }
     chamber.market.time += second
     // Two of the old ones have spoken of a round: that is nothing any more.
     chamber.prices(Array(chamber.keys.prefix(2)), 101_000)
@@ -244,8 +245,7 @@ import Wire
     #expect(chamber.index == usd(102_000))
     // And by a smaller one again: Q of six is four.
     chamber.agree(.remove(chamber.validators[0]), by: 1, 4)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     chamber.market.time += second
     chamber.prices(Array(chamber.keys[0...2]), 103_000)
     #expect(chamber.index == usd(102_000))
@@ -255,10 +255,10 @@ import Wire
 
   // MARK: Undone, restarted, written down
 
-  /// Through a whole life of changes each block is applied, undone and applied again: records and root are as before, what
+  /// Through a whole life of changes under version 4, each block is applied, undone and applied again: records and root are as before, what
   /// is derived answers the same, and a restart from the records as well.
   @Test func everyBlockUndoneLeavesTheSameRecordsAndRoot() {
-    let chamber = Chamber(5)
+    let chamber = Chamber(5, version: 4)
     var tree = StateTree()
     tree.update(chamber.market.genesisChanges)
     #expect(tree.root == fullRoot(chamber))
@@ -348,9 +348,10 @@ import Wire
     try roundTrip(#require(chamber.record(1)))
     chamber.approveAll(1)
     try roundTrip(#require(chamber.record(1)))
-    chamber.block([.schedule])
+    chamber.block([.scheduleNext])
     try roundTrip(#require(chamber.record(1)))
-    chamber.block([.fail, .schedule])
+    chamber.block([.failAttempt(.tooFewDealings)])
+    chamber.block([.scheduleNext])
     try roundTrip(#require(chamber.record(1)))
     chamber.block([.adopt])
     for (_, record) in chamber.house.committees { try roundTrip(record) }

@@ -14,12 +14,15 @@ import Wire
   let joiner = key(200)
   var validators: [PublicKey] { Market.validators }
 
-  init() {
-    // As a network has it: names and addresses, beside the keys of the genesis.
+  init() { found(version: newestProtocolVersion) }
+
+  /// Starts again from a genesis as a network has it: with names and addresses beside the keys.
+  private func found(version: ProtocolVersion) {
+    market.height = 0
     let members = Market.validators.enumerated().map {
       Validator(name: "v\($0)", key: $1, host: "10.0.0.\($0)", port: 7000)
     }
-    market.house = ClearingHouse(genesis: Market.genesis(), chain: Market.chain, validators: members)
+    market.house = ClearingHouse(genesis: Market.genesis(), chain: Market.chain, validators: members, version: version)
     var changes: [RecordChange] = []
     market.house.sealGenesis(into: &changes)
     market.price()
@@ -89,14 +92,16 @@ import Wire
 
   @Test func `V2: approvals of those who left do not count`() {
     for number in 0..<3 as Range<UInt64> { agree(.add(new(200 + number)), 1 + number) }
-    step(.schedule)
-    step(.adopt)
+    for _ in 0..<3 {
+      step(.scheduleNext)
+      step(.adopt)
+    }
     #expect(market.house.validators.count == 7)
     // Five of seven are needed now; validator 0 approves and leaves.
     #expect(propose(.remove(validators[3]), by: 1) == nil)
     #expect(approve(4, by: 0) == nil)
     agreeAll(.remove(validators[0]), 5, [1, 2], [key(200), key(201), key(202)])
-    step(.schedule)
+    step(.scheduleNext)
     step(.adopt)
     #expect(keys == [validators[1], validators[2], validators[3]] + (0..<3).map { key(200 + $0) })
     #expect(record(4)?.approvals == [validators[1], validators[0]] && record(4)?.approvedAt == nil)
@@ -166,10 +171,10 @@ import Wire
     agree(.add(new()), 1)
     #expect(market.act(validators[1], .withdrawChange(1)).rejection == .notAuthorized)
     #expect(market.act(validators[0], .withdrawChange(9)).rejection == .unknownChange)
-    step(.schedule)
+    step(.scheduleNext)
     #expect(market.act(validators[0], .withdrawChange(1)).rejection == .changeClosed)
     #expect(approve(1, by: 3) == .changeClosed)
-    step(.fail)
+    step(.failAttempt(.tooFewDealings))
     #expect(record(1)?.failures == 1 && record(1)?.scheduledAt == nil && record(1)?.approvedAt != nil)
     #expect(market.act(validators[0], .withdrawChange(1)).rejection == nil)
     #expect(market.house.changes.isEmpty)
@@ -202,7 +207,7 @@ import Wire
     #expect(propose(.add(new(201))) == nil && market.house.expectedValidators.isEmpty)
     #expect(approve(1, by: 1) == nil && approve(1, by: 2) == nil)
     #expect(market.house.expectedValidators == [key(201)])
-    step(.schedule)
+    step(.scheduleNext)
     #expect(market.house.expectedValidators == [key(201)])
     step(.adopt)
     #expect(market.house.expectedValidators.isEmpty)
@@ -213,7 +218,8 @@ import Wire
     #expect(market.house.expectedValidators == [key(202)], "with four of five")
   }
 
-  @Test func `V6: what is approved is scheduled, and the third failure drops it`() {
+  @Test func `V6 in version 4: what is approved is scheduled, and the third failure drops it`() {
+    found(version: 4)
     agree(.add(new()), 1)
     #expect(propose(.add(new(201)), by: 1) == nil)
     for round in 1...2 as ClosedRange<UInt32> {
@@ -230,6 +236,7 @@ import Wire
   }
 
   @Test func `V7: the new committee is in force at once, and remembered`() {
+    found(version: 4)
     agree(.add(new()), 1)
     agree(.replaceKey(validators[1], by: key(201)), 2)
     agree(.address(validators[2], host: "elsewhere", port: 9), 3)
@@ -259,7 +266,7 @@ import Wire
 
   @Test func `V7: an address alone makes no other committee`() {
     agree(.address(validators[2], host: "elsewhere", port: 9), 1)
-    step(.schedule)
+    step(.scheduleNext)
     step(.adopt)
     #expect(market.house.committeeNumber == 0 && market.house.committees.count == 1)
     #expect(market.house.validators[2].host == "elsewhere")
@@ -271,10 +278,10 @@ import Wire
 
   @Test func `V7: a committee that shrinks leaves no member behind`() {
     agree(.add(new()), 1)
-    step(.schedule)
+    step(.scheduleNext)
     step(.adopt)
     agreeAll(.remove(validators[0]), 2, [0, 1, 2], [joiner])
-    step(.schedule)
+    step(.scheduleNext)
     step(.adopt)
     #expect(keys == Array(validators.dropFirst()) + [joiner])
     #expect(propose(.add(new(201))) == .notAuthorized, "who left")
@@ -291,6 +298,7 @@ import Wire
 
   /// Every step undone leaves what was there, derived state too, and a restart derives the same.
   @Test func stepsAreUndoneAndRebuilt() {
+    found(version: 4)
     agree(.add(new()), 1)
     agree(.remove(validators[3]), 2)
     for steps in [[.schedule], [.fail], [.schedule, .adopt], [.adopt, .schedule]]
@@ -338,6 +346,8 @@ import Wire
     let changes: [ValidatorChange] = [
       .add(Validator(name: "x", key: joiner, host: "h", port: 1, data: data)), .remove(joiner),
       .replaceKey(joiner, by: key(9)), .address(joiner, host: "h", port: 65_535), .data(joiner, data),
+      .replace(joiner, by: new(201)), .replaceKeyAndAddress(joiner, by: key(9), host: "h", port: 1),
+      .attestationKey(joiner), .attestationKey(nil),
     ]
     for action in changes.map(Action.proposeChange) + [.approveChange(.max), .withdrawChange(0)] {
       let bytes = action.wireBytes

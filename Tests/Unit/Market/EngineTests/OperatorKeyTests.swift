@@ -59,8 +59,7 @@ import Wire
     let chamber = Chamber()
     #expect(chamber.propose(.operatorKey(key(200), of: chamber.validators[3]), by: 3) == nil)
     #expect(chamber.propose(.add(Chamber.new(200))) == nil && chamber.approve(1, by: [1, 2]) == [nil, nil])
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.keys.count == 5 && chamber.market.act(key(200), proposal).rejection == nil)
     #expect(chamber.approve(2, by: [0, 1]) == [nil, nil] && chamber.record(2)?.approvedAt == nil)
   }
@@ -113,10 +112,10 @@ import Wire
     #expect(
       chamber.propose(.replaceKey(identity, by: next)) == nil && chamber.approve(1, by: [1, 2, 3]) == [nil, nil, nil])
     chamber.market.act(next, naming(spare, next))
-    for step in [MembershipStep.schedule, .adopt] { chamber.block([step]) }
+    chamber.enact()
     #expect(chamber.house.operatorKey(of: next) == held && chamber.house.operatorKey(of: identity) == nil)
     #expect(chamber.propose(.remove(next)) == nil && chamber.approve(2, by: [1, 2, 3]) == [nil, nil, nil])
-    for step in [MembershipStep.schedule, .adopt] { chamber.block([step]) }
+    chamber.enact()
     #expect(
       chamber.house.operatorKey(of: next) == nil && chamber.market.act(held, proposal).rejection == .notAuthorized)
   }
@@ -129,8 +128,7 @@ import Wire
     #expect(ward.act(spare, proposal) == .notAuthorized)
     ward.align()
     ward.epoch(down: [1], reporters: [0, 2, 3], late: [1])
-    ward.epoch(down: [1])
-    ward.block(down: [1])
+    ward.attempt(down: [1])
     #expect([held, key(200), spare].map { ward.act($0, proposal) } == [.notAuthorized, .notAuthorized, nil])
     #expect(ward.act(victim, naming(key(702), victim)) == .notAuthorized && ward.house.operatorKey(of: victim) == held)
   }

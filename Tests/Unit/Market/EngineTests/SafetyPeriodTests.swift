@@ -16,8 +16,7 @@ import Testing
   private func leave(_ chamber: Chamber) -> PublicKey {
     let rogue = chamber.bonded(4)
     chamber.agree(.remove(rogue), 1)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     return rogue
   }
 
@@ -54,8 +53,7 @@ import Testing
     #expect(chamber.accuse(rogue) == nil)
     chamber.skip(to: chamber.market.height + window + 1, after: Duration64.hour)
     chamber.agree(.remove(chamber.validators[5]), chamber.house.statistics.nextChange)
-    chamber.block([.schedule])
-    chamber.block([.adopt])
+    chamber.enact()
     #expect(chamber.accuse(rogue) == .punishedBefore)
   }
 
