@@ -68,7 +68,9 @@ final class Ward {
   private func stepsOfHandover() -> [MembershipStep] {
     if let since = scheduled.first?.scheduledAt {
       guard market.height >= since + handover else { return [] }
-      return [awaitedInVain.isEmpty ? .adopt : .failAttempt(.absent(awaitedInVain))]
+      let missed = awaitedInVain
+      guard !missed.isEmpty else { return [.adopt] }
+      return [missed.allSatisfy(keys.contains) ? .retry(absent: missed) : .failAttempt(.absent(missed))]
     }
     guard let next = house.validatorsAfterNextChange else { return [] }
     return next.map(\.key) == keys ? [.scheduleNext, .adopt] : [.scheduleNext]

@@ -79,9 +79,7 @@ private struct SealedTraffic {
     return BlockInput(
       height: house.height + 1, timestamp: chaos.time,
       transactions: [TransactionInput(hash: .zero, transaction: nil, signatureValid: false)],
-      membership: chaos.pick([
-        [], [.schedule], [.adopt], [.schedule, .adopt], [.fail], [.failAttempt(.tooFewDealings)],
-      ]), conduct: conduct,
+      membership: chaos.pick([[], [.schedule], [.adopt], [.schedule, .adopt], [.fail]]), conduct: conduct,
       leader: chaos.pick(Market.validators), sealing: SealingInput(key: chaos.pick([key, nil])))
   }
 }

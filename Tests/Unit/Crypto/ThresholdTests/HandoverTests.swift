@@ -89,12 +89,13 @@ import Wire
 
   @Test func `CHANGE-2 REKEY-1: after a strike a change waits for new shares`() throws {
     var chain = try HandoverChain()
+    chain.restarts = true
     chain.silent = [2: 1, 3: 0]
     #expect(try chain.attempt(replaced) == ([.handoverFailed(absent: [])], 1 + 32))
-    #expect(chain.schedule.isKeyInDoubt)
+    #expect(chain.schedule.isKeyInDoubt && chain.schedule.areChangesPaused)
     chain.silent = [:]
     #expect(try chain.nextSteps(next: replaced).steps == [.handoverBegan])
-    #expect(chain.height > epoch && !chain.schedule.isKeyInDoubt)
+    #expect(chain.height == 2 * epoch, "the shares of the first epoch's resharing sign from here")
     #expect(try chain.nextSteps().steps == [.adopted])
   }
 
@@ -167,10 +168,16 @@ import Wire
     var chain = try HandoverChain()
     let key = try chain.heldKey()
     chain.silent = [0: 0]
-    for _ in 0..<2 { #expect(try chain.attempt(enlarged) == ([.handoverFailed(absent: chain.keys(0))], 32)) }
+    for _ in 0..<2 { #expect(try chain.attempt(enlarged) == ([.handoverDelayed(absent: chain.keys(0))], 32)) }
     #expect(try chain.attempt(enlarged).steps == [.adopted])
     #expect(chain.schedule.active?.publicShares.map { $0 != nil } == [false, true, true, true, true])
     #expect(try chain.heldKey() == key)
+  }
+
+  @Test func `CHANGE-5: a holder's absence does not excuse the newcomer's`() throws {
+    var chain = try HandoverChain()
+    chain.silent = [0: 0, 4: 0]
+    #expect(try chain.attempt(enlarged).steps == [.handoverFailed(absent: chain.keys(0, 4))])
   }
 
   @Test func `CHANGE-3: a holder that the epoch's resharing has left out is not awaited twice again`() throws {
@@ -184,7 +191,7 @@ import Wire
   @Test func `CHANGE-3: a holder that is back but slow is not left out after the short wait`() throws {
     var chain = try HandoverChain()
     chain.silent = [0: 0]
-    for _ in 0..<2 { #expect(try chain.attempt(enlarged).steps == [.handoverFailed(absent: chain.keys(0))]) }
+    for _ in 0..<2 { #expect(try chain.attempt(enlarged).steps == [.handoverDelayed(absent: chain.keys(0))]) }
     try chain.block(next: enlarged)
     try chain.run(through: chain.height + 8)
     chain.silent = [:]

@@ -61,7 +61,7 @@ import Testing
     chamber.block([.scheduleNext])
     #expect(scheduled(chamber) == [2])
     chamber.block([.adopt])
-    for _ in 0..<3 where chamber.record(1) != nil { chamber.failNext(absence) }
+    for _ in 0..<2 { chamber.failNext(absence) }
     #expect([1, 2].map(chamber.outcome) == [.dropped(absence), .inForce])
     #expect(chamber.keys == chamber.validators + [key(200)] && chamber.house.changes.isEmpty)
   }
@@ -77,18 +77,18 @@ import Testing
     #expect(chamber.outcome(of: 1) == .dropped(absence) && chamber.house.changes.isEmpty)
   }
 
-  /// Every successful resharing renews the patience with a holder, so it can be missed twice more.
-  @Test func `CHANGE-5: a holder does not sink a change by helping another in between`() {
+  @Test func `CHANGE-5: a holder's absence costs a change neither an attempt nor its turn`() {
     let chamber = Chamber()
-    let absence = ChangeFailure.absent([chamber.validators[3]])
+    let holder = chamber.validators[3]
     chamber.agree(.add(Chamber.new(200)), 1)
     chamber.agree(.add(Chamber.new(201)), 2)
-    chamber.failNext(absence)
-    chamber.block([.scheduleNext])
-    chamber.block([.adopt])
-    for _ in 0..<2 { chamber.failNext(absence) }
+    for _ in 0..<4 {
+      chamber.block([.scheduleNext])
+      chamber.block([.retry(absent: [holder])])
+    }
+    #expect(chamber.record(1)?.failures == 0 && chamber.outcome(of: 1) == .retrying(.absent([holder])))
     chamber.enact()
-    #expect(chamber.keys == chamber.validators + [key(201), key(200)])
+    #expect(chamber.keys == chamber.validators + [key(200), key(201)])
   }
 
   @Test func `CHANGE-5: a change waits for one that it needs, and is dropped with it`() {

@@ -94,16 +94,18 @@ import Testing
     #expect(ward.keys == ward.chamber.validators)
   }
 
-  @Test func `HEAL-1 H10: a standby is not blamed for another's absence`() {
+  @Test func `HEAL-1 H10: a standby is not blamed for another's absence, or for missing dealings`() {
     let ward = Ward()
     ward.standBy(200)
     fail(1, in: ward)
     ward.absent = [ward.keys[2]]
-    for _ in 0..<3 { ward.attempt(down: [1]) }
-    #expect(ward.standby(key(200))?.failures == 0)
+    for _ in 0..<2 { ward.attempt(down: [1]) }
+    #expect(ward.chamber.outcome(of: 1) == .retrying(.absent([ward.keys[2]])))
+    for _ in 0..<3 { ward.chamber.failNext(.tooFewDealings) }
+    #expect(ward.chamber.outcome(of: 1) == .dropped(.tooFewDealings) && ward.standby(key(200))?.failures == 0)
     ward.absent = []
     ward.epoch(down: [1])
-    ward.attempt()
+    ward.attempt(down: [1])
     #expect(ward.keys[1] == key(200))
   }
 
@@ -151,13 +153,12 @@ import Testing
     let data = OperatorData(operatorName: "A")
     ward.standBy(200, declaring: data)
     fail(3, in: ward)
-    ward.absent = [ward.keys[2]]
-    #expect(ward.act(ward.keys[0], .proposeChange(.data(ward.keys[0], data)), down: [3]) == nil)
-    for seat in [1, 2] { #expect(ward.act(ward.keys[seat], .approveChange(2), down: [3]) == nil) }
-    for _ in 0..<2 { ward.block(down: [3]) }
-    ward.absent = []
+    ward.chamber.failNext(.tooFewDealings)
+    ward.chamber.agree(.data(ward.keys[0], data), 2)
+    ward.block(down: [3])
+    #expect([1, 2].map(ward.chamber.outcome) == [.dropped(.noLongerFits), .inForce])
     for _ in 0..<2 { ward.epoch(down: [3]) }
-    #expect(ward.house.validators[0].data == data && ward.keys == ward.chamber.validators)
+    #expect(ward.keys == ward.chamber.validators && ward.standby(key(200))?.failures == 0)
   }
 
   @Test func `HEAL-2: operators above f are listed, and undeclared ones are unique`() {
