@@ -43,13 +43,16 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var offences: Int
     /// The key that votes in place of the identity key; absent if there is none.
     public var operatorKey: String?
+    /// The key that attests deposits and payments for it (ATTEST-1); absent if there is none.
+    public var attestationKey: String?
 
     public init(
       index: Int, name: String, publicKey: String, address: String, operatorName: String, network: String,
       country: String, version: String, protocolVersion: UInt32? = nil, state: String, connected: Bool, health: String,
       silentMilliseconds: Double? = nil, roundTripMilliseconds: Double? = nil, pathsMilliseconds: [Double?],
       leader: Bool, proposed: Int, votes: Int, share: Bool? = nil, shareState: String? = nil, record: Record,
-      bond: String, jailed: Bool, jailedThrough: UInt64? = nil, offences: Int, operatorKey: String? = nil
+      bond: String, jailed: Bool, jailedThrough: UInt64? = nil, offences: Int, operatorKey: String? = nil,
+      attestationKey: String? = nil
     ) {
       self.index = index
       self.name = name
@@ -77,6 +80,7 @@ public struct ValidatorsDocument: Codable, Sendable {
       self.jailedThrough = jailedThrough
       self.offences = offences
       self.operatorKey = operatorKey
+      self.attestationKey = attestationKey
     }
   }
 
@@ -131,6 +135,14 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var leavesSeat: Bool
     /// The key that votes in place of the identity key; absent if there is none.
     public var operatorKey: String?
+    /// The key that will attest deposits and payments for it (ATTEST-1); absent if there is none.
+    public var attestationKey: String?
+    /// As its operator says, and empty where it does not. They are absent in the answers of earlier releases.
+    public var operatorName: String?
+    public var network: String?
+    public var country: String?
+    /// A sentence that says why it cannot take another operator's seat (HEAL-2); absent if it can.
+    public var restriction: String?
 
     public init(
       name: String, publicKey: String, address: String, state: String, nominations: Int, restEpochs: UInt32,
@@ -151,7 +163,7 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// A change of the set that is not in force yet.
   public struct Change: Codable, Sendable {
     public var id: UInt64
-    /// add | remove | replaceKey | address | data | upgrade | parameter | settings | underlying | role | payment
+    /// add | remove | replace | replaceKey | operatorKey | address | data | upgrade | parameter | settings | underlying | role | payment
     public var kind: String
     public var summary: String
     /// Absent in the answers of earlier releases.
@@ -167,13 +179,23 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var proposedAt: UInt64
     @Nullable public var approvedAt: UInt64?
     @Nullable public var scheduledAt: UInt64?
-    /// Key generations for it that failed; after the third it is dropped.
+    /// Key generations for it that failed. It is dropped when they reach `attemptsAllowed`.
     public var failures: UInt32
+    /// What it waits for, as one of the words of `ChangeStage`. This and the following are absent in the answers of earlier
+    /// releases.
+    public var stage: String?
+    /// The names of those who hold it up. A newcomer has its proposed name.
+    public var awaited: [String]?
+    /// Absent for a change that is not one of the committee.
+    public var attemptsAllowed: UInt32?
+    /// proposal | evidence | health
+    public var cause: String?
 
     public init(
       id: UInt64, kind: String, summary: String, values: [ChangedValue]? = nil, proposer: String, approvals: [String],
       needed: Int, state: String,
-      waitsFor: String, proposedAt: UInt64, approvedAt: UInt64? = nil, scheduledAt: UInt64? = nil, failures: UInt32
+      waitsFor: String, proposedAt: UInt64, approvedAt: UInt64? = nil, scheduledAt: UInt64? = nil, failures: UInt32,
+      stage: String? = nil, awaited: [String]? = nil, attemptsAllowed: UInt32? = nil, cause: String? = nil
     ) {
       self.id = id
       self.kind = kind
@@ -188,6 +210,10 @@ public struct ValidatorsDocument: Codable, Sendable {
       self.approvedAt = approvedAt
       self.scheduledAt = scheduledAt
       self.failures = failures
+      self.stage = stage
+      self.awaited = awaited
+      self.attemptsAllowed = attemptsAllowed
+      self.cause = cause
     }
   }
 
@@ -200,7 +226,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var holders: Int
     /// Epoch for which new shares are being made; null while none are.
     @Nullable public var generating: UInt64?
-    /// New shares are there, and sign from the next epoch on.
+    /// New shares are there, and sign from the next epoch on, or from the hand-over to a new set.
     public var pending: Bool
     public var failuresInARow: UInt32
     /// Blocks of an epoch; 0 where there is no group key.
@@ -227,6 +253,10 @@ public struct ValidatorsDocument: Codable, Sendable {
   /// Number of this set: it counts changes of who decides.
   public var epoch: UInt64
   public var changes: [Change]
+  /// What became of the latest changes of the committee, oldest first (CHANGE-6). Absent before protocol version 5.
+  public var outcomes: [ChangeOutcomeDocument]?
+  /// The declared operators that have more seats than the set tolerates faults. Absent in the answers of earlier releases.
+  public var concentratedOperators: [OperatorSeatsDocument]?
   /// The version of the protocol that every node needs: the one in force, or that of a decided upgrade.
   public var neededProtocolVersion: UInt32
   public var view: UInt64
@@ -245,12 +275,15 @@ public struct ValidatorsDocument: Codable, Sendable {
   public init(
     validators: [Validator], standbys: [Standby], epoch: UInt64, changes: [Change], neededProtocolVersion: UInt32,
     view: UInt64, quorum: Int, fastQuorum: Int, faulty: Int, slow: Int, keys: Keys, window: Int, height: UInt64,
-    stateRoot: String, consistency: String
+    stateRoot: String, consistency: String, outcomes: [ChangeOutcomeDocument]? = nil,
+    concentratedOperators: [OperatorSeatsDocument]? = nil
   ) {
     self.validators = validators
     self.standbys = standbys
     self.epoch = epoch
     self.changes = changes
+    self.outcomes = outcomes
+    self.concentratedOperators = concentratedOperators
     self.neededProtocolVersion = neededProtocolVersion
     self.view = view
     self.quorum = quorum
