@@ -180,7 +180,7 @@ area("Node") {
   module("Reports", uses: ["Node"])
   // Doctor, backup, restore and prune
   module("Maintenance", uses: ["Client", "Node"], .unoptimised)
-  tests("Node")
+  tests("Node", uses: ["EngineFixtures"])
 }
 area("Services") {
   // What all services share: failover, the chain's time, health and the watchdog

@@ -1625,7 +1625,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent), in the topic instruments; settlement, in the topics settlements and instruments (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks is sent when an expiry has changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent), in the topic instruments; settlement, in the topics settlements and instruments (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); validatorChange, in the topic governance (ChangeOutcome); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks is sent when an expiry has changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
           content:
             text/event-stream:
               schema:
@@ -2170,7 +2170,7 @@ components:
       name: types
       in: query
       required: false
-      description: "Comma-separated event types; all but outageAddOn, marketChange, measure, sealClosed, sealOpened and sealAbandoned if omitted."
+      description: "Comma-separated event types; all but outageAddOn, marketChange, measure, validatorChange, sealClosed, sealOpened and sealAbandoned if omitted."
       schema:
         type: string
     Window:
@@ -4848,7 +4848,7 @@ components:
           $ref: "#/components/schemas/ChangeForecast"
         code:
           type: ["string", "null"]
-          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if a new validator's node is not yet following the chain; aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted."
+          description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted."
         message:
           type: ["string", "null"]
         height:
@@ -4965,6 +4965,16 @@ components:
           description: "Changes that are not yet in force, in the order of their proposal."
           items:
             $ref: "#/components/schemas/ValidatorChange"
+        outcomes:
+          type: array
+          description: "What became of the latest changes of the committee, oldest first: at most 16 approved ones and 16 others. Absent before protocol version 5."
+          items:
+            $ref: "#/components/schemas/ChangeOutcome"
+        concentratedOperators:
+          type: array
+          description: "The declared operators that have several seats, and more than faulty."
+          items:
+            $ref: "#/components/schemas/OperatorSeats"
         neededProtocolVersion:
           type: integer
           description: "The protocol version that every node needs: the one in force, or that of an approved upgrade."
@@ -5059,6 +5069,9 @@ components:
         operatorKey:
           type: string
           description: "The key that votes in place of the identity key; absent if there is none."
+        attestationKey:
+          type: string
+          description: "The key that attests deposits and payments for it; absent if there is none."
         jailedThrough:
           type: [integer, "null"]
           description: "The last block of the ban, which from version 3 also lasts at least 12 hours; null if it is not jailed, or is barred permanently."
@@ -5128,6 +5141,19 @@ components:
         operatorKey:
           type: string
           description: "The key that votes in place of the identity key; absent if there is none."
+        attestationKey:
+          type: string
+          description: "The key that will attest deposits and payments for it; absent if there is none."
+        operatorName:
+          type: string
+          description: "Declared by the operator, like the next two fields; empty if not declared."
+        network:
+          type: string
+        country:
+          type: string
+        restriction:
+          type: string
+          description: "A sentence that says why healing would give it no seat of another operator; absent if it would."
         leavesSeat:
           type: boolean
           description: "Whether the seat that it left is vacant."
@@ -5139,7 +5165,7 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure]
+          enum: [add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure]
         values:
           type: array
           items:
@@ -5170,6 +5196,69 @@ components:
         failures:
           type: integer
           description: "Number of failed key generations for this change. It is dropped after the third or, with seven or more validators, after 2f + 1."
+        stage:
+          type: string
+          description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."
+        awaited:
+          type: array
+          description: "The names of those who hold it up. A newcomer has its proposed name."
+          items:
+            type: string
+        attemptsAllowed:
+          type: integer
+          description: "The failures after which it is dropped at the latest. Only for a change of the committee."
+        cause:
+          type: string
+          enum: [proposal, evidence, health]
+    ChangeOutcome:
+      type: object
+      description: "The latest news of a change of the committee. A validator whose name is not known is called by the beginning of its key, as in validator 1a2b3c4d. An event knows only the name of a newcomer."
+      required: [id, kind, summary, cause, wasApproved, state, absent, height]
+      properties:
+        id:
+          type: integer
+        kind:
+          type: string
+          enum: [add, remove, replace, replaceKey, address, data]
+        summary:
+          type: string
+        cause:
+          type: string
+          enum: [proposal, evidence, health]
+        wasApproved:
+          type: boolean
+          description: "Whether a quorum or a rule had decided it."
+        state:
+          type: string
+          enum: [inForce, retrying, dropped]
+        reason:
+          type: string
+          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits or keyJailed. Others may be added. A change that is in force has none."
+        explanation:
+          type: string
+          description: "The reason and the remedy, in sentences."
+        absent:
+          type: array
+          description: "The names of those for whom the resharing waited in vain."
+          items:
+            type: string
+        height:
+          type: integer
+          description: "The block in which it reached this state."
+    OperatorSeats:
+      type: object
+      required: [operatorName, validators, canHaltChain]
+      properties:
+        operatorName:
+          type: string
+        validators:
+          type: array
+          description: "The names of its validators."
+          items:
+            type: string
+        canHaltChain:
+          type: boolean
+          description: "Whether the other validators are fewer than a quorum."
     GroupKeyState:
       type: object
       required: [epoch, groupKey, threshold, holders, generating, pending, failuresInARow, epochBlocks]
@@ -5188,7 +5277,7 @@ components:
           description: "The epoch for which new shares are being generated."
         pending:
           type: boolean
-          description: "New shares are ready and will sign from the next epoch."
+          description: "New shares are ready and will sign from the next epoch, or from the hand-over to a new set."
         failuresInARow:
           type: integer
         epochBlocks:
@@ -5842,7 +5931,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, measure, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, measure, validatorChange, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -5868,7 +5957,7 @@ components:
           description: "taker or maker"
         detail:
           type: string
-          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope, or the kind of a private book's event."
+          description: "Depends on the type: the combo of a leg, negotiated for an RFQ trade, the withdrawal number, the house account in a transfer (insurance, fees, pool), the waterfall layer, the new default fund contribution, the new bond, an offence and its penalty, the state of an envelope or a change, or the kind of a private book's event."
         outageAddOn:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/OutageAddOnEvent"
@@ -5878,6 +5967,9 @@ components:
         marketChange:
           description: "Only for that type, whose account is the house's external one."
           $ref: "#/components/schemas/MarketChange"
+        validatorChange:
+          description: "Only for that type, whose account is the house's external one."
+          $ref: "#/components/schemas/ChangeOutcome"
         seal:
           description: "Only for the events of sealed orders. Those of a whole batch have the account that holds the fees."
           $ref: "#/components/schemas/SealEvent"

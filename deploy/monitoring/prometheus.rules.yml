@@ -113,6 +113,14 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The newest certificate at {{ $labels.instance }} is {{ $value }} s old: proofs and withdrawals are delayed"
+      - alert: NovationConcentratedSeats
+        # The seats of a set that is being rearranged may be uneven for a few minutes.
+        expr: novation_concentrated_operators > 0 unless novation_syncing == 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} sees one operator with more seats than may be faulty"
+          description: "`novation status` names the operator. Replace one of its validators with another operator's."
       - alert: NovationOutdated
         expr: novation_outdated == 1
         labels: { severity: ticket }

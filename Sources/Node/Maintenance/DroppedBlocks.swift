@@ -6,6 +6,7 @@ import Clearing
 import Execution
 import Governance
 import Ledger
+import Node
 import Platform
 import Primitives
 import Wire
@@ -71,6 +72,9 @@ struct DroppedBlocks {
     case .marketChange(let event):
       return Entry(
         "marketChange", "\(event.id)", detail: "\(event.state): \(event.change.summary(underlyings: underlyings))")
+    case .validatorChange(let outcome):
+      let document = ChangeOutcomeDocument(outcome)
+      return Entry("validatorChange", "\(outcome.id)", detail: "\(document.state): \(document.summary)")
     case .measure(let event):
       let measure = MeasureDocument(event, height: 0, underlyings: underlyings)
       return Entry("measure", measure.underlying, detail: measure.summary)
@@ -123,6 +127,10 @@ struct DroppedBlocks {
     }
     state.compare(GovernanceTable.operatorKeys, with: later) { (owner: HealthKey, _, new: OperatorKeyRecord?) in
       if let new { found.append(Entry("operatorKeySet", owner.key.hex, detail: new.key.hex)) }
+    }
+    // ATTEST-3: the resumed chain would accept a key that the dropped blocks have revoked.
+    for owner: HealthKey in state.keys(of: GovernanceTable.attestationKeys, changedIn: later) {
+      found.append(Entry("attestationKeyChanged", owner.key.hex, detail: "name or revoke its attestation key again"))
     }
     state.compare(GovernanceTable.versions, with: later) { (_: SingletonKey, _, new: VersionRecord?) in
       if let new { found.append(Entry("protocolVersion", "\(new.version)")) }

@@ -29,6 +29,9 @@ public enum ChangeStage: String, CaseIterable, Sendable {
 }
 
 /// The latest news of one change of the committee (CHANGE-6).
+///
+/// A validator whose name is not known is called by the beginning of its key, as in "validator 1a2b3c4d". An event knows only the
+/// name of a newcomer, because it is made from its block alone.
 public struct ChangeOutcomeDocument: Codable, Sendable, Equatable {
   public var id: UInt64
   /// The kind and the summary are those of `ValidatorsDocument.Change`.

@@ -179,7 +179,7 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var proposedAt: UInt64
     @Nullable public var approvedAt: UInt64?
     @Nullable public var scheduledAt: UInt64?
-    /// Key generations for it that failed. It is dropped when they reach `attemptsAllowed`.
+    /// Key generations for it that failed. It is dropped at the latest when they reach `attemptsAllowed`.
     public var failures: UInt32
     /// What it waits for, as one of the words of `ChangeStage`. This and the following are absent in the answers of earlier
     /// releases.
@@ -255,7 +255,7 @@ public struct ValidatorsDocument: Codable, Sendable {
   public var changes: [Change]
   /// What became of the latest changes of the committee, oldest first (CHANGE-6). Absent before protocol version 5.
   public var outcomes: [ChangeOutcomeDocument]?
-  /// The declared operators that have more seats than the set tolerates faults. Absent in the answers of earlier releases.
+  /// The declared operators that have several seats, and more than `faulty`. Absent in the answers of earlier releases.
   public var concentratedOperators: [OperatorSeatsDocument]?
   /// The version of the protocol that every node needs: the one in force, or that of a decided upgrade.
   public var neededProtocolVersion: UInt32

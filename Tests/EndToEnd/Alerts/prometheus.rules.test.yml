@@ -371,6 +371,23 @@ tests:
     alert_rule_test:
       - { eval_time: 10m, alertname: NovationStaleCertificates, exp_alerts: [] }
 
+  - name: one operator keeps too many seats, while another node replays a set that is long gone
+    interval: 1m
+    input_series:
+      - { series: 'novation_concentrated_operators{job="novation",instance="a"}', values: '0 1x14 0' }
+      - { series: 'novation_concentrated_operators{job="novation",instance="b"}', values: '1x16' }
+      - { series: 'novation_syncing{job="novation",instance="b"}', values: '1x16' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: NovationConcentratedSeats, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: NovationConcentratedSeats
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a sees one operator with more seats than may be faulty"
+              description: "`novation status` names the operator. Replace one of its validators with another operator's."
+      - { eval_time: 16m, alertname: NovationConcentratedSeats, exp_alerts: [] }
+
   - name: an upgrade is decided
     interval: 1m
     input_series:

@@ -103,6 +103,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var faultLines = LogLimit()
   private var knownUpgrade: Upgrade?
   private var removals: RemovalLog = RemovalLog()
+  public private(set) var changeLog: ChangeLog = ChangeLog()
   private var cover: CoverGauge = CoverGauge()
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
@@ -553,20 +554,23 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     for event in block.executed.result.events {
       switch event.kind {
       case .marketChange(let change): tell(change)
+      case .validatorChange(let outcome):
+        withReplica { changeLog.note(outcome, at: block.header.timestamp, in: $0.clearing, to: log) }
       case .measure(let measure):
         log.notice("\(MeasureDocument(measure, height: block.header.height, underlyings: underlyings.all).summary)")
       default: break
       }
     }
-    withReplica { follow($0.clearing) }
+    withReplica { follow($0.clearing, at: block.header.height) }
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
   }
 
   /// One call for all who look at the house after a block, because each access through `replica` copies it.
-  private func follow(_ clearing: borrowing ClearingHouse) {
+  private func follow(_ clearing: borrowing ClearingHouse, at height: Height) {
     tellUpgrade(clearing.upgrade)
     removals.update(from: clearing, to: log)
+    changeLog.noteBeginning(in: clearing, at: height, to: log)
     cover.follow(clearing, at: finalizedAt)
   }
 

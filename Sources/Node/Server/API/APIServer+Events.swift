@@ -19,12 +19,12 @@ extension APIServer {
     "deposit", "withdrawal", "withdrawalPaid", "withdrawalRefused", "transfer", "trade", "settlement", "positionMoved",
     "gain",
     "waterfall", "fundShare", "claimPaid", "bond", "offence", "positionsTransferred", "outageAddOn", "marketChange",
-    "measure",
+    "measure", "validatorChange",
     "sealQueued", "sealResolved", "sealClosed", "sealOpened", "sealAbandoned", PrivateBookEventDocument.type,
   ])
   /// A request that names no types gets those that concern an account.
   private static let defaultEventTypes: Set<String> = eventTypes.subtracting([
-    "outageAddOn", "marketChange", "measure", "sealClosed", "sealOpened", "sealAbandoned",
+    "outageAddOn", "marketChange", "measure", "validatorChange", "sealClosed", "sealOpened", "sealAbandoned",
   ])
 
   func events(_ request: Request) async throws -> Response {

@@ -14,7 +14,7 @@ import Wire
 
 /// Why a proposal, an approval or a withdrawal would be refused now.
 public struct RefusalDocument: Codable, Sendable {
-  /// As in a receipt, "notActive" before an upgrade, "notConnected" or "notSynced" for a new validator's node, or
+  /// As in a receipt, "notActive" before an upgrade, "notConnected" or "notSynced" for the node of a new key, or
   /// one of SERVICE-3 on a shard; null where nothing stands in the way.
   @Nullable public var code: String?
   @Nullable public var message: String?
@@ -49,8 +49,8 @@ extension APIServer {
         }
       let refusal =
         Self.premature(bytes, under: replica.committee.protocolRules) ?? Self.unfit(change, replica)
-        ?? replica.clearing.refusal(of: action, by: signer).map { Self.explain($0, to: signer, replica) }
-        ?? Self.unready(action, replica, host)
+        ?? Self.rejection(of: action, by: signer, replica)
+        ?? Self.unready(change, of: action, replica, host)
       let document = RefusalDocument(
         code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
         consistency: point.consistency)
@@ -65,19 +65,12 @@ extension APIServer {
     return APIResponse.json(document)
   }
 
-  /// OPERATOR-1: says why a key has no vote.
-  private static func explain(_ code: RejectionCode, to signer: PublicKey, _ replica: Replica) -> (
-    code: String, message: String
-  ) {
-    guard code == .notAuthorized, replica.clearing.voters.place(of: signer) == nil else {
-      return (code.name, code.message)
-    }
-    let reason =
-      replica.clearing.operatorKey(of: signer).map {
-        "This validator has named an operator key, \($0.hex), which alone votes for it."
-      }
-      ?? "It is neither the identity key nor the operator key of a current validator, and a delegated key cannot vote."
-    return (code.name, "\(code.message) \(reason)")
+  /// Why the engine would refuse it.
+  private static func rejection(
+    of action: Action, by signer: PublicKey, _ replica: Replica
+  ) -> (code: String, message: String)? {
+    guard let code = replica.clearing.refusal(of: action, by: signer) else { return nil }
+    return (code.name, RefusalReason(to: signer, in: replica.clearing).message(for: code, of: action))
   }
 
   /// A receipt has only the code; this names the value and its range.
@@ -100,21 +93,24 @@ extension APIServer {
   /// Blocks that a node may lack and still take part in the next key generation.
   private static let lag: Height = 100
 
-  /// What the chain cannot know: whether the node of a new validator is there and follows. A validator's node sees it, for
+  /// What the chain cannot know: whether the node with a change's new key is there and follows. A validator's node sees it, for
   /// whoever is to join dials all of them.
   private static func unready(
-    _ action: Action, _ replica: Replica, _ host: ReplicaHost
+    _ change: ValidatorChange?, of action: Action, _ replica: Replica, _ host: ReplicaHost
   ) -> (code: String, message: String)? {
-    guard case .proposeChange(.add(let new)) = action, replica.index != nil else { return nil }
-    guard let peer = Ed25519.agreementKey(of: new.key).flatMap(host.observer) else {
+    guard let change, let key = change.newKey, replica.index != nil else { return nil }
+    // CHANGE-2: the last approval starts the resharing. Under earlier rules, only a proposed addition is checked.
+    let isAddition = change.newcomer.map { action == .proposeChange(.add($0)) } ?? false
+    guard isAddition || replica.clearing.rules.changesValidatorsPromptly else { return nil }
+    let name = change.newcomer?.name ?? change.subject.map(ValidatorNames(of: replica.clearing).label) ?? key.hex
+    let node = change.rotation == nil ? "The node of \(name)" : "The node with the new key of \(name)"
+    guard let peer = Ed25519.agreementKey(of: key).flatMap(host.observer) else {
       return (
         "notConnected",
-        "The node of \(new.name) is not connected to this node: start it with `novation start` and check that it can reach this node."
+        "\(node) is not connected to this node: start it with `novation start` and check that it can reach this node."
       )
     }
     guard let held = replica.progress(of: peer), held + lag < replica.finalHeight else { return nil }
-    return (
-      "notSynced", "The node of \(new.name) has blocks up to \(held) of \(replica.finalHeight): let it catch up first."
-    )
+    return ("notSynced", "\(node) has blocks up to \(held) of \(replica.finalHeight): let it catch up first.")
   }
 }

@@ -3,6 +3,7 @@
 import APIModel
 import Clearing
 import Consensus
+import Execution
 import Governance
 import Hummingbird
 import NIOCore
@@ -29,7 +30,7 @@ extension APIServer {
   func validators(_ request: Request) async throws -> Response {
     let measured = await host.roundTrips()
     return APIResponse.json(
-      try await read(try ReadOptions(request)) { [host, isPublic] replica, point in
+      try await read(try ReadOptions(request)) { [host, info, isPublic] replica, point in
         let now = Clock.monotonic
         let own = replica.index.map(Int.init)
         let members = replica.members
@@ -41,6 +42,7 @@ extension APIServer {
         let leader = replica.consensus.electedLeader ?? replica.committee.leader(of: replica.consensus.view)
         let keys = replica.keySchedule
         let shares: [ShareState]? = isPublic ? nil : replica.readiness(at: now).active?.states
+        let seats = SeatReport(of: replica.clearing)
         return ValidatorsDocument(
           validators: members.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
@@ -62,19 +64,26 @@ extension APIServer {
               share: share == .unknown ? wasDealt : share == .held, shareState: share.rawValue,
               record: .init(of: validator.key, in: replica.clearing),
               bond: money(standing.bond), jailed: standing.isJailed, jailedThrough: standing.jailedThrough,
-              offences: standing.offences, operatorKey: replica.clearing.operatorKey(of: validator.key)?.hex)
+              offences: standing.offences, operatorKey: replica.clearing.operatorKey(of: validator.key)?.hex,
+              attestationKey: replica.clearing.attestationKey(of: validator.key)?.hex)
           },
-          standbys: replica.clearing.standbys.map {
-            .init($0, operatorKey: replica.clearing.operatorKey(of: $0.validator.key))
-          },
-          epoch: replica.committee.epoch, changes: ChangeReport.all(of: replica),
+          standbys: replica.clearing.standbys.map { .init($0, in: replica.clearing, seats: seats) },
+          epoch: replica.committee.epoch, changes: ChangeReport(of: replica).documents,
           neededProtocolVersion: replica.clearing.upgrade?.version ?? replica.clearing.protocolVersion,
           view: replica.consensus.view,
           quorum: replica.committee.quorum,
           fastQuorum: replica.committee.fastQuorum, faulty: replica.committee.f, slow: replica.committee.p,
           keys: .init(keys), window: led.of, height: point.height, stateRoot: point.stateRoot,
-          consistency: point.consistency)
+          consistency: point.consistency, outcomes: Self.outcomes(in: replica.clearing, founders: info.genesis.members),
+          concentratedOperators: seats.concentratedOperators)
       })
+  }
+
+  /// CHANGE-6. Nil under rules that keep none.
+  private static func outcomes(in clearing: ClearingHouse, founders: [Validator]) -> [ChangeOutcomeDocument]? {
+    guard clearing.rules.changesValidatorsPromptly else { return nil }
+    let names = ValidatorNames(of: clearing, earlier: founders)
+    return clearing.changeOutcomes.map { ChangeOutcomeDocument($0, names: names) }
   }
 
   private static func health(isOwn: Bool, isConnected: Bool, silence: Int64?) -> Health {
@@ -104,7 +113,7 @@ extension StandbyRecord {
 }
 
 extension ValidatorsDocument.Standby {
-  init(_ record: StandbyRecord, operatorKey: PublicKey?) {
+  init(_ record: StandbyRecord, in clearing: ClearingHouse, seats: SeatReport) {
     let validator = record.validator
     self.init(
       name: validator.name, publicKey: validator.key.hex,
@@ -112,7 +121,12 @@ extension ValidatorsDocument.Standby {
       state: record.stateName, nominations: record.nominators.count, restEpochs: record.restEpochs,
       removals: record.removals,
       failures: record.failures, leavesSeat: record.leavesSeat)
-    self.operatorKey = operatorKey?.hex
+    operatorKey = clearing.operatorKey(of: validator.key)?.hex
+    attestationKey = clearing.attestationKey(of: validator.key)?.hex
+    operatorName = validator.data.operatorName
+    network = validator.data.network
+    country = validator.data.country
+    restriction = seats.restriction(of: validator)
   }
 }
 

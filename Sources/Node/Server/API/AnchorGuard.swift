@@ -54,10 +54,23 @@ struct AnchorGuard: Sendable {
 
   /// About changes that were approved through an earlier release, or whose bond has been released since. On the loop.
   func warnings(_ replica: Replica) -> [String] {
-    guard host.duties.anchor != nil else { return [] }
-    return replica.clearing.changes.filter { $0.record.approvedAt != nil }.compactMap { entry in
-      obstacle(to: entry.record.change, beside: [], in: replica).map {
-        "change \(entry.id) is approved, and can close this shard unless it is withdrawn. \($0.message)"
+    guard let anchor = host.duties.anchor else { return [] }
+    let changes = replica.clearing.changes.filter { $0.record.approvedAt != nil }.compactMap { id, record in
+      obstacle(to: record.change, beside: [], in: replica).map {
+        record.scheduledAt == nil
+          ? "change \(id) is approved, and can close this shard unless it is withdrawn. \($0.message)"
+          : "change \(id) is under way, and can close this shard. \($0.message)"
+      }
+    }
+    return changes + Self.unbondedStandbys(in: replica, anchor)
+  }
+
+  /// CHANGE-2: healing takes effect within seconds, so a warning about its change would come too late.
+  private static func unbondedStandbys(in replica: Replica, _ anchor: DutyDocument.Anchor) -> [String] {
+    guard replica.clearing.rules.changesValidatorsPromptly else { return [] }
+    return replica.clearing.standbys.filter { $0.readySince != nil }.compactMap { record in
+      missingBond(of: record.validator.key, anchor).map {
+        "standby \(record.validator.name) can close this shard if it takes a seat. \($0.message)"
       }
     }
   }
@@ -79,16 +92,17 @@ struct AnchorGuard: Sendable {
       // Postponing is how a quorum saves a shard whose upgrade is scheduled already.
       if let scheduled = replica.clearing.upgrade, scheduled.from < upgrade.from { return nil }
       return withAnchor { obstacle(toVersion: upgrade.version, $0, in: replica) }
+    // A replacement with a bond leaves no fewer bonds than there were, whether it succeeds or not.
     case .add(let validator), .replace(_, let validator):
       return withAnchor { Self.missingBond(of: validator.key, $0) }
     case .replaceKey(_, let key), .replaceKeyAndAddress(_, let key, _, _):
       return withAnchor { Self.missingBond(of: key, $0) }
     case .remove(let key):
-      let changes = others + replica.clearing.changes.filter { $0.record.approvedAt != nil }.map(\.record.change)
-      let staying = (replica.clearing.nextValidators ?? replica.members).map(\.key).filter {
-        !changes.contains(.remove($0))
+      return withAnchor { anchor in
+        guard anchor.bonded.contains(key.hex) else { return nil }
+        let staying = StayingValidators(after: others, in: replica.clearing) { anchor.bonded.contains($0.hex) }
+        return Self.missingQuorum(among: staying.keys, anchor)
       }
-      return withAnchor { $0.bonded.contains(key.hex) ? Self.missingQuorum(among: staying, $0) : nil }
     case .address, .data, .parameter, .market, .operatorKey, .attestationKey: return nil
     }
   }

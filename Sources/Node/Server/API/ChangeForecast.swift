@@ -5,6 +5,7 @@ import Books
 import Clearing
 import Execution
 import Governance
+import Node
 import Platform
 import Primitives
 import Replica
@@ -47,7 +48,7 @@ struct ChangeForecast: Sendable {
   private let books: [BookRecord]
 
   init(_ change: ValidatorChange, in replica: Replica, withImpact: Bool) {
-    let (kind, summary, values) = ChangeDescription(of: replica).describe(change)
+    let (kind, summary, values) = ChangeDescription(of: replica.clearing).describe(change)
     var notice: Int64?
     if case .market(.settings(let settings)) = change {
       notice = (replica.clearing.start(of: settings) - replica.clearing.timestamp) / Duration64.second

@@ -46,6 +46,7 @@ struct NodeFigures: Sendable {
   private let journalBytes: Int
   private let stuckHolds: Int
   private let shares: ShareReport
+  private let seats: SeatReport
   private let sealing: SealingReport
   private let fallback: FallbackReport
   private let tuning: TuningFigures
@@ -87,6 +88,7 @@ struct NodeFigures: Sendable {
     journalBytes = host.journalBytes
     stuckHolds = host.stuckHolds.count
     shares = ShareReport(replica, host)
+    seats = SeatReport(of: replica.clearing)
     sealing = SealingReport(replica, host)
     fallback = FallbackReport(replica, host)
     tuning = TuningFigures(replica)
@@ -97,6 +99,7 @@ struct NodeFigures: Sendable {
     renderConsensus(&text)
     fallback.render(into: &text)
     shares.render(into: &text)
+    seats.render(into: &text)
     sealing.render(into: &text)
     tuning.render(into: &text)
     privateBooks.render(into: &text)

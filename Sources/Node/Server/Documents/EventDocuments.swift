@@ -3,6 +3,7 @@
 public import APIModel
 import Clearing
 import Governance
+import Node
 import Primitives
 import SealQueue
 
@@ -15,7 +16,8 @@ public struct EventDocument: Codable, Sendable {
   public var sequence: UInt64
   /// deposit | withdrawal | withdrawalPaid | withdrawalRefused | transfer | trade | settlement | positionMoved |
   /// gain | waterfall | fundShare | claimPaid | bond | offence | positionsTransferred | outageAddOn | marketChange |
-  /// measure | sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind of `InterchainEvent`
+  /// measure | validatorChange | sealQueued | sealResolved | sealClosed | sealOpened | sealAbandoned | privateBook, or a kind
+  /// of `InterchainEvent`
   public var type: String
   public var account: String
   /// The other account: of a trade, a transfer, a position that moved, or the debtor of a waterfall.
@@ -42,6 +44,8 @@ public struct EventDocument: Codable, Sendable {
   public var marketChange: MarketChangeDocument?
   /// Of the start or end of a measure, with the same `account`.
   public var measure: MeasureDocument?
+  /// Of the outcome of a change of the validators, with the same `account`.
+  public var validatorChange: ChangeOutcomeDocument?
   /// Of an event of sealed orders. That of a whole batch has the account that holds the fees.
   public var seal: SealEventDocument?
   /// Of an event of a swap, link or shard. One that concerns no user has the escrow account.
@@ -194,6 +198,11 @@ struct EventDocuments {
     case .measure(let event):
       let document = MeasureDocument(event, height: height, underlyings: underlyings)
       append(sequence, "measure", SystemAccount.external.id) { ($0.detail, $0.measure) = (document.state, document) }
+    case .validatorChange(let outcome):
+      let document = ChangeOutcomeDocument(outcome)
+      append(sequence, "validatorChange", SystemAccount.external.id) {
+        ($0.detail, $0.validatorChange) = (document.state, document)
+      }
     case .sealQueued(_, let account, let fee): addSeal(event, account, amount: 0 &- fee)
     case .sealResolved(_, let account, let state, let fee, let refund):
       // Only a refused envelope has not paid when it was queued.

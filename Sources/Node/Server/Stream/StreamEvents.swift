@@ -257,6 +257,8 @@ struct StreamEvents: Sendable {
           height: height), to: &list)
     case .marketChange(let event) where wanted.has("governance") || wanted.has("margin") && event.change.concernsMargin:
       add("marketChange", id, MarketChangeDocument(event, height: height, underlyings: underlyings), to: &list)
+    case .validatorChange(let outcome) where wanted.has("governance"):
+      add("validatorChange", id, ChangeOutcomeDocument(outcome), to: &list)
     case .listed(let instrument): add(instrument, became: "listed", id, to: &list)
     case .stateChanged(let instrument, let state): add(instrument, became: "\(state)", id, to: &list)
     case .auctionCalled(let instrument, _, _): add(instrument, became: "auction", id, to: &list)

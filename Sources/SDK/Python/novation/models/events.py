@@ -224,6 +224,21 @@ class PrivateBookEvent(Model):
     reason: str | None
 
 
+class ValidatorChangeEvent(Model):
+    """A change of the validators is `inForce`, `retrying` or `dropped`. The last two states have a `reason`."""
+
+    id: int
+    kind: str
+    summary: str
+    cause: str
+    was_approved: bool
+    state: str
+    reason: str | None
+    explanation: str | None
+    absent: list[str]
+    height: int
+
+
 _NAMES: dict[type[Model], str] = {
     InstrumentEvent: "instrument",
     InstrumentSnapshot: "instrumentSnapshot",
@@ -239,6 +254,7 @@ _NAMES: dict[type[Model], str] = {
     OrdersEvent: "orders orderSnapshot",
     Certificate: "certificate",
     MarketChange: "marketChange",
+    ValidatorChangeEvent: "validatorChange",
     BlockEvent: "block",
     ComboTradeEvent: "comboTrade",
     NegotiatedTradeEvent: "negotiatedTrade",

@@ -2,12 +2,16 @@
 
 import Clearing
 import Execution
+import Governance
 import Ledger
 import Maintenance
 import Primitives
 import Sodium
 import Storage
 import Testing
+import Wire
+
+@testable import EngineFixtures
 
 @Suite struct DroppedBlocksTests {
   private func report(_ name: String) throws -> ResumptionReport {
@@ -39,5 +43,31 @@ import Testing
   ])
   func `RESUME-8 Decisions of governance are listed`(network: String, kinds: [String]) throws {
     #expect(try Set(report(network).dropped.map(\.kind)).isSuperset(of: kinds))
+  }
+
+  @Test func `RESUME-8 A revoked attestation key and the outcome of a change are listed`() throws {
+    let chamber = Chamber()
+    func records() -> [RecordChange] {
+      var dump = Dump()
+      chamber.market.house.visitTables(&dump)
+      return dump.pairs
+    }
+    #expect(chamber.propose(.attestationKey(key(7)), by: 1) == nil)
+    let earlier = records()
+    #expect(chamber.propose(.attestationKey(nil), by: 1) == nil)
+    try chamber.decide(.address(chamber.keys[2], host: "10.0.2.1", port: 7001))
+    chamber.block([.scheduleNext, .adopt])
+
+    let (ledger, height) = (InMemoryStore(), chamber.market.height)
+    let block = StoredBlock(
+      height: height, hash: .zero, timestamp: 0, stateRoot: .zero, proposal: [], batches: [], certificates: [],
+      transactions: [], receipts: [])
+    let events = BlockEvents(timestamp: 0, previous: .zero, events: chamber.market.result.events)
+    try ledger.commit(
+      LedgerCommit(blocks: [block], changes: records(), events: [StoredEvents(height: height, bytes: events.wireBytes)])
+    )
+    let entries = Dictionary(grouping: ResumptionReport(earlier, later: ledger, underlyings: []).dropped, by: \.kind)
+    #expect(entries["attestationKeyChanged"]?.map(\.subject) == [chamber.keys[1].hex])
+    #expect(entries["validatorChange"]?.map { $0.detail?.hasPrefix("inForce: move validator ") } == [true])
   }
 }

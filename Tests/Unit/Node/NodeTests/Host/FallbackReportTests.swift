@@ -6,30 +6,9 @@ import Node
 import Platform
 import Server
 import ServiceKit
-import Synchronization
 import Testing
 
 @Suite struct FallbackReportTests {
-  private final class Lines: Sendable {
-    let all = Mutex<[String]>([])
-  }
-
-  private struct Recorder: LogHandler {
-    let lines: Lines
-    var metadata: Logger.Metadata = [:]
-    var logLevel: Logger.Level = .trace
-
-    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-      get { metadata[key] }
-      set { metadata[key] = newValue }
-    }
-
-    func log(event: LogEvent) {
-      let fields = (event.metadata ?? [:]).map { " \($0)=\($1)" }.sorted().joined()
-      lines.all.withLock { $0.append("\(event.level) \(event.message)\(fields)") }
-    }
-  }
-
   private static let available = "notice the asynchronous fallback is available"
   private static let started = "warning \(FallbackReport.activeWarning)"
 
@@ -48,11 +27,10 @@ import Testing
   }
 
   private func logged(_ reports: FallbackReport...) -> [String] {
-    let lines = Lines()
-    let logger = Logger(label: "test") { _ in Recorder(lines: lines) }
+    let recorded = RecordedLog()
     var log = FallbackLog()
-    for report in reports { log.note(report, in: logger) }
-    return lines.all.withLock { $0 }
+    for report in reports { log.note(report, in: recorded.logger) }
+    return recorded.lines
   }
 
   /// The values, by the part of their names after `novation_fallback_`.

@@ -12,10 +12,10 @@ struct RemovalLog {
   mutating func update(from clearing: borrowing ClearingHouse, to log: Logger) {
     var pending: Set<PublicKey> = []
     for (_, record) in clearing.changes where record.approvedAt != nil {
-      guard case .remove(let key) = record.change else { continue }
+      guard let key = record.change.leaver else { continue }
       pending.insert(key)
       guard decided[key] == nil, let validator = clearing.validators.first(where: { $0.key == key }) else { continue }
-      let reason = Self.reason(record.cause, clearing.health(of: key)?.faults ?? [])
+      let reason = Self.reason(for: record, clearing.health(of: key)?.faults ?? [])
       decided[key] = ["validator": "\(validator.name)", "reason": "\(reason)"]
       log.notice("a validator is to be removed", metadata: decided[key])
     }
@@ -27,9 +27,9 @@ struct RemovalLog {
     }
   }
 
-  private static func reason(_ cause: ChangeCause, _ faults: HealthFaults) -> String {
-    switch cause {
-    case .proposal: return "a quorum approved its removal"
+  private static func reason(for record: ChangeRecord, _ faults: HealthFaults) -> String {
+    switch record.cause {
+    case .proposal: return "a quorum approved its \(record.change.newcomer == nil ? "removal" : "replacement")"
     case .evidence: return "it is banned for conflicting signatures or outlying prices"
     case .health:
       let texts: [(fault: HealthFaults, text: String)] = [
