@@ -45,8 +45,8 @@ public struct ChangeLog {
   public mutating func note(
     _ outcome: ChangeOutcome, at time: Timestamp, in clearing: borrowing ClearingHouse, to log: Logger
   ) {
-    let remembered = attempt?.id == outcome.id ? attempt?.names : nil
-    let document = ChangeOutcomeDocument(outcome, names: remembered ?? ValidatorNames(of: clearing))
+    let names = if let attempt, attempt.id == outcome.id { attempt.names } else { ValidatorNames(of: clearing) }
+    let document = ChangeOutcomeDocument(outcome, names: names)
     var metadata: Logger.Metadata = ["change": "\(outcome.id)", "summary": "\(document.summary)"]
     metadata["reason"] = document.explanation.map { "\($0)" }
     switch outcome.state {
