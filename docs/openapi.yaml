@@ -5195,7 +5195,7 @@ components:
           type: [integer, "null"]
         failures:
           type: integer
-          description: "Number of failed key generations for this change. It is dropped after the third or, with seven or more validators, after 2f + 1."
+          description: "Number of failed key generations for this change. It is dropped after the third or, with seven or more validators, after 2f + 1. From protocol version 5, one that only waited for present validators does not count."
         stage:
           type: string
           description: "What it waits for. Before its resharing: approval, queue (another change), groupKey, block, prices, or epoch before protocol version 5. During it: keys, dealings, acknowledgements and proofs. After it: committeeKeys and sealedBatch, or epoch before version 5. Others may be added."

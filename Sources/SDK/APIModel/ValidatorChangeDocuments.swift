@@ -6,7 +6,7 @@ public enum ChangeStage: String, CaseIterable, Sendable {
   case approval
   /// It is approved, and another change goes first.
   case queue
-  /// It is approved, and waits for a group key that can be reshared.
+  /// It is approved, and waits for the first group key, or for new shares after a doubt about the key.
   case groupKey
   /// It waits for the end of an epoch, as every change of the committee does before protocol version 5.
   case epoch

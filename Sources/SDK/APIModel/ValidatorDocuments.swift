@@ -179,7 +179,8 @@ public struct ValidatorsDocument: Codable, Sendable {
     public var proposedAt: UInt64
     @Nullable public var approvedAt: UInt64?
     @Nullable public var scheduledAt: UInt64?
-    /// Key generations for it that failed. It is dropped at the latest when they reach `attemptsAllowed`.
+    /// Key generations for it that failed and count against it (CHANGE-5). It is dropped at the latest when they reach
+    /// `attemptsAllowed`.
     public var failures: UInt32
     /// What it waits for, as one of the words of `ChangeStage`. This and the following are absent in the answers of earlier
     /// releases.

@@ -55,7 +55,7 @@ public struct ChangeLog {
       forgetDrops(like: outcome.change)
     case .retrying: log.warning("a change of the validators failed, and is tried again", metadata: metadata)
     case .dropped(let failure):
-      let isSurprise = outcome.wasApproved && !failure.isIntended
+      let isSurprise = outcome.wasApproved && !failure.isIntended(for: outcome.cause)
       log.log(level: isSurprise ? .warning : .notice, "a change of the validators was dropped", metadata: metadata)
       if isSurprise { remember(outcome.change, droppedAs: document, at: time) }
     }
@@ -80,11 +80,12 @@ public struct ChangeLog {
 }
 
 extension ChangeFailure {
-  /// Whether a validator or a quorum has asked for the drop.
-  fileprivate var isIntended: Bool {
+  /// Whether a validator or a quorum has asked for the drop, or healing only chooses again (HEAL-2).
+  fileprivate func isIntended(for cause: ChangeCause) -> Bool {
     switch self {
     case .withdrawn, .superseded: true
-    case .absent, .tooFewDealings, .resharingFailed, .proposerLeft, .noLongerFits, .keyJailed: false
+    case .noLongerFits: cause == .health
+    case .absent, .tooFewDealings, .resharingFailed, .proposerLeft, .keyJailed: false
     }
   }
 }

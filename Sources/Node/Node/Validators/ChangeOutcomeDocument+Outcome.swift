@@ -64,6 +64,8 @@ private struct FailureWording {
     case .superseded(let other): "Change \(other) takes out the validator that it was about."
     case .proposerLeft:
       "Its proposer's key lost its vote before a quorum had approved it. A current validator can propose it again."
+    case .noLongerFits where outcome.cause == .health:
+      "The set has changed since healing chose it. Healing chooses again at the end of the epoch."
     case .noLongerFits:
       "It no longer fits the set, which has changed or lacks a change that this one needed. Propose it again if it is still wanted."
     case .keyJailed: "The key that it would bring in is barred for an offence. Use another key."

@@ -104,12 +104,15 @@ public struct ChangeReport {
     return standing
   }
 
-  /// REKEY-1
+  /// REKEY-1, CHANGE-2
   private var missingGroupKey: Standing? {
     guard keys.active != nil else { return Standing(.groupKey, "the first group key") }
     // Where the rules cannot replace a group key, no doubt holds a change back.
-    guard keys.replacement.isUnderWay || keys.isKeyInDoubt && rules.replacesLostGroupKey else { return nil }
-    return Standing(.groupKey, "a successful resharing, or a new group key")
+    if keys.replacement.isUnderWay || keys.isKeyInDoubt && rules.replacesLostGroupKey {
+      return Standing(.groupKey, "a successful resharing, or a new group key")
+    }
+    guard rules.changesValidatorsPromptly, keys.areChangesPaused else { return nil }
+    return Standing(.groupKey, "\(endOfEpoch), when the shares that ended the doubt about the group key take effect")
   }
 
   /// V6

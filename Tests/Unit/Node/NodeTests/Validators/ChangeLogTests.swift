@@ -81,6 +81,16 @@ import Testing
     }
   }
 
+  @Test func `HEAL-2 Healing that chooses again is no warning`() {
+    let (chamber, recorded) = (Chamber(), RecordedLog())
+    let change = ValidatorChange.replace(chamber.keys[3], by: Chamber.new(7))
+    let outcome = ChangeOutcome(1, change, cause: .health, wasApproved: true, state: .dropped(.noLongerFits), at: 5)
+    var log = ChangeLog()
+    log.note(outcome, at: 0, in: chamber.house, to: recorded.logger)
+    #expect(recorded.lines.map { $0.hasPrefix("notice") && $0.contains("Healing chooses again") } == [true])
+    #expect(log.warnings(at: 0).isEmpty)
+  }
+
   @Test func `CHANGE-6 A withdrawal is no warning`() throws {
     let node = Follower()
     let id = try node.chamber.decide(.add(Chamber.new(7)))

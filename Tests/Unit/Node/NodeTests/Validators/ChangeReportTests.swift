@@ -114,6 +114,13 @@ import Threshold
     let doubted = schedule(of: added) { $0.failuresInARow = 8 }
     #expect(doubted.isKeyInDoubt)
     #expect(report(added, doubted).map(\.stage) == ["groupKey"] && report(moved, doubted).map(\.stage) == ["block"])
+
+    // A resharing then succeeds, but its shares sign only from the next epoch.
+    var renewed = doubted
+    renewed.endBlock(10, terms: KeyScheduleTerms(handover: HandoverTerms()))
+    renewed.restore(schedule(of: added) { $0.pending = $0.active }.record, handover: renewed.handoverRecord)
+    let change = try #require(report(added, renewed).first)
+    #expect(change.stage == "groupKey" && change.waitsFor.hasPrefix("the end of this epoch"))
   }
 
   @Test func `V6 Before version 5 a change names the epoch's end, and says that it takes effect an epoch later`() throws
