@@ -17,12 +17,19 @@ extension Replica {
 
   /// H4: every node of a committee that can change asks every other one, once a second.
   mutating func askRoundTrips(at now: Instant, into effects: inout [Effect]) {
-    let isNeeded: Bool = settings.measuresLinks || (system.keys.settings.isOn && settings.reportsLate)
-    guard isNeeded, let echo = peers.nextEcho(at: now) else { return }
-    effects.append(.broadcast(bound(.echo(echo))))
-    guard settings.measuresLinks, let report = peers.links.report(at: now).map(PeerMessage.links) else { return }
-    if report.minimumVersion <= settings.newestVersion { effects.append(.broadcast(bound(report))) }
+    guard sendsEchoes, var echo = peers.nextEcho(at: now) else { return }
+    let report: PeerMessage? = settings.measuresLinks ? peers.links.report(at: now).map(PeerMessage.links) : nil
+    if let report, report.minimumVersion <= settings.newestVersion {
+      effects.append(.broadcast(bound(.echo(echo))))
+      effects.append(.broadcast(bound(report)))
+    } else {
+      // SHARE-8: without a report, the echo says who has stopped answering.
+      echo.measured = zip(echo.measured, peers.links.answering(at: now)).map { $1 ? $0 : 0 }
+      effects.append(.broadcast(bound(.echo(echo))))
+    }
   }
+
+  var sendsEchoes: Bool { settings.measuresLinks || (system.keys.settings.isOn && settings.reportsLate) }
 
   /// RTT-3: the round trip between any two validators in each of the last sixteen seconds, oldest first. `Instant.max` is an
   /// unanswered echo, and nil a link of which neither endpoint has reported. Empty on an observer.

@@ -6,7 +6,7 @@ public import Primitives
 import Threshold
 
 extension Replica {
-  /// Who votes and who holds a share, as far as this node knows at `now` on its monotonic clock.
+  /// Who votes, who holds a share and who reaches whom, as far as this node knows at `now` on its monotonic clock.
   public func readiness(at now: Instant) -> CommitteeReadiness {
     let schedule: KeySchedule = system.finalKeys
     let own: Int? = index.map { Int($0) }
@@ -31,7 +31,7 @@ extension Replica {
       voting: committee.keys.indices.map { $0 == own ? isVoting : roster.isVoting($0, at: now) },
       active: repair.active.map { holders(of: $0) }, next: repair.next.map { holders(of: $0) },
       awaitsFirstKey: schedule.settings.isOn && schedule.active == nil,
-      isChanging: isCommitteeOver || schedule.successors != nil)
+      isChanging: isCommitteeOver || schedule.successors != nil, reach: sendsEchoes ? peers.reach : nil, now: now)
   }
 
   /// A validator that has just started is not behind yet, because nobody has told it how far the chain is.

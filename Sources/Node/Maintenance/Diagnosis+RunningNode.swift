@@ -5,6 +5,11 @@ import Node
 import Platform
 
 extension Diagnosis {
+  /// The warnings of a status that are findings, by how they begin.
+  private static let checksOfWarnings: [(check: String, prefix: String)] = [
+    ("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix), ("links", ShareReport.cutLinksPrefix),
+  ]
+
   /// Adds what only a running node knows.
   public mutating func askRunningNode(configurationPath: String) async {
     guard let configuration = try? NodeConfiguration.load(from: configurationPath),
@@ -16,8 +21,7 @@ extension Diagnosis {
       findings[place] = finding
     }
     for warning in status["warnings"]?.array?.compactMap(\.string) ?? [] {
-      for (check, prefix) in [("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix)]
-      where warning.hasPrefix(prefix) {
+      for (check, prefix) in Self.checksOfWarnings where warning.hasPrefix(prefix) {
         findings.append(Finding(check: check, state: .warning, detail: warning))
       }
     }

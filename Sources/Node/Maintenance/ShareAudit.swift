@@ -67,6 +67,6 @@ enum ShareAudit {
     guard shares["noSpare"]?.bool == true else { return Finding(check: "holders", state: .fine, detail: detail) }
     return Finding(
       check: "holders", state: .warning, detail: "no spare share holder: " + detail,
-      advice: "Stop no validator, and start those that are down. " + seeStatus)
+      advice: "Stop no validator, start those that are down, and repair any cut links. " + seeStatus)
   }
 }

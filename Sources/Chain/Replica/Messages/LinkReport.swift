@@ -1,4 +1,5 @@
-// The round trips that a validator sends with each echo (RTT-2 of docs/spec/operations/reliability.md). They inform predictions only.
+// The round trips that a validator sends with each echo (RTT-2 of docs/spec/operations/reliability.md). They inform predictions, and the
+// verdict on stopping a validator (SHARE-8).
 
 public import Wire
 

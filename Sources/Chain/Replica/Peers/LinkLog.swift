@@ -66,10 +66,18 @@ struct LinkLog: Sendable {
 
   /// RTT-2. Nil if there is nothing to report, or the committee is too large.
   func report(at now: Instant) -> LinkReport? {
-    let samples: [LinkReport.Sample] = judged(at: now).map {
-      LinkReport.Sample(age: UInt32(clamping: (now - $0.sent) / Duration64.millisecond), roundTrips: $0.roundTrips)
-    }
-    return samples.isEmpty || reported.count > LinkReport.validatorsMax ? nil : LinkReport(samples: samples)
+    let report: LinkReport = ownReport(at: now)
+    return report.samples.isEmpty || reported.count > LinkReport.validatorsMax ? nil : report
+  }
+
+  /// SHARE-8: whether each validator answers this node's echoes, in a committee of any size.
+  func answering(at now: Instant) -> [Bool] { ownReport(at: now).answering(validators: reported.count) }
+
+  private func ownReport(at now: Instant) -> LinkReport {
+    LinkReport(
+      samples: judged(at: now).map {
+        LinkReport.Sample(age: UInt32(clamping: (now - $0.sent) / Duration64.millisecond), roundTrips: $0.roundTrips)
+      })
   }
 
   /// Replaces the peer's previous report. Samples that do not fit the committee are ignored.

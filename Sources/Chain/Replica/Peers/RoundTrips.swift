@@ -14,7 +14,8 @@ public struct Echo: Sendable, Hashable, WireCodable {
   /// The sender's monotonic clock; the answer is the same number.
   public var sent: Instant
   /// The least round trip to each member of the committee, in microseconds; 0 for the sender itself and where it has none.
-  /// For forecasts alone: nobody judges by another's word.
+  /// A sender without link reports also gives 0 for a member that has stopped answering (SHARE-8). Nobody's health is judged
+  /// by another's word.
   public var measured: [UInt32]
 
   public init(sent: Instant, measured: [UInt32]) {

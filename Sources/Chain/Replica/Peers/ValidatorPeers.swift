@@ -23,6 +23,7 @@ struct ValidatorPeers {
   private(set) var connected: [Bool]
   private(set) var roundTrips: RoundTrips
   private(set) var links: LinkLog
+  private(set) var reach: PeerReach
   private let epoch: Epoch
   private let answerBytesPerSecond: Int64
   /// RECONF-3: the committee in which each validator was last heard; nil before it has spoken to this one.
@@ -42,6 +43,7 @@ struct ValidatorPeers {
     connected = Array(repeating: false, count: members.count)
     roundTrips = RoundTrips(validators: members.count)
     links = LinkLog(validators: members.count)
+    reach = PeerReach(validators: members.count)
     heardIn = Array(repeating: epoch == 0 ? 0 : nil, count: members.count)
     credit = Credit(validators: members.count)
     relayCredit = credit
@@ -91,6 +93,7 @@ struct ValidatorPeers {
   mutating func endSession(with peer: ValidatorIndex) -> Bool {
     guard isMember(peer) else { return false }
     connected[Int(peer)] = false
+    reach.forget(Int(peer))
     return true
   }
 
@@ -133,7 +136,9 @@ struct ValidatorPeers {
 
   /// Whether the peer's echo may be answered.
   mutating func hear(_ echo: Echo, from peer: ValidatorIndex, at now: Instant) -> Bool {
-    roundTrips.hear(echo, from: peer, at: now)
+    guard roundTrips.hear(echo, from: peer, at: now) else { return false }
+    reach.take(echo, from: Int(peer), at: now)
+    return true
   }
 
   mutating func noteEchoed(_ sent: Instant, by peer: ValidatorIndex, at now: Instant) {
@@ -143,6 +148,7 @@ struct ValidatorPeers {
 
   mutating func take(_ report: LinkReport, from peer: ValidatorIndex, at now: Instant) {
     links.take(report, from: peer, at: now)
+    reach.take(report, from: Int(peer), at: now)
   }
 
   // MARK: Requests (OBS-10)

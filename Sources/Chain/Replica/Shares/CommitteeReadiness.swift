@@ -1,4 +1,6 @@
-// A snapshot of who votes and who holds a share, as one node sees it, and what follows from it (SHARE-6, SHARE-7).
+// A snapshot of who votes, who holds a share and who reaches whom, and what follows from it (SHARE-6 to SHARE-8).
+
+import Primitives
 
 public enum ShareState: String, Sendable {
   case held, missing
@@ -14,6 +16,7 @@ public struct CommitteeReadiness: Sendable {
     public let states: [ShareState]
 
     public var count: Int { states.count { $0 == .held } }
+    var holding: [Int] { states.indices.filter { states[$0] == .held } }
   }
 
   /// SHARE-7: why this validator must not stop now. `lacking` lists the other validators that do not count.
@@ -25,6 +28,10 @@ public struct CommitteeReadiness: Sendable {
     /// Shares made for another committee cannot be repaired before it takes over.
     case committeeChanging
     case tooFewHolders(needed: Int, lacking: [Int], ofNextEpoch: Bool)
+    /// The others would suffice, but these have not said lately whom they reach.
+    case linksUnknown(lacking: [Int])
+    /// The others would suffice if these links worked.
+    case brokenLinks([ValidatorLink])
   }
 
   /// This node's index; nil for an observer.
@@ -40,6 +47,9 @@ public struct CommitteeReadiness: Sendable {
   public let next: Holders?
   let awaitsFirstKey: Bool
   let isChanging: Bool
+  /// Nil where validators send no echoes, as in simulations without a group key. All links then count as working.
+  let reach: PeerReach?
+  let now: Instant
 
   /// This validator's share of the active sharing; nil where it needs none.
   public var ownShare: ShareState? { own.flatMap { active?.states[$0] } }
@@ -48,6 +58,23 @@ public struct CommitteeReadiness: Sendable {
   public var spareHolders: Int? {
     guard own != nil, isInSync, let active else { return nil }
     return active.count - active.threshold
+  }
+
+  /// SHARE-8: the links between other validators of which both ends have said for seconds that they do not work.
+  public var cutLinks: [ValidatorLink] {
+    guard isInSync else { return [] }
+    return links(among: voting.indices.filter { $0 != own }) { $0 == .cut && $1 == .cut }
+  }
+
+  /// How many validators have to be left out so that no link between the rest is cut.
+  public var validatorsCutOff: Int {
+    voting.count - LinkGraph(validators: voting.count, broken: cutLinks).largestGroup(among: Array(voting.indices))
+  }
+
+  /// As `spareHolders`, but of the most holders between whom no link is cut.
+  public var connectedSpareHolders: Int? {
+    guard spareHolders != nil, let active else { return nil }
+    return LinkGraph(validators: voting.count, broken: cutLinks).largestGroup(among: active.holding) - active.threshold
   }
 
   /// SHARE-7: nil if the others keep the voting quorum and the signing threshold without this node.
@@ -67,6 +94,35 @@ public struct CommitteeReadiness: Sendable {
         return .tooFewHolders(needed: holders.threshold, lacking: lacking, ofNextEpoch: isNext)
       }
     }
-    return nil
+    return obstacleInLinks(among: others.filter { voting[$0] })
+  }
+
+  /// SHARE-7: the voters must contain a quorum, with enough holders, whose links all work according to both their ends.
+  private func obstacleInLinks(among voters: [Int]) -> Obstacle? {
+    guard let reach else { return nil }
+    let broken: [ValidatorLink] = links(among: voters) { $0 != .working || $1 != .working }
+    let graph: LinkGraph = LinkGraph(validators: voting.count, broken: broken)
+    let signers: [LinkGraph.Requirement] = [active, next].compactMap { $0 }.map {
+      LinkGraph.Requirement(validators: $0.holding, count: $0.threshold)
+    }
+    let untold: [Int] = voters.filter { reach.states(of: $0, at: now) == nil }
+    if graph.largestGroup(among: voters.filter { !untold.contains($0) }, meeting: signers) >= quorum { return nil }
+    return broken.isEmpty ? .linksUnknown(lacking: untold) : .brokenLinks(broken)
+  }
+
+  /// The links, in ascending order, for which both ends have said lately what `isWanted` looks for.
+  private func links(among validators: [Int], where isWanted: (PeerReach.State, PeerReach.State) -> Bool)
+    -> [ValidatorLink]
+  {
+    let told: [(index: Int, states: [PeerReach.State])] = validators.compactMap { index in
+      reach?.states(of: index, at: now).map { (index, $0) }
+    }
+    var found: [ValidatorLink] = []
+    for (place, one) in told.enumerated() {
+      for other in told[(place + 1)...] where isWanted(one.states[other.index], other.states[one.index]) {
+        found.append(ValidatorLink(one.index, other.index))
+      }
+    }
+    return found
   }
 }

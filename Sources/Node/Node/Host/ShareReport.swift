@@ -1,4 +1,4 @@
-// What operators are told about shares of the group key and about stopping this node (SHARE-6, SHARE-7).
+// What operators are told about shares of the group key and about stopping this node (SHARE-6 to SHARE-8).
 
 public import APIModel
 import Clearing
@@ -15,17 +15,26 @@ public struct ShareReport: Sendable {
   public static let staleAfter: Int64 = 10 * Duration64.second
   public static let missingShare: String =
     "this validator has no usable share of the group key: it votes but cannot sign certificates, and is asking the others to repair the share"
+  /// How the warning about cut links begins.
+  public static let cutLinksPrefix: String = "some validators cannot reach each other"
+  /// A message names at most this many links.
+  private static let linksNamedMax: Int = 8
 
   public let readiness: CommitteeReadiness
   public let sharesRepaired: UInt64
   public let repairsAnswered: UInt64
   private let names: [String]
+  private let cutLinks: [ValidatorLink]
+  /// Holders beyond the threshold between whom no link is cut.
+  private let spareHolders: Int?
   private let duties: DutyBoard
   private let certificateAge: Int64?
   private let areCertificatesStale: Bool
 
   public init(_ replica: Replica, _ host: ReplicaHost) {
     readiness = replica.readiness(at: Clock.monotonic)
+    cutLinks = readiness.cutLinks
+    spareHolders = readiness.connectedSpareHolders
     names = replica.members.map(\.name)
     duties = host.duties
     sharesRepaired = replica.counters.sharesRepaired
@@ -42,7 +51,7 @@ public struct ShareReport: Sendable {
 
   /// With up to three validators all are needed anyway.
   private var hasNoSpare: Bool {
-    guard let spare = readiness.spareHolders, let active = readiness.active else { return false }
+    guard let spare = spareHolders, let active = readiness.active else { return false }
     return spare < 0 || (spare == 0 && active.states.count > active.threshold)
   }
 
@@ -57,6 +66,10 @@ public struct ShareReport: Sendable {
 
   public var noSpareWarning: String? {
     guard hasNoSpare, let active = readiness.active else { return nil }
+    guard active.count <= active.threshold else {
+      return "no spare share holder: \(active.threshold) must sign, and cut links leave no more that reach each other; "
+        + "stop no validator unless `novation validator safe-to-stop` allows it"
+    }
     let lacking: [Int] = active.states.indices.filter { active.states[$0] != .held }
     return "no spare share holder: \(active.count) validators are known to hold a share and \(active.threshold) must "
       + "sign; stop no validator until there is one more (without a known share: \(list(lacking)))"
@@ -69,7 +82,16 @@ public struct ShareReport: Sendable {
       + "column of `novation validator status`"
   }
 
-  public var warnings: [String] { [missingShareWarning, noSpareWarning, staleCertificatesWarning].compactMap { $0 } }
+  public var cutLinksWarning: String? {
+    guard !cutLinks.isEmpty else { return nil }
+    return
+      "\(Self.cutLinksPrefix), so the network tolerates fewer failures (cut links: \(list(cutLinks))); check their "
+      + "addresses and firewalls"
+  }
+
+  public var warnings: [String] {
+    [missingShareWarning, noSpareWarning, staleCertificatesWarning, cutLinksWarning].compactMap { $0 }
+  }
 
   public var safeToStop: SafeToStopDocument {
     guard let obstacle = readiness.obstacleToStopping else {
@@ -97,10 +119,20 @@ public struct ShareReport: Sendable {
     case .tooFewHolders(let needed, let lacking, let ofNextEpoch):
       return "only \(others - lacking.count) other validators vote and hold a share"
         + (ofNextEpoch ? " for the next epoch" : "") + ", and \(needed) must sign (missing: \(list(lacking)))"
+    case .linksUnknown(let lacking):
+      return "it is not known yet whether the other validators reach each other (no report from: \(list(lacking)))"
+    case .brokenLinks(let links):
+      return "too few of the other validators reach each other to go on without this one (broken links: \(list(links)))"
     }
   }
 
   private func list(_ indices: [Int]) -> String { indices.map { names[$0] }.joined(separator: ", ") }
+
+  private func list(_ links: [ValidatorLink]) -> String {
+    let named: [String] = links.prefix(Self.linksNamedMax).map { "\(names[$0.lower]) to \(names[$0.higher])" }
+    let rest: Int = links.count - named.count
+    return named.joined(separator: ", ") + (rest > 0 ? ", and \(rest) more" : "")
+  }
 
   public func render(into text: inout PrometheusText) {
     text.add(.gauge("novation_share_missing", "1 while this validator has no usable share."), isShareMissing ? 1 : 0)

@@ -14,6 +14,7 @@ struct ShareLog {
       (last?.missingShareWarning, report.missingShareWarning, "this validator has its share again"),
       (last?.noSpareWarning, report.noSpareWarning, "there is a spare share holder again"),
       (last?.staleCertificatesWarning, report.staleCertificatesWarning, "certificates are current again"),
+      (last?.cutLinksWarning, report.cutLinksWarning, "no link between other validators is reported as cut any more"),
     ]
     for (before, now, cleared) in conditions {
       if before == nil, let now { log.warning("\(now)") }

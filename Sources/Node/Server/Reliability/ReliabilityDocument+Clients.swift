@@ -49,7 +49,8 @@ extension ReliabilityDocument.Window {
 }
 
 extension ReliabilityDocument.Structure {
-  init(_ committee: Committee, _ members: [Validator], reached: Int) {
+  /// - Parameter cutOff: how many of the validators that are reached do not count, because their links to others are cut.
+  init(_ committee: Committee, _ members: [Validator], reached: Int, cutOff: Int = 0) {
     func groups(_ text: (Validator) -> String) -> [ReliabilityDocument.Group] {
       Dictionary(members.map { (text($0), 1) }, uniquingKeysWith: +).map { .init(name: $0, validators: $1) }
         .sorted { ($1.validators, $0.name) < ($0.validators, $1.name) }
@@ -69,7 +70,7 @@ extension ReliabilityDocument.Structure {
     }
     self.init(
       validators: committee.n, hosts: hosts.count, faulty: committee.f, quorum: committee.quorum,
-      fastQuorum: committee.fastQuorum, reached: reached, spare: max(0, reached - committee.quorum),
+      fastQuorum: committee.fastQuorum, reached: reached, spare: max(0, reached - cutOff - committee.quorum),
       toStop: fewest(committee.n - committee.quorum + 1), toBreak: fewest(committee.f + 1), operators: operators,
       networks: groups(\.data.network), countries: groups(\.data.country), versions: groups(\.data.version),
       concentration: Concentration.all(of: members).map(ReliabilityDocument.GroupCounts.init))

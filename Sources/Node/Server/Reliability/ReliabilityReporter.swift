@@ -34,7 +34,8 @@ struct ReliabilitySnapshot: Sendable {
       p99IntervalMilliseconds: host.recent.intervals.percentile(990).map(milliseconds), final: statistics.blocksFinal,
       fast: statistics.fastFinals, viewsEntered: statistics.viewsEntered, viewsSkipped: statistics.viewsNullified)
     structure = ReliabilityDocument.Structure(
-      replica.committee, replica.members, reached: host.connectedPeers + (isValidator ? 1 : 0))
+      replica.committee, replica.members, reached: host.connectedPeers + (isValidator ? 1 : 0),
+      cutOff: replica.readiness(at: Clock.monotonic).validatorsCutOff)
     closure = host.market.report(replica, host).closure
     closedAt = host.market.closedAt
     height = replica.finalHeight
