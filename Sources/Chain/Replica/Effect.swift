@@ -101,6 +101,8 @@ public enum Effect: Sendable {
   case committee(index: ValidatorIndex?, [Validator])
   /// Nodes that have a place among the observers before all others, in the place of those before.
   case expect(Set<NodeKey>)
+  /// RECONF-6: this peer outside the committee may send as much as a validator, until its session ends.
+  case liftLimits(ValidatorIndex)
   /// Nonces were discarded (TSS-4), and what they came from must not be used again: answer with `.seed`.
   case needSeed
   /// Step again at this time at the latest; replaces the previous request.

@@ -23,7 +23,7 @@ extension Replica {
 
   /// What is not asked for again. RECONF-2: the last block of a committee is not done with before its state is
   /// certified, and whoever has gone over says no more about it than its ledger does.
-  private var takenHeight: Height { isCommitteeOver ? committed : finalHeight }
+  var takenHeight: Height { isCommitteeOver ? committed : finalHeight }
 
   mutating func askForBlocks(at now: Instant, into effects: inout [Effect]) {
     // What the journal keeps from being final is here already.
@@ -118,6 +118,7 @@ extension Replica {
     follower.leave(peer)
     if isObserver(peer) { observerService.stepOverlay(.unproven(peer), at: now, into: &effects) }
     effects.append(.report(peer, fault))
+    if laterPeers.isSource(peer) { dismissSource(peer, "sent something that it cannot prove", into: &effects) }
   }
 
   /// Why these blocks do not extend a block that is known to be final with intact hash chains; nil when they do.

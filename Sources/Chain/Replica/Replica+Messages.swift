@@ -37,7 +37,9 @@ extension Replica {
     case .echo(let echo): answer(echo, from: peer, at: now.monotonic, into: &effects)
     case .echoed(let sent): peers.noteEchoed(sent, by: peer, at: now.monotonic)
     case .links(let report): peers.take(report, from: peer, at: now.monotonic)
-    case .tip(let height): catchUp.note(tip: height, of: Int(peer))
+    case .tip(let height):
+      catchUp.note(tip: height, of: Int(peer))
+      laterPeers.noteTip(ofMember: peer, at: now.monotonic)
     case .getBlocks(let height):
       commits.noteCatchUp(at: now.monotonic)
       guard height <= committed else { return }

@@ -28,6 +28,7 @@ extension Replica {
   func isObserver(_ peer: ValidatorIndex) -> Bool { Int(peer) >= committee.n }
 
   mutating func admit(_ observer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
+    laterPeers.disconnected(observer)
     observerService.admit(observer, at: now.monotonic)
     effects.append(.send(to: observer, .tip(committed)))
     if let newest = certifier.newest { effects.append(.send(to: observer, .certificate(newest))) }
@@ -35,7 +36,8 @@ extension Replica {
 
   /// OBS-1: the cheap checks first. The first byte of a message is its kind.
   mutating func hear(_ bytes: [UInt8], from observer: ValidatorIndex, at now: Moment, into effects: inout [Effect]) {
-    guard observerService.isConnected(observer) else { return }
+    guard observerService.isConnected(observer), !hearAsLaterPeer(bytes, from: observer, at: now, into: &effects)
+    else { return }
     guard observerService.admitMessage(from: observer, at: now.monotonic) else {
       counters.observerMessagesRefused &+= 1
       return strike(observer, 1, "exceeds its rate limit", into: &effects)

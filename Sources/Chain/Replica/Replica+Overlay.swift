@@ -21,6 +21,8 @@ extension Replica {
     let isFull = ordered >= finalHeight + Feed.unexecutedMax || ordered >= committed + Height(settings.uncommittedMax)
     observerService.stepOverlay(.held(ordered, isFull: isFull), at: now, into: &effects)
     guard observerService.overlay.sparesValidators else { return false }
+    // A named node that is a validator will never be a neighbour, so waiting for it would only delay each new committee.
+    if laterPeers.namesMember, !observerService.overlay.hasSource { return false }
     follower.releaseSource(into: &effects)
     return true
   }

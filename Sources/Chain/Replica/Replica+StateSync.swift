@@ -54,6 +54,7 @@ extension Replica {
   mutating func kept(_ part: StateQuery, at now: Instant, into effects: inout [Effect]) {
     var due: [SyncEffect] = []
     sync.kept(part, givers: givers, at: now, into: &due)
+    if syncsFromLaterPeers { for peer in laterPeers.givers { laterPeers.noteUseful(peer, at: now) } }
     perform(&due, at: now, into: &effects)
   }
 
@@ -71,7 +72,13 @@ extension Replica {
   }
 
   private var syncContext: SyncContext {
-    SyncContext(finalHeight: finalHeight, networkHeight: networkHeight, givers: givers)
+    let height: Height = syncsFromLaterPeers ? max(networkHeight, laterPeers.claimedHeight) : networkHeight
+    return SyncContext(finalHeight: finalHeight, networkHeight: height, givers: givers)
+  }
+
+  /// RECONF-6: anybody can claim to be a later validator, so such peers have no say while others can supply a state.
+  private var syncsFromLaterPeers: Bool {
+    laterPeers.hasSources && validatorHeight <= finalHeight + Feed.near && observerService.overlay.givers.isEmpty
   }
 
   /// REKEY-3: what this node's last final block says of the group key and the committee.
@@ -84,6 +91,7 @@ extension Replica {
 
   /// Who is asked for a state: the validators, or where none is connected the neighbours from whom blocks are taken.
   private var givers: [ValidatorIndex] {
+    if syncsFromLaterPeers { return laterPeers.givers }
     let validators: [ValidatorIndex] = peers.connectedValidators
     return validators.isEmpty ? observerService.overlay.givers : validators
   }

@@ -118,6 +118,7 @@ extension Replica {
     certifier.succeed(index: index, validators: committee.n)
     reads.succeed(validators: committee.n)
     catchUp = CatchUp(validators: committee.n)
+    laterPeers.changeCommittee(to: committee, isValidator: role.isValidator, height: finalHeight)
     sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
     checkpoints.changeCommittee()
     follower.changeCommittee(at: now)

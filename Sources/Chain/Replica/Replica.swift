@@ -48,6 +48,7 @@ public struct Replica {
   var observerService: ObserverService
   var follower: Follower = Follower()
   var catchUp: CatchUp
+  var laterPeers: LaterPeers
   var sync: StateSynchronizer
   var checkpoints: CheckpointSchedule = CheckpointSchedule()
 
@@ -106,6 +107,7 @@ public struct Replica {
     observerService = ObserverService(
       key: identity.key, validators: committee.n, isValidator: first.role.isValidator, settings: settings, seed: bootId)
     catchUp = CatchUp(validators: committee.n)
+    laterPeers = LaterPeers(committee: committee, isValidator: first.role.isValidator)
     sync = StateSynchronizer(chain: chain, committee: committee, scheme: scheme, settings: settings)
     certifier = Certifier(secrets: secrets, index: index, validators: committee.n, bootId: bootId)
     repair = ShareRepair(
@@ -179,8 +181,10 @@ public struct Replica {
     case .connected(let peer) where isObserver(peer): admit(peer, at: now, into: &effects)
     case .disconnected(let peer) where isObserver(peer):
       sync.forget(peer)
+      laterPeers.disconnected(peer)
       observerService.disconnected(peer, at: now.monotonic, into: &effects)
     case .overlay(let input):
+      laterPeers.note(input)
       if case .connected(let peer, let key, _, _) = input, role.isValidator {
         observerService.recognise(peer, as: key, at: now.monotonic, into: &effects)
       }
@@ -241,6 +245,7 @@ public struct Replica {
     } else if isBehind {
       askForBlocks(at: now.monotonic, into: &effects)
     }
+    askLaterPeers(at: now.monotonic, into: &effects)
     passOn(at: now.monotonic, into: &effects)
     commitProven(at: now, into: &effects)
     observerService.announce(
@@ -259,6 +264,7 @@ public struct Replica {
   private mutating func tick(at now: Moment, into effects: inout [Effect]) {
     ordering.tick(at: now)
     follower.tick(at: now.monotonic)
+    attendToLaterPeers(at: now.monotonic, into: &effects)
     syncState(at: now.monotonic, into: &effects)
     stopIfOutdated(into: &effects)
     if let nonce = reads.retry(at: now.monotonic) { ask(nonce, into: &effects) }

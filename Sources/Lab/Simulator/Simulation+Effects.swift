@@ -135,7 +135,7 @@ extension Simulation {
     // The replica itself does not listen.
     case .rest: break
     // Observers follow validators here; `OverlayTests` has the overlay.
-    case .dial, .expect: break
+    case .dial, .expect, .liftLimits: break
     case .check(let bytes, let observer):
       let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
       schedule(.checked(bytes, input, from: observer), for: host, after: 5 * options.checkTime)

@@ -413,6 +413,14 @@ public final class PeerNetwork: @unchecked Sendable {
     session.fail(reason)
   }
 
+  /// RECONF-6: a peer that this node takes for an observer, and that takes this node for a validator, sends what validators
+  /// send each other.
+  public func liftLimits(of peer: Int) {
+    guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
+    session.hasValidatorLimits = true
+    session.limitReceived(to: configuration.messageBytesMax)
+  }
+
   /// OBS-8: what the peer sends waits in the kernel until then, and in time with the peer.
   public func rest(_ peer: Int, until end: Instant) {
     guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
@@ -678,8 +686,8 @@ public final class PeerNetwork: @unchecked Sendable {
       if configuration.gateways.keys.contains(key) {
         session.allow(perSecond: configuration.gateways.messagesPerSecond)
       }
-      // Blocks are taken from those alone that this node dialled, or that its operator named.
-      let isTrusted = session.dialled != nil || configuration.named[key] != nil
+      // Blocks are taken only from those that this node dialled, that its operator named, or that it chose by RECONF-6.
+      let isTrusted = session.dialled != nil || configuration.named[key] != nil || session.hasValidatorLimits
       session.limitReceived(to: isTrusted ? configuration.messageBytesMax : Self.observerMessageBytesMax)
     }
   }

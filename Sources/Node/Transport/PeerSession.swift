@@ -37,6 +37,8 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   var isUp = false
   /// ASYNC-11: the delegate was told that the validator is gone, although the session is open.
   var isSilent: Bool = false
+  /// RECONF-6: the limits on an observer's messages do not apply to it.
+  var hasValidatorLimits: Bool = false
   let openedAt = Clock.monotonic
   /// The other side's first message is a round trip away when the handshake ends, so its silence counts from then.
   private var firstMessageDue: Instant = 0
@@ -136,7 +138,7 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
         guard lifeMessages.take(1, at: heardAt) else { return fail("exceeded the rate limit for incarnation messages") }
         network.heard(message, in: self)
       } else if isUp {
-        guard peer < network.validatorCount || observerMessages.take(1, at: heardAt) else {
+        guard peer < network.validatorCount || hasValidatorLimits || observerMessages.take(1, at: heardAt) else {
           return fail("exceeded the rate limit")
         }
         network.received(message, from: peer)

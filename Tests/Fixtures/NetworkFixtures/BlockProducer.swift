@@ -18,9 +18,9 @@ struct BlockProducer {
   /// How far the nodes' clocks are ahead.
   var clockAhead: Timestamp = 0
 
-  /// `directory` is that of a devnet whose node 0 runs.
-  init(directory: String) throws {
-    api = API(socket: directory + "/node0/novation.sock")
+  /// `directory` is that of a devnet in which the node with the home `node` runs.
+  init(directory: String, node: String = "node0") throws {
+    api = API(socket: "\(directory)/\(node)/novation.sock")
     chain = try #require(Digest(hex: api.status["chainId"].text))
     payer = try SigningKey.read(directory + "/keys/maker1.key")
     payee = AccountID(try SigningKey.read(directory + "/keys/maker2.key").publicKey)

@@ -374,7 +374,7 @@ package final class Cluster {
       nodes[peer].dismissals.append(reason)
       push(peer, .disconnected(number(of: index, at: peer)), after: 1_000_000)
     // `link` opens the sessions of observers.
-    case .dial, .expect: break
+    case .dial, .expect, .liftLimits: break
     case .committee: succeed(index)
     case .check(let bytes, let observer):
       let input = TransactionCheck.run(bytes, chain: genesis.chain, scheme: .standIn)

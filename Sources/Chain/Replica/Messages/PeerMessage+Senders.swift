@@ -7,6 +7,9 @@ extension PeerMessage {
   /// What observers say to each other. A probe of one that takes this node for a validator means no harm.
   static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 24, 26, 27].contains(kind) }
 
+  /// RECONF-6: what a node reads of a later peer from which it catches up: its height, blocks and states.
+  static func isOfSource(_ kind: UInt8) -> Bool { [5, 7, 19, 24, 26, 27].contains(kind) }
+
   static let kindsOfBlocks: [UInt8] = [7, 26]
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.

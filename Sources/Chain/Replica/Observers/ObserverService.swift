@@ -87,7 +87,7 @@ struct ObserverService {
     return late.count
   }
 
-  private mutating func dismiss(_ observer: ValidatorIndex, _ reason: String, into effects: inout [Effect]) {
+  mutating func dismiss(_ observer: ValidatorIndex, _ reason: String, into effects: inout [Effect]) {
     audience.leave(observer)
     effects.append(.dismiss(observer, reason))
   }

@@ -17,7 +17,7 @@ public enum NodeWarnings {
       ignoredJump(host.clock.now.ignoredJump),
       connections(
         connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
-        isObserver: replica.index == nil, followsObserver: replica.followsObserver),
+        isObserver: replica.index == nil, followsObserver: replica.followsObserver || replica.followsLaterPeers),
       replica.consensus.isAmnesiac
         ? "votes withheld because the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
       host.isStarted
@@ -107,13 +107,18 @@ public enum NodeWarnings {
     if isObserver {
       guard connected < quorum else { return nil }
       return connected == 0 && !followsObserver
-        ? "no validator is connected: this node receives no new blocks; check network.peers and the firewall"
+        ? "no validator is connected: this node receives no new blocks; check the firewall, and \(peersAdvice)"
         : "only \(connected) of \(validators) validators are connected: linearizable reads need \(quorum)"
     }
     guard connected + 1 < quorum else { return nil }
     return
       "only \(connected) of \(validators - 1) validators are connected: no quorum, so no block can become final (\(quorum - 1) needed)"
+      + (connected == 0 && !followsObserver ? "; \(peersAdvice)" : "")
   }
+
+  /// RECONF-6
+  private static let peersAdvice: String =
+    "if the validators have changed, name a current one in network.peers as \"PUBLICKEY@host:port\""
 
   /// An idle network makes a block at each heartbeat, and one whose leaders are down within a few.
   private static let standstillAfter = 10 * Duration64.second

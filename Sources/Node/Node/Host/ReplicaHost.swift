@@ -404,6 +404,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .rest(let peer, let until): network?.rest(Int(peer), until: until)
     case .dial(let contact): network?.dial(contact)
     case .expect(let nodes): network?.expect(nodes)
+    case .liftLimits(let peer): network?.liftLimits(of: Int(peer))
     case .check(let bytes, let peer): forwarded.add(bytes, from: peer)
     case .verify(let batch, let transactions, let rules): checker.add(batch, transactions, rules: rules)
     case .commit(let commit):
