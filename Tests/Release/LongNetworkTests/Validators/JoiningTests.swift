@@ -19,7 +19,7 @@ extension NetworkTests {
       try #require(Moment.wait { network.devnet.groupKey.count == 64 }, network.devnet.logs())
       try network.add("a", by: ["node0"])
       try network.add("b", by: ["node0", "a"])
-      try network.add("c", by: ["node0", "a", "b"])
+      try network.add("c", by: ["node0", "a"])
       try #require(Moment.wait { network.api("a").status["shares"]["holders"].integer == 4 }, network.logs())
       try network.stop("node0")
       try network.create("heir", at: network.address("node0"))

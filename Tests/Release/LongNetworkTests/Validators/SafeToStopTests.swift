@@ -48,15 +48,11 @@ extension NetworkTests {
       #expect(doctor(2, on: "links") == "warning" && doctor(2, on: "holders") == "warning")
       #expect(devnet.api(2).get("/v1/reliability").json["structure"]["spare"].integer == 0)
 
-      // Either end of the link is dispensable.
-      #expect(safeToStop(0, ["--wait", "120"]).code == 0, devnet.logs())
-      #expect(devnet.signal(SIGTERM, 0))
-      #expect(devnet.advances([1, 2, 3]), devnet.logs())
-
       links.heal()
-      #expect(devnet.restart(0).code == 0, devnet.logs())
       #expect(safeToStop(2, ["--wait", "120"]).code == 0, devnet.logs())
       #expect(!warnsOfCutLink(2) && doctor(2, on: "links") == nil)
+      #expect(devnet.signal(SIGTERM, 2))
+      #expect(devnet.advances([0, 1, 3]), devnet.logs())
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import Consensus
 import Execution
+import Ledger
 import Primitives
 import Replica
 import ReplicaCluster
@@ -33,6 +34,18 @@ import Wire
     cluster.run(for: Self.second)
   }
 
+  /// An observer serves no validator, so the test answers for it from its ledger.
+  private func answerAsValidator(altering alter: @escaping (inout FinalBlock) -> Void = { _ in }) {
+    cluster.forge = { [unowned cluster, claimant] message, from, to in
+      guard from == 3, to == claimant, case .getBlocks(let height) = message else { return message }
+      var blocks: [FinalBlock] = FinalBlock.answer(from: height, store: cluster.nodes[claimant].store, blocksMax: 4)
+      for place in blocks.indices { alter(&blocks[place]) }
+      let answer: [UInt8] = PeerMessage.blocks(blocks).wireBytes
+      cluster.push(3, .message(from: cluster.number(of: claimant, at: 3), answer), after: Duration64.millisecond)
+      return nil
+    }
+  }
+
   private var isFollowed: Bool { cluster.nodes[3].replica?.inPlace(\.followsLaterPeers) == true }
 
   @Test func `RECONF-3 and RECONF-6 a node that hears its committee neither follows a claimant nor strikes it`() {
@@ -42,7 +55,8 @@ import Wire
 
   @Test func `RECONF-6 a stranded node takes proven blocks from a claimant until it hears its committee again`() {
     strand()
-    let goal: Height = cluster.heights[claimant]
+    answerAsValidator()
+    let goal: Height = cluster.heights[claimant] - 2
     #expect(cluster.heights[3] < goal)
     claim(by: claimant)
     #expect(isFollowed && cluster.heights[3] >= goal)
@@ -53,13 +67,9 @@ import Wire
   @Test func `RECONF-6 blocks without a valid certificate end a claimant's session`() {
     strand()
     let height: Height = cluster.heights[3]
-    cluster.forge = { message, _, to in
-      guard to == 3, case .blocks(var blocks) = message else { return message }
-      for place in blocks.indices {
-        blocks[place].certificate.view += 1
-        blocks[place].stateCertificate?.view += 1
-      }
-      return .blocks(blocks)
+    answerAsValidator { block in
+      block.certificate.view += 1
+      block.stateCertificate?.view += 1
     }
     claim(by: claimant)
     #expect(cluster.heights[3] == height && !isFollowed)

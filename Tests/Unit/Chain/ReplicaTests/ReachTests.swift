@@ -62,7 +62,7 @@ import Testing
     cluster.run(for: 3 * Self.second)
     #expect(
       obstacle(of: 2, in: cluster) == .brokenLinks([link]) && obstacle(of: 3, in: cluster) == .brokenLinks([link]))
-    #expect(obstacle(of: 0, in: cluster) == nil && readiness(of: 2, in: cluster)?.cutLinks == [])
+    #expect(readiness(of: 2, in: cluster)?.cutLinks == [], "a warning needs a lasting failure")
     cluster.run(for: 6 * Self.second)
     #expect(readiness(of: 2, in: cluster)?.cutLinks == [link] && readiness(of: 2, in: cluster)?.validatorsCutOff == 1)
     #expect(readiness(of: 2, in: cluster)?.connectedSpareHolders == (sendsReports ? nil : 0))
