@@ -79,11 +79,11 @@ package struct SubmitOptions: ParsableArguments {
   /// that is no refusal.
   package func report(
     _ submission: NodeAPI.Submission, figures: RejectionFigures? = nil,
-    adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }
+    adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }
   ) async throws {
     var result: NodeAPI.Submission = submission
     if result.failure == nil, let members = result.receipt.object {
-      result.receipt = .object(members.merging(adding(result.receipt)) { $1 })
+      result.receipt = .object(members.merging(await adding(result.receipt)) { $1 })
     }
     if json.json {
       Terminal.output.line(JSONText.render(result.receipt))
@@ -150,7 +150,7 @@ package struct SigningOptions: ParsableArguments {
   package func send(
     mode: TransactionMode = .allOrNothing, clientID: UInt64? = nil, seal: SealOptions? = nil,
     hints: [RejectionCode: String] = [:],
-    adding: (JSONValue) -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
+    adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }, _ actions: (NetworkTerms) throws -> [Action]
   ) async throws {
     let opened = try key.open(socket: submit.socket.socket)
     let terms = try await submit.terms(isSealed: seal?.sealed == true)

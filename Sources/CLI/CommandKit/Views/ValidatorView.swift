@@ -34,19 +34,36 @@ package enum ValidatorView {
         }
       )
     }
-    return table.render(style: style) + operatorKeys(document, style)
+    return table.render(style: style) + keys("operatorKey", heading: "OPERATOR KEY", document, style)
+      + keys("attestationKey", heading: "ATTESTATION KEY", document, style)
   }
 
   package static func withStandbys(_ document: JSONValue) -> [JSONValue] {
     ["validators", "standbys"].flatMap { document[$0]?.array ?? [] }
   }
 
-  private static func operatorKeys(_ document: JSONValue, _ style: Style) -> String {
-    let owners = withStandbys(document).filter { $0["operatorKey"]?.string != nil }
+  private static func keys(_ member: String, heading: String, _ document: JSONValue, _ style: Style) -> String {
+    let owners = withStandbys(document).filter { $0[member]?.string != nil }
     guard !owners.isEmpty else { return "" }
-    var table = TextTable([.init("NAME"), .init("OPERATOR KEY")])
-    for owner in owners { table.add([cell(owner, "name"), cell(owner, "operatorKey")]) }
+    var table = TextTable([.init("NAME"), .init(heading)])
+    for owner in owners { table.add([cell(owner, "name"), cell(owner, member)]) }
     return "\n" + table.render(style: style)
+  }
+
+  /// HEAL-2: what it means that an operator has more seats than the network tolerates, in words that follow its name.
+  package static func excess(of validators: [String], canHaltChain: Bool) -> String {
+    "\(validators.count) \(validators.count == 1 ? "seat" : "seats") (\(validators.joined(separator: ", "))), "
+      + (canHaltChain ? "enough to halt the chain alone" : "more than the network tolerates as faulty")
+  }
+
+  private static func concentration(_ document: JSONValue, _ style: Style) -> String {
+    let lines = (document["concentratedOperators"]?.array ?? []).map { holder in
+      let seats = excess(
+        of: (holder["validators"]?.array ?? []).compactMap(\.string), canHaltChain: holder["canHaltChain"]?.bool == true
+      )
+      return style(.yellow, "warning:") + printable(" the operator \(holder.text("operatorName")) has \(seats)") + "\n"
+    }
+    return lines.isEmpty ? "" : lines.joined() + "\n"
   }
 
   package static func status(_ document: JSONValue, _ style: Style) -> String {
@@ -65,8 +82,8 @@ package enum ValidatorView {
         TextTable.Cell(HumanText.short(validator.text("publicKey"))),
       ])
     }
-    return facts(document).render(style: style) + "\n" + table.render(style: style) + standbys(document, style)
-      + changes(document, style)
+    let set = facts(document).render(style: style) + "\n" + table.render(style: style) + standbys(document, style)
+    return concentration(document, style) + set + ChangeListView.render(document, style)
   }
 
   /// SHARE-6. A node of a version 1 release knows only who was dealt a share.
@@ -100,28 +117,10 @@ package enum ValidatorView {
         cell(standby, "address"), TextTable.Cell(HumanText.short(standby.text("publicKey"))),
       ])
     }
-    return "\n" + table.render(style: style)
-  }
-
-  private static func changes(_ document: JSONValue, _ style: Style) -> String {
-    let changes = document["changes"]?.array ?? []
-    guard !changes.isEmpty else { return "" }
-    var table = TextTable([
-      .init("CHANGE", .right), .init("STATE"), .init("APPROVALS", .right), .init("FAILURES", .right), .init("SUMMARY"),
-      .init("WAITING FOR"),
-    ])
-    for change in changes {
-      let count = change["approvals"]?.array?.count ?? 0
-      table.add([
-        cell(change, "id"), TextTable.Cell(change.text("state"), change.text("state") == "open" ? .yellow : .green),
-        TextTable.Cell("\(count) of \(change.text("needed"))"), cell(change, "failures"), cell(change, "summary"),
-        cell(change, "waitsFor"),
-      ])
+    let restrictions = standbys.compactMap { standby in
+      standby["restriction"]?.string.map { printable("\(standby.text("name")): \($0)") + "\n" }
     }
-    let details = changes.filter { $0["values"]?.array?.isEmpty == false }.map {
-      printable("change \($0.text("id")):") + "\n" + ChangeView.values(of: $0, style)
-    }
-    return "\n" + table.render(style: style) + (details.isEmpty ? "" : "\n" + details.joined())
+    return "\n" + table.render(style: style) + restrictions.joined()
   }
 
   private static func facts(_ document: JSONValue) -> Facts {

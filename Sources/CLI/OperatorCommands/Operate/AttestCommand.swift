@@ -13,7 +13,8 @@ struct AttestCommand: AsyncParsableCommand {
     discussion: """
       If the genesis names funding sources, a deposit is credited once a quorum of validators has attested the \
       same details for its number, and a withdrawal is closed in the same way. Otherwise, as on a devnet, the \
-      custodian attests alone.
+      custodian attests alone. A validator signs with its voting key or, for deposits and payments, with its \
+      attestation key; see `novation validator attestation-key`.
 
         novation attest deposit --source bank --number 17 --account alice --amount 500 --key identity.key
         novation attest payment 7 --key identity.key

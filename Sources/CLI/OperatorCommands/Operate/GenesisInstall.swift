@@ -23,29 +23,25 @@ struct GenesisInstall: ParsableCommand {
   func validate() throws { if service == (home != nil) { throw ValidationError("Give either --home or --service.") } }
 
   func run() throws {
-    let (document, id) = try read()
-    let path = home.map { FilePaths.absolute($0) + "/genesis.json" } ?? ServiceLayout(instance: nil).genesis
+    let genesis = try CheckedGenesis(file, chain: chain)
     if let home, !FileAccess.exists(home + "/novation.toml") {
       throw CommandFailure(.failed, "\(home) is not a node's home", hint: "create it with `novation init --home`")
     }
-    if FileAccess.exists(path) {
-      guard try explained({ try GenesisFile.read(path) }).chain.hex == id else {
-        throw CommandFailure(.failed, "\(path) is the genesis of another chain, and was not replaced")
-      }
-    } else if service {
-      try explained { try ServiceLayout.share(document.render() + "\n", at: path) }
-    } else {
-      try explained { try document.save(to: path, replacing: false) }
-    }
-    GenesisCommand.warn(about: document)
+    let path = try genesis.install(home: home)
     Terminal.output.line(
-      json.json ? JSONText.render(["chainId": .string(id), "path": .string(path)] as JSONValue) : id)
+      json.json ? JSONText.render(["chainId": .string(genesis.id), "path": .string(path)] as JSONValue) : genesis.id)
   }
+}
 
-  private func read() throws -> (document: GenesisFile, chain: String) {
+/// A genesis file that has been read and found valid.
+struct CheckedGenesis {
+  private let document: GenesisFile
+  /// The chain ID.
+  let id: String
+
+  /// - Parameter chain: The chain ID that it must have.
+  init(_ file: String, chain: String?) throws {
     let input = try explained { try InputFile(file, limit: GenesisFile.bytesMax) }
-    let document: GenesisFile
-    let id: String
     do {
       document = try JSONText.read(strictly: input.bytes)
       id = try document.genesis().chain.hex
@@ -55,6 +51,30 @@ struct GenesisInstall: ParsableCommand {
     if let chain, chain.lowercased() != id {
       throw CommandFailure(.failed, "\(input.name) is the genesis of chain \(id), not of \(chain)")
     }
-    return (document, id)
+  }
+
+  /// Throws if the node in `home`, or for nil the systemd units, already have the genesis of another chain.
+  func requireRoom(home: String?) throws {
+    let path = Self.path(home: home)
+    guard FileAccess.exists(path), try explained({ try GenesisFile.read(path) }).chain.hex != id else { return }
+    throw CommandFailure(.failed, "\(path) is the genesis of another chain, and was not replaced")
+  }
+
+  /// Gives it to the node in `home`, or for nil to the systemd units. Returns its path there.
+  @discardableResult func install(home: String?) throws -> String {
+    try requireRoom(home: home)
+    let path = Self.path(home: home)
+    if !FileAccess.exists(path) {
+      try explained {
+        guard home != nil else { return try ServiceLayout.share(document.render() + "\n", at: path) }
+        try document.save(to: path, replacing: false)
+      }
+    }
+    GenesisCommand.warn(about: document)
+    return path
+  }
+
+  private static func path(home: String?) -> String {
+    home.map { FilePaths.absolute($0) + "/genesis.json" } ?? ServiceLayout(instance: nil).genesis
   }
 }

@@ -17,6 +17,11 @@ struct InitCommand: ParsableCommand {
       terminal to prompt on, a password is generated and stored next to the key, readable only by its \
       owner. With --service, the files go where the systemd units expect them: the configuration and encrypted \
       key in /etc/novation, and the ledger in /var/lib/novation.
+
+      To join a running network, give its --genesis. Standard output of a validator is then only its joining \
+      line, which `novation validator propose add`, `propose replace`, `nominate` and `rotate-key` accept.
+
+        novation init --service --genesis genesis.json --validator frankfurt2 --address 192.0.2.14:7470
       """)
 
   enum Role: String, WordArgument { case validator, observer }
@@ -27,6 +32,7 @@ struct InitCommand: ParsableCommand {
   @Option(help: "Name of the identity key.") var name = "identity"
   @Option(help: "validator or observer.") var role = Role.validator
   @Option(help: "Address to listen on for peers.") var listen = "0.0.0.0:7470"
+  @OptionGroup var joining: JoiningOptions
   @Flag(help: "Store the key unencrypted; for test networks only.") var unencrypted = false
   @Flag(help: "Generate the key's password file, so that the node starts without a prompt.")
   var generatePassword: Bool = false
@@ -49,6 +55,7 @@ struct InitCommand: ParsableCommand {
       throw ValidationError("--service generates its own password: omit --unencrypted and --password-file.")
     }
     if SocketAddressText(listen) == nil { throw ValidationError("--listen is \"\(listen)\", but must be host:port.") }
+    try joining.validate(isValidator: role == .validator, listen: listen)
     if generatePassword, unencrypted || password.passwordFile != nil {
       throw ValidationError("--generate-password cannot be used with --unencrypted or --password-file.")
     }
@@ -58,7 +65,9 @@ struct InitCommand: ParsableCommand {
   }
 
   func run() throws {
-    guard let home = home.map(FilePaths.absolute) else { return try makeService() }
+    let genesis = try joining.genesis.map { try CheckedGenesis($0, chain: joining.chain) }
+    try genesis?.requireRoom(home: home)
+    guard let home = home.map(FilePaths.absolute) else { return try makeService(genesis) }
     let path = home + "/novation.toml"
     guard !FileAccess.exists(path) else {
       throw CommandFailure(.failed, "\(path) already exists", hint: "choose another --home, or edit it")
@@ -83,12 +92,14 @@ struct InitCommand: ParsableCommand {
       let text = FeederConfiguration.text(socket: "novation.sock")
       try FileAccess.write(Array(text.utf8), to: home + "/oracle.toml", mode: 0o600, isNew: true)
     }
+    try genesis?.install(home: home)
+    let install = genesis == nil ? "`novation genesis install FILE --home \(home)`, then " : ""
     report(
       home: home, configuration: path, identity: store.path(of: name), password: made, key.publicKey,
-      next: "`novation genesis install FILE --home \(home)`, then `novation start --config \(path)`")
+      chain: genesis?.id, next: install + "`novation start --config \(path)`")
   }
 
-  private func makeService() throws {
+  private func makeService(_ genesis: CheckedGenesis?) throws {
     let layout = ServiceLayout(instance: instance)
     var configuration = NodeConfiguration()
     configuration.node.role = role == .validator ? .validator : .observer
@@ -102,11 +113,12 @@ struct InitCommand: ParsableCommand {
     if isFed, !FileAccess.exists(feeder) {
       try explained { try ServiceLayout.share(FeederConfiguration.text(socket: layout.socket), at: feeder) }
     }
+    try genesis?.install(home: nil)
+    let install = genesis == nil ? "`novation genesis install FILE --service`, then " : ""
     report(
       home: layout.home, configuration: layout.configuration, identity: layout.identity, password: layout.password,
-      key.publicKey,
-      next: "`novation genesis install FILE --service`, then `systemctl enable --now \(layout.unit)"
-        + (isFed ? " novation-oracle`" : "`"))
+      key.publicKey, chain: genesis?.id,
+      next: install + "`systemctl enable --now \(layout.unit)" + (isFed ? " novation-oracle`" : "`"))
   }
 
   private func configuration(_ home: String, keyPath: String) -> NodeConfiguration {
@@ -126,13 +138,17 @@ struct InitCommand: ParsableCommand {
 
   /// `password`: the file of one that was made up.
   private func report(
-    home: String, configuration: String, identity: String, password: String?, _ key: PublicKey, next: String
+    home: String, configuration: String, identity: String, password: String?, _ key: PublicKey, chain: String?,
+    next: String
   ) {
+    let label = self.home == nil ? instance : home.split(separator: "/").last.map(String.init)
+    let line = role == .validator ? joining.line(of: key, label: label, listen: listen)?.description : nil
     if json.json {
       let document: JSONValue = [
         "home": .string(home), "configuration": .string(configuration), "identity": .string(identity),
         "passwordFile": password.map { .string($0) } ?? .null, "publicKey": .string(key.hex),
-        "encrypted": .bool(!unencrypted),
+        "encrypted": .bool(!unencrypted), "joiningLine": line.map { .string($0) } ?? .null,
+        "chainId": chain.map { .string($0) } ?? .null,
       ]
       Terminal.output.line(JSONText.render(document))
       return
@@ -143,7 +159,14 @@ struct InitCommand: ParsableCommand {
     facts.add("identity", identity)
     facts.add("password", password.map { "generated in \($0); anyone with both files can use the key" })
     facts.add("public key", key.hex)
-    Terminal.output.write(facts.render(style: Terminal.output.style))
-    Terminal.output.line("\nNext: \(next).")
+    facts.add("chain", chain)
+    guard chain != nil, let line else {
+      facts.add("joining line", line)
+      Terminal.output.write(facts.render(style: Terminal.output.style))
+      return Terminal.output.line("\nNext: \(next).")
+    }
+    Terminal.error.write(facts.render(style: Terminal.error.style))
+    Terminal.error.line("\nNext: \(next), then give the joining line to the validators.")
+    Terminal.output.line(line)
   }
 }

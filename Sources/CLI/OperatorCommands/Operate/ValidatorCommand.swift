@@ -10,13 +10,13 @@ struct ValidatorCommand: AsyncParsableCommand {
     commandName: "validator", abstract: "Inspect the validator set, and decide changes by quorum.",
     discussion: """
       One validator proposes a change and a quorum approves it, each signing with its voting key: its operator \
-      key, or without one its identity key. The group key \
-      is reshared to the new set in the next epoch, and the new set takes over in the epoch after that. See \
-      docs/validator-changes.md, and docs/governance.md for changes of the market.
+      key, or without one its identity key. The group key is then reshared to the new set, which takes over \
+      within seconds; before protocol version 5, that takes one to two epochs. See docs/validator-changes.md, and \
+      docs/governance.md for changes of the market.
       """,
     subcommands: [
       List.self, Status.self, SafeToStop.self, Propose.self, Approve.self, Withdraw.self, Retire.self, RotateKey.self,
-      NameOperator.self, Nominate.self, Dismiss.self, Rejoin.self, Bond.self,
+      NameOperator.self, AttestationKey.self, Nominate.self, Dismiss.self, Rejoin.self, Bond.self,
     ])
 
   struct List: AsyncParsableCommand {
@@ -37,15 +37,34 @@ struct ValidatorCommand: AsyncParsableCommand {
   struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "status",
-      abstract: "Show quorums, the group key, validator health as seen by this node, and pending changes.",
+      abstract: "Show quorums, the group key, validator health as seen by this node, and pending and recent changes.",
       discussion: """
         VOTES counts votes in the certificates of recent blocks. A certificate contains only the votes that \
         arrived first, so the slowest validator of a healthy set has few. ROUND TRIP is the kernel's measurement \
         of the peer connection.
         """)
     @Argument(help: "Name, index or public key. (default: all)") var validator: String?
+    @Option(
+      help: ArgumentHelp(
+        "Follow this change until it is in force (exit code 0) or dropped (1), as `approve --wait` does.",
+        valueName: "change"))
+    var wait: UInt64?
     @OptionGroup var query: QueryOptions
+
+    func validate() throws {
+      if wait != nil, validator != nil { throw ValidationError("Give either a validator or --wait.") }
+    }
+
+    private func follow(_ id: UInt64) async throws {
+      let height = try await query.read(RequestPath("validators")).height
+      var watch = ChangeWatch(id: id, since: height, api: query.socket.api, patience: query.timeout.timeout.duration)
+      let ending = await watch.follow()
+      if query.json.json { Terminal.output.line(JSONText.render(["outcome": ending.document] as JSONValue)) }
+      try ending.conclude(isQuiet: query.json.json)
+    }
+
     func run() async throws {
+      if let wait { return try await follow(wait) }
       query.print(
         try await ValidatorView.selected(validator, of: query.read(RequestPath("validators"))), ValidatorView.status)
     }

@@ -3,6 +3,7 @@
 
 import Foundation
 import Glibc
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
@@ -11,7 +12,7 @@ extension NetworkTests {
   @Suite(.serialized) struct RunbookTests {
     @Test func aStandbyTakesThePlaceOfTheDeadAndARogueIsBarred() throws {
       let book = try Runbook(
-        "## Handle a failed or faulty validator", in: "docs/validator-changes.md", blocks: 6, ports: ["7476"])
+        "## Handle a failed or faulty validator", in: "docs/validator-changes.md", blocks: 7, ports: ["7476"])
       defer { book.tearDown() }
       _ = try book.run(0)
       #expect(try book.run(1).output.contains(" 50000.000000 "), book.logs())
@@ -23,21 +24,29 @@ extension NetworkTests {
         api.get("/v1/validators").json["validators"].list.count { $0["share"].flag } == 5
       }
       #expect(haveShares, book.logs())
-      let replaced = try book.run(3).output
+      _ = try book.run(3)
+      let isReplaced = Moment.wait(4 * Timeout.hang) { book.api("spare").status["role"].text == "validator" }
+      try #require(isReplaced, book.logs())
+      let replaced = try book.run(4).output
+      #expect(replaced.contains(/in force +\d+ +replace node3 with spare/), "\(replaced)")
       #expect(replaced.contains(/spare +active/) && replaced.contains(/node3 +resting/), "\(replaced)")
       let removal = /a validator was removed.*(silent|leader|late|no prices).*node3/
       #expect(Moment.wait { book.log("node0").contains(removal) }, book.logs())
       // How far it has got since depends on the machine.
-      let back = try book.run(4).output
-      #expect(back.contains(/standby +(in cooldown|signals readiness|ready)/), "\(back)")
+      _ = try book.run(5)
+      let isStandby = Moment.wait { book.api("node3").status["standby"] != .null }
+      let back = try book.shell(#"novation status --socket "$D/node3/novation.sock""#).output
+      #expect(isStandby && back.contains(/standby +(in cooldown|signals readiness|ready)/), "\(back)")
 
       let report = try DoubleVote.report(
         of: book.directory + "/node4/identity.key", by: book.directory + "/keys/alice.key", to: api)
       let accused = api.post("/v1/transactions", type: "application/octet-stream", report)
       #expect(accused.status == 200, accused.summary)
-      let barred = try book.run(5).output
-      #expect(barred.contains(" 37500.000000  permanently ") && barred.contains("remove node4"), "\(barred)")
       #expect(Moment.wait { book.api("node4").status["role"].text == "observer" }, book.logs())
+      let barred = try book.run(6).output
+      #expect(barred.contains(/in force +\d+ +remove node4/), "\(barred)")
+      let offences = api.get("/v1/events?types=offence").json["events"].list
+      #expect(offences.map { $0["amount"].decimal?.magnitude } == [12_500], "\(offences)")
       let goal = api.height + 5
       #expect(Moment.wait { ["node0", "spare", "node3"].allSatisfy { book.api($0).height >= goal } }, book.logs())
     }

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Clearing
+import Client
 import CommandKit
 import Governance
 import Platform
@@ -16,18 +17,20 @@ extension ValidatorCommand {
         identical nominations. Its node runs in the validator role and signals readiness with `novation validator \
         rejoin`.
 
+          novation validator nominate LINE --operator Example --key identity.key
           novation validator nominate frankfurt3 PUBLICKEY 10.0.0.8:7001 --key identity.key
         """)
-    @Argument(help: "Unique validator name.") var name: String
-    @Argument(help: "Public identity key (64 hexadecimal digits).") var publicKey: String
-    @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
-    @OptionGroup var about: OperatorOptions
+    @OptionGroup var newcomer: NewcomerArguments
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
-      let new = Governance.Validator(
-        name: name, key: try PublicKey(argument: publicKey), host: address.value.host, port: address.value.port,
-        data: about.data())
+      let new = try newcomer.validator()
+      let roster = Roster(try await signing.validators())
+      let objections = SetReview(roster).objections(toNominating: new, version: try await signing.protocolVersion())
+      if let reason = objections.refusals.first {
+        throw CommandFailure(.failed, "refused: \(reason)", hint: "nothing was sent")
+      }
+      for warning in objections.warnings { Terminal.warn(warning) }
       try await signing.send { _ in [.standby(.nominate(new))] }
       signing.next(
         """
@@ -56,13 +59,25 @@ extension ValidatorCommand {
       commandName: "rejoin", abstract: "Signal that this standby node is ready to become a validator.",
       discussion: """
         Sign with the node's own identity key. Use this after being nominated, or after the cooldown that follows \
-        automatic demotion or removal.
+        automatic demotion or removal. The command waits for a node that has just started, for at most --timeout.
         """)
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {
+      try signing.submit.socket.requireSocket()
+      try await Progress.awaitingNode("rejoin", waitForNode)
       try await signing.send { _ in [.standby(.rejoin)] }
       signing.next("The node will fill the next vacancy; see `novation validator status`.")
+    }
+
+    /// Returns when the node has every final block or the time is up. Sending then says what is wrong, if anything.
+    private func waitForNode() async throws {
+      let deadline = ContinuousClock.now + signing.duration
+      while ContinuousClock.now < deadline {
+        let left = deadline - .now
+        if (try? await signing.submit.socket.api.read(RequestPath("validators"), timeout: left)) != nil { return }
+        try await Task.sleep(for: .milliseconds(100))
+      }
     }
   }
 }

@@ -19,7 +19,10 @@ struct ProposalForecast {
   }
 
   static let horizons: [Instant] = [100, 250, 500].map { $0 * Duration64.millisecond }
-  private static let duration = 30 * Duration64.second
+  /// In virtual time. A short trial shows how much of the longest run fits into `budget`, which is real time.
+  private static let trialDuration: Instant = 3 * Duration64.second
+  private static let longestDuration: Instant = 30 * Duration64.second
+  private static let budget: Instant = 2 * Duration64.second
 
   let outlooks: [Outlook]
   /// How the forecast came about, or why there is none.
@@ -81,12 +84,24 @@ struct ProposalForecast {
           """
           : "\(printable(joiner)) is assumed to be \(taken) ms away, one way.")
     }
-    return (
-      [
-        .init(now, duration: duration, without: Set(present.indices.filter { isDown[$0] })),
-        .init(then, duration: duration, without: Set(staying.indices.filter { isDown[staying[$0]] })),
-      ], remarks.joined(separator: " ")
-    )
+    let runs = [
+      (now, Set(present.indices.filter { isDown[$0] })), (then, Set(staying.indices.filter { isDown[staying[$0]] })),
+    ]
+    let (scenarios, duration) = run(leaver == nil && joiner == nil ? [runs[0]] : runs)
+    if duration < longestDuration {
+      remarks.append(
+        "To answer quickly, only \(HumanText.duration(duration)) were simulated, so the figures are rough.")
+    }
+    return (scenarios.count == 1 ? scenarios + scenarios : scenarios, remarks.joined(separator: " "))
+  }
+
+  /// Simulates each topology without its absent validators, for as long as this host manages within the budget.
+  private static func run(_ runs: [(Topology, Set<Int>)]) -> (scenarios: [Forecast.Scenario], duration: Instant) {
+    let began = Clock.monotonic
+    let trials = runs.map { Forecast.Scenario($0, duration: trialDuration, without: $1) }
+    let affordable = min(longestDuration, budget / max(1, Clock.monotonic - began) * trialDuration)
+    guard affordable > trialDuration else { return (trials, trialDuration) }
+    return (runs.map { Forecast.Scenario($0, duration: affordable, without: $1) }, affordable)
   }
 
   /// `leaver`: whose column the rows still have.

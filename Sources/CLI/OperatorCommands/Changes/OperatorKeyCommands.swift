@@ -1,7 +1,6 @@
 // `novation validator operator-key` and `validator propose operator-key` (OPERATOR-2, OPERATOR-3).
 
 import ArgumentParser
-import Clearing
 import CommandKit
 import Governance
 import Platform
@@ -16,7 +15,8 @@ extension ValidatorCommand {
       commandName: "operator-key", abstract: "Name the key that votes for this validator in place of its identity key.",
       discussion: """
         Sign with the identity key of a validator or standby. From then on only the operator key proposes, approves, \
-        nominates and attests for it, and its undecided votes are void. Only a quorum can replace an operator key; \
+        nominates and attests for it, and its undecided votes are void. An attestation key ends too, so name it again \
+        with the operator key. Only a quorum can replace an operator key; \
         signed with the present one, this command proposes that. Needs protocol version 4.
 
           novation validator operator-key agent:operator --key identity.key
@@ -63,11 +63,11 @@ extension ProposalOptions {
       }
       Terminal.warn("the other validators are no quorum, so nobody can replace this key if it is lost; keep a copy")
     }
-    if dryRun { return try await signing.rehearse(.proposeChange(change)) }
+    if dryRun { return try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing).rehearse() }
     let owner = ValidatorView.withStandbys(document).first { $0.text("publicKey") == identity.hex }
     let isFirst = try owner?["operatorKey"] == nil && self.identity(in: document) == identity
     guard isFirst || count == 1 else { return try await propose(change, document) }
-    try await signing.decide(.proposeChange(change))
+    try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing).enact(wait: waiting.wait)
     guard !signing.submit.noWait else { return }
     signing.next(
       "This key now votes for \(printable(owner?.text("name") ?? identity.hex)). Repeat any undecided votes with it.")

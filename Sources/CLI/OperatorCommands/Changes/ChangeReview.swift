@@ -1,0 +1,80 @@
+// Finds values of a change that the chain would accept, but that cannot work.
+//
+// The chain checks only what every node can decide alike, and its released rules never change. So these checks are advice to the one
+// who signs: a refusal where the value can never work, and a warning where an unusual network could still want it.
+
+import Client
+import CommandKit
+import Governance
+import Platform
+import Primitives
+import Sodium
+
+/// What speaks against a change, in phrases without a capital or a full stop.
+struct Objections {
+  var refusals: [String] = []
+  var warnings: [String] = []
+
+  static func refusal(_ text: String) -> Objections { Objections(refusals: [text]) }
+  static func warning(_ text: String) -> Objections { Objections(warnings: [text]) }
+
+  static func + (first: Objections, second: Objections) -> Objections {
+    Objections(refusals: first.refusals + second.refusals, warnings: first.warnings + second.warnings)
+  }
+
+  /// Refuses a key that is no Ed25519 point of the right order.
+  static func toSigning(with key: PublicKey) -> Objections {
+    guard Ed25519.agreementKey(of: key) == nil else { return Objections() }
+    return .refusal("\(key.hex) is not a valid public key, so nobody can sign with it")
+  }
+}
+
+/// Asks the node for what the checks of one change need. A question that gets no answer only leaves its check out.
+struct ChangeReview {
+  /// Over how many blocks the pace of the chain is measured.
+  private static let paceBlocks: Height = 100
+
+  let roster: Roster
+  let api: NodeAPI
+  let timeout: Duration
+
+  /// - Parameter values: The old and new values, as the node describes the change.
+  func objections(to change: ValidatorChange, values: [JSONValue], isProposal: Bool) async -> Objections {
+    let set = SetReview(roster)
+    switch change {
+    case .add, .remove, .replace, .replaceKey, .replaceKeyAndAddress, .address, .data:
+      return set.objections(toCommitteeChange: change)
+    case .operatorKey(let key, let identity):
+      return set.objections(toOperatorKey: key, of: identity)
+    case .upgrade(let upgrade):
+      return UpgradeReview(upgrade, roster: roster, blockTime: await blockTime()).objections(isProposal: isProposal)
+    case .market(.role(let role, let key)):
+      return role == .riskManager && key == .zero ? Objections() : set.objections(toRoleKey: key)
+    case .parameter(let new):
+      return TermsReview.objections(to: new, values: values, roster: roster)
+    case .market(.settings):
+      return await terms()?.objections(toSettings: values) ?? Objections()
+    case .attestationKey(let key):
+      return key == nil ? Objections() : await terms()?.objectionsToAttestationKey ?? Objections()
+    // The chain refuses every value of these that cannot work.
+    case .market(.underlying), .market(.payment), .market(.measure): return Objections()
+    }
+  }
+
+  private func terms() async -> TermsReview? {
+    (try? await api.read(RequestPath("parameters"), timeout: timeout))?["market"].map(TermsReview.init)
+  }
+
+  /// The mean time between the latest blocks.
+  private func blockTime() async -> Instant? {
+    let count = min(Self.paceBlocks, roster.height / 2)
+    guard count > 0, let first = await time(of: roster.height - count), let last = await time(of: roster.height)
+    else { return nil }
+    return (last - first) / Instant(count)
+  }
+
+  private func time(of height: Height) async -> Timestamp? {
+    let block = try? await api.read(RequestPath("blocks", String(height)), timeout: timeout)
+    return block.flatMap { ISO8601.parse($0.text("timestamp")) }
+  }
+}

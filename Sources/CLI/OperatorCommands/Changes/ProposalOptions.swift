@@ -1,0 +1,91 @@
+// What every `novation validator propose` command takes, and how it turns a change into a forecast or a proposal.
+
+import ArgumentParser
+import Client
+import CommandKit
+import Consensus
+import Governance
+import Platform
+import Primitives
+
+struct WaitFlag: ParsableArguments {
+  @Flag(
+    help: """
+      Show each stage of the change until it is in force (exit code 0) or dropped (1). There is no deadline, but \
+      the node may be away only for --timeout (4).
+      """)
+  var wait: Bool = false
+
+  func validate(dryRun: Bool, signing: SigningOptions) throws {
+    guard wait, dryRun || signing.submit.noWait else { return }
+    throw ValidationError("--wait cannot be used with --dry-run or --no-wait.")
+  }
+}
+
+struct ProposalOptions: ParsableArguments {
+  /// A rotation does not need its new node until the last approval, so it waits only this long and then warns.
+  private static let rotationPatience: Duration = .seconds(10)
+
+  @OptionGroup var signing: SigningOptions
+  @OptionGroup var waiting: WaitFlag
+  @Flag(help: "Show the effect of the change without submitting it.") var dryRun: Bool = false
+  @Option(
+    help: "With --dry-run: one-way latency from a new validator to the others, such as 40ms. (default: the median)")
+  var latency: LatencyArgument?
+
+  func validate() throws { try waiting.validate(dryRun: dryRun, signing: signing) }
+
+  func validators() async throws -> JSONValue { try await signing.validators() }
+
+  /// The identity key of the validator whose operator key signs, or else the signing key itself.
+  func identity(in document: JSONValue) throws -> PublicKey {
+    let signer = try KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key)
+    return Roster(document).all.first { $0.operatorKey == signer }?.validator.key ?? signer
+  }
+
+  /// The key of the validator that `choice` names.
+  func key(of choice: String, in document: JSONValue) throws -> PublicKey {
+    let found = try ValidatorView.selected(choice, of: document)["validators"]?.array?.first
+    guard let key = found.flatMap({ PublicKey(hex: $0.text("publicKey")) }) else {
+      throw CommandFailure(.failed, "the node's response has no public key for \(printable(choice))")
+    }
+    return key
+  }
+
+  /// - Parameter needsNode: only where a new validator's node is there and follows.
+  func propose(_ change: ValidatorChange, _ document: JSONValue, needsNode: Bool = false) async throws {
+    var step = try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing, withImpact: dryRun)
+    if dryRun { return change.market == nil ? await forecast(change, document, step) : try step.rehearse() }
+    if needsNode {
+      try await step.waitForNewNode(upTo: signing.duration)
+      if let refusal = step.refusal, refusal.isAboutNode {
+        throw CommandFailure(
+          .failed, "refused: \(refusal.message)",
+          hint: "nothing was sent; wait longer with --timeout, or use --unseen to propose it anyway")
+      }
+    } else if change.rotation != nil {
+      try await step.waitForNewNode(upTo: min(Self.rotationPatience, signing.duration))
+    }
+    try await step.vote(wait: waiting.wait)
+  }
+
+  private func forecast(_ change: ValidatorChange, _ document: JSONValue, _ step: ChangeStep) async {
+    step.show()
+    let forecast = await Progress.showing("forecast", "simulating the network") {
+      ProposalForecast(change, document, latency: latency?.value)
+    }
+    if signing.submit.json.json {
+      let document = step.members.merging(forecast.document.object ?? [:]) { $1 }
+      return Terminal.output.line(JSONText.render(JSONValue.object(document)))
+    }
+    Terminal.output.write(forecast.table.render(style: Terminal.output.style))
+    let rules = forecast.outlooks[0].rules
+    let approvals =
+      rules.n == 1 ? "The proposal alone decides it" : "\(rules.quorum) of \(rules.n) validators must approve"
+    Terminal.output.line("\(approvals); nothing was sent.")
+    Terminal.output.line(forecast.remark)
+    if let refusal = step.refusal {
+      Terminal.output.line("The proposal would currently be refused: \(refusal.message)")
+    }
+  }
+}

@@ -1,0 +1,207 @@
+// `novation validator propose|approve|withdraw|retire|rotate-key`: how operators change who decides (rules V1 to V8, CHANGE-1).
+
+import ArgumentParser
+import Clearing
+import CommandKit
+import Governance
+import Platform
+import Primitives
+
+private let unseenHelp: ArgumentHelp = "Propose it even if its node is not connected to this one or has not caught up."
+
+extension ValidatorCommand {
+  struct Propose: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "propose",
+      abstract:
+        "Propose a change of the validators, the protocol or the market, with a validator's voting key.",
+      discussion: """
+          novation validator propose replace frankfurt1 LINE --key identity.key --wait
+          novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
+          novation validator propose remove frankfurt1 --key identity.key --dry-run
+        """,
+      subcommands: [
+        Add.self, Replace.self, Remove.self, ReplaceKey.self, OperatorKey.self, Address.self, Data.self, Upgrade.self,
+        Parameter.self, Underlying.self, Custodian.self, ListingAuthority.self, Payment.self, RiskManager.self,
+        Confirm.self, Lift.self,
+      ])
+
+    struct Add: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        commandName: "add", abstract: "Add a validator.",
+        discussion: """
+          Start its node first, in the validator role, because it must take part in the resharing. The command \
+          waits for it to connect and catch up, for at most --timeout.
+          """)
+      @OptionGroup var newcomer: NewcomerArguments
+      @Flag(help: unseenHelp) var unseen: Bool = false
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let new = try newcomer.validator()
+        try await options.propose(.add(new), try await options.validators(), needsNode: !unseen)
+      }
+    }
+
+    struct Replace: AsyncParsableCommand {
+      static let configuration: CommandConfiguration = CommandConfiguration(
+        commandName: "replace", abstract: "Give a validator's seat to a new one, with one vote.",
+        discussion: """
+          The old validator may be down, and the new one may take its name and address. Start the new node first, \
+          in the validator role. The command waits for it to connect and catch up, for at most --timeout. Needs \
+          protocol version 5.
+
+            novation validator propose replace frankfurt1 LINE --operator Example --key identity.key
+          """)
+      @Argument(help: "Name, index or public key of the validator that leaves.") var validator: String
+      @OptionGroup var newcomer: NewcomerArguments
+      @Flag(help: unseenHelp) var unseen: Bool = false
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let new = try newcomer.validator()
+        let document = try await options.validators()
+        try await options.propose(
+          .replace(options.key(of: validator, in: document), by: new), document, needsNode: !unseen)
+      }
+    }
+
+    struct Remove: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(commandName: "remove", abstract: "Remove a validator.")
+      @Argument(help: "Name, index or public key.") var validator: String
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let document = try await options.validators()
+        try await options.propose(.remove(options.key(of: validator, in: document)), document)
+      }
+    }
+
+    struct ReplaceKey: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        commandName: "replace-key", abstract: "Replace a validator's identity key.",
+        discussion: """
+          Start a node with the new key first, because it must take part in the resharing. Changing the address in \
+          the same change needs protocol version 5.
+          """)
+      @Argument(help: "Name, index or public key.") var validator: String
+      @OptionGroup var rotation: RotationArguments
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let document = try await options.validators()
+        let former = try options.key(of: validator, in: document)
+        try await options.propose(rotation.change(of: former, in: Roster(document)), document)
+      }
+    }
+
+    struct Address: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(commandName: "address", abstract: "Change a validator's address.")
+      @Argument(help: "Name, index or public key.") var validator: String
+      @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let document = try await options.validators()
+        try await options.propose(
+          .address(options.key(of: validator, in: document), host: address.value.host, port: address.value.port),
+          document)
+      }
+    }
+
+    struct Data: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        commandName: "data", abstract: "Change a validator's operator details.")
+      @Argument(help: "Name, index or public key.") var validator: String
+      @OptionGroup var about: OperatorOptions
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let document = try await options.validators()
+        let present = try ValidatorView.selected(validator, of: document)["validators"]?.array?.first
+        try await options.propose(
+          .data(options.key(of: validator, in: document), about.data(over: present)), document)
+      }
+    }
+
+    struct Upgrade: AsyncParsableCommand {
+      static let configuration = CommandConfiguration(
+        commandName: "upgrade", abstract: "Schedule a protocol upgrade at a block height.",
+        discussion: """
+          Every node must run a release that supports the new version by that height; `novation validator list` \
+          shows which do. The upgrade must be approved while at least half of the blocks from proposal to \
+          activation remain. An upgrade approved later replaces it.
+          """)
+      @Argument(help: "The next protocol version.") var version: UInt32
+      @Option(name: .customLong("from"), help: "Activation height: the first block under the new version.") var height:
+        UInt64
+      @OptionGroup var options: ProposalOptions
+
+      func run() async throws {
+        let upgrade = Governance.Upgrade(version: version, from: height)
+        try await options.propose(.upgrade(upgrade), try await options.validators())
+      }
+    }
+  }
+
+  struct Approve: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "approve", abstract: "Approve a proposed change.",
+      discussion: "It shows the change before it signs, and refuses one with a value that can never work.")
+    @Argument(help: "Change number.") var change: UInt64
+    @Flag(help: "Show the change, and the accounts that it would leave short of margin, without approving it.")
+    var dryRun: Bool = false
+    @OptionGroup var waiting: WaitFlag
+    @OptionGroup var signing: SigningOptions
+
+    func validate() throws { try waiting.validate(dryRun: dryRun, signing: signing) }
+
+    func run() async throws {
+      let step = try await ChangeStep.approval(of: change, signing: signing, withImpact: dryRun)
+      guard !dryRun else { return try step.rehearse() }
+      try await step.vote(wait: waiting.wait)
+    }
+  }
+
+  struct Withdraw: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "withdraw", abstract: "Withdraw a change that this validator has proposed.",
+      discussion:
+        """
+        A change can be withdrawn until key resharing starts for it, and an upgrade until it activates. After \
+        that, propose another change to undo it.
+        """)
+    @Argument(help: "Change number.") var change: UInt64
+    @OptionGroup var signing: SigningOptions
+
+    func run() async throws { try await ChangeStep.withdrawal(of: change, signing: signing).send() }
+  }
+
+  struct Retire: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "retire", abstract: "Propose removing this validator from the set.",
+      discussion: "The node continues as an observer once the change takes effect.")
+    @OptionGroup var options: ProposalOptions
+
+    func run() async throws {
+      let own = try options.identity(in: await options.validators())
+      try await options.propose(.remove(own), try await options.validators())
+    }
+  }
+
+  struct RotateKey: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "rotate-key", abstract: "Propose a new identity key for this validator.",
+      discussion: """
+        Start a node with the new key first, because it must take part in the resharing. An operator key stays. \
+        Changing the address in the same change needs protocol version 5.
+        """)
+    @OptionGroup var rotation: RotationArguments
+    @OptionGroup var options: ProposalOptions
+
+    func run() async throws {
+      let document = try await options.validators()
+      try await options.propose(rotation.change(of: options.identity(in: document), in: Roster(document)), document)
+    }
+  }
+}
