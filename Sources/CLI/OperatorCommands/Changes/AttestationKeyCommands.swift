@@ -14,7 +14,7 @@ extension ValidatorCommand {
         With it, a server can run `novation attest` without holding the key that votes. Sign these commands with \
         the voting key of a validator or standby. They apply at once, and need no approval. Needs protocol version 5.
 
-          novation validator attestation-key set attester.pub --key agent:operator
+          novation validator attestation-key set deposits.pub --key agent:operator
         """,
       subcommands: [Name.self, Revoke.self])
 

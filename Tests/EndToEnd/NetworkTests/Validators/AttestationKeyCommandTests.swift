@@ -25,6 +25,7 @@ extension NetworkTests {
       return result
     }
 
+    /// The validator is listed under a host name that is not loopback. With no peers, nothing ever dials it.
     private func startNode() throws -> ForegroundNode {
       let address = "127.0.0.1:\(Socket.freePort())"
       let made = try succeed(run("init --home \(folder.path("node")) --listen \(address) --unencrypted --json"))
@@ -32,7 +33,7 @@ extension NetworkTests {
       try succeed(
         run(
           "genesis create \(folder.path("node/genesis.json")) --name one --network test --custodian vault "
-            + "--listing-authority vault --validator one=\(made.json["publicKey"].text)@\(address)"))
+            + "--listing-authority vault --validator one=\(made.json["publicKey"].text)@one.invalid:7470"))
       let genesis = try #require(JSON.parse(folder.read("node/genesis.json")))
       let sections: [String: JSON] = [
         "custody": .object(["sources": .array([.string("bank")])]), "keys": .object(["epochBlocks": .number(0)]),
@@ -71,12 +72,16 @@ extension NetworkTests {
       try succeed(deposit(2))
     }
 
-    @Test func sealingIsRefusedWithoutAGroupKey() throws {
+    @Test func valuesThatThisNetworkCannotUseAreRefused() throws {
       defer { folder.remove() }
       let node = try startNode()
       defer { node.send(SIGKILL) }
       let refused = ask("validator propose parameter sealing 1 --key \(identity)")
       #expect(refused.code == 1 && refused.error.contains("needs a group key"), refused.summary)
+      let unspecified = ask("validator nominate spare carol 0.0.0.0:7470 --key \(identity)")
+      #expect(unspecified.code == 1 && unspecified.error.contains("an address to listen on"), unspecified.summary)
+      let loopback = ask("validator nominate spare carol 127.0.0.1:9 --key \(identity)")
+      #expect(loopback.error.contains("warning: 127.0.0.1:9 is a loopback address"), loopback.summary)
     }
   }
 }

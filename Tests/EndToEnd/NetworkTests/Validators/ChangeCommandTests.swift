@@ -160,6 +160,20 @@ extension NetworkTests {
       #expect(Moment.wait { !waiter.isRunning } && waiter.terminationStatus == 1)
     }
 
+    @Test func `V12: an upgrade must leave time for its approvals`() throws {
+      let devnet = try Devnet(["--validators", "2", "--protocol-version", "4", "--no-instruments"], nodes: 2)
+      defer { devnet.tearDown() }
+      // A block can arrive between reading the height and the command.
+      func isTold(_ text: String, blocksAhead: Int) -> Bool {
+        Moment.wait {
+          run("propose upgrade 5 --from \(devnet.api(0).height + blocksAhead) --dry-run --json", on: devnet).output
+            .contains(text)
+        }
+      }
+      #expect(isTold("would lapse before anybody can approve it", blocksAhead: 3))
+      #expect(isTold("at the present pace the proposal lapses in", blocksAhead: 40))
+    }
+
     @Test func beforeVersion5TheCommandsSayWhatToDoAndAWaitJudgesByTheSet() throws {
       let options = ["--validators", "1", "--protocol-version", "4", "--no-instruments", "--epoch-blocks", "64"]
       let devnet = try Devnet(options + Devnet.brisk, nodes: 1)

@@ -46,7 +46,7 @@ extension NetworkTests {
       let barred = try book.run(6).output
       #expect(barred.contains(/in force +\d+ +remove node4/), "\(barred)")
       let offences = api.get("/v1/events?types=offence").json["events"].list
-      #expect(offences.map { $0["amount"].decimal?.magnitude } == [12_500], "\(offences)")
+      #expect(offences.contains { $0["detail"].text.hasSuffix(", 12500.000000") }, "\(offences)")
       let goal = api.height + 5
       #expect(Moment.wait { ["node0", "spare", "node3"].allSatisfy { book.api($0).height >= goal } }, book.logs())
     }

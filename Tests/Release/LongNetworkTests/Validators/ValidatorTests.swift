@@ -25,7 +25,9 @@ extension NetworkTests {
       return Program.runTool(["bash", "-c", setting + script], seconds: 4 * Timeout.hang)
     }
 
-    private let ports: [String: Int] = ["7474": Socket.freePort(), "7475": Socket.freePort(), "7477": Socket.freePort()]
+    private let ports: [String: Int] = [
+      "7474": Socket.freePort(), "7475": Socket.freePort(), "7477": Socket.freePort(),
+    ]
 
     private func api(_ home: String) -> API { API(socket: "\(directory)/\(home)/novation.sock") }
 
@@ -49,7 +51,7 @@ extension NetworkTests {
       let blocks = Package.commands(in: "docs/validator-changes.md", section: "## Replace a validator")
       try #require(blocks.count == 7, "the page has other commands than this test looks at")
       #expect(blocks[1].split(separator: "\n").count <= 6, "a replacement takes at most six commands")
-      #expect(!Package.text("docs/validator-changes.md").contains(/\bsed -|; do sleep /))
+      #expect(!Package.text("docs/validator-changes.md").contains(/\bsed -|\bdo sleep\b/))
       var groupKey = ""
       func names() -> [String] { api("node0").get("/v1/validators").json["validators"].list.map { $0["name"].text } }
       for (place, block) in blocks.enumerated() {
