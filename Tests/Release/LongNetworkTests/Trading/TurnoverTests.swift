@@ -43,6 +43,14 @@ extension NetworkTests {
       try #require(result.code == 0, "\(words): \(result.summary)\n\(devnet.logs())")
     }
 
+    /// Node0 proposes, and the approvers complete a quorum. Each change alters the quorum, so it returns once this one is in force.
+    private func decide(_ proposal: [String], change: Int, approvers: [Int]) throws {
+      try operate(0, ["propose"] + proposal)
+      for node in approvers {
+        try operate(node, ["approve", "\(change)"] + (node == approvers.last ? ["--wait"] : []))
+      }
+    }
+
     private func tearDown() {
       for node in new {
         let text = FileManager.default.contents(atPath: home(node) + "/pid").map { String(decoding: $0, as: UTF8.self) }
@@ -63,15 +71,16 @@ extension NetworkTests {
       let (began, first) = (Moment.now, devnet.api(0).height)
 
       for (node, made) in added {
-        try operate(0, ["propose", "add", "node\(node)", made.key, "127.0.0.1:\(made.port)"])
+        let proposal = ["add", "node\(node)", made.key, "127.0.0.1:\(made.port)"]
+        try decide(proposal, change: node - 3, approvers: node == 4 ? [1, 2] : [1, 2, 3])
       }
-      for voter in [1, 2] { for change in 1...3 { try operate(voter, ["approve", "\(change)"]) } }
       #expect(Moment.wait { devnet.api(0).status["validators"].integer == 7 }, devnet.logs())
       #expect(Moment.wait { new.allSatisfy { api($0).status["role"].text == "validator" } }, devnet.logs())
       let grown = Moment.now
 
-      for node in 1...3 { try operate(0, ["propose", "remove", "node\(node)"]) }
-      for voter in new + [1] { for change in 4...6 { try operate(voter, ["approve", "\(change)"]) } }
+      for node in 1...3 {
+        try decide(["remove", "node\(node)"], change: node + 3, approvers: node == 1 ? new + [1] : new)
+      }
       #expect(Moment.wait { devnet.api(0).status["validators"].integer == 4 }, devnet.logs())
       let shrunk = Moment.now
       let goal = devnet.api(0).height + 20
