@@ -16,12 +16,6 @@ extension SubmitOptions {
     guard code == .notAuthorized || code == .unknownAccount, actions.allSatisfy({ Self.isVote($0, terms) }) else {
       return nil
     }
-    if await isAttestationKey(signer) {
-      guard code == .notAuthorized else { return nil }
-      return CommandFailure(
-        .failed, "rejected: an attestation key attests only deposits and payments, and only for a present validator",
-        hint: "sign this with the validator's voting key")
-    }
     // No change has the number 0, so the answer is about the signer alone.
     let path = RequestPath("validators", "refusal").with("action", Hex.encode(Action.withdrawChange(0).wireBytes)).with(
       "signer", signer.hex)
@@ -30,13 +24,6 @@ extension SubmitOptions {
     else { return nil }
     return CommandFailure(
       .failed, "rejected: \(printable(answer.text("message")))", hint: "See `novation validator list`.")
-  }
-
-  /// ATTEST-2
-  private func isAttestationKey(_ key: PublicKey) async -> Bool {
-    guard let document = try? await socket.api.read(RequestPath("validators"), timeout: timeout.timeout.duration)
-    else { return false }
-    return ValidatorView.withStandbys(document).contains { $0.text("attestationKey") == key.hex }
   }
 
   private static func isVote(_ action: Action, _ terms: NetworkTerms) -> Bool {

@@ -16,6 +16,8 @@ struct StepRefusal {
 
   /// Nothing in the rules: the node of a new validator is not there, or not so far.
   var isAboutNode: Bool { code == "notConnected" || code == "notSynced" }
+  /// The change takes no more votes, or is not pending at all.
+  var isTooLate: Bool { code == "changeClosed" || code == "unknownChange" }
   var failure: CommandFailure { CommandFailure(.failed, "refused: \(message)", hint: hint) }
 
   private var hint: String {

@@ -96,7 +96,9 @@ extension ValidatorCommand {
     }
 
     struct Address: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(commandName: "address", abstract: "Change a validator's address.")
+      static let configuration = CommandConfiguration(
+        commandName: "address", abstract: "Change a validator's address.",
+        discussion: "Its node should listen there first, because the change applies with its last approval.")
       @Argument(help: "Name, index or public key.") var validator: String
       @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
       @OptionGroup var options: ProposalOptions
@@ -159,6 +161,9 @@ extension ValidatorCommand {
     func run() async throws {
       let step = try await ChangeStep.approval(of: change, signing: signing, withImpact: dryRun)
       guard !dryRun else { return try step.rehearse() }
+      if step.refusal?.isTooLate == true, let late = LateApproval(of: change, in: try await signing.validators()) {
+        return try await late.report(wait: waiting.wait, signing: signing)
+      }
       try await step.vote(wait: waiting.wait)
     }
   }
@@ -168,8 +173,8 @@ extension ValidatorCommand {
       commandName: "withdraw", abstract: "Withdraw a change that this validator has proposed.",
       discussion:
         """
-        A change can be withdrawn until key resharing starts for it, and an upgrade until it activates. After \
-        that, propose another change to undo it.
+        A change can be withdrawn until its resharing starts, which is usually with its last approval, and an \
+        upgrade until it activates. After that, propose another change to undo it.
         """)
     @Argument(help: "Change number.") var change: UInt64
     @OptionGroup var signing: SigningOptions

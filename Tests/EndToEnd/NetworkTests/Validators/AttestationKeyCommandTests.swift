@@ -58,7 +58,7 @@ extension NetworkTests {
       try succeed(deposit(1))
       #expect(ask("query account carol --json").json["balances"]["USD"].decimal == 500)
       let reversal = deposit(1, verb: "reverse")
-      #expect(reversal.code == 1 && reversal.error.contains("only deposits and payments"), reversal.summary)
+      #expect(reversal.code == 1 && reversal.error.contains("can only attest deposits and payments"), reversal.summary)
       #expect(ask("validator propose underlying SOL --key attester").code == 1)
       #expect(ask("validator attestation-key revoke --key attester").code == 1)
 

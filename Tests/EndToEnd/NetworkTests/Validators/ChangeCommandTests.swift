@@ -105,6 +105,8 @@ extension NetworkTests {
       defer { devnet.tearDown() }
       let first = try decide("data node0 --operator Acme", on: devnet)
       try #require(first.code == 0 && !first.error.contains("warning"), first.summary)
+      let late = try must("approve 1 --wait", as: 3, on: devnet)
+      #expect(late.output.contains("already approved") && late.output.contains("is in force"), late.summary)
       let nominated = try must("nominate spare \(devnet.account("bob")) 127.0.0.1:9 --operator acme", on: devnet)
       #expect(nominated.error.contains("will not be given the seat of another operator"), nominated.summary)
       let second = try decide("data node1 --operator Acme", on: devnet)
