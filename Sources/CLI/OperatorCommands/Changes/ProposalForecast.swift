@@ -19,10 +19,6 @@ struct ProposalForecast {
   }
 
   static let horizons: [Instant] = [100, 250, 500].map { $0 * Duration64.millisecond }
-  /// In virtual time. A short trial shows how much of the longest run fits into `budget`, which is real time.
-  private static let trialDuration: Instant = 3 * Duration64.second
-  private static let longestDuration: Instant = 30 * Duration64.second
-  private static let budget: Instant = 2 * Duration64.second
 
   let outlooks: [Outlook]
   /// How the forecast came about, or why there is none.
@@ -31,7 +27,7 @@ struct ProposalForecast {
   /// - Parameters:
   ///   - document: `/v1/validators`.
   ///   - latency: one way from everybody to a new validator; the median of the others where it is not given.
-  init(_ change: ValidatorChange, _ document: JSONValue, latency: Instant?) {
+  init(_ change: ValidatorChange, _ document: JSONValue, latency: Instant?) async {
     let present = document["validators"]?.array ?? []
     var (leaver, joiner): (Int?, String?) = (nil, nil)
     switch change {
@@ -44,7 +40,7 @@ struct ProposalForecast {
       break
     }
     let after = present.count + (joiner == nil ? 0 : 1) - (leaver == nil ? 0 : 1)
-    let (scenarios, remark) = Self.simulate(present, without: leaver, with: joiner, at: latency)
+    let (scenarios, remark) = await Self.simulate(present, without: leaver, with: joiner, at: latency)
     self.remark = remark
     outlooks = [("now", present.count, 0), ("after", after, 1)].map { name, count, place in
       Outlook(
@@ -56,7 +52,7 @@ struct ProposalForecast {
   /// Before and after the change, or nothing; and what to say of it.
   private static func simulate(
     _ present: [JSONValue], without leaver: Int?, with joiner: String?, at latency: Instant?
-  ) -> ([Forecast.Scenario], String) {
+  ) async -> ([Forecast.Scenario], String) {
     guard present.count < Topology.validatorsMax else {
       return ([], "Finality is forecast for at most \(Topology.validatorsMax) validators.")
     }
@@ -84,24 +80,22 @@ struct ProposalForecast {
           """
           : "\(printable(joiner)) is assumed to be \(taken) ms away, one way.")
     }
-    let runs = [
-      (now, Set(present.indices.filter { isDown[$0] })), (then, Set(staying.indices.filter { isDown[staying[$0]] })),
-    ]
-    let (scenarios, duration) = run(leaver == nil && joiner == nil ? [runs[0]] : runs)
-    if duration < longestDuration {
-      remarks.append(
-        "To answer quickly, only \(HumanText.duration(duration)) were simulated, so the figures are rough.")
+    var networks = [TimedSimulation.Network(topology: now, absent: Set(present.indices.filter { isDown[$0] }))]
+    if leaver != nil || joiner != nil {
+      networks.append(.init(topology: then, absent: Set(staying.indices.filter { isDown[staying[$0]] })))
     }
-    return (scenarios.count == 1 ? scenarios + scenarios : scenarios, remarks.joined(separator: " "))
-  }
-
-  /// Simulates each topology without its absent validators, for as long as this host manages within the budget.
-  private static func run(_ runs: [(Topology, Set<Int>)]) -> (scenarios: [Forecast.Scenario], duration: Instant) {
-    let began = Clock.monotonic
-    let trials = runs.map { Forecast.Scenario($0, duration: trialDuration, without: $1) }
-    let affordable = min(longestDuration, budget / max(1, Clock.monotonic - began) * trialDuration)
-    guard affordable > trialDuration else { return (trials, trialDuration) }
-    return (runs.map { Forecast.Scenario($0, duration: affordable, without: $1) }, affordable)
+    guard let result = await TimedSimulation.run(networks) else {
+      let limit = HumanText.duration(TimedSimulation.limit)
+      return (
+        [], "No finality forecast: this host did not finish the simulation in \(limit). Try when it is less busy."
+      )
+    }
+    if !result.isComplete {
+      remarks.append(
+        "This host had time to simulate only \(HumanText.duration(result.duration)), so the figures are rough.")
+    }
+    let scenarios = networks.count == 1 ? result.scenarios + result.scenarios : result.scenarios
+    return (scenarios, remarks.joined(separator: " "))
   }
 
   /// `leaver`: whose column the rows still have.

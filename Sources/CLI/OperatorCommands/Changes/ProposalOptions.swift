@@ -71,9 +71,7 @@ struct ProposalOptions: ParsableArguments {
 
   private func forecast(_ change: ValidatorChange, _ document: JSONValue, _ step: ChangeStep) async {
     step.show()
-    let forecast = await Progress.showing("forecast", "simulating the network") {
-      ProposalForecast(change, document, latency: latency?.value)
-    }
+    let forecast = await ProposalForecast(change, document, latency: latency?.value)
     if signing.submit.json.json {
       let document = step.members.merging(forecast.document.object ?? [:]) { $1 }
       return Terminal.output.line(JSONText.render(JSONValue.object(document)))

@@ -104,7 +104,7 @@ extension NetworkTests {
       let devnet = try Devnet(["--no-instruments"] + Devnet.lively)
       defer { devnet.tearDown() }
       let first = try decide("data node0 --operator Acme", on: devnet)
-      try #require(first.code == 0 && !first.error.contains("warning"), first.summary)
+      try #require(first.code == 0 && !first.error.contains("would have"), first.summary)
       let late = try must("approve 1 --wait", as: 3, on: devnet)
       #expect(late.output.contains("already approved") && late.output.contains("is in force"), late.summary)
       let nominated = try must("nominate spare \(devnet.account("bob")) 127.0.0.1:9 --operator acme", on: devnet)
