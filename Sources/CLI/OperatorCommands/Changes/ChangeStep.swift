@@ -38,6 +38,8 @@ struct ChangeStep {
   /// Nil for a withdrawal, and for a change that this release cannot read.
   private let change: ValidatorChange?
   private(set) var refusal: StepRefusal?
+  /// Whether this is the approval that completes the quorum.
+  private(set) var isDeciding: Bool = false
   private var warnings: [String] = []
   /// A `ChangeForecastDocument`. Nil for a withdrawal, and from a node of an early release.
   private var described: JSONValue?
@@ -61,9 +63,12 @@ struct ChangeStep {
   }
 
   static func approval(of id: ChangeID, signing: SigningOptions, withImpact: Bool) async throws -> ChangeStep {
-    let roster = Roster(try await signing.validators())
+    let document = try await signing.validators()
+    let roster = Roster(document)
     let change = await signing.submit.socket.api.pendingChange(id, atLeast: roster.height, timeout: signing.duration)
     var step = ChangeStep(action: .approveChange(id), signing: signing, change: change)
+    let approvals = document["changes"]?.array?.first { $0.text("id") == String(id) }?["approvals"]?.array ?? []
+    step.isDeciding = approvals.count + 1 >= roster.quorum
     try await step.askNode(withImpact: withImpact)
     await step.review(in: roster)
     return step

@@ -149,18 +149,23 @@ extension ValidatorCommand {
   struct Approve: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "approve", abstract: "Approve a proposed change.",
-      discussion: "It shows the change before it signs, and refuses one with a value that can never work.")
+      discussion: """
+        It shows the change before it signs, and refuses one with a value that can never work. The last approval \
+        starts the resharing, so it first waits for a new node to connect and catch up, for at most --timeout.
+        """)
     @Argument(help: "Change number.") var change: UInt64
     @Flag(help: "Show the change, and the accounts that it would leave short of margin, without approving it.")
     var dryRun: Bool = false
+    @Flag(help: "Do not wait for the node that the change brings in.") var unseen: Bool = false
     @OptionGroup var waiting: WaitFlag
     @OptionGroup var signing: SigningOptions
 
     func validate() throws { try waiting.validate(dryRun: dryRun, signing: signing) }
 
     func run() async throws {
-      let step = try await ChangeStep.approval(of: change, signing: signing, withImpact: dryRun)
+      var step = try await ChangeStep.approval(of: change, signing: signing, withImpact: dryRun)
       guard !dryRun else { return try step.rehearse() }
+      if step.isDeciding, !unseen { try await step.waitForNewNode(upTo: signing.duration) }
       if step.refusal?.isTooLate == true, let late = LateApproval(of: change, in: try await signing.validators()) {
         return try await late.report(wait: waiting.wait, signing: signing)
       }

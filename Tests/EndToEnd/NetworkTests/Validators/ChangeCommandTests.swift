@@ -29,7 +29,7 @@ extension NetworkTests {
     private func decide(_ proposal: String, on devnet: Devnet) throws -> Program.Result {
       let id = try must("propose \(proposal) --json", on: devnet).json["changeId"].integer
       try must("approve \(id)", as: 1, on: devnet)
-      return run("approve \(id) --wait --json", as: 2, on: devnet)
+      return run("approve \(id) --wait --unseen --json", as: 2, on: devnet)
     }
 
     @Test func valuesThatCannotWorkAreRefusedAndDoubtfulOnesGetAWarning() throws {
