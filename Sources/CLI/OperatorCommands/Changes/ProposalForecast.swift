@@ -19,7 +19,6 @@ struct ProposalForecast {
   }
 
   static let horizons: [Instant] = [100, 250, 500].map { $0 * Duration64.millisecond }
-  private static let duration = 30 * Duration64.second
 
   let outlooks: [Outlook]
   /// How the forecast came about, or why there is none.
@@ -28,7 +27,7 @@ struct ProposalForecast {
   /// - Parameters:
   ///   - document: `/v1/validators`.
   ///   - latency: one way from everybody to a new validator; the median of the others where it is not given.
-  init(_ change: ValidatorChange, _ document: JSONValue, latency: Instant?) {
+  init(_ change: ValidatorChange, _ document: JSONValue, latency: Instant?) async {
     let present = document["validators"]?.array ?? []
     var (leaver, joiner): (Int?, String?) = (nil, nil)
     switch change {
@@ -41,7 +40,7 @@ struct ProposalForecast {
       break
     }
     let after = present.count + (joiner == nil ? 0 : 1) - (leaver == nil ? 0 : 1)
-    let (scenarios, remark) = Self.simulate(present, without: leaver, with: joiner, at: latency)
+    let (scenarios, remark) = await Self.simulate(present, without: leaver, with: joiner, at: latency)
     self.remark = remark
     outlooks = [("now", present.count, 0), ("after", after, 1)].map { name, count, place in
       Outlook(
@@ -53,7 +52,7 @@ struct ProposalForecast {
   /// Before and after the change, or nothing; and what to say of it.
   private static func simulate(
     _ present: [JSONValue], without leaver: Int?, with joiner: String?, at latency: Instant?
-  ) -> ([Forecast.Scenario], String) {
+  ) async -> ([Forecast.Scenario], String) {
     guard present.count < Topology.validatorsMax else {
       return ([], "Finality is forecast for at most \(Topology.validatorsMax) validators.")
     }
@@ -81,12 +80,22 @@ struct ProposalForecast {
           """
           : "\(printable(joiner)) is assumed to be \(taken) ms away, one way.")
     }
-    return (
-      [
-        .init(now, duration: duration, without: Set(present.indices.filter { isDown[$0] })),
-        .init(then, duration: duration, without: Set(staying.indices.filter { isDown[staying[$0]] })),
-      ], remarks.joined(separator: " ")
-    )
+    var networks = [TimedSimulation.Network(topology: now, absent: Set(present.indices.filter { isDown[$0] }))]
+    if leaver != nil || joiner != nil {
+      networks.append(.init(topology: then, absent: Set(staying.indices.filter { isDown[staying[$0]] })))
+    }
+    guard let result = await TimedSimulation.run(networks) else {
+      let limit = HumanText.duration(TimedSimulation.limit)
+      return (
+        [], "No finality forecast: this host did not finish the simulation in \(limit). Try when it is less busy."
+      )
+    }
+    if !result.isComplete {
+      remarks.append(
+        "This host had time to simulate only \(HumanText.duration(result.duration)), so the figures are rough.")
+    }
+    let scenarios = networks.count == 1 ? result.scenarios + result.scenarios : result.scenarios
+    return (scenarios, remarks.joined(separator: " "))
   }
 
   /// `leaver`: whose column the rows still have.
