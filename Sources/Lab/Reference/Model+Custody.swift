@@ -8,6 +8,7 @@ package import Primitives
 
 /// What one validator said last.
 struct Word: Equatable {
+  var signer: PublicKey
   var attestation: Attestation
   var time: Timestamp
 }
@@ -34,10 +35,11 @@ extension Model {
   // MARK: In
 
   mutating func attest(_ word: Attestation, _ signer: PublicKey, _ account: AccountID) throws(Rejection) {
-    guard voters.contains(signer), account.words == signer.words, let custody = inForce.custody, inForce.hasSources
-    else {
-      throw Rejection(.notAuthorized)
-    }
+    guard let voter = voter(behind: signer), account.words == signer.words, let custody = inForce.custody,
+      inForce.hasSources
+    else { throw Rejection(.notAuthorized) }
+    // ATTEST-2: only a voting key takes money back.
+    if case .deposit(_, _, _, ..<0) = word, voter != signer { throw Rejection(.notAuthorized) }
     switch word {
     case .deposit(let source, let number, _, let amount):
       let done = state.executed[source] ?? []
@@ -50,12 +52,10 @@ extension Model {
       guard let pending = state.withdrawals[number] else { throw Rejection(.unknownWithdrawal) }
       guard paid ? state.timestamp >= pending.from : state.timestamp > pending.until else { throw Rejection(.notDue) }
     }
-    var words = (state.words[word.key] ?? [:]).filter {
-      state.timestamp - $0.value.time < Self.day && voters.contains($0.key)
-    }
-    words[signer] = Word(attestation: word, time: state.timestamp)
+    var words = standingWords(about: word.key).filter { self.voter(behind: $0.signer) != voter }
+    words.append(Word(signer: signer, attestation: word, time: state.timestamp))
     let n = genesis.validators.count
-    guard words.values.count(where: { $0.attestation == word }) >= (n + (n - 1) / 3) / 2 + 1 else {
+    guard words.count(where: { $0.attestation == word }) >= (n + (n - 1) / 3) / 2 + 1 else {
       state.words[word.key] = words
       return
     }
@@ -69,6 +69,16 @@ extension Model {
     case .payment(let number, let paid): try closeWithdrawal(number, paid)
     }
     state.words[word.key] = nil
+  }
+
+  /// What has been said within a day by keys that still speak for a validator. Of two for one validator, the older stands.
+  private func standingWords(about key: AttestationKey) -> [Word] {
+    var words: [Word] = []
+    for word in state.words[key] ?? [] where state.timestamp - word.time < Self.day {
+      guard let voter = voter(behind: word.signer) else { continue }
+      if !words.contains(where: { self.voter(behind: $0.signer) == voter }) { words.append(word) }
+    }
+    return words
   }
 
   package func lowestOpen(_ source: UInt8) -> UInt64 {
@@ -236,10 +246,10 @@ extension Model {
       let mine = (state.executed[source] ?? []).sorted()
       if theirs != mine { return "deposits of source \(source): engine \(theirs), model \(mine)" }
     }
-    var words: [AttestationKey: [PublicKey: Word]] = [:]
+    var words: [AttestationKey: [Word]] = [:]
     engine.custody.tables.attestations.forEach { key, _, record in
       for entry in record.entries {
-        words[key, default: [:]][entry.validator] = Word(attestation: entry.attestation, time: entry.time)
+        words[key, default: []].append(Word(signer: entry.validator, attestation: entry.attestation, time: entry.time))
       }
     }
     if words != state.words { return "words: engine \(words), model \(state.words)" }

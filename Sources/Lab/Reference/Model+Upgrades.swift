@@ -62,6 +62,7 @@ extension Model {
         return set(operatorKey: key, of: identity)
       }
       subject = .operatorKey(key, of: identity)
+    case .attestationKey(let key): return try name(attestationKey: key, signer, account)
     // Changes of the committee are not modelled.
     default: throw Rejection(.malformed)
     }
@@ -117,6 +118,8 @@ extension Model {
 
   private mutating func set(operatorKey key: PublicKey, of identity: PublicKey) {
     let former = state.operatorKeys.updateValue(key, forKey: identity) ?? identity
+    // ATTEST-3
+    (state.attestationKeys[former], state.namings[former]) = (nil, nil)
     for (id, motion) in state.motions where isDecided(motion) && motion.proposer == former {
       state.motions[id]?.proposer = key
     }
@@ -136,7 +139,7 @@ extension Model {
     }
   }
 
-  private func requireValidator(_ signer: PublicKey, _ account: AccountID) throws(Rejection) {
+  func requireValidator(_ signer: PublicKey, _ account: AccountID) throws(Rejection) {
     guard voters.contains(signer), account.words == signer.words else { throw Rejection(.notAuthorized) }
   }
 }

@@ -192,6 +192,10 @@ package struct State: Sendable {
   package var motions: [ChangeID: Motion] = [:]
   /// By identity key.
   package var operatorKeys: [PublicKey: PublicKey] = [:]
+  /// By the voting key that has named them.
+  package var attestationKeys: [PublicKey: PublicKey] = [:]
+  /// When each voting key has named one, since its present day of naming began.
+  var namings: [PublicKey: [Timestamp]] = [:]
   package var nextMotion: ChangeID = 1
   /// AUCTION-1: no volatility auction begins before this time.
   package var cooldowns: [InstrumentID: Timestamp] = [:]
@@ -246,7 +250,7 @@ package struct State: Sendable {
   package var requests: [UInt64: Request] = [:]
   /// Numbers of deposits, by source, for ever.
   var executed: [UInt8: Set<UInt64>] = [:]
-  var words: [AttestationKey: [PublicKey: Word]] = [:]
+  var words: [AttestationKey: [Word]] = [:]
   var rules: [UnderlyingID: RuleInForce] = [:]
   var feeds: [Series: Feed] = [:]
   var smiles: [Series: CheckedSmile] = [:]

@@ -67,6 +67,8 @@ enum Happening {
   case visit
   /// The periodic turn of an upgrade and of state sync, and a fault that is aimed at the activation block.
   case maintain, strike
+  /// A crash that is aimed at a stage of a hand-over.
+  case handoverStrike
   /// The scheduler's periodic turn, and the end of a message's flight that it has taken over.
   case schedulerTick
   indirect case arrival(Scheduler.Parcel)

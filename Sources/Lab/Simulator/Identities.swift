@@ -2,6 +2,7 @@
 
 import Clearing
 package import Execution
+import Governance
 import Primitives
 package import Sodium
 import Threshold
@@ -42,10 +43,11 @@ package struct Identities {
       validators: keys.enumerated().map {
         // Who leaves and comes back needs an address that nobody else has (V3).
         GenesisValidator(
-          name: "v\($0.offset)", key: $0.element, host: options.joiners > 0 ? "v\($0.offset)" : "host", port: 1)
+          name: "v\($0.offset)", key: $0.element, host: options.joiners > 0 ? "v\($0.offset)" : "host", port: 1,
+          data: OperatorData(operatorName: options.handovers?.operatorName(of: $0.offset) ?? ""))
       }, market: market, keys: KeyScheduleSettings(epochBlocks: options.epochBlocks), version: options.version,
       parameters: (options.keyLoss?.parameters ?? []) + (options.sealing?.parameters(at: options.version) ?? [])
-        + options.fallbackParameters)
+        + options.fallbackParameters + (options.handovers?.parameters ?? []))
   }
 
   package static func signer(_ number: UInt64, _ scheme: SignatureScheme) -> Signer {

@@ -21,6 +21,7 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case forkedLane
   case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared, certificatesReturned
   case committeeTookOver, joinerVoted, leaverFollowed, failingReplaced
+  case replacedInOneChange, changeRetried, changeDropped, crashDuringHandover
   case upgradeActivated, upgradeWithdrawn, upgradePostponed, upgradeChangedValidators
   case outdatedNodeHalted, prematureActionOrdered, crashDuringActivation, diskLost
   case stateAdopted, stateOfLaterCommitteeAdopted, stateOfLaterVersionAdopted
@@ -69,7 +70,11 @@ extension SimulationFamily {
       ]
     case .systems:
       Mark.ofSystems + [.speculationRolledBack, .committeeTookOver, .stateAdopted, .waitingBlock, .upgradeActivated]
-    case .succession: [.committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced]
+    case .succession:
+      [
+        .committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced, .replacedInOneChange, .changeRetried,
+        .changeDropped, .crashDuringHandover,
+      ]
     case .upgrade:
       [
         .upgradeActivated, .upgradeWithdrawn, .upgradePostponed, .upgradeChangedValidators, .outdatedNodeHalted,

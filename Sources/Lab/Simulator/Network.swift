@@ -119,7 +119,8 @@ extension Simulation {
   private func view(of host: SimulatedHost) -> AdversaryView {
     let victim = hosts.first { $0.isHonest && $0.isUp }
     // To look at the ceremonies copies the replica.
-    let system: SystemState? = host.adversary is any LaneForging ? host.process?.replica.system : nil
+    let attacksCeremonies = host.adversary is any LaneForging || host.adversary is HandoverSaboteur
+    let system: SystemState? = attacksCeremonies ? host.process?.replica.system : nil
     return AdversaryView(
       now: now, wall: host.clock.wall(at: now), view: host.process?.replica.consensus.view ?? 0,
       delay: victim?.process?.replica.consensus.currentDelay ?? Duration64.second,
@@ -143,6 +144,7 @@ extension Simulation {
     // VER-9
     guard message.minimumVersion <= hosts[to].newestVersion else { return }
     if let isBlocked, isBlocked(from, to, message) { return }
+    if heldProof?.takes(message, from: from) == true { return }
     if options.epochBlocks > 0, !isTrial { electionChecker.sees(bytes, message, from: hosts[from], to: to) }
     var copies = 1
     if !isHealed {

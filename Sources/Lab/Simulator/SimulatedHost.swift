@@ -140,7 +140,7 @@ package final class SimulatedHost {
   package var toldHeight: Height = 0
   var toldHash: Digest = .zero
   /// Highest block of which it has had the group's certificate.
-  var certifiedHeight: Height = 0
+  package var certifiedHeight: Height = 0
   /// Votes up to this view may have been forgotten with the disk that held them: they may be cast again, differently.
   var forgotten: View = 0
   /// It was told so when it started: it must not vote in any of them.

@@ -24,7 +24,10 @@ extension Simulation {
       thresholdChecker.sees(keys, at: block.header.height, self)
       let needsShare = replica.index != nil
       thresholdChecker.sees(host.identity, holdsShare: !needsShare || replica.holdsShare, at: block.header.height)
-      if isNew { keyScheduleChecker.sees(block.header, replica.keySchedule, at: replica.finalHeight, self) }
+      if isNew {
+        keyScheduleChecker.sees(block.header, replica.keySchedule, at: replica.finalHeight, self)
+        handoverStrikes?.sees(replica.keySchedule, self)
+      }
     }
     guard isNew else { return }
     report.unpaid += UInt64(block.executed.result.outcomes.count { $0.rejection == .unknownAccount })

@@ -146,6 +146,7 @@ extension Simulation {
       host.commit = commit
       if host.isHonest, !isTrial { checker.requireFetchable(commit, of: host, self) }
       if host.isHonest { sealed?.sees(commit, of: host, self) }
+      if host.isHonest, !isTrial { changeChecker?.sees(commit, self) }
       if host.isHonest, let fault = oracle?.judge(commit) { violate("clearing matches the reference model", fault) }
       let latency =
         options.disk.commitMin + diskRandom.exponential(options.disk.commitMean, isExact: options.drawsExactTimes)
@@ -176,7 +177,9 @@ extension Simulation {
     case .readReady(let ticket): readReady(ticket, host)
     case .proven(let height, let certificate): if host.isHonest, !isTrial { checkProof(height, certificate, host) }
     case .certified(let certificate): if host.isHonest { checkCertificate(certificate, host) }
-    case .keepSecrets(let secrets): host.secrets = secrets
+    case .keepSecrets(let secrets):
+      host.secrets = secrets
+      changeChecker?.sees(secrets: secrets, of: host)
     case .committee: succeed(host)
     case .needSeed:
       note(.noncesDiscarded)

@@ -2,6 +2,7 @@
 // between asks only that new work gets done; what a fault has swallowed shows here.
 
 import Consensus
+import Governance
 import Primitives
 import Replica
 import Threshold
@@ -12,9 +13,10 @@ extension Simulation {
 
   /// From the return of finality.
   private static let debtPatience = 5 * Duration64.minute
-  /// REKEY-1: added for certificates once a resharing has failed. It covers `rekeySeconds` and a dozen idle epochs.
+  /// REKEY-1: added for certificates and validator changes once a resharing has failed. It covers `rekeySeconds` and a dozen idle epochs.
   private static let replacementPatience: Instant = Duration64.hour
   private static let certificatesReturn: String = "certificates return after healing"
+  private static let changesEnd: String = "CHANGE-5: every approved change ends after healing"
 
   private var isResharingFailing: Bool {
     honest.first?.process?.replica.keySchedule.lastFailure != nil
@@ -29,9 +31,14 @@ extension Simulation {
     }
     finishMaintenance()
     let (ticket, height, deadline) = (load.nextTicket, checker.height, now + Self.debtPatience)
+    let changes = changeChecker?.unfinished ?? []
     var extra: Instant = 0
-    while report.violations.isEmpty, let debt = unanswered(upTo: ticket) ?? uncertified(above: height) {
-      if debt.rule == Self.certificatesReturn, isResharingFailing { extra = Self.replacementPatience }
+    while report.violations.isEmpty,
+      let debt = unanswered(upTo: ticket) ?? uncertified(above: height) ?? unfinished(changes)
+    {
+      if [Self.certificatesReturn, Self.changesEnd].contains(debt.rule), isResharingFailing {
+        extra = Self.replacementPatience
+      }
       guard now < deadline + extra else { return violate(debt.rule, debt.detail) }
       advance(until: now + 100 * Duration64.millisecond)
     }
@@ -46,6 +53,10 @@ extension Simulation {
       if host.reads.keys.contains(where: { $0 <= last }) { return ("every read is answered", "node \(host.number)") }
     }
     return nil
+  }
+
+  private func unfinished(_ changes: [ChangeID]) -> Debt? {
+    changeChecker?.unfinished.first(where: changes.contains).map { (Self.changesEnd, "change \($0)") }
   }
 
   /// TSS-2, TSS-7: every honest validator gets the group's signature on a new block.

@@ -1,9 +1,9 @@
 // What operators do about the validators of a network that runs (V1 to V5, H7 to H9), and what ails machines for so long that
 // others take their places.
 
-import Clearing
+package import Clearing
 import Execution
-import Governance
+package import Governance
 import Primitives
 import Replica
 import Sodium
@@ -15,17 +15,26 @@ extension Simulation {
     let voters = hosts.filter { $0.isUp && $0.process?.replica.index != nil }
     let acting: [SimulatedHost] = voters.filter(isUpToDate)
     guard let proposer = pick(acting), let clearing = proposer.process?.replica.clearing else { return }
-    if options.operatorsPropose, clearing.changes.count < 6, let change = someChange(voters),
-      fits(change, clearing) || faultRandom.below(8) == 0
-    {
-      report.changes += 1
-      order(.proposeChange(change), by: proposer)
-    }
+    if options.operatorsPropose, clearing.changes.count < 6 { propose(by: proposer, voters, clearing) }
     for voter in acting { review(by: voter) }
     attendToStandbys(acting, clearing)
     // Where health is to decide one ails at a time, so that the others go on through epochs without it.
     let isDue = options.operatorsPropose ? faultRandom.below(6) == 0 : now >= ailingUntil
     if !isHealed, isDue, let victim = pick(voters) { ail(victim) }
+  }
+
+  private func propose(by proposer: SimulatedHost, _ voters: [SimulatedHost], _ clearing: ClearingHouse) {
+    var changes: [ValidatorChange] = []
+    if clearing.rules.changesValidatorsPromptly {
+      // New changes go before those that have failed, so they would keep the last ones from ever ending.
+      guard !isEnding else { return }
+      changes = promptProposals.draw(for: clearing.validators, self)
+    }
+    if changes.isEmpty, let change = someChange(voters) { changes = [change] }
+    for change in changes where fits(change, clearing) || faultRandom.below(8) == 0 {
+      report.changes += 1
+      if proposer.isUp { order(.proposeChange(change), by: proposer) }
+    }
   }
 
   /// An operator whose node has had no block for a while would only repeat itself.
@@ -46,12 +55,7 @@ extension Simulation {
   }
 
   private static func keys(in change: ValidatorChange) -> [PublicKey] {
-    switch change {
-    case .add(let validator): [validator.key]
-    case .remove(let key): [key]
-    case .replaceKey(let old, let new): [old, new]
-    default: []
-    }
+    [change.subject, change.newKey].compactMap { $0 }
   }
 
   /// Approves what fits, and withdraws its own proposals that do not.
@@ -83,11 +87,14 @@ extension Simulation {
     }
   }
 
-  private func validator(_ host: SimulatedHost) -> Validator {
-    Validator(name: "m\(host.number)", key: host.signer.publicKey, host: "m\(host.number)", port: 1)
+  /// How a machine is named when it joins.
+  package func validator(_ host: SimulatedHost) -> Validator {
+    Validator(
+      name: "m\(host.number)", key: host.signer.publicKey, host: "m\(host.number)", port: 1,
+      data: OperatorData(operatorName: options.handovers?.operatorName(of: host.number) ?? ""))
   }
 
-  func order(_ action: Action, by host: SimulatedHost) {
+  package func order(_ action: Action, by host: SimulatedHost) {
     submit(transaction(by: host.signer, [action]), to: host)
   }
 

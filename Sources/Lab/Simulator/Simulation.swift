@@ -11,7 +11,7 @@
 import Clearing
 package import Consensus
 package import Execution
-import Governance
+package import Governance
 import Ledger
 public import Primitives
 package import Replica
@@ -52,6 +52,10 @@ public final class Simulation {
   /// Nil in runs with real signatures, where each host also verifies every share of the coin.
   let coinMemory: CoinMemory?
   let keyScheduleChecker: KeyScheduleChecker = KeyScheduleChecker()
+  let changeChecker: ChangeChecker?
+  let handoverStrikes: HandoverStrikes?
+  var promptProposals: PromptProposals
+  var heldProof: HeldProof?
   /// Nil unless `options.costs` is set.
   private(set) var processors: Processors?
   var oracle: Oracle?
@@ -128,6 +132,9 @@ public final class Simulation {
       committee: committee, people: identities.validators.map(\.publicKey), scheme: options.signatures, chain: chain)
     versionChecker = VersionChecker(committee)
     electionChecker = ElectionChecker(chain: chain)
+    changeChecker = ChangeChecker(options)
+    handoverStrikes = options.handovers.map { HandoverStrikes($0, random: random) }
+    promptProposals = PromptProposals(random: random)
     keyLoss = options.keyLoss.map { KeyLoss($0) }
     sealed = SealedRun(options, identities: identities, random: random)
     systems = options.usesAllSystems ? SystemsWorkload(random: random) : nil
@@ -278,6 +285,7 @@ public final class Simulation {
     case .visit: visit()
     case .maintain: maintain()
     case .strike: rollout?.strike(self)
+    case .handoverStrike: handoverStrikes?.strike(self)
     case .schedulerTick: scheduler?.tick(self)
     case .arrival(let parcel): scheduler?.arrives(parcel, self)
     case nil: break
@@ -307,6 +315,9 @@ public final class Simulation {
   }
 
   func note(_ mark: Mark, times: UInt64 = 1) { report.marks.note(mark, times: times) }
+
+  /// What the chain has told of changes of the validators, oldest first. A block counts once an honest node stores it.
+  package var changeOutcomes: [ChangeOutcome] { changeChecker?.outcomes ?? [] }
 
   package var honest: [SimulatedHost] { hosts.filter(\.isHonest) }
 }

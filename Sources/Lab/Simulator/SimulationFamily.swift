@@ -185,6 +185,7 @@ extension SimulationOptions {
     options.load.oracleEvery = 2 * Duration64.second
     options.faults = FaultKind.allCases.filter { _ in random.below(3) == 0 }
     options.journalBytesMax = Int(random.between(32, 1024)) << 10
+    options.drawHandovers()
     return options
   }
 

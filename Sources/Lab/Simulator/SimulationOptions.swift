@@ -69,6 +69,8 @@ public struct SimulationOptions: Sendable {
   public var changeEvery: Instant = 0
   /// Else operators only nominate standbys: a validator is replaced for its health only while nothing else is decided (H8).
   public var operatorsPropose = true
+  /// Attacks on the changes of version 5, and declared operators.
+  public var handovers: HandoverOptions?
   /// The protocol version of the genesis.
   public var version: ProtocolVersion = newestProtocolVersion
   /// An upgrade from `version` to the next: the nodes start with a program that runs nothing newer.
@@ -209,7 +211,7 @@ extension SimulationOptions: CustomStringConvertible {
     ]
     let versions: [String?] = [
       "protocol version \(version)", upgrade?.description, stateSync?.description, keyLoss?.description,
-      costs?.description, tuning?.description, sealing?.description,
+      costs?.description, tuning?.description, sealing?.description, handovers?.description,
       usesAllSystems ? "clients use all systems" : nil, sharesClockErrors ? "all clocks jump together" : nil,
       electionScenario.map { "scenario \($0.rawValue)" },
       isAsynchronous ? "the scheduler delays known leaders" : nil, fallback.map { "fallback \($0 ? "on" : "off")" },

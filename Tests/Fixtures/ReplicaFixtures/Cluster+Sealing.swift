@@ -17,8 +17,12 @@ import Wire
 
 extension Cluster {
   /// An idle network whose sealing key is in every ledger. By default no epoch ends during a test.
-  static func withSealingKey(validators: Int = 4, epochBlocks: UInt64 = 2_000, observers: Int = 0) throws -> Cluster {
-    let cluster = Cluster(validators: validators, epochBlocks: epochBlocks, parameters: [ParameterValue(.sealing, 1)])
+  static func withSealingKey(
+    validators: Int = 4, epochBlocks: UInt64 = 2_000, observers: Int = 0,
+    version: ProtocolVersion = newestProtocolVersion
+  ) throws -> Cluster {
+    let cluster = Cluster(
+      validators: validators, epochBlocks: epochBlocks, version: version, parameters: [ParameterValue(.sealing, 1)])
     for _ in 0..<observers { cluster.addObserver() }
     try #require(cluster.run(for: 60 * Duration64.second) { cluster.activeSealingKey != nil })
     cluster.run(for: 5 * Duration64.second)

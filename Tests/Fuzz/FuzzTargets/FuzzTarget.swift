@@ -18,6 +18,7 @@ public struct FuzzTarget: Sendable {
   public static let all: [FuzzTarget] =
     decoders + parts + signing + successions + repair + committeeKeys + sealedPayloads + texts + files + probes
     + sealedBatches + sealBarrier + elections + interchain + missedCommittees + marketChanges + singles
+    + validatorChanges
     + bookStatements + privateBooks + machines
 
   private static let singles: [FuzzTarget] = [rangeProof, blockRun, tableValue, marketHistory]

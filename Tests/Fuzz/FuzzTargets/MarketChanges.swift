@@ -42,9 +42,13 @@ extension FuzzTarget {
   /// Of kinds that the market's scripts do not produce.
   static var rareEvents: [Event] {
     let kinds = changes.prefix(4).map { EventKind.marketChange(MarketChangeEvent(1, .announced, from: 2, change: $0)) }
-    return (kinds + [.settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3), .measure(raised)]).map {
-      Event(sequence: 1, kind: $0)
-    }
+    return
+      (kinds + [
+        .settlementSpread(underlying: 0, expiry: 1, price: 2, won: 3), .measure(raised),
+        .validatorChange(changeOutcomes[1]),
+      ]).map {
+        Event(sequence: 1, kind: $0)
+      }
   }
 
   static var rareTransactions: [Transaction] {
@@ -53,7 +57,7 @@ extension FuzzTarget {
     return
       (changes.prefix(4).map { Action.proposeChange(.market($0)) } + [
         .measure(measures[0]), delegation, naming,
-      ])
+      ] + promptChanges.map(Action.proposeChange))
       .map {
         Transaction(
           chain: Market.chain, signer: Market.custodian, nonce: 1, expiry: 1, mode: .bestEffort, actions: [$0])

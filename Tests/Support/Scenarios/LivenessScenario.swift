@@ -6,7 +6,7 @@ import Clearing
 import Consensus
 import Governance
 import Ledger
-import Primitives
+public import Primitives
 import Replica
 import Sodium
 import Threshold
@@ -26,8 +26,10 @@ public enum LivenessScenario: CaseIterable, Sendable {
   case missedFinality
 
   /// The seed chooses the committee's size or the length of the dead end. No violation is what is expected.
-  public func run(seed: UInt64) -> SimulationReport {
-    let simulation: Simulation = Simulation(options(seed: seed))
+  public func run(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> SimulationReport {
+    var options = options(seed: seed)
+    options.version = version
+    let simulation: Simulation = Simulation(options)
     switch self {
     case .deadEnd: DeadEnd(simulation, length: 1 + seed % 20).run()
     case .lateVoters: watchDelay(simulation)
@@ -196,32 +198,47 @@ private struct DeadEnd {
 
   func run() {
     let hosts: [SimulatedHost] = simulation.hosts
-    let epoch: Height = simulation.options.epochBlocks
     let joiner: Validator = Validator(name: "joiner", key: hosts[7].signer.publicKey, host: "joiner", port: 1)
     simulation.begin()
     guard reach("a group key", { replica?.groupKey != nil }) else { return }
     order(.proposeChange(.add(joiner)), by: hosts[0])
     guard reach("a proposed change", { replica?.clearing.changes.isEmpty == false }) else { return }
+    let proof = hosts[0].rules.changesValidatorsPromptly ? HeldProof(of: hosts[7], in: simulation) : nil
     for host in hosts[1..<7] { order(.approveChange(1), by: host) }
-    guard reach("new shares", { hasSharesForSuccessors }) else { return }
-    let last: Height = (simulation.checker.height / epoch + 1) * epoch
+    guard reach("new shares", { proof?.isAwaited(at: hosts[0]) ?? hasSharesForSuccessors }) else { return }
+    // From version 5 the last block is the one that orders the proof, which shows only when it is executed.
+    let epoch: Height = simulation.options.epochBlocks
+    let earliest = proof == nil ? (simulation.checker.height / epoch + 1) * epoch : simulation.checker.height + 1
+    var last = earliest
     for host in hosts[5...6] { simulation.crash(host) }
     simulation.isBlocked = { [unowned simulation = simulation, length = length] from, to, message in
       Self.check(message, from: simulation.hosts[from], simulation)
+      if proof != nil, case .consensus(.proposal(let proposal)) = message {
+        last = Self.lastHeight(below: proposal.header, at: simulation.hosts[from]) ?? proposal.header.height
+      }
       // Void blocks follow each other at the speed of the network, so a bound in time alone would admit thousands.
       if case .consensus(.proposal(let proposal)) = message, proposal.header.height > last + length + 20,
         simulation.checker.height < last
       {
         simulation.violate("ASYNC-10: a void block makes the last block final", "height \(proposal.header.height)")
       }
-      return Self.withholds(message, from: simulation.hosts[to], at: last..<last + length)
+      return Self.withholds(message, from: simulation.hosts[to], at: earliest..<max(earliest, last + length))
     }
+    proof?.release()
     _ = reach("ASYNC-10: the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
+    if proof != nil { last = Height(simulation.checker.finals.count { $0.epoch == 0 }) }
     guard simulation.report.violations.isEmpty, let block = simulation.checker.entry(at: last) else { return }
     let facts: ViewFacts? = simulation.checker.facts[Checker.ViewKey(epoch: 0, view: block.view)]
     if block.epoch != 0 || simulation.checker.entry(at: last + 1)?.epoch != 1 || facts?.isFinalByItself != false {
       simulation.violate("the scenario meets a last block that is not final", "height \(last)")
     }
+  }
+
+  /// The height of the committee's last block, if `host` knows that it is an ancestor of `header`.
+  private static func lastHeight(below header: Header, at host: SimulatedHost) -> Height? {
+    guard let consensus = host.process?.replica.consensus, let last = consensus.lastBlock(atOrBelow: header.parentHash)
+    else { return nil }
+    return consensus.proposal(last.hash)?.header.height
   }
 
   /// One of the five remaining validators gets the proposal only after its first vote, so four at most send Finalize.

@@ -209,13 +209,16 @@ struct LockScripts {
     let joiner: SimulatedHost = stage.hosts[simulation.options.validators]
     let change: ValidatorChange = .add(Validator(name: "joiner", key: joiner.signer.publicKey, host: "joiner", port: 1))
     try stage.execute([.proposeChange(change)], by: stage.hosts[0].signer)
+    let proof = joiner.rules.changesValidatorsPromptly ? HeldProof(of: joiner, in: simulation) : nil
     for host in stage.hosts[1...2 * f] { try stage.execute([.approveChange(1)], by: host.signer) }
     try stage.reach("the successors have shares of the group key") {
+      if let proof { return proof.isAwaited(at: stage.front) }
       let schedule: KeySchedule? = stage.front.process?.replica.keySchedule
       return schedule?.successors != nil && schedule?.pending != nil
     }
     let envelope: MadeEnvelope = try stall(stage.purchase())
     let held: [[UInt8]] = try moveQuotes()
+    proof?.release()
     try stage.reach("the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
     try requireLocked(envelope)
     if opens {

@@ -2,7 +2,7 @@
 // It fails if a rule is broken, and also if its fault did not happen.
 
 public import Simulator
-import Primitives
+public import Primitives
 
 public enum SealingScenario: CaseIterable, Sendable {
   // Envelopes.
@@ -52,8 +52,10 @@ public enum SealingScenario: CaseIterable, Sendable {
   case upgrade
 
   /// No violation is what is expected. `validators` is 3f + 1, from 4 on.
-  public func run(seed: UInt64, validators: Int = 4) -> SimulationReport {
-    let stage: SealingStage = SealingStage(options(seed: seed, validators: validators))
+  public func run(seed: UInt64, validators: Int = 4, version: ProtocolVersion = newestProtocolVersion)
+    -> SimulationReport
+  {
+    let stage: SealingStage = SealingStage(options(seed: seed, validators: validators, version: version))
     var report: SimulationReport = stage.perform { try play(on: stage) }
     for mark in marks + [.sealedOrderFilled, .finalBatchRead] where report.violations.isEmpty && report.marks[mark] == 0
     {
@@ -80,8 +82,9 @@ public enum SealingScenario: CaseIterable, Sendable {
     }
   }
 
-  private func options(seed: UInt64, validators: Int) -> SimulationOptions {
+  private func options(seed: UInt64, validators: Int, version: ProtocolVersion) -> SimulationOptions {
     var options: SimulationOptions = SealingStage.options(seed: seed, validators: validators)
+    options.version = version
     var random: SeededRandom = SeededRandom(seed: seed).stream(Purpose.sealing.rawValue)
     // The first f validators are faulty. An opening uses the bundles of the first f+1.
     func corrupt(_ kind: AdversaryKind) {

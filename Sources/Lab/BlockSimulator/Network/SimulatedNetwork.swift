@@ -363,7 +363,7 @@ public final class SimulatedNetwork {
   }
 
   /// Gives a seat to a new identity key and makes a block. On a shard the validators only approve the change here, and it takes
-  /// effect once an epoch's resharing has completed.
+  /// effect once its resharing has completed.
   @discardableResult public func replaceValidator(at seat: Int) -> Signer {
     drainEnvelopes()
     let newcomer: Signer = Self.validator("\(name) validator \(signers.count)", scheme: scheme)

@@ -29,7 +29,15 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case surfaceLiar
   case candidateEquivocator, candidateBackdater, callForger, candidatePostdater, dataWithholder
   case coinForger, coinWithholder, electionLiar, earlyNullifier, partialLeader, electionFlooder
+  case keyWithholder, dealingWithholder, acknowledgementWithholder, proofWithholder
+  case phaseAlternator, handoverSpoiler, ceremonyReplayer
 
+  /// They are honest except in the resharing of a hand-over.
+  public static let ofHandovers: [AdversaryKind] = [
+    .keyWithholder, .dealingWithholder, .acknowledgementWithholder, .proofWithholder, .phaseAlternator,
+    .handoverSpoiler,
+    .ceremonyReplayer,
+  ]
   /// They are honest except in elections.
   public static let ofElections: [AdversaryKind] = [
     .candidateEquivocator, .candidateBackdater, .callForger, .candidatePostdater, .dataWithholder, .coinForger,
@@ -97,6 +105,13 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .earlyNullifier: EarlyNullifier(tools)
     case .partialLeader: PartialLeader(tools)
     case .electionFlooder: ElectionFlooder(tools)
+    case .keyWithholder: HandoverSaboteur(tools, .silence(.keys))
+    case .dealingWithholder: HandoverSaboteur(tools, .silence(.dealing))
+    case .acknowledgementWithholder: HandoverSaboteur(tools, .silence(.complaints))
+    case .proofWithholder: HandoverSaboteur(tools, .silence(.proofs))
+    case .phaseAlternator: HandoverSaboteur(tools, .alternation)
+    case .handoverSpoiler: HandoverSaboteur(tools, .badShares)
+    case .ceremonyReplayer: HandoverSaboteur(tools, .replay)
     }
   }
 }

@@ -21,7 +21,7 @@ final class BadDealer: LaneForging {
       guard case .dealing(let honest) = own.body, let ceremony = view.generation(of: own.ceremony)?.ceremony else {
         return [own]
       }
-      return [lane.message(own.ceremony, .dealing(spoil(honest, ceremony)))]
+      return [lane.message(own.ceremony, .dealing(spoil(honest, ceremony, isProofValid: ceremony.epoch % 2 == 0)))]
     }
   }
 
@@ -30,7 +30,7 @@ final class BadDealer: LaneForging {
   }
 
   /// Its own commitments and an ephemeral key of its own, which it can prove to know; what it encrypts is noise.
-  private func spoil(_ honest: Dealing, _ ceremony: Ceremony) -> Dealing {
+  func spoil(_ honest: Dealing, _ ceremony: Ceremony, isProofValid: Bool) -> Dealing {
     let dealer = Participant(tools.index) + 1
     let secret = SecretBytes(copying: ceremony.id.bytes)
     let ephemeral = SecretScalar(seed: secret, domain: "bad ephemeral", context: [])
@@ -44,7 +44,7 @@ final class BadDealer: LaneForging {
     let hash = Dealing.hash(commitments, point, shares)
     return Dealing(
       commitmentEighths: commitments, ephemeral: point, shares: shares,
-      ephemeralProof: ceremony.epoch % 2 == 0
+      ephemeralProof: isProofValid
         ? SchnorrProof(of: ephemeral, context: ceremony.context("ephemeral", dealer, hash)) : honest.ephemeralProof,
       constantProof: ceremony.source == .fresh
         ? SchnorrProof(of: constant, context: ceremony.context("constant", dealer, hash)) : nil)

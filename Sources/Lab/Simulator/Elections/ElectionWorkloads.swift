@@ -41,23 +41,21 @@ struct ElectionWorkloads {
 
   /// The change is decided, the keys are made and the committee is handed over under attack.
   func addValidator(withholdsFinality: Bool) throws {
-    let key: PublicKey = stage.hosts[stage.n].signer.publicKey
-    simulation.order(
-      .proposeChange(.add(Validator(name: "joiner", key: key, host: "joiner", port: 1))), by: stage.front)
+    let joiner = stage.hosts[stage.n]
+    let isPrompt = joiner.rules.changesValidatorsPromptly
+    let proof = isPrompt && withholdsFinality ? HeldProof(of: joiner, in: simulation) : nil
+    let validator = Validator(name: "joiner", key: joiner.signer.publicKey, host: "joiner", port: 1)
+    simulation.order(.proposeChange(.add(validator)), by: stage.front)
     try stage.wait("a change is proposed") {
       stage.validators.allSatisfy { $0.process?.replica.clearing.changes.isEmpty == false }
     }
     for host in stage.validators { simulation.order(.approveChange(1), by: host) }
-    try stage.wait("the successors get shares") {
-      let schedule: KeySchedule? = stage.front.process?.replica.keySchedule
-      return schedule?.successors != nil && schedule?.pending != nil
-    }
-    let epoch: Height = simulation.options.epochBlocks
-    let last: Height = (simulation.checker.height / epoch + 1) * epoch
-    if withholdsFinality { try withholdFinality(from: last) }
+    let epochEnd = isPrompt ? nil : try awaitLastEpoch()
+    if let proof { try stage.wait("only the newcomer's proof is missing") { proof.isAwaited(at: stage.front) } }
+    if withholdsFinality { try withholdFinality(from: epochEnd, releasing: proof) }
     try stage.wait("the next committee takes over") { simulation.checker.finals.last?.epoch == 1 }
-    let blocks: Int = simulation.checker.finals.count { $0.epoch == 0 }
-    try stage.require(blocks == last, "the committee ends with its epoch")
+    let last = heightOfFirstCommittee
+    try stage.require(last == epochEnd ?? last, "the committee ends with its epoch")
     try stage.require(hasCandidate(in: last - 3...last), "a committee ends in elections")
     for host in stage.hosts { simulation.restart(host) }
     try stage.wait("the next committee has a coin") {
@@ -65,25 +63,44 @@ struct ElectionWorkloads {
     }
   }
 
+  private var heightOfFirstCommittee: Height { Height(simulation.checker.finals.count { $0.epoch == 0 }) }
+
+  /// Before version 5: waits for the successors' shares, and returns the height at which the committee will end.
+  private func awaitLastEpoch() throws -> Height {
+    try stage.wait("the successors get shares") {
+      let schedule: KeySchedule? = stage.front.process?.replica.keySchedule
+      return schedule?.successors != nil && schedule?.pending != nil
+    }
+    let epoch: Height = simulation.options.epochBlocks
+    return (simulation.checker.height / epoch + 1) * epoch
+  }
+
   /// Finalize votes for the last block and up to 19 void ones are lost until a descendant has made it final. Its state
   /// certificate needs them afterwards.
-  private func withholdFinality(from last: Height) throws {
-    try stage.wait("the epoch nears its end") { simulation.checker.height + 4 >= last }
+  ///
+  /// Without `epochEnd` the last block is the one that orders the proof, which a voter knows once it has executed that block.
+  private func withholdFinality(from epochEnd: Height?, releasing proof: HeldProof?) throws {
+    if let epochEnd { try stage.wait("the epoch nears its end") { simulation.checker.height + 4 >= epochEnd } }
     ElectionFaults(stage).crashTolerated()
-    let heights: Range<Height> = last..<last + 1 + stage.random.below(20)
-    var blocks: Set<Digest> = []
+    let length = 1 + stage.random.below(20)
+    var heights: [Digest: Height] = [:]
     stage.network = { [chain = simulation.chain] transit in
-      if let header: Header = transit.message.proposedHeader, header.epoch == 0, heights.contains(header.height) {
-        blocks.insert(header.hash(chain: chain))
+      if let header: Header = transit.message.proposedHeader, header.epoch == 0 {
+        heights[header.hash(chain: chain)] = header.height
       }
-      guard case .vote(let vote) = transit.message, vote.kind == .finalize, let block: Digest = vote.block else {
-        return .passes
-      }
-      return blocks.contains(block) ? .lost : .passes
+      guard case .vote(let vote) = transit.message, vote.kind == .finalize, let block: Digest = vote.block,
+        let height = heights[block]
+      else { return .passes }
+      let executedEnd = transit.from.process?.replica.consensus.lastBlock(atOrBelow: block).flatMap { heights[$0.hash] }
+      guard let last = epochEnd ?? executedEnd else { return .passes }
+      return (last..<last + length).contains(height) ? .lost : .passes
     }
-    try stage.wait("ASYNC-10: a void block makes the last block final") { simulation.checker.height >= last }
+    proof?.release()
+    try stage.wait("ASYNC-10: a void block makes the last block final") {
+      stage.front.process?.replica.keySchedule.holders.keys.count ?? 0 > stage.n
+    }
     stage.network = nil
-    guard let block: Checker.FinalEntry = simulation.checker.entry(at: last) else { return }
+    guard let block: Checker.FinalEntry = simulation.checker.entry(at: heightOfFirstCommittee) else { return }
     let facts: ViewFacts? = simulation.checker.facts[Checker.ViewKey(epoch: 0, view: block.view)]
     try stage.require(facts?.isFinalByItself == false, "the scenario meets a last block that is not final")
   }

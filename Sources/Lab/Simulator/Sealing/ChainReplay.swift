@@ -13,6 +13,8 @@ final class ChainReplay {
     let leader: PublicKey
     /// Each lane entry that is a validly signed transaction, with the owner of its lane and its size.
     let transactions: [(hash: Digest, lane: PublicKey, bytes: Int)]
+    /// Every lane entry, with the verdict of its check.
+    let entries: [(bytes: [UInt8], input: TransactionInput)]
     let result: BlockResult
   }
 
@@ -27,15 +29,18 @@ final class ChainReplay {
   func apply(_ stored: StoredBlock, _ simulation: Simulation) -> Block? {
     let committee = replay.committee
     var transactions: [(hash: Digest, lane: PublicKey, bytes: Int)] = []
+    var entries: [(bytes: [UInt8], input: TransactionInput)] = []
     let executed = replay.apply(stored) { held in
       let checked = simulation.checked(held.hash, held.batch.transactions, committee.protocolRules)
       for (bytes, input) in zip(held.batch.transactions, checked) where input.signatureValid {
         transactions.append((input.hash, committee.keys[Int(held.batch.lane)], bytes.count))
       }
+      entries += zip(held.batch.transactions, checked).map { ($0, $1) }
       return checked
     }
     guard let executed else { return nil }
     let leader = committee.keys[Int(committee.proposer(of: replay.header))]
-    return Block(header: replay.header, leader: leader, transactions: transactions, result: executed.result)
+    return Block(
+      header: replay.header, leader: leader, transactions: transactions, entries: entries, result: executed.result)
   }
 }

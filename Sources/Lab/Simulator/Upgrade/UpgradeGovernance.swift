@@ -103,7 +103,7 @@ struct UpgradeGovernance {
   private mutating func propose(after height: Height, at host: SimulatedHost, _ simulation: Simulation) {
     var from: Height = height + plan.notice
     let epoch: UInt64 = simulation.options.epochBlocks
-    // Validator changes take effect at the start of the third epoch at the earliest.
+    // Before version 5, validator changes take effect at the start of the third epoch at the earliest.
     if plan.isAtEpochStart, epoch > 0 { from = max(2, (from + epoch - 1) / epoch) * epoch }
     // V12: a proposal lapses if the approvals take half of the notice, so the next one gives more.
     plan.notice += 4

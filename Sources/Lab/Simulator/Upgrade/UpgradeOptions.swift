@@ -12,7 +12,7 @@ public struct UpgradeOptions: Sendable {
   /// How often a decided upgrade is withdrawn, and how often postponed, before it may activate.
   public var withdrawals: Int = 0
   public var postponements: Int = 0
-  /// The activation block is the first of a key epoch, in which validator changes take effect too.
+  /// The activation block is the first of a key epoch, in which validator changes before version 5 take effect too.
   public var isAtEpochStart: Bool = false
 
   public init() {}

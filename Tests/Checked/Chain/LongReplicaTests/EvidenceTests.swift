@@ -51,7 +51,7 @@ import Wire
     cluster.nodes[node].replica?.clearing.offences.map(\.key) ?? []
   }
 
-  @Test(arguments: [1, 2] as [UInt64]) func `J8: a double vote costs the bond once and the seat at the next epoch`(
+  @Test(arguments: [1, 2] as [UInt64]) func `J8: a double vote costs the bond once and the seat`(
     seed: UInt64
   ) throws {
     let cluster = try network(seed: seed)

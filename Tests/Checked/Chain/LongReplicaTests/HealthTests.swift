@@ -20,12 +20,13 @@ import Testing
   static let epochBlocks: Height = 80
 
   /// Validators, and one node that stands by and has said that it is ready.
-  static func network(validators: Int = 4, seed: UInt64) -> Cluster? {
+  static func network(validators: Int = 4, seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> Cluster? {
     var settings = ReplicaSettings()
     settings.consensus.heartbeat = 200 * Duration64.millisecond
     // Messages take about a millisecond here.
     settings.lateAfter = 10 * Duration64.millisecond
-    let cluster = Cluster(validators: validators, seed: seed, settings: settings, epochBlocks: epochBlocks)
+    let cluster = Cluster(
+      validators: validators, seed: seed, settings: settings, epochBlocks: epochBlocks, version: version)
     let standby = cluster.addObserver()
     guard cluster.groupKey() != nil else { return nil }
     let validator = SuccessionTests.validator(cluster, standby)
@@ -59,25 +60,32 @@ import Testing
 
   static func keys(_ cluster: Cluster) -> [PublicKey] { cluster.nodes[0].replica?.clearing.validators.map(\.key) ?? [] }
 
-  /// Its place is another's not later than two epochs after the one in which it failed.
+  /// It is found faulty in the epoch after the one in which it failed, at the latest. Version 4 takes one more epoch to give its
+  /// seat away, and puts the standby last. Version 5 takes a few blocks, and the standby gets the same index.
   static func expectReplaced(_ node: Int, in cluster: Cluster, since height: Height) {
     let isOver = cluster.run(for: 300 * second) { SuccessionTests.everybodyIs(at: 1, cluster) }
     let standby = cluster.validators
     #expect(isOver, "\(cluster.nodes[0].replica?.clearing.health(of: cluster.key(node)) as Any)")
-    #expect(
-      keys(cluster) == (0..<cluster.validators).filter { $0 != node }.map { cluster.key($0) } + [cluster.key(standby)])
+    let isPrompt = ProtocolRules(version: cluster.genesis.version).healsWithoutConcentrating
+    let index = isPrompt ? node : cluster.validators - 1
+    var expected = (0..<cluster.validators).filter { $0 != node }
+    expected.insert(standby, at: index)
+    #expect(keys(cluster) == expected.map(cluster.key))
     let since = cluster.nodes[0].replica?.clearing.committees.last?.record.since ?? .max
-    #expect(since <= (height / epochBlocks + 3) * epochBlocks, "failed at \(height), replaced at \(since)")
+    #expect(
+      since <= (height / epochBlocks + 2) * epochBlocks + (isPrompt ? epochBlocks / 2 : epochBlocks),
+      "failed at \(height), replaced at \(since)")
     // The new committee proves states, without the one that left.
     let before = cluster.heights[0]
     #expect(cluster.run(for: 60 * second) { cluster.nodes[0].certified > before && cluster.heights[standby] > before })
-    #expect(cluster.nodes[standby].replica?.index == 3)
+    #expect(cluster.nodes[standby].replica?.index == ValidatorIndex(index))
     #expect(record(of: node, cluster)?.readySince == nil && record(of: node, cluster)?.removals == 1)
     expectAgreement(cluster)
   }
 
-  @Test(arguments: [1, 2, 3] as [UInt64]) func theDeadAreReplaced(seed: UInt64) throws {
-    let cluster = try #require(Self.network(seed: seed))
+  @Test(arguments: [(1, 4), (2, newestProtocolVersion), (3, newestProtocolVersion)] as [(UInt64, ProtocolVersion)])
+  func theDeadAreReplaced(seed: UInt64, version: ProtocolVersion) throws {
+    let cluster = try #require(Self.network(seed: seed, version: version))
     cluster.crash(3)
     Self.expectReplaced(3, in: cluster, since: cluster.heights[0])
     // It comes back as an observer, and may not say yet that it is ready.

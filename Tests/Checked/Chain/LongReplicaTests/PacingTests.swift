@@ -12,12 +12,13 @@ import Testing
 import Wire
 
 @Suite struct PacingTests {
-  @Test func pace3_aValidatorChangeDoesNotWaitForHeartbeats() throws {
-    let cluster = SuccessionTests.network()
+  /// Under version 4 it takes two epochs of 80 blocks, and from version 5 a few blocks.
+  @Test(arguments: [(4, 40), (newestProtocolVersion, 1)] as [(ProtocolVersion, Int64)])
+  func pace3_aValidatorChangeDoesNotWaitForHeartbeats(version: ProtocolVersion, seconds: Int64) throws {
+    let cluster = SuccessionTests.network(version: version)
     try #require(cluster.groupKey() != nil)
     #expect(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
-    // It takes two epochs of 80 blocks.
-    #expect(cluster.run(for: 40 * Duration64.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
+    #expect(cluster.run(for: seconds * Duration64.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     cluster.run(for: 2 * Duration64.second)
     let height = cluster.heights[0]
     cluster.run(for: 10 * Duration64.second)

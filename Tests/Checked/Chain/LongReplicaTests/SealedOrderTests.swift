@@ -212,9 +212,9 @@ import Wire
 
   // MARK: Committee changes
 
-  /// A network whose fifth validator takes office in at most `blocks` blocks.
+  /// A network of version 4 whose fifth validator takes office in at most `blocks` blocks.
   private func nearHandOver(within blocks: UInt64) throws -> Cluster {
-    let cluster = try Cluster.withSealingKey(epochBlocks: 80, observers: 1)
+    let cluster = try Cluster.withSealingKey(epochBlocks: 80, observers: 1, version: 4)
     try #require(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
     let isNear = cluster.run(for: 120 * Self.second) {
       cluster.heights[0] % 80 >= 80 - blocks
@@ -225,9 +225,27 @@ import Wire
     return cluster
   }
 
-  @Test(arguments: [true, false]) func seal11_aLockAndItsHeldTransactionsSurviveAHandOver(holderReturns: Bool) throws {
-    let cluster = try nearHandOver(within: 24)
+  /// A network with a batch that cannot be opened, whose fifth validator is about to take office.
+  private func lockedBeforeHandOver(version: ProtocolVersion, within blocks: UInt64) throws -> (
+    Cluster, Cluster.StuckLock
+  ) {
+    guard ProtocolRules(version: version).changesValidatorsPromptly else {
+      let cluster = try nearHandOver(within: blocks)
+      return (cluster, try cluster.lockWithOneBundle())
+    }
+    let cluster = try Cluster.withSealingKey(observers: 1)
+    let proof = WithheldProof(of: 4, in: cluster)
+    try #require(SuccessionTests.propose(.add(SuccessionTests.validator(cluster, 4)), 1, in: cluster))
+    try proof.awaitOthers()
+    cluster.runToJustAfterABlock()
     let lock = try cluster.lockWithOneBundle()
+    proof.release()
+    return (cluster, lock)
+  }
+
+  @Test(arguments: [true, false], [4, newestProtocolVersion])
+  func seal11_aLockAndItsHeldTransactionsSurviveAHandOver(holderReturns: Bool, version: ProtocolVersion) throws {
+    let (cluster, lock) = try lockedBeforeHandOver(version: version, within: 24)
     let payment = cluster.submit(cluster.payment(), to: 1)
     try #require(cluster.run(for: 6 * Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
     #expect(cluster.tracker(4)?.isLocked == true && cluster.tracker(4)?.heldTransactions == 1)
@@ -238,9 +256,9 @@ import Wire
     expectAgreement(cluster)
   }
 
-  @Test func seal7_aBundleThatTheOldCommitteeDidNotOrderIsSentAgain() throws {
-    let cluster = try nearHandOver(within: 20)
-    let lock = try cluster.lockWithOneBundle()
+  @Test(arguments: [4, newestProtocolVersion])
+  func seal7_aBundleThatTheOldCommitteeDidNotOrderIsSentAgain(version: ProtocolVersion) throws {
+    let (cluster, lock) = try lockedBeforeHandOver(version: version, within: 20)
     // Only the first committee's lane messages are not bound to a committee number.
     cluster.heldBack = { message, from, _ in
       if from == lock.absent, case .lane = message { nil } else { 0 }
@@ -250,6 +268,17 @@ import Wire
     let opened = try receipt(lock.ticket, at: lock.holder, in: cluster, within: 8 * Self.second)
     #expect(opened.outcome.sealed?.state == .opened && cluster.nodes[0].committee?.epoch == 1)
     #expect(cluster.bundles(journaledBy: lock.absent).count == 1)
+    expectAgreement(cluster)
+  }
+
+  @Test func `CHANGE-4: a hand-over waits for a locked batch, and follows when it has opened`() throws {
+    let (cluster, lock) = try lockedBeforeHandOver(version: newestProtocolVersion, within: 0)
+    try #require(cluster.run(for: Self.second) { cluster.nodes[0].replica?.keySchedule.handover?.dueSince != nil })
+    cluster.start(lock.absent)
+    let opened = try receipt(lock.ticket, at: lock.holder, in: cluster)
+    #expect(opened.outcome.sealed?.state == .opened)
+    #expect(cluster.run(for: Self.second) { SuccessionTests.everybodyIs(at: 1, cluster) })
+    #expect(cluster.nodes[0].replica?.clearing.committees.last?.record.since == opened.height + 1)
     expectAgreement(cluster)
   }
 

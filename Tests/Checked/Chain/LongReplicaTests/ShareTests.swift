@@ -37,8 +37,10 @@ import Threshold
   }
 
   /// Three join at once, who hear of each block later than validators do, while those order a hundred a second.
-  @Test func threeJoinAtOnceUnderLoad() throws {
-    let cluster = Cluster(seed: 4, epochBlocks: 100)
+  /// Version 4 makes one committee of them, and version 5 one for each.
+  @Test(arguments: [(4, 1), (newestProtocolVersion, 3)] as [(ProtocolVersion, Epoch)])
+  func threeJoinAtOnceUnderLoad(version: ProtocolVersion, committees: Epoch) throws {
+    let cluster = Cluster(seed: 4, epochBlocks: 100, version: version)
     for _ in 0..<3 { cluster.addObserver() }
     cluster.slowness = { max($0, $1) >= 4 ? 30 : 1 }
     _ = try #require(cluster.groupKey())
@@ -48,13 +50,13 @@ import Threshold
     }
     let approved = try #require(cluster.heights.max())
     let to = AccountID(Cluster.key(101))
-    // Shares are made in the next epoch, and sign in the one after it.
+    // Under version 4, shares are made in the next epoch, and sign in the one after it.
     let goal = (approved / 100 + 2) * 100
     while cluster.heights[0] < goal + 5 {
       cluster.submit(cluster.transaction(100, [.transfer(to: to, amount: 1)]), to: Int(cluster.heights[0] % 4))
       cluster.run(for: 20 * Duration64.millisecond)
     }
-    #expect(cluster.nodes[0].committee?.epoch == 1 && cluster.nodes[0].committee?.n == 7)
+    #expect(cluster.nodes[0].committee?.epoch == committees && cluster.nodes[0].committee?.n == 7)
     expectAgreement(cluster)
   }
 }

@@ -20,23 +20,21 @@ import Wire
 @Suite struct SuccessionFaultTests {
   static let second = Duration64.second
 
-  /// Four validators and whoever is to come, with the changes approved and their key generation done: the next boundary
-  /// brings the new committee.
+  /// Four validators and whoever is to come, just before the new committee takes over (`SuccessionTests.prepare`).
   static func readied(
-    _ changes: [(Cluster) -> ValidatorChange], joiners: Int = 1, seed: UInt64 = 1
+    _ changes: [(Cluster) -> ValidatorChange], joiners: Int = 1, seed: UInt64 = 1,
+    version: ProtocolVersion = newestProtocolVersion
   ) throws -> Cluster {
-    let cluster = SuccessionTests.network(joiners: joiners, seed: seed)
+    let cluster = SuccessionTests.network(joiners: joiners, seed: seed, version: version)
     _ = try #require(cluster.groupKey())
-    for (place, change) in changes.enumerated() {
-      #expect(SuccessionTests.propose(change(cluster), ChangeID(place) + 1, in: cluster))
-    }
-    let isReady = cluster.run(for: 600 * second) {
-      cluster.nodes.allSatisfy { node in
-        node.replica.map { $0.keySchedule.successors != nil && $0.keySchedule.pending != nil } ?? true
-      }
-    }
-    #expect(isReady)
+    try SuccessionTests.prepare(changes.map { $0(cluster) }, in: cluster)
     return cluster
+  }
+
+  /// Runs until the last block of a committee of version 4 is `blocks` away. A later committee is that near when it is readied.
+  static func approachEnd(within blocks: Height, _ cluster: Cluster) {
+    guard cluster.genesis.version == 4 else { return }
+    #expect(cluster.run(for: 300 * second) { cluster.heights.max().map { $0 % 80 >= 80 - blocks } == true })
   }
 
   static func adding(_ node: Int) -> (Cluster) -> ValidatorChange { { .add(SuccessionTests.validator($0, node)) } }
@@ -175,14 +173,13 @@ import Wire
   // MARK: Reads
 
   /// Three old validators whose disks are slow are the old committee's quorum; the new one goes on without them. A read
-  /// that begins now shows what the new one has decided, or waits.
+  /// that begins now shows what the new one has decided, or waits. Only version 4 can replace a quorum in one hand-over.
   @Test func aReadDoesNotEndInTheFormerCommittee() throws {
     let swaps = (0..<3).map { old in
       { (cluster: Cluster) -> ValidatorChange in .replaceKey(cluster.key(old), by: cluster.key(4 + old)) }
     }
-    let cluster = try Self.readied(swaps, joiners: 3)
-    let isNear = cluster.run(for: 300 * Self.second) { cluster.heights.max().map { $0 % 80 >= 78 } == true }
-    #expect(isNear)
+    let cluster = try Self.readied(swaps, joiners: 3, version: 4)
+    Self.approachEnd(within: 2, cluster)
     for old in 0..<3 { cluster.nodes[old].isDiskStuck = true }
     let hasGone = cluster.run(for: 300 * Self.second) {
       [3, 4, 5, 6].allSatisfy { cluster.nodes[$0].committee?.epoch == 1 }
@@ -201,10 +198,9 @@ import Wire
   // MARK: Who comes and who goes
 
   /// The new validator is there before an old one whose disk is slow has heard of the change: no reason to send it away.
-  @Test func aJoinerIsNoOffenderToWhoIsLate() throws {
-    let cluster = try Self.readied([Self.adding(4)])
-    let isNear = cluster.run(for: 300 * Self.second) { cluster.heights.max().map { $0 % 80 >= 78 } == true }
-    #expect(isNear)
+  @Test(arguments: [4, newestProtocolVersion]) func aJoinerIsNoOffenderToWhoIsLate(version: ProtocolVersion) throws {
+    let cluster = try Self.readied([Self.adding(4)], version: version)
+    Self.approachEnd(within: 2, cluster)
     cluster.nodes[3].isDiskStuck = true
     #expect(cluster.run(for: 300 * Self.second) { cluster.nodes[4].replica?.index == 4 })
     #expect(cluster.nodes[3].committee?.epoch == 0)
@@ -235,11 +231,11 @@ import Wire
   }
 
   /// RECONF-4: what the clients of an observer handed in, and nobody has heard of, when it becomes a validator.
-  @Test func whatAnObserverHoldsGoesIntoItsLane() throws {
-    let cluster = try Self.readied([Self.adding(4)])
+  @Test(arguments: [4, newestProtocolVersion]) func whatAnObserverHoldsGoesIntoItsLane(version: ProtocolVersion) throws
+  {
+    let cluster = try Self.readied([Self.adding(4)], version: version)
     // Nothing of what it says arrives; it has asked for the next blocks before, and asks again as a validator.
-    let isNear = cluster.run(for: 300 * Self.second) { cluster.heights.max().map { $0 % 80 >= 79 } == true }
-    #expect(isNear)
+    Self.approachEnd(within: 1, cluster)
     cluster.isCut = { from, _ in from == 4 }
     let ticket = cluster.submit(
       cluster.transaction(100, [.transfer(to: AccountID(Cluster.key(101)), amount: 7)]), to: 4)

@@ -26,8 +26,8 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
   static let second = Duration64.second
 
   /// Four validators, a key of the group, and `joiners` that follow.
-  static func network(joiners: Int = 1, seed: UInt64 = 1) -> Cluster {
-    let cluster = Cluster(seed: seed, epochBlocks: 80)
+  static func network(joiners: Int = 1, seed: UInt64 = 1, version: ProtocolVersion = newestProtocolVersion) -> Cluster {
+    let cluster = Cluster(seed: seed, epochBlocks: 80, version: version)
     for _ in 0..<joiners { cluster.addObserver() }
     return cluster
   }
@@ -46,6 +46,25 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     else { return false }
     for voter in voters.dropFirst() { cluster.submit(cluster.transaction(of: voter, [.approveChange(id)]), to: voter) }
     return cluster.run(for: 20 * second) { cluster.approved(id) }
+  }
+
+  /// Approves the changes, and runs until the successors have their shares. Under version 4 they take over with the next epoch.
+  /// From version 5 there can be only one change, and it is a few blocks away.
+  static func prepare(_ changes: [ValidatorChange], from first: ChangeID = 1, in cluster: Cluster) throws {
+    let newcomer = cluster.nodes.indices.first { cluster.key($0) == changes[0].newKey }
+    let isPrompt = ProtocolRules(version: cluster.genesis.version).changesValidatorsPromptly
+    let proof = isPrompt ? WithheldProof(of: try #require(newcomer), in: cluster) : nil
+    for (id, change) in zip(first..., changes) { #expect(propose(change, id, in: cluster)) }
+    if let proof {
+      try proof.awaitOthers()
+      return proof.release()
+    }
+    let isReady = cluster.run(for: 600 * second) {
+      cluster.nodes.allSatisfy { node in
+        node.replica.map { $0.keySchedule.successors != nil && $0.keySchedule.pending != nil } ?? true
+      }
+    }
+    #expect(isReady)
   }
 
   static func everybodyIs(at epoch: Epoch, _ cluster: Cluster) -> Bool {
@@ -73,16 +92,18 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     expectAgreement(cluster)
   }
 
-  /// Two at once: somebody new comes, and somebody old signs with another key, so that a third leaves at last.
-  @Test func aKeyIsReplacedAndAValidatorLeaves() throws {
-    let cluster = Self.network(joiners: 2)
+  /// Somebody new comes, and somebody old signs with another key, so that a third leaves at last. Version 4 makes one committee of
+  /// the first two changes, and version 5 one of each.
+  @Test(arguments: [(4, 1), (newestProtocolVersion, 2)] as [(ProtocolVersion, Epoch)])
+  func aKeyIsReplacedAndAValidatorLeaves(version: ProtocolVersion, committees: Epoch) throws {
+    let cluster = Self.network(joiners: 2, version: version)
     let key = try #require(cluster.groupKey())
     #expect(Self.propose(.add(Self.validator(cluster, 4)), 1, in: cluster))
     #expect(Self.propose(.replaceKey(cluster.key(1), by: cluster.key(5)), 2, in: cluster))
-    #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: 1, cluster) })
+    #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: committees, cluster) })
     #expect(cluster.nodes.map { $0.replica?.index } == [0, nil, 2, 3, 4, 1])
     #expect(Self.propose(.remove(cluster.key(0)), 3, in: cluster))
-    #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: 2, cluster) })
+    #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: committees + 1, cluster) })
     #expect(cluster.nodes.map { $0.replica?.index } == [nil, nil, 1, 2, 3, 0])
     let height = try #require(cluster.heights.max())
     // Those who left follow as observers.
@@ -104,7 +125,8 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
       let node = step % 5
       let bytes = cluster.transaction(100, [.transfer(to: to, amount: 1)])
       tickets.append((node, cluster.submit(bytes, to: node)))
-      cluster.run(for: 15 * Duration64.millisecond)
+      // From version 5 the committee ends within a few blocks of the approval.
+      cluster.run(for: Duration64.millisecond)
     }
     #expect(Self.everybodyIs(at: 1, cluster) && tickets.count > 30)
     let isAnswered = cluster.run(for: 60 * Self.second) {
@@ -148,11 +170,7 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     _ = try #require(cluster.groupKey())
     #expect(Self.propose(.add(Self.validator(cluster, 4)), 1, in: cluster))
     #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: 1, cluster) })
-    #expect(Self.propose(.replaceKey(cluster.key(2), by: cluster.key(5)), 2, in: cluster))
-    let isReady = cluster.run(for: 300 * Self.second) {
-      cluster.nodes[1].replica?.keySchedule.pending != nil && cluster.nodes[1].replica?.keySchedule.successors != nil
-    }
-    #expect(isReady)
+    try Self.prepare([.replaceKey(cluster.key(2), by: cluster.key(5))], from: 2, in: cluster)
     cluster.crash(away)
     #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: 2, cluster) })
     let height = try #require(cluster.heights.max())

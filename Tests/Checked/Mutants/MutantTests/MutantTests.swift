@@ -71,6 +71,7 @@ enum Arena: Sendable {
   case linkLiars
   case outage(OutageScenario)
   case sealing(SealingScenario)
+  case change(ChangeScenario)
   /// With four validators.
   case election(ElectionScenario)
   /// Feeders that report smiles with arbitrage.
@@ -102,6 +103,7 @@ enum Arena: Sendable {
     case .defaults, .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
       self
     case .stateSync: .stateSync(.none)
+    case .change: self
     case .excuse, .profit: self
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
@@ -129,6 +131,7 @@ enum Arena: Sendable {
     case .linkLiars: return LinkAttack.run(seed: seed).violations.first?.description
     case .outage(let scenario): return scenario.run(seed: seed).report.violations.first?.description
     case .sealing(let scenario): return scenario.run(seed: seed).violations.first?.description
+    case .change(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
@@ -242,7 +245,15 @@ extension Mutant {
     case .bundleUnchecked: .sealing(.forgedBundles)
     case .sealFeeNotRefunded: .sealing(.lostShares)
     case .queuedCopyAnswered: .sealing(.duplicates)
-    case .committeeKeyOutlivesMembers: .sealing(.handOver)
+    case .committeeKeyOutlivesMembers, .handoverDuringLock: .sealing(.handOver)
+    case .newcomerNotAwaited: .change(.absentNewcomer)
+    case .hastyResharingCounts: .change(.slowAndBadDealer)
+    case .failingChangeGoesFirst: .change(.soundBehindBad)
+    case .changeSilencesValidators: .change(.quietNewcomer)
+    case .healingIgnoresOperators: .script(standbyOfAnotherOperator)
+    case .healingIgnoresLikeness: .script(standbyInSharedNetwork)
+    case .attestationKeyCountsTwice: .script(depositAttestedWithBothKeys)
+    case .attestationKeyReverses: .script(reversalByAttestationKeys)
     case .coinShareBeforeReady, .electionNeverPreferred, .noReservedViews: .election(.falseShares)
     case .nullifyOnFewMissing: .election(.missingCandidates)
     case .losingCandidatesCounted, .candidateVoteAfterBlockVote: .election(.sharelessMinority)

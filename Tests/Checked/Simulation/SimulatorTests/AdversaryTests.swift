@@ -7,8 +7,9 @@ import Sodium
 import Testing
 
 @Suite struct AdversaryTests {
-  /// `ElectionScenarioTests` has the adversaries that need elections.
-  @Test(arguments: AdversaryKind.allCases.filter { !AdversaryKind.ofElections.contains($0) })
+  /// `ElectionScenarioTests` has the adversaries that need elections, and `ChangeScenarioTests` those that need a hand-over.
+  @Test(
+    arguments: AdversaryKind.allCases.filter { !(AdversaryKind.ofElections + AdversaryKind.ofHandovers).contains($0) })
   func isBorne(kind: AdversaryKind) {
     for (seed, validators) in TestVolume.first(1, of: [(901, 4), (902, 4), (903, 7)] as [(UInt64, Int)]) {
       var options = SimulationOptions.swarm(seed: seed, validators: validators, duration: 60 * Duration64.second)

@@ -21,6 +21,21 @@ import Testing
     #expect(report.fallback.elections > 2 && report.fallback.finalised > 2)
   }
 
+  /// The table above has both scenarios under the newest version, and only at full volume.
+  @Test(
+    arguments: TestVolume.choose(
+      quick: [(.lastBlock, newestProtocolVersion)], full: [(.validatorChange, 4), (.lastBlock, 4)])
+      as [(ElectionScenario, ProtocolVersion)])
+  func `ASYNC-10, CHANGE-4: a committee hands over during elections`(
+    scenario: ElectionScenario, version: ProtocolVersion
+  ) {
+    var options = SimulationOptions.elections(seed: scenario.seed(run: 0))
+    options.version = version
+    let report = Simulation(options).run()
+    #expect(report.violations.isEmpty, "\(report.violations)")
+    #expect(report.successions == 1)
+  }
+
   /// The new key may also arrive in a reserved view, which has no coin.
   @Test func `ASYNC-5: validators agree although they elect under different keys`() {
     let isReached = (21...32 as ClosedRange<UInt64>).contains { run in

@@ -7,9 +7,9 @@ import Simulator
 import Testing
 
 @Suite struct LivenessScenarioTests {
-  @Test(arguments: TestVolume.first(1, of: [18, 0] as [UInt64]))
-  func `ASYNC-10: a last block that is not final is no dead end`(seed: UInt64) {
-    let report: SimulationReport = LivenessScenario.deadEnd.run(seed: seed)
+  @Test(arguments: TestVolume.first(1, of: [18, 0] as [UInt64]), [4, newestProtocolVersion])
+  func `ASYNC-10: a last block that is not final is no dead end`(seed: UInt64, version: ProtocolVersion) {
+    let report: SimulationReport = LivenessScenario.deadEnd.run(seed: seed, version: version)
     #expect(report.violations.isEmpty, "\(report.violations)")
     #expect(report.successions == 1)
   }

@@ -23,6 +23,12 @@ import Testing
     #expect(report.violations.isEmpty, "\(report.violations.prefix(3))")
   }
 
+  @Test(arguments: TestVolume.first(1, of: [1, 2] as [UInt64]))
+  func `SEAL-11 a locked batch survives the hand-over at an epoch's end under version 4`(seed: UInt64) {
+    let report = SealingScenario.handOver.run(seed: seed, version: 4)
+    #expect(report.violations.isEmpty, "\(report.violations.prefix(3))")
+  }
+
   @Test func `SEAL-10 a late bundle wins some races against abandonment and loses others`() {
     var ends: Set<Bool> = []
     for seed in 1...16 as ClosedRange<UInt64> where ends.count < 2 {

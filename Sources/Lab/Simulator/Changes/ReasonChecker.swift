@@ -1,0 +1,87 @@
+// CHANGE-6: the reason that an outcome gives is true. It is held against what the chain has ordered and what the machines have done.
+
+import Clearing
+import Execution
+import Governance
+import Primitives
+import Threshold
+
+struct ReasonChecker {
+  /// The key generation messages of the ceremony that ran before the last block, as far as the chain has them.
+  private var messages: [KeyGenerationMessage] = []
+  /// The changes that anybody has tried to withdraw.
+  private var withdrawn: Set<ChangeID> = []
+
+  /// Before `check`, for every block.
+  mutating func sees(_ block: ChainReplay.Block, during ceremony: Ceremony?) {
+    if messages.first?.ceremony != ceremony?.id { messages = [] }
+    for (bytes, input) in block.entries {
+      if let message = KeyMessageEnvelope.decode(bytes), message.ceremony == ceremony?.id { messages.append(message) }
+      for case .withdrawChange(let id) in input.transaction?.actions ?? [] { withdrawn.insert(id) }
+    }
+  }
+
+  func check(_ step: ChangeStep, _ troubles: TroubleLog, _ simulation: Simulation) {
+    for outcome in step.outcomes {
+      guard let failure = outcome.failure, !isTrue(failure, of: outcome, in: step, troubles, simulation) else {
+        continue
+      }
+      simulation.violate(
+        "CHANGE-6: an outcome gives a true reason", "change \(outcome.id) at height \(step.height): \(failure)")
+    }
+  }
+
+  private func isTrue(
+    _ failure: ChangeFailure, of outcome: ChangeOutcome, in step: ChangeStep, _ troubles: TroubleLog,
+    _ simulation: Simulation
+  ) -> Bool {
+    let record = step.before.changes[outcome.id]
+    let resharing = record?.scheduledAt == nil ? nil : step.before.keys.running
+    switch failure {
+    case .absent(let keys):
+      guard let ceremony = resharing?.ceremony, !keys.isEmpty else { return false }
+      return keys.allSatisfy { key in
+        wasSilent(key, in: ceremony, simulation) && !troubles.wasWell(key, since: record?.scheduledAt ?? 0, simulation)
+      }
+    case .tooFewDealings:
+      guard let resharing else { return false }
+      let ceremony = resharing.ceremony
+      let sound = ceremony.dealers.indices.count { index in
+        simulation.isHonest(ceremony.dealers[index]) && resharing.hasDealt(Participant(index + 1))
+      }
+      return sound < ceremony.dealingsNeeded
+    case .resharingFailed: return record?.scheduledAt != nil && step.before.keys.handover == nil
+    case .withdrawn: return withdrawn.contains(outcome.id)
+    case .superseded(let id):
+      let other = step.after.changes[id]?.change ?? step.outcomes.first { $0.id == id }?.change
+      return other?.leaver != nil && other?.leaver == outcome.change.subject
+    case .proposerLeft: return !outcome.wasApproved && record.map { step.after.isMember($0.proposer) } != true
+    case .noLongerFits: return isUnfit(outcome, in: step.after)
+    case .keyJailed: return outcome.change.newKey.map { !simulation.isHonest($0) } ?? false
+    }
+  }
+
+  /// Whether the key is a recipient's, and the chain lacks its encryption key or its proof although it was that one's turn. What a
+  /// Byzantine recipient says may be invalid, so it can always be blamed.
+  private func wasSilent(_ key: PublicKey, in ceremony: Ceremony, _ simulation: Simulation) -> Bool {
+    guard let index = ceremony.recipients.firstIndex(of: key) else { return false }
+    guard simulation.isHonest(key) else { return true }
+    let (keysPhase, proofsPhase) = (HandoverStage.keys.rawValue, HandoverStage.proofs.rawValue)
+    let own = messages.filter { $0.sender == Participant(index + 1) }.map(\.body.phaseNumber)
+    let hasDealingBegun = messages.contains { $0.body.phaseNumber > keysPhase }
+    return !own.contains(hasDealingBegun ? proofsPhase : keysPhase)
+  }
+
+  /// Whether the change does not fit the set as it is, or will not after the approved changes before it.
+  private func isUnfit(_ outcome: ChangeOutcome, in state: ChangeStep.State) -> Bool {
+    guard state.members(after: outcome.change) != nil else { return true }
+    var members = state.members
+    for (id, record) in state.waiting where id < outcome.id { _ = members.take(record.change) }
+    return members.take(outcome.change) != nil
+  }
+}
+
+extension Simulation {
+  /// False also for a key that no machine has.
+  func isHonest(_ key: PublicKey) -> Bool { machines(of: key).contains { hosts[$0].isHonest } }
+}

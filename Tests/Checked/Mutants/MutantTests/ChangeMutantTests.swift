@@ -1,0 +1,22 @@
+// The mutants of validator changes break the promise that is meant for them, and not only a script's expectation. These tests belong
+// to the serialized suite, because one mutant is active for the whole process.
+
+import Primitives
+import Scenarios
+import Testing
+
+extension MutantTests {
+  @Test(
+    arguments: [
+      (.newcomerNotAwaited, .change(.absentNewcomer), "CHANGE-3: a newcomer holds a share"),
+      (.handoverDuringLock, .sealing(.handOver), "CHANGE-4: a hand-over waits for a locked batch"),
+      (.failingChangeGoesFirst, .change(.soundBehindBad), "CHANGE-5: a failing change holds another up"),
+      (.changeSilencesValidators, .change(.quietNewcomer), "CHANGE-7: an honest, running validator is not healed away"),
+      (.healingIgnoresOperators, .change(.healing), "HEAL-2: healing gives no operator more than f seats"),
+    ] as [(Mutant, Arena, String)])
+  func `CHANGE-3 to CHANGE-7, HEAL-2: the checker names the broken promise`(mutant: Mutant, arena: Arena, rule: String)
+  {
+    let violation = arena.violation(seed: 3, with: mutant)
+    #expect(violation?.hasPrefix(rule) == true, "\(violation ?? "no violation")")
+  }
+}

@@ -1,0 +1,18 @@
+// The fault table of validator changes. `novation simulate --succession` mixes the same faults at random.
+
+import Primitives
+import Scenarios
+import Simulator
+import TestSupport
+import Testing
+
+@Suite struct ChangeScenarioTests {
+  @Test(arguments: ChangeScenario.all)
+  func `CHANGE-1 to CHANGE-7, HEAL-2: every change ends as promised`(scenario: ChangeScenario) {
+    for seed in 1...TestVolume.choose(quick: 1, full: 4) as ClosedRange<UInt64> {
+      let report = scenario.run(seed: seed)
+      #expect(report.violations.isEmpty, "seed \(seed): \(report.violations.prefix(3))")
+      #expect(report.marks[.blockCertified] > 0)
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// The validator changes of protocol version 5, their outcomes, and the state of a hand-over.
+
+import Clearing
+import Execution
+import Governance
+import Primitives
+import Sodium
+import Threshold
+import Wire
+
+extension FuzzTarget {
+  static var promptChanges: [ValidatorChange] {
+    let (old, new) = (Market.genesis.validators[0], Market.authority)
+    return [
+      .replace(old, by: Validator(name: "new", key: new, host: "new", port: 1)),
+      .replaceKeyAndAddress(old, by: new, host: "new", port: 1), .attestationKey(new), .attestationKey(nil),
+    ]
+  }
+
+  /// One for each state and each reason.
+  static var changeOutcomes: [ChangeOutcome] {
+    let failures: [ChangeFailure] = [
+      .absent([Market.authority]), .tooFewDealings, .resharingFailed, .withdrawn, .superseded(by: 2), .proposerLeft,
+      .noLongerFits, .keyJailed,
+    ]
+    return ([.inForce, .retrying(failures[0])] + failures.map(ChangeOutcome.State.dropped)).map {
+      ChangeOutcome(1, promptChanges[0], cause: .proposal, wasApproved: true, state: $0, at: 9)
+    }
+  }
+
+  private static func handoverTerms(at time: Timestamp) -> KeyScheduleTerms {
+    KeyScheduleTerms(time: time, minimumEpoch: 0, handover: HandoverTerms(isBatchLocked: true))
+  }
+
+  /// A schedule whose hand-over has just begun.
+  private static var handingOver: KeySchedule {
+    var schedule = KeySchedule(
+      chain: Market.chain, committee: KeyCommittee(Market.validators), settings: KeyScheduleSettings(), scheme: .standIn
+    )
+    var record = schedule.record
+    (record.active, record.running) = (SigningSample.made.keys, nil)
+    schedule.restore(record)
+    let successors = KeyCommittee(Market.validators.dropLast() + [Market.authority])
+    schedule.endBlock(1, next: successors, terms: handoverTerms(at: 1))
+    precondition(schedule.handover != nil, "handover-record: the sample has no hand-over")
+    return schedule
+  }
+
+  static let validatorChanges: [FuzzTarget] = [
+    decoder("validator-change", { promptChanges }) { change in
+      let before = Market.house.validators
+      var after = before
+      if after.take(change) != nil { precondition(after == before, "validator-change: a refused change has an effect") }
+      precondition(Set(after.map(\.key)).count == after.count, "validator-change: one key has two seats")
+    },
+    decoder("change-outcome", { changeOutcomes }),
+    decoder("handover-record", { [HandoverRecord(), handingOver.handoverRecord] }) { handover in
+      var schedule = handingOver
+      schedule.restore(schedule.record, handover: handover)
+      schedule.replayEnd(of: 2)
+      for height in [3, 200, .max] as [Height] { schedule.endBlock(height, terms: handoverTerms(at: .max)) }
+    },
+  ]
+}

@@ -1,0 +1,100 @@
+// The fault table of validator changes from protocol version 5 on (docs/spec/development/simulation.md). Each scenario is a script on a
+// calm network of four validators, under all checkers. It fails if a promise is broken, or a change has other outcomes than expected.
+
+import Governance
+import Primitives
+public import Simulator
+
+public enum ChangeScenario: Hashable, Sendable {
+  /// The machines that crash.
+  public enum Victim: CaseIterable, Sendable { case leaver, stayer, newcomer, all }
+
+  /// Where the activation of version 5 falls, for a change that version 4 has approved.
+  public enum Activation: CaseIterable, Sendable {
+    case beforeResharing, atItsStart, duringResharing, afterResharing, atHandover
+  }
+
+  /// One vote replaces a member that is up, or one that is down.
+  case replacement, deadMember
+  /// A key rotation moves the address, and then another member only moves.
+  case rotation
+  /// Four replacements are approved in one block, and leave nobody of the first set.
+  case wholeSet
+  /// The newcomer never runs.
+  case absentNewcomer
+  /// A sound change is approved together with an older one whose newcomer never runs.
+  case soundBehindBad
+  /// One of `AdversaryKind.ofHandovers` stays in the set while another member is replaced, and is then replaced itself.
+  case saboteur(AdversaryKind)
+  /// An honest dealer misses the short wait, and a dealing that was accepted turns out to be bad.
+  case slowAndBadDealer
+  /// One replacement for each stage of a hand-over, in which the victim crashes and returns.
+  case crashes(Victim)
+  /// A newcomer joins an idle network, and has nothing to say until the epoch ends. A standby is ready.
+  case quietNewcomer
+  /// A member dies. The standby that has been ready longest belongs to another member's operator.
+  case healing
+  /// Members are replaced while clients seal their orders.
+  case sealedOrders
+  case upgrade(Activation)
+
+  public static let all: [ChangeScenario] =
+    [.replacement, .deadMember, .rotation, .wholeSet, .absentNewcomer, .soundBehindBad, .slowAndBadDealer]
+    + [.quietNewcomer, .healing, .sealedOrders] + AdversaryKind.ofHandovers.map(Self.saboteur)
+    + Victim.allCases.map(Self.crashes) + Activation.allCases.map(Self.upgrade)
+
+  /// No violation is what is expected.
+  public func run(seed: UInt64) -> SimulationReport {
+    let stage = ChangeStage(options(seed: seed))
+    return stage.perform { try play(ChangeScripts(stage)) }
+  }
+
+  private func options(seed: UInt64) -> SimulationOptions {
+    var options = SimulationOptions.calm(seed: seed)
+    (options.load.rate, options.load.reads, options.load.oracleEvery) = (0, 0, 0)
+    (options.joiners, options.epochBlocks) = (1, 64)
+    options.heartbeat = 200 * Duration64.millisecond
+    options.clock.skew = Duration64.millisecond
+    var handovers = HandoverOptions()
+    switch self {
+    case .wholeSet: options.joiners = 4
+    case .saboteur(let kind): options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: kind)]
+    case .slowAndBadDealer:
+      options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: .handoverSpoiler)]
+      handovers.epochSeconds = 30
+    // A crashed machine has to be back within the long wait.
+    case .crashes: handovers.epochSeconds = 30
+    case .quietNewcomer: (options.joiners, handovers.epochSeconds) = (2, 0)
+    case .healing:
+      (options.joiners, handovers.epochSeconds) = (2, 0)
+      handovers.operators = ["A", "B", "C", "D", "A", "D"]
+    case .sealedOrders:
+      var sealing = SealingOptions()
+      (sealing.sealedPerMille, sealing.windowMilliseconds) = (1_000, 0)
+      options.sealing = sealing
+      (options.load.rate, options.load.oracleEvery, options.load.clockRate) = (10_000, Duration64.second, 1)
+    case .upgrade: (options.version, options.joiners, handovers.epochSeconds) = (4, 2, 0)
+    case .replacement, .deadMember, .rotation, .absentNewcomer, .soundBehindBad: break
+    }
+    options.handovers = handovers
+    return options
+  }
+
+  private func play(_ scripts: ChangeScripts) throws {
+    switch self {
+    case .replacement: try scripts.replace(isDead: false)
+    case .deadMember: try scripts.replace(isDead: true)
+    case .rotation: try scripts.rotate()
+    case .wholeSet: try scripts.replaceEverybody()
+    case .absentNewcomer: try scripts.awaitAbsentee()
+    case .soundBehindBad: try scripts.overtake()
+    case .saboteur(let kind): try scripts.outlast(kind)
+    case .slowAndBadDealer: try scripts.delayDealer()
+    case .crashes(let victim): try scripts.crashAtEachStage(victim)
+    case .quietNewcomer: try scripts.joinQuietly()
+    case .healing: try scripts.heal()
+    case .sealedOrders: try scripts.replaceAmongEnvelopes()
+    case .upgrade(let activation): try scripts.upgrade(activation)
+    }
+  }
+}

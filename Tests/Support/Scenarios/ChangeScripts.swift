@@ -1,0 +1,182 @@
+// The scripts of `ChangeScenario`. Machines 0 to 3 are the first set, and the others follow as observers.
+
+import Clearing
+import Governance
+import Primitives
+import Replica
+import Simulator
+import Threshold
+
+struct ChangeScripts {
+  /// The machine that is Byzantine, in the scenarios that have one.
+  static let rogue: Int = 1
+
+  private let stage: ChangeStage
+  private var simulation: Simulation { stage.simulation }
+  private var epochBlocks: Height { simulation.options.epochBlocks }
+
+  /// The first block of the next epoch, where epochs have no minimum time.
+  private var nextEpoch: Height { (simulation.checker.height / epochBlocks + 1) * epochBlocks }
+
+  /// The outcomes of a change that is given up because of this one member.
+  private func givenUp(for key: PublicKey) -> [ChangeOutcome.State] {
+    [.retrying(.absent([key])), .retrying(.absent([key])), .dropped(.absent([key]))]
+  }
+
+  init(_ stage: ChangeStage) { self.stage = stage }
+
+  // MARK: Sound changes
+
+  func replace(isDead: Bool) throws {
+    if isDead { simulation.crash(stage.hosts[3]) }
+    let ids = try stage.decide(stage.replacement(of: 3, by: 4))
+    try stage.expect(ids[0], [.inForce], seconds: 10)
+  }
+
+  func rotate() throws {
+    let ids = try stage.decide(
+      .replaceKeyAndAddress(stage.key(3), by: stage.key(4), host: "elsewhere", port: 1),
+      .address(stage.key(2), host: "nearby", port: 1))
+    for id in ids { try stage.expect(id, [.inForce], seconds: 10) }
+    try stage.require(simulation.checker.finals.last?.epoch == 1, "CHANGE-2: a move makes no new committee")
+  }
+
+  func replaceEverybody() throws {
+    let ids = try stage.decide(
+      stage.replacement(of: 0, by: 4), stage.replacement(of: 1, by: 5), stage.replacement(of: 2, by: 6),
+      stage.replacement(of: 3, by: 7))
+    for id in ids { try stage.expect(id, [.inForce], seconds: 10) }
+    for host in stage.hosts[..<4] { simulation.crash(host) }
+  }
+
+  func replaceAmongEnvelopes() throws {
+    try stage.reach("envelopes are opened") { simulation.report.marks[.envelopeOpened] > 2 }
+    for (old, new) in [(3, 4), (2, 3), (1, 2)] {
+      try stage.expect(try stage.decide(stage.replacement(of: old, by: new))[0], [.inForce], seconds: 10)
+    }
+    let opened = simulation.report.marks[.envelopeOpened]
+    try stage.reach("the new set opens envelopes") { simulation.report.marks[.envelopeOpened] > opened }
+    let marks = simulation.report.marks
+    try stage.require(marks[.handOverWhileLocked] + marks[.envelopeAbandoned] == 0, "CHANGE-4: every batch is opened")
+  }
+
+  // MARK: Failing changes
+
+  func awaitAbsentee() throws {
+    let ids = try stage.decide(.replace(stage.key(3), by: stage.absentee))
+    try stage.expect(ids[0], givenUp(for: stage.absentee.key))
+  }
+
+  func overtake() throws {
+    let ids = try stage.decide(.replace(stage.key(2), by: stage.absentee), stage.replacement(of: 3, by: 4))
+    try stage.expect(ids[1], [.inForce])
+    try stage.expect(ids[0], givenUp(for: stage.absentee.key))
+  }
+
+  /// Only silence about its key or its share costs attempts, and the third goes on without the saboteur.
+  func outlast(_ kind: AdversaryKind) throws {
+    if kind == .ceremonyReplayer { try abandonAnAttempt() }
+    let failures = [.keyWithholder, .proofWithholder, .phaseAlternator].contains(kind) ? 2 : 0
+    let retries = Array(repeating: ChangeOutcome.State.retrying(.absent([stage.key(Self.rogue)])), count: failures)
+    if stage.isMember(3) {
+      try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], retries + [.inForce])
+    }
+    try stage.expect(try stage.decide(stage.replacement(of: Self.rogue, by: 3))[0], [.inForce], seconds: 10)
+  }
+
+  /// The newcomer is away from the last phase of the first attempt until that has failed, so the second attempt is for the same set.
+  private func abandonAnAttempt() throws {
+    let newcomer = stage.hosts[4]
+    let id = try stage.decide(stage.replacement(of: 3, by: 4))[0]
+    try stage.interrupt(newcomer) { HandoverStage(of: $0) == .proofs }
+    simulation.crash(newcomer)
+    try stage.reach("an attempt fails") { !stage.states(of: id).isEmpty }
+    simulation.restart(newcomer)
+    try stage.expect(id, [.retrying(.absent([stage.key(4)])), .inForce])
+  }
+
+  /// The dealer is down only until the others have stopped waiting for dealings, which must not cost the change an attempt.
+  func delayDealer() throws {
+    let (slow, witness) = (stage.hosts[2], stage.hosts[0])
+    let id = try stage.decide(stage.replacement(of: 3, by: 4))[0]
+    try stage.interrupt(slow) { HandoverStage(of: $0) == .dealing }
+    let first = slow.process?.replica.keySchedule.running?.ceremony.epoch ?? .max
+    simulation.crash(slow)
+    try stage.interrupt(witness) { HandoverStage(of: $0) == .complaints }
+    simulation.restart(slow)
+    try stage.expect(id, [.inForce])
+    let last = witness.process?.replica.groupKeys?.epoch ?? 0
+    try stage.require(last > first, "the scenario restarts the resharing")
+  }
+
+  /// The leaver of one replacement is the newcomer of the next. The last crash comes with the committee's last block.
+  func crashAtEachStage(_ victim: ChangeScenario.Victim) throws {
+    var (leaver, newcomer) = (3, 4)
+    for target in HandoverStage.allCases + [nil] {
+      let victims: [Int] =
+        switch victim {
+        case .leaver: [leaver]
+        case .stayer: [2]
+        case .newcomer: [newcomer]
+        case .all: Array(stage.hosts.indices)
+        }
+      let newKey = stage.key(newcomer)
+      let id = try stage.decide(stage.replacement(of: leaver, by: newcomer))[0]
+      try stage.interrupt(stage.hosts[victims[0]]) { schedule in
+        // A stage can pass within one step.
+        guard let target, let reached = HandoverStage(of: schedule) else {
+          return schedule.holders.keys.contains(newKey)
+        }
+        return reached >= target
+      }
+      for machine in victims { simulation.crash(stage.hosts[machine], for: 300 * Duration64.millisecond) }
+      try stage.pass(milliseconds: 400)
+      try stage.expect(id, [.inForce])
+      swap(&leaver, &newcomer)
+    }
+  }
+
+  // MARK: Healing
+
+  func joinQuietly() throws {
+    try stage.standBy(5)
+    try stage.hurry(until: nextEpoch + 8)
+    let end = nextEpoch
+    try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], [.inForce])
+    try stage.require(simulation.checker.height + 8 < end, "the newcomer joins within an epoch")
+    try stage.hurry(until: end + 16)
+    try stage.require(stage.isMember(4) && !stage.isMember(5), "CHANGE-7: the newcomer keeps its seat")
+  }
+
+  func heal() throws {
+    for standby in [4, 5] { try stage.standBy(standby) }
+    simulation.crash(stage.hosts[3])
+    try stage.reach("a dead validator is replaced", seconds: 180) { !stage.isMember(3) }
+    try stage.require(stage.isMember(5), "HEAL-2: the seat stays with its operator")
+  }
+
+  // MARK: Versions
+
+  /// Version 4 makes the shares for an addition during one epoch, and hands over at its end. A replacement follows under version 5.
+  func upgrade(_ activation: ChangeScenario.Activation) throws {
+    try stage.hurry(until: nextEpoch + 1)
+    let start = nextEpoch
+    let from: Height =
+      switch activation {
+      case .beforeResharing: start - 8
+      case .atItsStart: start
+      case .duringResharing: start + 2
+      case .afterResharing: start + epochBlocks / 2
+      case .atHandover: start + epochBlocks
+      }
+    let addition = ValidatorChange.add(simulation.validator(stage.hosts[4]))
+    let added = try stage.decide(addition, .upgrade(Upgrade(version: 5, from: from)))[0]
+    try stage.reach("version 5 is active") { stage.voters.allSatisfy(\.rules.changesValidatorsPromptly) }
+    let replaced = try stage.decide(stage.replacement(of: 3, by: 5))[0]
+    for id in [added, replaced] { try stage.expect(id, [.inForce]) }
+    let height = simulation.changeOutcomes.first { $0.id == added }?.height ?? 0
+    try stage.require(
+      (height == start + epochBlocks) == (activation != .beforeResharing),
+      "CHANGE-2: only what version 4 has begun waits for its epoch", "in force at \(height)")
+  }
+}

@@ -1,0 +1,124 @@
+// The steps that scripted changes of the validators share: a network with a group key, its operators' votes, and ways to wait.
+
+import Clearing
+import Governance
+import Primitives
+import Replica
+import Simulator
+import Sodium
+import Threshold
+
+final class ChangeStage: ScriptedRun {
+  let simulation: Simulation
+  private var groupKey: PublicKey?
+
+  init(_ options: SimulationOptions) { simulation = Simulation(options) }
+
+  /// Runs the script once there are keys. Afterwards the set has to certify new blocks under the first group key.
+  func perform(_ script: () throws -> Void) -> SimulationReport {
+    simulation.begin()
+    try? {
+      try reach("the validators make their keys") {
+        simulation.honest.allSatisfy { $0.process?.replica.groupKey != nil && $0.process?.replica.coinKey != nil }
+      }
+      groupKey = front.process?.replica.groupKey
+      try script()
+      try requireCertificates()
+    }()
+    return simulation.finish()
+  }
+
+  private func requireCertificates() throws {
+    let height = simulation.checker.height
+    try reach("the new set certifies blocks") { voters.allSatisfy { $0.certifiedHeight > height } }
+    try require(front.process?.replica.groupKey == groupKey, "CHANGE-4: the group key is the first one")
+  }
+
+  // MARK: Who is who
+
+  var members: [Validator] { front.process?.replica.members ?? [] }
+
+  /// The honest members that are up.
+  var voters: [SimulatedHost] { simulation.honest.filter { $0.process?.replica.index != nil } }
+
+  func key(_ machine: Int) -> PublicKey { hosts[machine].signer.publicKey }
+
+  func isMember(_ machine: Int) -> Bool { members.contains { $0.key == key(machine) } }
+
+  func replacement(of old: Int, by new: Int) -> ValidatorChange {
+    .replace(key(old), by: simulation.validator(hosts[new]))
+  }
+
+  /// A validator that no machine runs.
+  var absentee: Validator {
+    let key = Identities.signer(10_000, simulation.options.signatures).publicKey
+    return Validator(name: "absent", key: key, host: "absent", port: 1)
+  }
+
+  // MARK: Voting
+
+  /// Proposes the changes, and has all voters approve each in one transaction, so that all are approved in the same block. Returns
+  /// their numbers as soon as the approvals are sent.
+  @discardableResult func decide(_ changes: ValidatorChange...) throws -> [ChangeID] {
+    let proposer = voters[0]
+    let first = front.process?.replica.clearing.statistics.nextChange ?? 0
+    let ids = changes.indices.map { first + ChangeID($0) }
+    simulation.submit(simulation.transaction(by: proposer.signer, changes.map(Action.proposeChange)), to: proposer)
+    try reach("the changes are proposed") {
+
+      front.process?.replica.clearing.statistics.nextChange == first + ChangeID(changes.count)
+    }
+    for voter in voters.dropFirst() {
+      simulation.submit(simulation.transaction(by: voter.signer, ids.map(Action.approveChange)), to: voter)
+    }
+    return ids
+  }
+
+  /// All voters nominate the machine, and it says that it is ready.
+  func standBy(_ machine: Int) throws {
+    func record() -> StandbyRecord? { hosts[machine].process?.replica.clearing.standby(key(machine)) }
+    for voter in voters { simulation.order(.standby(.nominate(simulation.validator(hosts[machine]))), by: voter) }
+    try reach("a standby is approved") { record()?.approvedAt != nil }
+    simulation.order(.standby(.rejoin), by: hosts[machine])
+    try reach("a standby is ready") { record()?.readySince != nil }
+  }
+
+  // MARK: Waiting
+
+  /// Every outcome of the change so far, oldest first.
+  func states(of id: ChangeID) -> [ChangeOutcome.State] {
+    simulation.changeOutcomes.filter { $0.id == id }.map(\.state)
+  }
+
+  /// Waits for the end of the change, which must have gone through exactly these states.
+  func expect(_ id: ChangeID, _ expected: [ChangeOutcome.State], seconds: Int64 = 60) throws {
+    try reach("a change ends within \(seconds) s", seconds: seconds) {
+      states(of: id).contains { if case .retrying = $0 { false } else { true } }
+    }
+    try require(states(of: id) == expected, "a change has the expected outcomes", "change \(id): \(states(of: id))")
+    try reach("every node that is up follows the change") {
+      let height = simulation.changeOutcomes.last { $0.id == id }?.height ?? 0
+      return simulation.honest.allSatisfy { !$0.isUp || $0.toldHeight > height }
+    }
+  }
+
+  /// Stops directly after the step in which the final state of `host` first satisfies `isReached`.
+  func interrupt(_ host: SimulatedHost, when isReached: (KeySchedule) -> Bool) throws {
+    var (height, isDone) = (host.toldHeight, false)
+    simulation.advance(until: simulation.now + Duration64.minute) {
+      guard host.toldHeight > height, let schedule = host.process?.replica.keySchedule else { return false }
+      (height, isDone) = (host.toldHeight, isReached(schedule))
+      return isDone
+    }
+    try require(isDone || !simulation.report.violations.isEmpty, "the scenario reaches its stage")
+    try pass(milliseconds: 0)
+  }
+
+  /// Has the network make blocks at the speed of its links, with transactions that come only through the first voter.
+  func hurry(until height: Height) throws {
+    while case let reached = simulation.checker.height, reached < height {
+      simulation.submit(simulation.transaction(by: simulation.identities.prober, [.cancel(.all)]), to: voters[0])
+      try reach("a block is made") { simulation.checker.height > reached }
+    }
+  }
+}
