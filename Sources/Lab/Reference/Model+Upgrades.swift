@@ -59,6 +59,8 @@ extension Model {
     case .operatorKey(let key, let identity):
       try check(operatorKey: key, of: identity)
       if state.operatorKeys[identity] == nil, signer == identity, account.words == signer.words {
+        // ATTEST-2: only a quorum can give an attestation key a vote.
+        guard voter(behind: key) == nil else { throw Rejection(.validatorConflict) }
         return set(operatorKey: key, of: identity)
       }
       subject = .operatorKey(key, of: identity)

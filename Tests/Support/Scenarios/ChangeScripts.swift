@@ -73,7 +73,7 @@ struct ChangeScripts {
     try stage.expect(ids[0], givenUp(for: stage.absentee.key))
   }
 
-  /// Only silence about its key or its share costs attempts, and the third goes on without the saboteur.
+  /// Only silence about its key or its share makes resharings fail, and the third goes on without the saboteur.
   func outlast(_ kind: AdversaryKind) throws {
     if kind == .ceremonyReplayer { try abandonAnAttempt() }
     let failures = [.keyWithholder, .proofWithholder, .phaseAlternator].contains(kind) ? 2 : 0

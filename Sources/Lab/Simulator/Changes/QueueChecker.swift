@@ -55,6 +55,8 @@ struct QueueChecker {
     guard step.before.keys.handover != nil,
       let failed = step.outcomes.first(where: { $0.failure != nil && step.before.changes[$0.id]?.scheduledAt != nil })
     else { return }
+    // Present members who are absent would hold up any change.
+    if case .absent(let keys)? = failed.failure, keys.allSatisfy(step.before.isMember) { return }
     for (id, record) in step.before.waiting where record.failures == 0 {
       guard step.before.members(after: record.change) != nil, !heldUpBy[id, default: []].insert(failed.id).inserted
       else { continue }
@@ -64,11 +66,11 @@ struct QueueChecker {
     }
   }
 
-  /// REKEY-1 lets changes wait while there is no group key, or it is in doubt.
+  /// REKEY-1 lets changes wait while there is no group key, and from a doubt about it until new shares sign.
   private mutating func checkStart(_ step: ChangeStep, _ simulation: Simulation) {
     let (state, keys) = (step.after, step.after.keys)
     let isIdle =
-      keys.active != nil && !keys.isKeyInDoubt && !keys.replacement.isUnderWay && keys.successors == nil
+      keys.active != nil && !keys.areChangesPaused && !keys.replacement.isUnderWay && keys.successors == nil
       && step.outcomes.isEmpty && state.waiting.contains { state.members(after: $0.record.change) != nil }
     idleBlocks = isIdle ? idleBlocks + 1 : 0
     if idleBlocks > Self.idleBlocksMax {

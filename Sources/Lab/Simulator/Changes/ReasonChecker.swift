@@ -56,7 +56,9 @@ struct ReasonChecker {
       let other = step.after.changes[id]?.change ?? step.outcomes.first { $0.id == id }?.change
       return other?.leaver != nil && other?.leaver == outcome.change.subject
     case .proposerLeft: return !outcome.wasApproved && record.map { step.after.isMember($0.proposer) } != true
-    case .noLongerFits: return isUnfit(outcome, in: step.after)
+    case .noLongerFits:
+      let choosesAgain = outcome.cause == .health && step.outcomes.contains { $0.state == .inForce }
+      return choosesAgain || isUnfit(outcome.change, in: step.after)
     case .keyJailed: return outcome.change.newKey.map { !simulation.isHonest($0) } ?? false
     }
   }
@@ -72,12 +74,12 @@ struct ReasonChecker {
     return !own.contains(hasDealingBegun ? proofsPhase : keysPhase)
   }
 
-  /// Whether the change does not fit the set as it is, or will not after the approved changes before it.
-  private func isUnfit(_ outcome: ChangeOutcome, in state: ChangeStep.State) -> Bool {
-    guard state.members(after: outcome.change) != nil else { return true }
-    var members = state.members
-    for (id, record) in state.waiting where id < outcome.id { _ = members.take(record.change) }
-    return members.take(outcome.change) != nil
+  /// Whether the change is void, or would not fit even after all approved changes that remain. Those can need each other in any order.
+  private func isUnfit(_ change: ValidatorChange, in state: ChangeStep.State) -> Bool {
+    if change.subject.map(state.isMember) == false || change.newKey.map(state.isMember) == true { return true }
+    var (members, waiting) = (state.members, state.waiting)
+    while let index = waiting.firstIndex(where: { members.take($0.record.change) == nil }) { waiting.remove(at: index) }
+    return members.take(change) != nil
   }
 }
 
