@@ -1,6 +1,7 @@
 // Multi-network runs under faults. `novation simulate --interchain` runs the same seeds in bulk.
 
 import BlockSimulator
+import Primitives
 import TestSupport
 import Testing
 
@@ -30,6 +31,14 @@ import Testing
     let report = WorldSimulation.run(
       WorldOptions(seed: 1, networks: 2, shards: [ShardOptions(.honest)], incidents: upgrades))
     #expect(report.violations == [] && report[.upgrades] == 5)
+  }
+
+  @Test(arguments: [4, newestProtocolVersion], 1...TestVolume.choose(quick: 1, full: 6) as ClosedRange<UInt64>)
+  func `V6, CHANGE-4: the anchor follows a shard that changes its committee`(version: ProtocolVersion, seed: UInt64) {
+    var options = WorldOptions(seed: seed, networks: 1, shards: [ShardOptions(.honest, changesCommittee: true)])
+    options.version = version
+    let report = WorldSimulation.run(options)
+    #expect(report.violations == [] && report[.shardCommitteeChanges] == 1)
   }
 
   @Test func `EXIT-1: a gap after a shard has halted reaches its default fund`() {
