@@ -49,7 +49,8 @@ extension NetworkTests {
       let devnet = network.devnet
       let absent = devnet.run(["init", "--home", devnet.folder.path("absent"), "--unencrypted", "--json"])
       let addition = try network.prepare(["add"] + network.candidate(4))
-      let rotation = try network.decide(["replace-key", "node3", absent.json["publicKey"].text])
+      let rotation = try network.prepare(["replace-key", "node3", absent.json["publicKey"].text])
+      try network.vote(["approve", String(rotation), "--unseen"], by: 2)
       try network.vote(["approve", String(addition)], by: 2)
 
       #expect(try network.outcome(of: addition)["state"].text == "inForce")
