@@ -32,7 +32,7 @@ public enum ChangeScenario: Hashable, Sendable {
   case crashes(Victim)
   /// A newcomer joins an idle network, and has nothing to say until the epoch ends. A standby is ready.
   case quietNewcomer
-  /// A member dies. The standby that has been ready longest belongs to another member's operator.
+  /// A member dies. At first the only standby belongs to another member's operator.
   case healing
   /// Members are replaced while clients seal their orders.
   case sealedOrders

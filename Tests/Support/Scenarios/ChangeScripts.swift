@@ -149,8 +149,14 @@ struct ChangeScripts {
   }
 
   func heal() throws {
-    for standby in [4, 5] { try stage.standBy(standby) }
+    try stage.standBy(4)
     simulation.crash(stage.hosts[3])
+    try stage.reach("a dead validator is found silent", seconds: 180) {
+      stage.front.process?.replica.clearing.faults(of: stage.key(3)).contains(.silent) == true
+    }
+    try stage.pass(milliseconds: 3_000)
+    try stage.require(stage.isMember(3), "HEAL-2: the seat waits for a standby of another operator")
+    try stage.standBy(5)
     try stage.reach("a dead validator is replaced", seconds: 180) { !stage.isMember(3) }
     try stage.require(stage.isMember(5), "HEAL-2: the seat stays with its operator")
   }

@@ -93,7 +93,7 @@ final class ChangeStage: ScriptedRun {
   /// Waits for the end of the change, which must have gone through exactly these states.
   func expect(_ id: ChangeID, _ expected: [ChangeOutcome.State], seconds: Int64 = 60) throws {
     try reach("a change ends within \(seconds) s", seconds: seconds) {
-      states(of: id).contains { if case .retrying = $0 { false } else { true } }
+      states(of: id) == expected || !expected.starts(with: states(of: id))
     }
     try require(states(of: id) == expected, "a change has the expected outcomes", "change \(id): \(states(of: id))")
     try reach("every node that is up follows the change") {

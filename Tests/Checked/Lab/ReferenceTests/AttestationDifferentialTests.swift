@@ -4,7 +4,6 @@ import Clearing
 import Governance
 import Ledger
 import Primitives
-import RandomMarkets
 import Reference
 import Testing
 
@@ -43,7 +42,10 @@ import Testing
 
   @Test(arguments: [1, 2] as [UInt64])
   func `ATTEST-1 ATTEST-2 ATTEST-3: both engines accept the same keys and book the same deposits`(seed: UInt64) throws {
-    var genesis = Differential(seed: 1).engine.genesis
+    let keys = (1...6).map { PublicKey(words: (0x0a, 0, 0, $0)) }
+    var genesis = MarketGenesis(
+      network: "test", time: 1_767_600_000 * Duration64.second, underlyings: [UnderlyingTerms(symbol: "BTC")],
+      custodian: keys[4], listingAuthority: keys[5], validators: Array(keys.prefix(4)), accounts: [])
     genesis.custody = CustodyTerms(sources: ["bank"])
     var model = Model(genesis: genesis, chain: .zero, version: newestProtocolVersion)
     var engine = ClearingHouse(genesis: genesis, chain: .zero, version: newestProtocolVersion)
