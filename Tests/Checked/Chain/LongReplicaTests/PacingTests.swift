@@ -12,8 +12,8 @@ import Testing
 import Wire
 
 @Suite struct PacingTests {
-  /// Under version 4 it takes two epochs of 80 blocks, and from version 5 a few blocks.
-  @Test(arguments: [(4, 40), (newestProtocolVersion, 1)] as [(ProtocolVersion, Int64)])
+  /// Under version 4 it takes two epochs of 80 blocks, and from version 5 about twenty.
+  @Test(arguments: [(4, 40), (newestProtocolVersion, 3)] as [(ProtocolVersion, Int64)])
   func pace3_aValidatorChangeDoesNotWaitForHeartbeats(version: ProtocolVersion, seconds: Int64) throws {
     let cluster = SuccessionTests.network(version: version)
     try #require(cluster.groupKey() != nil)

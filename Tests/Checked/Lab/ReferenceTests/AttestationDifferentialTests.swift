@@ -71,8 +71,8 @@ import Testing
       try #require(model.difference(from: &engine) == nil)
       let expected = engine.voters.validators.map { model.state.attestationKeys[$0.key] }
       try #require(genesis.validators.map(engine.attestationKey) == expected)
-      for (command, outcome) in zip(commands, result.outcomes) {
-        guard case .proposeChange(.attestationKey) = command.action else { continue }
+      for outcome in result.outcomes {
+        guard case .proposeChange(.attestationKey) = commands[Int(outcome.input)].action else { continue }
         namingRefusals.formUnion(outcome.errors.map(\.code))
       }
     }
