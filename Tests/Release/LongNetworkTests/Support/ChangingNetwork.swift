@@ -4,6 +4,7 @@ import Benchmarks
 import Foundation
 import Glibc
 import Primitives
+import TestSupport
 import Testing
 
 @testable import NetworkFixtures
