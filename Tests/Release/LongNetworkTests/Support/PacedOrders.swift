@@ -12,7 +12,8 @@ final class PacedOrders: @unchecked Sendable {
     /// When the order was due. An order that is sent late, because the one before it was slow, waits from then too.
     let from: Double
     let seconds: Double
-    let isFinal: Bool
+    /// The answer, unless the order was executed.
+    let refusal: String?
   }
 
   private let lock = NSLock()
@@ -35,7 +36,7 @@ final class PacedOrders: @unchecked Sendable {
         {
           usleep(UInt32(max(0, due - Moment.now) * 1e6))
           let answer = api.send(order, "wait=final&timeout=20", isDirect: true)
-          let wait = Wait(from: due, seconds: Moment.now - due, isFinal: answer.status == 200)
+          let wait = Wait(from: due, seconds: Moment.now - due, refusal: answer.status == 200 ? nil : answer.body)
           lock.withLock { waits.append(wait) }
           due += period
         }

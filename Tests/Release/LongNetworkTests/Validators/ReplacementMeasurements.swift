@@ -51,10 +51,12 @@ extension NetworkTests {
       let seconds = Moment.now - began
       sleep(2)
       let waits = orders.stop().filter { $0.from + $0.seconds >= began }
+      let refusals = waits.compactMap(\.refusal)
       let longest = Int((waits.map(\.seconds).max() ?? 0) * 1_000)
       print(
         "measured: \(name), the old one \(isOldOneDead ? "dead" : "alive"): \(String(format: "%.2f", seconds)) s;",
-        "\(waits.count) orders, \(waits.count { !$0.isFinal }) refused, the slowest in \(longest) ms")
+        "\(waits.count) orders, \(refusals.count) refused, the slowest in \(longest) ms")
+      if let first = refusals.first { print("measured: the first refusal was \(first)") }
       if isOldOneDead { try network.restart(leaver) }
     }
   }
