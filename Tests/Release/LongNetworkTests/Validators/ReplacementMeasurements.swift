@@ -24,7 +24,7 @@ extension NetworkTests {
     @Test(arguments: [false, true]) func onOneHost(isOldOneDead: Bool) throws {
       let network = try ChangingNetwork()
       try measure("idle", network, isOldOneDead: isOldOneDead, perSecond: 0, period: 1)
-      try measure("500 orders a second", network, isOldOneDead: isOldOneDead, perSecond: 500, period: 0.25)
+      try measure("500 orders a second", network, isOldOneDead: isOldOneDead, perSecond: 500, period: 0.5)
     }
 
     @Test(arguments: [false, true]) func overThreeContinents(isOldOneDead: Bool) throws {
