@@ -139,6 +139,8 @@ import Testing
     "sw.1bcqpbsw.b350jsp91c.2rrvthny99.nt12aa0w0.2rrvthnytl.14430pdywdfow6hrv0wzl",
     // A victim's cure waits for a pending smile.
     "sg.ijxo0f99hj4.bu6od8g.1ei.290v67xbf58ua.3g7ydyz517pd6azgt8h",
+    // A charged winner becomes a debtor, is torn up because the funds are empty, and only then gets a refund.
+    "we8.impkzqmej28.e13x2hvk.3y2gk5c.ecy3tmv4.1fcw.2qaoe6ohpqhz1k00jr5.16q.8v8bq3i6xsitj5",
     // The funds have too little left to pay a debtor's spread.
     "1s.8fls.rmft79c.2rrvthnz1p.6mcm0g76ubm.fs5s6xlbnr5",
     // A victim in a grace is cured later than without one.

@@ -77,6 +77,12 @@ struct Referee {
       func begin(_ forced: AccountID? = nil) {
         endChange(next: forced.flatMap(Party.init), later: events[index...], venue)
       }
+      // A refund comes after a turn, so it could not have paid for an order in place of that turn's tear-up (CHARGE-8).
+      if card.standard.protectsBystanders, change.isTearUp,
+        case .transfer(SystemAccount.insurance.id, _, _) = event.kind
+      {
+        begin()
+      }
       if bookRefund(event.kind) { continue }
       switch event.kind {
       case _ where event.kind.isPrice:
