@@ -97,6 +97,16 @@ extension Model {
     if let since { state.fundShares[payer.id]?.since = since }
   }
 
+  /// What an account still owes at the end of its liquidation comes off its own payments, beginning with the last layer.
+  mutating func setOffDebt(of id: AccountID) {
+    var owed = Int128(state.liquidations[id]?.covered ?? 0)
+    for payer in state.payments.keys.filter({ $0.id == id }).sorted(by: { $0.layer > $1.layer }) {
+      let rest = state.payments[payer, default: 0] - owed
+      state.payments[payer] = rest > 0 ? rest : nil
+      owed = max(0, -rest)
+    }
+  }
+
   /// After a block's debts, and after its turns. The payments are forgotten once only debtors in the stage `debt` owe anything.
   mutating func finishRefunds() {
     payRefunds()

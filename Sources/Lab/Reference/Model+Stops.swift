@@ -61,6 +61,7 @@ extension Model {
     let share = entry.turns > 0 || entry.insolventTurns > 0 ? rules.buffer : 1_000_000
     guard cover(firm).shortfall(to: share) == 0, cover(held(by: id)).shortfall(to: share) == 0 else { return false }
     if entry.stage != .warned { state.emit(.liquidationEnded(account: id)) }
+    setOffDebt(of: id)
     state.liquidations[id] = nil
     return true
   }

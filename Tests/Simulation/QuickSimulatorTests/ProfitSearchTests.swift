@@ -115,6 +115,15 @@ import Testing
     #expect(run.breaches == [])
   }
 
+  /// The holder is charged 3,014,024 for Alice, whose cure waits for a smile. The price comes back, so Alice repays everything,
+  /// and the holder owes 2,265,136.
+  @Test func `CHARGE-8: a debtor's own refund is set off against its debt`() throws {
+    let plan = try #require(Plan("we8.impkzqmej28.2rrvthnz0n.1fcw.2qaoe6ohpqhz1k00jr5.16q.1rr38yvokqp"))
+    let run = Run(plan, version: 5)
+    #expect(run.breaches == [])
+    #expect(run.losses[.laterMoney, default: 0] / 1_000_000 == 748_887)
+  }
+
   @Test func theNewestVersionKeepsItsPromises() throws {
     var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)

@@ -102,6 +102,7 @@ enum StopRules {
     let exitLevelPpm = record?.exitLevelPpm(buffer: market.terms.liquidation.buffer) ?? Ppm.whole
     guard !firm.isOnSale, reaches(exitLevelPpm, firm, in: &market) else { return false }
     if defaults.isInLiquidation(firm.key) { market.emit(.liquidationEnded(account: firm.key.id)) }
+    Refunds.setOffDebt(of: firm.key, defaults: &defaults)
     defaults.forgetLiquidation(firm.key)
     defaults.poolSales.remove(firm.key)
     return true

@@ -55,6 +55,10 @@ struct WaterfallPayments: StateTables {
     if total > 0 { table.put(PaymentRecord(total), for: key) } else { table.remove(key) }
   }
 
+  fileprivate func amount(paidBy payer: AccountID, on layer: WaterfallLayer) -> Amount {
+    table[PaymentKey(payer: payer, layer: layer)]?.amount ?? 0
+  }
+
   /// The payers of one layer who can receive money, oldest account first.
   fileprivate func payers(on layer: WaterfallLayer, in market: MarketState) -> [AccountAmount] {
     var payers: [AccountAmount] = []
@@ -98,6 +102,18 @@ enum Refunds {
       if record.covered > 0, record.stage != .debt { isAnythingOwed = true }
     }
     if !isAnythingOwed { defaults.payments.removeAll() }
+  }
+
+  /// Call it when a liquidation ends. A debtor may itself have paid for an earlier one, and gives up as much of its claim to a
+  /// refund as it still owes. Otherwise it would be forgiven its debt, and then be refunded at the other payers' expense.
+  static func setOffDebt(of debtor: AccountKey, defaults: inout DefaultManagement) {
+    var owed = defaults.liquidations[debtor]?.covered ?? 0
+    for layer in order where owed > 0 {
+      let part = min(owed, defaults.payments.amount(paidBy: debtor.id, on: layer))
+      guard part > 0 else { continue }
+      defaults.payments.add(-part, by: debtor.id, on: layer)
+      owed -= part
+    }
   }
 
   private static func refund(
