@@ -280,7 +280,8 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     let cluster = Self.network()
     _ = try #require(cluster.groupKey())
     #expect(Self.propose(.add(Self.validator(cluster, 4)), 1, in: cluster))
-    #expect(cluster.run(for: 300 * Self.second) { Self.everybodyIs(at: 1, cluster) })
+    // It stops before it has voted in the new committee: a ledger with such a vote would show these journals to be too old.
+    #expect(cluster.run(for: 300 * Self.second) { cluster.nodes[1].replica?.committee.epoch == 1 })
     cluster.crash(1)
     for (journal, isAmnesiac) in [
       ([.consensus(.amnesiac(true))], true), ([.consensus(.amnesiac(true)), .consensus(.amnesiac(false))], false),
