@@ -1,10 +1,11 @@
 // When each machine last had an excuse for being silent. The checkers of changes use it to tell a true blame from a false one.
 
+import Consensus
 import Primitives
 
 struct TroubleLog {
-  /// A machine that is further behind the chain is still catching up.
-  private static let lagMax: Height = 16
+  /// A validator that is further behind the chain cannot propose a valid block (CONS-15), so it is still catching up.
+  private static let lagMax: Height = ConsensusLimits.executionLag
 
   /// By machine.
   private var incarnations: [Int: UInt32] = [:]
