@@ -49,7 +49,7 @@ extension APIServer {
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
         outlook?.warnings ?? [], damage, host.stuckHolds, behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
-        behind ? [] : SeatReport(of: replica.clearing).warnings(in: replica.clearing),
+        behind ? [] : ConcentrationReport(of: replica.clearing).warnings(in: replica.clearing),
         host.changeLog.warnings(at: host.clock.wall),
       ].flatMap { $0 }
       return StatusDocument(

@@ -42,7 +42,7 @@ extension APIServer {
         let leader = replica.consensus.electedLeader ?? replica.committee.leader(of: replica.consensus.view)
         let keys = replica.keySchedule
         let shares: [ShareState]? = isPublic ? nil : replica.readiness(at: now).active?.states
-        let seats = SeatReport(of: replica.clearing)
+        let seats = ConcentrationReport(of: replica.clearing)
         return ValidatorsDocument(
           validators: members.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
@@ -113,7 +113,7 @@ extension StandbyRecord {
 }
 
 extension ValidatorsDocument.Standby {
-  init(_ record: StandbyRecord, in clearing: ClearingHouse, seats: SeatReport) {
+  init(_ record: StandbyRecord, in clearing: ClearingHouse, seats: ConcentrationReport) {
     let validator = record.validator
     self.init(
       name: validator.name, publicKey: validator.key.hex,

@@ -46,7 +46,7 @@ struct NodeFigures: Sendable {
   private let journalBytes: Int
   private let stuckHolds: Int
   private let shares: ShareReport
-  private let seats: SeatReport
+  private let seats: ConcentrationReport
   private let sealing: SealingReport
   private let fallback: FallbackReport
   private let tuning: TuningFigures
@@ -88,7 +88,7 @@ struct NodeFigures: Sendable {
     journalBytes = host.journalBytes
     stuckHolds = host.stuckHolds.count
     shares = ShareReport(replica, host)
-    seats = SeatReport(of: replica.clearing)
+    seats = ConcentrationReport(of: replica.clearing)
     sealing = SealingReport(replica, host)
     fallback = FallbackReport(replica, host)
     tuning = TuningFigures(replica)

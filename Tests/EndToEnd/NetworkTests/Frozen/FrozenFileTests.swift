@@ -81,7 +81,7 @@ import ZeroKnowledge
     let (book, sheet) = (try #require(books.book(0)), try #require(books.sheet(of: 0)))
     let state = BookState(
       height: 0, time: sheet.time, book: book, seats: books.seats(of: 0), sheet: sheet, pending: nil, isProven: true)
-    func check(_ name: String) throws -> BookWallet.SeatReport {
+    func check(_ name: String) throws -> SeatReport {
       try ClientWallet(directory: network.path("wallets/" + name), chain: chain, book: 0)
         .check(client: network.key("keys/\(name).key").publicKey, state: state)
     }

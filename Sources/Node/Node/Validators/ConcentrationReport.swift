@@ -7,7 +7,7 @@ public import Governance
 import Primitives
 public import ServiceKit
 
-public struct SeatReport: Sendable {
+public struct ConcentrationReport: Sendable {
   private let members: [Validator]
   private let concentration: SeatConcentration
   /// Whether HEAL-2 decides who takes a seat. A set below four replaces nobody.

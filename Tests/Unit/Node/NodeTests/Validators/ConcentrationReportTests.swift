@@ -10,8 +10,10 @@ import Testing
 
 @testable import EngineFixtures
 
-@Suite struct SeatReportTests {
-  private func warnings(_ chamber: Chamber) -> [String] { SeatReport(of: chamber.house).warnings(in: chamber.house) }
+@Suite struct ConcentrationReportTests {
+  private func warnings(_ chamber: Chamber) -> [String] {
+    ConcentrationReport(of: chamber.house).warnings(in: chamber.house)
+  }
 
   @Test(arguments: [1, 4, newestProtocolVersion])
   func `HEAL-2 An operator with more than f seats is a warning and a metric under every version`(
@@ -24,7 +26,7 @@ import Testing
         "operator Acme has 2 of 4 seats (v0, v2), so it can halt the chain alone: spread the seats over more operators"
       ])
     var page = PrometheusText()
-    SeatReport(of: chamber.house).render(into: &page)
+    ConcentrationReport(of: chamber.house).render(into: &page)
     #expect(page.text.contains("\nnovation_concentrated_operators 1\n"))
   }
 
@@ -32,7 +34,7 @@ import Testing
     let chamber = Chamber(6)
     try chamber.declare(["Acme", "Acme"])
     let holding = OperatorSeatsDocument(operatorName: "Acme", validators: ["v0", "v1"], canHaltChain: false)
-    #expect(SeatReport(of: chamber.house).concentratedOperators == [holding])
+    #expect(ConcentrationReport(of: chamber.house).concentratedOperators == [holding])
     #expect(warnings(chamber).map { $0.contains("halt") } == [false])
   }
 
@@ -50,7 +52,7 @@ import Testing
     let chamber = Chamber(version: version)
     try chamber.declare(["Acme", "Bolt", "Core", "Dune"])
     let (own, foreign) = (chamber.standBy(7, of: "Acme"), chamber.standBy(8, of: "Echo"))
-    let report = SeatReport(of: chamber.house)
+    let report = ConcentrationReport(of: chamber.house)
     #expect(report.restriction(of: foreign) == nil)
     #expect(
       report.restriction(of: own)?.contains("Acme would otherwise have 2 of 4 seats") == (version == 4 ? nil : true))
