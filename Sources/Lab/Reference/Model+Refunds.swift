@@ -88,12 +88,13 @@ extension Model {
     state.payments[payer] = rest > 0 ? rest : nil
     guard payer.layer != 4 else { return }
     pay(amount, from: SystemAccount.insurance.id, to: payer.id)
-    guard payer.layer == 5 else { return }
+    let surplus = amount - Int128(state.liquidations[payer.id]?.covered ?? 0)
+    guard payer.layer == 5, surplus > 0 else { return }
 
-    // It goes back into the member's share, and begins no new notice.
+    // What the member does not owe itself goes back into its share, and begins no new notice.
     let since = state.fundShares[payer.id]?.since
-    state.move(Amount(amount), from: payer.id, to: SystemAccount.defaultFund.id)
-    changeShare(payer.id, by: Amount(amount))
+    state.move(Amount(surplus), from: payer.id, to: SystemAccount.defaultFund.id)
+    changeShare(payer.id, by: Amount(surplus))
     if let since { state.fundShares[payer.id]?.since = since }
   }
 

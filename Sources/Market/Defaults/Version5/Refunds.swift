@@ -125,10 +125,12 @@ enum Refunds {
     guard layer != .insuranceFund else { return }
     market.moveInLiquidation(amount, from: .insurance, to: payer)
 
-    // What came out of a member's share goes back into it, unless the member has lost its place in the fund.
+    // What came out of a member's share goes back into it, unless the member has lost its place in the fund. As much as the
+    // member itself owes the waterfall stays in its account, because only money there is recovered (CHARGE-5).
+    let restored = amount - min(amount, defaults.liquidations[key]?.covered ?? 0)
     let hasPlace = defaults.fundShares.contains(key) || defaults.fundShares.count < Limits.maxFundMembers
-    guard layer == .defaultFund, hasPlace, market.portfolios.hasRoom(.defaultFund) else { return }
-    market.portfolios.move(amount, from: payer, to: .defaultFund)
-    defaults.changeShare(of: key, by: amount, since: nil, in: &market)
+    guard layer == .defaultFund, restored > 0, hasPlace, market.portfolios.hasRoom(.defaultFund) else { return }
+    market.portfolios.move(restored, from: payer, to: .defaultFund)
+    defaults.changeShare(of: key, by: restored, since: nil, in: &market)
   }
 }

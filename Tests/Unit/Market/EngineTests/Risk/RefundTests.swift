@@ -99,6 +99,26 @@ struct RefundTests: RiskSuite {
     #expect(venue.ownFunds == 0 && venue.market.house.liquidations().isEmpty)
   }
 
+  /// The members Carol and Dave pay Alice's debt of 16,000 with their shares. Her ETH then recovers all of it, at Carol's expense.
+  /// Carol's debt takes 12,000 of the recovery, and the other 4,000 are refunded.
+  @Test func `CHARGE-8: a member that has become a debtor does not get its contribution back`() {
+    let venue = RiskMarket(funds: [24_000, 30_000, 12_000, 100_000])
+    for member in [carol, dave] { venue.act(member, .fund(amount: usd(8_000))) }
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(alice, 5_000, eth, with: carol)
+    (venue.isReplayed, venue.dead) = (true, [FeedKey(1), FeedKey(1, eth.expiry)])
+    venue.price(100_000, every: 4)
+    venue.price(60_000)
+    #expect(venue.layers == [5: usd(16_000)])
+    venue.market.house = restarted(&venue.market.house)
+    venue.dead = []
+    venue.price(60_000, eth: 7_200)
+    let members = venue.market.house.funds(required: 0).members
+    let shares = [carol, dave].map { member in members.first { $0.account == AccountID(member) }?.amount ?? 0 }
+    #expect(shares == [0, usd(4_000)] && [alice, carol].map(venue.equity) == [0, 0])
+    #expect(venue.ownFunds == 0 && venue.market.house.liquidations().isEmpty)
+  }
+
   @Test func `CHARGE-8: a later default's recovery goes to its own payers, and not to those of a finished one`() {
     let venue = RiskMarket(funds: [20_000, 30_000, 20_000, 30_000])
     venue.trade(alice, 1_000, btc, with: bob)
