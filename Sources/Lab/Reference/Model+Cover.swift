@@ -54,6 +54,8 @@ struct Firm {
   /// No open step can change its equity.
   let isComplete: Bool
   var credit: Int128 = 0
+  /// CHARGE-5: from version 5, the open gain of an account without positions repays nothing before its step has ended.
+  var lockedGain: Int128 = 0
 }
 
 extension Model {
@@ -125,6 +127,7 @@ extension Model {
     var firm = Firm(
       id: id, usable: usable, openGain: gain,
       isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0)
+    if protectsBystanders, isFlat(id) { firm.lockedGain = max(0, openGain(id) - max(0, deferred(id))) }
     func excess(_ held: [InstrumentID: Position], _ price: Price) -> Int128 {
       held.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
     }
@@ -152,7 +155,7 @@ extension Model {
 
   /// The equity that it has at both the firm and the present marks.
   func means(_ firm: Firm) -> Int128 {
-    max(0, equity(held(by: firm.id)) - max(0, firm.openGain + max(0, deferred(firm.id))))
+    max(0, equity(held(by: firm.id)) - max(0, firm.openGain + max(0, deferred(firm.id))) - firm.lockedGain)
   }
 
   func owesWaterfall(_ id: AccountID) -> Bool { state.liquidations[id]?.covered ?? 0 > 0 }

@@ -55,7 +55,7 @@ extension Model {
       pay(back, from: id, to: SystemAccount.insurance.id)
       if protectsBystanders { state.recovered += back }
       state.liquidations[id]?.covered -= Int64(back)
-      guard back == entry.covered || firm.isComplete else { return false }
+      guard back == entry.covered || firm.isComplete && firm.lockedGain == 0 else { return false }
     }
     if isFlat(id), cover(firm).debt > 0 { state.liquidations[id]?.stage = .debt }
     let share = entry.turns > 0 || entry.insolventTurns > 0 ? rules.buffer : 1_000_000

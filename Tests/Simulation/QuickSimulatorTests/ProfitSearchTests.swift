@@ -124,6 +124,12 @@ import Testing
     #expect(run.losses[.laterMoney, default: 0] / 1_000_000 == 748_887)
   }
 
+  /// Alice's sub-account wins 2,034,803 from Bob at a price in doubt, and then defaults in BTC.
+  @Test func `CHARGE-5: a debtor's open gain stays for the debts of its own step`() throws {
+    let moves = "2ewv8ea1a8.5292zgjy3s2cdl34.71281b27hicfsx.4atos6d3jhuhvk.3ne1wgqsizabk.hquu6a3fxf2g3l"
+    #expect(Run(try #require(Plan("7y8." + moves)), version: 5).breaches == [])
+  }
+
   @Test func theNewestVersionKeepsItsPromises() throws {
     var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)

@@ -24,6 +24,8 @@ struct FirmAccount {
   private(set) var closable: [InstrumentIndex]
   /// Whether no open step can change its equity.
   let isComplete: Bool
+  /// Whether it may have more to repay a debt with once its open steps have ended.
+  let mayRecover: Bool
   /// Whether it is the pool of a closed private book, and still has positions (POOL-4).
   let isOnSale: Bool
   /// A bit for each underlying in which it has a usable position.
@@ -32,7 +34,7 @@ struct FirmAccount {
   private var inGrace: UInt64
   /// The firm equity less the equity at the marks.
   private let adjustment: Amount
-  /// The part of the firm equity that the account may turn out not to have.
+  /// The part of the firm equity that the account may turn out not to have, or not to keep.
   private let unsure: Amount
 
   init(
@@ -68,8 +70,12 @@ struct FirmAccount {
     let deferred = market.portfolios.tables.steps.deferred(of: key)
     let deferredGain = max(0, deferred)
     var openGain = market.portfolios.openGain(account) &- deferredGain
+    // From version 5 even that sure gain repays no debt before its step has ended. It would be refunded to others at once, and
+    // then be missing for the debts of those who lost it (CHARGE-5).
+    let lockedGain = isFlat && market.protectsBystanders ? max(0, openGain) : 0
     if isFlat { openGain = min(0, openGain) }
     isComplete = unpriced.isEmpty && openGain == 0 && deferred == 0
+    mayRecover = !isComplete || lockedGain > 0
 
     var credit: Int128 = 0
     if !unpriced.isEmpty {
@@ -87,7 +93,7 @@ struct FirmAccount {
     let correction = credit - Int128(openGain)
     adjustment = Amount(clamping: correction - reserved)
     // Taking this off again leaves the equity at the marks, without any gain that is still open or deferred.
-    unsure = Amount(clamping: correction + max(0, Int128(openGain) + Int128(deferredGain)))
+    unsure = Amount(clamping: correction + max(0, Int128(openGain) + Int128(deferredGain)) + Int128(lockedGain))
     invariant(usable.isEmpty == (underlyings == 0), "usable positions and their underlyings disagree")
   }
 

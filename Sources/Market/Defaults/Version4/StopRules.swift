@@ -93,7 +93,7 @@ enum StopRules {
     if let owed = record?.covered, owed > 0, market.portfolios.hasRoom(.insurance) {
       let repaid = recover(upTo: owed, from: firm, defaults: &defaults, in: &market)
       // An open step may yet bring the account a gain, from which it has to repay the rest.
-      guard repaid == owed || firm.isComplete else { return false }
+      guard repaid == owed || !firm.mayRecover else { return false }
     }
     if let record, record.stage != .debt, market.portfolios.isFlat(firm.account), firm.cover(in: &market).debt > 0 {
       defaults.liquidations.update(firm.key) { $0.stage = .debt }

@@ -99,6 +99,28 @@ struct RefundTests: RiskSuite {
     #expect(venue.ownFunds == 0 && venue.market.house.liquidations().isEmpty)
   }
 
+  /// The same moves, but Alice and Carol close their ETH while its price is disputed. Alice is flat once her BTC is torn up, and
+  /// her gain of 8,000 is certain. Carol's debt shows only when the dispute ends, and nobody else has gained from her loss.
+  @Test func `CHARGE-5: a debtor without positions repays its open gain only when the step has ended`() {
+    let venue = RiskMarket(funds: [24_000, 30_000, 4_000])
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.trade(alice, 5_000, eth, with: carol)
+    (venue.isReplayed, venue.disputed) = (true, [FeedKey(1), FeedKey(1, eth.expiry)])
+    venue.price(100_000, eth: 5_600)
+    venue.trade(carol, 5_000, eth, with: alice)
+    let gain = venue.equity(alice) - usd(24_000)
+    #expect(gain >= usd(8_000) && venue.equity(carol) == usd(4_000) - gain)
+
+    venue.price(60_000, eth: 5_600)
+    #expect(venue.staysCharged(bob) == usd(16_000) && venue.positions(alice).isEmpty)
+    #expect(venue.withdraw(alice, 1) != nil)
+    venue.market.house = restarted(&venue.market.house)
+    venue.disputed = []
+    venue.price(60_000, eth: 5_600)
+    #expect([alice, carol].map(venue.equity) == [0, 0] && venue.staysCharged(bob) == usd(12_000))
+    #expect(venue.ownFunds == 0 && venue.market.house.liquidations().isEmpty)
+  }
+
   /// The members Carol and Dave pay Alice's debt of 16,000 with their shares. Her ETH then recovers all of it, at Carol's expense.
   /// Carol's debt takes 12,000 of the recovery, and the other 4,000 are refunded.
   @Test func `CHARGE-8: a member that has become a debtor does not get its contribution back`() {
