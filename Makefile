@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once package docs format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once package dist docs format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -49,10 +49,12 @@ test-mutants: ## only the mutants: the tests must catch every bug that is compil
 test-upgrade: ## upgrade a network of each supported release to this checkout, under load
 	@deploy/dev/test-upgrade.sh $(ARGS)
 
-test-systemd: package ## the package in a real systemd in containers: the runbooks, kill, hang, upgrade, restore, every service, four hosts (root)
+test-systemd: dist ## the package, the tarball and the Ansible role on a real systemd in containers: runbooks, faults and upgrades (root)
 	@Tests/EndToEnd/System/test-systemd.sh
 	@Tests/EndToEnd/System/test-services.sh
 	@Tests/EndToEnd/System/test-hosts.sh
+	@Tests/EndToEnd/System/test-tarball.sh
+	@Tests/EndToEnd/System/test-ansible.sh
 
 ##@ Long searches and benchmarks
 
@@ -83,6 +85,9 @@ executable: ## .build/bin/novation: the optimised executable if it is up to date
 
 package: build ## a Debian package, at .build/novation_VERSION_ARCHITECTURE.deb
 	@deploy/package.sh
+
+dist: build ## a release's files in .build/dist: the Debian package, a tarball for other hosts, the Python wheel and SHA256SUMS
+	@deploy/dist.sh
 
 install: ## executable, units, user and configuration into this system (root)
 	@deploy/build.sh install

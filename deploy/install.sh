@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the executable, units, manual, completions, samples and the service user. Never touches a configuration, key or
-# ledger, and starts nothing. For distributions without Debian's packages; `make install` builds first.
+# ledger, and starts nothing. `make install` builds first. The package and the tarball take their files from here too.
 #
 #   DESTDIR=/tmp/root deploy/install.sh    into a folder instead (needs no root)
 source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
@@ -22,6 +22,11 @@ for page in README.md SECURITY.md docs/*.{md,svg,yaml} docs/examples/*.py \
   docs/examples/taker/{Package.swift,Sources/taker/*.swift} deploy/examples/{nginx.conf,relay.env,prove.env}; do
   put 0644 "$page" "/usr/share/doc/novation/$page"
 done
+if [ -d deploy/ansible ]; then
+  find -L deploy/ansible -name '.*' -prune -o -name __pycache__ -prune -o -type f -print | while read -r file; do
+    put 0644 "$file" "/usr/share/doc/novation/$file"
+  done
+fi
 
 # The program describes itself.
 pages=$(mktemp -d)

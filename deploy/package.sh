@@ -6,14 +6,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/dev/common.sh"
 
 novation=.build/novation
 [ -x "$novation" ] || refuse "no $novation: run make build first"
-command -v dpkg-deb >/dev/null || refuse "no dpkg-deb: this needs Debian or one of its children"
+has_dpkg || refuse "dpkg does not manage this host: the package needs Debian or one of its children, but make dist writes a tarball anywhere"
 version=${VERSION:-$("$novation" --version)}
 architecture=$(dpkg --print-architecture)
 root=.build/package
 maintainer='The Novation authors <maintainers@novation.invalid>'
-# The time of the last change, so that one source gives one package.
-SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
-export SOURCE_DATE_EPOCH
+pin_source_date
 
 umask 022
 rm -rf "$root"

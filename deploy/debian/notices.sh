@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Prints the licence notices of everything that is linked into the executable. The list comes from the last release build
-# and the texts from the installed sources, so a new dependency is either included or stops the script. Needs dpkg.
+# and the texts from the installed sources, so a new dependency is either included or stops the script. Only dpkg knows the
+# licences of the system libraries, so on a host without it the notices name those libraries and say that their texts are missing.
 #
 #   deploy/debian/notices.sh                  the notices
 #   deploy/debian/notices.sh --built-using    the Debian source packages of the system libraries, as a control field lists them
@@ -87,18 +88,23 @@ package_notices() {
 }
 
 toolchain_libraries=()
-system_packages=()
+system_libraries=()
 names=$(libraries)
 for name in $names; do
   if [ -e "$runtime/linux/lib$name.a" ]; then
     [[ $name != *ICU* ]] || refuse "lib$name.a is linked, and the toolchain does not include the licence of ICU"
     toolchain_libraries+=("$name")
   else
-    system_packages+=("$(owner "$name")")
+    system_libraries+=("$name")
   fi
 done
-# shellcheck disable=SC2016
-system_sources=$(dpkg-query --show -f '${source:Package} ${source:Version} ${Package}\n' "${system_packages[@]}" | sort -u -k1,1)
+system_sources=''
+if has_dpkg; then
+  system_packages=()
+  for name in "${system_libraries[@]}"; do system_packages+=("$(owner "$name")"); done
+  # shellcheck disable=SC2016
+  system_sources=$(dpkg-query --show -f '${source:Package} ${source:Version} ${Package}\n' "${system_packages[@]}" | sort -u -k1,1)
+fi
 
 if [ "${1:-}" = --built-using ]; then
   awk '{ printf "%s%s (= %s)", (NR > 1 ? ", " : ""), $1, $2 } END { print "" }' <<<"$system_sources"
@@ -109,8 +115,9 @@ cat <<END
 Third-party notices for Novation
 
 /usr/bin/novation is statically linked with the components below. Licences that a notice names by a path in
-/usr/share/common-licenses are in that directory on every Debian system. "apt-get source NAME=VERSION" fetches the source of
-a Debian package. To link Novation with a modified library, install that library and run "make build" in Novation's source.
+/usr/share/common-licenses are in that directory on every Debian system, and the tarball has them in common-licenses beside
+this file. "apt-get source NAME=VERSION" fetches the source of a Debian package. To link Novation with a modified library,
+install that library and run "make build" in Novation's source.
 END
 
 heading "Swift runtime, Dispatch and Foundation $(swiftc --version 2>/dev/null | sed -n 's/.*Swift version \([^ ]*\).*/\1/p')"
@@ -126,6 +133,12 @@ sed 's|\(.*/checkouts/[^/]*\)/.*|\1|' <<<"$sources" | sort -u | while read -r ch
   grep -F "$checkout/" <<<"$sources" | package_notices "$checkout"
 done
 
+if ! has_dpkg; then
+  heading "System libraries"
+  printf '\nLibraries: %s\n' "${system_libraries[*]}" | fold -s -w 100
+  echo "Their licence texts are missing here. Add them from the build host's packages before you pass the executable on."
+  exit
+fi
 while read -r source version package; do
   heading "$source $version (Debian)"
   [ -e "/usr/share/doc/$package/copyright" ] ||

@@ -22,6 +22,24 @@ refuse() {
   exit 1
 }
 
+# Whether dpkg manages this host. Other distributions offer its programs too, but its database is empty there.
+has_dpkg() { command -v dpkg-deb >/dev/null && dpkg-query --show libc6 >/dev/null 2>&1; }
+
+# Archives carry the time of the last commit, so that one source gives one file.
+pin_source_date() {
+  SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+  export SOURCE_DATE_EPOCH
+}
+
+# The Python package's build backend. A wheel records this version.
+flit_version=4.2.0
+
+# Runs the pip of .build/python. The system's packages stay visible there, so a failure takes nothing away.
+run_pip() {
+  { [ -x .build/python/bin/pip ] || python3 -m venv --system-site-packages .build/python; } &&
+    .build/python/bin/pip --quiet --disable-pip-version-check --retries 1 "$@"
+}
+
 # The releases whose nodes can talk to this checkout's, oldest first, and the commits of all releases.
 releases=(0.4.0)
 declare -A release_commits=([0.1.0]=4c00b31 [0.2.0]=4827e534 [0.3.0]=cccfc48a [0.4.0]=92da2e68)

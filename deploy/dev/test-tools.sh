@@ -30,7 +30,7 @@ unpacked=(
 # Pinned, so that a linter's new rule fails no old commit.
 python_packages=(PyNaCl==1.6.2 httpx==0.29.0 embit==0.8.0)
 # All that it takes to build and install the Python package, so that its tests need no network.
-wheels=(flit_core==4.2.0 PyNaCl==1.6.2 cffi==2.0.0 pycparser==3.0
+wheels=("flit_core==$flit_version" PyNaCl==1.6.2 cffi==2.0.0 pycparser==3.0
   httpx==0.29.0 httpcore==1.0.9 h11==0.16.0 anyio==4.16.0 idna==3.13 certifi==2026.5.20 typing_extensions==4.16.0)
 if [ $# -gt 0 ]; then
   installed+=('make make no Makefile target runs' 'shellcheck shellcheck the scripts are not linted')
@@ -81,12 +81,6 @@ END
 }
 
 has_wheels() { [ -x .build/python/bin/pip ] && [ "$(cat .build/python/wheels/pins 2>/dev/null)" = "${wheels[*]}" ]; }
-
-# The system's packages stay visible, so a failure here takes nothing away.
-run_pip() {
-  { [ -x .build/python/bin/pip ] || python3 -m venv --system-site-packages .build/python; } &&
-    .build/python/bin/pip --quiet --disable-pip-version-check --retries 1 "$@"
-}
 
 packages=()
 for row in "${installed[@]}"; do
