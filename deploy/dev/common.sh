@@ -22,6 +22,16 @@ refuse() {
   exit 1
 }
 
+# Prints the folder that holds the bin and lib of the Swift toolchain in PATH.
+swift_toolchain() {
+  local description toolchain
+  description=$(swiftc -print-target-info) ||
+    refuse "swiftc does not run: install the packages that https://www.swift.org/install/linux lists for this distribution"
+  toolchain=$(sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1|p' <<<"$description")
+  [ -x "$toolchain/bin/clang" ] || refuse "cannot find the Swift toolchain: swiftc -print-target-info names no usable folder"
+  echo "$toolchain"
+}
+
 # Whether dpkg manages this host. Other distributions offer its programs too, but its database is empty there.
 has_dpkg() { command -v dpkg-deb >/dev/null && dpkg-query --show libc6 >/dev/null 2>&1; }
 
@@ -36,6 +46,7 @@ flit_version=4.2.0
 
 # Runs the pip of .build/python. The system's packages stay visible there, so a failure takes nothing away.
 run_pip() {
+  command -v python3 >/dev/null || return 1
   { [ -x .build/python/bin/pip ] || python3 -m venv --system-site-packages .build/python; } &&
     .build/python/bin/pip --quiet --disable-pip-version-check --retries 1 "$@"
 }

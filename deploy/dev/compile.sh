@@ -30,9 +30,8 @@ debug)
 esac
 
 deploy/dev/dependencies.sh
-toolchain=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1|p')
+toolchain=$(swift_toolchain)
 export NOVATION_CLANG=$toolchain/bin/clang NOVATION_HEADERS=$PWD/.build/headers CC=${CC:-$PWD/deploy/dev/clang}
-[ -x "$NOVATION_CLANG" ] || refuse "cannot find the Swift toolchain: swiftc -print-target-info names no usable folder"
 mkdir -p "$NOVATION_HEADERS"
 # The compilers allocate gigabytes, and spend less time on it with huge pages and larger thread caches.
 export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000}
@@ -40,4 +39,4 @@ export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcac
 unset AREA ARGS FILTER FULL MAKEFLAGS MAKELEVEL MAKEOVERRIDES MAKE_TERMERR MAKE_TERMOUT MFLAGS OLDPWD
 # The scripts rely on the output paths of this build system.
 exec env -u SHLVL swift build --build-system native --scratch-path "$folder" -debug-info-format none \
-  "${options[@]}" "${@:2}"
+  "${options[@]}" "${@:2}" | deploy/dev/build-output.sh

@@ -1,13 +1,20 @@
 #!/usr/bin/env bash
-# Usage: test-tools.sh [--lint]
-# Provides the programs that some tests need, and with --lint the linters too. If all are present it uses neither root nor
-# network. It never asks for a password: it lists what it could not get, and then fails only if NOVATION_STRICT_SKIPS is set.
+# Usage: test-tools.sh [--lint|--release]
+# Provides the programs that some tests need. --lint adds the linters, and --release what only the release tier needs.
+# If all are present it uses neither root nor network. It never asks for a password, and installs only where apt-get exists.
+# It lists what it could not get, and then fails only if NOVATION_STRICT_SKIPS is set.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-[[ $# -eq 0 || "$*" == --lint ]] || refuse "usage: deploy/dev/test-tools.sh [--lint]"
+[[ $# -eq 0 || "$*" == --lint || "$*" == --release ]] || refuse "usage: deploy/dev/test-tools.sh [--lint|--release]"
 
 is_root() { [ "$(id -u)" -eq 0 ]; }
-has() { PATH=$PATH:/usr/sbin command -v "$1" >/dev/null; }
+has() {
+  case $1 in
+  # A module, which only the distribution's own Python sees.
+  fusepy) /usr/bin/python3 -c 'import fusepy' 2>/dev/null ;;
+  *) PATH=$PATH:/usr/sbin command -v "$1" >/dev/null ;;
+  esac
+}
 
 # Each row has a program, its Debian package, and what happens without it.
 installed=(
@@ -25,19 +32,23 @@ installed=(
 # These are only unpacked, because installing them would start a server.
 unpacked=(
   'nginx nginx the remote trading tests skip'
-  'promtool prometheus the alert tests skip'
+  'promtool promtool/prometheus the alert tests skip'
 )
 # Pinned, so that a linter's new rule fails no old commit.
 python_packages=(PyNaCl==1.6.2 httpx==0.29.0 embit==0.8.0)
 # All that it takes to build and install the Python package, so that its tests need no network.
 wheels=("flit_core==$flit_version" PyNaCl==1.6.2 cffi==2.0.0 pycparser==3.0
   httpx==0.29.0 httpcore==1.0.9 h11==0.16.0 anyio==4.16.0 idna==3.13 certifi==2026.5.20 typing_extensions==4.16.0)
-if [ $# -gt 0 ]; then
+if [ "$*" = --lint ]; then
   installed+=('make make no Makefile target runs' 'shellcheck shellcheck the scripts are not linted')
   python_packages+=(mypy==2.5.0 ruff==0.17.8)
 fi
 # Only root can run the name resolution tests.
 if is_root; then installed+=('ip iproute2 the name resolution tests skip'); fi
+# Only root can mount the faulty disks.
+if [ "$*" = --release ] && is_root; then
+  installed+=('fusermount3 fuse3 the tests of faulty disks skip' 'fusepy python3-fusepy the tests of faulty disks skip')
+fi
 
 apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=1 -o Acquire::http::Timeout=15)
 as_root=()
@@ -57,6 +68,14 @@ fetch_lists() {
     "${apt[@]}" update || true
   fi
 }
+
+is_offered() {
+  has apt-get || return 1
+  fetch_lists
+  "${apt[@]}" download --print-uris "$1" >/dev/null 2>&1
+}
+
+install_packages() { "${as_root[@]}" "${apt[@]}" install -y --no-install-recommends "$@" >/dev/null; }
 
 # unpack FOLDER PACKAGE... The folder appears only when it is complete.
 unpack() {
@@ -91,13 +110,21 @@ done
 if [ ${#packages[@]} -gt 0 ] && can_install; then
   say "installing ${packages[*]}"
   fetch_lists
-  "${as_root[@]}" "${apt[@]}" install -y --no-install-recommends "${packages[@]}" >/dev/null || true
+  if ! install_packages "${packages[@]}"; then
+    # One package that this distribution does not offer must not keep the others away.
+    offered=()
+    for package in "${packages[@]}"; do
+      if is_offered "$package"; then offered+=("$package"); fi
+    done
+    [ ${#offered[@]} -eq 0 ] || install_packages "${offered[@]}" || true
+  fi
 fi
 
-for row in "${unpacked[@]}"; do
-  read -r program package _ <<<"$row"
-  has "$program" || unpack ".build/$package" "$package"
-done
+has nginx || unpack .build/nginx nginx
+if ! has promtool; then
+  # Before Debian 13, promtool is part of the server's package.
+  if is_offered promtool; then unpack .build/prometheus promtool; else unpack .build/prometheus prometheus; fi
+fi
 # Installing the NSS modules would change /etc/nsswitch.conf.
 if is_root && [ ! -d .build/nss ]; then
   unpack .build/nss libnss-myhostname libnss-resolve libnss-systemd libnss-mdns libnss-sss
@@ -127,6 +154,10 @@ has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the
 has_wheels || missing+=("the Python package's dependencies (pip, python3-venv): its tests skip")
 [ ${#missing[@]} -gt 0 ] || exit 0
 
-say "these test tools are missing, and getting them needs apt, the network and for most of them root:"
+if has apt-get; then
+  say "these test tools are missing. Getting them needs the network, a distribution that offers them, and mostly root:"
+else
+  say "these test tools are missing. This host has no apt-get, so install them with its own package manager:"
+fi
 printf '    %s\n' "${missing[@]}"
 [ -z "${NOVATION_STRICT_SKIPS:-}" ] || refuse "NOVATION_STRICT_SKIPS is set, so every test tool is required"

@@ -58,7 +58,7 @@ checked() {
 
 # The tests themselves need no optimisation, so they are compiled in the quick build.
 release() {
-  deploy/dev/test-tools.sh
+  deploy/dev/test-tools.sh --release
   deploy/build.sh
   compile quick "NetworkTests $(release_targets)"
   NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" "${released_python[@]}" \
@@ -66,7 +66,7 @@ release() {
 }
 
 full() {
-  deploy/dev/test-tools.sh
+  deploy/dev/test-tools.sh --release
   deploy/build.sh
   compile checked "$(test_targets Tests)"
   if [ $# -eq 0 ]; then

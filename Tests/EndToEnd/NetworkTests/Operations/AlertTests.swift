@@ -13,7 +13,7 @@ extension NetworkTests {
     private static let rules: String = "deploy/monitoring/prometheus.rules.yml"
     private static let cases: String = "Tests/EndToEnd/Alerts/prometheus.rules.test.yml"
     private static let hasPromtool: Bool = Program.runTool(["promtool", "--version"]).code == 0
-    private static let noPromtool: Comment = "no promtool: install Debian's prometheus package"
+    private static let noPromtool: Comment = "no promtool: run deploy/dev/test-tools.sh"
 
     @Test func everyAlertHasAFiringCaseAndAQuietCase() {
       let alerts: Set<Substring> = Set(Package.text(Self.rules).matches(of: /- alert: (\w+)/).map(\.1))
