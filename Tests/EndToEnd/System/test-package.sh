@@ -1,24 +1,84 @@
 #!/usr/bin/env bash
-# Builds the Debian package from .build/novation and checks it without installing it: the licence notices, the manual, and lintian.
-# Exit code 77 means skipped. With an argument it checks that package file instead.
+# Builds the files of a release from .build/novation and checks them without root: the sums, the tarball, the wheel in a fresh
+# environment, and the Debian package's licence notices, manual and lintian.
+# Exit code 77 means skipped. With an argument it checks only that package file instead.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 
 if ! command -v lintian >/dev/null; then
   say "${bold}skipped:${plain} no lintian: apt-get install lintian"
   exit 77
 fi
+if [ $# -eq 0 ] && [ ! -f .build/python/wheels/pins ]; then
+  say "${bold}skipped:${plain} run deploy/dev/test-tools.sh first"
+  exit 77
+fi
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 package=${1:-}
 if [ -z "$package" ]; then
+  released=$(.build/novation --version)
   # A version of its own keeps this quickly compressed file apart from the real package.
-  version="$(.build/novation --version)+test"
-  VERSION=$version DPKG_DEB_COMPRESSOR_LEVEL=0 deploy/package.sh
-  package=$scratch/novation.deb
-  mv ".build/novation_${version}_$(dpkg --print-architecture).deb" "$package"
+  version=$released+test
+  pin_source_date
+  dist=$scratch/dist
+  mkdir "$dist"
+  touch "$dist"/novation{_0.0.1_all.deb,-0.0.1-linux-none.tar.gz,-0.0.1-py3-none-any.whl}
+  VERSION=$version DPKG_DEB_COMPRESSOR_LEVEL=0 deploy/dist.sh "$dist"
+  package=$dist/novation_${version}_$(dpkg --print-architecture).deb
+  rm ".build/${package##*/}"
+fi
+dpkg-deb --extract "$package" "$scratch/root"
+
+# MARK: the other files of a release
+
+check_sums() {
+  local expected
+  expected=$(printf '%s\n' "${package##*/}" "$name.tar.gz" "${wheel##*/}" | LC_ALL=C sort)
+  [ "$(cd "$dist" && printf '%s\n' novation* | LC_ALL=C sort)" = "$expected" ] || refuse "make dist left these: $(ls "$dist")"
+  [ "$(cd "$dist" && LC_ALL=C sha256sum --check --strict SHA256SUMS | sed 's/: OK$//')" = "$expected" ] ||
+    refuse "SHA256SUMS does not cover the release's files"
+}
+
+check_tarball() {
+  local unpacked=$scratch/tarball/$name part licence
+  mkdir "$scratch/tarball"
+  tar -xzf "$dist/$name.tar.gz" -C "$scratch/tarball"
+  [ "$(ls -A "$scratch/tarball")" = "$name" ] || refuse "the tarball does not unpack into the one folder $name"
+  [ "$(tar --list --verbose --full-time --utc -f "$dist/$name.tar.gz" | awk '{ print $2, $4, $5 }' | sort -u)" = \
+    "0/0 $(date -u -d "@$SOURCE_DATE_EPOCH" '+%F %T')" ] || refuse "the tarball depends on who packed it, or when"
+  [ -x "$unpacked/install.sh" ] || refuse "the tarball has no install.sh"
+  [ "$("$unpacked/bin/novation" --version)" = "$released" ] || refuse "the tarball's executable does not run in place"
+  diff <(find "$unpacked"/*/ -type f | LC_ALL=C sort) <(sed "s|^|$unpacked/|" "$unpacked/lib/novation/files") ||
+    refuse "the tarball's list of files is wrong"
+  for part in bin lib/systemd lib/sysusers.d share/doc/novation/{THIRD-PARTY-NOTICES,docs,deploy}; do
+    diff -r "$scratch/root/usr/$part" "$unpacked/$part" || refuse "the tarball and the package differ in $part"
+  done
+  for licence in LICENSE common-licenses/{GPL-3,LGPL-2.1}; do
+    [ -s "$unpacked/share/doc/novation/$licence" ] || refuse "the tarball lacks $licence"
+  done
+}
+
+# The wheel's dependencies come from the folder that test-tools.sh fills, so this needs no network.
+check_wheel() {
+  local environment=$scratch/environment found
+  python3 -m venv --without-pip "$environment"
+  run_pip --python "$environment/bin/python" install --no-compile --no-index --find-links .build/python/wheels "$wheel"
+  found=$("$environment/bin/python" -I -B -c 'import novation; print(novation.__path__[0])')
+  [[ $found == "$environment"/* ]] || refuse "Python imported novation from $found instead of the wheel"
+  diff -r --exclude __pycache__ Sources/SDK/Python/novation "$found" || refuse "the wheel differs from the sources"
+}
+
+if [ $# -eq 0 ]; then
+  name=novation-$version-linux-$(uname -m)
+  wheel=$dist/novation-$released-py3-none-any.whl
+  check_sums
+  check_tarball
+  check_wheel
+  say "the sums hold, the tarball has the package's files, and the wheel installs"
 fi
 
-dpkg-deb --extract "$package" "$scratch/root"
+# MARK: the Debian package
+
 documents=$scratch/root/usr/share/doc/novation
 notices=$documents/THIRD-PARTY-NOTICES
 [ -e "$notices" ] || refuse "the package has no THIRD-PARTY-NOTICES"
@@ -42,6 +102,8 @@ for page in README.md docs/quick-start.md docs/spec/market/clearing/margin.md do
   docs/openapi.yaml docs/examples/verify.py; do
   cmp -s "$page" "$documents/$page" || refuse "the package lacks $page"
 done
+[ ! -d deploy/ansible ] || diff -r --exclude '.*' --exclude __pycache__ deploy/ansible "$documents/deploy/ansible" ||
+  refuse "the package's Ansible files differ from the checkout's"
 while read -r page; do
   while read -r target; do
     [ -e "${page%/*}/$target" ] || refuse "${page#"$documents/"} links to $target, which is not in the package"
