@@ -1,1 +1,4 @@
 #include <lmdb.h>
+
+#include "map_guard.h"
+#include "map_place.h"

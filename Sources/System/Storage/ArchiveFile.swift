@@ -107,7 +107,13 @@ public final class ArchiveFile: StateArchive {
     guard let pieces = found else { return nil }
     var all: [UInt8] = []
     for piece in pieces {
-      guard let bytes = try bytes(of: piece, number) else {
+      let found: [UInt8]?
+      do throws(StoreError) {
+        found = try bytes(of: piece, number)
+      } catch {
+        throw error.isDamage ? damage.note(error, at: .file) : error
+      }
+      guard let bytes = found else {
         let message = "Part \(number) of \(file.path) does not match its checksum."
         throw damage.note(StoreError(.damaged, message), at: .file)
       }

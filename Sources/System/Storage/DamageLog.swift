@@ -9,8 +9,10 @@ public final class DamageLog: Sendable {
     /// A block, its events or its certificate.
     case block(Height)
     case entry(table: Int, key: [UInt8])
-    /// The structure of the file, or the disk below it.
+    /// The structure of the file, or a write to it that failed.
     case file
+    /// A page of the file's structure that the disk cannot read. Unlike `file`, that may pass.
+    case unreadablePage
 
     init(_ table: Schema, _ key: [UInt8]) {
       let hasHeight = Schema.byHeight.contains(table) && key.count >= 8
@@ -32,21 +34,28 @@ public final class DamageLog: Sendable {
   private static let sitesMax: Int = 4096
 
   private let messages: Mutex<[Site: String]> = Mutex([:])
+  let failedValues: FailedValues = FailedValues()
 
   /// Each message names the file.
   public var sites: [Site: String] { messages.withLock { $0 } }
 
   /// Returns the error, for the caller to throw.
   @discardableResult public func note(_ error: StoreError, at site: Site) -> StoreError {
+    let site = site == .file && error.isUnreadable ? .unreadablePage : site
     messages.withLock { if $0.count < Self.sitesMax, $0[site] == nil { $0[site] = error.message } }
     return error
+  }
+
+  /// Whether the disk failed a read there, as opposed to delivering wrong bytes.
+  public func isUnreadable(_ site: Site) -> Bool {
+    messages.withLock { $0[site] }.map(StoreError.tellsOfUnreadable) ?? false
   }
 
   public func clear(_ site: Site) { messages.withLock { $0[site] = nil } }
 }
 
 extension StoreError {
-  /// Whether stored bytes are wrong, as opposed to out of reach.
+  /// Whether stored bytes are wrong or lie on a bad sector, as opposed to a failure of anything else.
   public var isDamage: Bool { kind == .damaged || kind == .inconsistent }
 }
 

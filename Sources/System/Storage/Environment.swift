@@ -132,25 +132,33 @@ final class Environment: @unchecked Sendable {
 
   /// Opens the file after `PageCheck` has found LMDB able to follow its structure, for a wrong one would end the process.
   private func openChecked(_ flags: UInt32, isWhole: Bool, checksPages: Bool = true) throws(StoreError) {
-    let file = try PosixFile.open(path, readOnly: true)
+    MapFaults.install()
+    let file = try openToCheck()
     if let file { try PageCheck.checkMetaPages(of: file) }
+    if flags & UInt32(MDB_NOLOCK) == 0 {
+      try ReaderTable.check(beside: path, isWriter: flags & UInt32(MDB_RDONLY) == 0)
+    }
     let code = mdb_env_open(handle, path, flags, 0o600)
     guard code == 0 else { throw Self.failure("open", path, code) }
     var info = MDB_envinfo()
     mdb_env_info(handle, &info)
     mapSize = max(mapSize, info.me_mapsize)
-    if let file, checksPages { try followingGrowth { () throws(StoreError) in try check(file, isWhole: isWhole) } }
+    if file != nil, checksPages { try checkPages(isWhole ? .heads : .present) }
     isCheckedWhole.store(isWhole, ordering: .sequentiallyConsistent)
   }
 
-  private func check(_ file: PosixFile, isWhole: Bool) throws(StoreError) {
+  private func openToCheck() throws(StoreError) -> PosixFile? {
+    try PosixFile.open(path, readOnly: true, remedy: Self.restoreAdvice)
+  }
+
+  private func check(_ file: PosixFile, _ extent: PageCheck.Extent) throws(StoreError) {
     // Another process may commit, twice, between the beginning of a transaction and the reading of its meta page.
     for _ in 0..<1000 {
       var begun: OpaquePointer?
       let code = mdb_txn_begin(handle, nil, UInt32(MDB_RDONLY), &begun)
       guard code == 0, let begun else { throw Self.failure("read", path, code) }
       defer { mdb_txn_abort(begun) }
-      if try PageCheck.check(file, transaction: mdb_txn_id(begun), tableNames: tableNames, isWhole: isWhole) { return }
+      if try PageCheck.check(file, transaction: mdb_txn_id(begun), tableNames: tableNames, extent: extent) { return }
     }
     throw StoreError(.damaged, "The meta pages of \(path) are inconsistent.", advice: Self.restoreAdvice)
   }
@@ -159,13 +167,28 @@ final class Environment: @unchecked Sendable {
   /// such page, once.
   func checkWhole() throws(StoreError) {
     guard !isCheckedWhole.load(ordering: .sequentiallyConsistent) else { return }
+    try checkPages(.heads)
+    isCheckedWhole.store(true, ordering: .sequentiallyConsistent)
+  }
+
+  /// Whether the disk delivers every page of the structure. It costs as much as the check of a start.
+  func isStructureReadable() throws(StoreError) -> Bool {
+    do throws(StoreError) {
+      try checkPages(.present)
+      return true
+    } catch {
+      guard error.isUnreadable else { throw error }
+      return false
+    }
+  }
+
+  private func checkPages(_ extent: PageCheck.Extent) throws(StoreError) {
     try followingGrowth { () throws(StoreError) in
       pthread_rwlock_rdlock(lock)
       defer { pthread_rwlock_unlock(lock) }
       guard isOpen else { throw closed }
-      if let file = try PosixFile.open(path, readOnly: true) { try check(file, isWhole: true) }
+      if let file = try openToCheck() { try check(file, extent) }
     }
-    isCheckedWhole.store(true, ordering: .sequentiallyConsistent)
   }
 
   /// Closes the file; everything after this throws `closed`.
@@ -288,8 +311,8 @@ final class Environment: @unchecked Sendable {
   /// megabytes; what it takes its time with is not written meanwhile.
   func copy(to target: String, wrote: (Int) -> Void) throws(StoreError) {
     try followingGrowth { () throws(StoreError) in
-      // LMDB copies as many pages of a large value as the first one says.
-      try checkWhole()
+      // LMDB copies as many pages of a large value as the first one says, and its threads cannot guard their reads.
+      try checkPages(.values)
       pthread_rwlock_rdlock(lock)
       defer { pthread_rwlock_unlock(lock) }
       guard isOpen else { throw closed }
@@ -307,6 +330,8 @@ final class Environment: @unchecked Sendable {
         wrote(written)
       }
       let code = copy.finish()
+      // A page that became unreadable since the check fails the write that it was handed to. This finds the page.
+      if code == EFAULT, let file = try openToCheck() { try check(file, .values) }
       guard code == 0 else { throw Self.failure("copy \(path) to", target, code) }
     }
   }

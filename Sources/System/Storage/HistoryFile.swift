@@ -177,7 +177,7 @@ public enum HistoryFile {
   }
 
   private static func open(_ path: String) throws(StoreError) -> PosixFile {
-    guard let file = try PosixFile.open(path, readOnly: true) else {
+    guard let file = try PosixFile.open(path, readOnly: true, remedy: advice) else {
       throw StoreError(.missing, "The backup needs \(path), which is missing.", advice: advice)
     }
     return file

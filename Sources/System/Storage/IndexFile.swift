@@ -48,6 +48,19 @@ public final class IndexFile: Sendable {
     }
   }
 
+  /// SCRUB-6: clears the places that the disk could not read, and now can.
+  public func clearReadableSites() {
+    for site in damage.sites.keys where damage.isUnreadable(site) {
+      let isReadable =
+        if let (table, key) = site.entry {
+          try? environment.read { (view) throws(StoreError) in try view.isWhole(table, key) }
+        } else {
+          try? environment.isStructureReadable()
+        }
+      if isReadable == true { damage.clear(site) }
+    }
+  }
+
   /// Deletes a file that is not open.
   public static func remove(at path: String) {
     PosixFile.remove(path)

@@ -35,12 +35,12 @@ public final class Journal {
   /// says so, and nothing can be appended until `rewrite` has made a new file.
   ///
   /// `owner` binds the file to one node of one chain. Throws if it belongs to another, is open in another process, or
-  /// cannot be read.
+  /// cannot be read: a file with an unreadable sector stays as it is, since votes may lie there.
   public init(path: String, owner: Digest) throws(StoreError) {
     self.path = path
     self.owner = owner
     PosixFile.remove(path + ".new")
-    let file: PosixFile? = try PosixFile.open(path)
+    let file: PosixFile? = try PosixFile.open(path, remedy: Self.remedy(for: path))
     if let file, !file.tryLock() {
       throw StoreError(
         .inUse, "\(path) is open in another process.", advice: "Stop the node that runs on this directory first.")
@@ -80,6 +80,17 @@ public final class Journal {
     image: [UInt8], owner: Digest, after known: JournalContents? = nil
   ) throws(StoreError) -> JournalContents {
     try JournalFormat.contents(of: image, owner: owner, path: "the image", after: known)
+  }
+
+  /// The bytes of a journal, for `examine`. Takes no lock and changes nothing. Empty if there is no file.
+  public static func image(at path: String) throws(StoreError) -> [UInt8] {
+    try PosixFile.open(path, readOnly: true, remedy: remedy(for: path))?.readAll() ?? []
+  }
+
+  /// For a journal that the disk cannot read.
+  static func remedy(for path: String) -> String {
+    "If this lasts, check the disk, stop the node and run `mv \(path) \(path).damaged`. Never use a copy of a journal: "
+      + "without one, a validator withholds its votes until its peers prove that voting is safe."
   }
 
   /// What was found on opening: every record that was ever synced and not rewritten away, unless damaged or missing.

@@ -113,7 +113,8 @@ extension LMDBStore {
       let height = Height(keyBytes: key)
       // The end of a packed block, and the later pieces of a run, were read with the first.
       guard BlockTable.isBlockKey(key) || height != last?.height else { return true }
-      let first = RunTable.span(ofKey: key).map { min(max($0.first, oldest), height) } ?? height
+      // A run's first blocks stand by themselves if they were replaced while the run could not be read.
+      let first = RunTable.span(ofKey: key).map { min(max($0.first, next ?? oldest), height) } ?? height
       for height in first...height { try check(height, under: key) }
       return true
     }

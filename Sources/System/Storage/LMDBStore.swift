@@ -304,7 +304,9 @@ extension LMDBStore {
       try view.checkNeighbours(.transactions, of: transaction.bytes)
       let unindexed = try TransactionIndex.unindexedHeight(in: view) ?? .max
       for height in damage.sites.keys.compactMap(\.height) where height >= unindexed {
-        _ = try keptBlock(at: height, in: view)
+        // A block that reads again is indexed only when its damage is cleared.
+        guard try keptBlock(at: height, in: view)?.transactions.contains(transaction) == true else { continue }
+        throw StoreError(.damaged, "Block \(height) in \(path) is not indexed yet.", advice: "Try again in a moment.")
       }
     }
   }

@@ -22,7 +22,7 @@ public struct LedgerRepair {
 
   public init(_ store: LMDBStore) { self.store = store }
 
-  /// Whether the damage is gone: repaired, overwritten or pruned. Removes damaged entries that no block needs.
+  /// Whether the damage is gone: repaired, overwritten, pruned or readable again. Removes damaged entries that no block needs.
   public func isHealed(_ site: DamageLog.Site) throws(StoreError) -> Bool {
     if let (table, key) = site.entry {
       if Schema.byHeight.contains(table) || table == .notes && CutOffNotes.isOne(key) {
@@ -30,11 +30,20 @@ public struct LedgerRepair {
       }
       return try store.environment.read { (view) throws(StoreError) in try view.isWhole(table, key) }
     }
+    if site == .unreadablePage {
+      try store.reserve(Self.growth)
+      return try store.environment.isStructureReadable()
+    }
     guard let height = site.height else { return false }
     let found = try store.environment.read(runs: RunCache()) { (view) throws(StoreError) in
       try inspect(height, in: view)
     }
     guard found.isWhole else { return false }
+    if store.damage.isUnreadable(site), let places = found.block.map(missingPlaces(of:)), !places.isEmpty {
+      try store.environment.write { (transaction) throws(StoreError) in
+        try transaction.put(.transactions, places, .unlessPresent)
+      }
+    }
     for table in Schema.byHeight {
       let keys = try store.environment.read { (view) throws(StoreError) in try view.keys(table, at: height) }
       for key in keys { try removeIfDamaged(table, key) }
@@ -59,10 +68,7 @@ public struct LedgerRepair {
   /// Writes those of the three parts that are damaged. Without a certificate, a damaged one is removed.
   public func replace(_ block: StoredBlock, events: [UInt8]?, certificate: [UInt8]?) throws(StoreError) {
     try checkPages()
-    // STORE-4: a start could not read this block's waiting entries.
-    let places = block.transactions.enumerated().filter { (try? store.place(of: $1)) == nil }.map {
-      (key: $1.bytes, value: TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: $0)).wireBytes)
-    }
+    let places = missingPlaces(of: block)
     try store.environment.write { (transaction) throws(StoreError) in
       var transaction = transaction
       transaction.runs = RunCache()
@@ -76,6 +82,13 @@ public struct LedgerRepair {
       }
       if found.block == nil || !found.hasEvents { try Self.set(.events, key, events, in: transaction) }
       if !found.isCertificateWhole { try Self.set(.certificates, key, certificate, in: transaction) }
+    }
+  }
+
+  /// STORE-4: the index entries that are lacking because a start could not read the block.
+  private func missingPlaces(of block: StoredBlock) -> [(key: [UInt8], value: [UInt8])] {
+    block.transactions.enumerated().filter { (try? store.place(of: $1)) == nil }.map {
+      (key: $1.bytes, value: TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: $0)).wireBytes)
     }
   }
 
@@ -93,11 +106,12 @@ public struct LedgerRepair {
       isCertificateWhole: try view.isWhole(.certificates, height.keyBytes))
   }
 
+  /// An entry that cannot be read stays, since it may be whole.
   func removeIfDamaged(_ table: Schema, _ key: [UInt8]) throws(StoreError) {
-    guard try !store.environment.read({ (view) throws(StoreError) in try view.isWhole(table, key) }) else { return }
+    guard try store.environment.read({ (view) throws(StoreError) in try view.isCorrupt(table, key) }) else { return }
     if Schema.byHeight.contains(table) { try checkPages() }
     try store.environment.write { (transaction) throws(StoreError) in
-      if try !transaction.isWhole(table, key) { try transaction.remove(table, key) }
+      if try transaction.isCorrupt(table, key) { try transaction.remove(table, key) }
     }
   }
 

@@ -9,14 +9,25 @@ import Ledger
 ///
 /// It costs a read of every page but those of the past, which are most: blocks and their events, once written, are only
 /// read, and for that LMDB does not look at the heads of their pages. Whoever removes them has those checked as well.
+///
+/// It reads without the map, so a page that the disk cannot deliver is an error like any other (SCRUB-6).
 struct PageCheck {
+  /// How much is read of the large values.
+  enum Extent {
+    /// The heads of all but those of the past.
+    case present
+    /// Those of the past as well. An unreadable one passes, since it is written again before it is needed (SCRUB-7).
+    case heads
+    /// Every byte, as LMDB's copy of the file does.
+    case values
+  }
+
   private let file: PosixFile
   private let pageSize: Int
   private let pageCount: Int
   /// Bytes of the file.
   private let size: Int
-  /// Whether the heads of the past's large values are read.
-  private let isWhole: Bool
+  private let extent: Extent
   /// A bit for each page that a table or the list of free pages has; no page has two owners.
   private var taken: [UInt64]
 
@@ -35,7 +46,7 @@ struct PageCheck {
 
   /// Checks all that transaction `id` can reach; that transaction must be open, so that none of it is written meanwhile.
   /// False if the file went on before the view could be found: try again with a newer transaction.
-  static func check(_ file: PosixFile, transaction id: Int, tableNames: [String], isWhole: Bool) throws(StoreError)
+  static func check(_ file: PosixFile, transaction id: Int, tableNames: [String], extent: Extent) throws(StoreError)
     -> Bool
   {
     let pageSize = try checkMetaPages(of: file)
@@ -53,7 +64,7 @@ struct PageCheck {
         advice: Environment.restoreAdvice)
     }
     var check = PageCheck(
-      file: file, pageSize: pageSize, pageCount: Int(meta.lastPage) + 1, size: size, isWhole: isWhole)
+      file: file, pageSize: pageSize, pageCount: Int(meta.lastPage) + 1, size: size, extent: extent)
     var unknown: Page?
     var missing = Set(tableNames)
     var tables: [(tree: Tree, kind: Kind)] = []
@@ -78,12 +89,12 @@ struct PageCheck {
     return true
   }
 
-  private init(file: PosixFile, pageSize: Int, pageCount: Int, size: Int, isWhole: Bool) {
+  private init(file: PosixFile, pageSize: Int, pageCount: Int, size: Int, extent: Extent) {
     self.file = file
     self.pageSize = pageSize
     self.pageCount = pageCount
     self.size = size
-    self.isWhole = isWhole
+    self.extent = extent
     taken = Array(repeating: 0, count: pageCount / 64 + 1)
   }
 
@@ -185,7 +196,7 @@ struct PageCheck {
     for (index, node) in nodes.enumerated() {
       if isLeaf {
         entries += 1
-        if node.flags == Node.isLarge { try takeLarge(node, of: page, readsHead: isWhole || kind != .past) }
+        if node.flags == Node.isLarge { try takeLarge(node, of: page, isPast: kind == .past) }
         if kind == .table || kind == .past, node.flags & ~Node.isLarge != 0 {
           throw damage(page, "has an entry of an unknown kind")
         }
@@ -251,16 +262,22 @@ struct PageCheck {
   }
 
   /// A value that has pages of its own.
-  private mutating func takeLarge(_ node: Node, of page: Page, readsHead: Bool) throws(StoreError) {
+  private mutating func takeLarge(_ node: Node, of page: Page, isPast: Bool) throws(StoreError) {
     let number = try page.integer(node.value, UInt64.self)
     let index = try claim(number)
     let needed = (Page.headerLength + node.length + pageSize - 1) / pageSize
-    let count = readsHead ? try pagesOfLarge(number, expectedBy: page) : needed
+    var count = needed
+    do throws(StoreError) {
+      if !isPast || extent != .present { count = try pagesOfLarge(number, expectedBy: page) }
+    } catch {
+      guard error.isUnreadable, isPast, extent == .heads else { throw error }
+    }
     guard count >= needed, UInt64(count) <= UInt64(pageCount) - number else {
       throw damage(page, "expects a value at page \(number) that does not fit there")
     }
     guard (index + count) * pageSize <= size else { throw damage(page, "has a truncated value") }
     for offset in 1..<max(1, UInt64(count)) { try claim(number + offset) }
+    if extent == .values, needed > 1 { _ = try file.read((needed - 1) * pageSize, at: (index + 1) * pageSize) }
   }
 
   /// How many pages a large value has, as its first one says.

@@ -7,10 +7,17 @@ import Ledger
 final class PosixFile: Sendable {
   let path: String
   private let descriptor: Int32
+  /// What the operator does if the disk cannot read the file.
+  private let remedy: String
 
-  private init(path: String, descriptor: Int32) {
+  private static let generalRemedy: String = "Try again. If it lasts, check the disk and use another copy of the file."
+  /// A failed device, a bad sector, and a file system's own checksums and structure.
+  private static let diskErrors: [Int32] = [EIO, ENODATA, EBADMSG, EUCLEAN]
+
+  private init(path: String, descriptor: Int32, remedy: String = generalRemedy) {
     self.path = path
     self.descriptor = descriptor
+    self.remedy = remedy
   }
 
   deinit {
@@ -20,11 +27,13 @@ final class PosixFile: Sendable {
   }
 
   /// Nil if there is no such file. Does not wait at a named pipe.
-  static func open(_ path: String, readOnly: Bool = false) throws(StoreError) -> PosixFile? {
+  static func open(_ path: String, readOnly: Bool = false, remedy: String = generalRemedy) throws(StoreError)
+    -> PosixFile?
+  {
     let descriptor = Glibc.open(path, (readOnly ? O_RDONLY | O_NONBLOCK : O_RDWR) | O_CLOEXEC)
     if descriptor < 0 && errno == ENOENT { return nil }
     guard descriptor >= 0 else { throw failure("open", path) }
-    return PosixFile(path: path, descriptor: descriptor)
+    return PosixFile(path: path, descriptor: descriptor, remedy: remedy)
   }
 
   /// Each write is durable when it returns. `isDirect`: it also bypasses the page cache, which not every file system allows.
@@ -50,6 +59,12 @@ final class PosixFile: Sendable {
   /// Whether this process now holds the file's lock; another process' lock makes it false. Released by closing.
   func tryLock(shared: Bool = false) -> Bool { flock(descriptor, (shared ? LOCK_SH : LOCK_EX) | LOCK_NB) == 0 }
 
+  /// Whether another process holds a lock of `fcntl` on any part of the file, as every user of LMDB's lock file does.
+  var hasRecordLocks: Bool {
+    var wanted = flock(l_type: Int16(F_WRLCK), l_whence: Int16(SEEK_SET), l_start: 0, l_len: 0, l_pid: 0)
+    return fcntl(descriptor, F_GETLK, &wanted) != 0 || wanted.l_type != F_UNLCK
+  }
+
   func size() throws(StoreError) -> Int {
     var status = stat()
     guard fstat(descriptor, &status) == 0 else { throw Self.failure("examine", path) }
@@ -58,16 +73,24 @@ final class PosixFile: Sendable {
 
   func readAll() throws(StoreError) -> [UInt8] { try read(try size(), at: 0) }
 
-  /// Fewer bytes where the file ends.
+  /// Fewer bytes only where the file ends. What the disk cannot deliver is an error that `isUnreadable`.
   func read(_ count: Int, at offset: Int) throws(StoreError) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
     var done = 0
     while done < bytes.count {
-      let count = bytes.withUnsafeMutableBytes {
-        pread(descriptor, $0.baseAddress?.advanced(by: done), $0.count - done, off_t(offset + done))
+      var (count, code): (Int, Int32) = (0, 0)
+      func attemptRead() -> Bool {
+        count = bytes.withUnsafeMutableBytes {
+          pread(descriptor, $0.baseAddress?.advanced(by: done), $0.count - done, off_t(offset + done))
+        }
+        code = errno
+        return count >= 0 || !Self.diskErrors.contains(code)
       }
-      if count < 0 && errno == EINTR { continue }
-      guard count >= 0 else { throw Self.failure("read", path) }
+      guard attemptRead() || ReadRetry.succeeds(for: .read, attemptRead) else {
+        throw .unreadable(path, at: offset + done, advice: remedy)
+      }
+      if count < 0 && code == EINTR { continue }
+      guard count >= 0 else { throw Self.failure("read", path, code: code) }
       if count == 0 { break }
       done += count
     }
@@ -99,6 +122,8 @@ final class PosixFile: Sendable {
 
   /// Extends the file by reserved space, or not at all. `name`: what the file is called now, for errors.
   func allocate(from start: Int, to end: Int, name: String) throws(StoreError) {
+    // Where a file system cannot reserve space, the C library writes block after block, and a crash would leave any length.
+    guard ftruncate(descriptor, off_t(end)) == 0 else { throw Self.failure("extend", name) }
     let status: Int32 = posix_fallocate(descriptor, off_t(start), off_t(end - start))
     guard status == 0 else {
       ftruncate(descriptor, off_t(start))

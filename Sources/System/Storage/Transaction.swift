@@ -1,5 +1,6 @@
 // Reads and writes inside one LMDB transaction. Each value is stored behind eight bytes of BLAKE2b over table, key and
 // value, so a value that rotted, or that stands under another key than it was written for, is found when it is read.
+// Reads are guarded against pages that the disk cannot deliver: see `MapFaults`.
 
 import CLMDB
 import Ledger
@@ -17,21 +18,12 @@ struct Transaction {
 
   /// Of a value, which is neither read nor checked.
   func length(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Int? {
-    var found = MDB_val()
-    let code = withValue(key) { mdb_get(handle, tables[table.rawValue], &$0, &found) }
-    guard code == 0 || code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
-    return code == 0 ? max(0, found.mv_size - 8) : nil
+    try find(table, key).map { max(0, $0.mv_size - 8) }
   }
 
   func get(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> [UInt8]? {
-    var found = MDB_val()
-    let code = withValue(key) { mdb_get(handle, tables[table.rawValue], &$0, &found) }
-    if code == MDB_NOTFOUND { return nil }
-    guard code == 0 else { throw Environment.failure("read", path, code) }
-    guard let value = key.withUnsafeBytes({ Self.value(of: found, table, $0).map { Array($0) } }) else {
-      throw damage(table, key)
-    }
-    return value
+    guard let found = try find(table, key) else { return nil }
+    return Array(try key.withUnsafeBytes { checkedValue(found, table, $0) }.get())
   }
 
   func get<T: WireDecodable>(_ type: T.Type, _ table: Schema, _ key: [UInt8]) throws(StoreError) -> T? {
@@ -80,6 +72,10 @@ struct Transaction {
 
   /// Whether there was such a key.
   @discardableResult func remove(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Bool {
+    if Schema.byHeight.contains(table) {
+      guard let found = try find(table, key) else { return false }
+      try LargeValueHead.restoreIfUnreadable(of: found, in: self)
+    }
     let code = withValue(key) { mdb_del(handle, tables[table.rawValue], &$0, nil) }
     guard code == 0 || code == MDB_NOTFOUND else { throw Environment.failure("write", path, code) }
     return code == 0
@@ -160,7 +156,7 @@ struct Transaction {
         return false
       }
       bytes += max(256, found.mv_size)
-      if let value = Self.value(of: found, table, key) { whole(key, value) } else { _ = damage(table, Array(key)) }
+      if case .success(let value) = checkedValue(found, table, key) { whole(key, value) }
       return true
     }
     return next
@@ -169,6 +165,17 @@ struct Transaction {
   /// Whether the entry is absent or matches its checksum.
   func isWhole(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Bool {
     try unlessDamaged { () throws(StoreError) -> [UInt8]? in try get(table, key) ?? [] } != nil
+  }
+
+  /// Whether the entry was read and does not match its checksum. Only that is certain to last.
+  func isCorrupt(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> Bool {
+    do throws(StoreError) {
+      _ = try get(table, key)
+      return false
+    } catch {
+      guard error.isDamage else { throw error }
+      return !error.isUnreadable
+    }
   }
 
   /// An entry whose key is damaged looks absent. It still lies beside the place of its true key, so this finds it.
@@ -184,23 +191,55 @@ struct Transaction {
     log.note(table.damage(at: key, in: path, what), at: DamageLog.Site(table, key))
   }
 
+  /// The error for an address of the map whose page the disk cannot deliver.
+  func unreadable(_ address: UnsafeRawPointer) -> StoreError {
+    .unreadable(path, at: MapFaults.pageOffset(of: address), advice: Environment.restoreAdvice)
+  }
+
   // MARK: - Parts
+
+  /// Where the stored bytes lie, which have not been read yet.
+  private func find(_ table: Schema, _ key: [UInt8]) throws(StoreError) -> MDB_val? {
+    var found = MDB_val()
+    var fault: UnsafeRawPointer?
+    let code = withValue(key) { map_guarded_get(MapFaults.guards, &fault, handle, tables[table.rawValue], &$0, &found) }
+    return try isFound(code, fault) ? found : nil
+  }
+
+  /// The same for the entry to which the cursor moves. Only `MDB_SET_RANGE` needs a `start`.
+  private func move(
+    _ cursor: OpaquePointer, _ operation: MDB_cursor_op, _ start: [UInt8] = []
+  ) throws(StoreError) -> (key: UnsafeRawBufferPointer, stored: MDB_val)? {
+    var found = MDB_val()
+    var fault: UnsafeRawPointer?
+    var key = UnsafeRawBufferPointer(start: nil, count: 0)
+    let code = withValue(start) { place in
+      let code = map_guarded_cursor_get(MapFaults.guards, &fault, cursor, &place, &found, operation)
+      if code == 0 { key = UnsafeRawBufferPointer(start: place.mv_data, count: place.mv_size) }
+      return code
+    }
+    return try isFound(code, fault) ? (key, found) : nil
+  }
+
+  /// Interprets the result of a guarded lookup.
+  private func isFound(_ code: Int32, _ fault: UnsafeRawPointer?) throws(StoreError) -> Bool {
+    if let fault {
+      // No entry below an unreadable branch or leaf can be replaced, so callers must not take this for a damaged entry.
+      var error = unreadable(fault)
+      error.kind = .inputOutput
+      throw log.note(error, at: .unreadablePage)
+    }
+    guard code == 0 || code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
+    return code == 0
+  }
 
   private func scanUnchecked(
     _ table: Schema, from start: [UInt8], _ body: (_ key: UnsafeRawBufferPointer, _ stored: MDB_val) -> Bool
   ) throws(StoreError) {
     let cursor: OpaquePointer = try open(table)
     defer { mdb_cursor_close(cursor) }
-    var (key, value): (MDB_val, MDB_val) = (MDB_val(), MDB_val())
-    var code: Int32 = withValue(start) { place in
-      defer { key = place }
-      return mdb_cursor_get(cursor, &place, &value, start.isEmpty ? MDB_FIRST : MDB_SET_RANGE)
-    }
-    while code == 0 {
-      guard body(UnsafeRawBufferPointer(start: key.mv_data, count: key.mv_size), value) else { return }
-      code = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)
-    }
-    guard code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
+    var next = try move(cursor, start.isEmpty ? MDB_FIRST : MDB_SET_RANGE, start)
+    while let entry = next, body(entry.key, entry.stored) { next = try move(cursor, MDB_NEXT) }
   }
 
   private func open(_ table: Schema) throws(StoreError) -> OpaquePointer {
@@ -213,27 +252,22 @@ struct Transaction {
   private func step(
     _ cursor: OpaquePointer, _ table: Schema, _ operation: MDB_cursor_op, _ start: [UInt8] = []
   ) throws(StoreError) -> (key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer)? {
-    var found = MDB_val()
-    var key = UnsafeRawBufferPointer(start: nil, count: 0)
-    let code = withValue(start) { place in
-      let code = mdb_cursor_get(cursor, &place, &found, operation)
-      if code == 0 { key = UnsafeRawBufferPointer(start: place.mv_data, count: place.mv_size) }
-      return code
-    }
-    if code == MDB_NOTFOUND { return nil }
-    guard code == 0 else { throw Environment.failure("read", path, code) }
-    guard let value = Self.value(of: found, table, key) else { throw damage(table, Array(key)) }
-    return (key, value)
+    guard let entry = try move(cursor, operation, start) else { return nil }
+    return (entry.key, try checkedValue(entry.stored, table, entry.key).get())
   }
 
-  /// Where it lies; nil where it does not match its checksum.
-  private static func value(
-    of found: MDB_val, _ table: Schema, _ key: UnsafeRawBufferPointer
-  ) -> UnsafeRawBufferPointer? {
+  /// The value where it lies. If it cannot be read or does not match its checksum, that is noted as well.
+  private func checkedValue(
+    _ found: MDB_val, _ table: Schema, _ key: UnsafeRawBufferPointer
+  ) -> Result<UnsafeRawBufferPointer, StoreError> {
     let stored = UnsafeRawBufferPointer(start: found.mv_data, count: found.mv_size)
-    guard stored.count >= 8 else { return nil }
+    if let fault = log.failedValues.firstUnreadable(in: stored, key: key) {
+      return .failure(log.note(unreadable(fault), at: DamageLog.Site(table, Array(key))))
+    }
+    guard stored.count >= 8 else { return .failure(damage(table, Array(key))) }
     let value = UnsafeRawBufferPointer(rebasing: stored[8...])
-    return UInt64(littleEndian: stored.loadUnaligned(as: UInt64.self)) == checksum(table, key, value) ? value : nil
+    let isWhole = UInt64(littleEndian: stored.loadUnaligned(as: UInt64.self)) == Self.checksum(table, key, value)
+    return isWhole ? .success(value) : .failure(damage(table, Array(key)))
   }
 
   private static func checksum(

@@ -179,6 +179,8 @@ final class TransactionIndex: Sendable {
         if let block = try BlockTable(transaction: view).block(at: height) { body(block) }
       } catch {
         guard error.isDamage else { throw error }
+        // If the block reads again, `LedgerRepair` adds its entries.
+        if error.isUnreadable { view.log.note(error, at: .block(height)) }
       }
     }
   }
