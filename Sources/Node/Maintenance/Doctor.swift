@@ -323,8 +323,7 @@ public struct Doctor {
             ? "Create the node with `novation init`."
             : "Never copy a journal from elsewhere. \(hope)")
       }
-      let image = try FileAccess.read(path, limit: 1 << 30)
-      let contents = try Journal.examine(image: image, owner: NodeHome.journalOwner(key))
+      let contents = try Journal.examine(image: Journal.image(at: path), owner: NodeHome.journalOwner(key))
       switch contents.condition {
       case .clean: fine("journal", "\(contents.records.count) records")
       case .tornTailCut:
@@ -334,7 +333,7 @@ public struct Doctor {
       case .missing: add("journal", .warning, "\(path) is empty", hope)
       }
     } catch let error as StoreError {
-      add("journal", .bad, "\(path): \(error.message)", error.advice)
+      add("journal", .bad, error.isUnreadable ? error.message : "\(path): \(error.message)", error.advice)
     } catch {
       add("journal", .bad, "\(error)", "Check the file and its owner.")
     }
@@ -345,6 +344,10 @@ public struct Doctor {
     let path = NodeHome.journalPath(ledger: ledger)
     guard let key = try? node.loadIdentityFile().file.publicKey, access(path, R_OK) == 0 else {
       return fine("journal", "in use, not read")
+    }
+    do throws(StoreError) { _ = try Journal.image(at: path) } catch {
+      let advice = "Keep the node running until it has rewritten the file, and check the disk."
+      if error.isUnreadable { return add("journal", .warning, error.message, advice) }
     }
     func damage() -> String? {
       guard let image = try? FileAccess.read(path, limit: 1 << 30),

@@ -21,11 +21,11 @@ struct StoredBackup {
   private var manifestPath: String { directory + "/" + Backup.manifestName }
   private var accounts: AccountHistoryFile { AccountHistoryFile(ledger: directory) }
 
-  var oldestBlock: Height? {
-    manifest.history?.first?.firstHeight ?? (try? Backup.firstHeight(of: directory, node: node))
+  func oldestBlock() throws -> Height {
+    try manifest.history?.first?.firstHeight ?? Backup.firstHeight(of: directory, node: node)
   }
 
-  var accountHistoryStart: Height? { try? accounts.coverage(chain: node.genesis.chain)?.start }
+  func accountHistoryStart() throws -> Height? { try accounts.coverage(chain: node.genesis.chain)?.start }
 
   func hashOfBlock(at height: Height) throws -> Digest? {
     let store = try LMDBStore(atRest: NodeHome.databasePath(ledger: directory), chain: node.genesis.chain)

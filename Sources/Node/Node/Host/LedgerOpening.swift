@@ -29,18 +29,17 @@ struct LedgerOpening {
     ledger: String, genesis: Genesis, identity: PublicKey, settings: NodeConfiguration.Ledger,
     newestVersion: ProtocolVersion, log: Logger, mayRenewJournal: (LedgerState) throws -> Bool
   ) throws -> LedgerOpening {
-    let (store, state): (LMDBStore, LedgerState)
-    do {
-      (store, state) = try openState(ledger, genesis, settings, newestVersion)
-    } catch let error as StoreError
-      where error.kind == .damaged && settings.onDamage == .resync && genesis.isFetchable
-    {
-      // Only what rotted: an inconsistent ledger is no accident of this disk, and every node might have it.
-      let path = try Quarantine.isolate(ledger: ledger, at: Clock.wall)
-      log.error(
-        "the ledger is damaged; quarantining it and syncing from peers",
-        metadata: ["damage": "\(error.message)", "aside": "\(path)"])
-      (store, state) = try openState(ledger, genesis, settings, newestVersion)
+    let (store, state) = try DiskWait(log: log).repeating { isLasting in
+      do {
+        return try openState(ledger, genesis, settings, newestVersion)
+      } catch let error as StoreError
+        where error.kind == .damaged && settings.onDamage == .resync && genesis.isFetchable
+        && (isLasting || !error.isUnreadable)
+      {
+        // Only what rotted: an inconsistent ledger is no accident of this disk, and every node might have it.
+        try quarantine(ledger, for: error, log: log)
+        return try openState(ledger, genesis, settings, newestVersion)
+      }
     }
     try AccountHistoryFile(ledger: ledger).unpark()
     if state.clearing.nextProtocolVersion > newestVersion, let upgrade = state.clearing.upgrade(beyond: newestVersion) {
@@ -50,7 +49,9 @@ struct LedgerOpening {
     if try mayRenewJournal(state), !FileAccess.exists(path) {
       try NodeHome.initialize(ledger: ledger, identity: identity)
     }
-    let journal = try Journal(path: path, owner: NodeHome.journalOwner(identity))
+    let journal = try DiskWait(log: log).repeating { _ in
+      try Journal(path: path, owner: NodeHome.journalOwner(identity))
+    }
     let found = journal.recovered()
     let records = try found.records.map { bytes -> JournalRecord in
       guard let record = try? WireReader.decode(JournalRecord.self, from: bytes) else {
@@ -88,6 +89,18 @@ struct LedgerOpening {
         metadata: ["journal": "\(NodeHome.journalPath(ledger: ledger))"])
     }
     return LedgerOpening(store: store, journal: journal, state: state, recovery: recovery)
+  }
+
+  private static func quarantine(_ ledger: String, for damage: StoreError, log: Logger) throws {
+    do {
+      let path = try Quarantine.isolate(ledger: ledger, at: Clock.wall)
+      log.error(
+        "the ledger is damaged; quarantining it and syncing from peers",
+        metadata: ["damage": "\(damage.message)", "aside": "\(path)"])
+    } catch  where damage.isUnreadable {
+      // The node goes on waiting, because the disk may yet recover.
+      throw StoreError(.damaged, damage.message, advice: "\(error).")
+    }
   }
 
   /// Of the last own vote in the committee that the state names; an owner of a key is the same on every chain.

@@ -274,8 +274,10 @@ public final class StateKeeper: @unchecked Sendable {
   }
 
   /// CKPT-5: puts a ledger that has arrived in the place of the former one, before that is opened. Gives the path of
-  /// the former where it is kept.
-  public static func install(ledger: String, genesis: Genesis, keepsFormer: Bool) throws -> String? {
+  /// the former where it is kept. Neither ledger is given up for a fault of the disk, unless that `isDiskFaultLasting`.
+  public static func install(ledger: String, genesis: Genesis, keepsFormer: Bool, isDiskFaultLasting: Bool = false)
+    throws -> String?
+  {
     let (arrived, database) = (ledger + "/arrived", NodeHome.databasePath(ledger: ledger))
     guard FileAccess.exists(arrived) else { return nil }
     var former: (head: Height?, ballot: [UInt8]?) = (nil, nil)
@@ -285,11 +287,19 @@ public final class StateKeeper: @unchecked Sendable {
       former = (try store.head()?.height, try store.meta(LedgerMeta.ballot))
     } catch {
       guard error.kind == .missing || error.kind == .damaged else { throw error }
+      guard isDiskFaultLasting || !error.isUnreadable else { throw error }
     }
     let last = former.head ?? genesis.base
     // A node that had nothing takes what came: to open a large ledger takes a while.
     let isFirst = last == genesis.base && former.ballot == nil
-    guard try isFirst || prepare(arrived, chain: genesis.chain, after: last, ballot: former.ballot) else {
+    let isUsable: Bool
+    do {
+      isUsable = try isFirst || prepare(arrived, chain: genesis.chain, after: last, ballot: former.ballot)
+    } catch  where isDiskFaultLasting && error.isDiskFault {
+      // The state is fetched again.
+      isUsable = false
+    }
+    guard isUsable else {
       remove(directory: arrived)
       return nil
     }

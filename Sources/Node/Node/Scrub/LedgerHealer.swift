@@ -15,6 +15,11 @@ struct LedgerHealer {
     var failures: Int = 0
     var due: Instant = 0
     var isHopeless: Bool = false
+
+    mutating func noteFailure() {
+      failures += 1
+      isHopeless = isHopeless || failures >= LedgerHealer.failuresMax
+    }
   }
 
   /// It doubles with each failure, up to about four minutes.
@@ -31,6 +36,9 @@ struct LedgerHealer {
 
   /// Blocks that are not worth waiting for. They are still asked for.
   var lostBlocks: Set<Height> { Set(attempts.filter(\.value.isHopeless).compactMap(\.key.height)) }
+
+  /// Whether there is damage that is not expected to heal soon.
+  var hasLastingDamage: Bool { attempts.values.contains(where: \.isHopeless) }
 
   /// Makes one attempt at each site that is due, lowest block first, as long as `pause` returns true.
   mutating func heal(pause: () -> Bool) throws {
@@ -74,10 +82,15 @@ struct LedgerHealer {
       attempts[site] = state
     }
     if try repair.isHealed(site) { return true }
-    guard let height = site.height else { return false }
+    // The disk may deliver the page next time, so it gets all its attempts even where nobody else can help.
+    let isUnreadable = host.store.damage.isUnreadable(site)
+    guard let height = site.height else {
+      if isUnreadable { state.noteFailure() }
+      return false
+    }
     switch try host.scrubber.fetcher.fetch(height, through: host) {
     case .cutOff: return false
-    case .alone: state.isHopeless = true
+    case .alone: state.isHopeless = !isUnreadable
     case .lacking: break
     case .agreed(let copies):
       guard let copy = try? verified(copies, at: height) else { break }
@@ -86,8 +99,7 @@ struct LedgerHealer {
         certificate: copy.certificate.isEmpty ? nil : copy.certificate)
       if try repair.isHealed(site) { return true }
     }
-    state.failures += 1
-    state.isHopeless = state.isHopeless || state.failures >= Self.failuresMax
+    state.noteFailure()
     return false
   }
 

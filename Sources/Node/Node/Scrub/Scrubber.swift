@@ -25,6 +25,19 @@ public final class Scrubber: Sendable {
     var repairs: Int = 0
   }
 
+  /// When to look again at the pages of a file that could not be read.
+  private struct RetrySchedule {
+    private var backoff: Backoff = Backoff()
+    private var due: Instant = 0
+
+    mutating func isDue(hasDamage: Bool) -> Bool {
+      if !hasDamage { self = RetrySchedule() }
+      guard hasDamage, Clock.monotonic >= due else { return false }
+      due = Clock.monotonic + backoff.next(in: Duration64.second...4 * Duration64.minute)
+      return true
+    }
+  }
+
   /// The thread works this long at a time, which is little beside a block's finality.
   private static let slice: Instant = Duration64.millisecond / 4
   private static let pauseMax: Instant = 5 * Duration64.second
@@ -45,10 +58,16 @@ public final class Scrubber: Sendable {
     state.withLock { $0.restore = RestoreAdvice(setup) }
     queue.async { [self] in
       var healer = LedgerHealer(host: host, genesis: setup.genesis, log: log)
+      var accountRetries = RetrySchedule()
+      var hasLoggedRemedy = false
       run(percent: setup.configuration.ledger.scrubPercent) {
         surviving { try healer.heal { sleep(Self.repairPause) } }
         let lost = healer.lostBlocks
         state.withLock { $0.lostBlocks = lost }
+        if healer.hasLastingDamage, !hasLoggedRemedy { for warning in warnings { log.error("\(warning)") } }
+        hasLoggedRemedy = healer.hasLastingDamage
+        let accounts = state.withLock { $0.accounts }
+        if accountRetries.isDue(hasDamage: accounts?.damage.sites.isEmpty == false) { accounts?.clearReadableSites() }
       }
     }
   }

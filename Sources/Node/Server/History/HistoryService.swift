@@ -17,7 +17,7 @@ import Replica
 import Storage
 import Synchronization
 
-/// `index`, `failure`, `hasGap`, `hasSkippedDamage` and `isStopped` are confined to `queue`.
+/// `index`, `failure`, `hasGap`, `hasSkippedDamage`, `unreadablePages` and `isStopped` are confined to `queue`.
 final class HistoryService: @unchecked Sendable {
   typealias Read = @Sendable (Result<(HistoryReader, HistoryCoverage), APIError>) -> Void
 
@@ -62,6 +62,8 @@ final class HistoryService: @unchecked Sendable {
   /// The ledger lacked a block, so a new index cannot start at the genesis.
   private var hasGap: Bool = false
   private var hasSkippedDamage: Bool = false
+  /// The messages of the reads that the disk has failed, each of which names one page of the file.
+  private var unreadablePages: Set<String> = []
   private var isStopped: Bool = false
 
   init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
@@ -332,16 +334,19 @@ final class HistoryService: @unchecked Sendable {
     for read in reads { read.answer(.failure(refusal)) }
   }
 
-  /// A damaged file is quarantined and rebuilt at once. Anything else is tried again later.
+  /// A damaged file is quarantined and rebuilt at once. Anything else is tried again later, and so is a page that the disk
+  /// fails to read for the first time.
   private func fail(_ error: any Error) {
     let reason: String = (error as? StoreError)?.message ?? "\(error)"
     if failure?.reason != reason {
       log.warning("the account history is interrupted", metadata: ["reason": "\(reason)"])
     }
     index.take()?.close()
-    let isDamaged: Bool = [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
+    let mayPass = (error as? StoreError)?.isUnreadable == true && unreadablePages.insert(reason).inserted
+    let isDamaged: Bool = !mayPass && [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
     if isDamaged, let kept = try? file.quarantine(as: "damaged") {
       log.error("the account history is damaged, and is built again", metadata: ["kept": "\(kept)"])
+      unreadablePages = []
       if source.isComplete { host.scrubber.noteRepair() }
     }
     // Pruning is what frees a full disk.

@@ -76,8 +76,10 @@ public struct NodeProcess: Sendable {
     try setup.checkMapSize(ledger: ledger)
     try await waitForRoom(notifier, log)
     notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
-    let former = try StateKeeper.install(
-      ledger: ledger, genesis: genesis, keepsFormer: configuration.ledger.history == .full)
+    let former = try DiskWait(log: log).repeating {
+      try StateKeeper.install(
+        ledger: ledger, genesis: genesis, keepsFormer: configuration.ledger.history == .full, isDiskFaultLasting: $0)
+    }
     if let former {
       log.notice(
         "the ledger now starts from the synced state; earlier blocks were moved aside", metadata: ["aside": "\(former)"]
