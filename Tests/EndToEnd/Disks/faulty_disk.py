@@ -11,8 +11,10 @@ SIGTERM. It needs Debian's fuse3 and python3-fusepy. A test appends commands to 
     release                       Waiting calls go on, and no more are held.
 
 FILE is relative to DIRECTORY. Like a bad sector, the fault stays with the file when it is renamed, and a new file of
-the same name is sound. CONTROL.log gets the line `ready` after mounting, `done` after each command, and a line that
-begins with `failed` or `held` for each call that was.
+the same name is sound. A write over all its bytes ends it, as when a disk replaces the sector.
+
+CONTROL.log gets the line `ready` after mounting, `done` after each command, and a line that begins with `failed` or
+`held` for each call that was.
 
 The kernel forgets its cached pages of a file, mapped ones too, whenever somebody opens it.
 """
@@ -74,6 +76,13 @@ class Faults:
                     bad.times_left -= 1
                     self._say(f"failed {path} {offset} {size}")
                     raise OSError(errno.EIO, os.strerror(errno.EIO))
+
+    def note_write(self, descriptor: int, offset: int, size: int) -> None:
+        with self._changed:
+            for bad in self._bad:
+                is_covered = offset <= bad.start and bad.end <= offset + size
+                if is_covered and os.path.sameopenfile(bad.descriptor, descriptor):
+                    bad.times_left = 0
 
     def wait_if_held(self, call: str, path: str) -> None:
         def is_free() -> bool:
@@ -172,6 +181,7 @@ class PassThrough:
 
     def write(self, path: str, data: bytes, offset: int, descriptor: int) -> int:
         self._faults.wait_if_held("write", path)
+        self._faults.note_write(descriptor, offset, len(data))
         return os.pwrite(descriptor, data, offset)
 
     def fsync(self, path: str, is_data_only: int, descriptor: int) -> None:
