@@ -1957,7 +1957,7 @@ paths:
       operationId: getReadiness
       x-listeners: [socket, readOnly, trading]
       tags: [operation]
-      summary: "Readiness check: the node can reach a quorum, is in sync and, if it is a validator, holds its share of the group key"
+      summary: "Readiness check: the node's disk answers, and it can reach a quorum, is in sync and, if it is a validator, holds its share of the group key"
       responses:
         "200":
           description: "The node is ready."

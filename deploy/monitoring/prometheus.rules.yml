@@ -245,6 +245,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is dropping log lines"
           description: "The reader of its standard error has stalled or exited, or the log's disk is full."
+      - alert: NovationDiskStuck
+        expr: novation_disk_stuck == 1
+        for: 30s
+        labels: { severity: page }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} does not answer"
+          description: "`novation status` names the directory. Check its device or mount, and the kernel's log."
       - alert: NovationSlowDisk
         expr: histogram_quantile(0.99, sum(rate(novation_journal_write_seconds_bucket[5m])) by (le, instance)) > 0.1
         for: 10m

@@ -21,6 +21,12 @@ extension Diagnosis {
       findings[place] = finding
     }
     for warning in status["warnings"]?.array?.compactMap(\.string) ?? [] {
+      if warning.hasPrefix(DiskStall.prefix) {
+        // The finding has its own advice.
+        let detail: Substring = warning.dropLast(HumanText.advise("", DiskStall.remedy).count)
+        findings.removeAll { $0.check == "disk" && $0.state == .fine }
+        findings.append(Finding(stalledDisk: String(detail)))
+      }
       for (check, prefix) in Self.checksOfWarnings where warning.hasPrefix(prefix) {
         findings.append(Finding(check: check, state: .warning, detail: warning))
       }

@@ -16,8 +16,8 @@ import Threshold
 import Tuning
 
 /// One thing that was looked at.
-public struct Finding: Sendable, Encodable {
-  public enum State: String, Sendable, Encodable { case fine, warning, bad }
+public struct Finding: Sendable, Codable {
+  public enum State: String, Sendable, Codable { case fine, warning, bad }
 
   public var check: String
   public var state: State
@@ -26,7 +26,7 @@ public struct Finding: Sendable, Encodable {
   public var advice: String?
 }
 
-public struct Diagnosis: Sendable, Encodable {
+public struct Diagnosis: Sendable, Codable {
   public var home: String
   public var findings: [Finding] = []
   /// Why underlyings cannot be traded, as a running node says. They leave the node itself healthy.
@@ -34,10 +34,11 @@ public struct Diagnosis: Sendable, Encodable {
   /// Nothing keeps the node from starting and voting.
   public var healthy: Bool { !findings.contains { $0.state == .bad } }
 
-  private enum CodingKeys: String, CodingKey { case home, findings, marketWarnings, healthy }
+  /// `healthy` is written for readers, and not read back.
+  private enum WrittenKeys: String, CodingKey { case home, findings, marketWarnings, healthy }
 
   public func encode(to encoder: any Encoder) throws {
-    var container = encoder.container(keyedBy: CodingKeys.self)
+    var container = encoder.container(keyedBy: WrittenKeys.self)
     try container.encode(home, forKey: .home)
     try container.encode(findings, forKey: .findings)
     try container.encode(marketWarnings, forKey: .marketWarnings)
@@ -60,13 +61,21 @@ public struct Doctor {
 
   /// Reads configuration, genesis, key, disk and every file that the node stores; changes nothing but LMDB's lock files.
   /// `progress` is told how far the ledger has been read. Throws what is wrong with the
-  /// configuration, without which there is nothing to look at; without a genesis that is the only finding.
+  /// configuration, without which there is nothing to look at; without a genesis that is the only finding. While the disk does not
+  /// answer this does not return, and another thread calls `onStall` with the diagnosis so far.
   public static func examine(
-    configurationPath: String, progress: (String) -> Void = { _ in }
+    configurationPath: String, progress: (String) -> Void = { _ in },
+    onStall: @escaping @Sendable (Diagnosis) -> Void = { _ in }
   ) throws -> Diagnosis {
+    let watch = DoctorWatch()
+    let observation = watch.observe(onStall)
+    defer { observation.end() }
     let node: NodeSetup
     do {
-      node = try NodeSetup(configurationPath: configurationPath)
+      node = try DiskWatch.during(.init("a read of the configuration", in: FilePaths.directory(of: configurationPath)))
+      {
+        try NodeSetup(configurationPath: configurationPath)
+      }
     } catch let error as GenesisError {
       let settings = try NodeConfiguration.load(from: configurationPath).node
       return Diagnosis(
@@ -82,17 +91,26 @@ public struct Doctor {
     var doctor = Doctor(node)
     doctor.fine("configuration", configurationPath)
     doctor.fine("genesis", "chain \(doctor.node.genesis.chain.hex)")
-    doctor.examineIdentity()
-    doctor.examinePaths()
-    doctor.examineTuning()
-    doctor.examineDisk()
-    let head = doctor.examineLedger(progress)
-    doctor.examineShareFile()
-    doctor.diagnosis.findings += FileAudit(node, isInUse: doctor.isInUse).findings(progress)
-    doctor.examineVersion()
-    doctor.examineJournal(head)
-    doctor.examineClock(head)
+    watch.note(doctor.diagnosis)
+    DoctorWatch.syncFiles(home: doctor.diagnosis.home)
+    DiskWatch.during(.init("a read of the node's files", in: doctor.diagnosis.home)) {
+      doctor.examineIdentity()
+      doctor.examinePaths()
+      doctor.examineTuning()
+    }
+    watch.note(doctor.diagnosis)
+    DiskWatch.during(.init("a read of the ledger", in: doctor.ledger)) { doctor.examineStorage(progress) }
     return doctor.diagnosis
+  }
+
+  private mutating func examineStorage(_ progress: (String) -> Void) {
+    examineDisk()
+    let head = examineLedger(progress)
+    examineShareFile()
+    diagnosis.findings += FileAudit(node, isInUse: isInUse).findings(progress)
+    examineVersion()
+    examineJournal(head)
+    examineClock(head)
   }
 
   private var ledger: String { node.configuration.node.home + "/ledger" }

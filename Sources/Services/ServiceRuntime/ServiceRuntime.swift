@@ -69,6 +69,8 @@ public final class ServiceRuntime: Sendable {
   public func run(_ work: @escaping @Sendable () async throws -> Void) async throws {
     // A log that nobody reads must not hold up a duty.
     ProcessLog.start()
+    let diskWatch: DiskWatch.Observation = health.watchDisk(notifier: notifier)
+    defer { diskWatch.end() }
     try await withThrowingTaskGroup(of: Void.self) { group in
       defer { group.cancelAll() }
       let (bound, signal) = AsyncStream.makeStream(of: Void.self)

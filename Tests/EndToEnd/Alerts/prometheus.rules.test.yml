@@ -553,6 +553,22 @@ tests:
               description: "The reader of its standard error has stalled or exited, or the log's disk is full."
       - { eval_time: 20m, alertname: NovationLogLinesDropped, exp_alerts: [] }
 
+  - name: the disk does not answer for a moment, and later for three minutes
+    interval: 1m
+    input_series:
+      - { series: 'novation_disk_stuck{job="novation",instance="a"}', values: '0 1 0 0 1 1 1 0 0' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationDiskStuck, exp_alerts: [] }
+      - { eval_time: 2m, alertname: NovationDiskStuck, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: NovationDiskStuck
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation, instance: a }
+            exp_annotations:
+              summary: "The disk of a does not answer"
+              description: "`novation status` names the directory. Check its device or mount, and the kernel's log."
+      - { eval_time: 7m, alertname: NovationDiskStuck, exp_alerts: [] }
+
   - name: the disk slows down after fifteen minutes
     interval: 1m
     input_series:

@@ -7,8 +7,11 @@ SIGTERM. It needs Debian's fuse3 and python3-fusepy. A test appends commands to 
 
     fail FILE START END [TIMES]   Reads that touch these bytes of FILE fail with EIO, TIMES times or until `heal`.
     heal                          No read fails any more.
-    hold sync|write [TEXT]        These calls wait until `release`, in every file whose path contains TEXT.
-    release                       Waiting calls go on, and no more are held.
+    hold sync|write|read [TEXT]   These calls wait until `release`, in every file whose path contains TEXT. Reads
+                                  include those of attributes, directories and free space.
+    delay SECONDS                 Each sync takes so long until `release`.
+    refuse ERRNO                  Writes fail with this error number until `release`.
+    release                       Waiting calls go on, and no more are held, delayed or refused.
 
 FILE is relative to DIRECTORY. Like a bad sector, the fault stays with the file when it is renamed, and a new file of
 the same name is sound. CONTROL.log gets the line `ready` after mounting, `done` after each command, and a line that
@@ -31,6 +34,7 @@ import fusepy  # type: ignore[import-not-found, import-untyped, unused-ignore]
 STAT_FIELDS = ("st_ino", "st_mode", "st_nlink", "st_uid", "st_gid", "st_size", "st_blocks")
 TIME_FIELDS = ("st_atime", "st_mtime", "st_ctime")
 SPACE_FIELDS = ("f_bsize", "f_frsize", "f_blocks", "f_bfree", "f_bavail", "f_files", "f_ffree", "f_favail", "f_namemax")
+READING_CALLS = ("getattr", "open", "read", "readdir", "statfs")
 
 
 @dataclass
@@ -51,6 +55,8 @@ class Faults:
         self._changed = threading.Condition()
         self._bad: list[BadRange] = []
         self._held: list[tuple[str, str]] = []
+        self._sync_seconds = 0.0
+        self._write_error = 0
 
     def follow(self) -> None:
         self._say("ready")
@@ -83,6 +89,11 @@ class Faults:
             if not is_free():
                 self._say(f"held {call} {path}")
                 self._changed.wait_for(is_free)
+            if call == "sync" and self._sync_seconds:
+                self._say(f"held {call} {path}")
+                self._changed.wait_for(lambda: not self._sync_seconds, self._sync_seconds)
+            if call == "write" and self._write_error:
+                raise OSError(self._write_error, os.strerror(self._write_error))
 
     def _obey(self, words: list[str]) -> None:
         match words:
@@ -92,10 +103,16 @@ class Faults:
             case ["heal"]:
                 while self._bad:
                     os.close(self._bad.pop().descriptor)
-            case ["hold", "sync" | "write" as call, *text]:
+            case ["hold", "sync" | "write" | "read" as call, *text]:
                 self._held.append((call, "".join(text)))
+            case ["delay", seconds]:
+                self._sync_seconds = float(seconds)
+            case ["refuse", number]:
+                self._write_error = int(number)
             case ["release"]:
                 self._held.clear()
+                self._sync_seconds = 0.0
+                self._write_error = 0
             case _:
                 raise ValueError(f"unknown command: {words}")
 
@@ -114,6 +131,8 @@ class PassThrough:
 
     def __call__(self, name: str, path: str, *arguments: Any) -> Any:
         call: Callable[..., Any] = getattr(self, name)
+        if name in READING_CALLS:
+            self._faults.wait_if_held("read", "." + path)
         return call("." + path, *arguments)
 
     chmod = staticmethod(os.chmod)

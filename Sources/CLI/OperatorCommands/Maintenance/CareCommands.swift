@@ -13,29 +13,31 @@ struct DoctorCommand: AsyncParsableCommand {
       Checks the configuration, genesis, key file, disk, every ledger checksum and root, the latest certificate, \
       the account history, the key shares, the journal, the node's other files and the clock. It changes nothing. \
       On a running node it warns first of any underlying that cannot be traded. Fails if \
-      the node could not start or vote, or if the ledger or the account history is corrupt.
+      the node could not start or vote, if the ledger or the account history is corrupt, or if the disk does not answer.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
   @OptionGroup var json: JSONFlag
+  @Flag(help: ArgumentHelp("Run as the child process that reads the files.", visibility: .private)) var worker = false
 
   func run() async throws {
-    let progress = Progress("doctor")
-    var diagnosis: Diagnosis
-    do {
-      diagnosis = try Doctor.examine(configurationPath: config) { progress.update($0) }
-    } catch {
-      progress.finish()
-      throw CommandFailure(.failed, "\(error)")
-    }
-    progress.finish()
-    await diagnosis.askRunningNode(configurationPath: config)
+    guard !worker else { return await DoctorProcess.work(configurationPath: config) }
+    let diagnosis: Diagnosis = try await examine()
     if json.json {
       Terminal.output.line(JSONText.render(diagnosis))
     } else {
       Terminal.output.show(Self.render(diagnosis, style: Terminal.output.style))
     }
     if !diagnosis.healthy { throw ExitCode(CommandFailure.Code.failed.rawValue) }
+  }
+
+  private func examine() async throws -> Diagnosis {
+    let progress = Progress("doctor")
+    defer { progress.finish() }
+    if let child = DoctorProcess(configurationPath: config) { return try child.diagnosis(progress: progress.update) }
+    var diagnosis = try explained { try Doctor.examine(configurationPath: config, progress: progress.update) }
+    await diagnosis.askRunningNode(configurationPath: config)
+    return diagnosis
   }
 
   private static func render(_ diagnosis: Diagnosis, style: Style) -> String {

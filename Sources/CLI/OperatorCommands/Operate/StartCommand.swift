@@ -6,6 +6,7 @@ import Node
 import Platform
 import Primitives
 import Server
+import Synchronization
 
 struct StartCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -37,6 +38,12 @@ struct StartCommand: AsyncParsableCommand {
         clockError: Int64(clockAhead) * Duration64.second)
     }
     if check {
+      // The unit runs this check first, and its journal must say why it does not end.
+      let hasWarned: Atomic<Bool> = Atomic(false)
+      let diskWatch = DiskWatch.observe { stall in
+        if let stall, !hasWarned.exchange(true, ordering: .relaxed) { Terminal.warn(stall.warning) }
+      }
+      defer { diskWatch.end() }
       let found = try explained { try node.check() }
       for warning in node.pathWarnings {
         Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)

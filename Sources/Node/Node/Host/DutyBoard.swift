@@ -2,6 +2,7 @@
 // would hold up (SERVICE-1, SERVICE-2).
 
 public import APIModel
+import Dispatch
 import Platform
 public import Primitives
 public import Replica
@@ -50,6 +51,8 @@ public final class DutyBoard: Sendable {
   private let state: Mutex<State>
   /// Taken before `state`, which the consensus loop reads and a slow disk must not hold.
   private let writing: Mutex<Void> = Mutex(())
+  /// Where the file is written, so that no thread of the tasks' pool waits for the disk.
+  private let queue: DispatchQueue = DispatchQueue(label: "duties")
 
   public static func path(ledger: String) -> String { ledger + "/holds.json" }
 
@@ -90,7 +93,7 @@ public final class DutyBoard: Sendable {
       return (live, live.count < state.holds.count)
     }
     // Or the next start would renew it. The caller may be the consensus loop.
-    if hasLapsed { Task.detached { self.writing.withLock { _ in try? self.save() } } }
+    if hasLapsed { queue.async { self.writing.withLock { _ in try? self.save() } } }
     return live
   }
 
@@ -106,6 +109,13 @@ public final class DutyBoard: Sendable {
   }
 
   public func holdForAccountHistory(from height: Height?) { state.withLock { $0.accountHistoryFrom = height } }
+
+  /// `take`, for a task.
+  public func takeOnQueue(_ duty: DutyDocument) async throws -> Bool {
+    try await withCheckedThrowingContinuation { caller in
+      queue.async { [self] in caller.resume(with: Result { try take(duty) }) }
+    }
+  }
 
   /// Writes the hold durably if it has changed. Returns false if there are too many duties.
   public func take(_ duty: DutyDocument) throws -> Bool {

@@ -22,6 +22,8 @@ final class JournalDriver: @unchecked Sendable {
   /// Since when a group certificate has been in no write.
   private var certificateSince: Instant?
   private var isStopped: Bool = false
+  /// While this is set no write begins. Call `write` after clearing it.
+  var isSuspended: Bool = false
   private(set) var bytes: Int
   /// When the write that is under way began.
   private(set) var writeBegan: Instant?
@@ -53,7 +55,7 @@ final class JournalDriver: @unchecked Sendable {
 
   /// Begins a write if an effect waits for one, or the replica waits for `wanted` records.
   func write(through wanted: UInt64?) {
-    guard !isStopped else { return }
+    guard !isStopped, !isSuspended else { return }
     gate.hurry(through: wanted)
     if gate.isPatient { waitForCompany() }
     if let certificateSince { hurry(at: certificateSince + Self.certificateWait) }

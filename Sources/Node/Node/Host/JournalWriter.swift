@@ -2,6 +2,7 @@
 
 import NIOCore
 import NIOPosix
+import Platform
 import Replica
 import Storage
 import Wire
@@ -11,11 +12,13 @@ public final class JournalWriter: @unchecked Sendable {
   private let journal: Journal
   private let spare: JournalSpare
   private let thread = NIOThreadPool(numberOfThreads: 1)
+  private let task: DiskWaits.Task
   let sizeAtStart: Int
 
   init(_ journal: Journal) {
     self.journal = journal
     spare = JournalSpare(path: journal.path, bytesMax: ReplicaSettings().journalBytesMax)
+    task = DiskWaits.Task("a write of the journal", in: FilePaths.directory(of: journal.path), isJournalWrite: true)
     sizeAtStart = journal.size
     thread.start()
   }
@@ -23,15 +26,19 @@ public final class JournalWriter: @unchecked Sendable {
   /// The bytes of the journal once `write` is durable.
   func perform(_ write: JournalWrite, on loop: any EventLoop) -> EventLoopFuture<Int> {
     thread.runIfActive(eventLoop: loop) { [self] in
-      let records = write.records.map(\.wireBytes)
-      if let replacement = write.replacement {
-        try spare.replace { try journal.rewrite(keeping: replacement.map(\.wireBytes) + records, in: $0) }
-      } else {
-        for record in records { journal.append(record) }
-        try journal.sync()
-      }
+      try DiskWatch.during(task) { try makeDurable(write) }
       spare.noteJournal(bytes: journal.size)
       return journal.size
+    }
+  }
+
+  private func makeDurable(_ write: JournalWrite) throws {
+    let records = write.records.map(\.wireBytes)
+    if let replacement = write.replacement {
+      try spare.replace { try journal.rewrite(keeping: replacement.map(\.wireBytes) + records, in: $0) }
+    } else {
+      for record in records { journal.append(record) }
+      try journal.sync()
     }
   }
 

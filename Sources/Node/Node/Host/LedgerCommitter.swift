@@ -88,8 +88,9 @@ final class LedgerCommitter: @unchecked Sendable {
     let holds: LedgerWriter.Holds? = last.map {
       states.holds(last: $0, kept: ledger.policy.blocks, ageStart: ledger.ageStart)
     }
+    let task = DiskWaits.Task("a commit of the ledger", in: states.ledger)
     thread.runIfActive(eventLoop: loop) {
-      try ledger.commit(commit, holds: holds ?? LedgerWriter.Holds())
+      try DiskWatch.during(task) { try ledger.commit(commit, holds: holds ?? LedgerWriter.Holds()) }
     }.whenComplete { [self] result in
       metrics.commit.recordNanoseconds(Clock.monotonic - began.removeFirst())
       metrics.committedBlocks.increment(by: count)

@@ -17,7 +17,8 @@ final class Meanwhile<Value: Sendable>: Sendable {
 
   /// Waits for it, once. Nobody else holds it afterwards, so a large value is not copied when it changes.
   func take() throws(StoreError) -> Value {
-    isMade.wait()
+    // A thread that never woke would seem to `DiskWatch` to wait for the disk.
+    while isMade.wait(timeout: .now() + .seconds(1)) == .timedOut {}
     let result = made.withLock { made in
       defer { made = nil }
       return made

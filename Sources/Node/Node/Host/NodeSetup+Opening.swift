@@ -53,8 +53,10 @@ extension NodeSetup {
     let workers = NIOThreadPool(numberOfThreads: 2)
     let writer = NIOThreadPool(numberOfThreads: 1)
     let probeWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
+    let secretsWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
+    let pools: [NIOThreadPool] = [workers, writer, probeWriter, secretsWriter]
     let journal = JournalWriter(opened.journal)
-    for pool in [workers, writer, probeWriter] { pool.start() }
+    for pool in pools { pool.start() }
     let states = StateKeeper(
       ledger: ledger, store: opened.store, mapSizeMax: Int(configuration.ledger.mapSize), loop: group.next(), log: log)
     let head = opened.recovery.head?.proposal.header.height
@@ -65,13 +67,13 @@ extension NodeSetup {
     let host = ReplicaHost(
       replica: makeReplica(opened, identity: identity, life: life, kept: kept, judge: judge.judge, log),
       store: opened.store,
-      journal: journal, loop: group.next(), workers: workers, writer: writer, secrets: secrets, states: states,
-      metrics: metrics,
+      journal: journal, loop: group.next(), workers: workers, writer: writer,
+      secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
       retention: RetentionPolicy(configuration.ledger),
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
     return Works(
-      host: host, states: states, journal: journal, group: group, pools: [workers, writer, probeWriter],
+      host: host, states: states, journal: journal, group: group, pools: pools,
       known: KnownValidators(opened.state, genesis), height: head ?? 0)
   }
 

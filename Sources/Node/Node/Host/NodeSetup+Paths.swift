@@ -30,7 +30,9 @@ extension NodeSetup {
   func checkHomeIsOwn(identity: PublicKey) throws(StoreError) {
     let ledger: String = configuration.node.home + "/ledger"
     do throws(StoreError) {
-      try NodeHome.openLedger(ledger, chain: genesis.chain).store.close()
+      try DiskWatch.during(.init("the opening of the ledger", in: ledger)) { () throws(StoreError) in
+        try NodeHome.openLedger(ledger, chain: genesis.chain).store.close()
+      }
     } catch {
       if error.kind == .otherChain { throw namingGenesis(in: error) }
     }
@@ -52,6 +54,8 @@ extension NodeSetup {
 
   /// Root looks at a unit's files as the unit's user does.
   private func asNodeUser(_ body: () -> PathProblem?) -> PathProblem? {
-    isCheckedForService ? FileAccess.asOwner(of: configuration.node.home, body) : body()
+    DiskWatch.during(.init("the check of the paths", in: configuration.node.home)) {
+      isCheckedForService ? FileAccess.asOwner(of: configuration.node.home, body) : body()
+    }
   }
 }

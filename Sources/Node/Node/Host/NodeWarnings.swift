@@ -10,10 +10,12 @@ public import Replica
 import StateSync
 
 public enum NodeWarnings {
+  /// On the host's loop, so it does not touch the disk.
   public static func all(_ replica: Replica, _ host: ReplicaHost, _ info: NodeInfo) -> [String] {
-    let home = info.configuration.node.home
     let judgesClock = !replica.isBehind && chainAhead(replica, host) == nil
     var warnings = [
+      // First, because it causes several of the others.
+      DiskWatch.stall?.warning,
       ignoredJump(host.clock.now.ignoredJump),
       connections(
         connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
@@ -27,7 +29,7 @@ public enum NodeWarnings {
         ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
       judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
-      disk(free: DiskSpace.left(home: home)), info.tuning.warning,
+      info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
       replica.clearing.holdsPayouts
         ? "trades, transfers and payouts wait until the custodian has reconciled the resumed chain: see `novation reconcile --help`"
@@ -43,10 +45,15 @@ public enum NodeWarnings {
     warnings += replica.clearing.unsafeValues.map {
       "unsafe parameter: \($0); see `novation validator propose parameter`"
     }
-    for name in Quarantine.contents(of: home + "/ledger") {
-      warnings.append("\(home)/ledger/\(name) is a quarantined damaged ledger: run `novation doctor`")
-    }
     return warnings.compactMap { $0 }
+  }
+
+  /// The warnings that take calls to the file system.
+  public static func ofFiles(home: String) -> [String] {
+    let quarantined: [String] = Quarantine.contents(of: home + "/ledger").map {
+      "\(home)/ledger/\($0) is a quarantined damaged ledger: run `novation doctor`"
+    }
+    return [disk(free: DiskSpace.left(home: home))].compactMap { $0 } + quarantined
   }
 
   /// RESUME-7

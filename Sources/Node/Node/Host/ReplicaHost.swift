@@ -52,7 +52,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var privateBatches: BatchAgenda = BatchAgenda()
   private let workers: NIOThreadPool
   private let log: Logger
-  private let secrets: SecretsFile
+  private let secrets: SecretsWriter
   private let states: StateKeeper
   public var duties: DutyBoard { states.duties }
   public var scrubber: Scrubber { states.scrubber }
@@ -123,7 +123,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
-    writer: NIOThreadPool, secrets: SecretsFile, states: StateKeeper, metrics: NodeMetrics, retention: RetentionPolicy,
+    writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
+    retention: RetentionPolicy,
     probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
@@ -162,6 +163,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     journal.onFailure = { [weak self] in self?.halt("\($0)") }
     committer.onCommitted = { [weak self] in self?.feed(.committed($0)) }
     committer.onFailure = { [weak self] in self?.halt("\($0)") }
+    secrets.onDurable = { [weak self] in self?.secretsKept(releasing: $0) }
+    secrets.onFailure = { [weak self] in self?.halt("\($0)") }
     checker.onVerified = { [weak self] in self?.feed($0) }
     journal.onTimed = { [weak self] in self?.replica.noteSync(took: $0) }
     checker.onTimed = { [weak self] in self?.replica.noteVerification(of: $0, took: $1) }
@@ -205,9 +208,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var streams: Int { hub.count }
   /// Highest height with a certificate.
   public var provenHeight: Height { certificates.height }
-  /// SCRUB-5, on the loop: a warning for each stuck hold on pruning.
-  public var stuckHolds: [String] {
-    committer.pruning.warnings(first: (try? store.firstHeight()) ?? 0, at: Clock.monotonic) + duties.warnings
+  /// SCRUB-5, on the loop: a warning for each stuck hold on pruning, in a ledger that begins at `first`.
+  public func stuckHolds(first: Height) -> [String] {
+    committer.pruning.warnings(first: first, at: Clock.monotonic) + duties.warnings
   }
   /// Nanoseconds since a newer certificate came, or since the start.
   var sinceLastCertificate: Int64 { Clock.monotonic - certificates.grewAt }
@@ -255,7 +258,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   /// Queues an input for the next turn; on the loop.
   func feed(_ input: Input) {
-    guard isStarted else { return }
+    guard isStarted, secrets.admits(input) else { return }
     inbox.append(input)
     scheduleTurn()
   }
@@ -284,7 +287,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
     isTurnScheduled = false
     if isHalted { inbox.removeAll() }
-    guard !isHalted, isSettleDue || !inbox.isEmpty || checker.hasQueued else { return transmit() }
+    guard !isHalted, !secrets.isOverdue else { return transmit() }
+    guard isSettleDue || !inbox.isEmpty || checker.hasQueued else { return transmit() }
     isSettleDue = false
     acceptInputs(at: clock.now)
     performEffects()
@@ -391,6 +395,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   private func perform(_ effect: Effect, at now: Instant) {
+    guard !secrets.postpones(effect) else { return }
     switch effect {
     case .persist, .rewriteJournal: break
     case .send(let peer, let message):
@@ -604,9 +609,20 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }
   }
 
-  /// On the loop, so that nothing that follows from a secret leaves before it is durable; a few times an epoch.
+  /// Nothing that follows from a secret leaves or is stored before the secret is durable.
   private func keep(_ contents: SecretBytes) {
-    do { try secrets.save(contents) } catch { halt("\(error)") }
+    secrets.save(contents)
+    journal.isSuspended = secrets.isOverdue
+  }
+
+  private func secretsKept(releasing released: [Effect]) {
+    journal.isSuspended = false
+    let now: Instant = Clock.monotonic
+    for effect in released where !isHalted { perform(effect, at: now) }
+    checkForwarded()
+    settleSoon()
+    // A tick may have been dropped, and only a tick sets the timer again.
+    feed(.tick)
   }
 
   private func certified(_ certificate: GroupCertificate) {
@@ -744,7 +760,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
         others: replica.committee.n - (replica.index == nil ? 0 : 1),
         isBehind: replica.isBehind, isAmnesiac: replica.consensus.isAmnesiac,
         isInFallback: replica.fallback.active, isWaiting: !isStarted, isHalted: isHalted,
-        oldestWrite: oldest.map { Clock.monotonic - $0 } ?? 0)
+        stall: DiskWatch.stall, oldestWrite: oldest.map { Clock.monotonic - $0 } ?? 0)
     }.get()
   }
 

@@ -55,10 +55,13 @@ public struct SecretsFile {
     return keeper
   }
 
-  /// Durable when this returns.
-  func save(_ contents: SecretBytes) throws {
+  /// The bytes of the file.
+  func seal(_ contents: SecretBytes) -> [UInt8] {
     let nonce = SecureRandom.bytes(AEAD.extendedNonceBytes)
     let sealed = contents.withBytes { AEAD.sealExtended($0, key: key, nonce: nonce, authenticating: context) }
-    try FileAccess.write(Self.magic + nonce + sealed, to: path, mode: 0o600)
+    return Self.magic + nonce + sealed
   }
+
+  /// Durable when this returns.
+  static func write(_ sealed: [UInt8], to path: String) throws { try FileAccess.write(sealed, to: path, mode: 0o600) }
 }

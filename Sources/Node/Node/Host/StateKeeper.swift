@@ -26,7 +26,7 @@ public final class StateKeeper: @unchecked Sendable {
 
   let duties: DutyBoard
   let scrubber: Scrubber
-  private let ledger: String
+  let ledger: String
   private let store: LMDBStore
   private let loop: any EventLoop
   private let log: Logger
@@ -134,7 +134,7 @@ public final class StateKeeper: @unchecked Sendable {
   private func checkLease() {
     leaseCheck?.cancel()
     let left: Instant = lease.expiry - Clock.monotonic
-    guard left <= 0, cutting == nil else {
+    guard left <= 0, cutting == nil, !DiskWatch.isBackedUp else {
       leaseCheck = loop.scheduleTask(in: .nanoseconds(max(left, Duration64.second))) { [self] in checkLease() }
       return
     }
@@ -149,6 +149,8 @@ public final class StateKeeper: @unchecked Sendable {
   /// after the other; the next one waits until this has its view of the ledger.
   func cut(_ manifest: StateManifest?, at height: Height, before writer: NIOThreadPool) {
     let path = ledger + "/checkpoint.new"
+    // The loop, which makes the file, would wait for the disk. The peer asks again.
+    guard !DiskWatch.isBackedUp else { return }
     // The writer would wait for the slow thread.
     guard cutting == nil, !isAdopting, let state = try? store.footprint().state else { return }
     // A checkpoint holds the state alone, however long the history is.
@@ -158,9 +160,12 @@ public final class StateKeeper: @unchecked Sendable {
     shelf.begin(height)
     let (store, began, view) = (store, Clock.monotonic, DispatchSemaphore(value: 0))
     writer.submit { _ in view.wait() }
+    let task = DiskWaits.Task("a write of a checkpoint", in: ledger)
     slow.runIfActive(eventLoop: loop) {
       try store.reserve(Self.growth)
-      return try Checkpoint(of: store, manifest: manifest, into: archive) { view.signal() }
+      return try DiskWatch.during(task) {
+        try Checkpoint(of: store, manifest: manifest, into: archive) { view.signal() }
+      }
     }.whenComplete { [self] result in
       cutting = nil
       switch result {
@@ -213,15 +218,21 @@ public final class StateKeeper: @unchecked Sendable {
   func keep(_ part: StateQuery, _ bytes: [UInt8]) -> EventLoopFuture<Void> {
     do {
       if part.chunk == Checkpoint.place {
-        Self.remove(directory: ledger + "/arriving")
-        fetched = try ArchiveFile.create(ledger + "/fetched")
+        fetched = try DiskWatch.during(stateSync) {
+          Self.remove(directory: ledger + "/arriving")
+          return try ArchiveFile.create(ledger + "/fetched")
+        }
       }
     } catch {
       return loop.makeFailedFuture(error)
     }
     guard let archive = fetched else { return loop.makeSucceededVoidFuture() }
-    return quick.runIfActive(eventLoop: loop) { try archive.append(bytes, to: part.chunk) }
+    return quick.runIfActive(eventLoop: loop) { [stateSync] in
+      try DiskWatch.during(stateSync) { try archive.append(bytes, to: part.chunk) }
+    }
   }
+
+  private var stateSync: DiskWaits.Task { DiskWaits.Task("a write of the state sync", in: ledger) }
 
   var hasFetched: Bool { fetched != nil }
 
@@ -237,7 +248,7 @@ public final class StateKeeper: @unchecked Sendable {
   func adopt(_ checkpoint: Checkpoint) -> EventLoopFuture<Void> {
     let (ledger, chain, archive, mapSizeMax) = (ledger, store.chain, fetched, mapSizeMax)
     isAdopting = true
-    let adopted = slow.runIfActive(eventLoop: loop) {
+    let adopt: @Sendable () throws -> Void = {
       guard let archive else { throw StoreError(.damaged, "The state downloaded by state sync is missing.") }
       let path = ledger + "/arriving"
       do {
@@ -254,6 +265,7 @@ public final class StateKeeper: @unchecked Sendable {
       try FileAccess.move(path, to: ledger + "/arrived")
       unlink(ledger + "/fetched")
     }
+    let adopted = slow.runIfActive(eventLoop: loop) { [stateSync] in try DiskWatch.during(stateSync, adopt) }
     adopted.whenComplete { [self] _ in isAdopting = false }
     return adopted
   }

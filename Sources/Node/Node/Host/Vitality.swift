@@ -1,11 +1,13 @@
 // A snapshot of the node's health for the service manager's status line and watchdog.
 
+import Platform
 import Primitives
 
 /// Where a node stands, in numbers that cost nothing to read.
 public struct Vitality: Sendable {
-  /// A write that takes longer than this, in nanoseconds, is stuck.
-  static let longestWrite = 10 * Duration64.second
+  /// A write that is still at work after this many nanoseconds, on a disk that answers, will never end. The longest honest one
+  /// is the first prune of a large ledger, which checks every page.
+  static let longestWrite: Int64 = Duration64.hour
 
   var height: Height
   var view: View
@@ -17,17 +19,19 @@ public struct Vitality: Sendable {
   /// It has not been given the place of its key yet (DUP-3).
   var isWaiting: Bool
   var isHalted: Bool
+  var stall: DiskStall?
   /// How long the oldest unfinished write has taken.
   var oldestWrite: Int64
 
-  /// Whether the watchdog is fed. A node without a quorum in reach makes sense: starting it again would not help.
-  public var makesSense: Bool { !isHalted && oldestWrite < Self.longestWrite }
+  /// Whether the watchdog is fed. A node without a quorum in reach, or whose disk does not answer, makes sense: starting it
+  /// again would not help.
+  public var makesSense: Bool { !isHalted && (stall != nil || oldestWrite < Self.longestWrite) }
 
   /// The line that `systemctl status` shows.
   public var line: String {
     var line = "height \(height), view \(view), \(peers) of \(others) peers"
-    if oldestWrite >= Self.longestWrite {
-      line += ", waiting for the disk for \(oldestWrite / Duration64.second) s"
+    if let stall {
+      line += ", \(stall.text)"
     } else if isWaiting {
       line += ", waiting for the duplicate-instance check"
     } else if isBehind {

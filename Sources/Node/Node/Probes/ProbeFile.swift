@@ -57,8 +57,10 @@ final class ProbeFile: @unchecked Sendable {
   /// Completes after this write and all earlier ones.
   @discardableResult func save(_ change: ProbeRecorder.Change, of results: ProbeLog) -> EventLoopFuture<Void> {
     writesUnderWay += 1
-    return thread.runIfActive(eventLoop: loop) { [self] in try write(change, of: results) }
-      .always { [self] in finished($0) }
+    let task = DiskWaits.Task("a write of the probe results", in: FilePaths.directory(of: path))
+    return thread.runIfActive(eventLoop: loop) { [self] in try DiskWatch.during(task) { try write(change, of: results) }
+    }
+    .always { [self] in finished($0) }
   }
 
   private func write(_ change: ProbeRecorder.Change, of results: ProbeLog) throws {

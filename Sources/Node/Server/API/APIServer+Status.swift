@@ -28,9 +28,7 @@ extension APIServer {
   }
 
   private func operatorStatus() async throws -> StatusDocument {
-    let outlook: LedgerOutlook? =
-      isPublic ? nil : try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
-    let damage = isPublic ? [] : host.scrubber.warnings
+    let files: DiskFigures = isPublic ? disk.latest : await disk.current()
     return try await host.readSpeculative { [host, info, publisher, isPublic] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
@@ -47,7 +45,7 @@ extension APIServer {
         behind ? [] : replica.clearing.gapExposures(), underlyings: replica.clearing.terms.underlyings)
       let warnings: [String] = [
         NodeWarnings.all(replica, host, info), fallback.warnings, shares.warnings, sealing.warnings,
-        outlook?.warnings ?? [], damage, host.stuckHolds, behind ? [] : interchain.warnings,
+        files.warnings, host.stuckHolds(first: files.firstHeight), behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
         behind ? [] : SeatReport(of: replica.clearing).warnings(in: replica.clearing),
         host.changeLog.warnings(at: host.clock.wall),
@@ -82,7 +80,7 @@ extension APIServer {
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
         marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) }, notices: Self.notices(replica),
-        shares: shares.document, safeToStop: shares.safeToStop, ledger: outlook?.forecast, sealing: sealing.document,
+        shares: shares.document, safeToStop: shares.safeToStop, ledger: files.forecast, sealing: sealing.document,
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
         underlyings: prices.underlyings, marketWarnings: market.warnings,
         allowanceWarnings: allowances.isEmpty ? nil : allowances,

@@ -25,6 +25,7 @@ struct APIServer: Sendable {
   let metrics: NodeMetrics
   let past: PastTrades
   let history: HistoryService
+  let disk: DiskSurvey
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
   let catalog: InstrumentCatalog
@@ -127,7 +128,14 @@ struct APIServer: Sendable {
   func isInQuorum() async throws -> Bool { try await host.readSpeculative { [host] in host.isInQuorum($0) } }
 
   func ready() async throws -> Response {
-    let obstacle: String? = try await host.readSpeculative { [host] replica in
+    guard let obstacle = try await obstacleToReadiness() else { return APIResponse.text("{\"ready\":true}\n") }
+    throw APIError(
+      .serviceUnavailable, "notReady", isPublic ? "this node is not ready" : obstacle, hint: "See /v1/status.")
+  }
+
+  private func obstacleToReadiness() async throws -> String? {
+    if let stall = DiskWatch.stall { return stall.warning }
+    return try await host.readSpeculative { [host] replica in
       if replica.isBehind { return "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }
       let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)
@@ -136,11 +144,6 @@ struct APIServer: Sendable {
       if readiness.ownShare == .missing { return ShareReport.missingShare }
       return NodeWarnings.stall(replica, host)
     }
-    if let obstacle {
-      throw APIError(
-        .serviceUnavailable, "notReady", isPublic ? "this node is not ready" : obstacle, hint: "See /v1/status.")
-    }
-    return APIResponse.text("{\"ready\":true}\n")
   }
 }
 

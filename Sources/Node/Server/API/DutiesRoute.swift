@@ -28,7 +28,11 @@ struct DutiesRoute: Sendable {
     }
     let board = api.host.duties
     try await api.host.readSpeculative { board.observe($0.readiness(at: Clock.monotonic), height: $0.finalHeight) }
-    guard try await offLoop({ try board.take(duty) }) else {
+    // Reports come every second, and would fill the places for requests that `status` needs too.
+    if let stall = DiskWatch.stall {
+      throw APIError(.serviceUnavailable, "notReady", stall.text, hint: "See /v1/status.")
+    }
+    guard try await board.takeOnQueue(duty) else {
       throw APIError(
         .conflict, "tooManyDuties", "this node already has \(DutyBoard.dutiesMax) duties", hint: "Use another node.")
     }

@@ -10,7 +10,6 @@ import Platform
 import Primitives
 import Replica
 import ServiceKit
-import Storage
 import Transport
 
 struct NodeFigures: Sendable {
@@ -54,7 +53,7 @@ struct NodeFigures: Sendable {
   private let now: Timestamp
 
   /// On the host's loop.
-  init(_ host: ReplicaHost, _ replica: inout Replica, publisher: PricePublisher) {
+  init(_ host: ReplicaHost, _ replica: inout Replica, publisher: PricePublisher, firstHeight: Height) {
     now = host.clock.wall
     consensus = replica.consensus.statistics
     lanes = replica.lanes.statistics
@@ -86,7 +85,7 @@ struct NodeFigures: Sendable {
     gatewayAllowance = replica.gatewayAllowance
     streams = host.streams
     journalBytes = host.journalBytes
-    stuckHolds = host.stuckHolds.count
+    stuckHolds = host.stuckHolds(first: firstHeight).count
     shares = ShareReport(replica, host)
     seats = SeatReport(of: replica.clearing)
     sealing = SealingReport(replica, host)
@@ -289,28 +288,21 @@ struct NodeFigures: Sendable {
 
 extension APIServer {
   func metrics() async throws -> Response {
+    let files: DiskFigures = await disk.current()
     let (figures, interchain): (NodeFigures, InterchainStatus) = try await host.readSpeculative {
       [host, info, publisher] replica in
-      (NodeFigures(host, &replica, publisher: publisher), InterchainStatus(replica, genesis: info.genesis))
+      (
+        NodeFigures(host, &replica, publisher: publisher, firstHeight: files.firstHeight),
+        InterchainStatus(replica, genesis: info.genesis)
+      )
     }
     var text = PrometheusText()
     figures.render(into: &text)
     interchain.render(into: &text)
     try await reliabilityMetrics().render(into: &text)
-    let settings: NodeConfiguration.Ledger = info.configuration.ledger
-    let outlook: LedgerOutlook? = try? LedgerOutlook(of: host.store, settings: settings)
-    outlook?.render(into: &text)
-    host.scrubber.render(into: &text)
-    if var usage = try? host.store.usage() {
-      if settings.mapSize == NodeConfiguration.Ledger.mapSizeMax, let outlook {
-        usage.maximum = Int(outlook.forecast.limitBytes)
-        usage.map = min(usage.map, usage.maximum)
-      }
-      text.add(.gauge("novation_ledger_bytes", "Bytes used in the ledger's file."), Double(usage.used))
-      text.add(.gauge("novation_ledger_map_bytes", "Current size of the ledger's memory map."), Double(usage.map))
-      text.add(
-        .gauge("novation_ledger_map_max_bytes", "Maximum size of the ledger's memory map."), Double(usage.maximum))
-    }
+    text.add(
+      .gauge("novation_disk_stuck", "1 while the disk does not answer. `status` and the log name the directory."),
+      DiskWatch.stall == nil ? 0 : 1)
     text.add(
       .counter("novation_log_lines_dropped_total", "Log lines that standard error did not accept, since start."),
       Double(ProcessLog.droppedLines))
@@ -320,6 +312,6 @@ extension APIServer {
     ProcessMetrics().render(uptimeSeconds: uptime, into: &text)
     text.add(
       .gauge("novation_build_info", "Always 1, by `version`."), [([("version", NodeProcess.version)], 1)])
-    return APIResponse.text(text.text, .ok, type: "text/plain; version=0.0.4; charset=utf-8")
+    return APIResponse.text(text.text + files.metrics, .ok, type: "text/plain; version=0.0.4; charset=utf-8")
   }
 }

@@ -54,6 +54,7 @@ final class HistoryService: @unchecked Sendable {
   private let source: HistorySource
   private let configuration: NodeConfiguration
   private let file: AccountHistoryFile
+  private let diskTask: DiskWaits.Task
   private let log: Logger
   private let queue: DispatchQueue = DispatchQueue(label: "history")
   private let inbox: Mutex<Inbox> = Mutex(Inbox())
@@ -68,6 +69,7 @@ final class HistoryService: @unchecked Sendable {
     (self.host, self.configuration, self.log) = (host, configuration, log)
     source = HistorySource(store: host.store, genesis: genesis, scrubber: host.scrubber)
     file = AccountHistoryFile(ledger: configuration.node.home + "/ledger")
+    diskTask = DiskWaits.Task("an update of the account history", in: configuration.node.home + "/ledger")
     let mode: NodeConfiguration.AccountHistory = configuration.api.accountHistory
     guard mode != .off else {
       host.duties.holdForAccountHistory(from: nil)
@@ -81,7 +83,7 @@ final class HistoryService: @unchecked Sendable {
 
   func stop() async {
     await onQueue { [self] in
-      try? index?.save()
+      DiskWatch.during(diskTask) { try? index?.save() }
       index.take()?.close()
       isStopped = true
       refuseReads(.stopping)
@@ -227,7 +229,7 @@ final class HistoryService: @unchecked Sendable {
     do {
       let began: Instant = Clock.monotonic
       repeat {
-        guard try applyNext(readingLedger: readingLedger) else { return false }
+        guard try DiskWatch.during(diskTask, { try applyNext(readingLedger: readingLedger) }) else { return false }
       } while Clock.monotonic - began < Self.step
       return true
     } catch {

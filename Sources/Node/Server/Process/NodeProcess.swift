@@ -62,6 +62,8 @@ public struct NodeProcess: Sendable {
     let level = LogLevelSetting(configuration.log.level)
     let log = Logger(label: "novation") { _ in LineLogHandler(format: format, level: level) }
     let notifier = SystemdNotifier()
+    let diskAlarm: DiskWatch.Observation = DiskAlarm.start(log: log, notifier: notifier)
+    defer { diskAlarm.end() }
     let metrics = NodeMetrics()
     // Only the unit starts a node that it hands the key to: else its files would belong to somebody else.
     _ = try SecretSource(configuration.identity.key)?.resolved()
@@ -76,15 +78,17 @@ public struct NodeProcess: Sendable {
     try setup.checkMapSize(ledger: ledger)
     try await waitForRoom(notifier, log)
     notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
-    let former = try StateKeeper.install(
-      ledger: ledger, genesis: genesis, keepsFormer: configuration.ledger.history == .full)
+    let opening = DiskWaits.Task("the opening of the ledger", in: ledger)
+    let former = try DiskWatch.during(opening) {
+      try StateKeeper.install(ledger: ledger, genesis: genesis, keepsFormer: configuration.ledger.history == .full)
+    }
     if let former {
       log.notice(
         "the ledger now starts from the synced state; earlier blocks were moved aside", metadata: ["aside": "\(former)"]
       )
     }
     let life = Life(began: Clock.wall, bootId: SecureRandom.uint64() >> 2)
-    let works = try setup.open(ledger, identity: identity, life: life, metrics, log)
+    let works = try DiskWatch.during(opening) { try setup.open(ledger, identity: identity, life: life, metrics, log) }
     let (host, loop) = (works.host, works.host.loop)
     let apiGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let streamGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -124,7 +128,8 @@ public struct NodeProcess: Sendable {
       let api = APIServer(
         host: host, info: info, publisher: publisher, metrics: metrics,
         past: PastTrades(host.store, through: works.height),
-        history: history, log: log, catalog: catalog, encoder: encoder, broadcaster: broadcaster,
+        history: history, disk: DiskSurvey(host, configuration), log: log, catalog: catalog, encoder: encoder,
+        broadcaster: broadcaster,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
         })

@@ -133,6 +133,11 @@ public enum FileAccess {
   public static func write(
     _ bytes: [UInt8], to path: String, mode: UInt32, isNew: Bool = false
   ) throws(FileError) {
+    let task = DiskWaits.Task("a write of the file \(FilePaths.name(of: path))", in: FilePaths.directory(of: path))
+    try DiskWatch.during(task) { () throws(FileError) in try replace(path, with: bytes, mode: mode, isNew: isNew) }
+  }
+
+  private static func replace(_ path: String, with bytes: [UInt8], mode: UInt32, isNew: Bool) throws(FileError) {
     let temporary = "\(path).\(getpid()).tmp"
     unlink(temporary)
     let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)

@@ -11,6 +11,13 @@ public enum Clock {
   public static var sinceBoot: Instant { read(CLOCK_BOOTTIME) }
   /// Nanoseconds of processor time that the calling thread has used.
   public static var threadTime: Int64 { read(CLOCK_THREAD_CPUTIME_ID) }
+  /// The clock of `threadTime`, by which another thread can read it while this one lives.
+  static var threadClock: Int32 {
+    var clock: clockid_t = 0
+    pthread_getcpuclockid(pthread_self(), &clock)
+    return clock
+  }
+  static func threadTime(on clock: Int32) -> Int64 { read(clock) }
   /// Nanoseconds of processor time that a process has used; 0 if it is not there.
   public static func processTime(of pid: Int32) -> Int64 {
     var clock: clockid_t = 0

@@ -8,7 +8,7 @@ import Testing
 
 /// Mount it while no process has files open in the directory, and unmount it before the directory is removed.
 final class FaultyDisk {
-  enum Call: String { case sync, write }
+  enum Call: String { case sync, write, read }
 
   /// Only Debian's own interpreter sees Debian's Python packages.
   private static let python: String = "/usr/bin/python3"
@@ -51,6 +51,12 @@ final class FaultyDisk {
   func hold(_ calls: Call..., inPathsWith text: String = "") throws {
     for call in calls { try send("hold \(call.rawValue) \(text)") }
   }
+
+  /// Each sync takes so long until `release`, and counts as a held call.
+  func delaySyncs(seconds: Int) throws { try send("delay \(seconds)") }
+
+  /// Writes fail with this error number until `release`.
+  func refuseWrites(with error: Int32) throws { try send("refuse \(error)") }
 
   func release() throws { try send("release") }
 

@@ -89,7 +89,10 @@ public final class ShardArchive: Sendable {
 
   private func read(_ item: ArchiveItem) throws -> ArchiveFile {
     do {
-      let file: ArchiveFile = try ArchiveFile(bytes: try FileAccess.read(path(item), limit: item.bytesMax))
+      let bytes: [UInt8] = try DiskWatch.during(.init("a read of the archive", in: directory)) {
+        try FileAccess.read(path(item), limit: item.bytesMax)
+      }
+      let file: ArchiveFile = try ArchiveFile(bytes: bytes)
       guard file.header.item == item else { throw ArchiveFault("it is \(file.header.item)") }
       return file
     } catch let fault as ArchiveFault {
@@ -140,7 +143,9 @@ public final class ShardArchive: Sendable {
 
   package func store(_ file: ArchiveFile) throws {
     try writing.withLock { _ in try FileAccess.write(file.bytes, to: path(file.header.item), mode: 0o600) }
-    guard fsync(lock) == 0 else { throw Self.failure("sync", directory) }
+    try DiskWatch.during(.init("a sync of the archive", in: directory)) {
+      guard fsync(lock) == 0 else { throw Self.failure("sync", directory) }
+    }
     entries.withLock { $0[file.header.item] = Entry(file.header.checkpoint, size: file.bytes.count) }
   }
 
