@@ -20,6 +20,7 @@ enum Program {
   /// commands.
   static func main() {
     Hardening.apply()
+    ThreadLimits.apply(for: CommandLine.arguments.dropFirst().first)
     Assertions.areEnabled =
       CommandLine.arguments.dropFirst().first == "simulate" || getenv("NOVATION_ASSERTIONS") != nil
     // Before the arguments are parsed: until then a reload would end the process.

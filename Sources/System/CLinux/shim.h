@@ -18,3 +18,18 @@ static inline long linux_close_on_exec(unsigned int first) {
 static inline void linux_trim_heaps(void) {
   malloc_trim(0);
 }
+
+/// The processors that libdispatch counted when the program was loaded. It sizes its pools, and that of Swift's tasks, by
+/// these numbers, and has no setting for them. The symbol is found only where libdispatch is linked statically.
+extern struct {
+  unsigned int logical, physical, active;
+} _dispatch_hw_config __attribute__((weak));
+
+/// Makes libdispatch work as on a machine with at most this many processors. Must come before its first use.
+static inline void linux_limit_dispatch_workers(unsigned int most) {
+  // Another version of the library may keep something else there.
+  if (!&_dispatch_hw_config || _dispatch_hw_config.logical != sysconf(_SC_NPROCESSORS_CONF)) return;
+  if (_dispatch_hw_config.logical > most) _dispatch_hw_config.logical = most;
+  if (_dispatch_hw_config.physical > most) _dispatch_hw_config.physical = most;
+  if (_dispatch_hw_config.active > most) _dispatch_hw_config.active = most;
+}

@@ -4,7 +4,9 @@ import Glibc
 public import ZeroKnowledge
 
 public enum ParallelProver {
-  public static var cores: Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
+  /// Bounds the prover's threads and memory on a large server.
+  public static let coresMax: Int = 32
+  public static var cores: Int { min(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))), coresMax) }
 
   /// The batch's proof. At most `cores` range proofs are under way at a time, which bounds the memory.
   public static func prove(
