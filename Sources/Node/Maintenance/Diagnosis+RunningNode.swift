@@ -1,6 +1,7 @@
 // What `novation doctor` learns from the status of a node that runs.
 
 import Client
+import Networking
 import Node
 import Platform
 
@@ -8,6 +9,7 @@ extension Diagnosis {
   /// The warnings of a status that are findings, by how they begin.
   private static let checksOfWarnings: [(check: String, prefix: String)] = [
     ("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix), ("links", ShareReport.cutLinksPrefix),
+    ("listeners", WaitingListeners.warningPrefix),
   ]
 
   /// Adds what only a running node knows.

@@ -44,6 +44,7 @@ extension PeerNetwork {
       if before == .waiting { return work() }
       if before != lives.own.standing { announce() }
     case .stop(let validators):
+      isDuplicate = true
       delegate?.mustStop(
         "\(validators) of the \(members.count - 1) other validators are connected to another process with this validator's identity key, "
           + "and that process stays active. A key must be used by one process only: find the other instance. To make this one "

@@ -13,7 +13,7 @@ public import Governance
 public import Logging
 public import NIOCore
 import NIOPosix
-import Networking
+public import Networking
 import Platform
 public import Primitives
 public import Sodium
@@ -93,6 +93,7 @@ public final class PeerNetwork: @unchecked Sendable {
   /// answers that may be under way to it.
   static let observerMessageBytesMax = LaneLimits.transactionBytes + 64
   static let observerBacklogBytesMax = 32 << 20
+  private static let listenSetting: String = "network.listen"
   private static let receiveBuffers = AdaptiveRecvByteBufferAllocator(minimum: 4096, initial: 65536, maximum: 1 << 20)
 
   let loop: any EventLoop
@@ -116,7 +117,8 @@ public final class PeerNetwork: @unchecked Sendable {
   var backoffs: [AgreementPublicKey: Backoff] = [:]
   private var listener: (any NIOCore.Channel)?
   private var isListening = false
-  private var bindFailures: LogLimit = LogLimit(interval: Duration64.minute)
+  /// Has this listener while it cannot be bound. The node adds its other listeners.
+  public let waitingListeners: WaitingListeners
   private var overdue: Scheduled<Void>?
   private var isOverdue = false
   /// Whose sessions are on their way.
@@ -144,6 +146,8 @@ public final class PeerNetwork: @unchecked Sendable {
   private var unreached: [AgreementPublicKey: Instant] = [:]
   /// DUP-3, DUP-4.
   var lives: LifeGuard
+  /// DUP-4: another process goes on with this node's key.
+  public internal(set) var isDuplicate: Bool = false
   var strangers = LogLimit()
   /// Sessions that were refused and are left open for a moment, so that what they were told arrives.
   var leaving: [AgreementPublicKey: PeerSession] = [:]
@@ -159,6 +163,7 @@ public final class PeerNetwork: @unchecked Sendable {
     self.log = log
     agreementKey = configuration.identity.agreementKey()
     resolver = HostResolver(loop: loop, log: log)
+    waitingListeners = WaitingListeners(log: log)
     jitter = SeededRandom(seed: SecureRandom.uint64())
     lives = LifeGuard(configuration.life ?? Life(began: 0, bootId: 0), at: Clock.monotonic)
     observerKeys = Array(repeating: nil, count: configuration.observersMax)
@@ -210,8 +215,8 @@ public final class PeerNetwork: @unchecked Sendable {
     return EventLoopFuture.whenAllSucceed(times, on: loop)
   }
 
-  /// Binds the listener and dials every validator of a higher index. The future fails if the address cannot be bound.
-  /// If only the lookup of its name fails for now, the node dials its peers and binds later.
+  /// Binds the listener and dials every validator of a higher index. While the address cannot be bound, the node dials
+  /// all its peers and keeps trying. The future fails only for a validator's `ListenFault` that `endsStart`.
   ///
   /// The delegate is given here because it must hear of every session: one that is established before anybody listens
   /// would count as not connected for as long as it lasts.
@@ -226,9 +231,9 @@ public final class PeerNetwork: @unchecked Sendable {
       return loop.makeSucceededVoidFuture()
     }
     return listen().flatMapErrorThrowing { [self] error in
-      guard let lookup = error as? HostLookupError else { throw error }
-      guard lookup.isTemporary else { throw NodeError("network.listen: \(lookup)") }
-      retryListening(after: lookup)
+      let fault = listenFault(error)
+      if fault.endsStart { throw fault }
+      retryListening(after: fault)
     }.map { [self] in
       beginLife()
       dialMissing()
@@ -307,6 +312,7 @@ public final class PeerNetwork: @unchecked Sendable {
       listener?.close(promise: nil)
       listener = nil
       isListening = false
+      waitingListeners.clear(Self.listenSetting)
     }
     for session in open {
       let isSilentStranger: Bool = session.isSilent && !keys.contains(session.remoteKey)
@@ -335,22 +341,18 @@ public final class PeerNetwork: @unchecked Sendable {
   private var mayListen: Bool { index != nil || configuration.observersMax > 0 }
 
   private func listenSoon() {
-    listen().whenFailure { [self] error in retryListening(after: error) }
+    listen().whenFailure { [self] error in retryListening(after: listenFault(error)) }
   }
 
-  private func retryListening(after error: any Error) {
-    guard !isListening, !stopped else { return }
-    if bindFailures.allows(at: Clock.monotonic) {
-      log.log(
-        level: index == nil ? .notice : .error,
-        "cannot bind the listen address; peers cannot connect to this node",
-        metadata: [
-          "listen": "\(configuration.listenHost):\(configuration.listenPort)",
-          "reason": "\(SocketFailure.reason(error))",
-        ])
-    }
-    let isUrgent: Bool = index != nil || (error as? HostLookupError)?.isTemporary == true
-    loop.scheduleTask(in: .seconds(isUrgent ? 1 : 60)) { [self] in
+  private func listenFault(_ error: any Error) -> ListenFault {
+    let address = SocketAddressText(host: configuration.listenHost, port: UInt16(clamping: configuration.listenPort))
+    return ListenFault(error, setting: Self.listenSetting, address: address)
+  }
+
+  private func retryListening(after fault: ListenFault) {
+    guard mayListen, !isListening, !stopped else { return }
+    waitingListeners.note(fault)
+    loop.scheduleTask(in: fault.retryDelay) { [self] in
       if mayListen, !isListening, !stopped { listenSoon() }
     }
   }
@@ -363,6 +365,7 @@ public final class PeerNetwork: @unchecked Sendable {
       // Meanwhile this node may have ceased to be a validator, or have become one again.
       guard isListening, listener == nil, !stopped else { return channel.close(promise: nil) }
       listener = channel
+      waitingListeners.clear(Self.listenSetting)
     }.flatMapErrorThrowing { [self] error in
       isListening = listener != nil
       throw error

@@ -1,6 +1,8 @@
-// `--check`: what a service would find if it started now. It binds, locks and sends nothing, so it can run beside the service.
+// `--check`: what a service would find if it started now. It locks and sends nothing, and takes none of the
+// service's ports, so it can run beside the service.
 
 import Logging
+import Networking
 public import Platform
 import Primitives
 
@@ -8,7 +10,7 @@ public struct ServiceCheck: Sendable {
   /// Long enough to see a few blocks of an idle network.
   private static let probingMax: Instant = 6 * Duration64.second
 
-  public let findings: [ServiceHealth.Finding]
+  public private(set) var findings: [ServiceHealth.Finding]
 
   /// Probes the nodes. If all networks answer, `duties` reports what is special to the service.
   public init(_ pools: [NodePool], duties: (ServiceHealth) async throws -> Void) async {
@@ -35,6 +37,12 @@ public struct ServiceCheck: Sendable {
       health.report("duties", .duty, (error as? CommandFailure)?.message ?? "\(error)", detail: "")
     }
     findings = health.findings
+  }
+
+  /// Adds whether the host has the address that `setting` gives a listener.
+  public mutating func checkListener(_ setting: String, at address: SocketAddressText) async {
+    let fault = await PatientListener(setting: setting, address: address).probe()
+    findings.append(ServiceHealth.Finding(subject: setting, problem: fault.map { (.duty, $0.reason, $0.remedy) }))
   }
 
   public var document: JSONValue {

@@ -13,7 +13,7 @@ public final class ServiceRuntime: Sendable {
     let metrics: SocketAddressText?
     let metricsOption: String
 
-    /// `metricsOption`: where the address came from, for the error if it cannot be bound.
+    /// `metricsOption`: where the address came from, for the log while it cannot be bound.
     public init(
       logFormat: LogFormat = .text, logLevel: LogLevel = .info, metrics: SocketAddressText? = nil,
       metricsOption: String = "--metrics-listen"
@@ -65,17 +65,20 @@ public final class ServiceRuntime: Sendable {
 
   public var log: Logger { health.log }
 
-  /// Runs `work` until it ends or the task is cancelled. It calls `announceStart` once its own listeners are bound.
+  /// Runs `work` until it ends or the task is cancelled. It calls `announceStart` once it has tried its own listeners.
   public func run(_ work: @escaping @Sendable () async throws -> Void) async throws {
     // A log that nobody reads must not hold up a duty.
     ProcessLog.start()
     try await withThrowingTaskGroup(of: Void.self) { group in
       defer { group.cancelAll() }
-      let (bound, signal) = AsyncStream.makeStream(of: Void.self)
+      let (tried, signal) = AsyncStream.makeStream(of: Void.self)
       if let address = settings.metrics {
         let listener = StatusListener(obstacle: { self.obstacle }, metrics: { self.metrics })
         group.addTask {
-          try await listener.run(at: address, option: self.settings.metricsOption) { _ in signal.finish() }
+          try await listener.run(at: address, option: self.settings.metricsOption) { attempt in
+            self.health.note(listener: self.settings.metricsOption, attempt)
+            signal.finish()
+          }
         }
       } else {
         signal.finish()
@@ -83,7 +86,7 @@ public final class ServiceRuntime: Sendable {
       group.addTask { await self.supervise() }
       for pool in pools { group.addTask { await pool.monitor(self.health) } }
       group.addTask {
-        for await _ in bound {}
+        for await _ in tried {}
         if !Task.isCancelled { try await work() }
       }
       try await group.next()

@@ -4,9 +4,8 @@ import HTTPServing
 public import HTTPTypes
 import Hummingbird
 public import HummingbirdCore
-import Logging
 import NIOCore
-import Networking
+package import Networking
 package import Platform
 
 package struct StatusListener: Sendable {
@@ -20,10 +19,10 @@ package struct StatusListener: Sendable {
     (self.obstacle, self.metrics) = (obstacle, metrics)
   }
 
-  /// Runs until the task is cancelled. Throws if the address cannot be bound. `onListening` gets the port.
-  package func run(at address: SocketAddressText, option: String, onListening: @escaping @Sendable (UInt16) -> Void)
-    async throws
-  {
+  /// Runs as `ServiceListener.run` does.
+  package func run(
+    at address: SocketAddressText, option: String, onAttempt: @escaping @Sendable (Result<UInt16, ListenFault>) -> Void
+  ) async throws {
     let router = Router(options: .autoGenerateHeadEndpoints)
     router.get("/metrics") { _, _ in
       Response(
@@ -32,18 +31,8 @@ package struct StatusListener: Sendable {
     }
     router.get("/healthz") { _, _ in Response.line(.ok, "running") }
     router.get("/readyz") { _, _ in obstacle().map { Response.line(.serviceUnavailable, $0) } ?? .line(.ok, "ready") }
-    do {
-      try await Application(
-        router: router, server: .guarded(idleTimeout: .seconds(30), withoutHost: { .withoutHost }),
-        configuration: ApplicationConfiguration(
-          address: .hostname(address.host, port: Int(address.port)), serverName: "novation",
-          availableConnectionsDelegate: MaximumAvailableConnections(Self.connectionsMax)),
-        onServerRunning: { onListening(UInt16(clamping: $0.localAddress?.port ?? 0)) },
-        logger: Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
-      ).run()
-    } catch  where !Task.isCancelled {
-      throw CommandFailure(.failed, "\(option): cannot listen on \(address): \(SocketFailure.reason(error))")
-    }
+    try await ServiceListener(setting: option, address: address, connectionsMax: Self.connectionsMax).run(
+      router, server: .guarded(idleTimeout: .seconds(30), withoutHost: { .withoutHost }), onAttempt: onAttempt)
   }
 }
 

@@ -4,6 +4,7 @@ import FoundationEssentials
 public import FuzzTargets
 import Glibc
 import InterchainServices
+import Networking
 import Platform
 import Primitives
 import ServiceRuntime
@@ -32,9 +33,11 @@ private enum Listeners {
   static let ports: [UInt16] = {
     let address = SocketAddressText(host: "127.0.0.1", port: 0)
     let (status, archive) = (StatusListener(obstacle: { "starting" }, metrics: { "a 1\n" }), sure(archiveServer))
-    let note: @Sendable (UInt16) -> Void = { port in bound.withLock { $0.append(port) } }
-    keepRunning { try await status.run(at: address, option: "status", onListening: note) }
-    keepRunning { try await archive.run(at: address, onListening: note) }
+    let note: @Sendable (Result<UInt16, ListenFault>) -> Void = { attempt in
+      if case .success(let port) = attempt { bound.withLock { $0.append(port) } }
+    }
+    keepRunning { try await status.run(at: address, option: "status", onAttempt: note) }
+    keepRunning { try await archive.run(at: address, onAttempt: note) }
     while bound.withLock({ $0.count }) < 2 { usleep(1_000) }
     return bound.withLock { $0 }
   }()

@@ -25,6 +25,8 @@ package struct ServiceOptions: ParsableArguments {
       "--metrics-listen is \"\(metricsListen)\", but must be an address and a port, such as 127.0.0.1:7482.")
   }
 
+  private var metricsAddress: SocketAddressText? { metricsListen.flatMap { SocketAddressText($0) } }
+
   /// With --check prints the findings, and otherwise serves until SIGTERM or SIGINT.
   package func run(
     json: Bool, check findings: () async -> ServiceCheck,
@@ -32,13 +34,14 @@ package struct ServiceOptions: ParsableArguments {
   ) async throws {
     clock.apply()
     guard !check else {
-      let found = await findings()
+      var found = await findings()
+      if let metricsAddress { await found.checkListener("--metrics-listen", at: metricsAddress) }
       for line in json ? [JSONText.render(found.document)] : found.lines { Terminal.output.line(line) }
       if let failure = found.failure { throw failure }
       return
     }
     let settings = ServiceRuntime.Settings(
-      logFormat: logFormat == .json ? .json : .text, metrics: metricsListen.flatMap { SocketAddressText($0) })
+      logFormat: logFormat == .json ? .json : .text, metrics: metricsAddress)
     _ = try await StopSignals.unlessStopped { try await serve(settings) }
   }
 }

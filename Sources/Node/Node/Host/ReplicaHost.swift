@@ -169,8 +169,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     parked.onDue = { [weak self] in self?.serveParkedByRewinding() ?? 0 }
   }
 
-  /// Starts the network, which starts the replica when this node may speak for its key; on the loop. The future fails if
-  /// the address cannot be bound.
+  /// Starts the network, which starts the replica when this node may speak for its key; on the loop. The future fails as
+  /// that of `PeerNetwork.start` does.
   public func start(network: PeerNetwork) -> EventLoopFuture<Void> {
     self.network = network
     probes.start(on: self)

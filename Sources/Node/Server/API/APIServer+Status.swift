@@ -7,6 +7,7 @@ import Execution
 import Governance
 import Hummingbird
 import NIOCore
+import Networking
 import Node
 import Platform
 import Primitives
@@ -31,6 +32,7 @@ extension APIServer {
     let outlook: LedgerOutlook? =
       isPublic ? nil : try? LedgerOutlook(of: host.store, settings: info.configuration.ledger)
     let damage = isPublic ? [] : host.scrubber.warnings
+    let listeners = isPublic ? [] : waitingListeners.warnings
     return try await host.readSpeculative { [host, info, publisher, isPublic] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
@@ -50,7 +52,7 @@ extension APIServer {
         outlook?.warnings ?? [], damage, host.stuckHolds, behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
         behind ? [] : SeatReport(of: replica.clearing).warnings(in: replica.clearing),
-        host.changeLog.warnings(at: host.clock.wall),
+        host.changeLog.warnings(at: host.clock.wall), listeners,
       ].flatMap { $0 }
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,

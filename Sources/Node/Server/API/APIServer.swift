@@ -12,6 +12,7 @@ import HummingbirdCore
 import Logging
 import NIOCore
 import NIOPosix
+import Networking
 import Node
 import Platform
 import Primitives
@@ -31,6 +32,7 @@ struct APIServer: Sendable {
   let explainer: ReceiptExplainer = ReceiptExplainer()
   let encoder: StreamEncoder
   let broadcaster: StreamBroadcaster
+  let waitingListeners: WaitingListeners
   /// Nil without a trading listener.
   let remoteClients: RemoteClients?
   /// Set in the trading listener's copy, whose responses leave out what concerns only operators.
@@ -89,8 +91,8 @@ struct APIServer: Sendable {
     router: @escaping @Sendable () -> Router<BasicRequestContext>,
     prepare: @escaping @Sendable (any Channel) throws -> Void = { _ in }
   ) -> any Service {
-    ResolvingListener(name: name, setting: setting, address: address, loop: group.next(), serving: serving, log: log) {
-      numericHost, serving in
+    TCPListener(setting: setting, address: address, loop: group.next(), serving: serving, waiting: waitingListeners) {
+      numericHost, bound in
       Application(
         router: router(), server: connectionRules(direct: nil, prepare: prepare),
         configuration: ApplicationConfiguration(
@@ -99,7 +101,7 @@ struct APIServer: Sendable {
         onServerRunning: { [log] channel in
           let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port
           log.info("\(name)", metadata: ["address": "\(SocketAddressText(host: address.host, port: port))"])
-          serving.note()
+          bound()
         },
         eventLoopGroupProvider: .shared(group),
         logger: quiet)

@@ -19,6 +19,16 @@ import Storage
 import Transport
 
 public struct NodeProcess: Sendable {
+  /// The end of a node that must not go on.
+  public struct Halt: Error, CustomStringConvertible {
+    let reason: String
+    /// DUP-4: another process has this validator's key. If this one were restarted again and again, both would vote during
+    /// the next network partition.
+    public let isDuplicate: Bool
+
+    public var description: String { "stopped to protect the ledger: \(reason)" }
+  }
+
   public static let version = "0.5.0"
   /// Time that running requests get to end after SIGTERM.
   private static let longestStop = Duration.seconds(2)
@@ -125,6 +135,7 @@ public struct NodeProcess: Sendable {
         host: host, info: info, publisher: publisher, metrics: metrics,
         past: PastTrades(host.store, through: works.height),
         history: history, log: log, catalog: catalog, encoder: encoder, broadcaster: broadcaster,
+        waitingListeners: network.waitingListeners,
         remoteClients: tradingGroup.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
         })
@@ -139,7 +150,7 @@ public struct NodeProcess: Sendable {
     await history.stop()
     await stop(works, network, [apiGroup, tradingGroup, streamGroup])
     log.info("node stopped")
-    if let reason = halted.reason { throw NodeError("stopped to protect the ledger: \(reason)") }
+    if let reason = halted.reason { throw Halt(reason: reason, isDuplicate: network.isDuplicate) }
     if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
   }
 

@@ -8,6 +8,12 @@ public struct SystemdNotifier: Sendable {
 
   public init() { path = getenv("NOTIFY_SOCKET").map { String(cString: $0) } }
 
+  /// Whether a service manager has started this very process. The commands of a service's script inherit its variables.
+  public var isManaged: Bool {
+    let started = getenv("SYSTEMD_EXEC_PID").map { String(cString: $0) }
+    return path?.isEmpty == false && (started == nil || started == "\(getpid())")
+  }
+
   /// Microseconds between two signs of life that the manager expects; nil without a watchdog.
   public var watchdogMicroseconds: Int64? { getenv("WATCHDOG_USEC").flatMap { Int64(String(cString: $0)) } }
 

@@ -85,6 +85,14 @@ final class IsolatedNetwork {
   /// Runs a command of the executable in the namespaces.
   func run(_ arguments: [String]) throws -> Program.Result { Program.runTool(try entering(arguments)) }
 
+  /// Runs another program in the namespaces.
+  func runTool(_ arguments: [String]) throws -> Program.Result { Program.runTool(try entrance + arguments) }
+
+  /// Starts the executable in the namespaces, and does not wait for it.
+  func launch(_ arguments: [String], isManaged: Bool = false) throws -> LaunchedProcess {
+    try LaunchedProcess(arguments, behind: try entrance, isManaged: isManaged, in: devnet.folder)
+  }
+
   /// Sends SIGTERM and tells whether the node ended in time with exit code 0.
   func stop(_ node: Int) -> Bool {
     guard let process = nodes[node], process.isRunning else { return false }
@@ -107,13 +115,16 @@ final class IsolatedNetwork {
     devnet.tearDown()
   }
 
+  /// The command that runs another in the namespaces.
+  private var entrance: [String] {
+    get throws { ["nsenter", "--target", "\(try #require(nameServer).processIdentifier)", "--net", "--mount"] }
+  }
+
   /// The modules that `.ci/run` unpacks are visible to these commands only.
   private func entering(_ arguments: [String]) throws -> [String] {
     let modules: String = ProcessInfo.processInfo.environment["NOVATION_NSS_MODULES"] ?? Package.path(".build/nss")
-    let holder: pid_t = try #require(nameServer).processIdentifier
     let program: String = URL(fileURLWithPath: try #require(Program.path)).path
-    return ["nsenter", "--target", "\(holder)", "--net", "--mount", "env", "LD_LIBRARY_PATH=\(modules)", program]
-      + arguments
+    return try entrance + ["env", "LD_LIBRARY_PATH=\(modules)", program] + arguments
   }
 
   private func launch(_ command: [String], log: String) throws -> Process {

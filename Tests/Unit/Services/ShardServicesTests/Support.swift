@@ -109,7 +109,9 @@ final class Scratch {
     servers.append(
       Task {
         defer { listening.finish() }
-        try await server.run(at: SocketAddressText(host: "127.0.0.1", port: 0)) { listening.yield($0) }
+        try await server.run(at: SocketAddressText(host: "127.0.0.1", port: 0)) { attempt in
+          if case .success(let port) = attempt { listening.yield(port) }
+        }
       })
     return try #require(await ports.first { _ in true })
   }

@@ -4,10 +4,9 @@ import HTTPServing
 import HTTPTypes
 import Hummingbird
 import HummingbirdCore
-import Logging
 import NIOCore
-import Networking
-public import Platform
+package import Networking
+package import Platform
 import Primitives
 import ServiceRuntime
 import Shards
@@ -16,6 +15,8 @@ import Wire
 public struct ArchiveServer: Sendable {
   /// No answer is longer, so a connection holds little memory and a slow source is noticed early.
   package static let partBytes: Int = 1 << 20
+  /// The option that gives its address.
+  static let setting: String = "--listen"
   private static let connectionsMax: Int = 256
 
   private let archive: ShardArchive
@@ -30,27 +31,16 @@ public struct ArchiveServer: Sendable {
     self.claims = claims
   }
 
-  /// Runs until the task is cancelled. Throws if the address cannot be bound. `onListening` gets the port.
-  public func run(at address: SocketAddressText, onListening: @escaping @Sendable (UInt16) -> Void = { _ in })
-    async throws
-  {
+  /// Runs as `ServiceListener.run` does.
+  package func run(
+    at address: SocketAddressText, onAttempt: @escaping @Sendable (Result<UInt16, ListenFault>) -> Void = { _ in }
+  ) async throws {
     let counts: ConnectionCounts = ConnectionCounts()
     let http = HTTPServerBuilder.guarded(idleTimeout: .seconds(15), withoutHost: { .withoutHost }) { channel, _ in
       counts.admit(channel)
     }
-    do {
-      try await Application(
-        router: router, server: http,
-        configuration: ApplicationConfiguration(
-          address: .hostname(address.host, port: Int(address.port)), serverName: "novation",
-          availableConnectionsDelegate: MaximumAvailableConnections(Self.connectionsMax)),
-        onServerRunning: { onListening(UInt16(clamping: $0.localAddress?.port ?? 0)) },
-        logger: Logger(label: "archive") { _ in SwiftLogNoOpLogHandler() }
-      ).run()
-    } catch  where !Task.isCancelled {
-      throw CommandFailure(
-        .failed, "cannot listen on \(address): \(SocketFailure.reason(error))", hint: "choose another --listen")
-    }
+    try await ServiceListener(setting: Self.setting, address: address, connectionsMax: Self.connectionsMax)
+      .run(router, server: http, onAttempt: onAttempt)
   }
 
   private var router: Router<BasicRequestContext> {

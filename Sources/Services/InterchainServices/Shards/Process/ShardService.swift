@@ -5,11 +5,13 @@ public import Client
 public import Execution
 import Interchain
 import Logging
+import Networking
 public import Platform
 public import Primitives
 import ServiceKit
 public import ServiceRuntime
 import Shards
+import Synchronization
 
 public struct ShardService: Sendable {
   public enum Role: Sendable {
@@ -68,12 +70,8 @@ public struct ShardService: Sendable {
     try await runtime.run {
       try await withThrowingDiscardingTaskGroup { group in
         if let address {
-          group.addTask {
-            try await ArchiveServer(archive, claims: claims).run(at: address) { (port: UInt16) in
-              let bound = SocketAddressText(host: address.host, port: port)
-              runtime.announceStart(fields.merging(["listen": "\(bound)"]) { $1 })
-            }
-          }
+          let server = ArchiveServer(archive, claims: claims)
+          group.addTask { try await serve(server, at: address, announcing: fields, in: runtime) }
         } else {
           runtime.announceStart(fields)
         }
@@ -89,14 +87,30 @@ public struct ShardService: Sendable {
     }
   }
 
+  /// The start is announced after the first attempt to bind, because the other duties need no listener.
+  private func serve(
+    _ server: ArchiveServer, at address: SocketAddressText, announcing fields: Logger.Metadata,
+    in runtime: ServiceRuntime
+  ) async throws {
+    let isAnnounced = Atomic(false)
+    try await server.run(at: address) { attempt in
+      runtime.health.note(listener: ArchiveServer.setting, attempt)
+      guard !isAnnounced.exchange(true, ordering: .relaxed) else { return }
+      let listen = SocketAddressText(host: address.host, port: (try? attempt.get()) ?? address.port)
+      runtime.announceStart(fields.merging(["listen": "\(listen)"]) { $1 })
+    }
+  }
+
   public func check() async -> ServiceCheck {
-    await ServiceCheck(pools) { health in
+    var check = await ServiceCheck(pools) { health in
       let terms = try await admittedTerms()
       try requireOwn(ShardArchive(reading: directory), terms)
       _ = try makeDuty(terms)
       await checkSources(terms, health)
       try await checkKey(try await anchor.reader.view(of: terms.chain), health)
     }
+    if let address { await check.checkListener(ArchiveServer.setting, at: address) }
+    return check
   }
 
   /// A signer that has run before holds its node's blocks even before the anchor answers.
