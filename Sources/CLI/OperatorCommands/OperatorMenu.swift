@@ -5,6 +5,7 @@ package enum OperatorMenu {
   package static let operate: [any ParsableCommand.Type] = [
     InitCommand.self, GenesisCommand.self, StartCommand.self, ValidatorCommand.self, AttestCommand.self,
     InstrumentCommand.self, OracleCommand.self, TuneCommand.self, RiskCommand.self, ReportCommand.self,
+    PauseAfterFailureCommand.self,
   ]
   package static let maintenance: [any ParsableCommand.Type] = [
     DoctorCommand.self, BackupCommand.self, SnapshotCommand.self, RestoreCommand.self, PruneCommand.self,

@@ -126,6 +126,28 @@ until_true 60 restarted c "$before"
 until_true 30 in_sync c
 say "hung with a watchdog of 4 s: killed and in sync again after $(since "$began")"
 
+# MARK: passing faults
+
+unit_d() { inside systemctl show -p "$1" --value novation@d; }
+names_listener() { inside novation status --socket "$(socket d)" | grep -q 'api.listen'; }
+inside cp -p /etc/novation/d.toml /root/d.toml
+inside sed -i '0,/^listen = ""/s//listen = "192.0.2.7:8080"/' /etc/novation/d.toml
+inside systemctl restart novation@d
+until_true 30 in_sync d
+names_listener || refuse "the status does not name the listener that waits for its address"
+nsenter --target "$leader" --net ip address add 192.0.2.7/32 dev lo
+until_true 10 inside curl -fs http://192.0.2.7:8080/healthz
+expect "restarts while an address was late" "$(unit_d NRestarts)" 0
+say "a late address: the node voted meanwhile, and bound it when it came"
+
+has_paused() { inside journalctl -u novation@d --no-pager -q | grep -q 'its next start waits 5 s'; }
+inside sh -c 'echo unreadable >/etc/novation/d.toml'
+if inside systemctl restart novation@d 2>/dev/null; then refuse "a node started with a broken configuration"; fi
+until_true 30 has_paused
+inside cp -p /root/d.toml /etc/novation/d.toml
+until_true 60 in_sync d
+say "a node that failed at every start paused between them, and came back by itself"
+
 # MARK: care
 
 play backup

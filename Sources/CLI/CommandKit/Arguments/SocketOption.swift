@@ -75,7 +75,7 @@ package struct SocketOption: ParsableArguments {
       let roots: TrustRoots = if let file { try TrustRoots(file: file) } else { .system }
       Self.remoteClient.withLock { $0 = HTTPClient(endpoint, trustRoots: roots) }
     } catch {
-      throw ValidationError("\(caFile == nil ? "NOVATION_CA_FILE" : "--ca-file"): \(error).")
+      throw unusablePath("\(caFile == nil ? "NOVATION_CA_FILE" : "--ca-file"): \(error).")
     }
   }
 

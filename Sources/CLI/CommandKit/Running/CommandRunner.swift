@@ -35,11 +35,15 @@ package enum CommandRunner {
   private static func report(_ error: any Error, _ root: any ParsableCommand.Type) -> Int32 {
     if let failure = error as? CommandFailure {
       say(failure.description)
-      return failure.code.rawValue
+      return failure.code.exitStatus
     }
     if let failure = error as? KeyError {
       say(failure.description)
-      return failure.code.rawValue
+      return failure.code.exitStatus
+    }
+    if let incurable = error as? IncurableFailure {
+      say(incurable.failure.description)
+      return incurable.exitStatus
     }
     if let code = error as? ExitCode { return code.rawValue }
     let code = root.exitCode(for: error)
@@ -52,7 +56,7 @@ package enum CommandRunner {
       Terminal.error.line(wrappingUsage(message, for: .error))
       return CommandFailure.Code.usage.rawValue
     }
-    say(String(describing: error))
+    say(root.message(for: error))
     return CommandFailure.Code.failed.rawValue
   }
 

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import CommandKit
+import Networking
 import Node
 import Platform
 import Primitives
@@ -41,12 +42,27 @@ struct StartCommand: AsyncParsableCommand {
       for warning in node.pathWarnings {
         Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
       }
+      await warnOfListeners(in: node.configuration)
       return Terminal.output.line(json ? JSONText.render(found) : printable(found.description))
     }
     do {
       try await NodeProcess(node).run()
+    } catch let halt as NodeProcess.Halt where halt.isDuplicate {
+      throw IncurableFailure(CommandFailure(.failed, "\(halt)"))
     } catch {
       throw CommandFailure(.failed, "\(error)")
+    }
+  }
+
+  /// These are no errors, because the units run the check before each start, and the node can start without a listener.
+  private func warnOfListeners(in configuration: NodeConfiguration) async {
+    let listeners = [
+      ("network.listen", configuration.network.listen), ("api.listen", configuration.api.listen),
+      ("trading.listen", configuration.trading.listen),
+    ]
+    for (setting, text) in listeners {
+      guard let address = SocketAddressText(text) else { continue }
+      if let fault = await PatientListener(setting: setting, address: address).probe() { Terminal.warn("\(fault)") }
     }
   }
 }

@@ -17,9 +17,9 @@ extension PrivateCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "prove", abstract: "Prove every seat's margin and commit the recorded trades.",
       discussion: """
-        It takes a sheet of prices, proves on all cores, submits the batch and waits for the outcome. The batch also \
-        moves positions between your account and the pool, so that the pool holds what the clients hold. A book that \
-        has no commit for its silence period closes, so keep one of these running:
+        It takes a sheet of prices, proves on up to \(ParallelProver.coresMax) cores, submits the batch and waits for \
+        the outcome. The batch also moves positions between your account and the pool, so that the pool holds what the \
+        clients hold. A book that has no commit for its silence period closes, so keep one of these running:
 
           novation private prove 0 --every 5m --key bob
 
@@ -47,7 +47,7 @@ extension PrivateCommand {
       try withdraw?.requirePositive("--withdraw")
       // The file is written only after the proof, which can take minutes.
       if let out, !FileAccess.exists(FilePaths.directory(of: out)) {
-        throw ValidationError("--out is \"\(out)\", but its directory does not exist.")
+        throw unusablePath("--out is \"\(out)\", but its directory does not exist.")
       }
       if fund != nil, withdraw != nil { throw ValidationError("Give either --fund or --withdraw.") }
       if every == nil, service.check || service.metricsListen != nil || !fallback.isEmpty {

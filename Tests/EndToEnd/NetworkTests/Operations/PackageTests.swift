@@ -37,6 +37,11 @@ extension NetworkTests {
       }
     }
 
+    @Test(arguments: units) func noUnitGivesUpAfterAFailure(_ unit: String) {
+      let text = Package.text("systemd/\(unit)")
+      #expect(text.contains("\nStartLimitIntervalSec=0\n") && text.contains(/\nRestart=(always|on-failure)\n/))
+    }
+
     @Test func noTwoSamplesListenOnOnePort() throws {
       let samples = try FileManager.default.contentsOfDirectory(atPath: Package.path("deploy/examples"))
       let ports = samples.filter { $0 != "nginx.conf" }.flatMap { sample in
