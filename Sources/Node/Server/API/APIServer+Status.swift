@@ -7,6 +7,7 @@ import Execution
 import Governance
 import Hummingbird
 import NIOCore
+import Networking
 import Node
 import Platform
 import Primitives
@@ -29,6 +30,7 @@ extension APIServer {
 
   private func operatorStatus() async throws -> StatusDocument {
     let files: DiskFigures = isPublic ? disk.latest : await disk.current()
+    let listeners = isPublic ? [] : waitingListeners.warnings
     return try await host.readSpeculative { [host, info, publisher, isPublic] replica in
       let totals = replica.clearing.statistics
       let sizes = replica.clearing.sizes
@@ -48,7 +50,7 @@ extension APIServer {
         files.warnings, host.stuckHolds(first: files.firstHeight), behind ? [] : interchain.warnings,
         behind ? [] : AnchorGuard(host, info)?.warnings(replica) ?? [],
         behind ? [] : ConcentrationReport(of: replica.clearing).warnings(in: replica.clearing),
-        host.changeLog.warnings(at: host.clock.wall),
+        host.changeLog.warnings(at: host.clock.wall), listeners,
       ].flatMap { $0 }
       return StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
