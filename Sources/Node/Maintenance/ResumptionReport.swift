@@ -36,6 +36,8 @@ public struct ResumptionReport: Codable, Sendable {
   public let openWithdrawals: [Entry]
   public let openSwaps: [Entry]
   public let delegatedKeys: [Entry]
+  /// The links that stop. Their peers cannot learn of that, so each sponsor must halt its link there (LINK-10).
+  public let openLinks: [Entry]
   /// What the known later blocks decided.
   public let dropped: [Entry]
   /// All their events, counted by kind.
@@ -66,6 +68,12 @@ public struct ResumptionReport: Codable, Sendable {
     let swaps: [(AccountKey, SwapLocksRecord)] = state.rows(SwapLocksRecord.table)
     openSwaps = swaps.flatMap(\.1.locks).map {
       Entry("swap", $0.hash.hex, account: $0.payer, amount: $0.amount, detail: "to \($0.recipient.hex)")
+    }
+    let links: [(LinkID, Link)] = state.rows(LinkTable.links)
+    openLinks = links.filter { $1.state != .resumed }.map { id, link in
+      Entry(
+        "link", id.hex, account: link.local.account, amount: link.escrow,
+        detail: "to chain \(link.peer.chain.hex), whose link account is \(link.peer.account.hex)")
     }
     let keys: [(AccountKey, DelegationsRecord)] = state.rows(Delegations().tables.delegations.id)
     delegatedKeys = keys.flatMap { owner, record in

@@ -29,7 +29,7 @@ extension ResumptionReport {
   package func render(style: Style) -> String {
     var facts = Facts()
     if openWithdrawals.isEmpty { facts.add("open", "no withdrawals") }
-    Self.add(openWithdrawals + openSwaps + delegatedKeys, to: &facts) { _ in "open" }
+    Self.add(openWithdrawals + openSwaps + openLinks + delegatedKeys, to: &facts) { _ in "open" }
     Self.add(dropped, to: &facts) { $0.height.map { "block \($0)" } ?? "dropped" }
     let counts = droppedEvents.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
     if !counts.isEmpty { facts.add("all events", counts.joined(separator: ", ")) }
@@ -40,6 +40,14 @@ extension ResumptionReport {
       Stop all payouts. The custodian must reconcile the open withdrawals, those from number \(nextWithdrawal) on, and all \
       later deposits with its own records before anybody can trade: see `novation reconcile --help`.
       """)
+    if !openLinks.isEmpty {
+      facts.add(
+        "links",
+        """
+        Each link's peer goes on taking money for it. Have its sponsor run `novation link limit LINK --allowance 0` on the \
+        peer now: see "When a network resumes" in docs/links.md.
+        """)
+    }
     return "\nIf a new genesis resumes from this state:\n" + facts.render(style: style)
   }
 

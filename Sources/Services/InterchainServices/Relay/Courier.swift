@@ -1,6 +1,5 @@
 // What the relaying of links and the deliveries to a shard have in common.
 
-import Clearing
 import Platform
 
 /// What a relayer's own transactions have carried. Some of it may have come by another relayer first.
@@ -26,13 +25,14 @@ struct RelayPass: Sendable {
   var tally: RelayTally = RelayTally()
   /// The source already had more than this pass could carry.
   var hasBacklog: Bool = false
-  /// Each link or shard by its name in the log, with the reason why it cannot be served, if there is one.
-  var subjects: [String: RejectionCode?] = [:]
+  /// Each link or shard by its name in the log, with what the relayer can do for it.
+  var subjects: [String: RelayStanding] = [:]
 }
 
 /// Carries records one way. It remembers only what saves requests, so a new one can replace it at any moment.
 protocol Courier: Sendable {
-  var nodes: [RelayNode] { get }
+  var source: RelayNode { get }
+  var target: RelayNode { get }
 
   /// Reads both networks, and submits at most one transaction for each link or shard. If it `waits`, it begins when the
   /// source has a newer block than in the last pass, or after five seconds.

@@ -22,8 +22,9 @@ struct LinkCourier: Courier {
     var obstacle: RejectionCode?
   }
 
-  private let source: RelayNode
-  private let target: RelayNode
+  let source: RelayNode
+  let target: RelayNode
+  private var deadLinks: DeadLinks
   /// The target's links to the source. Links are never deleted, so the directory is read only once.
   private var links: [LinkID] = []
   private var directoryRead: Int = 0
@@ -33,9 +34,8 @@ struct LinkCourier: Courier {
   init(from source: RelayNode, to target: RelayNode) {
     self.source = source
     self.target = target
+    deadLinks = DeadLinks(from: source, to: target)
   }
-
-  var nodes: [RelayNode] { [source, target] }
 
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
     let (survey, records): (CertifiedRecords, [Link?]) = try await read(after: waits ? sourceHeight : nil)
@@ -52,9 +52,16 @@ struct LinkCourier: Courier {
       pass.hasBacklog = pass.hasBacklog || step.hasBacklog
       blocked[step.link] = step.obstacle.map { ($0, Clock.monotonic + Self.blockedPause) }
     }
-    for link in links { pass.subjects["link \(link.hex.prefix(16))"] = .some(blocked[link]?.reason) }
+    for (link, entry) in zip(links, survey.entries) {
+      pass.subjects[Self.name(of: link)] =
+        entry.value == nil ? .awaitsPeer : RelayStanding(obstacle: blocked[link]?.reason)
+    }
+    try await deadLinks.review(stopped: zip(links, records).filter { $1?.state.isStopped == true }.map(\.0))
+    for (link, standing) in deadLinks.standings { pass.subjects[Self.name(of: link)] = standing }
     return pass
   }
+
+  private static func name(of link: LinkID) -> String { "link \(link.hex.prefix(16))" }
 
   /// Every link's record on the source, and then on the target, which must know of all packets that the source has answered.
   private mutating func read(after height: Height?) async throws(CommandFailure) -> (CertifiedRecords, [Link?]) {
@@ -77,6 +84,7 @@ struct LinkCourier: Courier {
   private mutating func discover() async throws(CommandFailure) -> Bool {
     let entries: [LinkEntry] = try await target.api.linkDirectory(from: directoryRead, timeout: RelayNode.timeout)
     let found: [LinkID] = entries.filter { $0.peerChain == source.chain }.map(\.id)
+    try await deadLinks.consider(entries.filter { $0.peerChain != source.chain })
     directoryRead += entries.count
     links += found
     return !found.isEmpty

@@ -2,9 +2,11 @@
 
 import Clearing
 import Client
+import Execution
 public import Platform
 import Primitives
 public import ServiceRuntime
+import Wire
 
 public struct RelayEnd: Sendable {
   let nodes: NodePool
@@ -23,7 +25,7 @@ public struct RelayEnd: Sendable {
 struct RelayNode: Sendable {
   enum Answer: Equatable {
     case executed
-    /// Another relayer was faster, or the block was full. The next pass sees what is left.
+    /// Another relayer was faster, the block was full, or this is only a check. The next pass sees what is left.
     case overtaken
     /// The request is at fault, and not the relayer's key or clock.
     case rejected(RejectionCode)
@@ -42,10 +44,16 @@ struct RelayNode: Sendable {
   /// The anchor's group key in the shard's genesis.
   let anchorKey: PublicKey?
 
-  /// False once the pool has moved to another node.
-  var isCurrent: Bool { end.nodes.api.client === api.client }
+  /// For `--check`: nothing is submitted.
+  private let isReadOnly: Bool
+  private let poolChain: Digest?
 
-  init(_ end: RelayEnd) async throws(CommandFailure) {
+  /// False once the pool has moved to another node, or its node has come back with another genesis.
+  var isCurrent: Bool { end.nodes.api.client === api.client && end.nodes.chain == poolChain }
+
+  init(_ end: RelayEnd, isReadOnly: Bool) async throws(CommandFailure) {
+    self.isReadOnly = isReadOnly
+    poolChain = end.nodes.chain
     api = end.nodes.api
     let genesis: JSONValue = try await api.read(
       RequestPath("genesis").with("consistency", "local"), timeout: Self.timeout)
@@ -56,6 +64,13 @@ struct RelayNode: Sendable {
     self.chain = chain
     anchor = genesis["anchor"]?["chain"]?.string.flatMap { Digest(hex: $0) }
     anchorKey = genesis["anchor"]?["groupKey"]?.string.flatMap { PublicKey(hex: $0) }
+  }
+
+  /// The chain from whose state this network has resumed, if it has (RESUME-3).
+  func formerChain() async throws(CommandFailure) -> Digest? {
+    let path = RequestPath("genesis").with("consistency", "local").with("proof", "true")
+    let bytes = try await api.read(path, timeout: Self.timeout)["bytes"]?.string.flatMap { Hex.decode($0) }
+    return bytes.flatMap { try? WireReader.decode(Genesis.self, from: $0) }?.resume?.chain
   }
 
   /// Finds a missing account before there is anything to relay.
@@ -75,6 +90,7 @@ struct RelayNode: Sendable {
   }
 
   func submit(_ request: PortRequest) async throws(CommandFailure) -> Answer {
+    guard !isReadOnly else { return .overtaken }
     let signed: SignedTransaction = try NetworkTerms(chain: chain, underlyings: [])
       .sign([.port(request)], with: end.key, lifetime: Self.lifetime, at: api.now())
     let result: NodeAPI.Submission = await api.submit(

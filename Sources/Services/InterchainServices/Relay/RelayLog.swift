@@ -1,6 +1,5 @@
 // What one direction of a relayer tells its operator: new links, lasting problems, and traffic in sums.
 
-import Clearing
 import Logging
 import Platform
 import Primitives
@@ -10,7 +9,8 @@ struct RelayLog {
   private let log: Logger
   private let health: ServiceHealth
   private let target: String
-  private var known: Set<String> = []
+  private var standings: [String: RelayStanding] = [:]
+  private var findings: RelayFindings?
   private var unreported: RelayTally = RelayTally()
   private var summaries: LogLimit = LogLimit(interval: 10 * Duration64.second)
 
@@ -22,15 +22,21 @@ struct RelayLog {
 
   mutating func note(_ pass: RelayPass) {
     let now: Instant = Clock.monotonic
-    for (subject, obstacle) in pass.subjects {
-      if known.insert(subject).inserted { log.info("serving \(subject)") }
-      guard let obstacle else {
-        health.clear("\(subject) to \(target)")
-        continue
+    for (subject, standing) in pass.subjects where standing != standings[subject] {
+      switch standing {
+      case .served: log.info("serving \(subject)")
+      case .awaitsPeer: log.info("\(subject) is not open on the other network yet")
+      case .ended: log.notice("\(subject) is dead, and neither takes nor holds money")
+      case .faulty: break
       }
-      // Anybody can open a link that never works, and that leaves the relayer ready.
-      health.report("\(subject) to \(target)", .external, "blocked (\(obstacle.name))", detail: obstacle.message)
     }
+    for (subject, standing) in standings where standing == .served && pass.subjects[subject] == nil {
+      log.warning("no longer serving \(subject), because a node now belongs to another chain")
+    }
+    standings = pass.subjects
+    let latest = RelayFindings(standings, target: target)
+    latest.report(to: health, after: findings)
+    findings = latest
     unreported.add(pass.tally)
     if !counts.isEmpty, summaries.allows(at: now) { summarise() }
   }

@@ -1,7 +1,6 @@
 // `novation link relay` from start to stop. The two chains hold all progress, so a relayer stores nothing, and a second one
 // only repeats work.
 
-import Clearing
 import Logging
 public import Platform
 import Primitives
@@ -22,7 +21,7 @@ public struct Relayer: Sendable {
     self.second = second
   }
 
-  /// Runs until the task is cancelled. Throws only if the two networks can have nothing to do with each other.
+  /// Runs until the task is cancelled. Throws only if, at the start, the two networks can have nothing to do with each other.
   public func run(_ settings: ServiceRuntime.Settings) async throws {
     let runtime = ServiceRuntime("relayer", using: [first.nodes, second.nodes], settings)
     try await runtime.run {
@@ -35,9 +34,12 @@ public struct Relayer: Sendable {
   }
 
   public func check() async -> ServiceCheck {
-    await ServiceCheck([first.nodes, second.nodes]) { _ in
-      _ = try await Self.courier(from: first, to: second)
-      _ = try await Self.courier(from: second, to: first)
+    await ServiceCheck([first.nodes, second.nodes]) { health in
+      for (source, target) in [(first, second), (second, first)] {
+        var courier = try await Self.courier(from: source, to: target, isReadOnly: true)
+        guard let pass = try await courier?.pass(waits: false) else { continue }
+        RelayFindings(pass.subjects, target: target.name).report(to: health)
+      }
     }
   }
 
@@ -50,19 +52,19 @@ public struct Relayer: Sendable {
     ]
     .compactMap { $0 }
     var total: RelayTally = RelayTally()
-    var obstacles: [String: RejectionCode] = [:]
+    var obstacles: [[String]] = couriers.map { _ in [] }
     var roundsLeft: Int = Self.roundsOfATransfer
     while roundsLeft > 0 {
       roundsLeft -= 1
       for place in couriers.indices {
         let pass: RelayPass = try await couriers[place].pass(waits: false)
         total.add(pass.tally)
-        obstacles.merge(pass.subjects.compactMapValues { $0 }) { $1 }
+        obstacles[place] = RelayFindings(pass.subjects, target: couriers[place].target.end.name).sentences
         if pass.hasBacklog { roundsLeft = Self.roundsOfATransfer }
         progress(total)
       }
     }
-    return (total, obstacles.map { "\($0.key) is blocked: \($0.value.message)" }.sorted())
+    return (total, obstacles.flatMap { $0 })
   }
 
   /// One way between the two networks. Confined to the task that runs it.
@@ -72,6 +74,8 @@ public struct Relayer: Sendable {
     private var journal: RelayLog
     private var courier: (any Courier)?
     private var waits: Bool = false
+    /// The two networks have once fitted each other, so the arguments are not at fault if they no longer do.
+    private var hasFitted: Bool = false
 
     init(from source: RelayEnd, to target: RelayEnd, health: ServiceHealth) {
       (self.source, self.target) = (source, target)
@@ -86,8 +90,9 @@ public struct Relayer: Sendable {
     private func pass() async throws -> ServiceRuntime.Next {
       let began = Clock.monotonic
       do {
-        if courier?.nodes.allSatisfy(\.isCurrent) != true {
+        if courier?.source.isCurrent != true || courier?.target.isCurrent != true {
           courier = try await Relayer.courier(from: source, to: target)
+          hasFitted = true
         }
         guard let pass = try await courier?.pass(waits: waits) else { return .finished }
         journal.note(pass)
@@ -96,19 +101,28 @@ public struct Relayer: Sendable {
       } catch {
         // The node may come back with another genesis.
         courier = nil
-        guard error.code == .usage else { throw error }
+        guard error.code == .usage, !hasFitted else { throw error }
         throw ServiceRuntime.Exit(error)
       }
     }
   }
 
   /// Nil from a shard to its anchor: checkpoints go that way, and they are the validators' business.
-  private static func courier(from: RelayEnd, to: RelayEnd) async throws(CommandFailure) -> (any Courier)? {
-    let (source, target): (RelayNode, RelayNode) = (try await RelayNode(from), try await RelayNode(to))
+  private static func courier(from: RelayEnd, to: RelayEnd, isReadOnly: Bool = false) async throws(CommandFailure)
+    -> (any Courier)?
+  {
+    let source = try await RelayNode(from, isReadOnly: isReadOnly)
+    let target = try await RelayNode(to, isReadOnly: isReadOnly)
     guard source.chain != target.chain else {
       throw CommandFailure(.usage, "both nodes belong to one network", hint: "give a node of each network")
     }
     if source.anchor == target.chain { return nil }
+    if let anchor = source.anchor, try await target.formerChain() == anchor { return nil }
+    if let anchor = target.anchor, anchor != source.chain, try await source.formerChain() == anchor {
+      throw CommandFailure(
+        .failed, "the shard's anchor has resumed under a new genesis, which closes the shard",
+        hint: "stop this relayer; the traders are paid out on the anchor, see `novation shard exit --help`")
+    }
     guard source.anchor == nil, target.anchor ?? source.chain == source.chain else {
       throw CommandFailure(
         .usage, "one node belongs to a shard, and the other is not of its anchor",

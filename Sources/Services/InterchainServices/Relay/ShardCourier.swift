@@ -24,7 +24,8 @@ struct ShardCourier: Courier {
     self.shard = shard
   }
 
-  var nodes: [RelayNode] { [anchor, shard] }
+  var source: RelayNode { anchor }
+  var target: RelayNode { shard }
 
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
     if isBlocked, waits { try? await Task.sleep(for: .seconds(1)) }
@@ -71,7 +72,7 @@ struct ShardCourier: Courier {
       }
     }
     isBlocked = obstacle != nil
-    pass.subjects["shard \(shard.chain.hex.prefix(16))"] = .some(obstacle)
+    pass.subjects["shard \(shard.chain.hex.prefix(16))"] = RelayStanding(obstacle: obstacle)
     return pass
   }
 

@@ -103,6 +103,8 @@ struct Signer: Duty {
   private mutating func build(_ view: AnchorView, fromAtMost base: UInt64 = .max, in session: ShardSession) async throws
   {
     if let fault { throw fault }
+    // A node of another chain may have no block at the next height, which would look like an idle shard.
+    if nodes.chain != view.record.id { try await Self.requireChain(view.record.id, of: node) }
     if session.archive[.genesis] == nil { try session.archive.store(ArchiveFile(genesis, terms: view.record.terms)) }
     rewindToMissingSegment(view, in: session.archive)
     if builder == nil { builder = try await start(view, fromAtMost: base, in: session) }

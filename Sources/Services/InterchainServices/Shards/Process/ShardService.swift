@@ -31,6 +31,8 @@ public struct ShardService: Sendable {
   /// Loading or following a large state takes minutes.
   private static let passTimeMax: Instant = 10 * Duration64.minute
 
+  private static let membershipInterval: Instant = 5 * Duration64.second
+
   private let role: Role
   private let shard: String
   private let anchor: AnchorLink
@@ -93,6 +95,7 @@ public struct ShardService: Sendable {
     await ServiceCheck(pools) { health in
       let terms = try await admittedTerms()
       try requireOwn(ShardArchive(reading: directory), terms)
+      checkOwners(health)
       _ = try makeDuty(terms)
       await checkSources(terms, health)
       try await checkKey(try await anchor.reader.view(of: terms.chain), health)
@@ -125,11 +128,16 @@ public struct ShardService: Sendable {
     }
     var (chain, session, duty) = (anchor.nodes.chain, makeSession(), try makeDuty(terms))
     var last: AnchorView?
+    var nextMembershipCheck: Instant = 0
     try await runtime.loop("duty", stuckAfter: Self.passTimeMax) {
       if chain != anchor.nodes.chain {
         // The anchor has resumed, so a valuation or a verdict may rest on dropped blocks.
         (chain, session, duty, last) = (anchor.nodes.chain, makeSession(), try makeDuty(terms), nil)
         anchor.reader.forgetHeight()
+      }
+      if Clock.monotonic >= nextMembershipCheck, anchor.nodes.isAnswering {
+        await session.attempt("membership") { try await requireMembership() }
+        nextMembershipCheck = Clock.monotonic + Self.membershipInterval
       }
       var view: AnchorView?
       await session.attempt("shard's records") {
@@ -167,8 +175,8 @@ public struct ShardService: Sendable {
   ) {
     let status: String = "\(record.status)" + (record.closure.map { " (\($0))" } ?? "")
     if record.status != last?.status {
-      runtime.log.notice(
-        "shard \(record.terms.name) is \(status)",
+      runtime.log.log(
+        level: record.closure == .anchorResumed ? .warning : .notice, "shard \(record.terms.name) is \(status)",
         metadata: ["signed": "\(record.signed.number)", "accepted": "\(record.accepted.number)"])
     }
     var metrics = PrometheusText()
@@ -205,6 +213,14 @@ public struct ShardService: Sendable {
 
   // MARK: - Checks
 
+  /// Names the first file, since `sudo cp` leaves many.
+  private func checkOwners(_ health: ServiceHealth) {
+    let names = FileAccess.names(in: directory).filter { ArchiveItem(fileName: $0) != nil }
+    guard let problem = PathProblem.foreignFiles(named: names, in: directory).first else { return }
+    let remedy = FileAccess.asOwner(of: directory) { PathProblem.chownAdvice(directory, recursive: true) }
+    health.report("archive", .duty, problem.cause, detail: remedy)
+  }
+
   private func checkSources(_ terms: ShardTerms, _ health: ServiceHealth) async {
     await withDiscardingTaskGroup { group in
       for endpoint in sources.endpoints {
@@ -225,12 +241,18 @@ public struct ShardService: Sendable {
     case .signer(let nodes, _):
       try await Signer.requireChain(view.record.id, of: nodes.api)
       try Signer.requireMember(anchor.publicKey, after: view.signed ?? view.record.terms.genesisCheckpoint)
-    case .attester:
-      let members = try await anchor.reader.document(RequestPath("validators"))["validators"]?.array ?? []
-      guard members.contains(where: { $0["publicKey"]?.string == anchor.publicKey.hex }) else {
-        throw CommandFailure(.failed, "this key is not a validator of the anchor")
-      }
+    case .attester: try await requireMembership()
     case .watcher: try await Watcher.watchStake(view.record, anchor, health)
+    }
+  }
+
+  /// An anchor that has resumed may have other validators, and a former one's attester would idle without a word.
+  private func requireMembership() async throws {
+    guard case .attester = role else { return }
+    let members = try await anchor.reader.document(RequestPath("validators"))["validators"]?.array ?? []
+    guard members.contains(where: { $0["publicKey"]?.string == anchor.publicKey.hex }) else {
+      throw CommandFailure(
+        .failed, "this key is not a validator of the anchor", hint: "give a validator's key, or stop this attester")
     }
   }
 }
