@@ -136,11 +136,11 @@ area("System") {
   module("CZlib", as: .system(apt: "zlib1g-dev"))
   // The system's Zstandard
   module("CZstd", as: .system(apt: "libzstd-dev"))
-  // LMDB, block compression and the journal
-  module("Storage", uses: ["CLMDB", "CZlib", "CZstd", "Ledger"])
-  tests("Storage", uses: ["StorageFixtures"])
   // Clock, files, JSON, typed values, console, log, back-off and keystore
   module("Platform", uses: ["CLinux", "DequeModule", "Logging", "Sodium"])
+  // LMDB, block compression and the journal
+  module("Storage", uses: ["CLMDB", "CZlib", "CZstd", "Ledger", "Platform"])
+  tests("Storage", uses: ["StorageFixtures"])
   // Name resolution, and the per-client limits of the trading listener
   module("Networking", uses: ["NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "Platform"])
   // HTTP/1.1 connections and their limits, for every listener

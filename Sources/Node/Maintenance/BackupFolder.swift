@@ -10,7 +10,7 @@ import Execution
 import Glibc
 import Ledger
 import Node
-import Platform
+public import Platform
 import Primitives
 import Storage
 
@@ -54,6 +54,7 @@ public struct BackupFolder {
     }
     try FileAccess.makeDirectory(folder.history, mode: 0o700)
     let descriptor = open(folder.history, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    guard descriptor >= 0 else { throw FileError.lastFailure(to: "open", folder.history) }
     defer { close(descriptor) }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
       throw NodeError("another backup into \(folder.path) is in progress; wait for it to finish")
@@ -174,6 +175,12 @@ public struct BackupFolder {
     }
     let now = presentName
     return names.filter { $0 > now } + names.filter { $0 <= now }
+  }
+
+  /// Backups and history that another user made, which the folder's owner can neither build on nor remove.
+  public static func foreignFiles(in path: String) -> [PathProblem] {
+    let names = FileAccess.names(in: path).filter { $0 == historyName || $0.hasPrefix("novation-") }
+    return PathProblem.foreignFiles(named: names, in: TypedPath.withoutTrailingSlashes(path))
   }
 
   private static func isName(_ name: String) -> Bool { name.wholeMatch(of: /novation-[0-9]{8}T[0-9]{6}Z/) != nil }

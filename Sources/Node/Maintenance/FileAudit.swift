@@ -36,7 +36,18 @@ struct FileAudit {
           check: "quarantine", state: .warning, detail: "\(path) is a quarantined damaged account history",
           advice: "If `novation pnl` lacks earlier trades, stop the node and run \(restore). Then delete the file."))
     }
-    return found.compactMap { $0 }
+    return found.compactMap { $0 } + owners()
+  }
+
+  /// Files that the node, or the timers of a unit's node, cannot use because they are another user's.
+  private func owners() -> [Finding] {
+    var problems = node.foreignFiles.filter { $0.remedy != node.homeProblem?.remedy }
+    if let layout = ServiceLayout(configuration: node.configurationPath) {
+      let reports = FileAccess.names(in: layout.reports).filter { $0 != "lost+found" }
+      problems += BackupFolder.foreignFiles(in: layout.backups)
+      problems += PathProblem.foreignFiles(named: reports, in: layout.reports)
+    }
+    return problems.map { Finding(check: "owner", state: .warning, detail: $0.cause, advice: $0.remedy) }
   }
 
   private var restore: String {

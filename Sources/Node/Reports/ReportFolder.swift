@@ -20,7 +20,9 @@ final class ReportFolder {
       throw CommandFailure(.failed, "another report is being written into \(directory)", hint: "wait until it ends")
     }
     discard()
+    try requireOwn(FilePaths.name(of: partial))
     guard mkdir(partial, 0o750) == 0 else { throw ReportFile.failure(partial) }
+    FileOwner.adopt(directory: partial)
   }
 
   deinit { if lock >= 0 { close(lock) } }
@@ -35,6 +37,7 @@ final class ReportFolder {
   func finish(as name: String) throws -> String {
     for file in files { try file.flush() }
     let path = directory + "/" + name
+    try requireOwn(name)
     guard !FileAccess.names(in: path).isEmpty else {
       try FileAccess.move(partial, to: path)
       return path
@@ -45,6 +48,12 @@ final class ReportFolder {
     }
     for name in FileAccess.names(in: partial) { try FileAccess.move(partial + "/" + name, to: path + "/" + name) }
     return path
+  }
+
+  /// Another user's folder would look empty, or like another report. Root can write into any.
+  private func requireOwn(_ name: String) throws {
+    guard geteuid() != 0, let problem = PathProblem.foreignFiles(named: [name], in: directory).first else { return }
+    throw CommandFailure(.failed, "cannot write the report: \(problem.text)")
   }
 
   /// Also what a killed run left. It follows no link, since root may write into a directory of the service's user.
@@ -70,6 +79,7 @@ final class ReportFile {
     self.path = path
     descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o640)
     guard descriptor >= 0 else { throw Self.failure(path) }
+    FileOwner.adopt(descriptor, createdAt: path)
   }
 
   deinit { if descriptor >= 0 { close(descriptor) } }
@@ -117,7 +127,6 @@ final class ReportFile {
   }
 
   fileprivate static func failure(_ path: String) -> CommandFailure {
-    let reason = String(cString: strerror(errno))
-    return CommandFailure(.failed, "cannot write \(path): \(reason)")
+    CommandFailure(.failed, FileError.lastFailure(to: "write", path).description)
   }
 }

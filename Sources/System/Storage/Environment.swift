@@ -3,6 +3,7 @@
 import CLMDB
 import Glibc
 import Ledger
+import Platform
 import Synchronization
 
 /// An open LMDB file.
@@ -134,6 +135,9 @@ final class Environment: @unchecked Sendable {
   private func openChecked(_ flags: UInt32, isWhole: Bool, checksPages: Bool = true) throws(StoreError) {
     let file = try PosixFile.open(path, readOnly: true)
     if let file { try PageCheck.checkMetaPages(of: file) }
+    let isWriter: Bool = flags & UInt32(MDB_RDONLY) == 0
+    if isWriter { FileOwner.prepare(path) }
+    if isWriter || file != nil, flags & UInt32(MDB_NOLOCK) == 0 { FileOwner.prepare(path + "-lock") }
     let code = mdb_env_open(handle, path, flags, 0o600)
     guard code == 0 else { throw Self.failure("open", path, code) }
     var info = MDB_envinfo()

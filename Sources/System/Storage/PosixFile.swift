@@ -2,6 +2,7 @@
 
 import Glibc
 import Ledger
+import Platform
 
 /// An open file; closed when the last reference goes.
 final class PosixFile: Sendable {
@@ -39,6 +40,7 @@ final class PosixFile: Sendable {
   static func create(_ path: String) throws(StoreError) -> PosixFile {
     let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw failure("create", path) }
+    FileOwner.adopt(descriptor, createdAt: path)
     return PosixFile(path: path, descriptor: descriptor)
   }
 
@@ -139,12 +141,22 @@ final class PosixFile: Sendable {
 
   /// Makes a directory that only its owner may enter (0700), durably; an existing one is kept as it is.
   static func makeDirectory(_ path: String) throws(StoreError) {
-    if mkdir(path, 0o700) == 0 { return try synchroniseDirectory(of: path) }
+    if mkdir(path, 0o700) == 0 {
+      FileOwner.adopt(directory: path)
+      return try synchroniseDirectory(of: path)
+    }
     guard errno == EEXIST else { throw failure("create directory", path) }
   }
 
   /// The error of the last call, in words.
   static func failure(_ verb: String, _ path: String) -> StoreError { failure(verb, path, code: errno) }
+
+  /// LMDB does not say whether it was refused a database or the lock file beside it.
+  private static func foreignFile(at path: String) -> PathProblem? {
+    [path, path + "-lock"].lazy.compactMap { PathProblem.find(at: $0, access: R_OK | W_OK) }.first {
+      $0.kind == .foreign
+    }
+  }
 
   /// LMDB reports a write that the disk had room for in part only as an input/output error.
   private static func isFull(_ path: String) -> Bool {
@@ -162,7 +174,8 @@ final class PosixFile: Sendable {
     let advice: String =
       switch code {
       case EACCES, EPERM:
-        "Check the owner and permissions of the path and its parent directories, or run this as their owner."
+        foreignFile(at: path).map { $0.text + "." }
+          ?? "Check the owner and permissions of the path and its parent directories, or run this as their owner."
       case EROFS: "Mount that file system read-write, or choose another path."
       case ENOTDIR, EISDIR, ELOOP, ESPIPE: "Correct the path, or move the file that is in the way."
       default: "Check the disk and the system log."

@@ -94,6 +94,7 @@ struct BackupCommand: ParsableCommand {
       if json.json { Terminal.output.line(JSONText.render(manifest)) } else { report(manifest, target) }
       return try requireComplete(manifest, at: target, config: config)
     }
+    for problem in BackupFolder.foreignFiles(in: folder ?? "") { Terminal.warn(problem.text) }
     let added = try cared(progress) {
       try BackupFolder.add(configurationPath: config, to: folder ?? "", isFull: full, keep: keep ?? 7) {
         progress.update($0)

@@ -150,6 +150,7 @@ public final class APISocket: Sendable {
   private static func takeLock(for path: String) throws(NodeError) -> Int32 {
     let lockPath: String = path + ".lock"
     while true {
+      FileOwner.prepare(lockPath)
       let descriptor: Int32 = open(lockPath, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o600)
       guard descriptor >= 0 else {
         let code: Int32 = errno

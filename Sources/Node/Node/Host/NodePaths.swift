@@ -59,8 +59,8 @@ struct NodePaths {
     var status: stat = stat()
     if geteuid() == 0, stat(ledger, &status) == 0, status.st_uid != 0 {
       found.append(
-        "\(ledger) belongs to \(PathProblem.user(status.st_uid)), who cannot open files that a node run as root "
-          + "leaves there; run the node as that user")
+        "\(ledger) belongs to \(PathProblem.user(status.st_uid)), and a node does not need root; "
+          + "run the node as that user")
     }
     return (found + [groupWarning()].compactMap(\.self)).map(printable)
   }

@@ -12,6 +12,12 @@ extension NodeSetup {
   /// About files that do not keep the node from running, and should be put right all the same.
   public var pathWarnings: [String] {
     (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
+      + foreignFiles.map(\.text)
+  }
+
+  /// The node's files that its user cannot use, including those that it can start without.
+  public var foreignFiles: [PathProblem] {
+    PathProblem.foreignFiles(named: ["ledger", "probes", SecretsFile.name], in: configuration.node.home)
   }
 
   /// Throws if the node could not use its home or its socket.

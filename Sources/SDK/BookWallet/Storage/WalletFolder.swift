@@ -100,6 +100,7 @@ public struct WalletFolder: Sendable {
       throw CommandFailure(.failed, error.description, hint: "give another directory with --wallet")
     }
     let file: String = path(of: name + ".lock")
+    FileOwner.prepare(file)
     let descriptor: Int32 = open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw systemFailure("create", file) }
     let lock: WalletLock = WalletLock(descriptor: descriptor)
@@ -132,8 +133,7 @@ public struct WalletFolder: Sendable {
   }
 
   private func systemFailure(_ action: String, _ path: String) -> CommandFailure {
-    let reason: String = String(cString: strerror(errno))
-    return CommandFailure(.failed, "cannot \(action) \(printable(path)): \(reason)")
+    CommandFailure(.failed, printable(FileError.lastFailure(to: action, path).description))
   }
 
   private func damaged(_ name: String, _ reason: String) -> CommandFailure {

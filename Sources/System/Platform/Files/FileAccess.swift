@@ -13,6 +13,14 @@ public struct FileError: Error, Equatable, CustomStringConvertible {
 
   public var description: String { reason }
 
+  /// The error of the last system call, which was to create or change `path`, with what on the path is at fault.
+  public static func lastFailure(to action: String, _ path: String) -> FileError {
+    system(path, action) {
+      let problem = PathProblem.find(at: path, access: R_OK | W_OK)
+      return problem?.kind == .absent ? PathProblem.find(creating: path) : problem
+    }
+  }
+
   /// `problem` is asked only for errors that a path or a mode can cause.
   static func system(_ path: String, _ action: String, problem: () -> PathProblem? = { nil }) -> FileError {
     let code = errno
@@ -145,6 +153,7 @@ public enum FileAccess {
       close(descriptor)
       unlink(temporary)
     }
+    FileOwner.adopt(descriptor, createdAt: temporary, replacing: path)
     // The process's mask may have taken bits away.
     guard fchmod(descriptor, mode) == 0 else { throw .system(path, "set the permissions of") }
     try write(bytes, descriptor: descriptor, name: path)
@@ -198,10 +207,14 @@ public enum FileAccess {
 
   /// Makes the directory and those above it that are missing; these get `mode` too.
   public static func makeDirectory(_ path: String, mode: UInt32) throws(FileError) {
-    if mkdir(path, mode) == 0 { return }
+    if mkdir(path, mode) == 0 { return FileOwner.adopt(directory: path) }
     if errno == ENOENT, FilePaths.directory(of: path) != path {
-      try makeDirectory(FilePaths.directory(of: path), mode: mode)
-      guard mkdir(path, mode) == 0 || errno == EEXIST else { throw .system(path, "create") }
+      let parent = FilePaths.directory(of: path)
+      try makeDirectory(parent, mode: mode)
+      // systemd gives a unit its own state directory when it starts, but leaves the one above as it finds it.
+      if geteuid() == 0, ServiceLayout.isStateRoot(parent) { chmod(parent, 0o755) }
+      if mkdir(path, mode) == 0 { return FileOwner.adopt(directory: path) }
+      guard errno == EEXIST else { throw .system(path, "create") }
       return
     }
     var status = stat()

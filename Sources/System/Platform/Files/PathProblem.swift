@@ -158,10 +158,13 @@ public struct PathProblem: Equatable {
       return PathProblem(kind: .other, culprit: path, cause: cause, remedy: remedy)
     }
     // A directory may be a shared one such as /run, which nobody should be told to take over.
+    let isDirectory: Bool = status.st_mode & S_IFMT == S_IFDIR
+    var above: stat = stat()
+    let isInOwnDirectory: Bool = stat(FilePaths.directory(of: path), &above) == 0 && above.st_uid == geteuid()
     let remedy: String =
-      status.st_mode & S_IFMT == S_IFDIR
+      isDirectory && !(isInOwnDirectory && status.st_uid == 0)
       ? "give this user access with chmod or chown, or choose another path"
-      : chownAdvice(path) + ", or run as its owner"
+      : chownAdvice(path, recursive: isDirectory) + ", or run as its owner"
     return PathProblem(kind: .foreign, culprit: path, cause: cause, remedy: remedy)
   }
 

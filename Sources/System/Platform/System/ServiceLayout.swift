@@ -13,7 +13,7 @@ public struct ServiceLayout: Sendable {
   public init(instance: String?) { self.instance = instance }
 
   /// Of the unit that starts a node with this configuration; nil for a file that no unit has.
-  init?(configuration path: String) {
+  public init?(configuration path: String) {
     let path = FilePaths.absolute(path)
     let name = String(FilePaths.name(of: path).dropLast(".toml".count))
     self.init(instance: name == "novation" ? nil : name)
@@ -25,8 +25,16 @@ public struct ServiceLayout: Sendable {
   public var password: String { "\(Self.directory)/\(instance ?? "identity").password" }
   public var genesis: String { "\(Self.directory)/genesis.json" }
   public var home: String { Self.state + (instance.map { "/\($0)" } ?? "") }
+  public var backups: String { Self.state + "-backup" + (instance.map { "/\($0)" } ?? "") }
+  public var reports: String { Self.state + "-report" + (instance.map { "/\($0)" } ?? "") }
   public var socket: String { "/run/novation" + (instance.map { "/\($0)" } ?? "") + "/novation.sock" }
   public var unit: String { "novation" + (instance.map { "@\($0)" } ?? "") + ".service" }
+
+  /// Whether units keep their instances' state in this directory, as in /var/lib/novation-backup.
+  static func isStateRoot(_ path: String) -> Bool {
+    let path = FilePaths.absolute(path)
+    return ["-backup", "-report", "-shard-attest", "-shard-sign", "-watch"].contains { path == state + $0 }
+  }
 
   /// A letter or digit, then at most 31 of letters, digits, '-' and '_': what units, paths and files all take unchanged.
   public static func isInstance(_ name: String) -> Bool {

@@ -177,7 +177,7 @@ public final class ShardArchive: Sendable {
     for item in FileAccess.names(in: directory).compactMap(ArchiveItem.init(fileName:)) {
       let start: [UInt8] = bytes(of: item, from: 0, count: ArchiveFile.Header.bytesMax) ?? []
       guard let header = try? ArchiveFile.Header(start), header.item == item else {
-        onDamage(item, "its header is unreadable")
+        onDamage(item, PathProblem.find(at: path(item), access: R_OK)?.text ?? "its header is unreadable")
         continue
       }
       entries.withLock { $0[item] = Entry(header.checkpoint, size: Int(FileAccess.size(of: path(item)))) }
@@ -202,6 +202,6 @@ public final class ShardArchive: Sendable {
   }
 
   private static func failure(_ verb: String, _ path: String) -> CommandFailure {
-    CommandFailure(.failed, "cannot \(verb) \(path): \(String(cString: strerror(errno)))")
+    CommandFailure(.failed, FileError.lastFailure(to: verb, path).description)
   }
 }
