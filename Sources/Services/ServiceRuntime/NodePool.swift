@@ -20,6 +20,7 @@ public final class NodePool: Sendable {
   private static let probeInterval: Duration = .milliseconds(700)
   /// While the node is away, or the clock is not calibrated.
   private static let quickProbeInterval: Duration = .milliseconds(200)
+  private static let chainInterval: Instant = 5 * Duration64.second
   private static let probeTimeout: Duration = .seconds(2)
 
   /// In the log and the metrics, such as "anchor".
@@ -75,7 +76,13 @@ public final class NodePool: Sendable {
 
   private func monitor(_ index: Int, _ health: ServiceHealth) async {
     var chain: Digest?
+    var chainExpiry: Instant = 0
     while true {
+      // Behind a proxy, or while this process was paused, a node can resume under a new genesis without a failed probe.
+      if Clock.monotonic >= chainExpiry {
+        chain = nil
+        chainExpiry = Clock.monotonic + Self.chainInterval
+      }
       let (probe, time) = await Self.probe(nodes[index], chain: &chain)
       guard !Task.isCancelled else { return }
       note(probe, time: time, of: index, health)
