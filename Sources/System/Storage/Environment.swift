@@ -3,6 +3,7 @@
 import CLMDB
 import Glibc
 import Ledger
+import Platform
 import Synchronization
 
 /// An open LMDB file.
@@ -135,8 +136,11 @@ final class Environment: @unchecked Sendable {
     MapFaults.install()
     let file = try openToCheck()
     if let file { try PageCheck.checkMetaPages(of: file) }
+    let isWriter = flags & UInt32(MDB_RDONLY) == 0
+    if isWriter { FileOwner.prepare(path) }
     if flags & UInt32(MDB_NOLOCK) == 0 {
-      try ReaderTable.check(beside: path, isWriter: flags & UInt32(MDB_RDONLY) == 0)
+      try ReaderTable.check(beside: path, isWriter: isWriter)
+      if isWriter || file != nil { FileOwner.prepare(path + "-lock") }
     }
     let code = mdb_env_open(handle, path, flags, 0o600)
     guard code == 0 else { throw Self.failure("open", path, code) }
