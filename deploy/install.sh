@@ -22,11 +22,9 @@ for page in README.md SECURITY.md docs/*.{md,svg,yaml} docs/examples/*.py \
   docs/examples/taker/{Package.swift,Sources/taker/*.swift} deploy/examples/{nginx.conf,relay.env,prove.env}; do
   put 0644 "$page" "/usr/share/doc/novation/$page"
 done
-if [ -d deploy/ansible ]; then
-  find -L deploy/ansible -name '.*' -prune -o -name __pycache__ -prune -o -type f -print | while read -r file; do
-    put 0644 "$file" "/usr/share/doc/novation/$file"
-  done
-fi
+find -L deploy/ansible -name '.*' -prune -o -name __pycache__ -prune -o -type f -print | while read -r file; do
+  put 0644 "$file" "/usr/share/doc/novation/$file"
+done
 
 # The program describes itself.
 pages=$(mktemp -d)

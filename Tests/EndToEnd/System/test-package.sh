@@ -102,7 +102,7 @@ for page in README.md docs/quick-start.md docs/spec/market/clearing/margin.md do
   docs/openapi.yaml docs/examples/verify.py; do
   cmp -s "$page" "$documents/$page" || refuse "the package lacks $page"
 done
-[ ! -d deploy/ansible ] || diff -r --exclude '.*' --exclude __pycache__ deploy/ansible "$documents/deploy/ansible" ||
+diff -r --exclude '.*' --exclude __pycache__ deploy/ansible "$documents/deploy/ansible" ||
   refuse "the package's Ansible files differ from the checkout's"
 while read -r page; do
   while read -r target; do

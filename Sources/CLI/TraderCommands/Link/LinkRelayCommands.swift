@@ -39,8 +39,7 @@ extension LinkCommand {
     @Option(
       help: ArgumentHelp("For https:// URLs: PEM certificates to trust instead of the system's.", valueName: "file"))
     var caFile: String?
-    @Flag(
-      help: "Relay what is waiting, and exit. Fails if a node is away, a link is blocked or dead, or there is none.")
+    @Flag(help: "Relay what is waiting, and exit. Fails if a node is away, or a link is blocked or dead.")
     var once: Bool = false
     @Flag(help: "With --once or --check: print one JSON document.") var json: Bool = false
     @OptionGroup var service: ServiceOptions

@@ -29,7 +29,7 @@ struct LedgerOpening {
     ledger: String, genesis: Genesis, identity: PublicKey, settings: NodeConfiguration.Ledger,
     newestVersion: ProtocolVersion, log: Logger, mayRenewJournal: (LedgerState) throws -> Bool
   ) throws -> LedgerOpening {
-    let (store, state) = try DiskWait(log: log).repeating { isLasting in
+    let (store, state) = try UnreadableFileWait(log: log).repeating { isLasting in
       do {
         return try openState(ledger, genesis, settings, newestVersion)
       } catch let error as StoreError
@@ -49,7 +49,7 @@ struct LedgerOpening {
     if try mayRenewJournal(state), !FileAccess.exists(path) {
       try NodeHome.initialize(ledger: ledger, identity: identity)
     }
-    let journal = try DiskWait(log: log).repeating { _ in
+    let journal = try UnreadableFileWait(log: log).repeating { _ in
       try Journal(path: path, owner: NodeHome.journalOwner(identity))
     }
     let found = journal.recovered()

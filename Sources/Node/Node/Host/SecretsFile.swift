@@ -26,7 +26,7 @@ public struct SecretsFile {
   /// What was kept. A file that does not open is moved aside, and the other validators repair the share (SHARE-1). Throws
   /// if this account may not read the file: it is probably whole, and the operator should correct its owner.
   func loadOrQuarantine(log: Logger) throws -> ShareKeeper {
-    try DiskWait(log: log).repeating { try loadOrQuarantine(isDiskFaultLasting: $0, log: log) }
+    try UnreadableFileWait(log: log).repeating { try loadOrQuarantine(isDiskFaultLasting: $0, log: log) }
   }
 
   private func loadOrQuarantine(isDiskFaultLasting: Bool, log: Logger) throws -> ShareKeeper {

@@ -90,7 +90,7 @@ public struct NodeProcess: Sendable {
     notifier.send("STATUS=reading the ledger\nEXTEND_TIMEOUT_USEC=\(Self.longestOpening(ledger) / 1000)")
     let opening = DiskWaits.Task("the opening of the ledger", in: ledger)
     let keepsFormer = configuration.ledger.history == .full
-    let former = try DiskWait(log: log).repeating { isLasting in
+    let former = try UnreadableFileWait(log: log).repeating { isLasting in
       try DiskWatch.during(opening) {
         try StateKeeper.install(
           ledger: ledger, genesis: genesis, keepsFormer: keepsFormer, isDiskFaultLasting: isLasting)

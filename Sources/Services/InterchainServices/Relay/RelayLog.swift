@@ -33,6 +33,9 @@ struct RelayLog {
     for (subject, standing) in standings where standing == .served && pass.subjects[subject] == nil {
       log.warning("no longer serving \(subject), because a node now belongs to another chain")
     }
+    if pass.subjects.isEmpty, findings == nil || !standings.isEmpty {
+      log.warning("no link connects the two networks; compare --from and --to with `novation link list`, or open one")
+    }
     standings = pass.subjects
     let latest = RelayFindings(standings, target: target)
     latest.report(to: health, after: findings)

@@ -39,10 +39,11 @@ struct RelayFindings {
         problems["\(name) to \(target)"] = Problem(kind: isOfUse ? .external : .duty, reason: reason, remedy: remedy)
       }
     }
-    guard problems.isEmpty else { return }
+    // Having no link yet is no fault, because a relayer may be started before its sponsor opens one.
+    guard problems.isEmpty, standings.values.contains(.ended) else { return }
     problems["links to \(target)"] = Problem(
       kind: .duty, reason: "no working link connects the two networks",
-      remedy: "compare --from and --to with `novation link list`, or have a sponsor open a link on both")
+      remedy: "have a sponsor open a new link on both, or stop this relayer")
   }
 
   /// Clears what `earlier` had and this has not.

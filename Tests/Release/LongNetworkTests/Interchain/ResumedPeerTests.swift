@@ -45,12 +45,15 @@ extension NetworkTests {
       let pair = try LinkedDevnets()
       defer { pair.tearDown() }
       let (a, b) = (pair.a, pair.b)
-      expectCheck(pair, says: "no working link connects")
+      #expect(a.run(relay(pair) + ["--check"]).code == 0, "a relayer may come before its link")
+      let relayer = try RunningService(relay(pair), in: a.folder)
+      #expect(relayer.logs("no link connects the two networks") && relayer.isReady, relayer.summary)
+      kill(relayer.process.processIdentifier, SIGSTOP)
       try pair.open()
       let link = pair.link.prefix(16)
       #expect(a.run(relay(pair) + ["--check"]).code == 0)
       #expect(pair.record(on: a)["state"].text == "opening", "a check submits nothing")
-      let relayer = try RunningService(relay(pair), in: a.folder)
+      kill(relayer.process.processIdentifier, SIGCONT)
       try #require(Moment.wait { [a, b].allSatisfy { pair.record(on: $0)["state"].text == "open" } }, relayer.summary)
       #expect(relayer.isReady, relayer.summary)
 

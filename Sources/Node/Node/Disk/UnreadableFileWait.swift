@@ -1,5 +1,5 @@
-// SCRUB-8: a starting node waits for a file that its disk cannot read. Exiting would use up the service's starts within
-// seconds, and replacing the file at once would punish a fault that passes.
+// SCRUB-8: a starting node waits for a file that its disk cannot read. Replacing the file at once would punish a fault that
+// passes, and exiting would forget how long the fault has lasted.
 
 import Glibc
 import Ledger
@@ -8,7 +8,7 @@ import Platform
 import Primitives
 import Storage
 
-public struct DiskWait {
+public struct UnreadableFileWait {
   /// With the first three pauses, a fault counts as lasting after seven seconds.
   private static let failuresUntilLasting: Int = 3
   private static let pauses: ClosedRange<Instant> = Duration64.second...30 * Duration64.second
@@ -34,7 +34,8 @@ public struct DiskWait {
         log.error("waiting for a file that the disk cannot read", metadata: ["reason": "\(error)"])
         let status = "\(error)".split(whereSeparator: \.isNewline).joined(separator: " ")
         notifier.send("STATUS=\(status)\nWATCHDOG=1\nEXTEND_TIMEOUT_USEC=\(Self.attemptTimeMax / 1000)")
-        sleep(UInt32(backoff.next(in: Self.pauses) / Duration64.second))
+        // A thread that slept through would seem to `DiskWatch` to wait for an answer of the disk.
+        for _ in 0..<backoff.next(in: Self.pauses) / Duration64.second { sleep(1) }
       }
     }
   }
