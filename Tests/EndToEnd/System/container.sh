@@ -2,7 +2,6 @@
 # shellcheck shell=bash
 
 folder=.build/systemd
-base=$folder/base
 log=$folder/log
 mkdir -p "$folder"
 : >"$log"
@@ -33,6 +32,7 @@ trap 'exit 143' TERM
 failed() { :; }
 ended() { :; }
 
+# prepare [SUITE [PACKAGE...]] checks this machine, names our Debian package in `package`, and calls choose_base.
 prepare() {
   [ "$(id -u)" -eq 0 ] || skip "only root can boot a container"
   for tool in debootstrap systemd-nspawn nsenter; do
@@ -42,22 +42,33 @@ prepare() {
   [ -e "$package" ] || refuse "no $package: run make package first"
   # nspawn asks for it; where another service manager runs it is only this empty folder.
   mkdir -p /run/systemd/system
-  [ ! -e "$base/etc/ssl/certs/ca-certificates.crt" ] || return 0
-  say "a minimal Debian, once"
+  choose_base "$@"
+}
+
+# choose_base [SUITE [PACKAGE...]] decides what later machines are copies of: a minimal Debian of that suite, by default
+# bookworm, with systemd and those packages. Each such base is made once, and kept in .build/systemd.
+choose_base() {
+  local suite=${1:-bookworm} included=systemd,systemd-sysv,dbus,curl,ca-certificates extra
+  base=$folder/base-$suite
+  for extra in "${@:2}"; do
+    base+=_$extra
+    included+=,$extra
+  done
+  [ ! -d "$base" ] || return 0
+  say "a minimal Debian in $base, once"
   rm -rf "$base.partial"
-  debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,curl,ca-certificates bookworm "$base.partial" >>"$log" 2>&1 ||
+  debootstrap --variant=minbase --include="$included" "$suite" "$base.partial" >>"$log" 2>&1 ||
     skip "debootstrap failed, see $log"
-  rm -rf "$base"
   mv "$base.partial" "$base"
 }
 
-# A fresh machine with the given package files in /packages; leaves its folder in `root`.
+# A fresh machine with the given files, if any, in /packages; leaves its folder in `root`.
 machine() {
   root=$(mktemp -d "${TMPDIR:-/tmp}/novation-systemd.XXXXXX")
   roots+=("$root")
   cp -a --reflink=auto "$base/." "$root/"
   mkdir "$root/packages"
-  cp "$@" "$root/packages/"
+  [ $# -eq 0 ] || cp "$@" "$root/packages/"
 }
 
 # Boots the machine in $1 with more arguments of nspawn; leaves its process in `container` and its init in `leader`.
