@@ -29,6 +29,10 @@ if [ ${#python_files[@]} -gt 0 ] && command -v ruff >/dev/null; then
   ruff format --quiet --diff "${python_files[@]}"
 fi
 if [ ${#python_files[@]} -gt 0 ] && command -v mypy >/dev/null; then
-  mypy --strict --no-error-summary --cache-dir .build/mypy "${python_files[@]}"
+  # The Ansible role imports from Ansible, which has no types and need not be installed. test-ansible.sh runs ansible-lint.
+  mapfile -t role_files < <(printf '%s\n' "${python_files[@]}" | grep ^deploy/ansible/)
+  mapfile -t other_files < <(printf '%s\n' "${python_files[@]}" | grep -v ^deploy/ansible/)
+  mypy --strict --no-error-summary --cache-dir .build/mypy "${other_files[@]}"
+  mypy --strict --no-error-summary --cache-dir .build/mypy --explicit-package-bases --ignore-missing-imports "${role_files[@]}"
 fi
 say "format and lint: clean"

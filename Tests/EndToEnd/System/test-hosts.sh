@@ -41,7 +41,7 @@ began=$(now)
 keys=()
 for host in 0 1 2 3; do
   on "$host"
-  inside ln -s /packages .build
+  inside ln -s "/packages/${package##*/}" .
   runbook host-install >>"$log"
   keys+=("$(runbook host-init | public)")
   [ ${#keys[$host]} -eq 64 ] || refuse "${names[$host]} printed no public key"
@@ -102,7 +102,7 @@ machines+=("$root")
 chroot "$root" apt-get install --yes --no-install-recommends nginx >>"$log" 2>&1
 cp "${machines[0]}/root/genesis.json" "$root/root/"
 start_host 4
-inside ln -s /packages .build
+inside ln -s "/packages/${package##*/}" .
 runbook host-install >>"$log"
 runbook observer "CHAIN=$chain" >>"$log"
 until_true 60 above "$((height + 3))"

@@ -1,0 +1,22 @@
+# docs/spec/operations/ansible.md explains each variable. An inventory must give a value of the same type as the default.
+novation_release: "{{ role_path }}/../../../../.build/dist"
+novation_format: auto
+
+novation_found: {}
+novation_genesis: genesis.json
+novation_chain: ""
+
+novation_address: "{{ ansible_host | default(inventory_hostname) }}"
+novation_port: 7470
+novation_gateways: []
+novation_settings: {}
+novation_host_settings: {}
+novation_feeder: true
+novation_feeder_settings: {}
+novation_backup: true
+
+novation_timeout: 300
+novation_allow_stall: false
+novation_allow_rollback: false
+
+ansible_pipelining: true

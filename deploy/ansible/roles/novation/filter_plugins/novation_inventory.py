@@ -1,0 +1,150 @@
+"""A filter that lists the mistakes in an inventory. Novation itself checks the keys and values of the settings."""
+
+import difflib
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+VALIDATORS = "novation_validators"
+OBSERVERS = "novation_observers"
+# The keys of novation_found, each with a value of its type.
+FOUNDING_TERMS: dict[str, Any] = {
+    "name": "",
+    "network": "",
+    "insurance": 0,
+    "house_capital": 0,
+    "underlyings": [],
+    "protected": True,
+    "sealing": True,
+    "custodian": "",
+    "listing_authority": "",
+    "key_host": "",
+}
+# One inventory describes one network.
+SHARED_VARIABLES = ("novation_found", "novation_genesis", "novation_chain")
+KEY = re.compile("[0-9a-fA-F]{64}")
+
+
+def suggestion(name: str, known: Iterable[str], cutoff: float = 0.6) -> str:
+    close = difflib.get_close_matches(name, list(known), n=1, cutoff=cutoff)
+    return f" Did you mean {close[0]}?" if close else ""
+
+
+def expected_type(value: Any, example: Any, takes_text: bool) -> str:
+    """What the value should be, if it lacks the example's type. With `takes_text`, `-e name=true` counts too."""
+    if isinstance(example, bool):
+        is_word = takes_text and str(value).lower() in ("true", "false", "yes", "no")
+        return "" if isinstance(value, bool) or is_word else "true or false"
+    if isinstance(example, int):
+        return "" if str(value).isdigit() else "a whole number"
+    for kind, description in ((Mapping, "a mapping"), (list, "a list"), (str, "a string")):
+        if isinstance(example, kind) and not isinstance(value, kind):
+            return description
+    return ""
+
+
+def mistakes_of_form(given: Mapping[str, Any], examples: Mapping[str, Any], prefix: str = "") -> Iterator[str]:
+    for name, value in given.items():
+        if name not in examples:
+            yield f"{prefix}{name} is unknown.{suggestion(str(name), examples)}"
+        elif expected := expected_type(value, examples[name], takes_text=not prefix):
+            yield f"{prefix}{name} must be {expected}."
+
+
+def mistakes_in_settings(name: str, sections: Mapping[str, Any]) -> Iterator[str]:
+    for section, values in sections.items():
+        if not isinstance(values, Mapping):
+            yield f"{name}.{section} must be a section with keys, as in `ledger: {{history: pruned}}`."
+            continue
+        for key, value in values.items():
+            if value is None or isinstance(value, Mapping):
+                yield f"{name}.{section}.{key} must be a string, a number, true, false or a list."
+
+
+def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str]]) -> Iterator[str]:
+    yield from mistakes_of_form(terms, FOUNDING_TERMS, "novation_found.")
+    if "name" not in terms:
+        yield "novation_found needs a name."
+    if not groups.get(VALIDATORS):
+        yield f"novation_found needs hosts in the group {VALIDATORS}."
+    authorities = [term for term in ("custodian", "listing_authority") if term in terms]
+    for term in authorities:
+        if not KEY.fullmatch(str(terms[term])):
+            yield f"novation_found.{term} must be a public key of 64 hexadecimal digits."
+    if "key_host" not in terms and len(authorities) < 2:
+        yield "novation_found needs the public keys custodian and listing_authority, or a key_host that makes them."
+    if "key_host" in terms and terms["key_host"] not in nodes(groups):
+        yield f"novation_found.key_host is {terms['key_host']}, which is no validator or observer of the inventory."
+
+
+def mistakes_in_network(values: Mapping[str, Any], folder: str, groups: Mapping[str, list[str]]) -> Iterator[str]:
+    genesis, chain = Path(folder, Path(values["novation_genesis"]).expanduser()), values["novation_chain"]
+    if values["novation_found"]:
+        yield from mistakes_in_founding(values["novation_found"], groups)
+    elif genesis.exists() and not chain:
+        yield f"Set novation_chain to the chain ID of {genesis}, as the network's operators confirm it."
+    if chain and not KEY.fullmatch(chain):
+        yield "novation_chain must be a chain ID of 64 hexadecimal digits."
+    if chain and not genesis.exists():
+        yield f"novation_chain is set, but there is no genesis at {genesis}."
+
+
+def mistakes_of_host(values: Mapping[str, Any], groups: Mapping[str, list[str]]) -> Iterator[str]:
+    if values["novation_format"] not in ("auto", "deb", "tarball"):
+        yield "novation_format must be auto, deb or tarball."
+    if not 0 < int(values["novation_port"]) < 65536:
+        yield "novation_port must be from 1 to 65535."
+    if not re.fullmatch(r"[\w.-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*", values["novation_address"]):
+        yield "novation_address must be a host name or an IP address, without a port or brackets."
+    for gateway in values["novation_gateways"]:
+        if gateway not in nodes(groups) and not KEY.fullmatch(str(gateway)):
+            yield f"The gateway {gateway} is neither a host nor a public key.{suggestion(str(gateway), nodes(groups))}"
+    for name in ("novation_settings", "novation_host_settings", "novation_feeder_settings"):
+        yield from mistakes_in_settings(name, values[name])
+
+
+def mistakes_in_groups(groups: Mapping[str, list[str]]) -> Iterator[str]:
+    for group in groups:
+        name = group if group.startswith("nov") else f"novation_{group}"
+        hint = suggestion(name, (VALIDATORS, OBSERVERS), cutoff=0.9)
+        if hint and not set(groups[group]) <= set(nodes(groups)):
+            yield f"The playbooks do not use the group {group}.{hint}"
+    if not nodes(groups):
+        yield f"The inventory has no host in the groups {VALIDATORS} and {OBSERVERS}. Is the file after -i right?"
+    for host in sorted(set(groups.get(VALIDATORS, [])) & set(groups.get(OBSERVERS, []))):
+        yield f"{host} is both a validator and an observer."
+
+
+def nodes(groups: Mapping[str, list[str]]) -> list[str]:
+    return list(dict.fromkeys([*groups.get(VALIDATORS, []), *groups.get(OBSERVERS, [])]))
+
+
+def mistakes(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], defaults: Mapping[str, Any]) -> list[str]:
+    """Each mistake is named once, with the hosts that have it."""
+    hosts_by_mistake: dict[str, list[str]] = {}
+    host_by_endpoint: dict[str, str] = {}
+    first: tuple[str, dict[str, Any]] | None = None
+    for host in nodes(groups):
+        variables = hostvars[host]
+        given = {name: variables[name] for name in variables if name.startswith("novation_")}
+        found = list(mistakes_of_form(given, defaults))
+        if not found:
+            values = {**defaults, "novation_address": str(variables.get("ansible_host", host)), **given}
+            found += mistakes_of_host(values, groups)
+            found += mistakes_in_network(values, variables.get("inventory_dir", "."), groups)
+            first = first or (host, values)
+            for name in SHARED_VARIABLES:
+                if values[name] != first[1][name]:
+                    found.append(f"{name} differs from that of {first[0]}. Set it once, for the group all.")
+            endpoint = f"{values['novation_address']}:{values['novation_port']}"
+            if host_by_endpoint.setdefault(endpoint, host) != host:
+                found.append(f"{host_by_endpoint[endpoint]} also has the address {endpoint}.")
+        for mistake in found:
+            hosts_by_mistake.setdefault(mistake, []).append(host)
+    return [*mistakes_in_groups(groups), *(f"{', '.join(hosts)}: {text}" for text, hosts in hosts_by_mistake.items())]
+
+
+class FilterModule:
+    def filters(self) -> dict[str, Any]:
+        return {"novation_mistakes": mistakes}

@@ -1,0 +1,64 @@
+"""Returns, in base64, the genesis that this host has, or else a new one with these `terms` and `validators`.
+
+The custodian's and the listing authority's keys are made on this host unless the terms give their public keys.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import secrets
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.novation_host import EXECUTABLE, SETTINGS, Host
+
+PASSWORD = Path("/root/novation.password")
+
+
+def public_key(host: Host, name: str) -> str:
+    """The public key with this name in root's keystore. The key is made if it is missing."""
+    show = (EXECUTABLE, "key", "show", name, "--json")
+    if not host.run(*show)[0]:
+        if not PASSWORD.exists():
+            with open(os.open(PASSWORD, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w") as file:
+                print(secrets.token_hex(32), file=file, flush=True)
+                os.fsync(file)
+        host.require(EXECUTABLE, "key", "new", name, "--password-file", str(PASSWORD))
+    return str(json.loads(host.require(*show))["publicKey"])
+
+
+def build(host: Host, terms: dict[str, Any], validators: list[str]) -> bytes:
+    options = [
+        f"--custodian={terms.get('custodian') or public_key(host, 'custodian')}",
+        f"--listing-authority={terms.get('listing_authority') or public_key(host, 'listing')}",
+    ]
+    for term in ("name", "network", "insurance", "house_capital"):
+        if term in terms:
+            options.append(f"--{term.replace('_', '-')}={terms[term]}")
+    options += [f"--underlying={name}" for name in terms.get("underlyings", [])]
+    options += [f"--validator={line}" for line in validators]
+    if terms.get("protected", True):
+        options.append("--protected")
+    if terms.get("sealing", False):
+        options.append("--sealing")
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder, "genesis.json")
+        host.require(EXECUTABLE, "genesis", "create", str(path), *options)
+        return path.read_bytes()
+
+
+def main() -> None:
+    module = AnsibleModule({"terms": {"type": "dict"}, "validators": {"type": "list", "elements": "str"}})
+    host = Host(module)
+    installed = SETTINGS / "genesis.json"
+    is_new = not installed.exists()
+    genesis = build(host, module.params["terms"], module.params["validators"]) if is_new else installed.read_bytes()
+    module.exit_json(changed=is_new, is_new=is_new, genesis=base64.b64encode(genesis).decode())
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,144 @@
+"""A host's turn in a rolling restart: when its node may stop, and when it counts as back."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import Any
+
+from .novation_host import EXECUTABLE, FEEDER, NODE, Host
+
+POLL_SECONDS = 0.5
+# Price rounds last a second, so a feeder that works shows in the chain within this time.
+PRICE_SECONDS = 3
+# A smaller network needs every validator for each block.
+VALIDATORS_WITH_A_SPARE = 4
+
+
+def wait(obstacle: Callable[[], str], seconds: int) -> str:
+    """Polls until there is no obstacle. Returns the last one if time runs out, and else an empty string."""
+    deadline = time.monotonic() + seconds
+    while (found := obstacle()) and time.monotonic() < deadline:
+        time.sleep(POLL_SECONDS)
+    return found
+
+
+def open_markets(status: dict[str, Any]) -> list[dict[str, Any]]:
+    """The underlyings that trade on the validators' own prices."""
+    return [row for row in status.get("underlyings", []) if row["condition"] == "open" and row["fedValidators"]]
+
+
+class Contribution:
+    """Whether the chain has shown this validator's votes and prices since the first look at it."""
+
+    def __init__(self, host: Host, index: int) -> None:
+        self.has_voted: bool = False
+        self.has_priced: bool = False
+        self._host: Host = host
+        self._index: int = index
+        self._previous: tuple[int, int, int] | None = None
+
+    def look(self) -> None:
+        rows = self._host.ask("validator", "status").get("validators", [])
+        own = next((row for row in rows if row["index"] == self._index), None)
+        if not own or not own["record"]:
+            return
+        record = own["record"]
+        # Certificates hold only the fastest votes, so a distant validator shows by the blocks that it leads.
+        votes, led, priced = own["votes"], record["led"] - record["missed"], record["rounds"] - record["absent"]
+        if self._previous:
+            votes_before, led_before, priced_before = self._previous
+            self.has_voted |= votes > votes_before or led > led_before
+            self.has_priced |= priced > priced_before
+        self._previous = (votes, led, priced)
+
+
+class Departure:
+    """Decides whether the network and its markets can do without this node."""
+
+    def __init__(self, host: Host, allow_stall: bool) -> None:
+        self._host: Host = host
+        self._allow_stall: bool = allow_stall
+
+    def refusal(self, seconds: int) -> str:
+        """Waits until the node may stop. Returns why it may not, with the remedy, or an empty string."""
+        if not self._host.is_active(NODE):
+            return ""
+        status = self._host.ask("status")
+        if status.get("role") == "validator" and status["validators"] < VALIDATORS_WITH_A_SPARE:
+            if self._allow_stall:
+                return ""
+            return (
+                "A network of fewer than four validators stalls while one restarts, so it is never safe to stop. "
+                "To accept the pause, add -e novation_allow_stall=true."
+            )
+        if obstacle := wait(self._obstacle, seconds):
+            return (
+                f"The node was left running, because the network needs it:\n{obstacle}\n"
+                "Repair the validator that is missing, and run the playbook again. If this node is the faulty one, "
+                "stop it with `systemctl stop novation` first."
+            )
+        return ""
+
+    def _obstacle(self) -> str:
+        obstacle = self._obstacle_in_prices()
+        is_safe, reason = self._host.run(EXECUTABLE, "validator", "safe-to-stop", "--timeout", "5s")
+        return obstacle if is_safe else reason
+
+    def _obstacle_in_prices(self) -> str:
+        """`safe-to-stop` protects blocks. Orders also need prices, which need a quorum of working feeders."""
+        status = self._host.ask("status")
+        if status.get("role") != "validator":
+            return ""
+        scarce = [row["name"] for row in open_markets(status) if row["fedValidators"] <= status["quorum"]]
+        if not scarce:
+            return ""
+        contribution = Contribution(self._host, status["index"])
+        contribution.look()
+        time.sleep(PRICE_SECONDS)
+        contribution.look()
+        if not contribution.has_priced:
+            return ""
+        return f"without this validator, too few publish prices for {', '.join(scarce)}; check the others' feeders"
+
+
+class Return:
+    """Decides whether a node is back. Create it before the restart, when it notes whether the markets have prices."""
+
+    def __init__(self, host: Host, needs_prices: bool) -> None:
+        self._host: Host = host
+        self._version: str = host.version()
+        self._has_feeder: bool = host.is_enabled(FEEDER) or host.is_active(FEEDER)
+        # While no market has prices, the chain cannot show that one feeder works.
+        self._needs_prices: bool = needs_prices or bool(open_markets(host.ask("status")))
+        self._first_height: int | None = None
+        self._contribution: Contribution | None = None
+
+    def obstacle(self) -> str:
+        """What is still missing, or an empty string."""
+        status = self._host.ask("status")
+        if not status:
+            return f"The node does not answer. Its log ends with:\n{self._host.log(NODE)}"
+        if status["version"] != self._version:
+            return f"The node runs release {status['version']}, and not the installed {self._version}."
+        if status["syncing"]:
+            self._first_height = self._contribution = None
+            return f"The node is still catching up, at height {status['height']}."
+        if self._first_height is None:
+            self._first_height = status["height"]
+        if self._has_feeder and not self._host.is_active(FEEDER):
+            return f"The feeder does not run. Its log ends with:\n{self._host.log(FEEDER)}"
+        if status["height"] == self._first_height:
+            return f"The node sees no new blocks. It has {status['peers']} peers."
+        return self._obstacle_as_validator(status) if status["role"] == "validator" else ""
+
+    def _obstacle_as_validator(self, status: dict[str, Any]) -> str:
+        self._contribution = self._contribution or Contribution(self._host, status["index"])
+        self._contribution.look()
+        if not self._contribution.has_voted:
+            return "The validator follows the chain, but does not vote."
+        if status["shares"]["own"] == "missing":
+            return "The validator has no share of the group key."
+        if self._has_feeder and (self._needs_prices or open_markets(status)) and not self._contribution.has_priced:
+            return f"The chain has no prices from this validator. Its feeder's log ends with:\n{self._host.log(FEEDER)}"
+        return ""

@@ -1,0 +1,8 @@
+- name: Refuse a mistyped inventory  # noqa: run-once[task]
+  ansible.builtin.fail:
+    msg: "{{ _novation_mistakes }}"
+  vars:
+    _novation_defaults: "{{ lookup('ansible.builtin.file', role_path ~ '/defaults/main.yml') | from_yaml }}"
+    _novation_mistakes: "{{ groups | novation_mistakes(hostvars, _novation_defaults) }}"
+  when: _novation_mistakes | length > 0
+  run_once: true

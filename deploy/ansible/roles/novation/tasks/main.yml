@@ -1,0 +1,38 @@
+# Safe to run on all hosts at once: it stops and restarts no node, and only checks the settings of one that runs.
+- name: Look at the host
+  novation_facts:
+    genesis: "{{ _novation_genesis }}"
+    chain: "{{ novation_chain }}"
+  register: _novation_host
+
+- name: Choose the release's file for a new host, and verify it against SHA256SUMS
+  ansible.builtin.set_fact:
+    _novation_file: "{{ _novation_release_folder | novation_release_file(_novation_host, novation_format) }}"
+  when: _novation_host.is_new
+
+- name: Install Novation on a new host
+  ansible.builtin.import_tasks: install.yml
+  when: _novation_host.is_new
+
+# A dry run cannot go on without the executable and the key.
+- name: Set the node up
+  when: not ansible_check_mode or _novation_host.public_key != ''
+  block:
+    - name: Provide the identity
+      ansible.builtin.import_tasks: identity.yml
+
+    - name: Found the network
+      ansible.builtin.import_tasks: found.yml
+      when: novation_found | length > 0 and _novation_genesis_file is not exists
+
+    - name: Start the node
+      ansible.builtin.import_tasks: start.yml
+      when: _novation_host.chain != '' or _novation_genesis_file is exists
+
+    - name: Say what comes next
+      ansible.builtin.debug:
+        msg: >-
+          {{ inventory_hostname }} waits for a genesis. Its public key is {{ _novation_key }} and its address is
+          {{ _novation_endpoint }}. Save the genesis as {{ _novation_genesis_file }}, set novation_chain to its chain ID, and
+          run this playbook again.
+      when: _novation_host.chain == '' and _novation_genesis_file is not exists

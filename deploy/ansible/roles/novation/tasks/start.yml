@@ -1,0 +1,42 @@
+- name: Refuse the genesis of an earlier network  # noqa: run-once[task]
+  ansible.builtin.fail:
+    msg: >-
+      {{ _novation_genesis_file }} names none of the validators, and none of them has it. If it is left from an earlier network,
+      move it away to found a new one. To join its network, replace novation_found with novation_chain.
+  vars:
+    _novation_validators: "{{ groups.novation_validators | map('extract', hostvars) | list }}"
+  when:
+    - novation_found | length > 0
+    - _novation_validators | rejectattr('_novation_key', 'defined') | list | length == 0
+    - _novation_validators | selectattr('_novation_host.chain') | list | length == 0
+    - _novation_validators | selectattr('_novation_key', 'in', _novation_genesis | b64decode) | list | length == 0
+  run_once: true
+
+# A pipe needs no pipefail here: Novation refuses whatever a failed `base64` leaves.
+- name: Install the genesis  # noqa: risky-shell-pipe
+  ansible.builtin.shell:
+    cmd: base64 -d | novation genesis install - --service {{ '--chain ' ~ novation_chain if novation_chain else '' }}
+    stdin: "{{ _novation_genesis }}"
+    creates: /etc/novation/genesis.json
+  register: _novation_joining
+  when: _novation_host.chain == ''
+
+- name: Show the chain ID, and any warning about the genesis  # noqa: run-once[task] no-handler
+  ansible.builtin.debug:
+    msg: "{{ ['The chain ID is ' ~ _novation_joining.stdout ~ '.'] + _novation_joining.stderr_lines }}"
+  when: _novation_joining is changed and not ansible_check_mode
+  run_once: true
+
+- name: Start the services
+  when: _novation_host.chain != '' or not ansible_check_mode
+  block:
+    - name: Check the settings, and write them unless the node runs
+      novation_configure:
+        node: "{{ _novation_node_text }}"
+        feeder: "{{ _novation_feeder_text }}"
+      check_mode: "{{ ansible_check_mode or _novation_host.is_running }}"
+      register: _novation_configuration
+
+    - name: Enable and start the services
+      novation_services:
+        units: "{{ _novation_units }}"

@@ -1,0 +1,29 @@
+# What the tasks derive from the inventory.
+_novation_role: "{{ 'validator' if 'novation_validators' in group_names else 'observer' }}"
+_novation_is_ipv6: "{{ ':' in novation_address }}"
+_novation_endpoint: "{{ '[' ~ novation_address ~ ']' if _novation_is_ipv6 else novation_address }}:{{ novation_port }}"
+
+# Files on the controller. A relative path starts at the inventory's folder.
+_novation_release_folder: "{{ [inventory_dir, novation_release | expanduser] | path_join | realpath }}"
+_novation_genesis_file: "{{ [inventory_dir, novation_genesis | expanduser] | path_join }}"
+# In base64, so that Ansible neither parses the file nor expands templates in it. It is empty while there is no file.
+_novation_genesis: "{{ _novation_genesis_file | novation_file_in_base64 }}"
+_novation_keys_folder: "{{ inventory_dir }}/public-keys"
+
+_novation_has_feeder: "{{ _novation_role == 'validator' and novation_feeder | bool }}"
+_novation_units:
+  novation.service: true
+  novation-oracle.service: "{{ _novation_has_feeder }}"
+  novation-backup.timer: "{{ novation_backup | bool }}"
+
+_novation_base_settings:
+  node:
+    role: "{{ _novation_role }}"
+    genesis: /etc/novation/genesis.json
+  identity:
+    password_file: credential:password
+  network:
+    listen: "{{ '[::]' if _novation_is_ipv6 else '0.0.0.0' }}:{{ novation_port }}"
+    gateways: "{{ novation_gateways | map('novation_public_key', _novation_keys_folder) | list }}"
+_novation_node_text: "{{ _novation_base_settings | combine(novation_settings, novation_host_settings, recursive=true) | novation_toml }}"
+_novation_feeder_text: "{{ novation_feeder_settings | novation_toml if _novation_has_feeder else '' }}"
