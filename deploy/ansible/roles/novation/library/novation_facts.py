@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.novation_host import EXECUTABLE, NODE, SETTINGS, Host
+from ansible.module_utils.novation_host import EXECUTABLE, SETTINGS, Host
 
 
 def has_package(host: Host, name: str) -> bool:
@@ -58,8 +58,6 @@ def main() -> None:
         has_certificates=has_package(host, "ca-certificates"),
         public_key=public_key,
         chain=chain,
-        is_running=host.is_active(NODE),
-        has_outdated_services=bool(host.outdated_services()),
     )
 
 

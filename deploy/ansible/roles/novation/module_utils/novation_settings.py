@@ -1,10 +1,12 @@
 """Asks the installed release whether it accepts a configuration, without touching the file that is in use."""
 
+import shutil
 import tempfile
 from pathlib import Path
 
 from .novation_host import EXECUTABLE, SETTINGS, Host
 
+RUNTIME = Path("/run/novation")
 CHECKS = {"novation.toml": ("start", "--check"), "oracle.toml": ("oracle", "feed", "--check")}
 
 
@@ -20,6 +22,10 @@ def stage_credentials(host: Host, folder: Path) -> None:
 
 def complaint(host: Host, name: str, text: str) -> str:
     """Why Novation would refuse this text as the file with this name, or an empty string."""
+    # The check requires the socket's folder, which systemd makes only at the node's first start.
+    if not RUNTIME.exists():
+        RUNTIME.mkdir(mode=0o750)
+        shutil.chown(RUNTIME, "novation", "novation")
     # The credentials' folder is in memory, and only root can enter it. The candidate lies beside the real file,
     # because relative paths in it start there.
     with (

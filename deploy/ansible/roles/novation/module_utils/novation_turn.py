@@ -13,6 +13,8 @@ POLL_SECONDS = 0.5
 PRICE_SECONDS = 3
 # A smaller network needs every validator for each block.
 VALIDATORS_WITH_A_SPARE = 4
+# A node runs on without a listener whose port is taken, and has a warning that begins like this.
+UNBOUND_LISTENER = "a listener is waiting for its address"
 
 
 def wait(obstacle: Callable[[], str], seconds: int) -> str:
@@ -121,6 +123,9 @@ class Return:
             return f"The node does not answer. Its log ends with:\n{self._host.log(NODE)}"
         if status["version"] != self._version:
             return f"The node runs release {status['version']}, and not the installed {self._version}."
+        for warning in status["warnings"]:
+            if warning.startswith(UNBOUND_LISTENER):
+                return warning
         if status["syncing"]:
             self._first_height = self._contribution = None
             return f"The node is still catching up, at height {status['height']}."

@@ -11,7 +11,7 @@
   when: _novation_host.is_new
 
 - name: Install Novation on a new host
-  ansible.builtin.import_tasks: install.yml
+  ansible.builtin.include_tasks: install.yml
   when: _novation_host.is_new
 
 # A dry run cannot go on without the executable and the key.
@@ -22,7 +22,7 @@
       ansible.builtin.import_tasks: identity.yml
 
     - name: Found the network
-      ansible.builtin.import_tasks: found.yml
+      ansible.builtin.include_tasks: found.yml
       when: novation_found | length > 0 and _novation_genesis_file is not exists
 
     - name: Start the node

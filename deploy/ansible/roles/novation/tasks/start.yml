@@ -30,13 +30,14 @@
 - name: Start the services
   when: _novation_host.chain != '' or not ansible_check_mode
   block:
-    - name: Check the settings, and write them unless the node runs
+    - name: Check the settings, and write those of stopped services
       novation_configure:
         node: "{{ _novation_node_text }}"
         feeder: "{{ _novation_feeder_text }}"
-      check_mode: "{{ ansible_check_mode or _novation_host.is_running }}"
+        defer_running: true
       register: _novation_configuration
 
     - name: Enable and start the services
       novation_services:
         units: "{{ _novation_units }}"
+      register: _novation_services
