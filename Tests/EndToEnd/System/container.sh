@@ -1,6 +1,8 @@
 # Debian in a container with a real systemd, for the tests that play the operator: sourced, not run, after common.sh.
 # shellcheck shell=bash
 
+source "$PWD/Tests/EndToEnd/System/cgroups.sh"
+
 folder=.build/systemd
 log=$folder/log
 mkdir -p "$folder"
@@ -21,6 +23,7 @@ finish() {
   for container in "${containers[@]}"; do kill -TERM "$container" 2>/dev/null || true; done
   for container in "${containers[@]}"; do wait "$container" 2>/dev/null || true; done
   ended || true
+  remove_own_cgroups
   for root in "${roots[@]}"; do rm -rf "$root"; done
   exit "$status"
 }
@@ -75,7 +78,10 @@ machine() {
 boot() {
   local machine=$1 deadline=$((SECONDS + 120))
   shift
-  systemd-nspawn -q -D "$machine" --register=no --keep-unit "$@" -b >>"$log" 2>&1 &
+  (
+    enter_own_cgroup
+    exec systemd-nspawn -q -D "$machine" --register=no --keep-unit "$@" -b
+  ) >>"$log" 2>&1 &
   container=$!
   containers+=("$container")
   leader=''
