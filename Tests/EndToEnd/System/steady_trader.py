@@ -18,6 +18,8 @@ import time
 from novation import AsyncClient, AsyncTrader, Key, NovationError, Place, Receipt
 
 ORDERS_PER_SECOND = 10
+# Beyond this the oldest order has waited for seconds, and a longer queue would only slow the host down further.
+PENDING_MAX = 30
 
 
 class Tally:
@@ -49,6 +51,7 @@ async def main() -> None:
     stop = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
     tally = Tally()
+    pending: set[asyncio.Task[None]] = set()
     order = Place(instrument, "buy", "0.1", price, time_in_force="ioc")
     async with AsyncClient(*nodes) as client, asyncio.TaskGroup() as orders:
         trader = AsyncTrader(client, Key.load(key_file))
@@ -56,7 +59,10 @@ async def main() -> None:
         print("trading", file=sys.stderr, flush=True)
         due = time.monotonic()
         while not stop.is_set():
-            orders.create_task(tally.place(trader, order, due))
+            if len(pending) < PENDING_MAX:
+                task = orders.create_task(tally.place(trader, order, due))
+                pending.add(task)
+                task.add_done_callback(pending.discard)
             due += 1 / ORDERS_PER_SECOND
             await asyncio.sleep(due - time.monotonic())
     await asyncio.gather(*map(tally.compare_with, nodes))
