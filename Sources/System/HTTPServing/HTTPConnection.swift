@@ -56,8 +56,9 @@ private struct HTTPConnectionChannel: ServerChildChannel {
         httpDecoderConfiguration: Self.heads))
   }
 
-  func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
+  func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<AcceptedConnection> {
     inner.setup(channel: channel, logger: logger).flatMapThrowing { value in
+      let accepted = AcceptedConnection(value)
       let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline.syncOperations
       // On a Unix socket the kernel tells a close from a half-close.
       let probe: HalfCloseProbe? = channel.localAddress?.port == nil ? nil : HalfCloseProbe()
@@ -71,11 +72,12 @@ private struct HTTPConnectionChannel: ServerChildChannel {
         idleTimeout: idleTimeout)
       try pipeline.addHandler(rules, position: .after(decoder))
       try prepare(channel, rules)
-      return value
+      return accepted
     }
   }
 
-  func handle(value: HTTP1Channel.Value, logger: Logger) async {
+  func handle(value accepted: AcceptedConnection, logger: Logger) async {
+    guard let value = accepted.take() else { return }
     let (ends, end) = AsyncStream.makeStream(of: Void.self)
     let connection: HTTPConnection = HTTPConnection(channel: value.channel) { end.finish() }
     await HTTPConnection.$current.withValue(connection) {
@@ -89,6 +91,25 @@ private struct HTTPConnectionChannel: ServerChildChannel {
       }
     }
   }
+}
+
+/// A connection on its way from the listener to the task that serves it. A listener that is closing drops those that it has just
+/// accepted, and SwiftNIO traps if such a connection is released unserved. So this closes it in the proper way.
+private final class AcceptedConnection: ServerChildChannelValue {
+  let channel: any Channel
+  private let unserved: Mutex<HTTP1Channel.Value?>
+
+  init(_ value: HTTP1Channel.Value) {
+    channel = value.channel
+    unserved = Mutex(value)
+  }
+
+  deinit {
+    guard let value = take() else { return }
+    Task { try? await value.executeThenClose { _, _ in } }
+  }
+
+  func take() -> HTTP1Channel.Value? { unserved.withLock { $0.take() } }
 }
 
 /// The connection that carries the request of the current task.
