@@ -173,7 +173,7 @@ slow_traders=()
 stop_trader() {
   local summary
   kill -TERM "${traders[$1]}"
-  wait "${traders[$1]}" || refuse "$1 failed: $(cat "$folder/trader-$1")"
+  wait "${traders[$1]}" || refuse "$1 failed: $(tail "$folder/trader-$1")"
   summary=$(cat "$desk/$1.json")
   say "  $1: ${summary:0:1000}"
   [[ $summary =~ \"longestWaitMilliseconds\":\ ([0-9]+),\ \"problems\":\ \[\] ]] || refuse "$1 lost orders"
