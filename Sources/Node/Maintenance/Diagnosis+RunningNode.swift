@@ -1,6 +1,7 @@
 // What `novation doctor` learns from the status of a node that runs.
 
 import Client
+import Networking
 import Node
 import Platform
 
@@ -8,6 +9,7 @@ extension Diagnosis {
   /// The warnings of a status that are findings, by how they begin.
   private static let checksOfWarnings: [(check: String, prefix: String)] = [
     ("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix), ("links", ShareReport.cutLinksPrefix),
+    ("listeners", WaitingListeners.warningPrefix),
   ]
 
   /// Adds what only a running node knows.
@@ -21,6 +23,12 @@ extension Diagnosis {
       findings[place] = finding
     }
     for warning in status["warnings"]?.array?.compactMap(\.string) ?? [] {
+      if warning.hasPrefix(DiskStall.prefix) {
+        // The finding has its own advice.
+        let detail: Substring = warning.dropLast(HumanText.advise("", DiskStall.remedy).count)
+        findings.removeAll { $0.check == "disk" && $0.state == .fine }
+        findings.append(Finding(stalledDisk: String(detail)))
+      }
       for (check, prefix) in Self.checksOfWarnings where warning.hasPrefix(prefix) {
         findings.append(Finding(check: check, state: .warning, detail: warning))
       }

@@ -2,10 +2,12 @@
 
 import ArgumentParser
 import CommandKit
+import Networking
 import Node
 import Platform
 import Primitives
 import Server
+import Synchronization
 
 struct StartCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -37,16 +39,37 @@ struct StartCommand: AsyncParsableCommand {
         clockError: Int64(clockAhead) * Duration64.second)
     }
     if check {
+      // The unit runs this check first, and its journal must say why it does not end.
+      let hasWarned: Atomic<Bool> = Atomic(false)
+      let diskWatch = DiskWatch.observe { stall in
+        if let stall, !hasWarned.exchange(true, ordering: .relaxed) { Terminal.warn(stall.warning) }
+      }
+      defer { diskWatch.end() }
       let found = try explained { try node.check() }
       for warning in node.pathWarnings {
         Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + warning)
       }
+      await warnOfListeners(in: node.configuration)
       return Terminal.output.line(json ? JSONText.render(found) : printable(found.description))
     }
     do {
       try await NodeProcess(node).run()
+    } catch let halt as NodeProcess.Halt where halt.isDuplicate {
+      throw IncurableFailure(CommandFailure(.failed, "\(halt)"))
     } catch {
       throw CommandFailure(.failed, "\(error)")
+    }
+  }
+
+  /// These are no errors, because the units run the check before each start, and the node can start without a listener.
+  private func warnOfListeners(in configuration: NodeConfiguration) async {
+    let listeners = [
+      ("network.listen", configuration.network.listen), ("api.listen", configuration.api.listen),
+      ("trading.listen", configuration.trading.listen),
+    ]
+    for (setting, text) in listeners {
+      guard let address = SocketAddressText(text) else { continue }
+      if let fault = await PatientListener(setting: setting, address: address).probe() { Terminal.warn("\(fault)") }
     }
   }
 }

@@ -12,6 +12,12 @@ extension NodeSetup {
   /// About files that do not keep the node from running, and should be put right all the same.
   public var pathWarnings: [String] {
     (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
+      + foreignFiles.map(\.text)
+  }
+
+  /// The node's files that its user cannot use, including those that it can start without.
+  public var foreignFiles: [PathProblem] {
+    PathProblem.foreignFiles(named: ["ledger", "probes", SecretsFile.name], in: configuration.node.home)
   }
 
   /// Throws if the node could not use its home or its socket.
@@ -30,7 +36,9 @@ extension NodeSetup {
   func checkHomeIsOwn(identity: PublicKey) throws(StoreError) {
     let ledger: String = configuration.node.home + "/ledger"
     do throws(StoreError) {
-      try NodeHome.openLedger(ledger, chain: genesis.chain).store.close()
+      try DiskWatch.during(.init("the opening of the ledger", in: ledger)) { () throws(StoreError) in
+        try NodeHome.openLedger(ledger, chain: genesis.chain).store.close()
+      }
     } catch {
       if error.kind == .otherChain { throw namingGenesis(in: error) }
     }
@@ -52,6 +60,8 @@ extension NodeSetup {
 
   /// Root looks at a unit's files as the unit's user does.
   private func asNodeUser(_ body: () -> PathProblem?) -> PathProblem? {
-    isCheckedForService ? FileAccess.asOwner(of: configuration.node.home, body) : body()
+    DiskWatch.during(.init("the check of the paths", in: configuration.node.home)) {
+      isCheckedForService ? FileAccess.asOwner(of: configuration.node.home, body) : body()
+    }
   }
 }

@@ -26,10 +26,14 @@ public struct SecretsFile {
   /// What was kept. A file that does not open is moved aside, and the other validators repair the share (SHARE-1). Throws
   /// if this account may not read the file: it is probably whole, and the operator should correct its owner.
   func loadOrQuarantine(log: Logger) throws -> ShareKeeper {
+    try UnreadableFileWait(log: log).repeating { try loadOrQuarantine(isDiskFaultLasting: $0, log: log) }
+  }
+
+  private func loadOrQuarantine(isDiskFaultLasting: Bool, log: Logger) throws -> ShareKeeper {
     do {
       return try load()
     } catch {
-      guard access(path, R_OK) == 0 else { throw error }
+      guard access(path, R_OK) == 0, isDiskFaultLasting || !error.isDiskFault else { throw error }
       let aside = path + SetAside.suffix(".damaged-", for: path)
       try FileAccess.move(path, to: aside)
       log.warning(
@@ -55,10 +59,13 @@ public struct SecretsFile {
     return keeper
   }
 
-  /// Durable when this returns.
-  func save(_ contents: SecretBytes) throws {
+  /// The bytes of the file.
+  func seal(_ contents: SecretBytes) -> [UInt8] {
     let nonce = SecureRandom.bytes(AEAD.extendedNonceBytes)
     let sealed = contents.withBytes { AEAD.sealExtended($0, key: key, nonce: nonce, authenticating: context) }
-    try FileAccess.write(Self.magic + nonce + sealed, to: path, mode: 0o600)
+    return Self.magic + nonce + sealed
   }
+
+  /// Durable when this returns.
+  static func write(_ sealed: [UInt8], to path: String) throws { try FileAccess.write(sealed, to: path, mode: 0o600) }
 }

@@ -12,6 +12,7 @@ import HummingbirdCore
 import Logging
 import NIOCore
 import NIOPosix
+import Networking
 import Node
 import Platform
 import Primitives
@@ -25,12 +26,14 @@ struct APIServer: Sendable {
   let metrics: NodeMetrics
   let past: PastTrades
   let history: HistoryService
+  let disk: DiskSurvey
   let log: Logger
   let reporter: ReliabilityReporter = ReliabilityReporter()
   let catalog: InstrumentCatalog
   let explainer: ReceiptExplainer = ReceiptExplainer()
   let encoder: StreamEncoder
   let broadcaster: StreamBroadcaster
+  let waitingListeners: WaitingListeners
   /// Nil without a trading listener.
   let remoteClients: RemoteClients?
   /// Set in the trading listener's copy, whose responses leave out what concerns only operators.
@@ -89,8 +92,8 @@ struct APIServer: Sendable {
     router: @escaping @Sendable () -> Router<BasicRequestContext>,
     prepare: @escaping @Sendable (any Channel) throws -> Void = { _ in }
   ) -> any Service {
-    ResolvingListener(name: name, setting: setting, address: address, loop: group.next(), serving: serving, log: log) {
-      numericHost, serving in
+    TCPListener(setting: setting, address: address, loop: group.next(), serving: serving, waiting: waitingListeners) {
+      numericHost, bound in
       Application(
         router: router(), server: connectionRules(direct: nil, prepare: prepare),
         configuration: ApplicationConfiguration(
@@ -99,7 +102,7 @@ struct APIServer: Sendable {
         onServerRunning: { [log] channel in
           let port = channel.localAddress?.port.flatMap(UInt16.init(exactly:)) ?? address.port
           log.info("\(name)", metadata: ["address": "\(SocketAddressText(host: address.host, port: port))"])
-          serving.note()
+          bound()
         },
         eventLoopGroupProvider: .shared(group),
         logger: quiet)
@@ -127,7 +130,14 @@ struct APIServer: Sendable {
   func isInQuorum() async throws -> Bool { try await host.readSpeculative { [host] in host.isInQuorum($0) } }
 
   func ready() async throws -> Response {
-    let obstacle: String? = try await host.readSpeculative { [host] replica in
+    guard let obstacle = try await obstacleToReadiness() else { return APIResponse.text("{\"ready\":true}\n") }
+    throw APIError(
+      .serviceUnavailable, "notReady", isPublic ? "this node is not ready" : obstacle, hint: "See /v1/status.")
+  }
+
+  private func obstacleToReadiness() async throws -> String? {
+    if let stall = DiskWatch.stall { return stall.warning }
+    return try await host.readSpeculative { [host] replica in
       if replica.isBehind { return "this node is catching up" }
       guard host.isInQuorum(replica) else { return "too few validators are connected" }
       let readiness: CommitteeReadiness = replica.readiness(at: Clock.monotonic)
@@ -136,11 +146,6 @@ struct APIServer: Sendable {
       if readiness.ownShare == .missing { return ShareReport.missingShare }
       return NodeWarnings.stall(replica, host)
     }
-    if let obstacle {
-      throw APIError(
-        .serviceUnavailable, "notReady", isPublic ? "this node is not ready" : obstacle, hint: "See /v1/status.")
-    }
-    return APIResponse.text("{\"ready\":true}\n")
   }
 }
 

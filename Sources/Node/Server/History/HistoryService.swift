@@ -17,7 +17,7 @@ import Replica
 import Storage
 import Synchronization
 
-/// `index`, `failure`, `hasGap`, `hasSkippedDamage` and `isStopped` are confined to `queue`.
+/// `index`, `failure`, `hasGap`, `hasSkippedDamage`, `unreadablePages` and `isStopped` are confined to `queue`.
 final class HistoryService: @unchecked Sendable {
   typealias Read = @Sendable (Result<(HistoryReader, HistoryCoverage), APIError>) -> Void
 
@@ -54,6 +54,7 @@ final class HistoryService: @unchecked Sendable {
   private let source: HistorySource
   private let configuration: NodeConfiguration
   private let file: AccountHistoryFile
+  private let diskTask: DiskWaits.Task
   private let log: Logger
   private let queue: DispatchQueue = DispatchQueue(label: "history")
   private let inbox: Mutex<Inbox> = Mutex(Inbox())
@@ -62,12 +63,15 @@ final class HistoryService: @unchecked Sendable {
   /// The ledger lacked a block, so a new index cannot start at the genesis.
   private var hasGap: Bool = false
   private var hasSkippedDamage: Bool = false
+  /// The messages of the reads that the disk has failed, each of which names one page of the file.
+  private var unreadablePages: Set<String> = []
   private var isStopped: Bool = false
 
   init(host: ReplicaHost, genesis: Genesis, configuration: NodeConfiguration, log: Logger) {
     (self.host, self.configuration, self.log) = (host, configuration, log)
     source = HistorySource(store: host.store, genesis: genesis, scrubber: host.scrubber)
     file = AccountHistoryFile(ledger: configuration.node.home + "/ledger")
+    diskTask = DiskWaits.Task("an update of the account history", in: configuration.node.home + "/ledger")
     let mode: NodeConfiguration.AccountHistory = configuration.api.accountHistory
     guard mode != .off else {
       host.duties.holdForAccountHistory(from: nil)
@@ -81,7 +85,7 @@ final class HistoryService: @unchecked Sendable {
 
   func stop() async {
     await onQueue { [self] in
-      try? index?.save()
+      DiskWatch.during(diskTask) { try? index?.save() }
       index.take()?.close()
       isStopped = true
       refuseReads(.stopping)
@@ -227,7 +231,7 @@ final class HistoryService: @unchecked Sendable {
     do {
       let began: Instant = Clock.monotonic
       repeat {
-        guard try applyNext(readingLedger: readingLedger) else { return false }
+        guard try DiskWatch.during(diskTask, { try applyNext(readingLedger: readingLedger) }) else { return false }
       } while Clock.monotonic - began < Self.step
       return true
     } catch {
@@ -332,16 +336,19 @@ final class HistoryService: @unchecked Sendable {
     for read in reads { read.answer(.failure(refusal)) }
   }
 
-  /// A damaged file is quarantined and rebuilt at once. Anything else is tried again later.
+  /// A damaged file is quarantined and rebuilt at once. Anything else is tried again later, and so is a page that the disk
+  /// fails to read for the first time.
   private func fail(_ error: any Error) {
     let reason: String = (error as? StoreError)?.message ?? "\(error)"
     if failure?.reason != reason {
       log.warning("the account history is interrupted", metadata: ["reason": "\(reason)"])
     }
     index.take()?.close()
-    let isDamaged: Bool = [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
+    let mayPass = (error as? StoreError)?.isUnreadable == true && unreadablePages.insert(reason).inserted
+    let isDamaged: Bool = !mayPass && [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
     if isDamaged, let kept = try? file.quarantine(as: "damaged") {
       log.error("the account history is damaged, and is built again", metadata: ["kept": "\(kept)"])
+      unreadablePages = []
       if source.isComplete { host.scrubber.noteRepair() }
     }
     // Pruning is what frees a full disk.
