@@ -11,6 +11,7 @@ output=$PWD/$folder/ansible-output
 ended() {
   local connection
   for connection in "$desk"/ssh/connection-*; do ssh -F /dev/null -O exit -S "$connection" host 2>/dev/null || true; done
+  ip link delete "${bridge}c" 2>/dev/null || true
   ip link delete "$bridge"
 }
 failed() { tail -n 40 "$output" | cut -c 1-1000; }
