@@ -104,7 +104,12 @@ struct Transaction {
   func walk(
     _ table: Schema, from start: [UInt8] = [], _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Bool
   ) throws(StoreError) {
-    try scan(table, from: start) { (key, value) throws(StoreError) in try body(Array(key), Array(value)) }
+    try scan(table, from: start) { (key, value) throws(StoreError) in
+      // Where `body` ignores a copy, the optimiser of Swift 6.3 frees it before filling it, which corrupts the heap.
+      let copies = (key: Array(key), value: Array(value))
+      defer { withExtendedLifetime(copies) {} }
+      return try body(copies.key, copies.value)
+    }
   }
 
   /// The same where the bytes lie; they are valid during the call.
