@@ -145,6 +145,18 @@ extension NetworkTests {
       }
     }
 
+    /// Without its cache of small blocks, malloc checks each freed block before it is used again. A restore reads every table.
+    @Test func aRestoreWritesIntoNoFreedMemory() throws {
+      let frozen = try FrozenRelease(4).market
+      let backup = try #require(try frozen.names(in: "backups").first { $0 != "history" })
+      try FileManager.default.removeItem(atPath: frozen.path("node1/ledger"))
+      let result = Program.runTool([
+        "GLIBC_TUNABLES=glibc.malloc.perturb=165:glibc.malloc.tcache_count=0", try #require(Program.path), "restore",
+        "--config", frozen.configuration(of: "node1"), "--from", frozen.path("backups/" + backup),
+      ])
+      #expect(result.code == 0, result.summary)
+    }
+
     @Test(arguments: FrozenRelease.versions) func anExportedStateIsResumed(version: ProtocolVersion) throws {
       let frozen: FrozenNetwork = try FrozenRelease(version).market
       let (state, resumed, head) = (frozen.path("state"), frozen.path("resumed.json"), frozen.head(of: "node0"))
