@@ -66,7 +66,10 @@ extension NetworkTests {
     private static let refused: [(script: String, words: String)] = [
       ("novation backup $c --into ../x; novation restore $c --from ../x/", "is a folder of backups"),
       ("novation restore $c --from keys", "keys/backup.json does not exist"),
-      ("as_root backup $c --to ../x/b; novation restore $c --from ../x/b", "no permission to enter ../x/b (owner root"),
+      (
+        "novation backup $c --to ../x/b; chown -R 0 ../x/b; novation restore $c --from ../x/b",
+        "no permission to enter ../x/b (owner root"
+      ),
       ("novation backup $c --to ../x/b; chmod 500 .; novation restore $c --from ../x/b", "chmod u+w"),
       (
         "novation backup $c --to ../x/b; launch $c; trap halt EXIT; novation restore $c --from ../x/b || ls -d ledger.r* >&2",
