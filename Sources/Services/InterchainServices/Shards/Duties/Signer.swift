@@ -118,7 +118,15 @@ struct Signer: Duty {
         if error.code != .unreachable, !session.history.sources.isEmpty { builder = nil }
         throw error
       }
-      for block in answer.blocks { try append(block, in: session) }
+      do {
+        for block in answer.blocks { try append(block, in: session) }
+      } catch  where fault != nil {
+        // Another chain's blocks say nothing about the archive, so they must not stop the signing for good.
+        let suspected = fault.take()
+        try await Self.requireChain(view.record.id, of: node)
+        fault = suspected
+        throw error
+      }
       if answer.blocks.last.map({ $0.proposal.header.height >= answer.head }) ?? true { return }
     }
   }
