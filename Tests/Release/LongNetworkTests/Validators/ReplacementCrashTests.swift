@@ -48,7 +48,8 @@ extension NetworkTests {
       let outcome = try network.outcome(of: id)
       let story: Comment = "\(victim) killed at \(stage): \(outcome.rendered)"
       if outcome["state"].text == "inForce" {
-        #expect(network.members == [0, 1, 2, newcomer], story)
+        // The outcome is in the state before the new committee has taken over (RECONF-1).
+        #expect(Moment.wait { network.members == [0, 1, 2, newcomer] }, story)
       } else {
         // Three validators suffice to deal, and a holder that stays away is left out. Only the newcomer is indispensable.
         #expect(victim == .newcomer && outcome["reason"].text == "absent", story)
