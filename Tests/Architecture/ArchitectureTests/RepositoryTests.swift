@@ -28,7 +28,7 @@ import Testing
   @Test func bothUnitsAreAlike() throws {
     let renamed = [
       ("node\n", "node %i\n"), ("novation/novation.toml", "novation/%i.toml"), ("identity.key", "%i.key"),
-      ("identity.password", "%i.password"),
+      ("identity.password", "%i.password"), ("novation/ledger", "novation/%i/ledger"),
       ("StateDirectory=novation", "StateDirectory=novation/%i"),
       ("RuntimeDirectory=novation", "RuntimeDirectory=novation/%i"),
     ]
@@ -41,8 +41,8 @@ import Testing
 
   @Test(arguments: ["novation-backup", "novation-report"]) func bothUnitsOfAJobAreAlike(job: String) throws {
     let renamed = [
-      ("ledger\n", "ledger %i\n"), ("novation/novation.toml", "novation/%i.toml"),
-      ("/var/lib/\(job)", "/var/lib/\(job)/%i"),
+      ("Novation ledger\n", "Novation ledger %i\n"), ("novation/novation.toml", "novation/%i.toml"),
+      ("/var/lib/\(job)", "/var/lib/\(job)/%i"), ("novation/ledger", "novation/%i/ledger"),
       ("StateDirectory=novation \(job)", "StateDirectory=novation/%i \(job)/%i"),
     ]
     let expected = try renamed.reduce(unit(job)) { text, names in
