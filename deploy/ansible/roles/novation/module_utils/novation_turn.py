@@ -125,7 +125,7 @@ class Return:
             return f"The node runs release {status['version']}, and not the installed {self._version}."
         for warning in status["warnings"]:
             if warning.startswith(UNBOUND_LISTENER):
-                return warning
+                return str(warning)
         if status["syncing"]:
             self._first_height = self._contribution = None
             return f"The node is still catching up, at height {status['height']}."
