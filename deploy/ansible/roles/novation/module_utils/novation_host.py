@@ -64,7 +64,7 @@ class Host:
 
     def restart(self, unit: str) -> str:
         """Starts or restarts a unit. Returns why that failed, or an empty string."""
-        # Earlier starts count towards the unit's start limit, even if they were intended.
+        # The units of 0.4.0 have a start limit, towards which even intended starts count.
         self.run("systemctl", "reset-failed", unit)
         if self.run("systemctl", "restart", unit)[0]:
             return ""
