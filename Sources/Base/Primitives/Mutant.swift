@@ -44,6 +44,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case raiseAwaitsNotice, raiseCreditsOrderPrice, raiseHindersLiquidation, optionBandReachesZero
   // A large house.
   case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
+  case watchKeepsCallOpen, reviewsIgnoreCover, reviewsStarve, reviewsIgnoreChanges, stopAwaitsReview
+  case lateWarningCountsAtOnce, fundIgnoresWaitingReviews
   // Gateways and stored runs.
   case gatewayAllowanceIgnored, gatewaySignatureTrusted, runMisplacesHash, runPrunedEarly
   // Surface repair.

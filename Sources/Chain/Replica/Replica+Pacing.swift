@@ -67,7 +67,7 @@ extension Replica {
 
   /// PACE-3: somebody waits for something that takes a number of blocks.
   private var isProcedureUnderWay: Bool {
-    if checkpoints.isWanted || isMakingCommitteeKey { return true }
+    if checkpoints.isWanted || isMakingCommitteeKey || clearing.hasDeferredWork { return true }
     let keys: KeySchedule = system.finalKeys
     // TSS-10: the windows of the first key are the time that validators have to start.
     guard keys.active != nil else { return false }

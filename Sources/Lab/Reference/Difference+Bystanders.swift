@@ -9,6 +9,7 @@ import Wire
 extension Model {
   private static let paymentsTable: TableID = TableID(108)
   private static let lostHedgesTable: TableID = TableID(109)
+  private static let backlogTable: TableID = TableID(119)
 
   func bystanderDifference(_ engine: ClearingHouse) -> String? {
     let began = engine.market.rulebook.tables.bystanderRules[SingletonKey()]?.began
@@ -22,8 +23,8 @@ extension Model {
       isPending[Series(underlying: key.underlying, expiry: key.expiry)] = record.fault == .jump
     }
 
-    // Default management keeps these two tables to itself, so they are compared as they are stored.
-    var stored = StoredRecords(of: [Self.paymentsTable, Self.lostHedgesTable])
+    // Default management keeps these tables to itself, so they are compared as they are stored.
+    var stored = StoredRecords(of: [Self.paymentsTable, Self.lostHedgesTable, Self.backlogTable])
     var defaults = engine.defaults
     defaults.visit(&stored)
     var payments: [[UInt8]: [UInt8]] = [:]
@@ -32,10 +33,20 @@ extension Model {
     }
     var lostHedges: [[UInt8]: [UInt8]] = [:]
     for (id, lost) in state.lostHedges { lostHedges[AccountKey(id).wireBytes] = StoredHedges(lost: lost).wireBytes }
+    var backlog: [[UInt8]: [UInt8]] = [:]
+    backlog[SingletonKey().wireBytes] = state.backlog?.wireBytes
     return compare("bond", bonds, state.bonds) ?? compare(
       "pending smile", isPending, state.smiles.mapValues { $0.pending != nil })
       ?? compare("waterfall payment", stored.found[Self.paymentsTable] ?? [:], payments)
       ?? compare("lost hedge", stored.found[Self.lostHedgesTable] ?? [:], lostHedges)
+      ?? compare("backlog of reviews", stored.found[Self.backlogTable] ?? [:], backlog)
+  }
+}
+
+extension Backlog: WireEncodable {
+  func encode(to writer: inout WireWriter) {
+    writer.write(priced)
+    writer.write(next)
   }
 }
 

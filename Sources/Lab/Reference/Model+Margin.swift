@@ -423,28 +423,27 @@ extension Model {
   // MARK: Margin calls
 
   /// Rule 25.
-  mutating func checkMargins() {
-    for (id, account) in state.accounts.sorted(by: { $0.value.number < $1.value.number }) {
-      let portfolio = portfolio(id)
-      // An expiry can leave a debt with an account that holds nothing any more.
-      let isDebtor = inForce.liquidation.isOn && account.cash < 0 && !isReserved(id)
-      guard account.isCalled || isDebtor || !portfolio.positions.isEmpty || !portfolio.orders.isEmpty else { continue }
-      // Both levels of STOP-1 are at most the initial margin.
-      let mayBeClear = checksSolvency && !account.isCalled && state.liquidations[id] == nil
-      if mayBeClear, requirement(portfolio).baseExcess >= max(0, openGain(id)) { continue }
-      let requirement = statement(id)
-      if !account.isCalled, requirement.equity < requirement.maintenance {
-        state.accounts[id]?.isCalled = true
-        state.marginCalls += 1
-        state.emit(
-          .marginCall(
-            account: id, equity: Int64(clamping: requirement.equity),
-            maintenance: Int64(clamping: requirement.maintenance)))
-      } else if account.isCalled, requirement.baseExcess >= 0 {
-        state.accounts[id]?.isCalled = false
-        state.emit(.marginRestored(account: id))
-      }
-      if checksSolvency { review(id, requirement) } else { watch(id, requirement) }
+  mutating func checkMargin(_ id: AccountID) {
+    guard let account = state.accounts[id] else { return }
+    let portfolio = portfolio(id)
+    // An expiry can leave a debt with an account that holds nothing any more.
+    let isDebtor = inForce.liquidation.isOn && account.cash < 0 && !isReserved(id)
+    guard account.isCalled || isDebtor || !portfolio.positions.isEmpty || !portfolio.orders.isEmpty else { return }
+    // Both levels of STOP-1 are at most the initial margin.
+    let mayBeClear = checksSolvency && !account.isCalled && state.liquidations[id] == nil
+    if mayBeClear, requirement(portfolio).baseExcess >= max(0, openGain(id)) { return }
+    let requirement = statement(id)
+    if !account.isCalled, requirement.equity < requirement.maintenance {
+      state.accounts[id]?.isCalled = true
+      state.marginCalls += 1
+      state.emit(
+        .marginCall(
+          account: id, equity: Int64(clamping: requirement.equity),
+          maintenance: Int64(clamping: requirement.maintenance)))
+    } else if account.isCalled, requirement.baseExcess >= 0 {
+      state.accounts[id]?.isCalled = false
+      state.emit(.marginRestored(account: id))
     }
+    if checksSolvency { review(id, requirement) } else { watch(id, requirement) }
   }
 }

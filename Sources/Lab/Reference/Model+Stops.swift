@@ -1,4 +1,4 @@
-// Liquidation from version 4: entry and exit, turns and tear-ups (STOP-3, STOP-5, STOP-6). The work limits of STOP-8 are not modelled.
+// Liquidation from version 4: entry and exit, turns and tear-ups (STOP-3, STOP-5, STOP-6). The work limits of STOP-8 and STOP-15 are not modelled.
 
 import Clearing
 import Primitives
@@ -27,7 +27,9 @@ extension Model {
   func isFlat(_ id: AccountID) -> Bool { state.positions[id]?.isEmpty ?? true }
 
   private func entry(_ id: AccountID) -> Liquidation {
-    state.liquidations[id] ?? Liquidation(found: currentRound, acted: currentRound)
+    // WATCH-4: a warning in a block without prices counts from the next round.
+    let round = currentRound + (earlierPrices == nil ? 0 : 1)
+    return state.liquidations[id] ?? Liquidation(found: round, acted: round)
   }
 
   // MARK: STOP-3
@@ -35,7 +37,7 @@ extension Model {
   mutating func review(_ id: AccountID, _ now: Requirement) {
     guard rules.isOn, !finish(firm(id)) else { return }
     var entry = entry(id)
-    let (cover, share) = (cover(firm(id)), currentRound > entry.found ? 1_000_000 : rules.certainBelow)
+    let (cover, share) = (cover(firm(id)), earlierPrices ?? currentRound > entry.found ? 1_000_000 : rules.certainBelow)
     // STOP-9
     if entry.stage != .warned || !isExcused(id, now) {
       if cover.isBelowStop, !entry.isUrgent { entry.stage = .backstop }

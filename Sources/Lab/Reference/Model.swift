@@ -30,6 +30,12 @@ public struct Model: Sendable {
   package var bystanderCases: [BystanderCase: Int] = [:]
   /// Likewise, the cases of carried surfaces.
   package var carryCases: [CarryCase: Int] = [:]
+  /// Likewise, how many accounts blocks have left waiting for a review, added up over the blocks.
+  package var accountsLeftWaiting: Int = 0
+  /// WATCH-3. Tests give the engine and the model the same small numbers.
+  package var reviewsPerBlock: ClosedRange<Int> = 64...1_024
+  /// WATCH-4: the round of the last block with prices, while a block without any reviews accounts.
+  var earlierPrices: Round?
   /// The time of the opening block, while its batch executes (SEAL-9).
   var openingTime: Timestamp?
 
@@ -129,8 +135,8 @@ public struct Model: Sendable {
         if let outcome = execute(input, place: place, key: block.sealing.key) { outcomes.append(outcome) }
       }
       if rank == 0 {
-        endPrices(isActivation: isActivation, hasNewMargins: hasNewMargins)
-        isFundHeld = mayLossesReachMembers()
+        endPrices(of: block, after: state.timestamp - before, isActivation: isActivation, hasNewMargins: hasNewMargins)
+        isFundHeld = state.backlog != nil || mayLossesReachMembers()
       }
       if rank == 1, checksSolvency { takeTurns() }
       if rank == 1 { fireTriggers() }
@@ -167,7 +173,9 @@ public struct Model: Sendable {
     return ranks?.max() ?? 0
   }
 
-  private mutating func endPrices(isActivation: Bool, hasNewMargins: Bool) {
+  private mutating func endPrices(
+    of block: BlockInput, after elapsed: Timestamp, isActivation: Bool, hasNewMargins: Bool
+  ) {
     state.reliefs = state.reliefs.filter {
       checksSolvency || requirement(portfolio($0.key)).excess < 0 || holdsDoubt($0.key)
     }
@@ -186,8 +194,10 @@ public struct Model: Sendable {
       }
     if state.rounds != rounds || state.settledInstruments != settled || isRemarked || hasNewMargins {
       let gains = countsGaps ? endSteps(since: before) : nil
-      checkMargins()
+      reviewAccounts(in: block, after: elapsed, hasNewPrices: true)
       if let gains { payDebts(from: gains) }
+    } else if state.backlog != nil {
+      reviewAccounts(in: block, after: elapsed, hasNewPrices: false)
     }
     if state.rounds != rounds { followVolatilities() }
   }

@@ -182,6 +182,7 @@ package struct State: Sendable {
   var recovered: Int128 = 0
   /// STOP-13: the holders that wait for their unwinding.
   var lostHedges: [AccountID: Hedges] = [:]
+  var backlog: Backlog?
   package var bonds: [AccountID: Amount] = [:]
   /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.
   var firmMarks: [InstrumentID: Int128] = [:]

@@ -46,6 +46,8 @@ public struct ClearingHouse: Sendable {
   /// An audit of all caches: derives everything from the tables again before each transaction, and checks every account in each
   /// round. No result may differ.
   public var rebuildsBeforeTransactions: Bool = false
+  /// Only tests change them.
+  public var workLimits: WorkLimits = WorkLimits()
 
   /// Never read. An existential makes the compiler pass the whole struct by address instead of copying it for calls that only read.
   /// It still copies it where an argument of such a call has a condition, or reads the house: take that into a constant first.
@@ -74,6 +76,11 @@ public struct ClearingHouse: Sendable {
   /// For a genesis that an engine runs on already.
   init(checked genesis: MarketGenesis, chain: Digest, parameters: [ParameterValue] = []) {
     market = MarketState(rulebook: Rulebook(genesis: genesis, chain: chain, parameters: parameters))
+  }
+
+  /// Whether a block has left reviews, turns or payoffs to later ones, which an idle network should then make (PACE-3).
+  public var hasDeferredWork: Bool {
+    defaults.hasReviewBacklog || defaults.hasUsedUpTurns || market.portfolios.unpaidCount > 0
   }
 
   /// Whether the validator set may change. Only the engine's host knows whether new key shares can be made (V8).

@@ -4,6 +4,7 @@
 // Terms
 //
 // - Margin call: equity is below the maintenance margin. The account is warned, and liquidated if the next prices confirm it.
+// - Review: the check of one account after new prices. It begins or ends a margin call, a warning or a liquidation.
 // - Stop level: a lower threshold, at least a third of the maintenance margin. Below it the house does not wait for buyers.
 //   It has nothing to do with a trader's stop orders.
 // - Shortfall: what an account lacks to leave liquidation, which it does at 115 % of its maintenance margin.
@@ -39,10 +40,11 @@
 //
 // What it may touch
 //
-// It owns the tables of liquidations, fund shares, backstop offers, claims, refunds and lost hedges, and the `DefaultBudget`,
-// which bounds its work in one block. Through `Trading` it cancels orders, forces fills and moves positions. In `MarketState` it reads prices, terms,
-// positions and margins, moves cash, sets margin calls, ends steps, grants and ends reliefs, and emits events. Both arrive as
-// parameters, and neither knows of this part. It never changes an oracle price or a term, and cannot see custody or settlement.
+// It owns the tables of liquidations, fund shares, backstop offers, claims, refunds, lost hedges and the backlog of reviews, and
+// the `DefaultBudget`, which bounds its work in one block. Through `Trading` it cancels orders, forces fills and moves positions.
+// In `MarketState` it reads prices, terms, positions and margins, moves cash, sets margin calls, ends steps, grants and ends reliefs,
+// and emits events. Both arrive as parameters, and neither knows of this part. It never changes an oracle price or a term, and
+// cannot see custody or settlement.
 //
 // Invariants
 //
@@ -57,7 +59,8 @@
 // Stored blocks replay under the rules of their own protocol version, so each set of rules has a folder: `ReleasedRules` for
 // versions 1 to 3, and `StopRules` from version 4. RuleSelection.swift chooses between them. Both build on the folder
 // AllVersions, whose behaviour is therefore fixed too. Version 5 keeps the stop rules. What it adds has types of its own in the
-// folder Version5, and where it changes a clause, the stop rules ask `MarketState.protectsBystanders`.
+// folder Version5, and where it changes a clause, the stop rules ask `MarketState.protectsBystanders`. The folder Indices
+// has what is derived from the tables so that a block need not read all accounts. No result depends on it.
 
 public import Ledger
 @_exported public import MarketState
@@ -81,6 +84,9 @@ public struct DefaultManagement: StateTables {
   var payments: WaterfallPayments = WaterfallPayments()
   /// The holders that a tear-up has left with an uncovered leg.
   var lostHedges: Table<AccountKey, LostHedges> = Table(id: TableID(109), since: 5)
+  /// Whether accounts may be waiting for a review that an earlier block had no room for.
+  var reviewBacklog: Table<SingletonKey, ReviewBacklog> = Table(id: TableID(119), limit: 1, since: 5)
+  var worklists: Worklists = Worklists()
   var budget: DefaultBudget
   /// Never read. An existential makes the compiler pass this large struct by address instead of copying it.
   private let byAddress: any Sendable = 0
@@ -89,7 +95,7 @@ public struct DefaultManagement: StateTables {
     let listed = (
       visitor.list(busy: &liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
       visitor.list(&closeOuts), visitor.list(&poolSales), visitor.list(&payments), visitor.list(&lostHedges),
-      visitor.list(&budget)
+      visitor.list(&reviewBacklog), visitor.list(&worklists), visitor.list(&budget)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -99,7 +105,13 @@ extension DefaultManagement {
   public init() { self.init(budget: DefaultBudget()) }
 
   /// Gives the new block a full budget.
-  public mutating func beginBlock() { budget = DefaultBudget() }
+  public mutating func beginBlock(limits: WorkLimits) { budget = DefaultBudget(limits: limits) }
+
+  /// Whether the last block that could review accounts has reached its limit, so that more may be waiting (WATCH-3).
+  public var hasReviewBacklog: Bool { reviewBacklog.count > 0 }
+
+  /// Whether the last block that this node has executed used up its work for turns, so that more may be due (STOP-8).
+  public var hasUsedUpTurns: Bool { !budget.allowsAnotherTurn || budget.slices <= 0 }
 
   /// Whether `liquidate`, `prepareForPrices` and `takeTurns` have nothing to do.
   public func isIdle(in market: MarketState) -> Bool {

@@ -40,10 +40,6 @@ struct HoldingStore: Sendable {
     return HeldLots(quantity: self[place].quantity, buys: lists[list].buys, sells: lists[list].sells)
   }
 
-  func places(where isWanted: (Holding) -> Bool) -> [HoldingIndex] {
-    all.indices.compactMap { isWanted(all[$0]) ? HoldingIndex(raw: Int32(truncatingIfNeeded: $0)) : nil }
-  }
-
   mutating func add(_ holding: Holding) -> HoldingIndex {
     let place = free.popLast() ?? HoldingIndex(raw: Int32(truncatingIfNeeded: all.count))
     if place.raw == all.count { all.append(holding) } else { self[place] = holding }
@@ -91,6 +87,16 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
   mutating func insert(_ place: HoldingIndex, in instrument: InstrumentIndex) {
     let (entry, index) = (Entry(instrument: instrument, place: place), position(of: instrument))
     if index == entries.count { entries.append(entry) } else { entries.insert(entry, at: index) }
+  }
+
+  /// Asks about each holding once, in their order.
+  @inline(__always) mutating func removeAll(where isGone: (InstrumentIndex, HoldingIndex) -> Bool) {
+    var kept = 0
+    for index in entries.indices where !isGone(entries[index].instrument, entries[index].place) {
+      if kept < index { entries[kept] = entries[index] }
+      kept += 1
+    }
+    if kept < entries.count { entries.removeLast(entries.count - kept) }
   }
 
   mutating func remove(in instrument: InstrumentIndex) {

@@ -50,6 +50,8 @@ extension Portfolios {
     tables.accounts.update(slot: self[from].slot) { $0.cash &-= amount }
     tables.accounts.update(slot: self[to].slot) { $0.cash &+= amount }
     uncover(amount > 0 ? from : to)
+    // More cash can end a margin call or a liquidation.
+    if !Mutant.has(.watchIgnoresTrades) { watch.markDue(amount > 0 ? to : from) }
     outdateGapDebts(of: from)
     outdateGapDebts(of: to)
   }
@@ -147,6 +149,7 @@ extension Portfolios {
   ) {
     let (account, instrument) = numbers
     let place = touch(account, instrument)
+    watch.noteChange(of: account)
     let held = store.lots(at: place)
     if isRequeued, held.quantity == 0, store[ordersAt: place].count == 1 { touched.append((account, true)) }
     let before = store.set(id, order, to: lots, at: place)

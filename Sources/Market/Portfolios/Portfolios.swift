@@ -56,6 +56,7 @@ public struct Portfolios: Sendable {
   var cache: PortfolioMargin = PortfolioMargin()
   var positionCache: PositionCache = PositionCache()
   var watch: MarginWatch = MarginWatch()
+  var scenarioSums: ScenarioSums = ScenarioSums()
   var unpaid: UnpaidPositions = UnpaidPositions()
   /// Accounts that have changed since their gap debts were recorded. Empty between blocks.
   var gapOutdated: [AccountIndex] = []

@@ -131,7 +131,7 @@ import Testing
   }
 
   @Test func theNewestVersionKeepsItsPromises() throws {
-    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
+    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true, drawsWorkLimits: true)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)

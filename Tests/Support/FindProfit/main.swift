@@ -65,7 +65,10 @@ if let replay {
 }
 
 let start = ContinuousClock.now
-var search = Search(seed: seed, version: version, promises: promises, usesNewerActions: true)
+// The tests of the mutants search with the standard limits, so a seed that is found here has to do the same.
+let hasMutant = Mutant.allCases.contains(where: Mutant.has)
+var search = Search(
+  seed: seed, version: version, promises: promises, usesNewerActions: true, drawsWorkLimits: !hasMutant)
 var (found, elapsed) = (0, 0)
 @MainActor func report() { say("\(elapsed) s, \(search.runs) runs, \(search.niches) niches, \(found) found") }
 

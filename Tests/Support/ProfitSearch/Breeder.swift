@@ -18,24 +18,30 @@ struct Breeder {
   private let isWide: Bool
   /// Whether the option venues have outages.
   private let losesSurfaces: Bool
+  private let drawsWorkLimits: Bool
 
-  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool, losesSurfaces: Bool) {
+  init(seed: UInt64, usesNewerKinds: Bool, isWide: Bool, losesSurfaces: Bool, drawsWorkLimits: Bool) {
+    self.drawsWorkLimits = drawsWorkLimits
     self.losesSurfaces = losesSurfaces
     (random, self.usesNewerKinds, self.isWide) = (SeededRandom(seed: seed), usesNewerKinds, isWide)
   }
 
-  var traits: [Plan.Trait] { isWide ? Plan.Trait.allCases : Plan.Trait.plain }
+  var traits: [Plan.Trait] {
+    guard isWide else { return Plan.Trait.plain }
+    return drawsWorkLimits ? Plan.Trait.allCases : Plan.Trait.ofMarkets
+  }
 
   mutating func below(_ bound: Int) -> Int { Int(random.below(UInt64(bound))) }
   mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
 
   mutating func fresh() -> Plan {
-    var plan = Plan(traits: UInt16(below(1 << traits.count) & below(1 << traits.count)))
+    var plan = Plan(traits: UInt32(below(1 << traits.count) & below(1 << traits.count)))
     // Most real networks have these.
     for trait in [Plan.Trait.mainNetwork, .checkedSurfaces, .pairedStrikes, .distantExpiries]
     where isWide && below(2) == 0 {
       plan.traits |= 1 << trait.rawValue
     }
+    if drawsWorkLimits, below(3) == 0 { plan.traits |= 1 << Plan.Trait.smallWorkLimits.rawValue }
     plan.genes = position(in: plan)
     if losesSurfaces, below(6) == 0 { plan.genes.insert(outage(in: plan), at: pick([0, plan.genes.count])) }
     for _ in 0...below(5) { plan.genes += phrase(in: plan) }

@@ -56,21 +56,25 @@ struct Gene: Equatable, Sendable {
 }
 
 public struct Plan: Equatable, Sendable, LosslessStringConvertible {
-  enum Trait: UInt16, CaseIterable {
+  enum Trait: UInt32, CaseIterable {
     case mainNetwork, protected, expiryInSeconds, expiryNearWindow, farExpiryInAMonth, defaultTimers, smallFunds
     case largeLots, attestedCustody, highVolatility, checkedSurfaces
     /// The near expiry is a week away, and forwards are above the index.
     case distantExpiries
     case skewedSmiles, coinsMoveTogether, delayedWithdrawals, pairedStrikes
+    /// A block reviews only one account by its cover, so that margin calls wait as they do in a large house (WATCH-3).
+    case smallWorkLimits
 
     /// Those that the search for the first five promises draws from.
     static let plain: [Trait] = allCases.filter { $0.rawValue < distantExpiries.rawValue }
+    /// Those that describe a market that a network can have.
+    static let ofMarkets: [Trait] = allCases.filter { $0 != smallWorkLimits }
   }
 
-  var traits: UInt16 = 0
+  var traits: UInt32 = 0
   var genes: [Gene] = []
 
-  init(traits: UInt16, genes: [Gene] = []) { (self.traits, self.genes) = (traits, genes) }
+  init(traits: UInt32, genes: [Gene] = []) { (self.traits, self.genes) = (traits, genes) }
 
   func prefix(_ count: Int) -> Plan { Plan(traits: traits, genes: Array(genes.prefix(count))) }
 
@@ -85,7 +89,7 @@ public struct Plan: Equatable, Sendable, LosslessStringConvertible {
 
   public init?(_ text: String) {
     let words = text.split(separator: ".")
-    guard let first = words.first, let traits = UInt16(first, radix: 36) else { return nil }
+    guard let first = words.first, let traits = UInt32(first, radix: 36) else { return nil }
     self.traits = traits
     for word in words.dropFirst() {
       guard let number = UInt128(word, radix: 36) else { return nil }

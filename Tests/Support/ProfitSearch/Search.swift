@@ -86,12 +86,18 @@ public struct Search {
   private var kinds: Set<String> = []
   private var losses: [Narrowing: LargestLoss] = [:]
 
-  /// `usesNewerActions`: the coalition also has those of version 4, and with them the risk manager's key.
-  public init(seed: UInt64, version: ProtocolVersion, promises: Promises = .all, usesNewerActions: Bool = false) {
+  /// - Parameters:
+  ///   - usesNewerActions: Whether the coalition also has those of version 4, and with them the risk manager's key.
+  ///   - drawsWorkLimits: Whether about half of the markets of version 5 have the smallest limit on a block's reviews.
+  public init(
+    seed: UInt64, version: ProtocolVersion, promises: Promises = .all, usesNewerActions: Bool = false,
+    drawsWorkLimits: Bool = false
+  ) {
     standard = Standard(version: version, promises: promises)
     breeder = Breeder(
       seed: seed, usesNewerKinds: usesNewerActions && version >= 4, isWide: standard.judgesAll,
-      losesSurfaces: standard.losesSurfaces)
+      losesSurfaces: standard.losesSurfaces,
+      drawsWorkLimits: drawsWorkLimits && standard.judgesAll && standard.protectsBystanders)
   }
 
   /// Plays one plan, and returns the kinds of breach that are new.

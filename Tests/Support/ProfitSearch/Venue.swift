@@ -116,6 +116,7 @@ final class Venue {
       expiries: contracts.filter { $0.kind == .future }.map(\.expiry),
       overdueAfter: version >= 5 ? overdueSeconds * Duration64.second : nil, grace: genesis.liquidation.grace, at: time)
     house = ClearingHouse(genesis: genesis, chain: .zero, version: version, parameters: parameters)
+    if plan.has(.smallWorkLimits) { house.workLimits = WorkLimits(reviewsPerBlock: 1...1) }
     var changes: [RecordChange] = []
     house.sealGenesis(into: &changes)
     var pool = Command(.alice, [.port(PortRequest(.book, body: []))])

@@ -64,6 +64,18 @@ public struct CacheAudit {
     rebuilt.house.rebuildsBeforeTransactions = true
   }
 
+  /// WATCH-3: lets a block review only so many accounts by their cover.
+  public mutating func limitReviews(to count: Int) {
+    let limits = WorkLimits(reviewsPerBlock: count...count)
+    plain.house.workLimits = limits
+    rebuilt.house.workLimits = limits
+    rewound.house.workLimits = limits
+    model.reviewsPerBlock = count...count
+  }
+
+  /// How many accounts blocks have left waiting for a review, added up over the blocks.
+  public var accountsLeftWaiting: Int { model.accountsLeftWaiting }
+
   /// The first difference, with its block.
   public mutating func run(blocks: Int) -> String? {
     for height in 1...blocks { if let difference = step() { return "block \(height): \(difference)" } }

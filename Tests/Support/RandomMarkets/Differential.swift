@@ -118,6 +118,15 @@ public struct Differential {
     engine.sealGenesis(into: &changes)
   }
 
+  /// WATCH-3: lets a block review only so many accounts by their cover, in the engine and in the model.
+  public mutating func limitReviews(to count: Int) {
+    engine.workLimits = WorkLimits(reviewsPerBlock: count...count)
+    model.reviewsPerBlock = count...count
+  }
+
+  /// How many accounts blocks have left waiting for a review, added up over the blocks.
+  public var accountsLeftWaiting: Int { model.accountsLeftWaiting }
+
   /// Runs until this many commands are done. The first difference, with the block it was seen in.
   public mutating func run(commands: Int) -> String? {
     while report.commands < commands {
@@ -199,6 +208,7 @@ public struct Differential {
       if !load.isTaken || load.error != nil { return "a record does not load: \(record)" }
     }
     fresh.rebuildIndices()
+    fresh.workLimits = engine.workLimits
     engine = fresh
     report.restarts += 1
     return nil

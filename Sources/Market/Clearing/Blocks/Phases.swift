@@ -43,7 +43,7 @@ extension ClearingHouse {
     // 5. Observations, money and cancels.
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
     // 6. New prices, with their settlements, margin calls and debts.
-    applyPrices()
+    applyPrices(before: input.transactions)
     bookPayoffs(before: input.transactions)
     judgeFund(before: input.transactions)
     if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
@@ -84,7 +84,7 @@ extension ClearingHouse {
     let time = min(max(timeBefore, input.timestamp), Limits.latestTime)
     market.openBlock(height: input.height, time: time, sealingKey: input.sealing.key)
     trading.beginBlock()
-    defaults.beginBlock()
+    defaults.beginBlock(limits: workLimits)
     progress = BlockProgress()
     market.block.isHeld = custody.holdsPayouts
     progress.holdsAnyAccount = market.block.isHeld || !market.payoutDebts.isEmpty
@@ -146,9 +146,9 @@ extension ClearingHouse {
 
   /// If a member wants to leave the default fund in this block, finds out whether a loss may reach the fund (LIQ-13).
   private mutating func judgeFund(before inputs: [TransactionInput]) {
-    guard defaults.liquidations.count > 0, inputs.contains(where: { $0.transaction?.leavesFund == true }) else {
-      return
-    }
+    guard defaults.liquidations.count > 0 || defaults.hasReviewBacklog,
+      inputs.contains(where: { $0.transaction?.leavesFund == true })
+    else { return }
     defaults.judgeFund(in: &market)
   }
 

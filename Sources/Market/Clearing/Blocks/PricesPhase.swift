@@ -5,7 +5,7 @@ import Ledger
 import Primitives
 
 extension ClearingHouse {
-  mutating func applyPrices() {
+  mutating func applyPrices(before inputs: [TransactionInput]) {
     if !defaults.isIdle(in: market) { defaults.prepareForPrices(in: &market) }
     // Whether prices have changed is told by stored counters, so that a restarted node checks margins in the same blocks.
     let roundsBefore = market.totals.rounds
@@ -27,22 +27,33 @@ extension ClearingHouse {
     let hasNewRounds = market.totals.rounds != roundsBefore
     let hasSettled = market.totals.settledInstruments != settledBefore
     if hasNewRounds || hasSettled || market.isRemarkedByUpgrade || market.block.hasNewMargins {
-      let everyAccount = rebuildsBeforeTransactions
+      let scope = reviewScope(before: inputs)
       if let steps {
-        defaults.endSteps(steps, settledFrom: firstEvent, everyAccount: everyAccount, trading: &trading, in: &market) {
+        defaults.endSteps(steps, settledFrom: firstEvent, reviewing: scope, trading: &trading, in: &market) {
           debts, market in
           let left = custody.recallWithdrawals(for: debts, in: &market)
           ValidatorActions.recallBonds(for: left, in: &market)
         }
       } else {
-        defaults.checkMargins(everyAccount: everyAccount, trading: &trading, in: &market)
+        defaults.checkMargins(scope, trading: &trading, in: &market)
       }
+    } else if defaults.hasReviewBacklog {
+      let scope = reviewScope(before: inputs)
+      defaults.workOffReviews(scope, trading: &trading, in: &market)
     }
     if hasNewRounds, trading.tables.volatilities.count > 0 {
       openTransaction()
       trading.repriceVolatilityOrders(in: &market)
       market.transaction.close()
     }
+  }
+
+  private func reviewScope(before inputs: [TransactionInput]) -> ReviewScope {
+    ReviewScope(transactions: Self.signedTransactions(among: inputs), everyAccount: rebuildsBeforeTransactions)
+  }
+
+  private static func signedTransactions(among inputs: [TransactionInput]) -> [Transaction] {
+    inputs.compactMap { $0.signatureValid ? $0.transaction : nil }
   }
 
   private mutating func settleExpiries() {
@@ -127,13 +138,8 @@ extension ClearingHouse {
   /// that they spend (SETTLE-2).
   mutating func bookPayoffs(before inputs: [TransactionInput]) {
     guard market.portfolios.unpaidCount > 0 else { return }
-    var senders: [AccountIndex] = []
-    for input in inputs where input.signatureValid && !Mutant.has(.touchLeavesPayoff) {
-      guard let transaction = input.transaction, let account = market.portfolios.find(transaction.account),
-        market.maySign(transaction.signer, for: transaction.account)
-      else { continue }
-      senders.append(account)
-    }
+    let transactions = Mutant.has(.touchLeavesPayoff) ? [] : Self.signedTransactions(among: inputs)
+    let senders = market.senders(of: transactions)
     settlement.bookPayoffs(senders: senders, trading: trading, in: &market)
   }
 }

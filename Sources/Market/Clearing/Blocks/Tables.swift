@@ -29,6 +29,7 @@ extension ClearingHouse: StateTables {
   mutating func seal(into changes: inout [RecordChange]) {
     market.log.storeTotals()
     market.portfolios.recordGapDebts()
+    defaults.endBlock(in: &market)
     custody.recordSolvency(in: &market)
     sealBlock(into: &changes)
   }
@@ -71,13 +72,15 @@ extension ClearingHouse: StateTables {
     let custody: Custody.Unloaded
     let commands: [Int32]
     let portfolios: Portfolios.Unloaded
+    let defaults: DefaultManagement.Unloaded
   }
 
   /// Orders and commands refer to accounts, so the portfolios come last.
   private mutating func unload(_ scope: TableScope) -> Unloaded {
     Unloaded(
       trading: trading.unload(scope, in: &market), oracle: market.oracle.unload(scope), custody: custody.unload(scope),
-      commands: market.commands.unload(scope, accounts: market.portfolios), portfolios: market.portfolios.unload(scope))
+      commands: market.commands.unload(scope, accounts: market.portfolios), portfolios: market.portfolios.unload(scope),
+      defaults: defaults.unload(scope))
   }
 
   /// Each step needs those before it: positions are in instruments, and orders belong to accounts.
@@ -92,6 +95,7 @@ extension ClearingHouse: StateTables {
     market.portfolios.load(unloaded.portfolios, accounts: accountCount, settled: payoffs)
     market.commands.load(unloaded.commands, accounts: market.portfolios)
     trading.loadOrders(unloaded.trading, in: &market)
+    defaults.load(unloaded.defaults, in: &market)
     custody.load(unloaded.custody, at: market.now)
   }
 }

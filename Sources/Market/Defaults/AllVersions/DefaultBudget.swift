@@ -12,6 +12,9 @@ struct DefaultBudget: StateTables {
   static let cureWorkMax: Int = 16_384
   static let sliceWorkMax: Int = 2_304
 
+  var limits: WorkLimits = WorkLimits()
+  /// While a block without prices works off a backlog of reviews: the round of the last block that had some (WATCH-4).
+  var earlierPrices: Round?
   /// What the insurance fund has paid to bidders and backstop providers.
   var drawn: Amount = 0
   /// Whether withdrawals from the default fund are suspended (LIQ-13).
@@ -36,6 +39,8 @@ struct DefaultBudget: StateTables {
   var recovered: Amount = 0
   /// How often each holder has been unwound (STOP-13).
   var unwindings: [AccountIndex: Int] = [:]
+
+  var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
 
   /// It has no tables. It conforms so that the compiler can check that `DefaultManagement` lists every stored property.
   mutating func list(_ visitor: inout some TableVisitor) {}

@@ -95,23 +95,21 @@ extension DefaultManagement {
   /// prices, and before any member takes a share out.
   ///
   /// What the accounts in liquidation lack to their initial margins is what they would leave unpaid in their worst
-  /// scenarios. The house's capital and the insurance fund pay before the members do.
+  /// scenarios. The house's capital and the insurance fund pay before the members do. While accounts wait for their review,
+  /// that sum is not known (WATCH-4).
   public mutating func judgeFund(in market: inout MarketState) {
+    if hasReviewBacklog, !Mutant.has(.fundIgnoresWaitingReviews) {
+      budget.isFundHeld = true
+      return
+    }
+    indexLiquidations(in: &market)
     var headroom = Int128(market.portfolios.cash(.defaultFund)) / Self.negligibleLossDivisor
     headroom += Int128(max(0, market.portfolios.cash(.houseCapital)))
     headroom += Int128(max(0, market.portfolios.cash(.insurance)))
-    for debtor in accountsWithRecords(in: market) where headroom >= 0 {
+    for debtor in worklists.liquidations.accounts where headroom >= 0 {
       headroom += Int128(min(0, market.portfolios.requirement(debtor).base.excess))
+      market.portfolios.leaveCells(of: debtor)
     }
     budget.isFundHeld = headroom < 0
-  }
-
-  /// The accounts that are warned or in liquidation. Their order differs between nodes.
-  func accountsWithRecords(in market: MarketState) -> [AccountIndex] {
-    var accounts: [AccountIndex] = []
-    liquidations.forEach { key, _, _ in
-      if let account = market.portfolios.find(key.id) { accounts.append(account) }
-    }
-    return accounts
   }
 }

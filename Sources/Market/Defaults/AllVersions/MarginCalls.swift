@@ -2,6 +2,7 @@
 //
 // Below its maintenance margin an account may only reduce its risk (STAGE-1), and liquidation begins to watch it. The call ends
 // when it covers its initial margin again. Exact margins are costly, so cheap bounds decide wherever they can (WATCH-1).
+// From version 5, `SpreadReviews` chooses which accounts each block checks.
 
 import Ledger
 import Primitives
@@ -9,22 +10,39 @@ public import Trading
 
 extension DefaultManagement {
   /// Makes and ends margin calls, has the doubtful accounts reviewed, and returns those that are not clearly covered.
-  ///
-  /// - Parameter everyAccount: Whether to check each candidate exactly. The outcome must be the same as with the bounds.
   @discardableResult public mutating func checkMargins(
-    everyAccount: Bool, trading: inout Trading, in market: inout MarketState
+    _ scope: ReviewScope, trading: inout Trading, in market: inout MarketState
   ) -> [AccountIndex] {
+    indexLiquidations(in: &market)
+    guard market.protectsBystanders else {
+      return checkAllAtOnce(everyAccount: scope.everyAccount, trading: &trading, in: &market)
+    }
+    return SpreadReviews.followPrices(scope, defaults: &self, trading: &trading, in: &market)
+  }
+
+  /// In a block without new prices, reviews the next share of the accounts that earlier blocks have left (WATCH-3).
+  public mutating func workOffReviews(_ scope: ReviewScope, trading: inout Trading, in market: inout MarketState) {
+    SpreadReviews.workOffBacklog(scope, defaults: &self, trading: &trading, in: &market)
+  }
+
+  /// The accounts that the present marks may have changed something for, ascending.
+  func accountsDueForCheck(trading: Trading, in market: inout MarketState) -> [AccountIndex] {
     let held = trading.heldContracts(in: market)
-    let watched = watchedAccounts(in: market)
+    let withDebtors = market.terms.liquidation.isOn
+    return market.portfolios.mayBeInBreach(held: held, watched: market.reliefs.keys, withDebtors: withDebtors)
+  }
+
+  /// Before version 5, the block with the prices reviews every account.
+  private mutating func checkAllAtOnce(everyAccount: Bool, trading: inout Trading, in market: inout MarketState)
+    -> [AccountIndex]
+  {
     var isUnusable = [Bool](repeating: true, count: market.marks.instruments.count)
-    // A warning is not confirmed during a grace, which only the full review knows (STOP-10).
-    for number in held {
-      isUnusable[number.offset] = trading.isStepOpen(number, in: market) || market.waitsForGrace(number)
+    for number in trading.heldContracts(in: market) {
+      isUnusable[number.offset] = trading.isStepOpen(number, in: market)
     }
 
-    let withDebtors = market.terms.liquidation.isOn
     var uncovered: [AccountIndex] = []
-    for account in market.portfolios.mayBeInBreach(held: held, watched: watched, withDebtors: withDebtors) {
+    for account in accountsDueForCheck(trading: trading, in: &market) {
       let isDecided = !everyAccount && checkBounds(account, isUnusable: isUnusable, in: &market)
       if !isDecided, !checkMargin(account, trading: &trading, in: &market) { uncovered.append(account) }
       market.portfolios.leaveCells(of: account)
@@ -37,18 +55,22 @@ extension DefaultManagement {
     liquidations.contains(key) || market.reliefs.contains(key)
   }
 
-  /// All accounts of which `watches` is true. Their order differs between nodes.
-  private func watchedAccounts(in market: MarketState) -> [AccountKey] {
-    var keys: [AccountKey] = []
-    liquidations.forEach { key, _, _ in keys.append(key) }
-    keys += market.reliefs.keys
-    return keys
+  /// The round of the last block with new prices. Only prices of a later round than its own confirm a warning (STOP-3).
+  func roundOfPrices(in market: MarketState) -> Round { budget.earlierPrices ?? market.currentRound }
+
+  /// The record of an account that is found below its margin now. A warning that comes late in a round counts from the next one,
+  /// so that the account still has a whole round before it is confirmed (WATCH-4).
+  func newWarning(in market: MarketState) -> LiquidationRecord {
+    let isLate = budget.earlierPrices != nil && !Mutant.has(.lateWarningCountsAtOnce)
+    return LiquidationRecord(found: market.currentRound + (isLate ? 1 : 0))
   }
 
   // MARK: The exact check
 
   /// Returns whether the account is clearly covered.
-  private mutating func checkMargin(_ account: AccountIndex, trading: inout Trading, in market: inout MarketState)
+  @discardableResult mutating func checkMargin(
+    _ account: AccountIndex, trading: inout Trading, in market: inout MarketState
+  )
     -> Bool
   {
     let key = market.portfolios[account].key
@@ -70,11 +92,12 @@ extension DefaultManagement {
       state = market.portfolios.statement(account, precision).base
     }
 
-    let callLevel = Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance
-    if !isCalled, state.equity < callLevel {
-      Self.callMargin(of: account, equity: state.equity, maintenance: state.maintenance, in: &market)
-    } else if isCalled, state.excess >= 0, market.portfolios.sufficientRequirement(account).base.excess >= 0 {
-      market.endMarginCall(of: account)
+    if Self.changesMarginCall(of: account, state, in: &market) {
+      if isCalled {
+        market.endMarginCall(of: account)
+      } else {
+        Self.callMargin(of: account, equity: state.equity, maintenance: state.maintenance, in: &market)
+      }
     }
 
     // Missing collateral (W2) and open gains can put an account in breach that its statement shows as covered (STOP-1, STOP-2).
@@ -85,6 +108,14 @@ extension DefaultManagement {
       review(account, state, trading: trading, in: &market)
     }
     return isClear
+  }
+
+  /// Whether an account with this statement gets a margin call, or has one that ends.
+  static func changesMarginCall(of account: AccountIndex, _ state: Requirement, in market: inout MarketState) -> Bool {
+    guard market.portfolios.record(account).marginCall else {
+      return state.equity < (Mutant.has(.marginCallTooEarly) ? state.initial : state.maintenance)
+    }
+    return state.excess >= 0 && market.portfolios.sufficientRequirement(account).base.excess >= 0
   }
 
   private static func callMargin(
@@ -103,35 +134,22 @@ extension DefaultManagement {
   private mutating func checkBounds(_ account: AccountIndex, isUnusable: [Bool], in market: inout MarketState) -> Bool {
     let key = market.portfolios[account].key
     let isCalled = market.portfolios.record(account).marginCall
-    guard !Mutant.has(.marginCallTooEarly), let bounds = market.portfolios.bounds(of: account, isClose: isCalled),
-      bounds.sureEquity >= bounds.stopMax
+    let record = worklists.liquidations[account]
+    guard !Mutant.has(.marginCallTooEarly), !market.reliefs.contains(key),
+      let bounds = market.portfolios.bounds(of: account, isClose: isCalled)
     else { return false }
-
-    if isInLiquidation(key) {
-      let buffer = market.terms.liquidation.buffer
-      guard isCalled, liquidationGoesOn(key, within: bounds, buffer: buffer) else { return false }
-    } else if bounds.headroom < 0 {
-      guard market.terms.liquidation.isOn, !market.portfolios.holdsAny(account, of: isUnusable) else { return false }
-      let cover = market.portfolios.cover(account, .maintenance, findsStop: false)
-      guard warn(key, of: cover, in: &market) else { return false }
-      if !isCalled { Self.callMargin(of: account, equity: cover.equity, maintenance: cover.maintenance, in: &market) }
-      return true
-    } else if watches(key, in: market) {
-      return false
-    }
-
-    guard isCalled else {
-      market.portfolios.excuse(account, within: bounds)
+    if let headroom = bounds.headroomToChange(isCalled: isCalled, record, buffer: market.terms.liquidation.buffer) {
+      market.portfolios.excuse(account, headroom: headroom)
       return true
     }
-    // Ending a call is left to the exact check, so the bounds decide only if the call surely stands.
-    return bounds.equity < bounds.maintenanceMin || market.portfolios.sufficientRequirement(account).base.excess < 0
-  }
 
-  /// Whether the liquidation of an account above its stop level surely goes on, so that a review would change nothing (STOP-3).
-  private func liquidationGoesOn(_ key: AccountKey, within bounds: MarginBounds, buffer: Int64) -> Bool {
-    guard let record = liquidations[key], record.covered == 0 else { return false }
-    return bounds.equity < MarginRates.share(bounds.maintenanceMin, record.exitLevelPpm(buffer: buffer))
+    guard bounds.headroom < 0, bounds.sureEquity >= bounds.stopMax, !isInLiquidation(key),
+      market.terms.liquidation.isOn, !market.portfolios.holdsAny(account, of: isUnusable)
+    else { return false }
+    let cover = market.portfolios.cover(account, .maintenance, findsStop: false)
+    guard warn(key, of: cover, in: &market) else { return false }
+    if !isCalled { Self.callMargin(of: account, equity: cover.equity, maintenance: cover.maintenance, in: &market) }
+    return true
   }
 
   /// Warns an account, or confirms its warning. It must be above its stop level at usable prices, and not in liquidation.
@@ -140,11 +158,33 @@ extension DefaultManagement {
     let round = market.currentRound
     let known = liquidations[key]
     var record = known ?? LiquidationRecord(found: round)
-    guard cover.isBelowMaintenance, record.covered == 0, !record.hasBegun, !market.reliefs.contains(key) else {
-      return false
-    }
+    guard cover.isBelowMaintenance, record.covered == 0, !record.hasBegun else { return false }
     record.confirm(cover, in: round, certainBelow: market.terms.liquidation.certainBelow)
     if record != known { liquidations.put(record, for: key) }
     return true
+  }
+}
+
+extension MarginBounds {
+  /// How much drift it takes at least until a review changes anything, or nil if one may do so now (WATCH-1). The account must
+  /// have no relief.
+  ///
+  /// An account in order can only fall into breach. One in a margin call or in liquidation lies between two levels, because it can
+  /// also recover.
+  func headroomToChange(isCalled: Bool, _ record: LiquidationRecord?, buffer: Int64) -> Int128? {
+    guard isCalled else { return record == nil && headroom >= 0 ? headroom : nil }
+    var below = headroom
+    var recovery = max(initialMin, maintenanceMin)
+    if let record {
+      guard record.stage != .warned, record.covered == 0 else { return nil }
+      // A cure that is due stays due, so for such an account only a debt is news.
+      below = record.isUrgent ? sureEquity : sureEquity - stopMax
+      recovery = min(recovery, MarginRates.share(maintenanceMin, record.exitLevelPpm(buffer: buffer)))
+    }
+    guard below >= 0, equity < recovery else { return nil }
+    if Mutant.has(.watchKeepsCallOpen) { return below }
+    // The upper levels are multiples of what the drift bounds.
+    let multiple = max(2, buffer / Ppm.whole + 1)
+    return min(below, (recovery - equity - 1) / Int128(multiple))
   }
 }

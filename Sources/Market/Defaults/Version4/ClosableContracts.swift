@@ -37,6 +37,14 @@ struct ClosableContracts {
 
   /// Whether graces leave nothing of the account to a turn above the stop level.
   func awaitsGraces(_ account: AccountIndex, in market: MarketState) -> Bool {
-    isAnyInGrace && !market.portfolios.holdsAny(account, of: isPastGrace)
+    isAnyInGrace && !hasPricePastGrace(account, in: market)
   }
+
+  /// Whether the account has a position with a usable price, in an underlying whose grace is not running.
+  func hasPricePastGrace(_ account: AccountIndex, in market: MarketState) -> Bool {
+    market.portfolios.holdsAny(account, of: isPastGrace)
+  }
+
+  /// Whether any account at all can have a turn above the stop level.
+  var allowSlices: Bool { isClosable.contains(true) && isPastGrace.contains(true) }
 }

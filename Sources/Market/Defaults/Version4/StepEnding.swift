@@ -11,16 +11,15 @@ extension DefaultManagement {
   /// - Parameters:
   ///   - steps: Taken before the block's prices, so it knows the marks that they replaced.
   ///   - firstEvent: The number of events that the block had at that moment.
-  ///   - everyAccount: See `checkMargins`.
   public mutating func endSteps(
-    _ steps: StepGains, settledFrom firstEvent: Int, everyAccount: Bool, trading: inout Trading,
+    _ steps: StepGains, settledFrom firstEvent: Int, reviewing reviews: ReviewScope, trading: inout Trading,
     in market: inout MarketState, recall: Recall
   ) {
     var gains = steps
     Self.countSettlements(from: firstEvent, into: &gains, in: market)
     let scope = Self.stepScope(trading: trading, in: market)
     market.portfolios.endSteps(but: scope.open, held: scope.held, into: &gains)
-    let uncovered = checkMargins(everyAccount: everyAccount, trading: &trading, in: &market)
+    let uncovered = checkMargins(reviews, trading: &trading, in: &market)
     if StopRules.areInForce(in: market) {
       StopRules.payDebts(among: uncovered, from: gains, defaults: &self, trading: trading, in: &market, recall: recall)
     }

@@ -45,6 +45,7 @@ extension StopRules {
     }
 
     // An account without positions gets no turn, so its liquidation has to end here.
+    defaults.indexLiquidations(in: &market)
     for account in flatAccounts(defaults: defaults, in: market) {
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
       releaseIfCovered(firm, defaults: &defaults, in: &market)
@@ -68,7 +69,7 @@ extension StopRules {
 
   /// The accounts that are warned or in liquidation and have no positions, oldest first.
   private static func flatAccounts(defaults: DefaultManagement, in market: MarketState) -> [AccountIndex] {
-    var accounts = defaults.accountsWithRecords(in: market)
+    var accounts = defaults.worklists.liquidations.accounts
     accounts.removeAll { !market.portfolios.isFlat($0) }
     return accounts.sorted()
   }

@@ -1,4 +1,4 @@
-// Whose turn it is, and what a turn does (STOP-5, STOP-8).
+// What a turn does (STOP-5, STOP-8). TurnQueue.swift says whose turn it is.
 //
 // A turn cancels the account's orders and then sells. Above the stop level it sells one slice, at a limit that rises from
 // turn to turn. Below the stop level it is a cure (StopRules+Cure.swift).
@@ -8,8 +8,6 @@ import Primitives
 import Trading
 
 extension StopRules {
-  private typealias DueTurn = (isCure: Bool, account: AccountIndex)
-
   /// Gives a turn to every trader, or every pool, that is due one, as long as the block's budget lasts.
   static func takeTurns(
     ofPools: Bool, defaults: inout DefaultManagement, trading: inout Trading, in market: inout MarketState
@@ -19,17 +17,27 @@ extension StopRules {
       if let sale = defaults.poolSales[key] { defaults.liquidations.put(sale.progress, for: key) }
     }
 
-    var queue = dueTurns(ofPools: ofPools, defaults: defaults, trading: trading, in: &market)[...]
+    var queue = TurnQueue(ofPools: ofPools, defaults: &defaults, trading: trading, in: &market)
     var holders = HolderQueues()
-    while defaults.budget.allowsAnotherTurn, let (isCure, account) = queue.popFirst() {
-      guard isCure || defaults.budget.slices > 0 else { continue }
+    while defaults.budget.allowsAnotherTurn, let (isCure, account) = queue.next(defaults: defaults, in: market) {
       // The debtors have come first, so a winner has its refund before it is judged (CHARGE-8).
       if defaults.budget.recovered > 0, !defaults.owesWaterfall(market.portfolios[account].key) {
         Refunds.pay(defaults: &defaults, in: &market)
       }
       Unwinding.takeTurn(of: account, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+      let workBefore = defaults.budget.cures + defaults.budget.slices
+      let recordBefore = defaults.liquidations[firm.key]
       takeTurn(of: firm, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+      // After a rebound, very many turns do nothing but end a liquidation or call off a cure. They are work too (STOP-15).
+      let isUncounted = defaults.budget.cures + defaults.budget.slices == workBefore
+      if market.protectsBystanders, isUncounted, defaults.liquidations[firm.key] != recordBefore {
+        if isCure {
+          defaults.budget.cures -= DefaultBudget.workPerTurn
+        } else {
+          defaults.budget.slices -= DefaultBudget.workPerTurn
+        }
+      }
       market.portfolios.leaveCells(of: account)
 
       // A tear-up can take a holder's hedge, and that holder is cured in this block too. A pool waits for the pools' turns.
@@ -37,65 +45,10 @@ extension StopRules {
         let needsUnwinding = Unwinding.review(holder, which: before, defaults: &defaults, in: &market)
         let needsCure = reviewVictim(holder, defaults: &defaults, trading: trading, in: &market)
         guard needsCure || needsUnwinding, ofPools || !market.portfolios[holder].id.isPool else { continue }
-        queue.append((isCure: true, holder))
+        queue.append(victim: holder)
       }
     }
     Refunds.finish(defaults: &defaults, in: &market)
-  }
-
-  // MARK: The queue
-
-  /// Cures come first, beginning with the account that is furthest below its stop level. The other turns follow, beginning
-  /// with the account that has waited longest. The older account wins a tie.
-  ///
-  /// From version 5 the debtors are the first of the cures, and unwindings that an earlier block has left come after the cures.
-  private static func dueTurns(
-    ofPools: Bool, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
-  ) -> [DueTurn] {
-    let now = market.currentRound
-    let candidates = turnCandidates(ofPools: ofPools, defaults: defaults, in: market)
-    guard !candidates.isEmpty || defaults.lostHedges.count > 0 else { return [] }
-    let contracts = ClosableContracts(trading: trading, in: market)
-
-    var cures: [(rank: Int, aboveStop: Int128, account: AccountIndex)] = []
-    var slices: [(acted: Round, account: AccountIndex)] = []
-    for (account, record) in candidates where contracts.canClosePosition(of: account, in: market) {
-      // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
-      // A victim's turns are not counted, so only `acted` shows them, and only after the round in which it was found.
-      let hasHadTurn = (record.hasBegun || record.acted > record.found) && record.acted >= now
-      if market.protectsBystanders, record.isUrgent, hasHadTurn, contracts.awaitsSmile(account, in: market) { continue }
-      // A pool's book may have closed since its review, which changes the equity that counts.
-      if record.isUrgent || ofPools {
-        let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
-        let cover = firm.cover(in: &market)
-        if record.isUrgent || firm.mustStop(cover) {
-          let rank = market.protectsBystanders && record.covered > 0 ? 0 : 1
-          cures.append((rank, Int128(cover.equity) - Int128(cover.stop), account))
-          continue
-        }
-      }
-      if contracts.awaitsGraces(account, in: market) { continue }
-      if record.acted < now { slices.append((record.acted, account)) }
-    }
-    cures.sort { $0 < $1 }
-    slices.sort { $0 < $1 }
-    let unwindings = ofPools ? [] : Unwinding.waiting(among: contracts, defaults: defaults, in: market)
-    let urgent = cures.map(\.account) + unwindings
-    return urgent.map { (isCure: true, $0) } + slices.map { (isCure: false, $0.account) }
-  }
-
-  /// The accounts in liquidation whose records alone do not rule out a turn. Their order differs between nodes.
-  private static func turnCandidates(ofPools: Bool, defaults: DefaultManagement, in market: MarketState)
-    -> [(account: AccountIndex, record: LiquidationRecord)]
-  {
-    let now = market.currentRound
-    var candidates: [(account: AccountIndex, record: LiquidationRecord)] = []
-    defaults.liquidations.forEach { key, _, record in
-      guard key.id.isPool == ofPools, record.stage != .warned else { return }
-      guard record.isUrgent || record.acted < now || ofPools else { return }
-      if let account = market.portfolios.find(key.id) { candidates.append((account, record)) }
-    }
-    return candidates
   }
 
   // MARK: One turn
@@ -200,8 +153,4 @@ extension StopRules {
     let turnsBeforeBackstop = market.terms.liquidation.bookTurns + market.terms.liquidation.auctionTurns
     if earlierTurns >= turnsBeforeBackstop { sale.callBackstop(defaults: &defaults, trading: &trading, in: &market) }
   }
-}
-
-extension DefaultBudget {
-  fileprivate var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
 }

@@ -1,7 +1,7 @@
 // Default management from protocol version 4: who enters liquidation, and who leaves it (STOP-3).
 //
 // After a block's prices, every doubtful account is reviewed (this file) and the debts are paid (StopRules+Debts.swift).
-// Later in the block the accounts take their turns (StopRules+Turns.swift and StopRules+Cure.swift), and anybody may bid for
+// Later in the block the accounts take their turns (TurnQueue.swift, StopRules+Turns.swift and StopRules+Cure.swift), and anybody may bid for
 // their positions (StopRules+Bids.swift).
 //
 // Between those moments, the stage in an account's `LiquidationRecord` says what is due:
@@ -37,20 +37,36 @@ enum StopRules {
     guard market.terms.liquidation.isOn else { return }
     let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
     if releaseIfCovered(firm, defaults: &defaults, in: &market) { return }
+    let record = recordAfterReview(of: firm, defaults: defaults, in: &market)
+    if record != defaults.liquidations[firm.key] { defaults.liquidations.put(record, for: firm.key) }
+  }
 
-    let cover = firm.cover(in: &market)
+  /// Whether `review` would change the record of a trader that owes the waterfall nothing.
+  static func changesRecord(of firm: FirmAccount, defaults: DefaultManagement, in market: inout MarketState)
+    -> Bool
+  {
     let known = defaults.liquidations[firm.key]
-    var record = known ?? LiquidationRecord(found: market.currentRound)
-    let keepsTimeToHedge = record.stage == .warned && isExcusedByRelief(firm, in: &market)
-    if !keepsTimeToHedge {
-      if firm.mustStop(cover) {
-        if !record.isUrgent { record.stage = .backstop }
-      } else if record.stage == .warned {
-        let gradual = firm.isInGrace ? firm.outsideGraces(in: market).cover(in: &market) : cover
-        record.confirm(gradual, in: market.currentRound, certainBelow: market.terms.liquidation.certainBelow)
-      }
+    if let known, isLeftWithDebt(firm, known, in: &market) { return true }
+    if reachesExit(firm, known, in: &market) { return known != nil }
+    return recordAfterReview(of: firm, defaults: defaults, in: &market) != known
+  }
+
+  /// The record of an account that lacks margin.
+  private static func recordAfterReview(
+    of firm: FirmAccount, defaults: DefaultManagement, in market: inout MarketState
+  ) -> LiquidationRecord {
+    let cover = firm.cover(in: &market)
+    var record = defaults.newWarning(in: market)
+    if let known = defaults.liquidations[firm.key] { record = known }
+    if record.stage == .warned, isExcusedByRelief(firm, in: &market) { return record }
+    if firm.mustStop(cover) {
+      if !record.isUrgent { record.stage = .backstop }
+    } else if record.stage == .warned {
+      let gradual = firm.isInGrace ? firm.outsideGraces(in: market).cover(in: &market) : cover
+      let round = defaults.roundOfPrices(in: market)
+      record.confirm(gradual, in: round, certainBelow: market.terms.liquidation.certainBelow)
     }
-    if record != known { defaults.liquidations.put(record, for: firm.key) }
+    return record
   }
 
   /// Whether a relief that version 3 granted accounts for all that the account lacks (STOP-9).
@@ -95,12 +111,11 @@ enum StopRules {
       // An open step may yet bring the account a gain, from which it has to repay the rest.
       guard repaid == owed || !firm.mayRecover else { return false }
     }
-    if let record, record.stage != .debt, market.portfolios.isFlat(firm.account), firm.cover(in: &market).debt > 0 {
+    if let record, isLeftWithDebt(firm, record, in: &market) {
       defaults.liquidations.update(firm.key) { $0.stage = .debt }
     }
 
-    let exitLevelPpm = record?.exitLevelPpm(buffer: market.terms.liquidation.buffer) ?? Ppm.whole
-    guard !firm.isOnSale, reaches(exitLevelPpm, firm, in: &market) else { return false }
+    guard !firm.isOnSale, reachesExit(firm, record, in: &market) else { return false }
     if defaults.isInLiquidation(firm.key) { market.emit(.liquidationEnded(account: firm.key.id)) }
     Refunds.setOffDebt(of: firm.key, defaults: &defaults)
     defaults.forgetLiquidation(firm.key)
@@ -121,8 +136,18 @@ enum StopRules {
     return repaid
   }
 
-  /// Whether equity reaches a share of the maintenance margin, both at the usable prices and at the present marks.
-  private static func reaches(_ levelPpm: Int64, _ firm: FirmAccount, in market: inout MarketState) -> Bool {
+  /// Whether an account has a debt and no positions, and its record does not say so yet.
+  private static func isLeftWithDebt(_ firm: FirmAccount, _ record: LiquidationRecord, in market: inout MarketState)
+    -> Bool
+  {
+    record.stage != .debt && market.portfolios.isFlat(firm.account) && firm.cover(in: &market).debt > 0
+  }
+
+  /// Whether equity reaches the level at which the record ends, both at the usable prices and at the present marks.
+  private static func reachesExit(_ firm: FirmAccount, _ record: LiquidationRecord?, in market: inout MarketState)
+    -> Bool
+  {
+    let levelPpm = record?.exitLevelPpm(buffer: market.terms.liquidation.buffer) ?? Ppm.whole
     guard firm.cover(findsStop: false, in: &market).shortfall(to: levelPpm) == 0 else { return false }
     return firm.isComplete || market.portfolios.cover(firm.account).shortfall(to: levelPpm) == 0
   }

@@ -40,6 +40,15 @@ extension MarketState {
     ownerID(of: id) == AccountID(signer) || delegation(of: id, to: signer) != nil
   }
 
+  /// The accounts for which these transactions are signed by a key that may do so, in their order and with repeats.
+  public func senders(of transactions: [Transaction]) -> [AccountIndex] {
+    var senders: [AccountIndex] = []
+    for transaction in transactions where maySign(transaction.signer, for: transaction.account) {
+      if let account = portfolios.find(transaction.account) { senders.append(account) }
+    }
+    return senders
+  }
+
   // MARK: The limits of a delegated key
 
   /// Refuses a firm quote whose signer may not bind the maker to all of it (RFQ-2).

@@ -238,12 +238,6 @@ struct RiskCells: Sendable {
     return (0..<Marks.scenarios).min { positionRisk[start + $0] < positionRisk[start + $1] } ?? 0
   }
 
-  /// What the positions lose at the ends of the `PriceInterval.nearby`.
-  func nearbyScenarioLoss(of cell: Int) -> Amount {
-    let now = cell * Marks.scenarios + StrikePrices.now
-    return 0 &- min(0, min(positionRisk[now - 3], positionRisk[now + 3]))
-  }
-
   /// MARGIN-1 to MARGIN-3: the worst loss between scenarios, leaving out the intervals whose bound `matters` rejects. `sums` are
   /// those after the change. Nil if an interval has to be summed first, which needs the cell's `lines`.
   mutating func floor(

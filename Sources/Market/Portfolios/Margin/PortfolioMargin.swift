@@ -206,22 +206,6 @@ struct PortfolioMargin: Sendable {
     return loss.map { max(least, min($0.positions, most)) }
   }
 
-  /// WATCH-1, for a built cell without orders. Between the scenarios, positions lose at most their sag more (MARGIN-2).
-  mutating func add(_ entry: Int, to bounds: inout MarginBounds, _ marks: inout Marks) {
-    let (cell, rates) = (Int(entries[entry].cell), marks.rates[Int(entries[entry].underlying)])
-    let sums = cells.sums(of: cell, after: nil, &marks)
-    let worst = cells.worstLoss(of: cell, after: nil, &marks).raised(to: sums.term.worst)
-    var low = rates.margin(of: sums, losing: worst)
-    var high = low
-    let nearby = Int128(cells.nearbyScenarioLoss(of: cell)) + Int128(sums.charges.sag)
-    high.maintenance = max(low.maintenance, max(nearby, rates.maintenance(for: worst.adding(sums.charges.sag))))
-    low.limitToPremiums(of: sums)
-    high.limitToPremiums(of: sums)
-    bounds.maintenanceMin += low.maintenance
-    bounds.maintenanceMax += high.maintenance
-    bounds.stopMax += min(high.maintenance, max(nearby, (high.maintenance + 2) / 3))
-  }
-
   /// MARGIN-7: the most that an account's positions lose in the scenarios or between them. No entry changes.
   mutating func worstLoss(
     in underlying: Int, _ places: HoldingPlaces, of holdings: HoldingStore, lines: [MarginLine], _ marks: inout Marks

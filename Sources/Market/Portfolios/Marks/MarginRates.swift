@@ -49,12 +49,15 @@ public struct MarginRates: Equatable, Sendable {
   public let outageRate: Int64
   let premiumCap: Int64
   let hasLiquidation: Bool
+  /// STOP-3: the share of the maintenance margin at which a liquidation ends. No margin depends on it, but the watch does.
+  let exitLevelPpm: Int64
   /// GAP-2: nil for the funds.
   let gapAllowance: Amount?
   public var raise: MarginRaise?
 
   public init(of underlying: UnderlyingID, index price: Price, terms: MarketTerms, outageRate: Int64) {
     (premiumCap, hasLiquidation) = (terms.fees.premiumCap, terms.liquidation.isOn)
+    exitLevelPpm = terms.liquidation.buffer
     gapAllowance = terms.gapAllowance(of: underlying)
     (risk, self.price, index, self.outageRate) = (terms.risk, price, price / Limits.pricePerLot, outageRate)
     // F3: what open orders reserve is the fee of those without a tier, rounded up.

@@ -28,29 +28,49 @@ extension Portfolios {
     positions: Int, won: Amount
   )? {
     guard tables.positions.count > least else { return nil }
-    let places = store.places { $0.quantity != 0 && payoffs[$0.instrument.offset] != nil }
-    guard places.count > least, let won = safeWinnings(at: places, payoffs) else { return nil }
-    for place in places {
-      let held = store[place]
-      owe(for: held, payoffs)
-      accounts[held.account.offset].grossLots &-= abs(held.quantity)
-      (store[place].quantity, store[place].entry, store[place].slot) = (0, 0, -1)
-      dropIfEmpty(place)
-    }
+    let (count, won) = winnings(at: payoffs)
+    guard count > least, let won else { return nil }
+    unpaid.reserve(count, accounts: accounts.count, instruments: payoffs.count)
+    for number in accounts.indices { fix(payoffs, of: AccountIndex(number)) }
+    recent = nil
     marks.beginEpoch()
     watch.settle(payoffs, in: underlying)
-    return (places.count, won)
+    return (count, won)
   }
 
-  private func safeWinnings(at places: [HoldingIndex], _ payoffs: Payoffs) -> Amount? {
+  /// The number of positions that settle, and what their winners get. That is nil if a balance could come near its limit.
+  private func winnings(at payoffs: Payoffs) -> (positions: Int, won: Amount?) {
     var (won, lost): (Int128, Int128) = (0, 0)
-    for place in places {
-      let held = store[place]
-      guard hasRoom(held.account) else { return nil }
+    var count = 0
+    var previous: AccountIndex?
+    for held in store.all where held.quantity != 0 && payoffs[held.instrument.offset] != nil {
+      guard held.account == previous || hasRoom(held.account) else { return (count, nil) }
+      previous = held.account
+      count += 1
       let amount = Int128(payment(for: held, payoffs))
       if amount > 0 { won += amount } else { lost -= amount }
     }
-    return hasRoom(.variation) && max(won, lost) <= Limits.maxCash / 4 ? Amount(won) : nil
+    return (count, hasRoom(.variation) && max(won, lost) <= Limits.maxCash / 4 ? Amount(won) : nil)
+  }
+
+  /// Turns one account's positions into cash. Going account by account reads each one's memory only once.
+  private mutating func fix(_ payoffs: Payoffs, of account: AccountIndex) {
+    var places = HoldingPlaces()
+    swap(&places, &accounts[account.offset].holdings)
+    var lots: Quantity = 0
+    places.removeAll { instrument, place in
+      guard payoffs[instrument.offset] != nil, store[place].quantity != 0 else { return false }
+      let held = store[place]
+      owe(for: held, payoffs)
+      lots &+= abs(held.quantity)
+      (store[place].quantity, store[place].entry, store[place].slot) = (0, 0, -1)
+      if !held.hasOrders { store.remove(place) }
+      return !held.hasOrders
+    }
+    swap(&places, &accounts[account.offset].holdings)
+    accounts[account.offset].grossLots &-= lots
+    // If only long options are left, the margin can fall by more than any drift (MARGIN-4), which may end a margin call.
+    if lots > 0, record(account).marginCall { watch.markDue(account) }
   }
 
   /// Brings the account's records up to its cash. Returns the payments, ascending.

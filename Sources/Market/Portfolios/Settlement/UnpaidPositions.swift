@@ -28,6 +28,13 @@ struct UnpaidPositions: Sendable {
     return found
   }
 
+  /// Makes room for so many more positions, so that a large expiry does not copy the lists again and again.
+  mutating func reserve(_ positions: Int, accounts: Int, instruments: Int) {
+    items.reserveCapacity(items.count + positions)
+    firsts += repeatElement(0, count: max(0, accounts - firsts.count))
+    counts += repeatElement(0, count: max(0, instruments - counts.count))
+  }
+
   mutating func add(_ item: Item, to account: AccountIndex) {
     while firsts.count <= account.offset { firsts.append(0) }
     while counts.count <= item.instrument.offset { counts.append(0) }

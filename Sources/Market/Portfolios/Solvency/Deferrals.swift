@@ -54,12 +54,14 @@ extension Portfolios {
 
   public mutating func add(_ deferral: Deferral) {
     tables.steps.add(deferral.gain(deferral.amount), to: self[deferral.account].key)
+    watch.markDue(deferral.account)
   }
 
   /// Counts a part of it in the steps that have just ended.
   public mutating func end(_ part: Amount, of deferral: Deferral, into steps: inout StepGains) {
     guard part != 0 else { return }
     tables.steps.add(deferral.gain(0 &- part), to: self[deferral.account].key)
+    watch.markDue(deferral.account)
     steps.realised[self[deferral.account].id, default: []].append(deferral.gain(part))
   }
 }

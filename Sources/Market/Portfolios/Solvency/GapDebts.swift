@@ -188,5 +188,5 @@ extension Portfolios {
 }
 
 extension SystemAccount {
-  fileprivate static let count: Int = allCases.count
+  static let count: Int = allCases.count
 }

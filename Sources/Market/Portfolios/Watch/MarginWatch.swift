@@ -9,6 +9,7 @@ struct MarginWatch: Sendable {
     let stage: MarginStage
     let stopStage: MarginStage
     let hasLiquidation: Bool?
+    let exitLevelPpm: Int64?
   }
 
   /// For one underlying: the drift at which each account is due, and a lower bound on that for every 64 of them.
@@ -22,8 +23,28 @@ struct MarginWatch: Sendable {
   private var alarms: [Alarms] = []
   private var drift: PriceDrift = PriceDrift()
   private var formula: Formula?
+  /// The accounts that have changed, while somebody keeps figures about them from one block to the next.
+  private var changes: [AccountIndex] = []
+  private var notesChanges: Bool = false
 
+  /// For a change that can end the account's excuse.
   @inline(__always) mutating func markDue(_ account: AccountIndex) {
+    setDue(account)
+    noteChange(of: account)
+  }
+
+  /// For a change that cannot end it, such as that of an order.
+  @inline(__always) mutating func noteChange(of account: AccountIndex) {
+    if notesChanges, changes.last != account { changes.append(account) }
+  }
+
+  mutating func takeChanges(more: Bool) -> [AccountIndex] {
+    defer { changes = [] }
+    notesChanges = more
+    return changes
+  }
+
+  @inline(__always) private mutating func setDue(_ account: AccountIndex) {
     if account.offset >> 6 < due.count { due[account.offset >> 6] |= 1 &<< UInt64(account.offset & 63) }
   }
 
@@ -48,7 +69,7 @@ struct MarginWatch: Sendable {
   ) -> [AccountIndex] {
     let now = Formula(
       risk: marks.rates.first?.risk, stage: marks.stage, stopStage: marks.stopStage,
-      hasLiquidation: marks.rates.first?.hasLiquidation)
+      hasLiquidation: marks.rates.first?.hasLiquidation, exitLevelPpm: marks.rates.first?.exitLevelPpm)
     if now != formula { (due, alarms, formula) = ([], [], now) }
     while due.count << 6 < count { due.append(.max) }
     while alarms.count < marks.rates.count { alarms.append(Alarms()) }
@@ -70,7 +91,7 @@ struct MarginWatch: Sendable {
       var lowest = Amount.max
       for number in word << 6..<(word + 1) << 6 {
         if alarms[underlying].levels[number] <= reading {
-          markDue(AccountIndex(number))
+          setDue(AccountIndex(number))
           alarms[underlying].levels[number] = .max
         }
         lowest = min(lowest, alarms[underlying].levels[number])

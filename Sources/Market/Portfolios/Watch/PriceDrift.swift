@@ -3,13 +3,13 @@
 import Primitives
 
 /// All that a lot brings to equity and to the maintenance margin, scaled so that a unit of change moves them by at most a unit.
-/// It relies on the shares in `RiskParameters` being at most 100 %.
+/// It moves equity against the initial margin by at most two units. It relies on the shares in `RiskParameters` being at most 100 %.
 struct LotProfile: Sendable {
   /// What their rounding can hide.
   static var rounding: Amount { 4 }
 
   /// These add up.
-  private var terms: InlineArray<6, Amount> = InlineArray(repeating: 0)
+  private var terms: InlineArray<7, Amount> = InlineArray(repeating: 0)
   /// Of these only the worst counts.
   private var outcomes: InlineArray<42, Amount> = InlineArray(repeating: 0)
 
@@ -21,7 +21,7 @@ struct LotProfile: Sendable {
     // Half of the delta charge is maintenance margin, and size adds at most a fifth to its rate.
     let delta = lot.delta &* rates.index / 1_000_000 &* (rates.risk.delta + 200_000) / 2_000_000
     let short = rates.index &* rates.risk.shortOption / 1_000_000
-    terms = [lot.mark, lot.mark &- firmMark, lot.bought.sag, delta, short, lot.term.vega / 2]
+    terms = [lot.mark, lot.mark &- firmMark, lot.bought.sag, delta, short, lot.term.vega / 2, lot.bought.haircut]
     for slot in 0..<Marks.scenarios { outcomes[slot] = marks.lots.change(of: number, in: slot) }
     (outcomes[40], outcomes[41]) = (lot.term.down, lot.term.up)
   }
@@ -29,7 +29,7 @@ struct LotProfile: Sendable {
   fileprivate func distance(to other: LotProfile) -> Amount {
     var sum: Amount = 0
     for index in 0..<42 { sum = max(sum, abs(outcomes[index] &- other.outcomes[index])) }
-    for index in 0..<6 { sum &+= abs(terms[index] &- other.terms[index]) }
+    for index in 0..<7 { sum &+= abs(terms[index] &- other.terms[index]) }
     return sum
   }
 }

@@ -293,6 +293,9 @@ extension Mutant {
     case .blockedBookClockRuns: .script { PortScenario.settledBookWithoutPrices.violation() }
     case .watchIgnoresTrades, .watchIgnoresOptions: .script { CreepingMarket(seed: 1).fault }
     case .sweepSkipsAccount, .touchLeavesPayoff: .script { crowdedExpiry(gap: false) }
+    case .watchKeepsCallOpen, .reviewsIgnoreCover, .reviewsStarve, .reviewsIgnoreChanges, .stopAwaitsReview,
+      .lateWarningCountsAtOnce, .fundIgnoresWaitingReviews:
+      .script { CrowdedCrash.fault() }
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)

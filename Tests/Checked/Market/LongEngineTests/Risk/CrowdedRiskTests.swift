@@ -37,6 +37,17 @@ struct CrowdedRiskTests: RiskSuite {
     #expect(Set(venue.turns.prefix(300).map(\.account)).count == 300)
   }
 
+  @Test func `STOP-15: turns that only end a liquidation count as work, and the rest follow in the next blocks`() {
+    let (venue, _) = crowd(funds: Array(repeating: 600, count: 700))
+    venue.price(93_000, rounds: 2)
+    // With so few reviews, the turns are the first to see the recovery.
+    venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1...1)
+    venue.price(100_000)
+    #expect(venue.market.house.defaults.liquidations.count == 700 - 2 - 2_304 / 8)
+    for _ in 0..<2 { venue.block() }
+    #expect(venue.market.house.defaults.liquidations.count == 0)
+  }
+
   @Test
   func `STOP-8, CHARGE-3: all debts are paid at once, the worst covered are cured first, and the rest a block later`() {
     let (venue, traders) = crowd(funds: (0..<2_000).map { $0 < 1_000 ? 700 : 600 })

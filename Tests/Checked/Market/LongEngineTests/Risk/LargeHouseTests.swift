@@ -27,6 +27,39 @@ struct LargeHouseTests {
     #expect(market.house.statistics.marginCalls == 100)
   }
 
+  @Test func `WATCH-1: calm prices leave no account in a margin call to check`() {
+    let market = LargeHouse(accounts: 1_000)
+    for dollars: Int64 in [84_000, 88_500, 88_500] {
+      market.prices[0] = usd(dollars)
+      market.round()
+    }
+    var portfolios = market.house.market.portfolios
+    #expect(portfolios.all.count { portfolios.record($0).marginCall } == 100)
+    let held = market.contracts.compactMap { portfolios.marks.numbers[$0] }
+    #expect(portfolios.mayBeInBreach(held: held, watched: [], withDebtors: true).isEmpty)
+  }
+
+  @Test func `WATCH-2, WATCH-3, WATCH-4: the worst covered are called first, and nobody gains or loses by waiting`() {
+    #expect(CrowdedCrash.fault() == nil)
+  }
+
+  @Test
+  func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 1,024, and an eighth more by age`() {
+    let market = LargeHouse(funds: Array(repeating: 24, count: 1_600))
+    let future = market.contracts[22]
+    let offer = market.input(LargeHouse.maker, [market.order(-1_600, future)])
+    market.block([offer] + market.traders.map { market.input($0, [market.order(1, future, .ioc)]) })
+    market.prices[0] = usd(88_000)
+    market.round()
+    var calls = [market.house.statistics.marginCalls]
+    for milliseconds: Int64 in [0, 16, 100] {
+      market.time += milliseconds * Duration64.millisecond
+      market.block()
+      calls.append(market.house.statistics.marginCalls)
+    }
+    #expect(calls == [1_152, 1_152 + 72, 1_152 + 72 + 180, 1_600] && !market.house.hasDeferredWork)
+  }
+
   @Test(arguments: [false, true]) func `SETTLE-2: payoffs count at once, and are paid exactly once`(gap: Bool) {
     #expect(crowdedExpiry(gap: gap) == nil)
   }

@@ -1,0 +1,106 @@
+// What default management remembers from one block to the next, so that each block of a crash reads only a few accounts.
+//
+// All of it is derived, and no result depends on what it holds. The figures about an account stay valid while two things stay the
+// same: the account, and the `ValuationBasis`. A restart and the rollback of a block forget them all.
+
+public import Ledger
+import Primitives
+import Trading
+
+/// Everything besides an account itself on which its review and its place among the cures depend.
+private struct ValuationBasis: Equatable, Sendable {
+  private struct Contract: Equatable, Sendable {
+    let isStepOpen: Bool
+    let isInGrace: Bool
+    let hasExpired: Bool
+  }
+
+  private let epoch: UInt64
+  private let terms: LiquidationParameters
+  private let reliefs: Int
+  /// Time alone can change these, in a block without prices.
+  private var contracts: [Contract] = []
+
+  init(trading: Trading, in market: MarketState) {
+    epoch = market.portfolios.valuationEpoch
+    terms = market.terms.liquidation
+    reliefs = market.reliefs.count
+    for group in market.marks.groups {
+      for number in group.instruments {
+        contracts.append(
+          Contract(
+            isStepOpen: trading.isStepOpen(number, in: market), isInGrace: market.waitsForGrace(number),
+            hasExpired: trading.record(of: number, in: market).state.hasExpired))
+      }
+    }
+  }
+}
+
+struct Worklists: StateTables {
+  var liquidations: LiquidationIndex = LiquidationIndex()
+  var reviews: ReviewQueue = ReviewQueue()
+  /// The accounts that have changed since `reviews` last followed them. Nil if the queue has to be listed anew.
+  var changedSinceListing: [AccountIndex]?
+  /// For accounts whose cure is due: their firm equity less their stop level (STOP-8).
+  var aboveStop: [AccountIndex: Int128] = [:]
+  /// Nil while no figure is remembered.
+  private var basis: ValuationBasis?
+
+  /// It has no tables. It conforms so that the compiler can check that `DefaultManagement` lists every stored property.
+  mutating func list(_ visitor: inout some TableVisitor) {}
+
+  /// Drops the figures that are outdated. Call it before they are read, and before new ones are remembered.
+  mutating func validate(trading: Trading, in market: inout MarketState) {
+    let present = ValuationBasis(trading: trading, in: market)
+    if present != basis { forgetFigures(in: &market) }
+    basis = present
+    let changed = market.portfolios.takeChangedAccounts(more: true)
+    if !Mutant.has(.reviewsIgnoreChanges) { changedSinceListing?.append(contentsOf: changed) }
+    if !aboveStop.isEmpty { for account in changed { aboveStop[account] = nil } }
+  }
+
+  /// At the end of a block, forgets what no later block will ask for.
+  mutating func endBlock(hasBacklog: Bool, in market: inout MarketState) {
+    guard basis != nil, !hasBacklog else { return }
+    changedSinceListing = nil
+    if liquidations.cures.isEmpty { forgetFigures(in: &market) }
+  }
+
+  mutating func forgetFigures(in market: inout MarketState) {
+    basis = nil
+    changedSinceListing = nil
+    aboveStop = [:]
+    _ = market.portfolios.takeChangedAccounts(more: false)
+  }
+}
+
+extension DefaultManagement {
+  /// The slots of the records that are rolled back or loaded, between `unload` and `load`.
+  public struct Unloaded {
+    fileprivate let liquidations: [Int32]
+  }
+
+  /// Call it before the tables are rolled back, or to derive everything anew.
+  public mutating func unload(_ scope: TableScope) -> Unloaded {
+    if case .everything = scope { worklists = Worklists() }
+    return Unloaded(liquidations: liquidations.slots(in: scope))
+  }
+
+  /// Call it after the portfolios are loaded.
+  public mutating func load(_ unloaded: Unloaded, in market: inout MarketState) {
+    worklists.forgetFigures(in: &market)
+    worklists.liquidations.follow(unloaded.liquidations, of: liquidations, in: &market.portfolios)
+  }
+
+  /// Call it before the tables are sealed, which forgets what the block has changed.
+  public mutating func endBlock(in market: inout MarketState) {
+    indexLiquidations(in: &market)
+    worklists.endBlock(hasBacklog: hasReviewBacklog, in: &market)
+  }
+
+  /// Brings the index up to the table. No savepoint may be open, because the index would not follow a return to it.
+  mutating func indexLiquidations(in market: inout MarketState) {
+    guard liquidations.isDirty else { return }
+    worklists.liquidations.follow(liquidations.slotsOfOpenBlock, of: liquidations, in: &market.portfolios)
+  }
+}

@@ -1,0 +1,137 @@
+// Whose turn it is (STOP-8, STOP-15).
+//
+// Cures come first, beginning with the account that is furthest below its stop level. The turns above the stop level follow,
+// beginning with the account that has waited longest. The older account wins a tie. Last come the victims of this block's tear-ups.
+//
+// From version 5 the debtors are the first of the cures, and unwindings that an earlier block has left come after the cures.
+
+import Ledger
+import Primitives
+import Trading
+
+struct TurnQueue {
+  private typealias Cure = (rank: Int, aboveStop: Int128, account: AccountIndex)
+
+  /// From version 5, so many turns above the stop level are listed at a time. No more can sell anything in one block.
+  private static let slicesListedMax: Int = DefaultBudget.sliceWorkMax / (DefaultBudget.workPerTurn + 1)
+
+  private var cures: ArraySlice<AccountIndex> = []
+  private var slices: ArraySlice<AccountIndex> = []
+  private var victims: ArraySlice<AccountIndex> = []
+  /// Where the listing of the traders' slices goes on. Nil once it has reached the end.
+  private var unlisted: RankedAccount?
+  /// Nil if nobody can have a turn.
+  private var contracts: ClosableContracts?
+
+  /// The turns of either the pools or the traders.
+  init(ofPools: Bool, defaults: inout DefaultManagement, trading: Trading, in market: inout MarketState) {
+    defaults.indexLiquidations(in: &market)
+    let candidates = ofPools ? defaults.worklists.liquidations.pools : defaults.worklists.liquidations.cures
+    let longestWaiting = ofPools ? nil : defaults.worklists.liquidations.slices.first()
+    let hasSlices = longestWaiting?.rank ?? .max < market.currentRound
+    guard !candidates.isEmpty || hasSlices || defaults.lostHedges.count > 0 else { return }
+    let contracts = ClosableContracts(trading: trading, in: market)
+    self.contracts = contracts
+
+    if ofPools {
+      listPools(candidates, among: contracts, defaults: defaults, trading: trading, in: &market)
+      return
+    }
+    listCures(candidates, among: contracts, defaults: &defaults, trading: trading, in: &market)
+    cures += Unwinding.waiting(among: contracts, defaults: defaults, in: market)
+    if contracts.allowSlices { unlisted = longestWaiting }
+    listSlices(defaults: defaults, in: market)
+  }
+
+  /// Takes the next turn for which the budget has work left. The index must not have followed the table since `init`.
+  mutating func next(defaults: DefaultManagement, in market: MarketState)
+    -> (isCure: Bool, account: AccountIndex)?
+  {
+    if let account = cures.popFirst() { return (true, account) }
+    if defaults.budget.slices > 0 {
+      if slices.isEmpty { listSlices(defaults: defaults, in: market) }
+      if let account = slices.popFirst() { return (false, account) }
+    }
+    return victims.popFirst().map { (true, $0) }
+  }
+
+  mutating func append(victim: AccountIndex) { victims.append(victim) }
+
+  // MARK: Listing
+
+  private mutating func listCures(
+    _ candidates: Set<AccountIndex>, among contracts: ClosableContracts, defaults: inout DefaultManagement,
+    trading: Trading, in market: inout MarketState
+  ) {
+    guard !candidates.isEmpty else { return }
+    defaults.worklists.validate(trading: trading, in: &market)
+    var due: [Cure] = []
+    for account in candidates {
+      guard let record = defaults.worklists.liquidations[account],
+        Self.mayAct(on: account, record, among: contracts, in: market)
+      else { continue }
+      // A deep crash leaves more cures than a block can do, so their figures are kept for the next.
+      if defaults.worklists.aboveStop[account] == nil {
+        let cover = FirmAccount(account, trading: trading, defaults: defaults, in: &market).cover(in: &market)
+        market.portfolios.leaveCells(of: account)
+        defaults.worklists.aboveStop[account] = Int128(cover.equity) - Int128(cover.stop)
+      }
+      due.append((Self.rank(of: record, in: market), defaults.worklists.aboveStop[account] ?? 0, account))
+    }
+    cures = due.sorted { $0 < $1 }.map(\.account)[...]
+  }
+
+  /// A pool's book may have closed since its review, which changes the equity that counts. So each is valued anew.
+  private mutating func listPools(
+    _ pools: Set<AccountIndex>, among contracts: ClosableContracts, defaults: DefaultManagement, trading: Trading,
+    in market: inout MarketState
+  ) {
+    var dueCures: [Cure] = []
+    var dueSlices: [RankedAccount] = []
+    for pool in pools {
+      guard let record = defaults.worklists.liquidations[pool],
+        Self.mayAct(on: pool, record, among: contracts, in: market)
+      else { continue }
+      let firm = FirmAccount(pool, trading: trading, defaults: defaults, in: &market)
+      let cover = firm.cover(in: &market)
+      if record.isUrgent || firm.mustStop(cover) {
+        dueCures.append((Self.rank(of: record, in: market), Int128(cover.equity) - Int128(cover.stop), pool))
+      } else if record.acted < market.currentRound, !contracts.awaitsGraces(pool, in: market) {
+        dueSlices.append(RankedAccount(rank: record.acted, account: pool))
+      }
+    }
+    cures = dueCures.sorted { $0 < $1 }.map(\.account)[...]
+    slices = dueSlices.sorted().map(\.account)[...]
+  }
+
+  /// Lists the next traders that have had no turn in this round, and hold something that such a turn may sell.
+  private mutating func listSlices(defaults: DefaultManagement, in market: MarketState) {
+    guard let contracts else { return }
+    let countMax = market.protectsBystanders ? Self.slicesListedMax : .max
+    let now = market.currentRound
+    while slices.count < countMax, let bound = unlisted {
+      guard let next = defaults.worklists.liquidations.slices.first(from: bound), next.rank < now else {
+        unlisted = nil
+        return
+      }
+      unlisted = next.successor
+      if contracts.canClosePosition(of: next.account, in: market), !contracts.awaitsGraces(next.account, in: market) {
+        slices.append(next.account)
+      }
+    }
+  }
+
+  private static func rank(of record: LiquidationRecord, in market: MarketState) -> Int {
+    market.protectsBystanders && record.covered > 0 ? 0 : 1
+  }
+
+  private static func mayAct(
+    on account: AccountIndex, _ record: LiquidationRecord, among contracts: ClosableContracts, in market: MarketState
+  ) -> Bool {
+    guard contracts.canClosePosition(of: account, in: market) else { return false }
+    // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
+    // A victim's turns are not counted, so only `acted` shows them, and only after the round in which it was found.
+    let hasHadTurn = (record.hasBegun || record.acted > record.found) && record.acted >= market.currentRound
+    return !(market.protectsBystanders && record.isUrgent && hasHadTurn && contracts.awaitsSmile(account, in: market))
+  }
+}

@@ -1,0 +1,126 @@
+// The adversary of WATCH-2 to WATCH-4: more accounts breach their margins than a block reviews, and they try to profit from the wait.
+// Meanwhile the engine rolls blocks back, and its twin restarts.
+
+import Clearing
+import Ledger
+import Primitives
+
+package final class CrowdedCrash {
+  private static let traderCount: Int = 40
+  /// A block reviews so many by their cover, and one more by age.
+  private static let reviewsPerBlock: Int = 4
+  private static let dollar: Amount = 1_000_000
+
+  private let market: LargeHouse
+  private let twin: Twin
+  private let future: InstrumentID
+
+  /// Each trader is long 0.1 BTC, and has 10 USD less than the one before it. So the youngest is covered worst.
+  private init() {
+    market = LargeHouse(funds: (0..<Self.traderCount).map { 2_400 - 10 * Int64($0) })
+    market.house.workLimits = WorkLimits(reviewsPerBlock: Self.reviewsPerBlock...Self.reviewsPerBlock)
+    future = market.contracts[22]
+    for trader in market.traders { market.block(market.trade(trader, [(100, future)])) }
+    market.block([market.input(LargeHouse.maker, [.fund(amount: 1_000_000 * Self.dollar)])])
+    market.time += market.house.terms.liquidation.fundNotice
+    for _ in 0..<4 { market.round() }
+    // A rollback makes the engine forget its queue, so only some blocks are rolled back.
+    var blocks = 0
+    twin = Twin(of: market) {
+      blocks += 1
+      return blocks.isMultiple(of: 5)
+    }
+  }
+
+  /// Plays every story in a house of its own, and returns the first fault.
+  package static func fault() -> String? {
+    for story in [waitGainsNothing, lateWarningKeepsItsRound, stopDoesNotWait, callsEndWithTheRecovery] {
+      let crash = CrowdedCrash()
+      story(crash)()
+      for broken in crash.market.house.checkInvariants() { crash.twin.require(false, broken.detail) }
+      if let fault = crash.twin.fault { return fault }
+    }
+    return nil
+  }
+
+  // MARK: The stories
+
+  private func waitGainsNothing() {
+    fall(to: 88_000)
+    twin.require(called == [0, 36, 37, 38, 39], "the first block calls \(called)")
+
+    let transfer = Action.transfer(to: AccountID(LargeHouse.maker), amount: Self.dollar)
+    market.block([
+      market.input(market.traders[10], [transfer, market.order(1, future)]),
+      market.input(LargeHouse.maker, [.fund(amount: -Self.dollar)]),
+    ])
+    let refusals = market.result.outcomes.map(\.errors.count)
+    twin.require(refusals == [2, 1], "somebody gets money out or risk in while accounts wait")
+    twin.require(called == [0, 1, 10] + Array(32...39), "the second block leaves \(called) called")
+
+    // A trader that was called gets enough money to end its call, without sending anything itself.
+    let gift = Action.transfer(to: AccountID(market.traders[39]), amount: 5_000 * Self.dollar)
+    market.block([market.input(LargeHouse.maker, [gift])])
+    workOffBacklog()
+    twin.require(called == Array(0..<39), "the backlog ends with \(called) called")
+    twin.require(!market.house.hasDeferredWork, "blocks stay due without work")
+  }
+
+  private func lateWarningKeepsItsRound() {
+    fall(to: 88_000)
+    let first = called
+    market.time += 900 * Duration64.millisecond
+    workOffBacklog()
+    market.time -= 900 * Duration64.millisecond
+    market.round()
+    workOffBacklog()
+    twin.require(inLiquidation == first, "\(inLiquidation) are liquidated, and only \(first) have had a round's notice")
+    market.round()
+    workOffBacklog()
+    twin.require(inLiquidation.count == Self.traderCount, "only \(inLiquidation) are liquidated in the end")
+  }
+
+  /// The youngest traders are then in debt, and the others below their stop levels.
+  private func stopDoesNotWait() {
+    fall(to: 79_000)
+    for trader in market.traders {
+      let view = market.house.account(AccountID(trader))
+      twin.require(view?.margin.equity ?? -1 >= 0, "a debt outlives its block")
+      twin.require(view?.positions.first?.quantity ?? 0 < 100, "a cure waits for a review")
+    }
+  }
+
+  /// Prices creep back, so only the drift can tell that a call has to end.
+  private func callsEndWithTheRecovery() {
+    fall(to: 88_000)
+    workOffBacklog()
+    for dollars: Int64 in stride(from: 93_000, through: 100_000, by: 500) {
+      fall(to: dollars)
+      workOffBacklog()
+    }
+    twin.require(called.isEmpty, "\(called) stay called")
+  }
+
+  // MARK: Acting and reading
+
+  private func fall(to dollars: Int64) {
+    market.prices[0] = dollars * Self.dollar
+    market.round()
+  }
+
+  /// Each account needs at most one review at the same prices, so the blocks are bounded.
+  private func workOffBacklog() {
+    for _ in 0...Self.traderCount / Self.reviewsPerBlock where market.house.hasDeferredWork { market.block() }
+    twin.require(!market.house.defaults.hasReviewBacklog, "the backlog does not end")
+  }
+
+  private var called: [Int] {
+    market.traders.indices.filter {
+      market.house.market.portfolios.tables.accounts[AccountKey(AccountID(market.traders[$0]))]?.marginCall == true
+    }
+  }
+
+  private var inLiquidation: [Int] {
+    market.traders.indices.filter { market.house.defaults.isInLiquidation(AccountKey(AccountID(market.traders[$0]))) }
+  }
+}
