@@ -22,7 +22,7 @@ package final class CrowdedCrash {
     future = market.contracts[22]
     for trader in market.traders { market.block(market.trade(trader, [(100, future)])) }
     market.block([market.input(LargeHouse.maker, [.fund(amount: 1_000_000 * Self.dollar)])])
-    market.time += market.house.terms.liquidation.fundNotice
+    // The member could leave the fund after these rounds.
     for _ in 0..<4 { market.round() }
     // A rollback makes the engine forget its queue, so only some blocks are rolled back.
     var blocks = 0
@@ -58,9 +58,12 @@ package final class CrowdedCrash {
     twin.require(refusals == [2, 1], "somebody gets money out or risk in while accounts wait")
     twin.require(called == [0, 1, 10] + Array(32...39), "the second block leaves \(called) called")
 
-    // A trader that was called gets enough money to end its call, without sending anything itself.
-    let gift = Action.transfer(to: AccountID(market.traders[39]), amount: 5_000 * Self.dollar)
-    market.block([market.input(LargeHouse.maker, [gift])])
+    // Two traders get money without sending anything themselves. One has enough to end its call. The other would be called in the
+    // next block, and now falls back in the queue.
+    let gifts = [(39, 5_000), (27, 100)].map { (trader: Int, dollars: Int64) in
+      Action.transfer(to: AccountID(market.traders[trader]), amount: dollars * Self.dollar)
+    }
+    market.block([market.input(LargeHouse.maker, gifts)])
     workOffBacklog()
     twin.require(called == Array(0..<39), "the backlog ends with \(called) called")
     twin.require(!market.house.hasDeferredWork, "blocks stay due without work")

@@ -51,6 +51,7 @@ package final class LargeHouse {
         FundedAccount(account: AccountID($0), amount: $1 * 1_000_000)
       }, liquidation: LiquidationParameters())
     (genesis.liquidation.insurance, genesis.liquidation.grace) = (0, 2 * Duration64.second)
+    genesis.liquidation.fundNotice = 2 * Duration64.second
     house = ClearingHouse(genesis: genesis, chain: .zero, version: version)
     house.sealGenesis(into: &result.changes)
     round()

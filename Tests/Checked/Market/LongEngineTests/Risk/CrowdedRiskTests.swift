@@ -43,7 +43,9 @@ struct CrowdedRiskTests: RiskSuite {
     // With so few reviews, the turns are the first to see the recovery.
     venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1...1)
     venue.price(100_000)
-    #expect(venue.market.house.defaults.liquidations.count == 700 - 2 - 2_304 / 8)
+    // Two accounts are the block's share, and those of the validators are its senders.
+    let reviewed = 2 + Market.validators.count
+    #expect(venue.market.house.defaults.liquidations.count == 700 - reviewed - 2_304 / 8)
     for _ in 0..<2 { venue.block() }
     #expect(venue.market.house.defaults.liquidations.count == 0)
   }

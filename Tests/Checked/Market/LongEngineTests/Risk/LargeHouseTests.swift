@@ -9,6 +9,15 @@ import Testing
 @testable import EngineFixtures
 
 struct LargeHouseTests {
+  /// Each trader is long one lot on 24 USD. It lacks maintenance margin at 88,000, and only initial margin at 92,000.
+  private func leveragedHouse(accounts: Int) -> LargeHouse {
+    let market = LargeHouse(funds: Array(repeating: 24, count: accounts))
+    let future = market.contracts[22]
+    let offer = market.input(LargeHouse.maker, [market.order(-Quantity(accounts), future)])
+    market.block([offer] + market.traders.map { market.input($0, [market.order(1, future, .ioc)]) })
+    return market
+  }
+
   @Test(arguments: [3, 4, 6] as [UInt64]) func `WATCH-1: no breach is found later than by a full scan`(seed: UInt64) {
     let run = CreepingMarket(seed: seed)
     #expect(run.fault == nil && run.marginCalls > 0)
@@ -28,8 +37,8 @@ struct LargeHouseTests {
   }
 
   @Test func `WATCH-1: calm prices leave no account in a margin call to check`() {
-    let market = LargeHouse(accounts: 1_000)
-    for dollars: Int64 in [84_000, 88_500, 88_500] {
+    let market = leveragedHouse(accounts: 100)
+    for dollars: Int64 in [88_000, 92_000, 92_000] {
       market.prices[0] = usd(dollars)
       market.round()
     }
@@ -45,10 +54,7 @@ struct LargeHouseTests {
 
   @Test
   func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 1,024, and an eighth more by age`() {
-    let market = LargeHouse(funds: Array(repeating: 24, count: 1_600))
-    let future = market.contracts[22]
-    let offer = market.input(LargeHouse.maker, [market.order(-1_600, future)])
-    market.block([offer] + market.traders.map { market.input($0, [market.order(1, future, .ioc)]) })
+    let market = leveragedHouse(accounts: 1_600)
     market.prices[0] = usd(88_000)
     market.round()
     var calls = [market.house.statistics.marginCalls]
