@@ -78,6 +78,7 @@ extension Model {
     let margin = inForce.underlyings.indices.reduce(Int128(0)) {
       $0 + plain.requirement(positions, UnderlyingID($1)).maintenance
     }
+    if state.liquidations[id]?.stage == .warned, equity(positions) >= margin { return 0 }
     return min(1_000_000, max(0, equity(positions)) * 1_000 / max(1, margin))
   }
 }

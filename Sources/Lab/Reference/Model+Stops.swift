@@ -29,7 +29,7 @@ extension Model {
   private func entry(_ id: AccountID) -> Liquidation {
     // WATCH-4: a warning in a block without prices counts from the next round.
     let round = currentRound + (earlierPrices == nil ? 0 : 1)
-    return state.liquidations[id] ?? Liquidation(found: round, acted: round)
+    return state.liquidations[id] ?? Liquidation(found: round, acted: currentRound)
   }
 
   // MARK: STOP-3

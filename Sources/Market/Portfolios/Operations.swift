@@ -148,8 +148,9 @@ extension Portfolios {
     _ lots: Quantity, for id: OrderID, _ order: OrderRecord, at numbers: OrderPlace, isRequeued: Bool = false
   ) {
     let (account, instrument) = numbers
+    // An account that holds and orders nothing is excused without a check, so its first order ends that.
+    if self[account].holdingCount == 0 { watch.markDue(account) } else { watch.noteChange(of: account) }
     let place = touch(account, instrument)
-    watch.noteChange(of: account)
     let held = store.lots(at: place)
     if isRequeued, held.quantity == 0, store[ordersAt: place].count == 1 { touched.append((account, true)) }
     let before = store.set(id, order, to: lots, at: place)

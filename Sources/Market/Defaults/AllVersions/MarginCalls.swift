@@ -61,8 +61,9 @@ extension DefaultManagement {
   /// The record of an account that is found below its margin now. A warning that comes late in a round counts from the next one,
   /// so that the account still has a whole round before it is confirmed (WATCH-4).
   func newWarning(in market: MarketState) -> LiquidationRecord {
-    let isLate = budget.earlierPrices != nil && !Mutant.has(.lateWarningCountsAtOnce)
-    return LiquidationRecord(found: market.currentRound + (isLate ? 1 : 0))
+    var record = LiquidationRecord(found: market.currentRound)
+    if budget.earlierPrices != nil, !Mutant.has(.lateWarningCountsAtOnce) { record.found += 1 }
+    return record
   }
 
   // MARK: The exact check

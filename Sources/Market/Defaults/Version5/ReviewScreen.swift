@@ -48,8 +48,8 @@ struct ReviewScreen {
       return .unchanged(headroom: nil)
     }
     // The bounds of a fully collateralised account have no margin.
-    if bounds.scenarioMaintenance == 0 { return .aboveStop(Self.ranked(account, in: &market)) }
-    return .aboveStop(Self.ranked(account, by: bounds))
+    if bounds.scenarioMaintenance == 0 { return .aboveStop(Self.ranked(account, record, in: &market)) }
+    return .aboveStop(Self.ranked(account, record, by: bounds))
   }
 
   /// Whether a warning surely neither ends nor is confirmed, because it is too new or the house may act on none of the account's
@@ -65,11 +65,19 @@ struct ReviewScreen {
 
   // MARK: The order
 
-  static func ranked(_ account: AccountIndex, in market: inout MarketState) -> RankedAccount {
-    ranked(account, by: market.portfolios.scenarioFigures(of: account))
+  static func ranked(_ account: AccountIndex, _ record: LiquidationRecord?, in market: inout MarketState)
+    -> RankedAccount
+  {
+    ranked(account, record, by: market.portfolios.scenarioFigures(of: account))
   }
 
-  private static func ranked(_ account: AccountIndex, by figures: MarginBounds) -> RankedAccount {
+  private static func ranked(_ account: AccountIndex, _ record: LiquidationRecord?, by figures: MarginBounds)
+    -> RankedAccount
+  {
+    // A warning that outlived its breach would let the next dip begin a liquidation without notice, so its end comes first.
+    if record?.stage == .warned, figures.equity >= figures.scenarioMaintenance {
+      return RankedAccount(rank: 0, account: account)
+    }
     let rank = min(rankMax, max(0, figures.equity) * rankScale / max(1, figures.scenarioMaintenance))
     return RankedAccount(rank: Mutant.has(.reviewsIgnoreCover) ? 0 : UInt64(rank), account: account)
   }

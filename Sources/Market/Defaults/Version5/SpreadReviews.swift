@@ -86,7 +86,8 @@ struct SpreadReviews {
     var candidates: [RankedAccount] = []
     var doubtful: [AccountIndex] = []
     for account in defaults.accountsDueForCheck(trading: trading, in: &market) {
-      switch screen.standing(of: account, record: defaults.worklists.liquidations[account], in: &market) {
+      let record = defaults.worklists.liquidations[account]
+      switch screen.standing(of: account, record: record, in: &market) {
       case .unchanged(let headroom):
         if let headroom { market.portfolios.excuse(account, headroom: headroom) }
       case .aboveStop(let candidate):
@@ -96,7 +97,7 @@ struct SpreadReviews {
         if hasNewPrices, ReviewScreen.cannotWait(account, defaults: defaults, trading: trading, in: &market) {
           chosen.append(account)
         } else {
-          candidates.append(ReviewScreen.ranked(account, in: &market))
+          candidates.append(ReviewScreen.ranked(account, record, in: &market))
         }
         market.portfolios.leaveCells(of: account)
       }
@@ -117,10 +118,11 @@ struct SpreadReviews {
     for account in Set(changed) {
       defaults.worklists.reviews.remove(account)
       guard market.portfolios.isSubjectToMargin(account, withDebtors: withDebtors) else { continue }
-      switch screen.standing(of: account, record: defaults.worklists.liquidations[account], in: &market) {
+      let record = defaults.worklists.liquidations[account]
+      switch screen.standing(of: account, record: record, in: &market) {
       case .unchanged: continue
       case .aboveStop(let candidate): defaults.worklists.reviews.insert(candidate)
-      case .doubtful: defaults.worklists.reviews.insert(ReviewScreen.ranked(account, in: &market))
+      case .doubtful: defaults.worklists.reviews.insert(ReviewScreen.ranked(account, record, in: &market))
       }
     }
   }
