@@ -36,31 +36,14 @@ struct DoctorProcess {
 
   /// Nil where no child can be started, as in a rescue system without /proc.
   init?(configurationPath: String) {
-    var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else { return nil }
-    defer { close(ends[1]) }
-    var actions: posix_spawn_file_actions_t = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO)
-    // This thread blocks signals, and a child that inherited its mask would outlive Ctrl-C.
-    var attributes: posix_spawnattr_t = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    var none: sigset_t = sigset_t()
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-    let words: [String] = ["novation", "doctor", "--worker", "--config=\(configurationPath)"]
-    let arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
-    defer { for pointer in arguments { free(pointer) } }
-    var child: pid_t = 0
-    guard posix_spawn(&child, "/proc/self/exe", &actions, &attributes, arguments, environ) == 0 else {
-      close(ends[0])
-      return nil
-    }
-    process = child
-    output = ends[0]
+    let arguments = ["novation", "doctor", "--worker", "--config=\(configurationPath)"]
+    guard
+      let child = try? ConnectedChild(
+        program: "/proc/self/exe", arguments: arguments, streams: [STDOUT_FILENO, STDERR_FILENO],
+        isIsolated: false)
+    else { return nil }
+    process = child.process
+    output = child.channel
   }
 
   /// Waits for the child's first diagnosis, and ends the child. Whatever else it prints, such as a crash report, is passed on.

@@ -1,6 +1,5 @@
 // A running `ReplayWorker`, as its parent sees it. Nothing here waits for the child's work.
 
-import CLinux
 import Glibc
 import Platform
 
@@ -20,32 +19,15 @@ final class ReplayProcess {
 
   /// `command` is a program's path and its arguments.
   init(_ command: [String]) throws(CommandFailure) {
-    var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      throw Self.failure(errno)
+    let child: ConnectedChild
+    do {
+      child = try ConnectedChild(
+        program: command[0], arguments: command, streams: [STDIN_FILENO, STDOUT_FILENO], isIsolated: true)
+    } catch {
+      throw CommandFailure(.failed, "cannot start the replay: \(String(cString: strerror(error.code)))")
     }
-    defer { close(ends[1]) }
-    channel = ends[0]
-    var actions: posix_spawn_file_actions_t = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO)
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
-    // Worker threads block signals, and a child would inherit that.
-    var attributes: posix_spawnattr_t = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    var none: sigset_t = sigset_t()
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-    let arguments: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) } + [nil]
-    defer { for pointer in arguments { free(pointer) } }
-    // A child that outlived a killed service must not keep its port.
-    _ = linux_close_on_exec(3)
-    var child: pid_t = 0
-    let code: Int32 = posix_spawn(&child, command[0], &actions, &attributes, arguments, [nil])
-    guard code == 0 else { throw Self.failure(code) }
-    process = child
+    process = child.process
+    channel = child.channel
   }
 
   deinit {
@@ -81,9 +63,5 @@ final class ReplayProcess {
     var status: Int32 = 0
     while waitpid(child, &status, 0) < 0, errno == EINTR {}
     return status & 0x7f
-  }
-
-  private static func failure(_ code: Int32) -> CommandFailure {
-    CommandFailure(.failed, "cannot start the replay: \(String(cString: strerror(code)))")
   }
 }
