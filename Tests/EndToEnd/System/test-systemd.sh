@@ -20,6 +20,7 @@ new=/packages/${package##*/}
 old=/packages/${previous##*/}
 failed() {
   for node in a b c d; do inside novation status --socket "$(socket "$node")" || true; done
+  inside systemctl show -p Id -p StatusText 'novation*'
   inside journalctl --no-pager -n 60 -o short-iso -u 'novation*'
 }
 boot "$root" --private-network
@@ -91,7 +92,7 @@ END
 play feeder
 feeder() { inside systemctl show -p "$1" --value novation-oracle; }
 is_feeding() {
-  feeder StatusText | grep -qE '^((BTC|; ETH) [0-9]+ \([a-z, ]+\), surface [0-9]+ s old \(bybit, deribit, okx\)){2}$' &&
+  feeder StatusText | grep -qE '^((BTC|; ETH) [0-9]+ \([a-z, ]+\), no expiry listed yet \(bybit, deribit, okx\)){2}$' &&
     inside curl -s --unix-socket "$(socket a)" http://node/metrics | grep -q '^novation_oracle_lines_total{verdict="accepted"} [1-9]'
 }
 until_true 30 is_feeding

@@ -49,9 +49,16 @@ struct FeederStatus: Sendable {
       venues.isEmpty ? "no live venue" : (venues.count == 1 ? "only " : "") + venues.joined(separator: ", ")
     }
     let index = report.index.map { "\(Int64($0)) (\(list(report.indexVenues)))" } ?? "has no index"
-    let surface = report.surfaceAgeSeconds.map { "surface \(Int64($0)) s old (\(list(report.optionVenues)))" }
+    let surface: String
+    if let age = report.surfaceAgeSeconds {
+      surface = "surface \(Int64(age)) s old (\(list(report.optionVenues)))"
+    } else if report.index != nil, report.expiries.isEmpty {
+      surface = "no expiry listed yet (\(list(report.optionVenues)))"
+    } else {
+      surface = "no surface"
+    }
     let down = report.sources.filter { $0.fault != nil }.map(\.name)
-    return "\(report.symbol) \(index), \(surface ?? "no surface")"
+    return "\(report.symbol) \(index), \(surface)"
       + (down.isEmpty ? "" : ", without \(down.joined(separator: ", "))")
   }
 
