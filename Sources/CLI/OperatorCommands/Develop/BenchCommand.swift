@@ -26,6 +26,12 @@ struct BenchCommand: AsyncParsableCommand {
   @Option(help: "Seconds per phase, from 1 to 120.") var seconds = 10.0
   @Option(help: "Actions per transaction in the batch phase, from 2 to 1024.") var batch = 64
   @Option(help: "Keep-alive connections across all nodes, from 4 to 1024.") var connections = 128
+  @Option(
+    help: """
+      Keys that take turns to sign single-action transactions, from --connections to 100000. A node verifies keys that \
+      seldom sign more slowly. (default: one for each connection)
+      """)
+  var signers: Int?
   @Option(help: "Seed for accounts and orders.") var seed: UInt64 = 1
   @Option(help: ArgumentHelp("Run only these phases, separated by commas.", valueName: "phases")) var only: String?
   @Option(
@@ -87,6 +93,7 @@ struct BenchCommand: AsyncParsableCommand {
   @Flag(help: "Print one JSON document.") var json = false
 
   func validate() throws {
+    if let signers { try validateSigners(signers) }
     if venue {
       try validateVenue()
     } else {
@@ -105,6 +112,16 @@ struct BenchCommand: AsyncParsableCommand {
     }
     guard rate.map({ $0 >= 1 && $0 <= 1_000_000 }) ?? true else {
       throw ValidationError("--rate is \(rate ?? 0), but must be from 1 to 1000000.")
+    }
+  }
+
+  private func validateSigners(_ signers: Int) throws {
+    guard stress == nil, link == nil, etcdPorts.isEmpty, !venue, !shard, !isPrivate else {
+      throw ValidationError(
+        "--signers cannot be combined with --etcd, --link, --private, --shard, --stress or --venue.")
+    }
+    guard signers >= connections, signers <= 100_000 else {
+      throw ValidationError("--signers is \(signers), but must be from --connections (\(connections)) to 100000.")
     }
   }
 
@@ -175,6 +192,7 @@ struct BenchCommand: AsyncParsableCommand {
     options.seconds = seconds
     options.batch = batch
     options.connections = connections
+    options.signers = signers
     options.seed = seed
     options.kills = kill
     options.isSealed = sealed

@@ -31,6 +31,8 @@ public struct BenchOptions: Sendable {
   public var seconds = 10.0
   public var batch = 64
   public var connections = 128
+  /// The keys that take turns to sign single-action transactions, at least one for each connection. Nil for exactly one.
+  public var signers: Int?
   public var seed: UInt64 = 1
   public var kills = false
   /// Whether every order travels in an envelope.
@@ -133,9 +135,11 @@ public struct Bench: Sendable {
 
   // MARK: Money
 
-  /// One trader for each connection.
+  /// One trader for each connection, or for each signer if their number is given.
   func fundedTraders() async throws -> [BenchTrader] {
-    let traders: [BenchTrader] = (0..<options.connections).map { BenchTrader(seed: options.seed, number: $0, run: run) }
+    let traders: [BenchTrader] = (0..<(options.signers ?? options.connections)).map {
+      BenchTrader(seed: options.seed, number: $0, run: run)
+    }
     try await fund(traders.map(\.account))
     return traders
   }

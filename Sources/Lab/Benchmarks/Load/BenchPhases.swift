@@ -15,7 +15,8 @@ struct BenchPhases {
   let began: Instant
   var warnings: [String] = []
   var acknowledged: [Acknowledgement] = []
-  private var traders: [BenchTrader]
+  /// One for each connection.
+  private var desks: [BenchDesk]
   /// Actions of all loads that became final.
   private(set) var actions: Int = 0
   private(set) var speculation: [BenchReport.Speculation] = []
@@ -30,14 +31,14 @@ struct BenchPhases {
     processes = bench.network.sockets.indices.compactMap { bench.devnet?.pid(of: $0) }
     progress = bench.progress
     began = bench.began
-    self.traders = traders
+    desks = BenchDesk.seating(traders, at: options.signers == nil ? traders.count : options.connections)
   }
 
-  var accounts: [AccountID] { traders.map(\.account) }
+  var accounts: [AccountID] { desks.flatMap(\.accounts) }
   var audit: ReceiptAudit { ReceiptAudit(sockets: network.sockets, progress: progress) }
   private var secondsWithWarmup: Double { options.seconds + Double(Bench.warmup) / Double(Duration64.second) }
-  /// Batches come from a quarter of the traders.
-  private var batchTraders: Int { max(4, traders.count / 4) }
+  /// Batches come from a quarter of the connections.
+  private var batchDesks: Int { max(4, desks.count / 4) }
 
   mutating func idle() async throws -> BenchReport.Load {
     let name: String = "idle, one at a time"
@@ -61,14 +62,15 @@ struct BenchPhases {
   /// uses them up is repeated with more.
   mutating func saturate(size: Int) async throws -> BenchReport.Load {
     let name: String = "saturated, \(size) action\(size == 1 ? "" : "s")"
-    let count: Int = size == 1 ? traders.count : batchTraders
+    let count: Int = size == 1 ? desks.count : batchDesks
     let trial: [LoadScript] = try await sign(0, spare: 10, by: count, size: size, seconds: 0)
     var expected: Double = try await run("trial, \(name)", trial, .closed, seconds: 10).finalsPerSecond
     var attempts: Int = 0
     while true {
       let scripts: [LoadScript] = try await sign(
         expected * secondsWithWarmup * Self.supplyFactor, spare: 10, by: count, size: size, seconds: options.seconds)
-      let outcome: LoadOutcome = try await run(name, scripts, .closed, seconds: options.seconds, warmup: Bench.warmup)
+      let outcome: LoadOutcome = try await run(
+        name, scripts, .closed, seconds: options.seconds, warmup: Bench.warmup, measuresThreads: true)
       attempts += 1
       // Failed requests use up any supply.
       guard outcome.ranOut, outcome.failed == 0, attempts < Self.attemptsMax else {
@@ -87,8 +89,8 @@ struct BenchPhases {
   /// Saturates the network until all loads together have executed `total` actions. An eighth of those still to come are
   /// single-action transactions, and the rest follow in batches.
   mutating func fill(to total: Int) async throws {
-    try await fill(to: actions + (total - actions) / 8, of: total, size: 1, by: traders.count)
-    try await fill(to: total, of: total, size: options.batch, by: batchTraders)
+    try await fill(to: actions + (total - actions) / 8, of: total, size: 1, by: desks.count)
+    try await fill(to: total, of: total, size: options.batch, by: batchDesks)
   }
 
   private mutating func fill(to goal: Int, of total: Int, size: Int, by count: Int) async throws {
@@ -106,24 +108,24 @@ struct BenchPhases {
     }
   }
 
-  /// Signs `total` transactions among the first `count` traders, and `spare` more for each, on all cores.
+  /// Signs `total` transactions among the first `count` connections, and `spare` more for each, on all cores.
   mutating func sign(
     _ total: Double, spare: Int = 0, by count: Int? = nil, size: Int = 1, seconds: Double
   ) async throws -> [LoadScript] {
-    let signers: [BenchTrader] = Array(traders.prefix(count ?? traders.count))
+    let signers: [BenchDesk] = Array(desks.prefix(count ?? desks.count))
     let each: Int = Int(total) / signers.count + spare
     var scripts: [LoadScript] = [LoadScript](repeating: LoadScript(), count: signers.count)
-    try await withThrowingTaskGroup(of: (Int, BenchTrader, LoadScript).self) { [network] group in
+    try await withThrowingTaskGroup(of: (Int, BenchDesk, LoadScript).self) { [network] group in
       for (place, signer) in signers.enumerated() {
         group.addTask {
-          var trader: BenchTrader = signer
-          let script: LoadScript = try trader.script(of: each, size: size, seconds: seconds, on: network)
-          return (place, trader, script)
+          var desk: BenchDesk = signer
+          let script: LoadScript = try desk.script(of: each, size: size, seconds: seconds, on: network)
+          return (place, desk, script)
         }
       }
       var done: Int = 0
-      for try await (place, trader, script) in group {
-        (traders[place], scripts[place]) = (trader, script)
+      for try await (place, desk, script) in group {
+        (desks[place], scripts[place]) = (desk, script)
         done += each
         progress("\(network.sealer == nil ? "signing" : "sealing") transactions: \(done) of \(each * signers.count)")
       }
@@ -139,11 +141,11 @@ struct BenchPhases {
 
   private mutating func run(
     _ name: String, _ scripts: [LoadScript], _ pacing: Pacing, seconds: Double, warmup: Int64 = 0,
-    speculates: Bool = false
+    measuresThreads: Bool = false, speculates: Bool = false
   ) async throws -> LoadOutcome {
     let plan: LoadPlan = LoadPlan(
       endpoints: network.endpoints, scripts: scripts, pacing: pacing, seconds: seconds, warmup: warmup,
-      processes: processes, speculates: speculates)
+      processes: processes, measuresThreads: measuresThreads, speculates: speculates)
     let outcome: LoadOutcome = try await plan.run(progress: reporter(name))
     if let recording: SpeculationRecording = outcome.speculation { speculation.append(recording.summary(load: name)) }
     acknowledged += outcome.acknowledged

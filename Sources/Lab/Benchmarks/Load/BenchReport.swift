@@ -39,6 +39,8 @@ public struct BenchReport: Codable, Sendable {
     public var nodeCores: [Double]
     /// Their sum; left out where no process is known.
     public var allNodeCores: Double?
+    /// That sum by the names of the nodes' threads. Only saturating loads have it.
+    public var threadCores: [String: Double]?
   }
 
   public struct Reads: Codable, Sendable {
@@ -143,7 +145,8 @@ extension BenchReport.Load {
       refusedOrders: outcome.refusedOrders, unopened: outcome.unopened, busy: outcome.busy, unknown: outcome.unknown,
       failed: outcome.failed,
       generatorCores: outcome.generatorCores, nodeCores: outcome.processCores,
-      allNodeCores: outcome.processCores.isEmpty ? nil : outcome.processCores.reduce(0, +))
+      allNodeCores: outcome.processCores.isEmpty ? nil : outcome.processCores.reduce(0, +),
+      threadCores: outcome.threadCores.isEmpty ? nil : outcome.threadCores)
   }
 
   /// Three narrow tables: speed, processor use, and what became of the requests. A pipe gets them as one.

@@ -34,6 +34,19 @@ extension BenchMarket {
 
 /// One account, with the next number of everything that must not repeat.
 struct BenchTrader: Sendable {
+  /// What a single-action transaction does. The cycle is quote, quote, trade, cancel, cancel, so the book neither grows nor empties.
+  enum Step {
+    case quote, trade, cancel
+
+    init(_ number: Int) {
+      switch number % 5 {
+      case 0, 1: self = .quote
+      case 2: self = .trade
+      default: self = .cancel
+      }
+    }
+  }
+
   let key: SigningKey
   private var random: SeededRandom
   private var counter: UInt64 = 0
@@ -59,16 +72,24 @@ struct BenchTrader: Sendable {
     -> LoadScript
   {
     var script: LoadScript = LoadScript()
-    open.removeAll()
+    forgetOrders()
     try sign([.cancel(.all)], on: network, at: Clock.wall, into: &script)
-    // A nonce is valid for three minutes, which signing and a long load could exceed. Later ones are therefore postdated.
-    let lead: Int64 = Int64(max(0, seconds - 60) * Double(Duration64.second)) / Int64(max(1, count))
+    let lead: Int64 = Self.postdating(of: count, seconds: seconds)
     for step in 0..<count {
-      let actions: [Action] = size == 1 ? [single(step, network.markets)] : batch(size, network.markets)
+      let actions: [Action] = size == 1 ? [single(Step(step), network.markets)] : batch(size, network.markets)
       try sign(actions, on: network, at: Clock.wall + lead * Int64(step), into: &script)
     }
     return script
   }
+
+  /// The nanoseconds by which each of `count` transactions is dated later than the one before it. A nonce is valid for three
+  /// minutes, which signing and a long load could otherwise exceed.
+  static func postdating(of count: Int, seconds: Double) -> Int64 {
+    Int64(max(0, seconds - 60) * Double(Duration64.second)) / Int64(max(1, count))
+  }
+
+  /// Later cancellations name only orders that are placed from now on.
+  mutating func forgetOrders() { open.removeAll() }
 
   /// Nonces of one millisecond count up, so that none repeats.
   mutating func sign(
@@ -86,12 +107,11 @@ struct BenchTrader: Sendable {
       transaction: bytes, hash: Blake2b.hash(bytes), actions: count ?? actions.count, isSealed: network.sealer != nil)
   }
 
-  /// Quote, quote, trade, cancel, cancel: the book neither grows nor empties.
-  private mutating func single(_ step: Int, _ markets: [BenchMarket]) -> Action {
-    switch step % 5 {
-    case 0, 1: quote(markets)
-    case 2: cross(markets)
-    default: cancel()
+  mutating func single(_ step: Step, _ markets: [BenchMarket]) -> Action {
+    switch step {
+    case .quote: quote(markets)
+    case .trade: cross(markets)
+    case .cancel: cancel()
     }
   }
 

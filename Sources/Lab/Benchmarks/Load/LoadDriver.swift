@@ -7,6 +7,7 @@ import Primitives
 struct LoadDriver: ~Copyable {
   private let pacing: Pacing
   private let processes: [Int32]
+  private let measuresThreads: Bool
   private let poller: LoadPoller
   private let connections: [LoadConnection]
   private let watch: SpeculationWatch?
@@ -43,6 +44,7 @@ struct LoadDriver: ~Copyable {
     self.watch = watch
     pacing = plan.pacing
     processes = plan.processes
+    measuresThreads = plan.measuresThreads
     buffer = .allocate(byteCount: 256 << 10, alignment: 8)
     started = Clock.monotonic
     let start: Instant = started + plan.warmup
@@ -55,8 +57,10 @@ struct LoadDriver: ~Copyable {
     if pacing.due(0) == nil { paused = connections.map { (started, $0) } }
     drive(until: window.lowerBound, progress)
     let meter: ProcessorMeter = ProcessorMeter(processes)
+    let threads: ThreadMeter = ThreadMeter(measuresThreads ? processes : [])
     drive(until: window.upperBound, progress)
     (outcome.generatorCores, outcome.processCores) = meter.cores()
+    outcome.threadCores = threads.cores()
     paused.removeAll()
     drive(until: window.upperBound + Self.patience, progress)
 

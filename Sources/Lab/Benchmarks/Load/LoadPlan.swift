@@ -37,6 +37,9 @@ struct LoadPlan: Sendable {
   var warmup: Int64 = 0
   /// Servers whose processor time is measured.
   var processes: [Int32] = []
+  /// Whether that time is also measured for each of their threads. This holds up the generator as the window opens, so it suits
+  /// only a load whose latency does not matter.
+  var measuresThreads: Bool = false
   /// Whether a speculative reader listens to the first endpoint meanwhile.
   var speculates: Bool = false
 
@@ -74,6 +77,8 @@ struct LoadOutcome: Sendable {
   var answers: [(due: Instant, latency: Instant)] = []
   var generatorCores: Double = 0
   var processCores: [Double] = []
+  /// By the threads' names, for all processes together.
+  var threadCores: [String: Double] = [:]
 
   // Of the whole run.
   var allActions: Int = 0

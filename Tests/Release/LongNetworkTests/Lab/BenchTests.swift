@@ -43,6 +43,21 @@ extension NetworkTests {
       #expect(check["notCheckable"].integer == 0, result.summary)
     }
 
+    @Test func manySignersTakeTurnsAndCancelTheirOwnQuotes() throws {
+      let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
+      defer { devnet.tearDown() }
+      let result: Program.Result = bench(devnet, ["--only", "held,single", "--rate", "100", "--signers", "40"])
+      try #require(result.code == 0, result.summary)
+      // A cancellation by the wrong key would be rejected, and two in five transactions are cancellations.
+      for load in result.json["loads"].list {
+        #expect(10 * (load["rejected"].integer + load["refusedOrders"].integer) < load["sent"].integer, result.summary)
+      }
+      #expect(result.json["loads"][0]["threadCores"].keys.contains { $0.hasPrefix("NIO-ELT-") }, result.summary)
+
+      let tooFew: Program.Result = bench(devnet, ["--signers", "7"])
+      #expect(tooFew.code == 2 && tooFew.summary.contains("must be from --connections (8)"), tooFew.summary)
+    }
+
     @Test func aVenuesSubscribersMissNothing() throws {
       let devnet = try Devnet(["--validators", "1", "--observers", "1", "--trading"], nodes: 2)
       defer { devnet.tearDown() }
