@@ -1,8 +1,10 @@
 """The arithmetic and the guards of `make bench`. Nothing here starts a node."""
 
 import asyncio
+import json
 import subprocess
 import sys
+import tempfile
 import time
 import unittest
 from collections import defaultdict
@@ -12,8 +14,10 @@ from unittest import mock
 FOLDER: Path = Path(__file__).resolve().parents[3] / "deploy/dev/bench"
 sys.path.insert(0, str(FOLDER))
 
+import house_store  # noqa: E402
 import measure  # noqa: E402
 import pacing  # noqa: E402
+import price_age  # noqa: E402
 import scrub  # noqa: E402
 import systems  # noqa: E402
 import table  # noqa: E402
@@ -85,13 +89,14 @@ class TableTests(unittest.TestCase):
 
     def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
         targets = table.select(table.ROWS, ["0.4.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "python", "scrub"})
+        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "interval", "python", "scrub"})
         self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
         limits = {target.value[0]: str(target.limit) for target in table.select(table.ROWS, ["0.2.0"])}
         self.assertEqual(
-            limits, {"cancelP50": "1/10", "cancelP99": "1/5", "instruments": "30", "quotes": "2", "stored": "1/3"}
+            limits,
+            {"cancelP50": "1/10", "cancelP99": "1/5", "instruments": "30", "quotes": "2", "busy.stored": "1/3"},
         )
 
     def test_a_large_house_may_cost_no_more_than_in_the_third_release(self) -> None:
@@ -99,12 +104,32 @@ class TableTests(unittest.TestCase):
         costs = ("fallSeconds", "steadyMegabytes", "restartSeconds")
         self.assertEqual(limits, {f"{row}.{cost}": 1 for row in ("house", "protected") for cost in costs})
 
+    def test_these_figures_must_improve_on_the_previous_release(self) -> None:
+        targets = table.select(table.ROWS, ["0.4.0"])
+        self.assertEqual(
+            {target.value[0]: float(target.limit) for target in targets if target.bound == "<=" and target.limit < 1},
+            {
+                "house.fallP99": 0.35,
+                "million.fallP99": 0.1,
+                "outage.outageP99": 0.2,
+                "observerP50": 0.8,
+                "house.restartSeconds": 0.4,
+                "million.restartSeconds": 0.4,
+                "light.stored": 0.6,
+                "idleLive": 0.8,
+                "idleFile": 0.8,
+                "processorAt100": 0.85,
+                "processorSaturated": 0.9,
+                "loopSaturated": 0.55,
+            },
+        )
+
     def test_the_previous_release_is_the_latest(self) -> None:
         self.assertRegex((FOLDER.parent / "common.sh").read_text(), rf"\nreleases=\(.*{table.RELEASES['previous']}\)")
 
     def test_every_wanted_figure_is_measured_and_by_the_right_executable(self) -> None:
         wanted = table.needed(table.TARGETS)
-        session = measure.Session({system: Path(system) for _, system in wanted}, Path(), 1, wanted)
+        session = measure.Session({system: Path(system) for _, system in wanted}, Path(), 1, wanted, Path())
         with (
             mock.patch("measure.say"),
             mock.patch("systems.devnet"),
@@ -114,6 +139,7 @@ class TableTests(unittest.TestCase):
             mock.patch.object(session, "bench") as bench,
             mock.patch("systems.ledger_bytes"),
             mock.patch("time.sleep"),
+            mock.patch("systems.wait"),
             mock.patch("measure.number", str),
             mock.patch("measure.max", create=True, return_value=1.0),
         ):
@@ -135,14 +161,89 @@ class TableTests(unittest.TestCase):
         measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
         measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
         measured |= {f"{house.name}.{figure}" for house in measure.HOUSES for figure in house.figures}
-        measured |= {"requoteCores", "requotes"}
-        self.assertEqual(measured | {"puts", "stored"}, {figure for figure, _ in table.needed(table.TARGETS)})
+        measured |= {figure for growth in measure.GROWTHS for figure in growth.figures}
+        measured |= {"puts", "requoteCores", "requotes", *measure.IDLE_FIGURES}
+        # These come with a run that other figures need.
+        unjudged = {"busy.processor", "busy.p50", "light.p50", "million.expiryP99"}
+        self.assertEqual(measured - unjudged, {figure for figure, _ in table.needed(table.TARGETS)})
+
+    def test_a_cost_is_that_of_all_nodes_for_one_transaction(self) -> None:
+        threads = {systems.LOOP_THREAD + "#1": 0.5, "NIO-ELT-12-#0": 0.25, "novation": 0.75}
+        report = {"loads": [{"transactionsPerSecond": 2000, "allNodeCores": 1.5, "threadCores": threads}]}
+        self.assertEqual((measure.processor_microseconds(report), measure.loop_microseconds(report)), (750, 250))
 
     def test_the_table_fits_80_columns(self) -> None:
         samples = {key: [1_234_567.0] for key in table.needed(table.TARGETS)}
         lines = table.render([table.judge(target, samples) for target in table.TARGETS]).splitlines()
         self.assertLessEqual(max(map(len, lines)), 80)
         self.assertEqual(lines[1].split()[-6:], ["1,234,567", "1,234,567", "1.000", ">=", "3", "MISSED"])
+
+
+class HouseTests(unittest.TestCase):
+    def measure_million(self, fall_price_age: float) -> tuple[measure.Session, list[tuple[str, ...]]]:
+        """The session, and the options of each run of house.sh: first the previous release's."""
+        wanted = table.needed(table.select(["million"], table.BASELINES))
+        executables = {"new": Path("new"), "previous": Path("previous")}
+        session = measure.Session(executables, Path(), 1, wanted, Path("kept"), upgrades_houses=True)
+        report = dict.fromkeys(measure.LARGE_FIGURES, 1.0) | {"fallPriceAge": fall_price_age}
+        with mock.patch("measure.say"), mock.patch("systems.script_figures", return_value=report) as script:
+            session.measure_once()
+        return session, sorted((call.args[3:] for call in script.call_args_list), key=len)
+
+    def test_only_the_checkout_goes_through_the_largest_expiry_and_upgrades_its_house(self) -> None:
+        size, store = "--accounts=1000000", "--houses=kept"
+        self.assertEqual(
+            self.measure_million(fall_price_age=1)[1],
+            [
+                (size, "--phases=steady,fall,restart", store),
+                (size, "--phases=steady,fall,restart,expiry", store, "--opened-by=previous"),
+            ],
+        )
+
+    def test_a_stale_price_is_a_failure_of_the_checkout_alone_and_spoils_no_figure(self) -> None:
+        self.assertEqual(self.measure_million(fall_price_age=3)[0].failures, [])
+        session, _ = self.measure_million(fall_price_age=3.1)
+        self.assertEqual(session.failures, ["million: prices went stale in the phase fall: one was 3.1 s old"])
+        self.assertEqual(set(session.samples), session.wanted)
+
+    def test_a_stall_ages_the_price_although_no_read_shows_it_old(self) -> None:
+        age = price_age.PriceAge()
+        age.see(priced_at=100, now=100.25)
+        self.assertEqual(age.oldest_seconds, 0.25)
+        age.see(priced_at=105, now=105.5)
+        age.see(priced_at=106, now=106.25)
+        self.assertEqual(age.oldest_seconds, 5.5)
+
+    def test_a_house_is_stored_for_one_executable_size_and_variant(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            store, executable = house_store.HouseStore(Path(folder)), Path(folder, "novation")
+            executable.write_text("first build")
+            first = store.place([executable], 1000, "plain")
+            self.assertEqual(store.place([executable], 1000, "plain"), first)
+            others = {
+                store.place([executable], 2000, "plain"),
+                store.place([executable], 1000, "protected"),
+                store.place([Path(__file__), executable], 1000, "plain"),
+            }
+            executable.write_text("second build")
+            self.assertEqual(len({first, *others, store.place([executable], 1000, "plain")}), 5)
+
+    def test_a_copy_of_a_house_names_its_own_files_and_leaves_the_stored_one_alone(self) -> None:
+        with tempfile.TemporaryDirectory() as folder, mock.patch("os.sync"):
+            opened, place = Path(folder, "opened"), Path(folder, "stored")
+            (opened / "node0").mkdir(parents=True)
+            (opened / "devnet.json").write_text(json.dumps({"directory": str(opened)}))
+            configuration = f'home = "{opened}/node0"\nlisten = "127.0.0.1:1"\n'
+            (opened / "node0/novation.toml").write_text(configuration)
+            house_store.HouseStore(Path(folder)).keep(house_store.Record(str(opened), 7, {"buildSeconds": 2}), place)
+            with house_store.copy_of(place, Path("/bin/true"), Path(folder)) as record:
+                copy = Path(record.directory)
+                self.assertEqual((record.stopped_at, record.figures), (7, {"buildSeconds": 2}))
+                self.assertEqual(json.loads((copy / "devnet.json").read_text()), {"directory": str(copy)})
+                expected = rf'^home = "{copy}/node0"\nlisten = "127.0.0.1:\d{{4,5}}"\n$'
+                self.assertRegex((copy / "node0/novation.toml").read_text(), expected)
+            self.assertFalse(copy.exists())
+            self.assertEqual((place / "node0/novation.toml").read_text(), configuration)
 
 
 class PacingTests(unittest.TestCase):
@@ -202,6 +303,8 @@ class GuardTests(unittest.TestCase):
             ("--rows=single,x", 2, "unknown row 'x'"),
             ("--baselines=0.9.0", 2, "unknown baseline '0.9.0'"),
             ("--accounts=999", 2, "must be from 1000"),
+            ("--house-rounds=0", 2, "must be at least 1"),
+            ("--disk-seconds=121", 2, "must be from 1 to 120"),
             ("--baselines=etcd", 2, "none of these rows"),
         ):
             command = [sys.executable, "-B", str(FOLDER / "compare.py"), "--new=/bin/false", "--rows=memory", option]

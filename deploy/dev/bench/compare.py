@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures this checkout, the releases and etcd in turns, and holds
 the medians against the speed targets (docs/benchmarks.md). Fails if a run
-fails, but not because a target is missed."""
+fails or the checkout lets prices go stale, but not because a target is missed."""
 
 import argparse
 import json
@@ -25,7 +25,9 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=5, metavar="N", help="runs of each system (default: 5)")
     parser.add_argument("--seconds", type=float, default=3, metavar="S", help="measured length of a load (default: 3)")
-    parser.add_argument("--rows", help=f"some of {', '.join(table.ROWS)}, separated by commas (default: all)")
+    parser.add_argument(
+        "--rows", help=f"some of {', '.join(table.ROWS)}, separated by commas (default: all but million)"
+    )
     parser.add_argument(
         "--baselines",
         default=",".join(table.BASELINES),
@@ -33,6 +35,19 @@ def parse_options() -> argparse.Namespace:
         help="what to compare with; limits are the targets that need no other system (default: %(default)s)",
     )
     systems.add_accounts_option(parser)
+    systems.add_houses_option(parser)
+    parser.add_argument("--house-rounds", type=int, default=1, metavar="N", help="runs of each house (default: 1)")
+    parser.add_argument(
+        "--upgrade-houses",
+        action="store_true",
+        help="give the checkout the previous release's large houses, upgraded to its newest protocol version",
+    )
+    parser.add_argument(
+        "--disk-seconds",
+        type=int,
+        metavar="S",
+        help="length of the loads that measure a ledger's growth, for a rough figure (default: 45 to 220)",
+    )
     parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
     for system, release in table.RELEASES.items():
         meaning = f"use this executable instead of building {release}"
@@ -46,7 +61,7 @@ def parse_options() -> argparse.Namespace:
         help="where the table, its samples and all reports go (default: .build/bench.json)",
     )
     options = parser.parse_args()
-    options.rows = table.ROWS if options.rows is None else options.rows.split(",")
+    options.rows = table.DEFAULT_ROWS if options.rows is None else options.rows.split(",")
     for row in options.rows:
         if row not in table.ROWS:
             parser.error(f"unknown row {row!r}; the rows are {', '.join(table.ROWS)}")
@@ -56,8 +71,10 @@ def parse_options() -> argparse.Namespace:
             parser.error(f"unknown baseline {name!r}; the baselines are {', '.join(table.BASELINES)}")
     if not table.select(options.rows, options.baselines):
         parser.error("none of these rows has one of these baselines")
-    if options.rounds < 1:
-        parser.error("--rounds must be at least 1")
+    if options.rounds < 1 or options.house_rounds < 1:
+        parser.error("--rounds and --house-rounds must be at least 1")
+    if options.disk_seconds is not None and not 1 <= options.disk_seconds <= 120:
+        parser.error("--disk-seconds must be from 1 to 120")
     if not 1 <= options.seconds <= 120:
         parser.error("--seconds must be from 1 to 120")
     for given in (getattr(options, system) for system in ("new", *table.RELEASES)):
@@ -86,6 +103,30 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
     return executables
 
 
+def measure(options: argparse.Namespace, wanted: set[table.Key]) -> Session:
+    used = {system for _, system in wanted} | ({"previous"} if options.upgrade_houses else set())
+    executables = find_executables(options, used)
+    with systems.house_directory(options.houses, options.dir.resolve()) as houses:
+        session = Session(
+            executables,
+            options.dir.resolve(),
+            options.seconds,
+            wanted,
+            houses,
+            accounts=options.accounts,
+            house_rounds=options.house_rounds,
+            upgrades_houses=options.upgrade_houses,
+            disk_seconds=options.disk_seconds,
+        )
+        began = time.monotonic()
+        for index in range(options.rounds):
+            say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
+            session.measure_round(index)
+        session.measure_once()
+    say(f"measured in {time.monotonic() - began:.0f} s")
+    return session
+
+
 def compare(options: argparse.Namespace) -> None:
     systems.require_disk(options.dir)
     options.json.parent.mkdir(parents=True, exist_ok=True)
@@ -93,22 +134,16 @@ def compare(options: argparse.Namespace) -> None:
         raise BenchError(f"cannot write {options.json}; choose another file with --json")
     targets = table.select(options.rows, options.baselines)
     wanted = table.needed(targets)
-    executables = find_executables(options, {system for _, system in wanted})
-    session = Session(executables, options.dir.resolve(), options.seconds, wanted, options.accounts)
-    began = time.monotonic()
-    for index in range(options.rounds):
-        say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
-        session.measure_round(index)
-    session.measure_once()
-    say(f"measured in {time.monotonic() - began:.0f} s")
+    session = measure(options, wanted)
 
     results = [table.judge(target, session.samples) for target in targets]
     cores = len(os.sched_getaffinity(0))
     summary = (
         f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
-        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk, private books, "
-        f"continents and the houses of {options.accounts:,} accounts are from one run, "
-        f"and the scrub from {SCRUB_PAIRS} pairs. "
+        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk and private books "
+        f"are from one run, the scrub from {SCRUB_PAIRS} pairs, and houses from {options.house_rounds}. "
+        f"A large house has {options.accounts:,} accounts, and that of the row million "
+        f"{min(10 * options.accounts, systems.HOUSE_ACCOUNTS_MAX):,}. "
         "The baseline is release 0.1.0 unless the row or column names another."
     )
     print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
@@ -117,12 +152,14 @@ def compare(options: argparse.Namespace) -> None:
         "seconds": options.seconds,
         "cores": cores,
         "accounts": options.accounts,
-        "executables": {system: str(path) for system, path in executables.items()},
+        "executables": {system: str(path) for system, path in session.executables.items()},
         "table": [result.document() for result in results],
         "samples": {f"{figure}/{system}": values for (figure, system), values in session.samples.items()},
         "runs": session.reports,
     }
     options.json.write_text(json.dumps(document, indent=2) + "\n")
+    if session.failures:
+        raise BenchError("; ".join(session.failures))
 
 
 def main() -> int:

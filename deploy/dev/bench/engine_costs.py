@@ -16,10 +16,10 @@ from pathlib import Path
 
 import systems
 import table
-from house_phases import HousePhases
+from house_phases import FALLEN_INDEX, HousePhases
 from novation import Cancel, Place
 from population import CLOCK_START, HELD, LEVERAGED_EVERY, OPTIONS, SIDES, Population, encode, key_of
-from systems import BenchError, say
+from systems import LOOP_THREAD, BenchError, say
 
 ACCOUNTS: int = 10_000
 ORDER_TRANSACTIONS: int = 1000
@@ -27,8 +27,6 @@ ORDER_TRANSACTIONS: int = 1000
 RESTING_PRICES: tuple[int, ...] = (5, 10, 15, 20, 25) * 2
 # Single price rounds differ by a tenth, so it takes many to tell a few percent.
 PRICE_ROUNDS: int = 30
-# The node creates the event loop of its replica first.
-LOOP_THREAD: str = "NIO-ELT-1-"
 
 
 class Contender:
@@ -83,8 +81,9 @@ class Contender:
         phases = HousePhases(self.house, scrapes=False)
         leveraged = await phases.bid_for_the_fall()
         height = await self._height()
+        await self.house.move_index(FALLEN_INDEX)
         began = self._loop_nanoseconds()
-        await phases.liquidate(leveraged, height)
+        await phases.await_liquidations(leveraged, height)
         return (self._loop_nanoseconds() - began) / len(leveraged)
 
     async def _height(self) -> int:
@@ -104,15 +103,14 @@ WORKLOADS: dict[str, Callable[[Contender], Awaitable[float]]] = {
 async def measure(contenders: list[Contender]) -> dict[str, list[float]]:
     """The cost of each workload to each contender, in microseconds."""
     costs: dict[str, list[float]] = {}
-    async with asyncio.TaskGroup() as tasks:
-        feeders = [tasks.create_task(contender.house.move_prices()) for contender in contenders]
+    async with contextlib.AsyncExitStack() as feeders:
+        for contender in contenders:
+            await feeders.enter_async_context(contender.house.priced())
         await asyncio.gather(*(contender.house.build() for contender in contenders))
         for contender in contenders:
             contender.pin(max(os.sched_getaffinity(0)))
         for name, workload in WORKLOADS.items():
             costs[name] = [nanoseconds / 1000 for nanoseconds in await asyncio.gather(*map(workload, contenders))]
-        for feeder in feeders:
-            feeder.cancel()
     return costs
 
 

@@ -6,11 +6,23 @@ import json
 import time
 from collections.abc import Coroutine
 from datetime import datetime, timedelta
+from decimal import Decimal
 
 from devnet_node import DevnetNode
 from novation import Cancel, Place
 from pacing import SAMPLES_MIN, paced, percentiles, wait_for
-from population import FUTURE, INDEX, LEVERAGED_CONTRACTS, LEVERAGED_EVERY, OPTIONS, Population, encode, key_of
+from population import (
+    CLOCK_START,
+    FUTURE,
+    INDEX,
+    LEVERAGED_CONTRACTS,
+    LEVERAGED_EVERY,
+    OPTIONS,
+    Population,
+    encode,
+    key_of,
+)
+from price_age import PriceAge
 from systems import BenchError, say
 
 Figures = dict[str, float]
@@ -24,6 +36,18 @@ STEADY_SECONDS: int = 15
 SCRAPE_SECONDS: int = 5
 FALLEN_INDEX: int = INDEX * 84 // 100
 EXPIRING: tuple[str, ...] = OPTIONS[:3]
+PRICE_READ_SECONDS: float = 0.2
+SETTLING_SECONDS: int = 4
+# From the end of a restart to the expiry, without a grace and in the phase `outage`.
+EXPIRY_LEAD_SECONDS: int = 15
+OUTAGE_LEAD_SECONDS: int = 45
+# The default of LIQ-2. With the largest error, the expiry still comes 5 s before the grace ends.
+GRACE_SECONDS: int = 60
+OUTAGE_LEAD_ERROR_SECONDS: int = 10
+
+
+def seconds_of(timestamp: str) -> float:
+    return datetime.fromisoformat(timestamp).timestamp()
 
 
 class HousePhases:
@@ -32,6 +56,30 @@ class HousePhases:
         self._node: DevnetNode = house.nodes[0]
         self._scrapes: bool = scrapes
         self._orders: asyncio.Queue[int] = asyncio.Queue()
+        self._start_seconds: float = 0
+        # These two are on the node's clock.
+        self._started_at: float = 0
+        self._expiry_time: float = 0
+
+    async def start(self, stopped_at: float) -> Figures:
+        """Starts a stopped house, whose clock goes on where it stopped. Ends once a transaction is final."""
+        house, began = self._house, time.monotonic()
+        await house.start(at=stopped_at)
+        await house.withdraw_quotes()
+        self._start_seconds = time.monotonic() - began
+        self._started_at = house.now()
+        megabytes = self._node.anonymous_megabytes()
+        status = await self._node.read("/v1/status")
+        if status["protocolVersion"] != status["newestProtocolVersion"]:
+            raise BenchError(f"the house is at version {status['protocolVersion']}, which is not the node's newest")
+        genesis = json.loads((self._node.home.parent / "genesis.json").read_text())
+        expiry = (await self._node.read(f"/v1/instruments/{EXPIRING[0]}"))["instrument"]["expiry"]
+        self._expiry_time = seconds_of(genesis["time"]) + seconds_of(expiry) - seconds_of(CLOCK_START)
+        return {
+            "version": status["protocolVersion"],
+            "startSeconds": self._start_seconds,
+            "restartMegabytes": megabytes,
+        }
 
     async def steady(self) -> Figures:
         await self._prepare()
@@ -85,56 +133,86 @@ class HousePhases:
         await self._prepare()
         leveraged = await self.bid_for_the_fall()
         before = await self._node.read("/v1/status")
-        figures = await self._cancel_during("fall", self.liquidate(leveraged, before["height"]))
+        await self._house.move_index(FALLEN_INDEX)
+        figures = await self._cancel_during("fall", self.await_liquidations(leveraged, before["height"]))
         trades = (await self._node.read("/v1/status"))["totals"]["trades"] - before["totals"]["trades"]
         if trades < len(leveraged):
             raise BenchError(f"{len(leveraged):,} liquidations made only {trades:,} trades")
         return figures | {"fallAccounts": len(leveraged), "fallTrades": trades}
 
     async def restart(self) -> Figures:
-        """From the request to stop until a transaction is final again."""
+        """Stops the node. A restart takes as long as this stop and the start before the phases together."""
         began = time.monotonic()
-        await self._restart()
-        await self._house.withdraw_quotes()
-        return {"restartSeconds": time.monotonic() - began, "restartMegabytes": self._node.anonymous_megabytes()}
+        await self._house.stop()
+        seconds = time.monotonic() - began
+        return {"stopSeconds": seconds, "restartSeconds": seconds + self._start_seconds}
 
     async def expiry(self) -> Figures:
-        """Nobody knows at genesis how long the accounts take to open, so a restart moves the clock near the expiry."""
+        """A restart moves the clock near the expiry. The house has no grace, so that outage changes nothing else."""
+        # A devnet's node begins with synthetic prices near this index, which must not become a second fall.
+        self._house.index = INDEX
+        # This start may take somewhat longer than the first.
+        await self._restart_before_expiry(1.2 * self._start_seconds + EXPIRY_LEAD_SECONDS)
+        return await self._expire("expiry")
+
+    async def outage(self) -> Figures:
+        """The index falls while the node is down. Its grace then keeps the margin calls open when the expiry comes."""
         house = self._house
+        await house.set_grace(GRACE_SECONDS)
+        before = (await self._node.read("/v1/status"))["totals"]
+        await house.stop()
+        house.index = FALLEN_INDEX
+        await self._restart_before_expiry(self._start_seconds + OUTAGE_LEAD_SECONDS)
+        lead = self._expiry_time - self._started_at
+        if abs(lead - OUTAGE_LEAD_SECONDS) > OUTAGE_LEAD_ERROR_SECONDS:
+            raise BenchError(f"the expiry comes {lead:.0f} s after the restart, as two starts took unequal times")
+        say(f"    {lead:.0f} s to the expiry, with margin calls")
+        await asyncio.sleep(self._expiry_time - house.now() - 5)
+        calls = (await self._node.read("/v1/status"))["totals"]["marginCalls"] - before["marginCalls"]
+        if calls < (leveraged := len(range(0, house.accounts, LEVERAGED_EVERY))):
+            raise BenchError(f"{leveraged:,} leveraged accounts got only {calls:,} margin calls")
+        oldest = await self._node.read(f"/v1/accounts/{key_of(0).public}")
+        if not any(
+            held["instrument"] == FUTURE and Decimal(held["quantity"]) == LEVERAGED_CONTRACTS
+            for held in oldest["positions"]
+        ):
+            raise BenchError("a leveraged account was liquidated during the grace")
+        return await self._expire("outage") | {"outageLeadSeconds": lead, "outageMarginCalls": calls}
+
+    async def _restart_before_expiry(self, seconds: float) -> None:
+        await self._house.stop()
+        await self._house.start(at=self._expiry_time - seconds)
+        await self._house.withdraw_quotes()
+        self._started_at = self._house.now()
         await self._prepare()
-        # The jump is a price outage, whose grace would cover the expiry.
-        await house.decide("governance.noticeSeconds", 1)
-        await house.decide("liquidation.graceSeconds", 0)
-        await wait_for(self._grace, house.patience_seconds)
-        await self._restart(int(await self._seconds_to_expiry()) - 15 - house.accounts // 4000)
-        holders = sum(held.issuperset(EXPIRING) for held in await house.sample_holdings())
-        seconds = await self._seconds_to_expiry()
-        if holders == 0:
+        if not any(held.issuperset(EXPIRING) for held in await self._house.sample_holdings()):
             raise BenchError("no account holds the options that are to expire")
+
+    async def _expire(self, phase: str) -> Figures:
+        house = self._house
+        seconds = self._expiry_time - house.now()
         if seconds < 3:
             raise BenchError("the restart took until the expiry")
         say(f"    {seconds:.0f} s to the expiry")
         await asyncio.sleep(seconds - 2)
-        figures = await self._cancel_during("expiry", wait_for(self._unsettled, house.patience_seconds))
+        figures = await self._cancel_during(phase, wait_for(self._unsettled, house.patience_seconds))
         if any(held.intersection(EXPIRING) for held in await house.sample_holdings()):
             raise BenchError("accounts still hold expired options")
         return figures
 
-    async def _restart(self, ahead_seconds: int = 0) -> None:
-        # A devnet's node begins with synthetic prices near this index, which must not become a second fall.
-        self._house.index = INDEX
-        await self._house.restart(ahead_seconds)
+    async def _priced_at(self) -> float:
+        """The time of the oldest index. The surfaces come in the same observations."""
+        return min(seconds_of(entry["time"]) for entry in (await self._node.read("/v1/oracle"))["underlyings"])
 
-    async def _seconds_to_expiry(self) -> float:
-        expiry = (await self._node.read(f"/v1/instruments/{EXPIRING[0]}"))["instrument"]["expiry"]
-        # Market time is that of the last block, so make one.
-        await self._house.withdraw_quotes()
-        now = (await self._node.read("/v1/oracle"))["marketTime"]
-        return (datetime.fromisoformat(expiry) - datetime.fromisoformat(now)).total_seconds()
+    async def _watch_prices(self, age: PriceAge) -> None:
+        while True:
+            age.see(await self._priced_at(), self._house.now())
+            await asyncio.sleep(PRICE_READ_SECONDS)
 
-    async def _grace(self) -> str:
-        seconds = (await self._node.read("/v1/genesis"))["liquidation"]["graceSeconds"]
-        return f"the grace is still {seconds} s" if seconds else ""
+    async def _unpriced(self) -> str:
+        """The first rounds after a start do work that belongs to no phase."""
+        missing = self._started_at + SETTLING_SECONDS - await self._priced_at()
+        return "the prices are not yet steady after the start" if missing > 0 else ""
 
     async def _unsettled(self) -> str:
         for name in EXPIRING:
@@ -147,13 +225,12 @@ class HousePhases:
             return "the newest account is not paid yet"
         return ""
 
-    async def liquidate(self, leveraged: set[str], height: int) -> None:
+    async def await_liquidations(self, leveraged: set[str], height: int) -> None:
         waiting = set(leveraged)
 
         async def missing() -> str:
             return f"{len(waiting):,} of {len(leveraged):,} liquidations have not ended" if waiting else ""
 
-        self._house.index = FALLEN_INDEX
         endings = self._node.events("liquidations", "liquidationEnded", height)
         async with asyncio.TaskGroup() as tasks, contextlib.aclosing(endings):
             progress = tasks.create_task(wait_for(missing, self._house.patience_seconds))
@@ -165,6 +242,7 @@ class HousePhases:
             progress.cancel()
 
     async def _prepare(self) -> None:
+        await wait_for(self._unpriced, self._house.patience_seconds)
         while self._orders.qsize() < RESTING_ORDERS:
             await self._refill()
         await self._house.await_history()
@@ -190,13 +268,19 @@ class HousePhases:
 
         say(f"    measuring {phase}: pid {self._node.pid}")
         seconds: float | None = None
+        age = PriceAge()
         began, processor = time.monotonic(), self._node.processor_seconds()
         async with asyncio.TaskGroup() as tasks:
             cancels = tasks.create_task(paced(CANCELS_PER_SECOND, cancel, is_due))
+            watch = tasks.create_task(self._watch_prices(age))
             await event
-            seconds = time.monotonic() - began
+            seconds, work = time.monotonic() - began, self._node.processor_seconds() - processor
+            await cancels
+            watch.cancel()
         return percentiles(phase, cancels.result()) | {
             f"{phase}Seconds": seconds,
+            f"{phase}ProcessorSeconds": work,
+            f"{phase}PriceAge": age.oldest_seconds,
             f"{phase}Cores": (self._node.processor_seconds() - processor) / (time.monotonic() - began),
             f"{phase}Megabytes": self._node.anonymous_megabytes(),
         }

@@ -1,25 +1,28 @@
-"""Opens a large house on a new devnet of one executable, and measures it once (docs/benchmarks.md). Prints the figures
-as JSON, with latencies in milliseconds. Progress goes to standard error, with the pid to profile in each phase."""
+"""Measures a large house of one executable once (docs/benchmarks.md). Prints the figures as JSON, with latencies in
+milliseconds. Progress goes to standard error, with the pid to profile in each phase."""
 
 import argparse
 import asyncio
-import contextlib
 import json
 import resource
 import signal
 import sys
-import time
 from pathlib import Path
 
+import house_store
+import price_age
 import systems
 import table
 from chain_greeks import ChainGreeks
 from continents import Continents
+from house_opening import Opening
 from house_phases import Figures, HousePhases
 from population import CLOCK_START, Population
 from systems import BenchError, say
 
 PHASES: tuple[str, ...] = ("steady", "report", "ranking", "fall", "restart", "expiry")
+# Each of these needs a house to itself.
+LONE_PHASES: tuple[str, ...] = ("outage", "continents", "greeks")
 
 
 def parse_options() -> argparse.Namespace:
@@ -30,48 +33,86 @@ def parse_options() -> argparse.Namespace:
         "--phases",
         default=",".join(phase for phase in PHASES if phase not in ("report", "ranking")),
         help=f"some of {','.join(PHASES)}, in this order (default: all but report and ranking); "
+        "or outage, an expiry soon after a restart, with margin calls open; "
         "or continents, on four validators; or greeks, with subscribers to an option chain",
     )
     parser.add_argument("--protected", action="store_true", help="start the devnet with --protected")
     parser.add_argument("--scrape", action="store_true", help="read /metrics, and so Cover 2, while cancels are timed")
     parser.add_argument("--history", action="store_true", help="start the index of order history and P&L")
+    systems.add_houses_option(parser)
+    parser.add_argument(
+        "--opened-by",
+        type=Path,
+        metavar="EXECUTABLE",
+        help="upgrade the house of this earlier release to the newest protocol version, instead of opening one",
+    )
     parser.add_argument("--dir", type=Path, default=Path("/var/tmp"), help="where the data goes (default: /var/tmp)")
     options = parser.parse_args()
-    options.is_distant = options.phases == "continents"
     options.phases = options.phases.split(",")
-    if options.phases not in (["continents"], ["greeks"]) and not set(options.phases) <= set(PHASES):
-        parser.error(f"--phases takes some of {', '.join(PHASES)}, or continents or greeks alone")
+    is_lone = len(options.phases) == 1 and options.phases[0] in LONE_PHASES
+    if not is_lone and not set(options.phases) <= set(PHASES):
+        parser.error(f"--phases takes some of {', '.join(PHASES)}, or one of {', '.join(LONE_PHASES)} alone")
     options.executable = options.executable.resolve()
+    options.opened_by = options.opened_by and options.opened_by.resolve()
+    options.dir = options.dir.resolve()
     return options
-
-
-async def build(house: Population) -> Figures:
-    node, began = house.nodes[0], time.monotonic()
-    say(f"    opening {house.accounts:,} accounts: pid {node.pid}")
-    await house.build()
-    return {"buildSeconds": time.monotonic() - began, "diskMegabytes": node.disk_megabytes()}
 
 
 def shown(figures: Figures) -> Figures:
     say("    " + ", ".join(f"{name} {table.number(value)}" for name, value in figures.items()))
+    for sentence in price_age.stale_phases(figures):
+        say(f"    {sentence}")
     return figures
 
 
-async def measure(options: argparse.Namespace, directory: Path) -> Figures:
-    house = Population(options.executable, directory, options.accounts, options.history)
-    continents, phases = Continents(house), HousePhases(house, options.scrape)
-    steps = [getattr(phases, name) for name in PHASES if name in options.phases] or [continents.measure]
-    if options.phases == ["greeks"]:
-        chain = ChainGreeks(house)
-        await chain.list_options()
-        steps = [chain.measure]
-    async with continents.linked() if options.is_distant else contextlib.nullcontext(), asyncio.TaskGroup() as tasks:
-        prices = tasks.create_task(house.move_prices())
-        figures = {} if options.phases == ["greeks"] else {"accounts": house.accounts, **shown(await build(house))}
-        for step in steps:
-            figures |= shown(await step())
-        prices.cancel()
+async def measure_copy(options: argparse.Namespace, record: house_store.Record) -> Figures:
+    house = Population(options.executable, Path(record.directory), options.accounts, options.history)
+    phases = HousePhases(house, options.scrape)
+    figures = shown({"accounts": house.accounts, **record.figures})
+    figures |= shown(await phases.start(record.stopped_at))
+    async with house.priced():
+        for name in (*PHASES, "outage"):
+            if name in options.phases:
+                figures |= shown(await getattr(phases, name)())
     return figures
+
+
+def measure_stored(options: argparse.Namespace) -> Figures:
+    with systems.house_directory(options.houses, options.dir) as directory:
+        store = house_store.HouseStore(directory)
+        opening = Opening(store, options.dir, options.accounts, options.protected, options.history)
+        place = opening.provide(options.executable, options.opened_by)
+        with house_store.copy_of(place, options.executable, options.dir) as record:
+            return asyncio.run(measure_copy(options, record))
+
+
+async def measure_continents(house: Population) -> Figures:
+    continents = Continents(house)
+    async with continents.linked(), house.priced():
+        say(f"    opening {house.accounts:,} accounts")
+        await house.build()
+        return {"accounts": house.accounts, **shown(await continents.measure())}
+
+
+async def measure_greeks(house: Population) -> Figures:
+    chain = ChainGreeks(house)
+    await chain.list_options()
+    async with house.priced():
+        return shown(await chain.measure())
+
+
+def measure(options: argparse.Namespace) -> Figures:
+    if options.phases == ["continents"]:
+        validators, phase = 4, measure_continents
+    elif options.phases == ["greeks"]:
+        validators, phase = 1, measure_greeks
+    else:
+        return measure_stored(options)
+    words = [f"--validators={validators}", f"--clock-start={CLOCK_START}"]
+    if options.protected:
+        words.append("--protected")
+    with systems.devnet(options.executable, options.dir, *words) as directory:
+        return asyncio.run(phase(Population(options.executable, directory, options.accounts, options.history)))
 
 
 def main() -> None:
@@ -80,13 +121,9 @@ def main() -> None:
         signal.signal(number, lambda received, _: sys.exit(128 + received))
     descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
-    words = [f"--validators={4 if options.is_distant else 1}", f"--clock-start={CLOCK_START}"]
-    if options.protected:
-        words.append("--protected")
     try:
         systems.require_disk(options.dir)
-        with systems.devnet(options.executable, options.dir.resolve(), *words) as directory:
-            print(json.dumps(asyncio.run(measure(options, directory))))
+        print(json.dumps(measure(options)))
     except* (BenchError, OSError, EOFError) as errors:
         sys.exit(f"bench: {systems.first_cause(errors)}")
 

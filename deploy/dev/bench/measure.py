@@ -1,5 +1,6 @@
 """Turns runs of `novation bench` and house.sh into samples. The checkout generates the loads of every system."""
 
+import contextlib
 import json
 import time
 from collections import defaultdict
@@ -9,6 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import price_age
 import scrub
 import systems
 from systems import BenchError, say
@@ -19,7 +21,10 @@ Report = dict[str, Any]
 # Rejections are cheaper than orders, so many of them would flatter a figure. A few are normal: a trade can fill a quote
 # before its cancellation arrives.
 REJECTED_SHARE_MAX: float = 0.05
-DISK_SECONDS: int = 60
+# An idle network renews its keys every 200 blocks, and forgets nonces after 211 s.
+IDLE_SECONDS: int = 220
+# Within which a new network has made its keys.
+IDLE_SETTLING_SECONDS: int = 10
 SCRUB_PAIRS: int = 10
 # Within which a node has committed what is final.
 COMMIT_SECONDS: float = 2
@@ -51,6 +56,18 @@ def load(key: str) -> Callable[[Report], float]:
 
 def latency(percentile: str) -> Callable[[Report], float]:
     return lambda report: float(report["loads"][0]["latency"][f"{percentile}Milliseconds"])
+
+
+def processor_microseconds(report: Report) -> float:
+    """Of all validators together, for one transaction."""
+    return 1e6 * load("allNodeCores")(report) / load("transactionsPerSecond")(report)
+
+
+def loop_microseconds(report: Report) -> float:
+    """The same for the threads that run the replicas."""
+    threads: dict[str, float] = report["loads"][0]["threadCores"]
+    cores = sum(cores for name, cores in threads.items() if name.startswith(systems.LOOP_THREAD))
+    return 1e6 * cores / load("transactionsPerSecond")(report)
 
 
 def signatures(kind: str) -> Callable[[Report], float]:
@@ -85,6 +102,8 @@ class Network:
     title: str
     options: str
     phases: tuple[Phase, ...]
+    # Of the nodes' environment.
+    variables: dict[str, str] = field(default_factory=dict)
 
 
 FOUR: Network = Network(
@@ -102,10 +121,37 @@ FOUR: Network = Network(
             is_in_process=True,
         ),
         Phase("local reads", "--only reads", {"reads": reads_per_core}),
-        Phase("single actions", "--only single", {"single": load("transactionsPerSecond")}),
+        Phase(
+            "single actions",
+            "--only single",
+            {"single": load("transactionsPerSecond"), "processorSaturated": processor_microseconds},
+        ),
         Phase("1,000 tx/s", "--only held --rate 1000", {"p50At1000": latency("p50"), "p99At1000": latency("p99")}),
-        Phase("100 tx/s", "--only held --rate 100", {"p50At100": latency("p50"), "coresAt100": load("allNodeCores")}),
+        Phase(
+            "100 tx/s",
+            "--only held --rate 100",
+            {"p50At100": latency("p50"), "coresAt100": load("allNodeCores"), "processorAt100": processor_microseconds},
+        ),
         Phase("batches", "--only batch", {"batch": load("actionsPerSecond")}),
+    ),
+)
+# The nodes arrange their threads as on a machine with many cores. Release 0.4.0 has only one arrangement.
+SPREAD: Network = Network(
+    "threads as for eight cores",
+    "",
+    (Phase("single actions", "--only single", {"loopSaturated": loop_microseconds}),),
+    {"NOVATION_PROCESSORS": "8"},
+)
+# Three of five transactions bring a new key, so it takes 17,000 transactions until all have signed.
+SIGNERS: Network = Network(
+    "10,000 signers",
+    "",
+    (
+        Phase(
+            "single actions",
+            "--only single --signers 10000 --seconds=10",
+            {"signersSingle": load("transactionsPerSecond"), "signersProcessor": processor_microseconds},
+        ),
     ),
 )
 CROWDED: Network = Network(
@@ -170,6 +216,9 @@ VENUE: Network = venue(
         "quotes": lambda report: float(report["quoteUpdatesPerProcessorSecond"]),
     },
 )
+OBSERVER: Network = venue(
+    "cancels through an observer", "subscribers", {"observerP50": cancel("p50", "50 subscribers")}
+)
 EXPIRIES: Network = venue(
     "subscribers of one expiry",
     "expiries",
@@ -219,31 +268,63 @@ BATCHES: Phase = Phase(
 
 
 @dataclass(frozen=True)
+class Growth:
+    """One long load at a fixed rate. The table calls its figures NAME.stored, NAME.processor and NAME.p50."""
+
+    name: str
+    options: str
+    rate: int
+    # Long enough for the transaction index to reach the disk.
+    seconds: int
+
+    @property
+    def figures(self) -> tuple[str, ...]:
+        return tuple(f"{self.name}.{figure}" for figure in ("stored", "processor", "p50"))
+
+
+GROWTHS: tuple[Growth, ...] = (
+    Growth("busy", "", 1000, 60),
+    Growth("light", "", 100, 45),
+    Growth("interval", "--minimum-block-interval=25ms", 100, 45),
+)
+# The figures of an idle network's growth in a day, and their sources in its status.
+IDLE_FIGURES: dict[str, str] = {"idleLive": "liveBytes", "idleFile": "fileBytes"}
+
+
+@dataclass(frozen=True)
 class House:
     """One run of house.sh. The table calls its figures NAME.FIGURE."""
 
     name: str
-    options: str
+    phases: str
     figures: tuple[str, ...]
-    # None for as many as --accounts says.
+    options: str = ""
+    # None for `scale` times as many as --accounts says.
     accounts: int | None = None
+    scale: int = 1
 
 
+LARGE_PHASES: str = "steady,fall,restart,expiry"
 LARGE_FIGURES: tuple[str, ...] = (
     "steadyP99",
     "expiryP99",
     "fallP99",
     "fallSeconds",
+    "fallProcessorSeconds",
+    "fallPriceAge",
+    "expiryPriceAge",
     "steadyMegabytes",
     "restartSeconds",
 )
 HOUSES: tuple[House, ...] = (
-    House("houseSmall", "--phases=steady", ("steadyP99",), 2000),
-    House("house", "", LARGE_FIGURES),
-    House("protectedSmall", "--protected --scrape --phases=steady", ("steadyP99",), 2000),
-    House("protected", "--protected --scrape", LARGE_FIGURES),
-    House("greeks", "--phases=greeks", ("readP50", "unreadP50"), 1000),
-    House("distant", "--phases=continents", ("roundTripsP99", "finalityP99", "readP99"), 20_000),
+    House("houseSmall", "steady", ("steadyP99",), accounts=2000),
+    House("house", LARGE_PHASES, LARGE_FIGURES),
+    House("outage", "outage", ("outageP99", "outagePriceAge")),
+    House("protectedSmall", "steady", ("steadyP99",), "--protected --scrape", accounts=2000),
+    House("protected", LARGE_PHASES, LARGE_FIGURES, "--protected --scrape"),
+    House("greeks", "greeks", ("readP50", "unreadP50"), accounts=1000),
+    House("distant", "continents", ("roundTripsP99", "finalityP99", "readP99"), accounts=20_000),
+    House("million", LARGE_PHASES, LARGE_FIGURES, scale=10),
 )
 
 
@@ -282,7 +363,16 @@ class Session:
     directory: Path
     seconds: float
     wanted: set[Key]
+    # Where opened houses are stored.
+    houses: Path
     accounts: int = systems.HOUSE_ACCOUNTS
+    house_rounds: int = 1
+    # Whether the checkout takes over the previous release's houses, instead of opening its own.
+    upgrades_houses: bool = False
+    # In place of the usual lengths of the loads that measure a ledger's growth.
+    disk_seconds: int | None = None
+    # What the checkout did wrong without spoiling a figure. It fails the command once the table is printed.
+    failures: list[str] = field(default_factory=list)
     samples: dict[Key, list[float]] = field(default_factory=lambda: defaultdict(list))
     reports: list[Report] = field(default_factory=list)
 
@@ -295,6 +385,8 @@ class Session:
         steps: list[Callable[[], None]] = [
             *on(FOUR, "old", *CURRENT),
             self.measure_etcd,
+            *on(SPREAD, *CURRENT),
+            *on(SIGNERS, *CURRENT),
             *on(CROWDED, *CURRENT),
             *on(THIRTEEN, "old", *CURRENT),
             *on(SEALED, *CURRENT),
@@ -302,6 +394,7 @@ class Session:
             *on(ALL_ON, "new"),
             *on(SEALING_OFF, *CURRENT),
             *on(VENUE, "second", *CURRENT),
+            *on(OBSERVER, *CURRENT),
             *on(EXPIRIES, *CURRENT),
             *on(GATEWAY, *CURRENT),
         ]
@@ -312,25 +405,38 @@ class Session:
         """The figures that are not repeated in each round."""
         self.measure_scrub()
         self.measure_requotes()
-        self.measure_disk("second")
+        for growth in GROWTHS:
+            for system in ("second", *CURRENT):
+                self.measure_growth(growth, system)
+        self.measure_idle_growth()
         for system in CURRENT:
             self.measure_network(FILLED, system)
-            self.measure_disk(system)
             self.measure_private_books(system)
         for house in HOUSES:
-            for system in ("third", *CURRENT):
-                self.measure_house(house, system)
+            for index in range(self.house_rounds):
+                for system in ("third", *CURRENT)[:: -1 if index % 2 else 1]:
+                    self.measure_house(house, system)
 
     def measure_house(self, house: House, system: str) -> None:
-        if not any((f"{house.name}.{figure}", system) in self.wanted for figure in house.figures):
+        figures = [figure for figure in house.figures if (f"{house.name}.{figure}", system) in self.wanted]
+        if not figures:
             return
-        words = [f"--accounts={house.accounts or self.accounts}", *house.options.split()]
+        phases = house.phases
+        # It costs another start, and as the last phase it has no effect on the others.
+        if not any(figure.startswith("expiry") for figure in figures):
+            phases = phases.removesuffix(",expiry")
+        accounts = house.accounts or min(house.scale * self.accounts, systems.HOUSE_ACCOUNTS_MAX)
+        words = [f"--accounts={accounts}", f"--phases={phases}", *house.options.split(), f"--houses={self.houses}"]
+        if system == "new" and self.upgrades_houses and house.accounts is None:
+            words.append(f"--opened-by={self.executables['previous']}")
         name = f"{system}, house.sh {' '.join(words)}"
         say(f"  {name}")
         report = systems.script_figures("house.sh", self.executables[system], self.directory, *words)
         self.reports.append({"run": name, "report": report})
-        for figure in house.figures:
+        for figure in figures:
             self.samples[f"{house.name}.{figure}", system].append(report[figure])
+        if system == "new":
+            self.failures += [f"{house.name}: {sentence}" for sentence in price_age.stale_phases(report)]
 
     def measure_requotes(self) -> None:
         if ("requoteCores", "new") not in self.wanted:
@@ -345,7 +451,8 @@ class Session:
         if not phases:
             return
         say(f"  {system}, {network.title}")
-        with systems.devnet(self.executables[system], self.directory, *network.options.split()) as directory:
+        executable, options = self.executables[system], network.options.split()
+        with systems.devnet(executable, self.directory, *options, variables=network.variables) as directory:
             for phase in phases:
                 self.measure_phase(phase, network, system, directory)
 
@@ -377,18 +484,45 @@ class Session:
             report = self.bench("etcd", "new", load_faults, *(f"--etcd={port}" for port in ports))
         self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
 
-    def measure_disk(self, system: str) -> None:
-        """The growth of a ledger's live pages. Once, and long enough for the transaction index to reach the disk."""
-        if ("stored", system) not in self.wanted:
+    def measure_growth(self, growth: Growth, system: str) -> None:
+        """The growth of a ledger's live pages for each order, and the cost and latency of the same orders."""
+        if not any((figure, system) in self.wanted for figure in growth.figures):
             return
-        say(f"  {system}, stored bytes")
-        with systems.devnet(self.executables[system], self.directory) as directory:
-            before = systems.ledger_bytes(self.executables[system], directory)
-            words = ["--dir", str(directory), "--only=held", "--rate=1000", f"--seconds={DISK_SECONDS}"]
-            report = self.bench(f"{system}, stored bytes", "new", lambda report: report["warnings"], *words)
+        name, executable = f"{system}, stored bytes, {growth.name}", self.executables[system]
+        say(f"  {name}")
+        with systems.devnet(executable, self.directory, *growth.options.split()) as directory:
+            before = systems.ledger_bytes(executable, directory)
+            words = ["--only=held", f"--rate={growth.rate}", f"--seconds={self.disk_seconds or growth.seconds}"]
+            report = self.bench(name, "new", lambda report: report["warnings"], "--dir", str(directory), *words)
             time.sleep(COMMIT_SECONDS)
-            grown = systems.ledger_bytes(self.executables[system], directory) - before
-        self.record("per order", system, {"stored": grown / report["actions"]})
+            grown = systems.ledger_bytes(executable, directory) - before
+        values = (grown / report["actions"], processor_microseconds(report), latency("p50")(report))
+        self.record(f"{growth.rate:,} tx/s", system, dict(zip(growth.figures, values, strict=True)))
+
+    def measure_idle_growth(self) -> None:
+        """In megabytes a day. The devnets run side by side, since an idle one stores the same whatever else runs."""
+        names = [system for system in CURRENT if any((figure, system) in self.wanted for figure in IDLE_FIGURES)]
+        if not names:
+            return
+
+        def sizes(system: str) -> dict[str, int]:
+            read = partial(systems.ledger_bytes, self.executables[system], directories[system])
+            return {figure: read(kind) for figure, kind in IDLE_FIGURES.items()}
+
+        say(f"  {' and '.join(names)}, idle networks")
+        with contextlib.ExitStack() as devnets:
+            directories = {
+                system: devnets.enter_context(systems.devnet(self.executables[system], self.directory))
+                for system in names
+            }
+            systems.wait(IDLE_SETTLING_SECONDS)
+            before = {system: sizes(system) for system in names}
+            seconds = self.disk_seconds or IDLE_SECONDS
+            systems.wait(seconds)
+            after = {system: sizes(system) for system in names}
+        for system in names:
+            grown = {figure: after[system][figure] - before[system][figure] for figure in IDLE_FIGURES}
+            self.record(system, system, {figure: size / seconds * 86_400 / 1e6 for figure, size in grown.items()})
 
     def measure_private_books(self, system: str) -> None:
         """Once, since both phases repeat their measurements themselves."""

@@ -1,13 +1,16 @@
 """Fills a devnet with accounts of ten positions through its API, and moves their prices."""
 
 import asyncio
+import contextlib
 import itertools
 import json
+import math
 import os
 import random
+import struct
 import subprocess
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import AsyncIterator, Iterator, Sequence
 from decimal import Decimal
 from pathlib import Path
 
@@ -17,7 +20,7 @@ from novation import Action, Cancel, Key, Place
 from novation._actions import Side, encode_actions
 from novation._names import Names
 from novation._transaction import Header
-from novation._wire import money
+from novation._wire import counted, money
 from pacing import wait_for
 from systems import BenchError, say
 
@@ -36,6 +39,10 @@ SIDES: tuple[Side, ...] = ("buy", "sell")
 BATCH: int = 1000
 OPENING_AT_ONCE: int = 128
 SUBMIT: str = "/v1/transactions?wait=final&timeout=120"
+# The tag of the action `proposeChange`, and the code of the market parameter `liquidation.graceSeconds`.
+PROPOSE_CHANGE: int = 20
+GRACE_CODE: int = 81
+UPGRADE_NOTICE_BLOCKS: int = 20
 
 
 def key_of(account: int) -> Key:
@@ -69,17 +76,31 @@ class Population:
         self._chain: bytes = bytes.fromhex(document["chainId"])
         self._nonces: Iterator[int] = itertools.count()
         self._ahead_seconds: int = 0
-        self._running: asyncio.Lock = asyncio.Lock()
+        self._is_running: bool = True
+        # Keeps prices from being sent to a node while it stops or starts.
+        self._starting_or_stopping: asyncio.Lock = asyncio.Lock()
+        self._feeds: list[tuple[str, str]] = []
         self._quotes: dict[tuple[str, Side], int] = {}
 
     async def devnet(self, *arguments: str) -> None:
         await self._command("devnet", *arguments, "--dir", self._directory)
 
-    async def restart(self, ahead_seconds: int = 0) -> None:
-        """Restarts the first node, with its clock so far ahead."""
-        async with self._running:
-            await self.devnet("restart", "--node=0", f"--clock-ahead={ahead_seconds}")
-        self._ahead_seconds = ahead_seconds
+    def now(self) -> float:
+        """The nodes' clock, in seconds since 1970."""
+        return time.time() + self._ahead_seconds
+
+    async def start(self, at: float) -> None:
+        """Starts the only node, with its clock set to this time or less than a second later."""
+        async with self._starting_or_stopping:
+            self._ahead_seconds = math.ceil(at - time.time())
+            await self.devnet("restart", "--node=0", f"--clock-ahead={self._ahead_seconds}")
+            self._is_running = True
+
+    async def stop(self) -> None:
+        """Does nothing if the devnet is stopped."""
+        async with self._starting_or_stopping:
+            self._is_running = False
+            await self.devnet("down")
 
     def report(self, cut_off: str) -> float:
         """Writes the first node's daily report, and gives its peak resident memory in megabytes."""
@@ -100,6 +121,32 @@ class Population:
             change = max(change["id"] for change in (await first.read("/v1/validators"))["changes"])
             await self._command("validator", "approve", str(change), *signer)
 
+    async def set_grace(self, seconds: int) -> None:
+        """Sets the grace after a price outage (LIQ-2) on a devnet of one validator, and waits until that applies."""
+
+        async def missing() -> str:
+            found = (await self.nodes[0].read("/v1/genesis"))["liquidation"]["graceSeconds"]
+            return "" if found == seconds else f"the grace is still {found} s"
+
+        # A change of the market (7) that lists settings (0), of which the only one is a number (0).
+        await self._propose(bytes([7, 0]) + counted([struct.pack("<BBq", GRACE_CODE, 0, seconds)]))
+        await wait_for(missing, self.patience_seconds)
+
+    async def upgrade(self) -> None:
+        """Takes a devnet of one validator to the newest protocol version that its executable has."""
+
+        async def missing() -> str:
+            # An idle chain would make only one block a second.
+            await self.withdraw_quotes()
+            version = (await self.nodes[0].read("/v1/status"))["protocolVersion"]
+            return "" if version == wanted else f"version {wanted} is not active yet"
+
+        while (status := await self.nodes[0].read("/v1/status"))["protocolVersion"] < status["newestProtocolVersion"]:
+            wanted = status["protocolVersion"] + 1
+            # An upgrade (5), with its version and its first block.
+            await self._propose(struct.pack("<BIQ", 5, wanted, status["height"] + UPGRADE_NOTICE_BLOCKS))
+            await wait_for(missing, self.patience_seconds)
+
     async def list_options(self, names: Sequence[str]) -> None:
         signer = f"--key={self._directory}/keys/authority.key", f"--socket={self.nodes[0].socket}"
         await self._command("instrument", "add", *names, "--tick=5", "--lot=0.01", *signer)
@@ -118,25 +165,21 @@ class Population:
                 raise BenchError(f"a transaction got status {status}: {receipt[:400].decode()}")
             await asyncio.sleep(0.25)
 
-    async def move_prices(self) -> None:
-        """Twice a second, within 0.05 % of `index`, until it is cancelled."""
+    @contextlib.asynccontextmanager
+    async def priced(self) -> AsyncIterator[None]:
+        """Meanwhile the prices move twice a second, within 0.05 % of `index`."""
         listed = (await self.nodes[0].read("/v1/instruments"))["instruments"]
-        feeds = sorted({(instrument["underlying"], instrument["expiry"]) for instrument in listed})
-        generator = random.Random(1)
-        while True:
-            factor = generator.uniform(0.9995, 1.0005)
-            prices = {"BTC": f"{self.index * factor:.2f}", "ETH": f"{3500 * factor:.2f}"}
-            observation = {
-                "prices": [{"underlying": name, "price": price} for name, price in prices.items()],
-                "surfaces": [
-                    {"underlying": name, "expiry": expiry, "forward": prices[name], "volatilities": ["0.6"] * 9}
-                    for name, expiry in feeds
-                ],
-            }
-            async with self._running:
-                for node in self.nodes:
-                    await node.fetch("/v1/test/observations", json.dumps(observation).encode(), "json")
-            await asyncio.sleep(0.5)
+        self._feeds = sorted({(instrument["underlying"], instrument["expiry"]) for instrument in listed})
+        async with asyncio.TaskGroup() as tasks:
+            prices = tasks.create_task(self._move_prices())
+            yield
+            prices.cancel()
+
+    async def move_index(self, index: int) -> None:
+        """Returns just before the price round that will have this index, so that a clock can start there."""
+        await asyncio.sleep((0.9 - time.time()) % 1)
+        self.index = index
+        await self._publish(factor=1)
 
     def take(self, name: str, side: Side, contracts: Decimal | str) -> bytes:
         """An order that trades with the maker's quote."""
@@ -175,6 +218,29 @@ class Population:
     async def _command(self, *arguments: str | Path) -> None:
         await asyncio.to_thread(systems.run, [self._executable, *arguments], self.patience_seconds)
 
+    async def _propose(self, change: bytes) -> None:
+        """`validator propose` would sign by the machine's clock, from which the node's may be hours away."""
+        await self.send(Key.load(self.nodes[0].home / "identity.key"), [bytes([PROPOSE_CHANGE]) + change])
+
+    async def _move_prices(self) -> None:
+        generator = random.Random(1)
+        while True:
+            await self._publish(generator.uniform(0.9995, 1.0005))
+            await asyncio.sleep(0.5)
+
+    async def _publish(self, factor: float) -> None:
+        async with self._starting_or_stopping:
+            prices = {"BTC": f"{self.index * factor:.2f}", "ETH": f"{3500 * factor:.2f}"}
+            observation = {
+                "prices": [{"underlying": name, "price": price} for name, price in prices.items()],
+                "surfaces": [
+                    {"underlying": name, "expiry": expiry, "forward": prices[name], "volatilities": ["0.6"] * 9}
+                    for name, expiry in self._feeds
+                ],
+            }
+            for node in self.nodes if self._is_running else []:
+                await node.fetch("/v1/test/observations", json.dumps(observation).encode(), "json")
+
     async def _allow_gaps(self) -> None:
         """GAP-2: the leveraged accounts would exceed a devnet's allowance. Their notional bounds their gap debt."""
         if (await self.nodes[0].read("/v1/status"))["protocolVersion"] >= 4:
@@ -184,7 +250,7 @@ class Population:
     async def _quote(self) -> None:
         maker = self.keys["maker1"]
         await self.send(self.keys["custodian"], [deposit(maker, self.accounts * INDEX)])
-        # The marks follow `move_prices` after a round, and a fitted surface after another.
+        # The marks follow the prices after a round, and a fitted surface after another.
         await asyncio.sleep(3)
         for name in HELD:
             mark = float((await self.nodes[0].read(f"/v1/instruments/{name}"))["instrument"]["markPrice"])

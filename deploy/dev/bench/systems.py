@@ -12,11 +12,15 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 STOP_SIGNALS: tuple[signal.Signals, ...] = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 HOUSE_ACCOUNTS: int = 100_000
+# With more, the maker's quotes would exceed the largest order (rule 31).
+HOUSE_ACCOUNTS_MAX: int = 1_000_000
+# How the name of the thread that runs a node's replica begins. The node creates that event loop first.
+LOOP_THREAD: str = "NIO-ELT-1-"
 
 
 class BenchError(Exception):
@@ -31,11 +35,20 @@ def say(text: str) -> None:
     print(text, file=sys.stderr, flush=True)
 
 
-def run(command: Sequence[str | Path], seconds: float) -> str:
+def wait(seconds: int) -> None:
+    """Shows a sign of life every twenty seconds."""
+    for left in range(seconds, 0, -20):
+        say(f"    waiting for {left} s")
+        time.sleep(min(left, 20))
+
+
+def run(command: Sequence[str | Path], seconds: float, variables: Mapping[str, str] | None = None) -> str:
     """The output of a command that has to succeed in time. Shows a sign of life every ten seconds."""
     name = " ".join(map(str, command))
     began = time.monotonic()
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+    environment = {**os.environ, **(variables or {})}
+    pipe = subprocess.PIPE
+    with subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, env=environment) as process:
         try:
             while True:
                 with contextlib.suppress(subprocess.TimeoutExpired):
@@ -54,13 +67,17 @@ def run(command: Sequence[str | Path], seconds: float) -> str:
 
 def add_accounts_option(parser: argparse.ArgumentParser) -> None:
     def accounts(text: str) -> int:
-        # With more, the maker's quotes would exceed the largest order (rule 31).
-        if not 1000 <= int(text) <= 1_000_000:
+        if not 1000 <= int(text) <= HOUSE_ACCOUNTS_MAX:
             raise argparse.ArgumentTypeError("must be from 1000 to 1000000")
         return int(text)
 
     meaning = "accounts of the large house, 1000 to 1000000 (default: %(default)s)"
     parser.add_argument("--accounts", type=accounts, default=HOUSE_ACCOUNTS, metavar="N", help=meaning)
+
+
+def add_houses_option(parser: argparse.ArgumentParser) -> None:
+    meaning = "keep the opened houses in this directory, and use those that are there (default: keep none)"
+    parser.add_argument("--houses", type=Path, metavar="DIR", help=meaning)
 
 
 def script_figures(script: str, executable: Path, parent: Path, *options: str) -> dict[str, float]:
@@ -107,11 +124,21 @@ def scratch(parent: Path) -> Iterator[Path]:
 
 
 @contextlib.contextmanager
-def devnet(executable: Path, parent: Path, *options: str) -> Iterator[Path]:
-    """A new, running devnet. Gives its directory."""
+def house_directory(kept: Path | None, parent: Path) -> Iterator[Path]:
+    """Where opened houses are stored: in `kept`, or else in a directory that is deleted afterwards."""
+    if kept:
+        kept.mkdir(parents=True, exist_ok=True)
+        yield kept.resolve()
+    else:
+        with scratch(parent) as directory:
+            yield directory
+
+
+@contextlib.contextmanager
+def devnet_directory(executable: Path, parent: Path) -> Iterator[Path]:
+    """An empty directory. Afterwards a devnet in it is stopped, and it is deleted."""
     with scratch(parent) as directory:
         try:
-            run([executable, "devnet", "up", "--dir", directory, "--detach", *options], 600)
             yield directory
         finally:
             if (directory / "devnet.json").exists():
@@ -119,10 +146,18 @@ def devnet(executable: Path, parent: Path, *options: str) -> Iterator[Path]:
                     run([executable, "devnet", "down", "--dir", directory], 60)
 
 
-def ledger_bytes(executable: Path, directory: Path) -> int:
-    """The live pages of a devnet's first ledger."""
+@contextlib.contextmanager
+def devnet(executable: Path, parent: Path, *options: str, variables: Mapping[str, str] | None = None) -> Iterator[Path]:
+    """A new, running devnet, whose nodes have these further environment variables. Gives its directory."""
+    with devnet_directory(executable, parent) as directory:
+        run([executable, "devnet", "up", "--dir", directory, "--detach", *options], 600, variables)
+        yield directory
+
+
+def ledger_bytes(executable: Path, directory: Path, kind: str = "liveBytes") -> int:
+    """The live pages of a devnet's first ledger, or with "fileBytes" the size of its file."""
     status = run([executable, "status", "--json", "--socket", directory / "node0/novation.sock"], 30)
-    return int(json.loads(status)["ledger"]["liveBytes"])
+    return int(json.loads(status)["ledger"][kind])
 
 
 def free_ports(count: int) -> list[int]:

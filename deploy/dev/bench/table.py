@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Literal
 
+from price_age import FRESH_SECONDS
+
 # A figure and the system that it was measured on: "new", "etcd" or one of `RELEASES`.
 Key = tuple[str, str]
 Samples = Mapping[Key, Sequence[float]]
@@ -42,6 +44,11 @@ def no_slower(row: str, title: str, figure: str, better: Literal["higher", "lowe
     return Target(row, title, (figure, "new"), (figure, "previous"), "<=", 1 + NOISE)
 
 
+def improved(row: str, title: str, figure: str, limit: str) -> Target:
+    """At most this fraction of the previous release's figure."""
+    return Target(row, title, (figure, "new"), (figure, "previous"), "<=", Fraction(limit))
+
+
 def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
     return Target(row, title, (figure, "new"), (figure, "old"), bound, limit)
 
@@ -62,8 +69,27 @@ def at_most(row: str, title: str, figure: str, limit: int) -> Target:
     return Target(row, title, (figure, "new"), None, "<=", Fraction(limit))
 
 
-def large_house(row: str) -> list[Target]:
-    """Cancels against those of a small house with steady prices, and the rest against 0.3.0 and the last release."""
+def fresh_prices(row: str) -> list[Target]:
+    return [
+        at_most(row, f"{row}: price age in a fall, s", f"{row}.fallPriceAge", FRESH_SECONDS),
+        at_most(row, "  in an expiry, s", f"{row}.expiryPriceAge", FRESH_SECONDS),
+    ]
+
+
+def crash_and_restart(row: str, crash_limit: str, restart_limit: str) -> list[Target]:
+    """Spreading a crash over more blocks shortens every wait, so its whole length and work are held too."""
+    return [
+        improved(row, f"{row}: fall, cancel p99, ms", f"{row}.fallP99", crash_limit),
+        no_slower(row, "  liquidating a tenth, s", f"{row}.fallSeconds"),
+        no_slower(row, "  its processor time, s", f"{row}.fallProcessorSeconds"),
+        improved(row, "  restart, s", f"{row}.restartSeconds", restart_limit),
+        no_slower(row, "  memory, MB", f"{row}.steadyMegabytes"),
+        no_slower(row, "  steady cancel p99, ms", f"{row}.steadyP99"),
+    ]
+
+
+def large_house(row: str, crash_limit: str, restart_limit: str) -> list[Target]:
+    """Cancels against those of a small house with steady prices, and costs against 0.3.0 and the last release."""
     cancels = (
         (f"{row}: cancel p99, large/small", "steady", 3),
         ("  during an expiry", "expiry", 10),
@@ -80,7 +106,9 @@ def large_house(row: str) -> list[Target]:
             for title, phase, limit in cancels
         ),
         *(Target(row, title, (figure, "new"), (figure, "third"), "<=", Fraction(1)) for title, figure in costs),
-        *(no_slower(row, title, figure) for title, figure in costs),
+        *fresh_prices(row),
+        *crash_and_restart(row, crash_limit, restart_limit),
+        no_slower(row, "  cancel p99 in an expiry, ms", f"{row}.expiryP99"),
     ]
 
 
@@ -139,7 +167,20 @@ TARGETS: tuple[Target, ...] = (
     against_second("venue", "cancel p99, 50 subscribers, ms", "cancelP99", "<=", Fraction(1, 5)),
     against_second("venue", "instrument lists/processor-second", "instruments", ">=", Fraction(30)),
     against_second("venue", "quote updates/processor-second", "quotes", ">=", Fraction(2)),
-    against_second("disk", "stored bytes/order at 1,000 tx/s", "stored", "<=", THIRD),
+    against_second("disk", "stored bytes/order at 1,000 tx/s", "busy.stored", "<=", THIRD),
+    against_own("interval", "25 ms interval or none: bytes", "interval.stored", "light.stored", "<=", Fraction(1)),
+    against_own("interval", "  processor us/transaction", "interval.processor", "light.processor", "<=", Fraction(1)),
+    # An order waits for at most one interval, and its block must be final before the next one ends.
+    at_most("interval", "  p50 with the interval, ms", "interval.p50", 50),
+    improved("processor", "processor us/tx at 100 tx/s", "processorAt100", "0.85"),
+    improved("processor", "  saturated", "processorSaturated", "0.9"),
+    improved("loop", "  the event loop's own, saturated", "loopSaturated", "0.55"),
+    improved("observer", "cancel p50 through an observer, ms", "observerP50", "0.8"),
+    improved("light", "stored bytes/order at 100 tx/s", "light.stored", "0.6"),
+    improved("idle", "idle growth of live pages, MB/day", "idleLive", "0.8"),
+    improved("idle", "  of the file, MB/day", "idleFile", "0.8"),
+    no_slower("signers", "tx/s of 10,000 signers", "signersSingle", "higher"),
+    no_slower("signers", "  processor us/transaction", "signersProcessor"),
     no_slower("single", "single-action transactions/s", "single", "higher"),
     no_slower("batch", "actions/s, 64 a transaction", "batch", "higher"),
     no_slower("held1000", "p50 at 1,000 tx/s, ms", "p50At1000"),
@@ -174,9 +215,13 @@ TARGETS: tuple[Target, ...] = (
     no_slower("expiries", "  its memory, MB", "memory500"),
     no_slower("greeks", "cancel p50 with Greeks read, ms", "greeks.readP50"),
     no_slower("gateway", "tx/s through a gateway", "gateway", "higher"),
-    no_slower("disk", "stored bytes/order at 1,000 tx/s", "stored"),
-    *large_house("house"),
-    *large_house("protected"),
+    no_slower("disk", "stored bytes/order at 1,000 tx/s", "busy.stored"),
+    *large_house("house", crash_limit="0.35", restart_limit="0.4"),
+    improved("outage", "outage: cancel p99 in expiry, ms", "outage.outageP99", "0.2"),
+    at_most("outage", "outage: oldest price in expiry, s", "outage.outagePriceAge", FRESH_SECONDS),
+    *large_house("protected", crash_limit="1.1", restart_limit="1.1"),
+    *fresh_prices("million"),
+    *crash_and_restart("million", crash_limit="0.1", restart_limit="0.4"),
     Target(
         "continents", "continents: p99 in round trips", ("distant.roundTripsP99", "new"), None, "<=", Fraction(5, 2)
     ),
@@ -186,6 +231,8 @@ TARGETS: tuple[Target, ...] = (
     no_slower("continents", "  local read p99, ms", "distant.readP99"),
 )
 ROWS: tuple[str, ...] = tuple(dict.fromkeys(target.row for target in TARGETS))
+# The largest house takes longer than all other rows together.
+DEFAULT_ROWS: tuple[str, ...] = tuple(row for row in ROWS if row != "million")
 
 
 @dataclass(frozen=True)
