@@ -271,16 +271,26 @@ class Population:
                 yield key_of(account), generator.randrange(10_000, 50_000), list(map(generator.choice, choices))
 
     async def _open_accounts(self) -> None:
-        async def trade(waiting: list[tuple[Key, int, list[bytes]]]) -> None:
-            while waiting:
-                key, _, orders = waiting.pop()
-                await self.send(key, orders)
+        """One transaction funds a whole batch of accounts, but each must sign its own trades."""
+        funded: asyncio.Queue[tuple[Key, list[bytes]] | None] = asyncio.Queue(BATCH)
 
-        portfolios, opened, shown = self._portfolios(), 0, time.monotonic()
-        while batch := list(itertools.islice(portfolios, BATCH)):
-            opened += len(batch)
-            await self.send(self.keys["custodian"], [deposit(key, cash) for key, cash, _ in batch])
-            await asyncio.gather(*(trade(batch) for _ in range(OPENING_AT_ONCE)))
-            if time.monotonic() - shown > 10:
-                say(f"    {opened:,} of {self.accounts:,} accounts hold their positions")
-                shown = time.monotonic()
+        async def trade() -> None:
+            while account := await funded.get():
+                await self.send(*account)
+
+        portfolios, opened, began = self._portfolios(), 0, time.monotonic()
+        shown = began
+        async with asyncio.TaskGroup() as traders:
+            for _ in range(OPENING_AT_ONCE):
+                traders.create_task(trade())
+            while batch := list(itertools.islice(portfolios, BATCH)):
+                await self.send(self.keys["custodian"], [deposit(key, cash) for key, cash, _ in batch])
+                for key, _, orders in batch:
+                    await funded.put((key, orders))
+                opened += len(batch)
+                if (now := time.monotonic()) - shown > 10:
+                    left = (now - began) * (self.accounts - opened) / opened
+                    say(f"    {opened:,} of {self.accounts:,} accounts are open, and the rest take about {left:.0f} s")
+                    shown = now
+            for _ in range(OPENING_AT_ONCE):
+                await funded.put(None)
