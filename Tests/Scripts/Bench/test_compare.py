@@ -15,6 +15,7 @@ FOLDER: Path = Path(__file__).resolve().parents[3] / "deploy/dev/bench"
 sys.path.insert(0, str(FOLDER))
 
 import house_store  # noqa: E402
+import idle_growth  # noqa: E402
 import measure  # noqa: E402
 import pacing  # noqa: E402
 import price_age  # noqa: E402
@@ -116,8 +117,7 @@ class TableTests(unittest.TestCase):
                 "house.restartSeconds": 0.4,
                 "million.restartSeconds": 0.4,
                 "light.stored": 0.6,
-                "idleLive": 0.8,
-                "idleFile": 0.8,
+                "idleGrowth": 0.8,
                 "processorAt100": 0.85,
                 "processorSaturated": 0.9,
                 "loopSaturated": 0.55,
@@ -139,7 +139,7 @@ class TableTests(unittest.TestCase):
             mock.patch.object(session, "bench") as bench,
             mock.patch("systems.ledger_bytes"),
             mock.patch("time.sleep"),
-            mock.patch("systems.wait"),
+            mock.patch("idle_growth.measure", return_value=[1.0, 1.0]),
             mock.patch("measure.number", str),
             mock.patch("measure.max", create=True, return_value=1.0),
         ):
@@ -162,7 +162,7 @@ class TableTests(unittest.TestCase):
         measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
         measured |= {f"{house.name}.{figure}" for house in measure.HOUSES for figure in house.figures}
         measured |= {figure for growth in measure.GROWTHS for figure in growth.figures}
-        measured |= {"puts", "requoteCores", "requotes", *measure.IDLE_FIGURES}
+        measured |= {"puts", "requoteCores", "requotes", "idleGrowth"}
         # These come with a run that other figures need.
         unjudged = {"busy.processor", "busy.p50", "light.p50", "million.expiryP99"}
         self.assertEqual(measured - unjudged, {figure for figure, _ in table.needed(table.TARGETS)})
@@ -244,6 +244,17 @@ class HouseTests(unittest.TestCase):
                 self.assertRegex((copy / "node0/novation.toml").read_text(), expected)
             self.assertFalse(copy.exists())
             self.assertEqual((place / "node0/novation.toml").read_text(), configuration)
+
+
+class IdleGrowthTests(unittest.TestCase):
+    def test_the_rate_does_not_depend_on_where_in_a_run_of_blocks_the_readings_begin(self) -> None:
+        for first in (1, 30, 63):
+            # Each block leaves 5,000 bytes for good, and 3,000 more until it enters a run.
+            readings = [
+                idle_growth.Reading(height, height, 5000 * height + 3000 * (height % 64))
+                for height in range(first, first + 265)
+            ]
+            self.assertAlmostEqual(idle_growth.megabytes_a_day(readings), 432)
 
 
 class PacingTests(unittest.TestCase):

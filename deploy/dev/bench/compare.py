@@ -46,7 +46,7 @@ def parse_options() -> argparse.Namespace:
         "--disk-seconds",
         type=int,
         metavar="S",
-        help="length of the loads that measure a ledger's growth, for a rough figure (default: 45 to 220)",
+        help="length of the loads that measure a ledger's growth, for a rough figure (default: 45 or 60)",
     )
     parser.add_argument("--new", type=Path, metavar="PATH", help="use this executable instead of building the checkout")
     for system, release in table.RELEASES.items():
@@ -103,6 +103,20 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
     return executables
 
 
+def save(options: argparse.Namespace, session: Session, results: list[table.Result]) -> None:
+    document = {
+        "rounds": options.rounds,
+        "seconds": options.seconds,
+        "cores": len(os.sched_getaffinity(0)),
+        "accounts": options.accounts,
+        "executables": {system: str(path) for system, path in session.executables.items()},
+        "table": [result.document() for result in results],
+        "samples": {f"{figure}/{system}": values for (figure, system), values in session.samples.items()},
+        "runs": session.reports,
+    }
+    options.json.write_text(json.dumps(document, indent=2) + "\n")
+
+
 def measure(options: argparse.Namespace, wanted: set[table.Key]) -> Session:
     used = {system for _, system in wanted} | ({"previous"} if options.upgrade_houses else set())
     executables = find_executables(options, used)
@@ -119,10 +133,14 @@ def measure(options: argparse.Namespace, wanted: set[table.Key]) -> Session:
             disk_seconds=options.disk_seconds,
         )
         began = time.monotonic()
-        for index in range(options.rounds):
-            say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
-            session.measure_round(index)
-        session.measure_once()
+        try:
+            for index in range(options.rounds):
+                say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
+                session.measure_round(index)
+            session.measure_once()
+        finally:
+            # A late failure must not cost the samples of a long run.
+            save(options, session, [])
     say(f"measured in {time.monotonic() - began:.0f} s")
     return session
 
@@ -147,17 +165,7 @@ def compare(options: argparse.Namespace) -> None:
         "The baseline is release 0.1.0 unless the row or column names another."
     )
     print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
-    document = {
-        "rounds": options.rounds,
-        "seconds": options.seconds,
-        "cores": cores,
-        "accounts": options.accounts,
-        "executables": {system: str(path) for system, path in session.executables.items()},
-        "table": [result.document() for result in results],
-        "samples": {f"{figure}/{system}": values for (figure, system), values in session.samples.items()},
-        "runs": session.reports,
-    }
-    options.json.write_text(json.dumps(document, indent=2) + "\n")
+    save(options, session, results)
     if session.failures:
         raise BenchError("; ".join(session.failures))
 

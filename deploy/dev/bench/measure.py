@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+import idle_growth
 import price_age
 import scrub
 import systems
@@ -21,10 +22,6 @@ Report = dict[str, Any]
 # Rejections are cheaper than orders, so many of them would flatter a figure. A few are normal: a trade can fill a quote
 # before its cancellation arrives.
 REJECTED_SHARE_MAX: float = 0.05
-# An idle network renews its keys every 200 blocks, and forgets nonces after 211 s.
-IDLE_SECONDS: int = 220
-# Within which a new network has made its keys.
-IDLE_SETTLING_SECONDS: int = 10
 SCRUB_PAIRS: int = 10
 # Within which a node has committed what is final.
 COMMIT_SECONDS: float = 2
@@ -287,8 +284,6 @@ GROWTHS: tuple[Growth, ...] = (
     Growth("light", "", 100, 45),
     Growth("interval", "--minimum-block-interval=25ms", 100, 45),
 )
-# The figures of an idle network's growth in a day, and their sources in its status.
-IDLE_FIGURES: dict[str, str] = {"idleLive": "liveBytes", "idleFile": "fileBytes"}
 
 
 @dataclass(frozen=True)
@@ -500,29 +495,16 @@ class Session:
         self.record(f"{growth.rate:,} tx/s", system, dict(zip(growth.figures, values, strict=True)))
 
     def measure_idle_growth(self) -> None:
-        """In megabytes a day. The devnets run side by side, since an idle one stores the same whatever else runs."""
-        names = [system for system in CURRENT if any((figure, system) in self.wanted for figure in IDLE_FIGURES)]
+        """The devnets run side by side, since an idle one stores the same whatever else runs."""
+        names = [system for system in CURRENT if ("idleGrowth", system) in self.wanted]
         if not names:
             return
-
-        def sizes(system: str) -> dict[str, int]:
-            read = partial(systems.ledger_bytes, self.executables[system], directories[system])
-            return {figure: read(kind) for figure, kind in IDLE_FIGURES.items()}
-
         say(f"  {' and '.join(names)}, idle networks")
         with contextlib.ExitStack() as devnets:
-            directories = {
-                system: devnets.enter_context(systems.devnet(self.executables[system], self.directory))
-                for system in names
-            }
-            systems.wait(IDLE_SETTLING_SECONDS)
-            before = {system: sizes(system) for system in names}
-            seconds = self.disk_seconds or IDLE_SECONDS
-            systems.wait(seconds)
-            after = {system: sizes(system) for system in names}
-        for system in names:
-            grown = {figure: after[system][figure] - before[system][figure] for figure in IDLE_FIGURES}
-            self.record(system, system, {figure: size / seconds * 86_400 / 1e6 for figure, size in grown.items()})
+            started = [devnets.enter_context(systems.devnet(self.executables[name], self.directory)) for name in names]
+            rates = idle_growth.measure(started)
+        for system, rate in zip(names, rates, strict=True):
+            self.record(f"{system}, MB a day", system, {"idleGrowth": rate})
 
     def measure_private_books(self, system: str) -> None:
         """Once, since both phases repeat their measurements themselves."""

@@ -35,13 +35,6 @@ def say(text: str) -> None:
     print(text, file=sys.stderr, flush=True)
 
 
-def wait(seconds: int) -> None:
-    """Shows a sign of life every twenty seconds."""
-    for left in range(seconds, 0, -20):
-        say(f"    waiting for {left} s")
-        time.sleep(min(left, 20))
-
-
 def run(command: Sequence[str | Path], seconds: float, variables: Mapping[str, str] | None = None) -> str:
     """The output of a command that has to succeed in time. Shows a sign of life every ten seconds."""
     name = " ".join(map(str, command))
@@ -154,10 +147,10 @@ def devnet(executable: Path, parent: Path, *options: str, variables: Mapping[str
         yield directory
 
 
-def ledger_bytes(executable: Path, directory: Path, kind: str = "liveBytes") -> int:
-    """The live pages of a devnet's first ledger, or with "fileBytes" the size of its file."""
+def ledger_bytes(executable: Path, directory: Path) -> int:
+    """The live pages of a devnet's first ledger."""
     status = run([executable, "status", "--json", "--socket", directory / "node0/novation.sock"], 30)
-    return int(json.loads(status)["ledger"][kind])
+    return int(json.loads(status)["ledger"]["liveBytes"])
 
 
 def free_ports(count: int) -> list[int]:
