@@ -3498,7 +3498,7 @@ components:
               type: integer
             pauseMicroseconds:
               type: integer
-              description: "The least time from a leader's entry into its view to its proposal."
+              description: "The minimum block interval in force: the larger of the profile's pause and `consensus.minimum_block_interval`."
             expeditesPrices:
               type: boolean
         features:

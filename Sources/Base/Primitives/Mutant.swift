@@ -65,7 +65,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case renumberedCommitteeUnknown, stalledChainNotCut
   // Tuning.
   case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
-  case calmMarketSkipsGathering, voterSkipsGathering
+  case calmMarketSkipsGathering, voterSkipsGathering, leaderWaitsOutInterval
   // Link reports.
   case fasterLinkReportBelieved
   // Share repair.

@@ -39,7 +39,7 @@ extension Replica {
         if isRepeated { ordering.allowRepetition(of: input.hash) }
         mempool.wait(for: input.hash, ticket: ticket)
         mempool.keepCheck(input)
-        ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
+        addToLane(clientTransaction: bytes, hash: input.hash, isMoreComing: isMoreComing, at: now)
         timeFinality(of: bytes, hash: input.hash, at: now)
         return expediteIfObservation(bytes, at: now)
       } else {
@@ -50,6 +50,12 @@ extension Replica {
     }
     // The lane waits for the last of those that came together, which this may be.
     if !isMoreComing, role.isValidator { ordering.stepLanes(.tick, at: now) }
+  }
+
+  /// PACE-7: a client's transaction may wait for the block interval. An observation may not, or it would miss its round's block.
+  mutating func addToLane(clientTransaction bytes: [UInt8], hash: Digest, isMoreComing: Bool, at now: Moment) {
+    let mayWait = lanes.sealing.interval != nil && Transaction.soleActionTag(of: bytes) != .observe
+    ordering.stepLanes(.submit(transaction: bytes, hash: hash, isMoreComing: isMoreComing, mayWait: mayWait), at: now)
   }
 
   /// ANSWER-1: whether this node took the transaction before, so that it may execute or have executed.

@@ -196,7 +196,7 @@ extension Replica {
     counters.observerTransactions &+= 1
     mempool.keepCheck(input)
     timeFinality(of: bytes, hash: input.hash, at: now)
-    ordering.stepLanes(.submit(transaction: bytes, hash: input.hash, isMoreComing: isMoreComing), at: now)
+    addToLane(clientTransaction: bytes, hash: input.hash, isMoreComing: isMoreComing, at: now)
     return true
   }
 }

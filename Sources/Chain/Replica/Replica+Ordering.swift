@@ -38,7 +38,7 @@ extension Replica {
         if case .vote(let vote) = message { vote.kind == .first || vote.kind == .fallback && lanes.isInFallback } else {
           false
         }
-      if isBallot, lanes.sealsWithVote {
+      if isBallot, lanes.sealsWithVote(at: now.monotonic) {
         ordering.stepLanes(.seal, at: now)
         drainLanes(at: now, into: &effects)
       }

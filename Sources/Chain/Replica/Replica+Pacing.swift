@@ -39,7 +39,7 @@ extension Replica {
       if let work = pace?.bundleWork(in: lanes, beyond: cut, isLeader: isLeader) { return work }
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else {
         let pause: Instant = tuner.pause(at: now)
-        return pause > 0 && isLeader ? .paused(dueAt: consensus.viewEntryTime + pause) : .urgent
+        return pause > 0 && isLeader ? .transactions(pauseEnd: consensus.viewEntryTime + pause) : .urgent
       }
       // TUNE-3: only a leader stops gathering. A voter's timer must allow for a leader with another profile.
       if tuner.skipsGathering, isLeader || Mutant.has(.voterSkipsGathering) { return .urgent }

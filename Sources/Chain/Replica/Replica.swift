@@ -114,7 +114,7 @@ public struct Replica {
       chain: chain, index: index, validators: committee.n, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat
     )
     keyring = CommitteeKeyring(signer: signer, keeper: secrets.kept)
-    tuner = Tuner(model: settings.tuning)
+    tuner = Tuner(model: settings.tuning, minimumPause: settings.minimumBlockInterval)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }
 
@@ -181,6 +181,7 @@ public struct Replica {
     case .connected(let peer) where isObserver(peer): admit(peer, at: now, into: &effects)
     case .disconnected(let peer) where isObserver(peer):
       sync.forget(peer)
+      follower.disconnected(peer, at: now.monotonic)
       laterPeers.disconnected(peer)
       observerService.disconnected(peer, at: now.monotonic, into: &effects)
     case .overlay(let input):
@@ -203,7 +204,7 @@ public struct Replica {
       connected(peer, at: now, into: &effects)
       introduce(to: peer, into: &effects)
     case .disconnected(let peer):
-      follower.routes.forget(peer)
+      follower.disconnected(peer, at: now.monotonic)
       dismiss(peer, into: &effects)
     case .message(let peer, let bytes): receive(bytes, from: peer, at: now, into: &effects)
     case .tick: tick(at: now, into: &effects)

@@ -12,6 +12,8 @@ public struct ReplicaSettings: Sendable {
   public var lanes = LaneSettings()
   /// TUNE-1: the model that chooses timer and batch settings; nil for the heuristic. It needs `measuresLinks`.
   public var tuning: TuningModel?
+  /// PACE-7: the least pause of any profile, and zero for none.
+  public var minimumBlockInterval: Instant = 0
   /// Journal bytes after which it is rewritten.
   public var journalBytesMax = 8 << 20
   /// STORE-3: under load, blocks are committed together this often, or as soon as their batches have `commitBytes`.

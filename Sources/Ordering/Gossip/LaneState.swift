@@ -159,6 +159,9 @@ struct OwnLane: Sendable {
   var open: [[UInt8]] = []
   var openBytes = 0
   var openSince: Instant = 0
+  /// PACE-7: whether every transaction of the open batch may wait for the block interval, and how long that lasts.
+  var mayOpenBatchWait: Bool = false
+  var gate: IntervalGate = IntervalGate()
   var remembered = RecentDigests()
   /// When the tip was sealed that shows the pace of ordering, and its sequence.
   var paced: (sequence: UInt64, since: Instant)?

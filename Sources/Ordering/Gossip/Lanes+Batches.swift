@@ -93,6 +93,7 @@ extension Lanes {
   ) {
     let lane = Int(new.batch.lane)
     lanes[lane].chain.insert(new)
+    noteNewBatch(at: now)
     // Somebody has what it lacks.
     if new.batch.lane == index { own.lackingSince = nil }
     effects.append(.persist(.batch(new.batch)))

@@ -56,7 +56,9 @@ extension Lanes {
     return transactions
   }
 
-  mutating func submit(_ transaction: [UInt8], digest: Digest, at now: Instant, into effects: inout [Effect]) {
+  mutating func submit(
+    _ transaction: [UInt8], digest: Digest, mayWait: Bool, at now: Instant, into effects: inout [Effect]
+  ) {
     if let refusal = refusal(of: transaction) {
       effects.append(.refused(transaction: digest, refusal))
       return
@@ -66,6 +68,7 @@ extension Lanes {
       return
     }
     if own.open.isEmpty { own.openSince = now }
+    own.mayOpenBatchWait = mayWait && (own.open.isEmpty || own.mayOpenBatchWait)
     own.open.append(transaction)
     own.openBytes += transaction.count
   }
@@ -97,10 +100,12 @@ extension Lanes {
     guard let index, !own.open.isEmpty, ownLaneIsWhole(index),
       lanes[Int(index)].hasRoom(within: settings.batchesAhead)
     else { return nil }
-    if isOpenBatchFull || !(isInFlight || sealing.holds) { return now }
+    if isOpenBatchFull { return now }
+    if !(isInFlight || sealing.holds) { return max(now, intervalEnd) }
     // BOUND-1: proofs advance a lane by a limited number of batches, so a lane that needs them fills the later ones.
     let isBeyondProofs: Bool = lanes[Int(index)].chain.tip.sequence >= lanes[Int(index)].provableEnd
-    return view < own.eagerUntil && isBeyondProofs ? nil : own.openSince.saturatingAdding(sealDelay)
+    if view < own.eagerUntil && isBeyondProofs { return nil }
+    return max(own.openSince.saturatingAdding(sealDelay), intervalEnd)
   }
 
   /// D2: the time that ordering takes at present, which is longer than a view. So this timer fires only where views are slow or
@@ -133,6 +138,7 @@ extension Lanes {
     own.openBytes = 0
     lanes[Int(index)].chain.insert(HeldBatch(batch, header: header, hash: hash))
     own.noteSealed(batch.sequence, at: now)
+    noteNewBatch(at: now)
     statistics.sealed &+= 1
     effects.append(.persist(.batch(batch)))  // D1: no other batch of this sequence, ever
     effects.append(.broadcast(.batch(batch)))

@@ -40,7 +40,8 @@ public struct Lanes: Sendable {
     /// From a client of this node. With `isMoreComing` the host promises another input in the same turn, so that what came
     /// together shares one batch, and one signature: nothing but a full batch is sealed before that input.
     /// `hash`: the BLAKE2b-256 of the transaction, if the host has it.
-    case submit(transaction: [UInt8], hash: Digest? = nil, isMoreComing: Bool = false)
+    /// `mayWait`: it may be held for the minimum block interval (PACE-7), unlike what the protocol itself is waiting for.
+    case submit(transaction: [UInt8], hash: Digest? = nil, isMoreComing: Bool = false, mayWait: Bool = false)
     /// This node is about to vote or propose, and the open batch can share that journal sync and write (D2).
     case seal
     /// From a validator; an index of n or more stands for anybody else who is connected.
@@ -134,8 +135,9 @@ public struct Lanes: Sendable {
   public mutating func step(_ input: Input, at now: Instant, into effects: inout [Effect]) {
     switch input {
     case .start: start(at: now, into: &effects)
-    case .submit(let transaction, let hash, let isMoreComing):
-      submit(transaction, digest: hash ?? Blake2b.hash(transaction), at: now, into: &effects)  // D2, D8, D9
+    case .submit(let transaction, let hash, let isMoreComing, let mayWait):
+      // D2, D8, D9
+      submit(transaction, digest: hash ?? Blake2b.hash(transaction), mayWait: mayWait, at: now, into: &effects)
       if isMoreComing && !isOpenBatchFull { return }
     case .seal: if sealDue(at: now) != nil { seal(at: now, into: &effects) }
     case .message(let from, let message): receive(message, from: from, at: now, into: &effects)

@@ -12,8 +12,11 @@ public struct SealingPolicy: Hashable, Sendable {
   let bytes: Int
   /// Whether a batch waits out its delay, even if the lane is idle or its owner votes.
   let holds: Bool
+  /// PACE-7: nil unless clients' transactions gather for a minimum block interval.
+  public let interval: BlockInterval?
 
-  public init(delay: Instant?, bytes: Int, holds: Bool) {
+  public init(delay: Instant?, bytes: Int, holds: Bool, interval: BlockInterval? = nil) {
+    self.interval = interval
     self.delay = delay
     self.bytes = min(bytes, LaneLimits.sealBytes)
     self.holds = holds
@@ -22,7 +25,7 @@ public struct SealingPolicy: Hashable, Sendable {
 
 extension Lanes {
   /// Whether the open batch is to be sealed with its owner's first vote.
-  public var sealsWithVote: Bool { hasOpenBatch && !sealing.holds }
+  public func sealsWithVote(at now: Instant) -> Bool { hasOpenBatch && !sealing.holds && intervalEnd <= now }
 
   /// Whether the lane can afford more and smaller batches than D2 makes. Half of its window (D9) stays for batches of the
   /// standard size, and a lane that needs proofs advances by few batches a block (BOUND-1).

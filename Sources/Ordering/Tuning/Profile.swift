@@ -17,7 +17,10 @@ public struct Profile: Hashable, Sendable {
   public static let timeouts: ClosedRange<Instant> = (10 * Duration64.millisecond)...Duration64.second
   public static let batchDelays: ClosedRange<Instant> = Duration64.millisecond...(20 * Duration64.millisecond)
   public static let batchSizes: ClosedRange<Int> = (8 << 10)...(64 << 10)
-  public static let pauses: ClosedRange<Instant> = 0...(5 * Duration64.millisecond)
+  public static let pauses: ClosedRange<Instant> = 0...(100 * Duration64.millisecond)
+  /// PACE-7: the longest that a leader waits once it holds a sealed batch. Voters' timers are running by then, and the shortest
+  /// of them allows for this much. Lanes wait out the rest of a longer pause, before they seal.
+  public static let leaderWaitMax: Instant = 5 * Duration64.millisecond
 
   /// Profile zero: what a validator does without tuning.
   public static let heuristic: Profile = Profile()
@@ -29,7 +32,7 @@ public struct Profile: Hashable, Sendable {
   public let holdsBatches: Bool
   /// The size at which a batch is sealed.
   public let batchBytes: Int
-  /// The least time from a leader's entry into its view to its proposal.
+  /// The minimum block interval (PACE-7): the time from the entry into a view until clients' transactions are proposed.
   public let pause: Instant
   /// Whether price observations skip the batch delay, the pause and, in a volatile market, the gathering of PACE-1.
   public let expeditesPrices: Bool
@@ -48,6 +51,13 @@ public struct Profile: Hashable, Sendable {
     self.batchBytes = Self.batchSizes.clamping(batchBytes)
     self.pause = Self.time(pause, within: Self.pauses)
     self.expeditesPrices = expeditesPrices
+  }
+
+  /// This profile with a pause of at least `least`.
+  func pausing(atLeast least: Instant) -> Profile {
+    Profile(
+      timeout: timeout, batchDelay: batchDelay, holdsBatches: holdsBatches, batchBytes: batchBytes,
+      pause: max(pause, least), expeditesPrices: expeditesPrices)
   }
 
   private static func time(_ time: Instant, within bounds: ClosedRange<Instant>) -> Instant {

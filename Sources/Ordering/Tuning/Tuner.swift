@@ -20,14 +20,17 @@ public struct Tuner: Sendable {
   public private(set) var features: Features?
   /// Nil without a model. Features are measured all the same.
   public private(set) var selector: ProfileSelector?
-  /// The profile in force.
+  /// The profile in force, with the operator's minimum block interval as its least pause.
   public private(set) var profile: Profile = .heuristic
+  private let minimumPause: Instant
   private var measuredAt: Instant?
   private var measurements: Int = 0
   /// Until when a leader does not pause, because a round of observations is arriving.
   private var roundEnd: Instant = .min
 
-  public init(model: TuningModel?) {
+  /// No choice of the model and no guard goes below `minimumPause` (PACE-7).
+  public init(model: TuningModel?, minimumPause: Instant = 0) {
+    self.minimumPause = minimumPause
     selector = model.map(ProfileSelector.init)
     if model?.tree.learningLeaves.isEmpty == false { finality = FinalityMeter() }
     adoptSelection()
@@ -66,7 +69,9 @@ public struct Tuner: Sendable {
   }
 
   @discardableResult private mutating func adoptSelection() -> Bool {
-    guard let selected = selector.map({ $0.model.profiles[$0.current] }), selected != profile else { return false }
+    let chosen = selector.map { $0.model.profiles[$0.current] } ?? .heuristic
+    let selected = chosen.pausing(atLeast: minimumPause)
+    guard selected != profile else { return false }
     profile = selected
     return true
   }
@@ -86,6 +91,6 @@ public struct Tuner: Sendable {
   /// This validator published an observation, and the others' are expected until `end`.
   public mutating func noteObservation(roundEnds end: Instant) { roundEnd = end }
 
-  /// How long after entering its view a leader waits before it proposes transactions.
+  /// Until how long after entering its view a leader lets transactions gather.
   public func pause(at now: Instant) -> Instant { profile.expeditesPrices && now < roundEnd ? 0 : profile.pause }
 }

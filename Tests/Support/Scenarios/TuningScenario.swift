@@ -12,6 +12,8 @@ import Tuning
 public enum TuningScenario: CaseIterable, Sendable {
   /// TUNE-3: leaders that pause, hold their batches and gather prices, among voters with the shortest scaled timeout.
   case mixedProfiles
+  /// PACE-7: validators with the longest block interval, with 25 ms and with none, where the last have the shortest scaled timeout.
+  case mixedIntervals
   /// TUNE-3: an idle network in a calm market, whose profiles expedite prices or hold batches.
   case calmMarket
   /// TUNE-3: the shortest batch delay and the smallest batches, on long links under load.
@@ -32,7 +34,7 @@ public enum TuningScenario: CaseIterable, Sendable {
     let simulation: Simulation = Simulation(options(seed: seed))
     simulation.begin()
     switch self {
-    case .mixedProfiles: watchVotes(simulation)
+    case .mixedProfiles, .mixedIntervals: watchVotes(simulation)
     case .calmMarket: watchBlocks(simulation)
     case .smallBatches: fillLane(simulation)
     case .forgedFeatures, .forgedContexts: watchSwitches(simulation)
@@ -52,7 +54,8 @@ public enum TuningScenario: CaseIterable, Sendable {
     options.clock.skew = Self.millisecond
     (options.load.rate, options.load.reads, options.load.oracleEvery) = (0, 0, 0)
     let eager: Profile = Profile(timeout: .scaled(percent: 0), batchDelay: 0, batchBytes: 0, expeditesPrices: true)
-    let patient: Profile = Profile(timeout: .scaled(percent: .max), batchDelay: .max, holdsBatches: true, pause: .max)
+    let patient: Profile = Profile(
+      timeout: .scaled(percent: .max), batchDelay: .max, holdsBatches: true, pause: Profile.leaderWaitMax)
     let models: [TuningModel?]
     switch self {
     case .mixedProfiles:
@@ -62,6 +65,9 @@ public enum TuningScenario: CaseIterable, Sendable {
       (options.load.rate, options.load.oracleEvery, options.load.clockRate) = (10_000, Self.second, 1)
       options.load.withholdingPrices = [2]
       models = [.fixed(eager), .fixed(patient), .fixed(.heuristic)]
+    case .mixedIntervals:
+      options = Self.mixedProfiles.options(seed: seed)
+      models = [.fixed(eager), .fixed(Profile(pause: .max)), .fixed(Profile(pause: 25 * Self.millisecond))]
     case .calmMarket:
       options.load.oracleEvery = Self.second
       options.heartbeat = 3 * Self.second
@@ -75,11 +81,16 @@ public enum TuningScenario: CaseIterable, Sendable {
       options.adversaries = (0..<options.f).map { AdversaryAssignment(validator: 2 * $0 + 1, kind: .featureForger) }
       options.heartbeat = 200 * Self.millisecond
       let tree: DecisionTree = .split(.transactions, atMost: 12, .leaf(0), .leaf(1))
-      models = [try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: .max)], tree: tree)]
+      models = [
+        try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: Profile.leaderWaitMax)], tree: tree)
+      ]
     case .forgedContexts:
       options = Self.forgedFeatures.options(seed: seed)
       let tree = DecisionTree.split(.transactions, atMost: 12, .learn([0, 2]), .learn([1, 2]))
-      models = [try? TuningModel(name: "load", profiles: [.heuristic, Profile(pause: .max), eager], tree: tree)]
+      models = [
+        try? TuningModel(
+          name: "load", profiles: [.heuristic, Profile(pause: Profile.leaderWaitMax), eager], tree: tree)
+      ]
     case .badChallenger:
       options.network.latencyMin = 60 * Self.millisecond
       models = [

@@ -32,6 +32,7 @@ struct Conditions {
     var pacing: ForecastInput.Pacing = input.pacing
     (pacing.heartbeat, pacing.gatherTime) = (pacing.heartbeat.bounded, pacing.gatherTime.bounded)
     (pacing.pause, pacing.timeoutPercent) = (pacing.pause.bounded, min(max(pacing.timeoutPercent, 1), 1_000))
+    pacing.leaderWaitMax = pacing.leaderWaitMax.bounded
     self.links = links
     self.rules = rules
     self.isSilent = isSilent
@@ -65,8 +66,11 @@ struct Conditions {
   /// Roughly the mean time from one view to the next. An idle network has one a second.
   var viewInterval: Instant {
     let rate: Double = traffic.reduce(1) { $0 + ($1.ordersPerSecond > 0 ? $1.ordersPerSecond : 0) }
-    return max(viewTime, min(Instant(Double(Duration64.second) / rate), pacing.heartbeat))
+    return max(viewTime + pacing.pause, min(Instant(Double(Duration64.second) / rate), pacing.heartbeat))
   }
+
+  /// PACE-7: whether lanes hold their orders for the block interval. They do not where views take that long anyway.
+  var holdsForInterval: Bool { pacing.pause > pacing.leaderWaitMax && viewTime < pacing.pause }
 
   func batchTime(_ random: inout SeededRandom) -> Instant {
     Self.draw(local.batch.isEmpty ? local.vote : local.batch, &random)

@@ -48,7 +48,9 @@ public struct ForecastInput: Sendable {
     public var timeoutPercent: Int64 = 100
     public var fixedTimeout: Instant?
     public var holdsBatches: Bool = false
+    /// PACE-7: the minimum block interval, and the most of it that a leader waits once it holds a batch.
     public var pause: Instant = 0
+    public var leaderWaitMax: Instant = 5 * Duration64.millisecond
 
     public init() {}
   }

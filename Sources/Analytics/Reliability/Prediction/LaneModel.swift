@@ -10,6 +10,8 @@ struct LaneModel {
     let sending: Instant
     /// D2: when the timer or the owner's next vote seals it, if the lane has a batch in flight.
     var sealedBy: Instant
+    /// PACE-7: the time before which it is not sealed; nil unless the block interval holds it.
+    var heldUntil: Instant?
 
     static let none: Waiting = Waiting(arrived: never, sending: 0, sealedBy: never)
   }
@@ -46,7 +48,33 @@ struct LaneModel {
 
   /// When `receiver` holds something that makes a block due at once.
   func urgentArrival(at receiver: Int, _ conditions: Conditions) -> Instant {
-    min(arrival(of: order, at: receiver, conditions), arrival(of: probe, at: receiver, conditions))
+    min(
+      max(arrival(of: order, at: receiver, conditions), order.heldUntil ?? 0),
+      max(arrival(of: probe, at: receiver, conditions), probe.heldUntil ?? 0))
+  }
+
+  /// PACE-7: holds the orders that were not sealed when the owner entered a view at `entry`, until its part of the interval ends.
+  mutating func holdForInterval(after entry: Instant, _ conditions: Conditions) {
+    let end = entry + conditions.pacing.pause - conditions.pacing.leaderWaitMax
+    func hold(_ waiting: inout Waiting) {
+      guard waiting.arrived < never, waiting.heldUntil ?? never > entry else { return }
+      waiting.heldUntil = min(max(end, waiting.arrived), waiting.arrived + 2 * conditions.pacing.pause, never)
+    }
+    hold(&order)
+    hold(&probe)
+  }
+
+  /// PACE-7: the owner knows at `time` that a block is on its way, so later orders wait for the next view.
+  mutating func holdForNextView(from time: Instant, _ conditions: Conditions) {
+    // An order joins a batch that is open already, and the owner begins none before it has sealed that.
+    let isOpen = min(order.arrived, probe.arrived) <= time
+    let closed = isOpen ? min(order.heldUntil ?? never, probe.heldUntil ?? never) : time
+    func hold(_ waiting: inout Waiting) {
+      guard waiting.arrived < never, waiting.arrived > closed else { return }
+      waiting.heldUntil = min(waiting.arrived + 2 * conditions.pacing.pause, never)
+    }
+    hold(&order)
+    hold(&probe)
   }
 
   /// When `voter` has what `leader` holds of this lane at `time`, without asking for it. Zero if that is nothing.
@@ -87,8 +115,9 @@ struct LaneModel {
 
   private func sealed(_ waiting: Waiting, _ conditions: Conditions) -> Instant {
     let followsAnother: Bool = min(order.arrived, observation.arrived, probe.arrived) < waiting.arrived
-    return followsAnother || conditions.pacing.holdsBatches
-      ? waiting.sealedBy : max(waiting.arrived, min(waiting.sealedBy, orderedAt))
+    let waitsForTimer = followsAnother && waiting.heldUntil == nil || conditions.pacing.holdsBatches
+    let unheld = waitsForTimer ? waiting.sealedBy : max(waiting.arrived, min(waiting.sealedBy, orderedAt))
+    return max(unheld, waiting.heldUntil ?? 0)
   }
 
   private static func waiting(from time: Instant, _ conditions: Conditions, _ random: inout SeededRandom) -> Waiting {

@@ -67,6 +67,7 @@ struct ViewModel {
   mutating func advance(_ conditions: Conditions) -> Outcome? {
     let leader: Int = conditions.leaders[view % conditions.leaders.count]
     view += 1
+    if conditions.holdsForInterval { holdOrders(conditions) }
     let proposed: Instant = conditions.isSilent[leader] ? never : due(at: leader, isLeader: true, conditions)
     let ballots: [Ballot] = firstVotes(on: leader, proposed: proposed, conditions)
     guard let closed: Instant = ballots.lazy.map(\.cast).filter({ $0 < never }).max() else { return nil }
@@ -83,15 +84,26 @@ struct ViewModel {
     return entered.contains { $0 < never } ? outcome : nil
   }
 
+  /// PACE-7: decides which orders are sealed for this view's block, and which wait for the next.
+  private mutating func holdOrders(_ conditions: Conditions) {
+    for owner in conditions.validators { lanes[owner].holdForInterval(after: entered[owner], conditions) }
+    let firstBatches = conditions.validators.map { owner in
+      lanes.reduce(never) { min($0, $1.urgentArrival(at: owner, conditions)) }
+    }
+    for owner in conditions.validators { lanes[owner].holdForNextView(from: firstBatches[owner], conditions) }
+  }
+
   // MARK: First votes
 
-  /// When a validator considers a block due (CONS-13, PACE-1, PACE-2).
+  /// When a validator considers a block due (CONS-13, PACE-1, PACE-2, PACE-7).
   private func due(at validator: Int, isLeader: Bool, _ conditions: Conditions) -> Instant {
     let entry: Instant = entered[validator]
     var due: Instant = entry + (parentNeedsChild ? conditions.delays[validator] : conditions.pacing.heartbeat)
     var (firstPrice, lastPrice): (Instant, Instant) = (never, 0)
     for lane in lanes {
-      due = min(due, max(lane.urgentArrival(at: validator, conditions), isLeader ? entry + conditions.pacing.pause : 0))
+      let order = lane.urgentArrival(at: validator, conditions)
+      let pauseEnd = min(entry + conditions.pacing.pause, max(order, entry) + conditions.pacing.leaderWaitMax)
+      due = min(due, max(order, isLeader ? pauseEnd : 0))
       let price: Instant = lane.arrival(of: lane.observation, at: validator, conditions)
       (firstPrice, lastPrice) = (min(firstPrice, price), max(lastPrice, price))
     }

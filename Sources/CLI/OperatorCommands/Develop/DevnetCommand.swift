@@ -61,6 +61,11 @@ struct DevnetCommand: AsyncParsableCommand {
     @Option(
       help: "Longest time between blocks of a new network, 100ms to 60s; less shortens idle epochs. (default: 1s)")
     var heartbeat: String?
+    @Option(
+      help: ArgumentHelp(
+        "Let transactions gather this long after each block of a new network, 1ms to 100ms. (default: none)",
+        valueName: "duration"))
+    var minimumBlockInterval: String?
     @Option(help: "What chooses timeouts, batching and pacing on a new network. (default: as for any node)")
     var tuning: TuningMode?
     @Option(
@@ -108,6 +113,11 @@ struct DevnetCommand: AsyncParsableCommand {
       if let heartbeat, !(100_000_000...60 * Duration64.second).contains(TimeSpan.parse(heartbeat) ?? 0) {
         throw ValidationError("--heartbeat is \(heartbeat), but must be a duration from 100ms to 60s.")
       }
+      if let interval = minimumBlockInterval,
+        !NodeConfiguration.Consensus.minimumBlockIntervals.contains(TimeSpan.parse(interval) ?? 0)
+      {
+        throw ValidationError("--minimum-block-interval is \(interval), but must be a duration from 1ms to 100ms.")
+      }
       if let tuning, tuning != .learned, tuningModel != nil {
         throw ValidationError("--tuning-model has no effect with --tuning \(tuning.rawValue).")
       }
@@ -153,7 +163,8 @@ struct DevnetCommand: AsyncParsableCommand {
         validators.map { $0 != devnet.validatorCount } ?? false
         || observers.map { $0 != devnet.nodeCount - devnet.validatorCount } ?? false
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
-        || protocolVersion != nil || heartbeat != nil || tuning != nil || tuningModel != nil
+        || protocolVersion != nil || heartbeat != nil || minimumBlockInterval != nil
+        || tuning != nil || tuningModel != nil
         || protected || noSealing || noFallback || like != nil || sharding.conflicts(with: devnet.document.shardPlan)
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || (trading && devnet.document.nodes.allSatisfy { $0.url == nil })
@@ -180,6 +191,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.clockRate = clockRate ?? options.clockRate
       options.epochBlocks = epochBlocks
       options.heartbeat = heartbeat.flatMap(TimeSpan.parse) ?? options.heartbeat
+      options.minimumBlockInterval = minimumBlockInterval.flatMap(TimeSpan.parse)
       options.tuningModel = try tuningModel.map(TuningSetup.read)
       let mode = tuning.flatMap { NodeConfiguration.TuningMode(rawValue: $0.rawValue) }
       options.tuning = tuningModel == nil ? mode ?? options.tuning : .learned

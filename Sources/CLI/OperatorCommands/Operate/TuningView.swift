@@ -51,7 +51,7 @@ struct TuningView {
     let delay: String = time("batchDelayMicroseconds") ?? "adaptive"
     facts.add("batch delay", settings["holdsBatches"]?.bool == true ? "\(delay), always waited out" : delay)
     facts.add("batch size", settings["batchBytes"]?.integer.map(ByteSize.format))
-    facts.add("leader's pause", settings["pauseMicroseconds"]?.integer == 0 ? "none" : time("pauseMicroseconds"))
+    facts.add("block interval", settings["pauseMicroseconds"]?.integer == 0 ? "none" : time("pauseMicroseconds"))
     facts.add("prices", settings["expeditesPrices"]?.bool == true ? "expedited" : "not expedited")
   }
 

@@ -125,6 +125,12 @@ struct Follower {
     }
   }
 
+  /// The session with a validator or a neighbour has ended, so its allowance is gone and its transactions go to another.
+  mutating func disconnected(_ peer: ValidatorIndex, at now: Instant) {
+    routes.forget(peer)
+    outbox.repeatSent(to: peer, at: now)
+  }
+
   /// Empties the queue of a node that has become a validator, and returns what is not over.
   mutating func takeQueued(isOver: (Digest) -> Bool) -> [[UInt8]] { outbox.takeAll(isOver: isOver) }
 

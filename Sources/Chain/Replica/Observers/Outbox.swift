@@ -29,7 +29,7 @@ struct Outbox: Sendable {
   }
 
   private var unsent: ArraySlice<Entry> = []
-  /// Ascending by `next`. An entry that is over stays until it is the first, or its room is needed.
+  /// Those that are due come first, and the others ascend by `next`. An entry that is over stays until it is the first, or its room is needed.
   private var sent: ArraySlice<Entry> = []
   private var bytes = 0
   /// The latest `sendDue` left something that was due.
@@ -53,6 +53,14 @@ struct Outbox: Sendable {
 
   private func hasRoom(for transaction: [UInt8]) -> Bool {
     unsent.count + sent.count < Self.entriesMax && bytes + transaction.count <= Self.bytesMax
+  }
+
+  /// OBS-5: the session with `peer` has ended, and it may not have passed on what it was sent. That is due again at once.
+  mutating func repeatSent(to peer: ValidatorIndex, at now: Instant) {
+    var lost = sent.filter { $0.recipient == peer }
+    guard !lost.isEmpty else { return }
+    for place in lost.indices { lost[place].next = min(lost[place].next, now) }
+    sent = (lost + sent.filter { $0.recipient != peer })[...]
   }
 
   /// Everything that is not over, for a lane of this node's own.

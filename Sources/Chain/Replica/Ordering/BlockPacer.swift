@@ -1,8 +1,9 @@
-// Decides when a block is due (PACE-1 to PACE-5 of docs/spec/protocol/blocks.md), so that an idle network makes one block per round of prices.
+// Decides when a block is due (the PACE rules of docs/spec/protocol/blocks.md), so that an idle network makes one block per round of prices.
 
 import Clearing
 import Gossip
 import Primitives
+import Tuning
 
 struct BlockPacer: Sendable {
   /// What is waiting for a block.
@@ -16,7 +17,9 @@ struct BlockPacer: Sendable {
     case unfinalParent(dueAt: Instant)
     /// Nothing, but this node leads and a procedure that counts blocks is under way (PACE-3).
     case progress
-    /// Work that is not due before `dueAt`: transactions during a leader's pause (TUNE-3), or queued envelopes (PACE-4).
+    /// PACE-7: transactions at a leader that lets more of them gather until `pauseEnd`, as far as the voters' timers allow.
+    case transactions(pauseEnd: Instant)
+    /// PACE-4: queued envelopes, which are not due before `dueAt`.
     case paused(dueAt: Instant)
     /// A transaction of a client, a key generation message, a read or a hand-over.
     case urgent
@@ -25,7 +28,7 @@ struct BlockPacer: Sendable {
     fileprivate var isComplete: Bool? {
       switch self {
       case .prices(let isComplete), .bundles(let isComplete): isComplete
-      case .none, .unfinalParent, .progress, .paused, .urgent: nil
+      case .none, .unfinalParent, .progress, .transactions, .paused, .urgent: nil
       }
     }
   }
@@ -39,6 +42,8 @@ struct BlockPacer: Sendable {
   private(set) var dueAt: Instant?
   /// When the observations that are waiting become due.
   private var gatherEnd: Instant?
+  /// PACE-7: when this leader has kept sealed transactions waiting for as long as it may.
+  private var leaderWaitEnd: Instant?
   /// Gathering begins anew in each view, so that no voter's wait ends long before its leader's.
   private var gatherView: View = 0
   /// PACE-2: a request for a proposal is waiting for work or the heartbeat.
@@ -46,7 +51,7 @@ struct BlockPacer: Sendable {
 
   /// Whether `work` calls for a block now.
   mutating func isDue(_ work: Work, in view: View, under rules: ProtocolRules, at now: Instant) -> Bool {
-    if view != gatherView { (gatherView, gatherEnd) = (view, nil) }
+    if view != gatherView { (gatherView, gatherEnd, leaderWaitEnd) = (view, nil, nil) }
     var isDue: Bool = work != .none
     if let isComplete = work.isComplete, rules.gathersObservations {
       let end: Instant = gatherEnd ?? now.saturatingAdding(Self.gatherTime)
@@ -61,6 +66,12 @@ struct BlockPacer: Sendable {
       isDue = now >= end && !Mutant.has(.unfinalBlockAwaitsHeartbeat)
     }
     if case .paused(let end) = work { (dueAt, isDue) = (end, now >= end) }
+    if case .transactions(let pauseEnd) = work {
+      let limit = leaderWaitEnd ?? now.saturatingAdding(Profile.leaderWaitMax)
+      leaderWaitEnd = limit
+      let end = Mutant.has(.leaderWaitsOutInterval) ? pauseEnd : min(pauseEnd, limit)
+      (dueAt, isDue) = (end, now >= end)
+    }
     return isDue
   }
 

@@ -102,7 +102,9 @@ import Tuning
       case .scaled(let percent): .scaled(percent: percent)
       case .fixed(let time): .fixed(time)
       }
-    lanes.sealing = SealingPolicy(delay: profile.batchDelay, bytes: profile.batchBytes, holds: profile.holdsBatches)
+    lanes.sealing = SealingPolicy(
+      delay: profile.batchDelay, bytes: profile.batchBytes, holds: profile.holdsBatches,
+      interval: BlockInterval(profile.pause, leaderWait: Profile.leaderWaitMax))
   }
 
   // MARK: Effects and timers

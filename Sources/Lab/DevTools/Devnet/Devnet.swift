@@ -31,6 +31,8 @@ public struct DevnetOptions: Sendable {
   public var epochBlocks: UInt64?
   /// `consensus.heartbeat` of every node.
   public var heartbeat: Int64 = Duration64.second
+  /// `consensus.minimum_block_interval` of every node.
+  public var minimumBlockInterval: Int64?
   /// Every node's `consensus.tuning`, and the model for `learned` to use in place of the shipped one.
   public var tuning: NodeConfiguration.TuningMode = NodeConfiguration().consensus.tuning
   public var tuningModel: TuningModel?
@@ -261,6 +263,7 @@ public struct Devnet: Sendable {
     // The default would cap the reads that `novation bench` measures.
     configuration.limits.requestsPerSecond = 1_000_000
     configuration.consensus.heartbeat = options.heartbeat
+    configuration.consensus.minimumBlockInterval = options.minimumBlockInterval
     configuration.consensus.tuning = options.tuning
     if options.tuningModel != nil { configuration.consensus.tuningModel = layout.tuningModel }
     configuration.log.level = options.logLevel

@@ -4,6 +4,7 @@
 public import Platform
 import Primitives
 public import ServiceKit
+import Tuning
 
 /// One node's configuration. Paths are absolute after loading; durations are nanoseconds, sizes bytes.
 public struct NodeConfiguration: Sendable, Equatable {
@@ -55,7 +56,11 @@ public struct NodeConfiguration: Sendable, Equatable {
   }
 
   public struct Consensus: Sendable, Equatable {
+    public static let minimumBlockIntervals: ClosedRange<Int64> = Duration64.millisecond...Profile.pauses.upperBound
+
     public var heartbeat: Int64 = Duration64.second
+    /// Nil makes a block as soon as there is a transaction.
+    public var minimumBlockInterval: Int64?
     public var minimumDelay: Int64 = 10 * Duration64.millisecond
     public var maximumDelay: Int64 = Duration64.second
     public var tuning: TuningMode = .heuristic

@@ -107,6 +107,12 @@ extension Setting<NodeConfiguration> {
         "consensus", "heartbeat", .duration(\.consensus.heartbeat, 100_000_000...60 * second),
         "Block interval of an idle network."),
       setting(
+        "consensus", "minimum_block_interval",
+        .optionalDuration(\.consensus.minimumBlockInterval, NodeConfiguration.Consensus.minimumBlockIntervals),
+        "Lets transactions gather for this long after each block, such as \"25ms\": less disk and processor time,",
+        "but more latency. Give all validators the same value to get the full saving."
+      ).commentedByDefault,
+      setting(
         "consensus", "minimum_delay", .duration(\.consensus.minimumDelay, 1_000_000...10 * second),
         "Lower bound on the estimated network delay."),
       setting(

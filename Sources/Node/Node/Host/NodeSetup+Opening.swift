@@ -98,6 +98,7 @@ extension NodeSetup {
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
     settings.tuning = tuning.model
+    settings.minimumBlockInterval = configuration.consensus.minimumBlockInterval ?? 0
     settings.measuresLinks = true
     settings.observersMax = observerPlaces
     (settings.gateways, settings.gatewayAllowance) = (gateways, gatewayAllowance)

@@ -120,6 +120,7 @@ public final class Forecaster: @unchecked Sendable {
     pacing.sealDelayMin = profile.batchDelay ?? settings.lanes.sealDelay
     pacing.sealDelayMax = profile.batchDelay ?? settings.lanes.sealDelayMax
     (pacing.holdsBatches, pacing.pause) = (profile.holdsBatches, profile.pause)
+    pacing.leaderWaitMax = Profile.leaderWaitMax
     if !rules.gathersObservations { pacing.gatherTime = 0 }
     switch profile.timeout {
     case .scaled(let percent): pacing.timeoutPercent = percent

@@ -8,6 +8,7 @@ public enum OnlineModel {
     name online
     profile 1 timeout=75% delay=1000us hold=no size=65536 pause=0us expedite=yes
     profile 2 timeout=100% delay=auto hold=no size=65536 pause=5000us expedite=no
+    profile 3 timeout=100% delay=auto hold=no size=65536 pause=25000us expedite=no
     if transactions <= 600
       if roundTrip <= 10000
         if volatility <= 149
@@ -21,7 +22,7 @@ public enum OnlineModel {
           learn 1 0
     else
       if roundTrip <= 40000
-        learn 0 2
+        learn 0 2 3
       else
         learn 0 1
     end

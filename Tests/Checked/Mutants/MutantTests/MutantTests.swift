@@ -235,6 +235,7 @@ extension Mutant {
     case .certificateNotRelayed: .liveness(.withheldVotes)
     case .unfinalBlockAwaitsHeartbeat: .liveness(.missedFinality)
     case .voterSkipsGathering: .tuning(.mixedProfiles)
+    case .leaderWaitsOutInterval: .tuning(.mixedIntervals)
     case .calmMarketSkipsGathering: .tuning(.calmMarket)
     case .tunedBatchesFillWindow: .tuning(.smallBatches)
     case .profileSwitchedAtOnce: .tuning(.forgedFeatures)

@@ -6,6 +6,7 @@ import Reliability
 import Simulator
 import TestSupport
 import Testing
+import Tuning
 
 @Suite struct PredictionTests {
   private static let ms = Duration64.millisecond
@@ -19,6 +20,8 @@ import Testing
     var ordersPerSecond: UInt64 = 0
     var down: Set<Int> = []
     var own = 0
+    /// The minimum block interval of every validator, in milliseconds.
+    var interval: Int64 = 0
   }
 
   private static let regions: @Sendable (Int, Int) -> Int64 = {
@@ -39,9 +42,12 @@ import Testing
     Network(testDescription: "one far, seen from far", delay: oneFar, ordersPerSecond: 4, own: 3),
     Network(testDescription: "seven in three regions", validators: 7, delay: regions, ordersPerSecond: 10),
     Network(testDescription: "seven on the slow path", validators: 7, delay: { _, _ in 20 }, down: [2, 5]),
+    Network(testDescription: "1 ms, an interval, loaded", delay: { _, _ in 1 }, ordersPerSecond: 100, interval: 25),
+    Network(testDescription: "1 ms, a long interval", delay: { _, _ in 1 }, ordersPerSecond: 10, interval: 100),
+    Network(testDescription: "50 ms, a shorter interval", delay: { _, _ in 50 }, ordersPerSecond: 40, interval: 25),
   ]
 
-  @Test(arguments: TestVolume.choose(quick: [1, 3, 6, 8].map { networks[$0] }, full: networks))
+  @Test(arguments: TestVolume.choose(quick: [1, 3, 6, 8, 12].map { networks[$0] }, full: networks))
   func `DSR-3: the median and p90 are within 20 percent`(network: Network) throws {
     let validators = 0..<network.validators
     var options = SimulationOptions.calm(seed: 7, validators: network.validators)
@@ -51,6 +57,8 @@ import Testing
     (options.disk.syncMin, options.disk.syncMean) = (Self.ms / 2, 0)
     (options.load.rate, options.load.reads) = (network.ordersPerSecond * 1_000, 0)
     options.absent = network.down
+    let profile = Profile(pause: network.interval * Self.ms)
+    if profile != .heuristic { options.tuning = TuningOptions(models: [.fixed(profile)]) }
     // A quiet network is cheap to run, and its p90 lies on the edge of the price round.
     let (probes, pause): (Int, Int64) =
       network.ordersPerSecond == 0 ? (400, 700) : network.ordersPerSecond < 10 ? (150, 400) : (120, 100)
@@ -60,6 +68,7 @@ import Testing
     var input = ForecastInput(
       names: validators.map(String.init), own: network.own, leaders: run.leaders, seconds: run.linkSeconds)
     input.down = network.down
+    input.pacing.pause = profile.pause
     input.local.vote = [options.disk.syncMin]
     // An answer waits 2 ms for another record to share its write.
     input.local.echoWait = [2 * Self.ms + options.disk.syncMin]

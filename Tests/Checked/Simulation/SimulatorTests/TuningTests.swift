@@ -61,9 +61,10 @@ import Tuning
     #expect(report.nullifiedViews > 0 && report.receipts > 0)
   }
 
-  @Test func `TUNE-3: no profile gives up on a correct leader`() {
+  @Test(arguments: [TuningScenario.mixedProfiles, .mixedIntervals])
+  func `TUNE-3, PACE-7: no profile gives up on a correct leader`(scenario: TuningScenario) {
     for seed in TestVolume.choose(quick: [0, 13], full: Array(0..<16 as Range<UInt64>)) {
-      let report = TuningScenario.mixedProfiles.run(seed: seed)
+      let report = scenario.run(seed: seed)
       #expect(report.violations.isEmpty, "seed \(seed): \(report.violations)")
       #expect(report.receipts > 100)
     }

@@ -103,9 +103,11 @@ extension NetworkTests {
       try devnet.configure(0, "[network]", gateway.replacing("KEYHEX", with: devnet.account("bob")))
       try devnet.configure(0, "history = \"full\"", "")
       try devnet.configure(0, "[ledger]", Package.runbook("retention", in: "docs/running-a-node.md"))
+      try devnet.configure(0, "[consensus]", Package.runbook("block-interval", in: "docs/running-a-node.md"))
       try #require(devnet.restart(0).code == 0, devnet.logs())
       let status = Program.run(["status", "--json", "--node", "http://" + address])
       #expect(status.json["chainId"].text == devnet.chain, status.summary)
+      #expect(devnet.api(0).get("/v1/tuning").json["profile"]["pauseMicroseconds"].integer == 25_000)
     }
 
     @Test func everyCommandAndOptionInTheTextExists() throws {

@@ -89,6 +89,21 @@ extension NetworkTests {
       #expect(devnet.agrees())
     }
 
+    @Test func `PACE-7: a devnet takes a minimum block interval, and a validator may do without`() throws {
+      let devnet = try Devnet(["--minimum-block-interval", "25ms"])
+      defer { devnet.tearDown() }
+      try devnet.configure(3, "minimum_block_interval = \"25ms\"", "")
+      let result = devnet.restart(3)
+      try #require(result.code == 0, result.summary)
+      let intervals = (0..<4).map { tuning(devnet, $0)["profile"]["pauseMicroseconds"].integer }
+      #expect(intervals == [25_000, 25_000, 25_000, 0])
+
+      let load = try load(devnet, on: [0, 1, 2, 3])
+      #expect(Moment.wait { load.count >= 60 }, devnet.logs())
+      #expect(load.stop().refusals == [])
+      #expect(devnet.agrees())
+    }
+
     @Test func validatorsWithDifferentAndUnusableModelsWorkTogether() throws {
       let devnet = try Devnet(["--tuning", "heuristic"])
       defer { devnet.tearDown() }

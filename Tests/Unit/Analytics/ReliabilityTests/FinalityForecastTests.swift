@@ -43,6 +43,18 @@ import Testing
     #expect((180...230).contains(busy / Self.ms))
   }
 
+  @Test func `PACE-7: a block interval delays orders under load by about half of itself, and no lone order`() throws {
+    func added(ordersPerSecond: Double) throws -> Instant {
+      var network = input { _, _ in 1 }
+      network.traffic = Array(repeating: .init(ordersPerSecond: ordersPerSecond), count: 4)
+      let without = try #require(try now(network).median)
+      network.pacing.pause = 25 * Self.ms
+      return try #require(try now(network).median) - without
+    }
+    #expect(try added(ordersPerSecond: 0) == 0)
+    #expect((10...18).contains(try added(ordersPerSecond: 25) / Self.ms))
+  }
+
   @Test func `PREDICT-2: journal waits count once`() throws {
     var slow = input { _, _ in 12 }
     (slow.local.echoWait, slow.local.vote, slow.local.execution) = ([4 * Self.ms], [3 * Self.ms], [Self.ms])

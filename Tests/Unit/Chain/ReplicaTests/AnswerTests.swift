@@ -53,6 +53,27 @@ import Wire
     #expect(executions(of: bytes, in: cluster) == 1 && cluster.nodes.allSatisfy(\.refusals.isEmpty))
   }
 
+  @Test func obs5_anOrderInFlightToAValidatorThatStopsGoesToAnotherAtOnce() throws {
+    let (cluster, observer) = withObserver(seed: 2)
+    var recipients: [Int] = []
+    cluster.forge = { message, _, to in
+      guard case .transaction = message else { return message }
+      recipients.append(to)
+      return recipients.count == 1 ? nil : message
+    }
+    let ticket = cluster.submit(transfer(cluster), to: observer)
+    cluster.run(for: Self.second / 100)
+    let stopped = try #require(recipients.first)
+    // The end of another validator's session is no reason to repeat it.
+    cluster.push(observer, .disconnected(ValidatorIndex((stopped + 1) % 4)), after: 0)
+    cluster.run(for: Self.second / 100)
+    #expect(recipients == [stopped])
+    cluster.push(observer, .disconnected(ValidatorIndex(stopped)), after: 0)
+    cluster.run(for: Self.second / 2) { cluster.nodes[observer].receipts[ticket] != nil }
+    #expect(cluster.nodes[observer].receipts[ticket]?.outcome.status == .executed)
+    #expect(recipients.count == 2 && recipients.last != stopped)
+  }
+
   @Test(arguments: [true, false]) func answer1_aRepetitionOfWhatHasExecutedGetsAReceipt(isInLedger: Bool) {
     let cluster = Cluster(seed: 3)
     cluster.nodes[0].isDiskStuck = !isInLedger

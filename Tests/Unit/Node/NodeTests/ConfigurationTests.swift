@@ -143,6 +143,10 @@ import Testing
       "log = { level = \"info\", format = 1 }", "1: log.format: expected \"text\" or \"json\", found 1"
     ),
     (
+      "[consensus]\nminimum_block_interval = \"1s\"",
+      "2: consensus.minimum_block_interval: expected a duration from \"1ms\" to \"100ms\", or \"\" for none, found \"1s\""
+    ),
+    (
       "[consensus]\nminimum_delay = \"2s\"\nmaximum_delay = \"1s\"",
       "2: consensus.minimum_delay: expected at most maximum_delay (\"1s\"), found \"2s\""
     ),

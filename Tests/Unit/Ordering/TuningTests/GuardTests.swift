@@ -88,6 +88,15 @@ import Tuning
     #expect(tuner.skipsGathering == skips && tuner.sealsObservations)
   }
 
+  @Test func pace7_theOperatorsIntervalIsTheLeastPauseOfEveryProfile() {
+    #expect(Tuner(model: nil, minimumPause: 25 * ms).profile == Profile(pause: 25 * ms))
+    #expect(Tuner(model: model, minimumPause: 25 * ms).profile == Profile(pause: 25 * ms), "also under a guard")
+    for (chosen, inForce) in [(2 * ms, 25 * ms), (40 * ms, 40 * ms)] {
+      let tuner = Tuner(model: .fixed(Profile(batchDelay: ms, pause: chosen)), minimumPause: 25 * ms)
+      #expect(tuner.profile == Profile(batchDelay: ms, pause: inForce))
+    }
+  }
+
   @Test func tune3_expeditedPricesSuspendThePauseForTheirRound() {
     for (number, during) in [(1, 0), (2, 2 * ms)] {
       var tuner = Tuner(model: .fixed(model.profiles[number]))

@@ -71,7 +71,7 @@ import Tuning
   @Test func theLargestModelFitsTheSizeLimit() throws {
     var tree = DecisionTree.leaf(31)
     for _ in 0..<TuningModel.depthMax { tree = .split(.localTransactions, atMost: .min, tree, tree) }
-    let widest = Profile(timeout: .fixed(second), batchDelay: 20 * ms, holdsBatches: true, pause: 5 * ms)
+    let widest = Profile(timeout: .fixed(second), batchDelay: 20 * ms, holdsBatches: true, pause: 100 * ms)
     let model = try TuningModel(
       name: String(repeating: "n", count: 64), profiles: [.heuristic] + Array(repeating: widest, count: 31), tree: tree,
       treeWithoutVolatility: tree, ranges: Feature.allCases.map { FeatureRange($0, .min ... .max) })
@@ -101,7 +101,7 @@ import Tuning
     ("150%", "301%", "line 3: the timeout's percentage must be a whole number from 75 to 300"),
     ("40000us", "9999us", "line 4: timeout must be from 10ms to 1000ms, in whole ms or us"),
     ("2000us", "9223372036854775807ms", "line 3: delay must be from 1ms to 20ms, in whole ms or us"),
-    ("1500us", "1.5ms", "line 4: pause must be from 0ms to 5ms, in whole ms or us"),
+    ("1500us", "1.5ms", "line 4: pause must be from 0ms to 100ms, in whole ms or us"),
     ("16384", "65537", "line 3: size must be a whole number from 8192 to 65536"),
     ("hold=no", "hold=no hold=yes", "line 3: hold is given twice"),
     ("hold=no", "hold=", "line 3: hold must be yes or no"),

@@ -14,7 +14,7 @@ let second = Duration64.second
         == Profile(timeout: .scaled(percent: 75), batchDelay: ms, batchBytes: 8 << 10, pause: 0))
     let most = Profile(timeout: .scaled(percent: .max), batchDelay: .max, batchBytes: .max, pause: .max)
     #expect(most.timeout == .scaled(percent: 300) && most.batchDelay == 20 * ms)
-    #expect(most.batchBytes == 64 << 10 && most.pause == 5 * ms)
+    #expect(most.batchBytes == 64 << 10 && most.pause == 100 * ms)
     #expect(Profile(timeout: .fixed(0)).timeout == .fixed(10 * ms))
     #expect(Profile(timeout: .fixed(.max)).timeout == .fixed(second))
   }
