@@ -190,6 +190,8 @@ public struct BlockExecutor: Sendable {
   /// VER-7: why the executed state must not be voted for or stored; nil if every table that holds records is active. A node
   /// of the older version would not have these records, so this stops the node that is wrong instead of splitting the network.
   private mutating func prematureRecords(at height: Height) -> String? {
+    // The newest version has every table.
+    guard clearing.protocolVersion < newestProtocolVersion else { return nil }
     var finder = FindPrematureTable(under: clearing.rules)
     clearing.visitTables(&finder)
     system.visitTables(&finder)

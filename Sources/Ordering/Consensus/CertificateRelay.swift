@@ -64,9 +64,12 @@ extension Consensus {
     while let (view, due) = relay.next {
       // RECONF-2: whatever still waits when the next committee takes over is lost.
       let mayWait: Bool = due > now.monotonic && lastBlocks.isEmpty
-      if mayWait, (0..<committee.n).contains(where: { mayLackCertificate(of: view, $0) }) { return }
+      var lacking: [Int] = []
+      for peer in 0..<committee.n where mayLackCertificate(of: view, peer) {
+        if mayWait { return }
+        lacking.append(peer)
+      }
       relay.removeNext()
-      let lacking: [Int] = (0..<committee.n).filter { mayLackCertificate(of: view, $0) }
       guard !lacking.isEmpty, !Mutant.has(.certificateNotRelayed) else { continue }
       for certificate in certificatesToRelay(of: view) {
         for peer in lacking { effects.append(.send(to: ValidatorIndex(peer), .certificate(certificate))) }
@@ -76,13 +79,15 @@ extension Consensus {
     }
   }
 
-  private func mayLackCertificate(of view: View, _ peer: Int) -> Bool {
+  /// Every step asks this. Inlined, it would make the compiler copy the whole state machine.
+  @inline(never) private func mayLackCertificate(of view: View, _ peer: Int) -> Bool {
     guard let index, peer != Int(index) else { return false }
     guard view > head.view else {
       // If this node settled the state without voting, the peer may be that one vote short of a quorum.
       return !relay.hasReachedState(of: view, peer) || !relay.hasReachedState(of: view, Int(index))
     }
-    return views.place(of: view).map { !views.states[$0].voters[peer].hasStateVote } ?? false
+    guard let place = views.place(of: view) else { return false }
+    return !views.states[place].voters[peer].hasStateVote
   }
 
   /// The strongest certificate of each block of the view. That of the settled state stands for all views up to it.

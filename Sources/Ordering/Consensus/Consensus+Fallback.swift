@@ -4,7 +4,7 @@ import Primitives
 
 extension Consensus {
   mutating func castFallbacks(in view: View, _ now: Moment, _ effects: inout [Effect]) {
-    guard mayVote(in: view), view > highestFinalView, let state = views[view] else { return }
+    guard mayVote(in: view), view > highestFinalView, isContested(view), let state = views[view] else { return }
     let own = own(in: view)
     // CONS-9: after the first vote, with no Finalize sent and no certificate of the view held.
     let isOpen = own.$finalize == nil && !state.isCertified || Mutant.has(.fallbackAfterFinalize)
@@ -37,6 +37,14 @@ extension Consensus {
       guard isFallbackDue(for: block, in: state, now) else { continue }
       cast(.fallback, in: view, for: hash, now, &effects)
     }
+  }
+
+  /// Every fallback of CONS-9 needs a second header or a first vote to nullify. Nearly all views have neither, and this spares
+  /// them the tally.
+  private func isContested(_ view: View) -> Bool {
+    guard let place = views.place(of: view) else { return false }
+    if views.states[place].blocks.count > 1 || timerMutants || Mutant.has(.fallbackToNullifyTooSoon) { return true }
+    return views.states[place].count { $0.$first != nil && $0.$first?.value.block == nil } > 0
   }
 
   private var timerMutants: Bool { rules.timerNullifiesAfterNotarize }

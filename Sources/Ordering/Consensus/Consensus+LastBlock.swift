@@ -39,7 +39,9 @@ extension Consensus {
   ///
   /// Void blocks are due until the last block is final, and so is a new committee's first block. Waiting for a heartbeat there
   /// would add a second for each leader.
-  public func isHandOverBlockDue(over parent: Digest) -> Bool? {
+  ///
+  /// Every turn asks this. Inlined, it would make the compiler copy the whole state machine.
+  @inline(never) public func isHandOverBlockDue(over parent: Digest) -> Bool? {
     if let last = lastBlock(atOrBelow: parent) { return last.allowsUnlimitedVoidBlocks ? !isFinal(last.hash) : nil }
     return lastFinal.epoch < committee.epoch ? true : nil
   }

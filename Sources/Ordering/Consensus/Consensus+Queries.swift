@@ -28,7 +28,10 @@ extension Consensus {
   var repairDelay: Instant { delay.current(nonFinalViews: min(nonFinalViews, DelayEstimate.patience)) }
   /// When the current view was entered, and when this node proposes even without work (CONS-13, ASYNC-4).
   public var viewEntryTime: Instant { enteredAt }
-  public var heartbeatTime: Instant { callsForCandidate == nil ? enteredAt + settings.heartbeat : enteredAt }
+  public var heartbeatTime: Instant {
+    // Inlined, it would make the compiler copy the whole state machine.
+    @inline(never) get { callsForCandidate == nil ? enteredAt + settings.heartbeat : enteredAt }
+  }
   public var leader: ValidatorIndex { committee.leader(of: view) }
 
   /// The block with this header hash, while it is held.

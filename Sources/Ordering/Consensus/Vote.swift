@@ -55,7 +55,7 @@ public struct Vote: WireCodable, Hashable, Sendable {
       fields.write(block)
       fields.write(stateRoot)
     }
-    return writer.bytes
+    return writer.finish()
   }
 
   public func signed(by signer: Signer, committee: Committee) -> Vote {

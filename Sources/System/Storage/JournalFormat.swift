@@ -82,7 +82,7 @@ enum JournalFormat {
     var writer = WireWriter(capacity: records.reduce(4) { $0 + $1.count + 4 })
     writer.write(UInt32(truncatingIfNeeded: records.count))
     for record in records { writer.write(bytes: record) }
-    let body = writer.bytes
+    let body = writer.finish()
     let count = (body.count + payload - 1) / payload
     var bytes = [UInt8](repeating: 0, count: count * sector)
     bytes.withUnsafeMutableBytes { bytes in

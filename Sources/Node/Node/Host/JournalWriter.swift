@@ -33,7 +33,8 @@ public final class JournalWriter: @unchecked Sendable {
   }
 
   private func makeDurable(_ write: JournalWrite) throws {
-    let records = write.records.map(\.wireBytes)
+    // A key path would be instantiated and interpreted at run time here.
+    let records = write.records.map { $0.wireBytes }
     if let replacement = write.replacement {
       try spare.replace { try journal.rewrite(keeping: replacement.map(\.wireBytes) + records, in: $0) }
     } else {
