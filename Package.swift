@@ -10,7 +10,7 @@ let httpServer = ["HTTPTypes", "Hummingbird", "HummingbirdCore"]
 area("Base") {
   // The system's libsodium
   module("CSodium", as: .system(apt: "libsodium-dev"))
-  // BLAKE2b in vector lanes, on public data, in C
+  // BLAKE2b in vector lanes, on public data, and mapped memory for large trees and tables, in C
   module("CBlake2", as: .c)
   // Curve arithmetic and signature verification, on public data, in C
   module("CEdwards", uses: ["CSodium"], as: .c)

@@ -11,6 +11,10 @@ public struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case inputOutput
     /// What is stored is not what was written.
     case damaged
+    /// The disk does not deliver what is stored. Like a wrong checksum that is damage, but it may pass.
+    case unreadable
+    /// The same for a part that leads to the stored entries, such as a branch page. Replacing an entry does not repair it.
+    case unreadableStructure
     /// What was written is there, and contradicts itself or says nothing to this program.
     case inconsistent
     /// The file belongs to another chain.
@@ -38,6 +42,12 @@ public struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     self.message = message
     self.advice = advice
   }
+
+  /// Whether stored bytes are wrong or lie on a bad sector. That is an accident of one disk, so other copies are whole.
+  public var isRot: Bool { kind == .damaged || kind == .unreadable }
+
+  /// Whether the disk failed a read. Another attempt may succeed, so nothing may be thrown away on this alone.
+  public var isUnreadable: Bool { kind == .unreadable || kind == .unreadableStructure }
 
   public var description: String { advice.isEmpty ? message : "\(message) \(advice)" }
 }

@@ -43,10 +43,12 @@ struct StateNodes: Sendable {
   /// How many nodes ahead a pass prefetches: about as many cache misses as a processor can have in flight.
   static var prefetchDistance: Int { 12 }
 
-  private var inners: ContiguousArray<Inner> = [Inner()]
-  private var leaves: ContiguousArray<Leaf> = []
+  private var inners: PagedArray<Inner> = PagedArray()
+  private var leaves: PagedArray<Leaf> = PagedArray()
   private var freeInners: ContiguousArray<Reference> = []
   private var freeLeaves: ContiguousArray<Reference> = []
+
+  init() { inners.append(Inner()) }
 
   var leafCount: Int { leaves.count - freeLeaves.count }
 
@@ -56,12 +58,8 @@ struct StateNodes: Sendable {
 
   /// Starts to load a node into the processor's cache.
   @inline(__always) func prefetch(_ reference: Reference) {
-    let inner: UnsafeRawPointer? = inners.withUnsafeBytes { $0.baseAddress }
-    let leaf: UnsafeRawPointer? = leaves.withUnsafeBytes { $0.baseAddress }
-    guard let inner, let leaf else { return }
     let start: UnsafeRawPointer =
-      reference < 0
-      ? leaf + Int(~reference) &* MemoryLayout<Leaf>.stride : inner + Int(reference) &* MemoryLayout<Inner>.stride
+      reference < 0 ? UnsafeRawPointer(leaves.base + Int(~reference)) : UnsafeRawPointer(inners.base + Int(reference))
     Self.prefetch(nodeAt: start)
   }
 
@@ -83,18 +81,21 @@ struct StateNodes: Sendable {
   mutating func put(_ leaf: Leaf, hash: Digest, at edge: Edge) {
     var reference: Reference = child(at: edge)
     if reference == 0 { reference = freeLeaves.popLast() ?? 0 }
-    if reference == 0 {
-      precondition(leaves.count < Int(Int32.max), "state tree full")
-      reference = ~Reference(truncatingIfNeeded: leaves.count)
-      leaves.append(leaf)
-    } else {
-      leaves[Int(~reference)] = leaf
-    }
+    if reference == 0 { reference = store(leaf) } else { leaves[Int(~reference)] = leaf }
     link(reference, hash: hash, at: edge)
   }
 
+  /// Keeps a leaf to which no edge leads yet. It must then be passed to `link` or to `discard`.
+  @discardableResult mutating func store(_ leaf: Leaf) -> Reference {
+    precondition(leaves.count < Int(Int32.max), "state tree full")
+    leaves.append(leaf)
+    return ~Reference(truncatingIfNeeded: leaves.count - 1)
+  }
+
+  mutating func discard(_ leaf: Reference) { freeLeaves.append(leaf) }
+
   mutating func removeLeaf(at edge: Edge) {
-    freeLeaves.append(child(at: edge))
+    discard(child(at: edge))
     link(0, hash: .zero, at: edge)
   }
 
@@ -156,7 +157,7 @@ struct StateNodes: Sendable {
     }
   }
 
-  private mutating func link(_ reference: Reference, hash: Digest, at edge: Edge) {
+  mutating func link(_ reference: Reference, hash: Digest, at edge: Edge) {
     inners[edge.inner].children[edge.side] = reference
     inners[edge.inner].hashes[edge.side] = hash
   }

@@ -99,29 +99,33 @@ extension StateTree {
     self = builder.finish()
   }
 
-  /// Makes a tree of records that come one by one. It applies them in large batches, so it needs little memory beside the tree.
+  /// Makes a tree of records that come one by one.
+  ///
+  /// Inserting each batch as it comes would hash the upper nodes again for every batch, and miss the processor's cache on all
+  /// others. So the builder only stores leaves at first. In the end it orders them by path, and hashes each node about once.
+  /// Beside the tree it needs four bytes a record.
   public struct Builder {
-    private static let batchSize: Int = 1 << 15
+    private static let batchSize: Int = 1 << 10
 
     private var tree: StateTree = StateTree()
     private var pending: StateUpdate
 
     /// `count`: how many records will come, more or less.
     public init(count: Int) {
-      // With room for those that come later, so that the first one does not move them all.
-      tree.nodes.reserve(leaves: count + count / 8)
+      tree.nodes.reserve(leaves: count)
       pending = StateUpdate(capacity: min(count, Self.batchSize))
     }
 
     /// The last of several with one key counts.
     public mutating func add(table: TableID, key: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
       pending.add(table: table, key: key, value: value)
-      if pending.count == Self.batchSize { pending.apply(to: &tree.nodes) }
+      if pending.count == Self.batchSize { pending.storeLeaves(in: &tree.nodes) }
     }
 
     /// The tree over all that came; the builder is empty afterwards.
     public mutating func finish() -> StateTree {
-      pending.apply(to: &tree.nodes)
+      pending.storeLeaves(in: &tree.nodes)
+      StateUpdate.linkStoredLeaves(of: &tree.nodes)
       defer { tree = StateTree() }
       return tree
     }

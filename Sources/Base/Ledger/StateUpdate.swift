@@ -9,6 +9,9 @@ import Sodium
 /// 2. It descends one depth at a time, dividing the changes by the bits of their paths and placing the leaves. The nodes of a
 ///    depth are prefetched ahead of their turn, so their cache misses overlap.
 /// 3. It climbs back one depth at a time and hashes the inner nodes that it passed.
+///
+/// The nodes that thousands of changes pass would not stay in the processor's cache from the second pass to the third. So many
+/// changes go through these passes in groups of neighbouring paths.
 struct StateUpdate {
   /// The key and the value of each change in turn. A deletion repeats its key, which keeps the digests in pairs.
   private var messages: Blake2bBatch
@@ -31,20 +34,52 @@ struct StateUpdate {
   /// Of several changes of one key the last counts. The update is empty afterwards.
   mutating func apply(to nodes: inout StateNodes) {
     guard count > 0 else { return }
-    var descent: Descent = Descent(digests: messages.finish(), isDeletion: isDeletion)
-    isDeletion = []
-    descent.run(in: &nodes)
-    descent.stale.withUnsafeBufferPointer { stale in
-      var end: Int = stale.count
-      for start in descent.levelStarts.reversed() {
-        nodes.rehash(UnsafeBufferPointer(rebasing: stale[start..<end]))
-        end = start
-      }
+    let digests: [Digest] = messages.finish()
+    defer { isDeletion = [] }
+    guard count > 2 * PathGroups.expectedCountMax else {
+      return Descent.apply(digests, isDeletion: isDeletion, to: &nodes)
     }
+    PathGroups(count: count) { digests[2 * $0] }.forEach { group in
+      var some: [Digest] = []
+      some.reserveCapacity(2 * group.count)
+      for number in group {
+        some.append(digests[2 * Int(number)])
+        some.append(digests[2 * Int(number) + 1])
+      }
+      Descent.apply(some, isDeletion: group.map { isDeletion[Int($0)] }, to: &nodes)
+    }
+  }
+
+  /// Builds the tree over nodes that hold nothing but stored leaves. Of several with one path the last counts.
+  static func linkStoredLeaves(of nodes: inout StateNodes) {
+    let groups = PathGroups(count: nodes.leafCount) { nodes.leaf(~StateNodes.Reference($0)).path }
+    groups.forEach { group in
+      let stored: [StateNodes.Reference] = group.map { ~$0 }
+      var digests: [Digest] = []
+      digests.reserveCapacity(2 * stored.count)
+      for place in stored.indices {
+        if place + StateNodes.prefetchDistance < stored.count {
+          nodes.prefetch(stored[place + StateNodes.prefetchDistance])
+        }
+        let leaf: StateNodes.Leaf = nodes.leaf(stored[place])
+        digests.append(leaf.path)
+        digests.append(leaf.valueHash)
+      }
+      Descent.apply(digests, isDeletion: Array(repeating: false, count: stored.count), stored: stored, to: &nodes)
+    }
+  }
+
+  /// Stores the records as leaves for `linkStoredLeaves`. None may be a deletion. The update is empty afterwards.
+  mutating func storeLeaves(in nodes: inout StateNodes) {
+    let digests: [Digest] = messages.finish()
+    for number in 0..<count {
+      nodes.store(StateNodes.Leaf(path: digests[2 * number], valueHash: digests[2 * number + 1]))
+    }
+    isDeletion.removeAll(keepingCapacity: true)
   }
 }
 
-/// The second pass of `StateUpdate`.
+/// The passes of `StateUpdate` that follow the hashing of keys and values.
 private struct Descent {
   /// The changes `order[start..<end]` belong below `edge`, which leads to `node`.
   private struct Visit {
@@ -66,12 +101,29 @@ private struct Descent {
   private let digests: [Digest]
   private let leafHashes: [Digest]
   private let isDeletion: [Bool]
+  /// The leaf of each change, if the nodes hold it already. Otherwise empty.
+  private let stored: [StateNodes.Reference]
   /// The inner nodes that were passed, by depth, and where each depth starts.
-  private(set) var stale: [StateNodes.Stale] = []
-  private(set) var levelStarts: [Int] = []
+  private var stale: [StateNodes.Stale] = []
+  private var levelStarts: [Int] = []
 
-  init(digests: [Digest], isDeletion: [Bool]) {
+  static func apply(
+    _ digests: [Digest], isDeletion: [Bool], stored: [StateNodes.Reference] = [], to nodes: inout StateNodes
+  ) {
+    var descent: Descent = Descent(digests: digests, isDeletion: isDeletion, stored: stored)
+    descent.run(in: &nodes)
+    descent.stale.withUnsafeBufferPointer { stale in
+      var end: Int = stale.count
+      for start in descent.levelStarts.reversed() {
+        nodes.rehash(UnsafeBufferPointer(rebasing: stale[start..<end]))
+        end = start
+      }
+    }
+  }
+
+  private init(digests: [Digest], isDeletion: [Bool], stored: [StateNodes.Reference]) {
     self.digests = digests
+    self.stored = stored
     self.isDeletion = isDeletion
     leafHashes = Blake2b.hashAdjacentPairs(tag: StateTree.leafTag, digests)
     stale.reserveCapacity(4 * isDeletion.count + 128)
@@ -79,7 +131,7 @@ private struct Descent {
   }
 
   /// Ends by depth 256, where the changes of a visit and its leaf all have the same path.
-  mutating func run(in nodes: inout StateNodes) {
+  private mutating func run(in nodes: inout StateNodes) {
     let count: Int = isDeletion.count
     let order: Order = Order.allocate(capacity: count)
     // Visits of one depth share no change, so there are at most `count`. A side without changes needs a spare place.
@@ -159,7 +211,11 @@ private struct Descent {
       last = max(last, Int(change.index))
     }
     if visit.node < 0, nodes.leaf(visit.node).path != path { return isDeletion[last] }
-    if !isDeletion[last] {
+    if !stored.isEmpty {
+      // Equal paths are in one group, so no leaf is here yet.
+      for change in changes where Int(change.index) != last { nodes.discard(stored[Int(change.index)]) }
+      nodes.link(stored[last], hash: leafHashes[last], at: visit.edge)
+    } else if !isDeletion[last] {
       nodes.put(StateNodes.Leaf(path: path, valueHash: digests[2 * last + 1]), hash: leafHashes[last], at: visit.edge)
     } else if visit.node < 0 {
       nodes.removeLeaf(at: visit.edge)

@@ -37,7 +37,7 @@ public struct SumTree: Sendable {
   }
 
   /// Leaves first, the root alone in the last.
-  private var levels: [ContiguousArray<Node>] = []
+  private var levels: [PagedArray<Node>] = []
 
   public init() {}
 
@@ -71,7 +71,7 @@ public struct SumTree: Sendable {
     guard count > 0 else { return levels.removeAll() }
     var (level, width) = (0, count)
     while level < 2 || levels[level - 1].count > 1 {
-      levels[level].removeSubrange(width...)
+      while levels[level].count > width { levels[level].removeLast() }
       (level, width) = (level + 1, (width + 2) / 3)
     }
     levels.removeSubrange(level...)
@@ -80,7 +80,7 @@ public struct SumTree: Sendable {
   }
 
   private mutating func set(_ node: Node, at place: Int, in level: Int) {
-    if level == levels.count { levels.append([]) }
+    if level == levels.count { levels.append(PagedArray()) }
     if place < levels[level].count { levels[level][place] = node } else { levels[level].append(node) }
   }
 

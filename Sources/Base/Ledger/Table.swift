@@ -16,7 +16,7 @@ import Wire
 /// first. Marks do not outlive the block.
 ///
 /// Cost: a look-up is one hash and about one probe; a change adds the copy of the record as it was before. Copying a
-/// table copies all of it at the first write. At most 2^31 - 2 records.
+/// table copies all of it at the first write. Growing copies no large table. At most 2^31 - 2 records.
 @frozen public struct Table<Key: TableKey, Record: TableRecord>: Sendable {
   @frozen @usableFromInline enum Change: UInt8, Sendable { case inserted, changed, removed }
 
@@ -83,7 +83,7 @@ import Wire
 
   @usableFromInline var liveCount = 0
   @usableFromInline var index: SlotIndex
-  @usableFromInline var slots: ContiguousArray<Slot> = []
+  @usableFromInline var slots: PagedArray<Slot> = PagedArray()
   @usableFromInline var free: ContiguousArray<Int32> = []
   /// Changes of the open block, oldest first.
   @usableFromInline var undo: [Undo] = []

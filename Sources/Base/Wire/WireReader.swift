@@ -52,6 +52,15 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     end = bytes.count
   }
 
+  /// Reads a part of `bytes`. Its offsets count from the start of all of them.
+  @inlinable init(_ bytes: [UInt8], in range: Range<Int>) {
+    precondition(range.lowerBound >= 0 && range.upperBound <= bytes.count, "a range beyond the bytes")
+    rules = .newest
+    self.bytes = bytes
+    position = range.lowerBound
+    end = range.upperBound
+  }
+
   @inlinable public var remaining: Int { end - offset }
 
   /// Decodes one value that must fill `bytes` exactly.
@@ -62,6 +71,20 @@ public struct WireError: Error, Hashable, Sendable, CustomStringConvertible {
     let value = try T(from: &reader)
     try reader.finish()
     return value
+  }
+
+  /// The same for a value that fills a part of `bytes`, which is not copied. An error counts from the start of that part.
+  @inlinable public static func decode<T: WireDecodable>(
+    _ type: T.Type, from bytes: [UInt8], in range: Range<Int>
+  ) throws(WireError) -> T {
+    var reader = WireReader(bytes, in: range)
+    do throws(WireError) {
+      let value = try T(from: &reader)
+      try reader.finish()
+      return value
+    } catch {
+      throw WireError(error.reason, at: max(0, error.offset - range.lowerBound))
+    }
   }
 
   /// Refuses bytes after the value.

@@ -231,7 +231,7 @@ public struct Doctor {
       do throws(StoreError) {
         found = try store.verify { done, total in progress("ledger: \(done) of \(total) entries") }
       } catch {
-        guard error.kind == .damaged, let head = try? store.head(), isStateWhole(store) else { throw error }
+        guard error.isRot, let head = try? store.head(), isStateWhole(store) else { throw error }
         add(
           "ledger", .bad, "\(error.message) The state is intact: the node can run without this part of the history.",
           (node.knownValidators().members.count > 1 ? "A running node fetches it from its peers. Otherwise: " : "")
@@ -248,7 +248,7 @@ public struct Doctor {
       return found.head
     } catch let error as StoreError where error.kind == .missing {
       add("ledger", .warning, error.message, "A new node creates it at startup; otherwise restore a backup.")
-    } catch let error as StoreError where error.kind == .damaged {
+    } catch let error as StoreError where error.isRot {
       add(
         "ledger", .bad, error.message,
         node.fetchesAnew

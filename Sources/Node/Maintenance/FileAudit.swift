@@ -95,7 +95,8 @@ struct FileAudit {
       let cause = Backup.cause(of: error)
       let detail = cause.contains(path) ? cause : "\(path): \(cause)"
       // Never advise deleting a file that may be intact.
-      guard error is FileError || [.inputOutput, .inUse].contains((error as? StoreError)?.kind) else {
+      guard error is FileError || [.inputOutput, .unreadableStructure, .inUse].contains((error as? StoreError)?.kind)
+      else {
         return Finding(check: name, state: state, detail: detail, advice: advice)
       }
       return Finding(check: name, state: .warning, detail: detail, advice: "Check the file's owner and the disk.")

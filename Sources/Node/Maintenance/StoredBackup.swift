@@ -38,7 +38,7 @@ struct StoredBackup {
     do {
       found = try Backup.examine(directory, node: node, progress: progress)
     } catch let error as StoreError where error.isDamage {
-      throw NodeError("\(error.message) Use another backup.")
+      throw NodeError("\(error.message) Use another backup.", isUnreadable: error.isUnreadable)
     } catch let error as StoreError {
       throw node.namingGenesis(in: error)
     }
@@ -82,7 +82,8 @@ struct StoredBackup {
           progress("verifying the history: file \(index + 1) of \(files.count)")
         }
       } catch {
-        throw NodeError("\(error.message) It is listed in \(manifestPath). \(error.advice)")
+        throw NodeError(
+          "\(error.message) It is listed in \(manifestPath). \(error.advice)", isUnreadable: error.isUnreadable)
       }
     }
     return files

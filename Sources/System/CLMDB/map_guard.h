@@ -44,6 +44,28 @@ static inline int map_guarded_cursor_get(
   return code;
 }
 
+struct map_entry {
+  MDB_val key;
+  MDB_val value;
+};
+
+static inline int map_cursor_advance(MDB_cursor *cursor, struct map_entry *entries, size_t capacity, size_t *count) {
+  for (*count = 0; *count < capacity; ++*count) {
+    const int code = mdb_cursor_get(cursor, &entries[*count].key, &entries[*count].value, MDB_NEXT);
+    if (code != 0) return code;
+  }
+  return 0;
+}
+
+/// Finds the next entries under one guard; a new cursor begins with the first. `*count` is undefined after a fault.
+static inline int map_guarded_cursor_advance(
+  pthread_key_t guards, const void **fault, MDB_cursor *cursor, struct map_entry *entries, size_t capacity,
+  size_t *count) {
+  volatile int code = MDB_PANIC;
+  MAP_GUARDED(guards, fault, false, code = map_cursor_advance(cursor, entries, capacity, count));
+  return code;
+}
+
 /// Reads a byte of each page of the range. No page of memory is smaller than 4096 bytes.
 static inline void map_touch(const volatile char *bytes, size_t count) {
   for (size_t offset = 0; offset < count; offset += 4096) (void)bytes[offset];

@@ -33,30 +33,28 @@ public final class DamageLog: Sendable {
   /// Further damage is noted when it is met again, after some of this is repaired.
   private static let sitesMax: Int = 4096
 
-  private let messages: Mutex<[Site: String]> = Mutex([:])
+  private let errors: Mutex<[Site: StoreError]> = Mutex([:])
   let failedValues: FailedValues = FailedValues()
 
   /// Each message names the file.
-  public var sites: [Site: String] { messages.withLock { $0 } }
+  public var sites: [Site: String] { errors.withLock { $0.mapValues(\.message) } }
 
   /// Returns the error, for the caller to throw.
   @discardableResult public func note(_ error: StoreError, at site: Site) -> StoreError {
     let site = site == .file && error.isUnreadable ? .unreadablePage : site
-    messages.withLock { if $0.count < Self.sitesMax, $0[site] == nil { $0[site] = error.message } }
+    errors.withLock { if $0.count < Self.sitesMax, $0[site] == nil { $0[site] = error } }
     return error
   }
 
   /// Whether the disk failed a read there, as opposed to delivering wrong bytes.
-  public func isUnreadable(_ site: Site) -> Bool {
-    messages.withLock { $0[site] }.map(StoreError.tellsOfUnreadable) ?? false
-  }
+  public func isUnreadable(_ site: Site) -> Bool { errors.withLock { $0[site]?.isUnreadable ?? false } }
 
-  public func clear(_ site: Site) { messages.withLock { $0[site] = nil } }
+  public func clear(_ site: Site) { errors.withLock { $0[site] = nil } }
 }
 
 extension StoreError {
   /// Whether stored bytes are wrong or lie on a bad sector, as opposed to a failure of anything else.
-  public var isDamage: Bool { kind == .damaged || kind == .inconsistent }
+  public var isDamage: Bool { isRot || kind == .inconsistent }
 }
 
 /// Nil if `read` meets damage.

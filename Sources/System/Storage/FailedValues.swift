@@ -18,7 +18,7 @@ final class FailedValues: Sendable {
   private static let restFactor: Int = 10
   private static let restMax: Duration = .seconds(120)
   /// A smaller value lies in its leaf, which the lookup has just read.
-  private static let largeBytesMin: Int = 1024
+  static let largeBytesMin: Int = 1024
 
   private let failures: Mutex<[Failure]> = Mutex([])
 

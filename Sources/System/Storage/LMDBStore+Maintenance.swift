@@ -158,7 +158,7 @@ extension LMDBStore {
     in transaction: Transaction, _ found: inout LedgerVerification, _ step: () -> Void
   ) throws(StoreError) {
     var builder = StateTree.Builder(count: transaction.count(.records))
-    try transaction.scan(.records) { (key, value) throws(StoreError) in
+    try TableScan(table: .records, view: transaction).forEach { key, value in
       builder.add(table: TableID(key.first ?? 0), key: UnsafeRawBufferPointer(rebasing: key.dropFirst()), value: value)
       found.records += 1
       step()

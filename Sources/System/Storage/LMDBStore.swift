@@ -354,8 +354,25 @@ extension LMDBStore {
   public func scan(
     _ body: (TableID, UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
   ) throws(StoreError) {
-    try environment.read { (transaction) throws(StoreError) in
-      try transaction.scan(.records) { (key, value) throws(StoreError) in
+    try scan(comparingChecksums: true, body)
+  }
+
+  /// The tree over all records, without comparing their checksums. It is for a caller that runs `scan` at the same time, and
+  /// uses the tree only if that succeeds.
+  public func treeOfUncheckedRecords() throws(StoreError) -> StateTree {
+    var builder = StateTree.Builder(count: try recordCount())
+    try scan(comparingChecksums: false) { table, key, value in
+      builder.add(table: table, key: key, value: value)
+      return true
+    }
+    return builder.finish()
+  }
+
+  private func scan(
+    comparingChecksums: Bool, _ body: (TableID, UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
+  ) throws(StoreError) {
+    try environment.read { (view) throws(StoreError) in
+      try TableScan(table: .records, view: view, comparesChecksums: comparingChecksums).forEach { key, value in
         guard let table = key.first else { return true }
         return body(TableID(table), UnsafeRawBufferPointer(rebasing: key.dropFirst()), value)
       }

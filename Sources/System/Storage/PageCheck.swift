@@ -183,28 +183,33 @@ struct PageCheck {
     // LMDB asserts that a branch has two ways, except in the free list (ITS#8336).
     guard nodes.count >= (isLeaf || kind == .free ? 1 : 2) else { throw damage(page, "has too few entries") }
     // A branch's first key stands for whatever the branch above says.
-    var keys = nodes.map { Key(bytes: page.bytes[$0.key], isInteger: kind == .free) }
-    if !isLeaf, let from { keys[0] = from }
-    for index in keys.indices.dropFirst(isLeaf || from != nil ? 1 : 2) where !(keys[index - 1] < keys[index]) {
+    let stored = nodes.dropFirst(isLeaf ? 0 : 1)
+    func key(_ index: Int) -> Key {
+      if index == 0, !isLeaf, let from { return from }
+      return Key(bytes: page.bytes[nodes[index].key], isInteger: kind == .free)
+    }
+    let followsFirst = isLeaf || from == nil || stored.isEmpty || key(0) < key(1)
+    guard followsFirst, Key.ascend(stored, in: page, areIntegers: kind == .free) else {
       throw damage(page, "has keys out of order")
     }
-    if let from, let first = keys.first, first < from { throw damage(page, "has a key outside its range") }
-    if let to, let last = keys.last, !(last < to) { throw damage(page, "has a key outside its range") }
-    guard kind != .free || keys.dropFirst(isLeaf ? 0 : 1).allSatisfy({ $0.bytes.count == 8 }) else {
+    if let from, key(0) < from { throw damage(page, "has a key outside its range") }
+    if let to, !(key(nodes.count - 1) < to) { throw damage(page, "has a key outside its range") }
+    guard kind != .free || stored.allSatisfy({ $0.key.count == 8 }) else {
       throw damage(page, "has a key that is not a transaction ID")
     }
     for (index, node) in nodes.enumerated() {
       if isLeaf {
         entries += 1
         if node.flags == Node.isLarge { try takeLarge(node, of: page, isPast: kind == .past) }
-        if kind == .table || kind == .past, node.flags & ~Node.isLarge != 0 {
+        if kind == .tables || kind == .free {
+          try visit(page, node)
+        } else if node.flags & ~Node.isLarge != 0 {
           throw damage(page, "has an entry of an unknown kind")
         }
-        try visit(page, node)
       } else {
         try walk(
-          page: node.child, level: level - 1, kind, from: index > 0 ? keys[index] : from,
-          to: index + 1 < keys.count ? keys[index + 1] : to, &entries, visit)
+          page: node.child, level: level - 1, kind, from: index > 0 ? key(index) : from,
+          to: index + 1 < nodes.count ? key(index + 1) : to, &entries, visit)
       }
     }
   }
@@ -329,7 +334,7 @@ struct PageCheck {
 
     var flags: UInt16 { get throws(StoreError) { try integer(10, UInt16.self) } }
 
-    func integer<T: FixedWidthInteger>(_ offset: Int, _: T.Type) throws(StoreError) -> T {
+    @inline(__always) func integer<T: FixedWidthInteger>(_ offset: Int, _: T.Type) throws(StoreError) -> T {
       guard offset >= 0, offset <= bytes.count - MemoryLayout<T>.size else {
         throw PageCheck.damage(file, page: number, "ends too early")
       }
@@ -352,7 +357,7 @@ struct PageCheck {
     /// Of a branch.
     let child: UInt64
 
-    init(_ page: Page, at offset: Int) throws(StoreError) {
+    @inline(__always) init(_ page: Page, at offset: Int) throws(StoreError) {
       let low = try page.integer(offset, UInt32.self)
       flags = try page.integer(offset + 4, UInt16.self)
       let keyLength = Int(try page.integer(offset + 6, UInt16.self))
@@ -376,10 +381,23 @@ struct PageCheck {
     let isInteger: Bool
 
     static func < (a: Key, b: Key) -> Bool {
-      if a.isInteger, a.bytes.count == b.bytes.count {
-        return a.bytes.reversed().lexicographicallyPrecedes(b.bytes.reversed())
+      a.bytes.withUnsafeBytes { first in b.bytes.withUnsafeBytes { precedes(first, $0, areIntegers: a.isInteger) } }
+    }
+
+    /// Compares the keys where they lie, since a file has millions.
+    static func ascend(_ nodes: ArraySlice<Node>, in page: Page, areIntegers: Bool) -> Bool {
+      page.bytes.withUnsafeBytes { bytes in
+        nodes.indices.dropFirst().allSatisfy { index in
+          precedes(
+            UnsafeRawBufferPointer(rebasing: bytes[nodes[index - 1].key]),
+            UnsafeRawBufferPointer(rebasing: bytes[nodes[index].key]), areIntegers: areIntegers)
+        }
       }
-      return a.bytes.lexicographicallyPrecedes(b.bytes)
+    }
+
+    private static func precedes(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer, areIntegers: Bool) -> Bool {
+      if areIntegers, a.count == b.count { return a.reversed().lexicographicallyPrecedes(b.reversed()) }
+      return compareBytes(a, b) < 0
     }
   }
 

@@ -1,7 +1,7 @@
 // SCRUB-6: a read that the disk failed is tried again for a moment, and then becomes an error that names file and byte.
 
 import Glibc
-public import Ledger
+import Ledger
 import Synchronization
 
 /// Allocates nothing and takes no lock, so a signal handler may use it.
@@ -44,17 +44,9 @@ enum ReadRetry {
 }
 
 extension StoreError {
-  /// These words mark the message, which damage logs and other errors pass on without the kind.
-  private static let unreadableWords: String = " cannot be read from its disk"
-
-  /// The disk does not deliver the bytes at `offset`. Like a wrong checksum that is damage, but it may pass.
+  /// The disk does not deliver the bytes at `offset`.
   static func unreadable(_ path: String, at offset: Int?, advice: String) -> StoreError {
-    StoreError(.damaged, path + unreadableWords + (offset.map { " at byte \($0)." } ?? "."), advice: advice)
+    let place = offset.map { " at byte \($0)" } ?? ""
+    return StoreError(.unreadable, "\(path) cannot be read from its disk\(place).", advice: advice)
   }
-
-  /// Whether the disk failed a read. Another attempt may succeed, so nothing may be thrown away on this alone.
-  public var isUnreadable: Bool { Self.tellsOfUnreadable(message) }
-
-  /// The same for any text that may quote such an error.
-  public static func tellsOfUnreadable(_ text: String) -> Bool { strstr(text, unreadableWords) != nil }
 }

@@ -14,7 +14,9 @@ enum ReaderTable {
     } catch {
       guard error.isUnreadable else { return }
       // The data file is not to blame, so this is no damage.
-      guard isWriter, !file.hasRecordLocks else { throw StoreError(.inputOutput, error.message, advice: remedy) }
+      guard isWriter, !file.hasRecordLocks else {
+        throw StoreError(.unreadableStructure, error.message, advice: remedy)
+      }
       PosixFile.remove(file.path)
     }
   }

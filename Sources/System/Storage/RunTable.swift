@@ -97,7 +97,7 @@ struct RunTable {
         guard let block = try table.block(at: height), block.height == height else { break }
         members.append(BlockRun.Member(block: block, events: try transaction.get(.events, height.keyBytes)))
       } catch {
-        guard error.kind == .damaged || error.kind == .inconsistent else { throw error }
+        guard error.isDamage else { throw error }
         break
       }
       try table.remove(at: height)

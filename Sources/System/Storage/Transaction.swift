@@ -227,11 +227,11 @@ struct Transaction {
   }
 
   /// Interprets the result of a guarded lookup.
-  private func isFound(_ code: Int32, _ fault: UnsafeRawPointer?) throws(StoreError) -> Bool {
+  func isFound(_ code: Int32, _ fault: UnsafeRawPointer?) throws(StoreError) -> Bool {
     if let fault {
       // No entry below an unreadable branch or leaf can be replaced, so callers must not take this for a damaged entry.
       var error = unreadable(fault)
-      error.kind = .inputOutput
+      error.kind = .unreadableStructure
       throw log.note(error, at: .unreadablePage)
     }
     guard code == 0 || code == MDB_NOTFOUND else { throw Environment.failure("read", path, code) }
@@ -247,7 +247,7 @@ struct Transaction {
     while let entry = next, body(entry.key, entry.stored) { next = try move(cursor, MDB_NEXT) }
   }
 
-  private func open(_ table: Schema) throws(StoreError) -> OpaquePointer {
+  func open(_ table: Schema) throws(StoreError) -> OpaquePointer {
     var cursor: OpaquePointer?
     let code = mdb_cursor_open(handle, tables[table.rawValue], &cursor)
     guard code == 0, let cursor else { throw Environment.failure("read", path, code) }
@@ -262,7 +262,7 @@ struct Transaction {
   }
 
   /// The value where it lies. If it cannot be read or does not match its checksum, that is noted as well.
-  private func checkedValue(
+  func checkedValue(
     _ found: MDB_val, _ table: Schema, _ key: UnsafeRawBufferPointer
   ) -> Result<UnsafeRawBufferPointer, StoreError> {
     let stored = UnsafeRawBufferPointer(start: found.mv_data, count: found.mv_size)

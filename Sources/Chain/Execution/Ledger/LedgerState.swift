@@ -81,7 +81,7 @@ public struct LedgerState: Sendable {
     var (state, system) = memory?.empty ?? empty(genesis, scheme)
     guard let memory else {
       var loading = RecordLoader()
-      try store.records { loading.load($0, $1, $2, into: &state, &system) }
+      try store.scan { loading.load($0, $1, $2, into: &state, &system) }
       try loading.finish(&state, &system)
       return (state, system, try makeTree(store))
     }
@@ -90,7 +90,10 @@ public struct LedgerState: Sendable {
     if let known = memory.state(of: records, root: root) { return known }
     var loading = RecordLoader()
     for record in records {
-      guard loading.load(record.table, record.key, record.value ?? [], into: &state, &system) else { break }
+      let goesOn: Bool = record.withBytes { key, value in
+        loading.load(record.table, key, value ?? UnsafeRawBufferPointer(start: nil, count: 0), into: &state, &system)
+      }
+      guard goesOn else { break }
     }
     try loading.finish(&state, &system)
     return memory.keep((state, system, memory.trees.tree(over: records)), of: records, root: root)

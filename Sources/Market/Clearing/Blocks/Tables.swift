@@ -19,6 +19,9 @@ extension ClearingHouse: StateTables {
   /// Visits every table, in ascending order of number.
   public mutating func visitTables(_ visitor: inout some TableVisitor) { visit(&visitor) }
 
+  /// Offers stored records to the tables. Call `rebuildIndices` after the last.
+  public mutating func load(_ run: inout RecordRun) { list(&run) }
+
   /// Appends the records of genesis, for the state tree and the store. They cannot be rolled back.
   public mutating func sealGenesis(into changes: inout [RecordChange]) {
     seal(into: &changes)

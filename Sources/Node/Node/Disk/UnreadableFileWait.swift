@@ -6,7 +6,6 @@ import Ledger
 public import Logging
 import Platform
 import Primitives
-import Storage
 
 public struct UnreadableFileWait {
   /// With the first three pauses, a fault counts as lasting after seven seconds.
@@ -44,7 +43,11 @@ public struct UnreadableFileWait {
 extension Error {
   /// Whether this says that the disk failed to deliver a file's bytes, which it may do the next time.
   public var isDiskFault: Bool {
-    if let error = self as? FileError { return error.reason.hasSuffix(String(cString: strerror(EIO))) }
-    return StoreError.tellsOfUnreadable("\(self)")
+    switch self {
+    case let error as StoreError: error.isUnreadable
+    case let error as NodeError: error.isUnreadable
+    case let error as FileError: error.isDiskFailure
+    default: false
+    }
   }
 }

@@ -33,7 +33,7 @@ struct LedgerOpening {
       do {
         return try openState(ledger, genesis, settings, newestVersion)
       } catch let error as StoreError
-        where error.kind == .damaged && settings.onDamage == .resync && genesis.isFetchable
+        where error.isRot && settings.onDamage == .resync && genesis.isFetchable
         && (isLasting || !error.isUnreadable)
       {
         // Only what rotted: an inconsistent ledger is no accident of this disk, and every node might have it.
@@ -99,7 +99,7 @@ struct LedgerOpening {
         metadata: ["damage": "\(damage.message)", "aside": "\(path)"])
     } catch  where damage.isUnreadable {
       // The node goes on waiting, because the disk may yet recover.
-      throw StoreError(.damaged, damage.message, advice: "\(error).")
+      throw StoreError(damage.kind, damage.message, advice: "\(error).")
     }
   }
 
@@ -129,8 +129,8 @@ struct LedgerOpening {
         let upgrade = Upgrade(version: record.version, from: record.since)
         throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
       }
-      // The tree takes as long as the tables: both are made at once.
-      let tree = try store.head().map { _ in Meanwhile { () throws(StoreError) in try StateTree(of: store) } }
+      // The tree takes as long as the tables, so both are made at once. The tables' scan compares the checksums for both.
+      let tree = try store.head().map { _ in Meanwhile { () throws(StoreError) in try store.treeOfUncheckedRecords() } }
       let state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519) { store throws(StoreError) in
         if let tree { try tree.take() } else { try StateTree(of: store) }
       }

@@ -529,7 +529,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     states.adopt(checkpoint).whenComplete { [self] result in
       guard !isHalted else { return }
       if case .failure(let error) = result {
-        guard (error as? StoreError)?.kind == .damaged else { return halt("\(error)") }
+        guard (error as? StoreError)?.isRot == true else { return halt("\(error)") }
         log.warning("the downloaded state was damaged on disk; restarting state sync", metadata: ["reason": "\(error)"])
       }
       onRestart?()

@@ -256,7 +256,7 @@ public final class StateKeeper: @unchecked Sendable {
         let fresh = try LMDBStore(path: path, chain: chain, maximumMapSize: mapSizeMax)
         defer { fresh.close() }
         try Self.fill(fresh, with: try StateLoading(of: checkpoint, in: archive, for: fresh, chain: chain))
-      } catch let error as StoreError where error.kind == .damaged {
+      } catch let error as StoreError where error.isRot {
         // Chunks are fetched again rather than found damaged for ever.
         unlink(ledger + "/fetched")
         Self.remove(directory: path)
@@ -298,7 +298,7 @@ public final class StateKeeper: @unchecked Sendable {
       defer { store.close() }
       former = (try store.head()?.height, try store.meta(LedgerMeta.ballot))
     } catch {
-      guard error.kind == .missing || error.kind == .damaged else { throw error }
+      guard error.kind == .missing || error.isRot else { throw error }
       guard isDiskFaultLasting || !error.isUnreadable else { throw error }
     }
     let last = former.head ?? genesis.base

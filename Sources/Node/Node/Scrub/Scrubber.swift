@@ -135,7 +135,7 @@ public final class Scrubber: Sendable {
     do {
       try work()
     } catch {
-      if let error = error as? StoreError, error.isDamage || error.kind == .inputOutput {
+      if let error = error as? StoreError, error.isDamage || error.isUnreadable || error.kind == .inputOutput {
         store.damage.note(error, at: .file)
       }
     }

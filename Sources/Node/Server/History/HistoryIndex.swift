@@ -74,10 +74,12 @@ final class HistoryIndex {
   /// undamaged part is worth more than a new start.
   func checkDamage(log: Logger) throws(StoreError) {
     let sites = file.damage.sites
-    guard let message = sites.values.first else { return }
+    guard let (site, message) = sites.first else { return }
     if sites.count > loggedDamage { log.error("found damage", metadata: ["damage": "\(message)"]) }
     loggedDamage = sites.count
-    if source.isComplete, source.store.damage.sites.isEmpty { throw StoreError(.damaged, message) }
+    if source.isComplete, source.store.damage.sites.isEmpty {
+      throw StoreError(file.damage.isUnreadable(site) ? .unreadable : .damaged, message)
+    }
   }
 
   var coverage: HistoryCoverage { history.coverage }

@@ -345,7 +345,7 @@ final class HistoryService: @unchecked Sendable {
     }
     index.take()?.close()
     let mayPass = (error as? StoreError)?.isUnreadable == true && unreadablePages.insert(reason).inserted
-    let isDamaged: Bool = !mayPass && [.damaged, .inconsistent, .otherFormat].contains((error as? StoreError)?.kind)
+    let isDamaged: Bool = !mayPass && (error as? StoreError).map { $0.isDamage || $0.kind == .otherFormat } == true
     if isDamaged, let kept = try? file.quarantine(as: "damaged") {
       log.error("the account history is damaged, and is built again", metadata: ["kept": "\(kept)"])
       unreadablePages = []

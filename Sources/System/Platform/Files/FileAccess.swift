@@ -8,6 +8,8 @@ public struct FileError: Error, Equatable, CustomStringConvertible {
   public var reason: String
   /// The file is not there: callers often have something better to say then.
   public var isMissing = false
+  /// The disk failed the call, which it may do better the next time.
+  public var isDiskFailure: Bool = false
   /// What on the path is at fault and what to do, where that says more than the system's error.
   public var explanation: String?
 
@@ -29,7 +31,7 @@ public struct FileError: Error, Equatable, CustomStringConvertible {
     let reason: String = "cannot \(action) \(path): \(String(cString: strerror(code)))"
     return FileError(
       path: path, reason: reason + (explanation.map { ": " + $0 } ?? ""), isMissing: code == ENOENT,
-      explanation: explanation)
+      isDiskFailure: code == EIO, explanation: explanation)
   }
 }
 

@@ -75,6 +75,22 @@ struct ReferenceState {
     #expect(builder.finish().root == .zero)
   }
 
+  /// More than 4,096 changes are applied in groups by path, and fewer all at once.
+  @Test func aLargeUpdateEqualsSmallOnes() {
+    var random = SeededRandom(seed: 8)
+    var (large, small) = (StateTree(), StateTree())
+    for _ in 0..<2 {
+      let changes: [RecordChange] = (0..<4_200).map { number in
+        let key: [UInt8] = withUnsafeBytes(of: random.below(3_000)) { Array($0) }
+        return RecordChange(table: TableID(1), key: key, value: number % 4 == 0 ? nil : [UInt8(number & 255)])
+      }
+      large.update(changes)
+      small.update(Array(changes[..<2_100]))
+      small.update(Array(changes[2_100...]))
+      #expect(large.root == small.root && large.count == small.count && large.count > 0)
+    }
+  }
+
   @Test func emptyTreeHasRootZero() {
     var tree = StateTree()
     #expect(tree.root == .zero && tree.count == 0)

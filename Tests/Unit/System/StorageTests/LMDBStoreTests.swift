@@ -145,6 +145,36 @@ import Testing
     }
   }
 
+  /// A scan takes 128 records at a time, and a large value by itself. The state root does not cover a checksum.
+  @Test(arguments: [0, 127, 128, 150, 255]) func aScanStopsAtTheRecordWhoseChecksumRotted(rotten: Int) throws {
+    func mark(_ number: Int) -> [UInt8] { Array("record number \(number).".utf8) }
+    let changes: [RecordChange] = (0..<256).map { number in
+      let value = mark(number) + Array(repeating: 0, count: number % 50 == 0 ? 5_000 : 0)
+      return RecordChange(table: TableID(1), key: Height(number).bigEndianBytes, value: value)
+    }
+    var tree = StateTree()
+    tree.update(changes)
+    let whole = try open(.new)
+    try whole.commit(LedgerCommit(changes: changes))
+    #expect(try whole.allRecords() == changes && whole.treeOfUncheckedRecords().root == tree.root)
+    whole.close()
+
+    var bytes = Scratch.read(file)
+    bytes[try #require(Scratch.find(mark(rotten), in: bytes)) - 1] ^= 1
+    let copy = scratch.path + "/copy"
+    try LMDBStore(path: copy, chain: digest(0)).close()
+    Scratch.write(bytes, to: copy + "/ledger.mdb")
+    let store = try LMDBStore(path: copy, chain: digest(0))
+    var seen = 0
+    let found = kind { () throws(StoreError) in
+      try store.scan { _, _, _ in
+        seen += 1
+        return true
+      }
+    }
+    #expect(found == .damaged && seen == rotten && store.damage.sites.count == 1)
+  }
+
   @Test func aRecordChangedBehindTheLedgersBackIsFoundByVerify() throws {
     let store = try open()
     _ = try fill(store, 5)
