@@ -11,41 +11,51 @@ struct PathGroups {
   /// A group has between half as many records and this many, unless somebody has searched for keys with similar paths.
   static var expectedCountMax: Int { 2_048 }
 
-  private var numbers: [Int32]
-  /// Where each group ends in `numbers`.
-  private var ends: [Int]
+  struct Member {
+    let number: Int32
+    /// The first 32 bits of its path.
+    let prefix: UInt32
+  }
+
+  private var members: PagedArray<Member> = PagedArray()
+  /// Where each group ends in `members`.
+  private var ends: [Int] = []
 
   /// `path` is called twice for each number.
   @inline(__always) init(count: Int, path: (Int) -> Digest) {
     var bits: Int = 0
     while count >> bits > Self.expectedCountMax { bits += 1 }
-    func group(of number: Int) -> Int { Int(path(number).words.0 >> (64 - bits)) }
+    func prefix(of number: Int) -> UInt32 { UInt32(truncatingIfNeeded: path(number).words.0 >> 32) }
+    func group(of prefix: UInt32) -> Int { Int(UInt64(prefix) &>> (32 - bits)) }
     // A counting sort: first the sizes, then where each group begins, and that advances to where it ends.
     var places = [Int](repeating: 0, count: 1 << bits)
-    for number in 0..<count { places[group(of: number)] += 1 }
+    members.reserveCapacity(count)
+    for number in 0..<count {
+      places[group(of: prefix(of: number))] += 1
+      members.append(Member(number: 0, prefix: 0))
+    }
     var start: Int = 0
     for group in places.indices {
       let size = places[group]
       places[group] = start
       start += size
     }
-    numbers = [Int32](unsafeUninitializedCapacity: count) { numbers, initialized in
+    members.withUnsafeMutableBufferPointer { members in
       for number in 0..<count {
-        let group = group(of: number)
-        numbers.initializeElement(at: places[group], to: Int32(number))
-        places[group] += 1
+        let member = Member(number: Int32(number), prefix: prefix(of: number))
+        members[places[group(of: member.prefix)]] = member
+        places[group(of: member.prefix)] += 1
       }
-      initialized = count
     }
     ends = places
   }
 
   /// Each group that is not empty, ascending by path.
-  func forEach(_ body: (UnsafeBufferPointer<Int32>) -> Void) {
-    numbers.withUnsafeBufferPointer { numbers in
+  func forEach(_ body: (UnsafeBufferPointer<Member>) -> Void) {
+    members.withUnsafeBufferPointer { members in
       var start: Int = 0
       for end in ends where end > start {
-        body(UnsafeBufferPointer(rebasing: numbers[start..<end]))
+        body(UnsafeBufferPointer(rebasing: members[start..<end]))
         start = end
       }
     }

@@ -29,6 +29,7 @@ struct StateNodes: Sendable {
     let edge: Edge
   }
 
+  /// The two digests are the message that `hashLeaves` hashes in place.
   struct Leaf: Sendable {
     let path: Digest
     let valueHash: Digest
@@ -85,7 +86,7 @@ struct StateNodes: Sendable {
     link(reference, hash: hash, at: edge)
   }
 
-  /// Keeps a leaf to which no edge leads yet. It must then be passed to `link` or to `discard`.
+  /// Keeps a leaf to which no edge leads yet. It must then be passed to `attach` or to `discard`.
   @discardableResult mutating func store(_ leaf: Leaf) -> Reference {
     precondition(leaves.count < Int(Int32.max), "state tree full")
     leaves.append(leaf)
@@ -93,6 +94,22 @@ struct StateNodes: Sendable {
   }
 
   mutating func discard(_ leaf: Reference) { freeLeaves.append(leaf) }
+
+  /// Lets an edge lead to a node, whose hash is still to be computed.
+  mutating func attach(_ reference: Reference, at edge: Edge) { inners[edge.inner].children[edge.side] = reference }
+
+  /// Puts a new, empty inner node at an edge that leads to nothing.
+  mutating func appendInner(at edge: Edge) -> Reference {
+    let reference: Reference = store(Inner())
+    attach(reference, at: edge)
+    return reference
+  }
+
+  @inline(__always) private mutating func store(_ inner: Inner) -> Reference {
+    precondition(inners.count < Int(Int32.max), "state tree full")
+    inners.append(inner)
+    return Reference(truncatingIfNeeded: inners.count - 1)
+  }
 
   mutating func removeLeaf(at edge: Edge) {
     discard(child(at: edge))
@@ -112,12 +129,24 @@ struct StateNodes: Sendable {
       reference = free
       inners[Int(free)] = inner
     } else {
-      precondition(inners.count < Int(Int32.max), "state tree full")
-      reference = Reference(truncatingIfNeeded: inners.count)
-      inners.append(inner)
+      reference = store(inner)
     }
-    inners[edge.inner].children[edge.side] = reference
+    attach(reference, at: edge)
     return reference
+  }
+
+  /// Computes the hashes of the leaves to which these edges lead.
+  mutating func hashLeaves(at edges: [Edge]) {
+    inners.withUnsafeMutableBufferPointer { inners in
+      guard let base = inners.baseAddress else { return }
+      let pairs: [Blake2bPair] = edges.map { edge in
+        let leaf: UnsafeMutablePointer<Leaf> = leaves.base + Int(~inners[edge.inner].children[edge.side])
+        Self.prefetch(nodeAt: leaf)
+        let result = UnsafeMutableRawPointer(base + edge.inner) + edge.side * MemoryLayout<Digest>.stride
+        return Blake2bPair(children: leaf, result: result)
+      }
+      pairs.withUnsafeBufferPointer { Blake2bBackend.best.hash(pairs: $0, tag: StateTree.leafTag) }
+    }
   }
 
   /// Hashes stale nodes of one depth, whose children are up to date. A node over fewer than two records gives way to its child.
@@ -157,7 +186,7 @@ struct StateNodes: Sendable {
     }
   }
 
-  mutating func link(_ reference: Reference, hash: Digest, at edge: Edge) {
+  private mutating func link(_ reference: Reference, hash: Digest, at edge: Edge) {
     inners[edge.inner].children[edge.side] = reference
     inners[edge.inner].hashes[edge.side] = hash
   }

@@ -102,8 +102,8 @@ extension StateTree {
   /// Makes a tree of records that come one by one.
   ///
   /// Inserting each batch as it comes would hash the upper nodes again for every batch, and miss the processor's cache on all
-  /// others. So the builder only stores leaves at first. In the end it orders them by path, and hashes each node about once.
-  /// Beside the tree it needs four bytes a record.
+  /// others. So the builder only stores leaves at first. In the end it orders them by path, and hashes each node once.
+  /// Beside the tree it needs eight bytes a record.
   public struct Builder {
     private static let batchSize: Int = 1 << 10
 
@@ -125,7 +125,7 @@ extension StateTree {
     /// The tree over all that came; the builder is empty afterwards.
     public mutating func finish() -> StateTree {
       pending.storeLeaves(in: &tree.nodes)
-      StateUpdate.linkStoredLeaves(of: &tree.nodes)
+      TreeAssembly.linkStoredLeaves(of: &tree.nodes)
       defer { tree = StateTree() }
       return tree
     }

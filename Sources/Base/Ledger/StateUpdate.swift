@@ -42,34 +42,15 @@ struct StateUpdate {
     PathGroups(count: count) { digests[2 * $0] }.forEach { group in
       var some: [Digest] = []
       some.reserveCapacity(2 * group.count)
-      for number in group {
-        some.append(digests[2 * Int(number)])
-        some.append(digests[2 * Int(number) + 1])
+      for member in group {
+        some.append(digests[2 * Int(member.number)])
+        some.append(digests[2 * Int(member.number) + 1])
       }
-      Descent.apply(some, isDeletion: group.map { isDeletion[Int($0)] }, to: &nodes)
+      Descent.apply(some, isDeletion: group.map { isDeletion[Int($0.number)] }, to: &nodes)
     }
   }
 
-  /// Builds the tree over nodes that hold nothing but stored leaves. Of several with one path the last counts.
-  static func linkStoredLeaves(of nodes: inout StateNodes) {
-    let groups = PathGroups(count: nodes.leafCount) { nodes.leaf(~StateNodes.Reference($0)).path }
-    groups.forEach { group in
-      let stored: [StateNodes.Reference] = group.map { ~$0 }
-      var digests: [Digest] = []
-      digests.reserveCapacity(2 * stored.count)
-      for place in stored.indices {
-        if place + StateNodes.prefetchDistance < stored.count {
-          nodes.prefetch(stored[place + StateNodes.prefetchDistance])
-        }
-        let leaf: StateNodes.Leaf = nodes.leaf(stored[place])
-        digests.append(leaf.path)
-        digests.append(leaf.valueHash)
-      }
-      Descent.apply(digests, isDeletion: Array(repeating: false, count: stored.count), stored: stored, to: &nodes)
-    }
-  }
-
-  /// Stores the records as leaves for `linkStoredLeaves`. None may be a deletion. The update is empty afterwards.
+  /// Stores the records as leaves for `TreeAssembly`. None may be a deletion. The update is empty afterwards.
   mutating func storeLeaves(in nodes: inout StateNodes) {
     let digests: [Digest] = messages.finish()
     for number in 0..<count {
@@ -101,16 +82,12 @@ private struct Descent {
   private let digests: [Digest]
   private let leafHashes: [Digest]
   private let isDeletion: [Bool]
-  /// The leaf of each change, if the nodes hold it already. Otherwise empty.
-  private let stored: [StateNodes.Reference]
   /// The inner nodes that were passed, by depth, and where each depth starts.
   private var stale: [StateNodes.Stale] = []
   private var levelStarts: [Int] = []
 
-  static func apply(
-    _ digests: [Digest], isDeletion: [Bool], stored: [StateNodes.Reference] = [], to nodes: inout StateNodes
-  ) {
-    var descent: Descent = Descent(digests: digests, isDeletion: isDeletion, stored: stored)
+  static func apply(_ digests: [Digest], isDeletion: [Bool], to nodes: inout StateNodes) {
+    var descent: Descent = Descent(digests: digests, isDeletion: isDeletion)
     descent.run(in: &nodes)
     descent.stale.withUnsafeBufferPointer { stale in
       var end: Int = stale.count
@@ -121,9 +98,8 @@ private struct Descent {
     }
   }
 
-  private init(digests: [Digest], isDeletion: [Bool], stored: [StateNodes.Reference]) {
+  private init(digests: [Digest], isDeletion: [Bool]) {
     self.digests = digests
-    self.stored = stored
     self.isDeletion = isDeletion
     leafHashes = Blake2b.hashAdjacentPairs(tag: StateTree.leafTag, digests)
     stale.reserveCapacity(4 * isDeletion.count + 128)
@@ -211,11 +187,7 @@ private struct Descent {
       last = max(last, Int(change.index))
     }
     if visit.node < 0, nodes.leaf(visit.node).path != path { return isDeletion[last] }
-    if !stored.isEmpty {
-      // Equal paths are in one group, so no leaf is here yet.
-      for change in changes where Int(change.index) != last { nodes.discard(stored[Int(change.index)]) }
-      nodes.link(stored[last], hash: leafHashes[last], at: visit.edge)
-    } else if !isDeletion[last] {
+    if !isDeletion[last] {
       nodes.put(StateNodes.Leaf(path: path, valueHash: digests[2 * last + 1]), hash: leafHashes[last], at: visit.edge)
     } else if visit.node < 0 {
       nodes.removeLeaf(at: visit.edge)

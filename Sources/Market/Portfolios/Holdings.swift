@@ -1,5 +1,6 @@
 // The memory of all holdings.
 
+import Ledger
 public import Primitives
 
 /// An account's position in an instrument that it holds or orders. There are millions of them, so they are kept small.
@@ -20,7 +21,7 @@ struct HoldingIndex: Sendable { fileprivate let raw: Int32 }
 
 struct HoldingStore: Sendable {
   /// With free slots, which hold nothing.
-  private(set) var all: [Holding] = []
+  private(set) var all: PagedArray<Holding> = PagedArray()
   private var free: [HoldingIndex] = []
   /// The first stays empty.
   private var lists: [OpenOrders] = [OpenOrders()]
@@ -76,6 +77,8 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
   var startIndex: Int { 0 }
   var endIndex: Int { entries.count }
   subscript(index: Int) -> HoldingIndex { entries[index].place }
+
+  mutating func reserveCapacity(_ count: Int) { entries.reserveCapacity(count) }
 
   /// The first entry whose instrument is not lower.
   private func position(of instrument: InstrumentIndex) -> Int {

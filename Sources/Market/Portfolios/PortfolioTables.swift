@@ -71,7 +71,9 @@ extension Portfolios: StateTables {
       guard let account = find(key.id), let owner = find(record.owner) else { continue }
       accounts[account.offset].owner = areLoaded ? owner : account
     }
-    for slot in slots.positions where tables.positions.isLive(slot: slot) {
+    let positions =
+      areLoaded && !slots.isWithinBlock ? prepareHoldings(forPositionsAt: slots.positions) : slots.positions
+    for slot in positions where tables.positions.isLive(slot: slot) {
       let key = tables.positions.key(at: slot)
       guard let account = find(key.account), let instrument = marks.numbers[key.instrument] else { continue }
       let record = areLoaded ? tables.positions[slot: slot] : PositionRecord(quantity: 0, entry: 0)

@@ -26,10 +26,10 @@ public struct LedgerState: Sendable {
 
   /// Reads `store`, after writing block 0 into an empty one. Throws `inconsistent` when the records do not have the root that
   /// the last block names, or do not decode. `memory` is for a host that starts nodes again and again, `tree` for one
-  /// that makes the tree over the records elsewhere meanwhile.
+  /// that makes the tree over the records elsewhere meanwhile. It is called with the loaded house, whose root is not verified yet.
   public init(
     of store: any LedgerStore, genesis: Genesis, scheme: SignatureScheme, memory: LedgerMemory? = nil,
-    tree makeTree: (any LedgerStore) throws(StoreError) -> StateTree = StateTree.init(of:)
+    tree makeTree: ((borrowing ClearingHouse) throws(StoreError) -> StateTree)? = nil
   ) throws(StoreError) {
     if genesis.resume != nil, try store.head() == nil {
       throw StoreError(
@@ -76,14 +76,15 @@ public struct LedgerState: Sendable {
 
   private static func restore(
     _ store: any LedgerStore, _ genesis: Genesis, _ scheme: SignatureScheme, _ memory: LedgerMemory?,
-    root: Digest, _ makeTree: (any LedgerStore) throws(StoreError) -> StateTree
+    root: Digest, _ makeTree: ((borrowing ClearingHouse) throws(StoreError) -> StateTree)?
   ) throws(StoreError) -> (ClearingHouse, SystemState, StateTree) {
     var (state, system) = memory?.empty ?? empty(genesis, scheme)
     guard let memory else {
       var loading = RecordLoader()
       try store.scan { loading.load($0, $1, $2, into: &state, &system) }
       try loading.finish(&state, &system)
-      return (state, system, try makeTree(store))
+      let tree: StateTree = if let makeTree { try makeTree(state) } else { try StateTree(of: store) }
+      return (state, system, tree)
     }
     memory.empty = (state, system)
     let records = try store.allRecords()

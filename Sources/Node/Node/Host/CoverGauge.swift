@@ -1,6 +1,7 @@
 // Cover 2 (LIQ-12) for readers. It needs every position, so a large house is read in slices between blocks.
 
 import Clearing
+import Platform
 import Primitives
 
 struct CoverGauge {
@@ -19,6 +20,14 @@ struct CoverGauge {
     let loss = house.stressLoss()
     known = (loss, now)
     return loss
+  }
+
+  /// At a start, makes the first pass over a large house, which would otherwise hold up the event loop.
+  mutating func prepare(for house: borrowing ClearingHouse) {
+    guard house.sizes.accounts > Self.accountsAtOnce else { return }
+    let loss = house.stressLoss()
+    slicedAt = Clock.monotonic
+    known = (loss, slicedAt)
   }
 
   /// After each final block.

@@ -18,6 +18,7 @@ struct LedgerOpening {
   let store: LMDBStore
   let journal: Journal
   let state: LedgerState
+  let cover: CoverGauge
   var recovery: Recovery
 
   /// Opens the ledger of a node, creating block 0 in an empty one. Refuses one of another chain, and a damaged one unless
@@ -29,7 +30,7 @@ struct LedgerOpening {
     ledger: String, genesis: Genesis, identity: PublicKey, settings: NodeConfiguration.Ledger,
     newestVersion: ProtocolVersion, log: Logger, mayRenewJournal: (LedgerState) throws -> Bool
   ) throws -> LedgerOpening {
-    let (store, state) = try UnreadableFileWait(log: log).repeating { isLasting in
+    let (store, loaded) = try UnreadableFileWait(log: log).repeating { isLasting in
       do {
         return try openState(ledger, genesis, settings, newestVersion)
       } catch let error as StoreError
@@ -41,6 +42,7 @@ struct LedgerOpening {
         return try openState(ledger, genesis, settings, newestVersion)
       }
     }
+    let state = loaded.state
     try AccountHistoryFile(ledger: ledger).unpark()
     if state.clearing.nextProtocolVersion > newestVersion, let upgrade = state.clearing.upgrade(beyond: newestVersion) {
       throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
@@ -88,7 +90,7 @@ struct LedgerOpening {
         "this validator's journal is older than the ledger: \(hope)",
         metadata: ["journal": "\(NodeHome.journalPath(ledger: ledger))"])
     }
-    return LedgerOpening(store: store, journal: journal, state: state, recovery: recovery)
+    return LedgerOpening(store: store, journal: journal, state: state, cover: loaded.cover, recovery: recovery)
   }
 
   private static func quarantine(_ ledger: String, for damage: StoreError, log: Logger) throws {
@@ -117,7 +119,7 @@ struct LedgerOpening {
 
   private static func openState(
     _ ledger: String, _ genesis: Genesis, _ settings: NodeConfiguration.Ledger, _ newestVersion: ProtocolVersion
-  ) throws -> (LMDBStore, LedgerState) {
+  ) throws -> (LMDBStore, LoadedLedger) {
     let store = try LMDBStore(
       path: NodeHome.databasePath(ledger: ledger), chain: genesis.chain, maximumMapSize: Int(settings.mapSize),
       isToBePruned: settings.history == .pruned)
@@ -129,16 +131,12 @@ struct LedgerOpening {
         let upgrade = Upgrade(version: record.version, from: record.since)
         throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
       }
-      // The tree takes as long as the tables, so both are made at once. The tables' scan compares the checksums for both.
-      let tree = try store.head().map { _ in Meanwhile { () throws(StoreError) in try store.treeOfUncheckedRecords() } }
-      let state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519) { store throws(StoreError) in
-        if let tree { try tree.take() } else { try StateTree(of: store) }
-      }
-      guard !state.clearing.validators.isEmpty else {
+      let loaded = try LoadedLedger(of: store, genesis: genesis)
+      guard !loaded.state.clearing.validators.isEmpty else {
         throw StoreError(
           .otherFormat, "The ledger in \(ledger) has no validator records.", advice: "Start the version that wrote it.")
       }
-      return (store, state)
+      return (store, loaded)
     } catch {
       store.close()
       throw error

@@ -72,6 +72,7 @@ extension NodeSetup {
       retention: RetentionPolicy(configuration.ledger),
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
+    host.cover = opened.cover
     return Works(
       host: host, states: states, journal: journal, group: group, pools: pools,
       known: KnownValidators(opened.state, genesis), height: head ?? 0)

@@ -104,7 +104,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var knownUpgrade: Upgrade?
   private var removals: RemovalLog = RemovalLog()
   public private(set) var changeLog: ChangeLog = ChangeLog()
-  private var cover: CoverGauge = CoverGauge()
+  /// Whoever opens the ledger sets it before the start.
+  var cover: CoverGauge = CoverGauge()
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
   /// CKPT-5: called once when everything is there for another start of the node.

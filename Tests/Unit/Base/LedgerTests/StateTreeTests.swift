@@ -61,6 +61,18 @@ struct ReferenceState {
     #expect(deepest == 40)
   }
 
+  /// The builder sorts by 32 bits of a path first, and the paths of these two keys share more.
+  @Test(arguments: [[0, 1], [1, 0], [0, 1, 0, 1], [1, 1], [1, 2, 0, 1]])
+  func aBuilderTellsSimilarPathsApart(order: [Int]) {
+    let keys: [[UInt8]] = [[13, 20, 5, 0], [17, 134, 4, 0], [1]]
+    let changes = order.enumerated().map { RecordChange(table: TableID(1), key: keys[$1], value: [UInt8($0)]) }
+    var (builder, reference) = (StateTree.Builder(count: 0), ReferenceState())
+    for change in changes { change.withBytes { builder.add(table: change.table, key: $0, value: $1 ?? $0) } }
+    reference.apply(changes)
+    let tree: StateTree = builder.finish()
+    #expect(tree.root == reference.root && tree.count == reference.values.count)
+  }
+
   @Test func aBuilderCarriesTheTreeAcrossItsBatches() {
     var (builder, tree) = (StateTree.Builder(count: 0), StateTree())
     // The last thousand replace records of the first batch.

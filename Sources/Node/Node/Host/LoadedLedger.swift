@@ -1,0 +1,38 @@
+// Reads the state of an open ledger on two threads.
+
+import Clearing
+import Execution
+import Ledger
+import Sodium
+import Storage
+
+/// The state, with everything that the first block would otherwise have to wait for.
+///
+/// One thread builds the state tree, and then reads the newest blocks into the index of transactions. The other loads the
+/// tables, and then computes Cover 2. In a large house the two take about equally long.
+struct LoadedLedger {
+  let state: LedgerState
+  let cover: CoverGauge
+
+  /// Creates block 0 in an empty store.
+  init(of store: LMDBStore, genesis: Genesis) throws(StoreError) {
+    guard try store.head() != nil else {
+      state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519)
+      cover = CoverGauge()
+      return
+    }
+    let tree = Meanwhile { () throws(StoreError) in
+      // The scan that loads the tables compares the checksums.
+      let tree = try store.treeOfUncheckedRecords()
+      // A failure shows again at the first commit.
+      try? store.prepareIndex()
+      return tree
+    }
+    var first = CoverGauge()
+    state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519) { house throws(StoreError) in
+      first.prepare(for: house)
+      return try tree.take()
+    }
+    cover = first
+  }
+}
