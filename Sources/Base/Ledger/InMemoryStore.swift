@@ -22,7 +22,6 @@ public final class InMemoryStore: LedgerStore {
     var head: LedgerHead?
     var first: Height?
     var blocks: [Height: StoredBlock] = [:]
-    var heights: [Digest: Height] = [:]
     var places: [Digest: TransactionPlace] = [:]
     var certificates: [Height: StoredCertificate] = [:]
     var events: [Height: [UInt8]] = [:]
@@ -58,7 +57,6 @@ public final class InMemoryStore: LedgerStore {
 
   private static func add(_ block: StoredBlock, to content: inout Content) {
     content.blocks[block.height] = block
-    content.heights[block.hash] = block.height
     for (index, hash) in block.transactions.enumerated() where content.places[hash] == nil {
       content.places[hash] = TransactionPlace(height: block.height, index: UInt32(truncatingIfNeeded: index))
     }
@@ -69,7 +67,6 @@ public final class InMemoryStore: LedgerStore {
   public func head() throws(StoreError) -> LedgerHead? { content.withLock { $0.head } }
   public func firstHeight() throws(StoreError) -> Height? { content.withLock { $0.first } }
   public func block(at height: Height) throws(StoreError) -> StoredBlock? { content.withLock { $0.blocks[height] } }
-  public func height(of block: Digest) throws(StoreError) -> Height? { content.withLock { $0.heights[block] } }
 
   public func place(of transaction: Digest) throws(StoreError) -> TransactionPlace? {
     content.withLock { $0.places[transaction] }
@@ -123,7 +120,6 @@ public final class InMemoryStore: LedgerStore {
       guard first < end else { return 0 }
       for height in first..<end {
         guard let block = content.blocks.removeValue(forKey: height) else { continue }
-        content.heights[block.hash] = nil
         for hash in block.transactions where content.places[hash]?.height == height { content.places[hash] = nil }
         content.certificates[height] = nil
         content.events[height] = nil

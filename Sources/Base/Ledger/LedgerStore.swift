@@ -54,7 +54,6 @@ public protocol LedgerStore: AnyObject, Sendable {
   /// The oldest block that is still kept.
   func firstHeight() throws(StoreError) -> Height?
   func block(at height: Height) throws(StoreError) -> StoredBlock?
-  func height(of block: Digest) throws(StoreError) -> Height?
   /// What moved money and positions in the block; nil if the block is not kept, or was stored without.
   func events(at height: Height) throws(StoreError) -> [UInt8]?
   /// Where a transaction was first ordered.
@@ -103,11 +102,6 @@ extension LedgerStore {
     try records { table, key, value in
       key.withUnsafeBytes { key in value.withUnsafeBytes { value in body(table, key, value) } }
     }
-  }
-
-  public func block(_ hash: Digest) throws(StoreError) -> StoredBlock? {
-    guard let height = try height(of: hash) else { return nil }
-    return try block(at: height)
   }
 }
 

@@ -194,6 +194,8 @@ public struct LedgerCommit: Sendable {
   public var allowsCompression: Bool = false
   /// STORE-6: the store may compress runs of blocks, after which the version 2 program cannot open it.
   public var allowsRuns: Bool = false
+  /// STORE-9: the store may leave out hashes that can be derived, after which the version 4 program cannot open it.
+  public var allowsLeanFormat: Bool = false
 
   public init(
     blocks: [StoredBlock] = [], changes: [RecordChange] = [], certificates: [StoredCertificate] = [],

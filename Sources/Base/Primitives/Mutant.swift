@@ -18,7 +18,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case rollbackKeepsTree, undoForgetsChange, commitsLastBlockOnly
   case receiptOfNeighbour, readAsksOnlyItself, readBeforeExecution, readViewUnproven
   // Catch-up and certificates of the group.
-  case blocksUnproven, seedNotRenewed
+  case blocksUnproven, seedNotRenewed, failedRoundTrusted
   // Clearing.
   case nonceReusable, tradeAtTakerPrice, feeRoundedDown, futureGainUnpaid, openInterestOneSided
   case marginUnchecked, marginCallTooEarly, settlementUnrounded, medianTooHigh, lastComeFirstServed

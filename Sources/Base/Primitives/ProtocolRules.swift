@@ -62,8 +62,17 @@ public let newestProtocolVersion: ProtocolVersion = 5
   @inlinable public var journalsGroupCertificates: Bool { includes(2) }
   /// STORE-6: blocks are compressed in runs, which the version 2 program cannot read.
   @inlinable public var storesBlocksInRuns: Bool { includes(3) }
+  /// STORE-7: most blocks of a busy network are stored with the votes of a later one.
+  @inlinable public var sharesStoredVotes: Bool { includes(5) }
+  /// STORE-8: a stored block has no signing plan, which the version 4 program demands of its peers, and no unused path.
+  @inlinable public var omitsSpentData: Bool { includes(5) }
+  /// STORE-9: the ledger leaves out hashes that can be derived, in a format that the version 4 program cannot read.
+  @inlinable public var omitsDerivedHashes: Bool { includes(5) }
 
   // MARK: Keys
+
+  /// TSS-11 to TSS-13: a busy network signs only some of its blocks. A version 4 node could not ask for more.
+  @inlinable public var signsBlocksSparsely: Bool { includes(5) }
 
   /// A validator that a resharing left out may deal from a repaired share.
   @inlinable public var dealsFromRepairedShares: Bool { includes(2) }

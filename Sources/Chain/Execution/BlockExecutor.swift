@@ -76,7 +76,7 @@ public struct BlockExecutor: Sendable {
     return ExecutedBlock(
       endsCommittee: clearing.committeeNumber > committee.epoch, changesMembers: steps.contains(.adopt),
       stateRoot: tree.root, result: result, receipts: receipts, events: events,
-      receiptsProof: receiptsProof(),
+      receiptsProof: receiptsProof(needsPath: !receipts.isEmpty || !committee.protocolRules.omitsSpentData),
       sealing: input.sealing, barrier: wasSealing || sealing != nil ? BarrierReport(passage, status: sealing) : nil)
   }
 
@@ -87,10 +87,11 @@ public struct BlockExecutor: Sendable {
       areCommitteeKeysReady: system.haveSuccessorsCommitteeKeys, isBatchLocked: sealing?.batch != nil)
   }
 
-  /// Mutating, so that the executor is not copied.
-  private mutating func receiptsProof() -> [UInt8] {
+  /// STORE-8: only a receipt needs the path of the block's record. Mutating, so that the executor is not copied.
+  private mutating func receiptsProof(needsPath: Bool) -> [UInt8] {
     let key = SystemKey().wireBytes
-    let recordPath = tree.proof(table: BlockRecord.table, key: key).wireBytes
+    let path = needsPath ? tree.proof(table: BlockRecord.table, key: key) : StateProof(siblings: [], end: .record)
+    let recordPath = path.wireBytes
     guard let roots = system.tables.recentRoots[SystemKey()] else { return recordPath }
     return recordPath + roots.wireBytes + tree.proof(table: RecentRootsRecord.table, key: key).wireBytes
   }

@@ -26,6 +26,8 @@ public enum Input: Sendable {
   indirect case submit(bytes: [UInt8], TransactionInput, ticket: UInt64, isMoreComing: Bool = false)
   /// A client waits for a linearizable read point.
   case read(ticket: UInt64)
+  /// TSS-13: a client waits for a proof.
+  case proofWanted
   /// Result of `.verify`, in the batch's order.
   indirect case verified(batch: Digest, [TransactionInput])
   /// Result of `.commit`: every block up to here is durable in the ledger.

@@ -131,7 +131,7 @@ extension Replica {
       let header = block.proposal.header
       let hash = header.hash(chain: chain)
       guard header.height == parent.height + 1, header.parentHash == parent.hash else { return "not a chain" }
-      guard block.proposal.cutMatchesHeader, let cut = LaneCut(canonical: block.proposal.cut) else {
+      guard block.proposal.matchesFinalHeader, let cut = LaneCut(canonical: block.proposal.cut) else {
         return "wrong cut"
       }
       guard

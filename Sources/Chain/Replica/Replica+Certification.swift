@@ -51,9 +51,11 @@ extension Replica {
 
   // MARK: Plans and shares
 
-  /// TSS-2: the plan for a block that this node proposes.
-  mutating func signingPlan(for view: View) -> [UInt8] {
-    guard let active = system.finalKeys.active else { return [] }
+  /// TSS-2: the plan for a block that this node proposes; empty if the block is not to be signed.
+  mutating func signingPlan(for view: View, ordering cut: LaneCut, over parent: Block, at now: Instant) -> [UInt8] {
+    guard needsSigningRound(ordering: cut, over: parent, at: now), let active = system.finalKeys.active else {
+      return []
+    }
     return certifier.plan(for: view, keys: active)?.wireBytes ?? []
   }
 
@@ -180,6 +182,8 @@ extension Replica {
       adoptKeys()
       followSharings(at: now.monotonic, into: &effects)
       certifier.expireRounds(finalView: finalView)
+      // Every view has its nonces, but only a block with a plan has a round that replaces them.
+      if !finalBlock.header.hasPlan { certifier.stockNonces(of: keyEpoch) }
     }
     certifier.noteAttended(to: height, view: view)
     prepareNonces(ahead: Certifier.noncesAhead, into: &effects)

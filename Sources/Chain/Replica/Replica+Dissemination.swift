@@ -157,10 +157,11 @@ extension Replica {
     // D2: the leader's own orders go into its proposal.
     if last == nil, lanes.hasOpenBatch { ordering.stepLanes(.seal, at: now) }
     let cut = last == nil ? lanes.cut(over: parentBlock.cut) : parentBlock.cut.repeated
+    let plan = last == nil ? signingPlan(for: view, ordering: cut, over: parentBlock, at: now.monotonic) : []
     ordering.stepConsensus(
       .proposalContent(
         view: view, parent: parent, cut: cut.wireBytes, executedHeight: height, executedRoot: root,
-        historyRoot: parentBlock.history.root, frostPlan: last == nil ? signingPlan(for: view) : []), at: now)
+        historyRoot: parentBlock.history.root, frostPlan: plan), at: now)
   }
 
   /// CONS-3: a verdict on a proposed block: at once, or when the data has come.

@@ -28,16 +28,19 @@ extension Replica {
     var stored: [StoredBlock] = []
     var changes: [[RecordChange]] = []
     var events: [StoredEvents] = []
+    var votes: SharedVotes = SharedVotes()
     for hash in blocks.finalChain[...last] {
       guard let block = blocks[hash], let executed = block.executed, let certificate = block.certificate else { return }
       if let fault = divergence(at: block, executed) { return effects.append(.halt(fault)) }
       stored.append(store(block, executed, certificate))
+      votes.add(block)
       events.append(StoredEvents(height: block.header.height, bytes: executed.events))
       role.noteCommitted(certificate)
       role.noteCommitted(block.stateCertificate)
       if Mutant.has(.commitsLastBlockOnly) { changes.removeAll() }
       changes.append(executed.result.changes)
     }
+    if committee.protocolRules.sharesStoredVotes { votes.apply(to: &stored) }
     guard let top = blocks[blocks.finalChain[last]] else { return }
     commits.beginBlocks(
       through: top.header.height, interval: settings.commitInterval, slot: commitSlot(at: moment), at: now)
@@ -53,6 +56,7 @@ extension Replica {
     commit.changeLists = changes
     commit.allowsCompression = committee.protocolRules.storesBlocksCompactly
     commit.allowsRuns = committee.protocolRules.storesBlocksInRuns
+    commit.allowsLeanFormat = committee.protocolRules.omitsDerivedHashes
     effects.append(.commit(commit))
   }
 
@@ -103,14 +107,11 @@ extension Replica {
   }
 
   private func store(_ block: Block, _ executed: ExecutedBlock, _ certificate: Certificate) -> StoredBlock {
-    // STORE-1: a final block no longer needs the certificates with which its leader justified it.
-    var proposal: Proposal = block.proposal
-    (proposal.parentCertificate, proposal.nullifications) = (nil, [])
     let certificates: Certificates = Certificates(
       storing: certificate, state: block.stateCertificate, of: block.hash, under: committee.protocolRules)
     return StoredBlock(
       height: block.header.height, hash: block.hash, timestamp: block.header.timestamp, stateRoot: executed.stateRoot,
-      proposal: proposal.wireBytes, batches: (block.batches ?? []).map { $0.batch.wireBytes },
+      proposal: block.proposal.asStored.wireBytes, batches: (block.batches ?? []).map { $0.batch.wireBytes },
       certificates: certificates.wireBytes,
       transactions: executed.result.outcomes.map { $0.hash }, receipts: executed.receipts,
       receiptsProof: executed.receiptsProof)

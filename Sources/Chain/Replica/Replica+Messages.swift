@@ -63,6 +63,7 @@ extension Replica {
       if !take(certificate, from: peer, at: now.monotonic, into: &effects) {
         peers.chargeFalseRelay(to: peer, at: now.monotonic)
       }
+    case .wantCertificates: certifier.cadence.noteWanted(at: now.monotonic)
     case .successions(let successions): take(successions, from: peer, at: now)
     case .share(let share): take(share, from: peer, into: &effects)
     case .overlay(let message): hear(message, fromValidator: peer, at: now.monotonic, into: &effects)

@@ -67,6 +67,7 @@ extension Replica {
       observerService.asked(by: observer, for: query)
       serveObservers(at: now.monotonic, into: &effects)
     case .readProbe(let nonce): answerProbe(nonce, from: observer, into: &effects)
+    case .wantCertificates: wantCertificates(at: now.monotonic, into: &effects)
     case .transaction(let transaction): takeIn(transaction, from: observer, at: now, into: &effects)
     case .overlay(let message):
       observerService.stepOverlay(.message(from: observer, message), at: now.monotonic, into: &effects)

@@ -48,6 +48,7 @@ extension Replica {
     case .validate(let block, let proposal): validate(block, proposal, at: now)
     case .notarized(let block, let proposal):
       notarized(block, proposal)
+      noteForSigning(notarized: block, at: now.monotonic)
       retryVerdicts(at: now)
     case .final(let block, let certificate):
       orderFinal(block, certificate, restsOn: journal.records(behind: certificate))

@@ -48,6 +48,10 @@ extension Replica {
     if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) || blocks.hasSpeculativeSealing {
       return .unfinalParent(dueAt: min(consensus.viewEntryTime + consensus.measuredDelay, closeTime ?? .max))
     }
+    // PACE-9: the last blocks of a busy time still need a certificate above them.
+    let signingTime: Instant? = certifier.cadence.closingTime(
+      over: parent, isLeader: isLeader, viewEntry: consensus.viewEntryTime, now: now)
+    if let signingTime { return .paused(dueAt: min(signingTime, closeTime ?? .max)) }
     if let closeTime { return .paused(dueAt: closeTime) }
     // PACE-3: only the leader, so that nobody's timer depends on it.
     let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval

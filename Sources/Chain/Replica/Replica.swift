@@ -210,6 +210,7 @@ public struct Replica {
     case .submit(let bytes, let input, let ticket, let isMoreComing):
       submit(bytes, input, ticket: ticket, isMoreComing: isMoreComing, at: now, into: &effects)
     case .read(let ticket): read(ticket, into: &effects)
+    case .proofWanted: wantCertificates(at: now.monotonic, into: &effects)
     case .verified(let batch, let inputs): mempool.finishCheck(of: batch, with: inputs)
     case .committed(let height): committed(height, at: now, into: &effects)
     case .seed(let seed): if !Mutant.has(.seedNotRenewed) { certifier.renew(seed) }

@@ -44,7 +44,7 @@ public struct Checkpoint: Sendable, WireCodable {
   public func fault(committee: Committee, groupKey: PublicKey?, scheme: SignatureScheme) -> String? {
     let (header, root) = (proposal.header, manifest.root)
     let block = header.hash(chain: committee.chain)
-    guard header.view > 0, proposal.cutMatchesHeader, history.root == header.historyRoot else {
+    guard header.view > 0, proposal.matchesFinalHeader, history.root == header.historyRoot else {
       return "an inconsistent checkpoint"
     }
     guard votes.kind == .state, votes.block == block, votes.stateRoot == root else {

@@ -28,6 +28,9 @@ public struct CheckpointSchedule {
   /// CKPT-2: whether the last block of `history` is one at which all nodes may cut.
   public static func isScheduled(_ history: HistoryTree) -> Bool { history.count % Checkpoint.interval == 1 }
 
+  /// The same for the block that follows the last one of `history`.
+  public static func isNextScheduled(_ history: HistoryTree) -> Bool { history.count % Checkpoint.interval == 0 }
+
   /// A commit up to `height` begins. `manifest` is nil unless a checkpoint is to follow it.
   public mutating func beginCommit(through height: Height, manifest: StateManifest?) {
     invariant(manifest == nil || isWanted, "a checkpoint is planned only while one is wanted")

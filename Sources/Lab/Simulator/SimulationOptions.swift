@@ -148,6 +148,8 @@ public struct LoadOptions: Sendable {
   public var burst: UInt64 = 10
   /// Linearizable reads a second, in thousandths.
   public var reads: UInt64 = 1_000
+  /// TSS-13: every client waits for the proof of its transaction, so leaders plan a signature for every block.
+  public var wantsProofs: Bool = false
   public var traders = 6
   /// Of the richest trader, in 1e-6 USD; each next one has half. Payments are in proportion to it.
   public var funds: Amount = 1_000_000_000_000

@@ -87,6 +87,7 @@ extension Simulation {
     let input = TransactionCheck.run(bytes, chain: chain, scheme: options.signatures, rules: host.rules)
     let isTaken = isValidator && (options.joiners == 0 || !KeyMessageEnvelope.isOne(bytes))
     guard input.transaction != nil || isTaken else { return }
+    if options.load.wantsProofs { step(host, .proofWanted) }
     submit(bytes, to: host, checked: input)
   }
 

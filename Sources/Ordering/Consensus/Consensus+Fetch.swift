@@ -155,7 +155,9 @@ extension Consensus {
   }
 
   mutating func answer(_ hash: Digest, to peer: ValidatorIndex, _ now: Moment, _ effects: inout [Effect]) {
+    // STORE-8: a block that came from a ledger may lack its plan. The peer then fetches it as a final block.
     guard let proposal = proposal(hash), proposal.header.view > 0, proposal.signature != .zero,
+      proposal.planMatchesHeader,
       peers[Int(peer)].charge(proposal.cut.count + proposal.frostPlan.count + 1024, at: now.monotonic)
     else { return }
     effects.append(.send(to: peer, .proposal(withCertificates(proposal))))

@@ -9,7 +9,8 @@ struct BlockCopier {
   static let stepBytes: Int = 8 << 20
 
   private let target: Environment
-  private var heights: SortedIndex
+  /// Nil if the ledger's format has no such index.
+  private var heights: SortedIndex?
   private var places: SortedIndex
   private var waiting: LedgerCommit = LedgerCommit()
   private var waitingBytes: Int = 0
@@ -17,7 +18,7 @@ struct BlockCopier {
 
   init(into target: Environment) throws(StoreError) {
     self.target = target
-    heights = try SortedIndex(of: .heights, in: target)
+    if try target.read(LMDBStore.indexesBlocks(in:)) { heights = try SortedIndex(of: .heights, in: target) }
     places = try SortedIndex(of: .transactions, in: target)
   }
 
@@ -32,7 +33,7 @@ struct BlockCopier {
     waiting.blocks.append(past.block)
     if let events = past.events { waiting.events.append(StoredEvents(height: height, bytes: events)) }
     if let bytes = past.certificate { waiting.certificates.append(StoredCertificate(height: height, bytes: bytes)) }
-    try heights.add(past.block.hash, StoredHeight(height).wireBytes)
+    try heights?.add(past.block.hash, StoredHeight(height).wireBytes)
     waitingBytes += past.member.plainBytes
     guard waitingBytes >= Self.stepBytes else { return false }
     try flush()
@@ -41,7 +42,7 @@ struct BlockCopier {
 
   mutating func finish(step: () -> Void) throws(StoreError) {
     try flush()
-    try heights.finish(step: step)
+    try heights?.finish(step: step)
     try places.finish(step: step)
   }
 

@@ -2,11 +2,11 @@
 
 import CZstd
 package import Ledger
-import Primitives
+package import Primitives
 import Sodium
 import Wire
 
-/// A run that was read. Its blocks are decoded when they are asked for.
+/// A run that was read. The hashes of a block's transactions are computed when that block is asked for.
 package struct BlockRun: Sendable {
   package struct Member {
     package let block: StoredBlock
@@ -25,17 +25,27 @@ package struct BlockRun: Sendable {
   private static let batchHeaderBytes: Int = 42
   private static let hashBytes: Int = 32
 
-  private var blocks: [[UInt8]] = []
+  /// STORE-9: begins a run without derived hashes, and is followed by the chain ID. No block is this long.
+  private static let leanMarker: [UInt8] = [0xff, 0xff, 0xff, 0xff]
+
+  /// Each block as `withoutHashes` left it.
+  private var blocks: [(block: StoredBlock, places: [UInt32])] = []
   private var events: [[UInt8]?] = []
   let plainBytes: Int
 
-  /// Nil if the members are too large.
-  package static func compress(_ members: ArraySlice<Member>) -> [UInt8]? {
+  /// Nil if the members are too large. With `leanChain`, the ID of their chain, the run is of ledger format 4.
+  package static func compress(_ members: ArraySlice<Member>, leanChain: Digest? = nil) -> [UInt8]? {
     var writer = WireWriter(capacity: members.reduce(0) { $0 + $1.plainBytes })
+    var derived: DerivedHashes? = leanChain.map { DerivedHashes(.omit, chain: $0) }
+    if let leanChain { writer.write(raw: leanMarker + leanChain.bytes) }
     for member in members {
-      writer.write(bytes: withoutHashes(member.block))
+      var block: StoredBlock = member.block
+      var events: [UInt8] = member.events ?? []
+      derived?.convert(&block)
+      derived?.convert(events: &events)
+      writer.write(bytes: withoutHashes(block))
       writer.write(member.events != nil)
-      writer.write(bytes: member.events ?? [])
+      writer.write(bytes: events)
     }
     let plain = writer.bytes
     guard plain.count <= plainBytesMax else { return nil }
@@ -58,26 +68,43 @@ package struct BlockRun: Sendable {
     plainBytes = size
     var reader = WireReader(plain)
     do throws(WireError) {
-      for _ in 0..<count {
-        blocks.append(try reader.readBytes(limit: size))
-        let (hasEvents, bytes) = (try reader.readBool(), try reader.readBytes(limit: size))
-        events.append(hasEvents ? bytes : nil)
+      var derived: DerivedHashes?
+      if plain.starts(with: Self.leanMarker) {
+        _ = try reader.read(raw: Self.leanMarker.count)
+        derived = DerivedHashes(.restore, chain: try reader.readBytes32())
       }
+      for _ in 0..<count { try readMember(from: &reader, restoring: &derived) }
     } catch { return nil }
     guard reader.remaining == 0 else { return nil }
+  }
+
+  private mutating func readMember(
+    from reader: inout WireReader, restoring derived: inout DerivedHashes?
+  ) throws(WireError) {
+    var blockReader: WireReader = WireReader(try reader.readBytes(limit: plainBytes))
+    var block: StoredBlock = try StoredBlock(from: &blockReader)
+    var places: [UInt32] = []
+    for _ in block.receipts { places.append(try blockReader.read()) }
+    try blockReader.finish()
+    let hasEvents: Bool = try reader.readBool()
+    var bytes: [UInt8] = try reader.readBytes(limit: plainBytes)
+    derived?.convert(&block)
+    derived?.convert(events: &bytes)
+    blocks.append((block, places))
+    events.append(hasEvents ? bytes : nil)
   }
 
   package func events(at index: Int) -> [UInt8]? { events[index] }
 
   /// Nil if it cannot be decoded.
   package func block(at index: Int) -> StoredBlock? {
-    var reader = WireReader(blocks[index])
-    guard var block = try? StoredBlock(from: &reader), reader.remaining == 4 * block.receipts.count else { return nil }
+    var block: StoredBlock = blocks[index].block
     let ordered = Self.hashes(in: block.batches)
     var others = block.transactions[...]
     block.transactions = []
     for receipt in block.receipts.indices {
-      guard let place = (try? reader.read(UInt32.self)).map({ Int($0) }), place <= ordered.count,
+      let place: Int = Int(blocks[index].places[receipt])
+      guard place <= ordered.count,
         let hash = place == 0 ? others.popFirst() : ordered[Mutant.has(.runMisplacesHash) ? 0 : place - 1]
       else { return nil }
       if place > 0 { block.receipts[receipt].insert(contentsOf: hash.bytes, at: 0) }

@@ -86,11 +86,12 @@ extension LMDBStore {
     let unindexed: Height = try TransactionIndex.unindexedHeight(in: transaction) ?? .max
     var deferred: Set<Digest> = []
     let oldest = found.firstHeight ?? 0
+    let isIndexed: Bool = try Self.indexesBlocks(in: transaction)
     func check(_ height: Height, under key: [UInt8]) throws(StoreError) {
       guard height == next, let block = try block(at: height, in: transaction), block.height == height else {
         throw Schema.blocks.damage(at: key, in: path, "holds the wrong block")
       }
-      guard try transaction.get(StoredHeight.self, .heights, block.hash.bytes)?.height == height else {
+      if isIndexed, try transaction.get(StoredHeight.self, .heights, block.hash.bytes)?.height != height {
         throw Schema.heights.damage(at: block.hash.bytes, in: path, "does not point to block \(height)")
       }
       for hash in block.transactions {
@@ -143,7 +144,9 @@ extension LMDBStore {
       step()
       return true
     }
-    guard blocks == found.blocks else { throw Schema.heights.damage(at: [], in: path, "points to a missing block") }
+    if blocks != found.blocks, try Self.indexesBlocks(in: transaction) {
+      throw Schema.heights.damage(at: [], in: path, "points to a missing block")
+    }
     try transaction.walk(.transactions) { (key, _) throws(StoreError) in
       guard let hash = Digest(key), let place = try place(of: hash, in: transaction),
         let head = found.head, place.height <= head.height

@@ -16,8 +16,12 @@ public final class LMDBStore: LedgerStore {
   static let packedFormat: Height = 2
   /// The format of a file from its first run (`RunTable`) on.
   static let runFormat: Height = 3
+  /// STORE-9: the format of a file whose new runs omit derived hashes, and whose new blocks are not indexed by hash.
+  static let leanFormat: Height = 4
   /// STORE-2: only a block that follows a pause is packed, so that a busy node spends no time on it.
   private static let packingPause: Timestamp = 50 * Duration64.millisecond
+  /// The same where the block will enter a run. At this pace or faster that takes only seconds.
+  private static let packingPauseBeforeRun: Timestamp = 250 * Duration64.millisecond
   public static let fileName = "ledger.mdb"
 
   /// The data file.
@@ -139,7 +143,7 @@ public final class LMDBStore: LedgerStore {
       }
       return false
     }
-    guard (Self.format...Self.runFormat).contains(where: { StoredHeight($0).wireBytes == format }) else {
+    guard (Self.format...Self.leanFormat).contains(where: { StoredHeight($0).wireBytes == format }) else {
       throw StoreError(
         .otherFormat, "\(path) has a format that this program does not know.",
         advice: "Start the version that wrote it, or upgrade as its release notes say.")
@@ -175,7 +179,10 @@ extension LMDBStore {
       let head = try self.head(in: transaction)
       try commit.check(after: head)
       try Self.writeBlocks(of: commit, after: head, in: transaction)
-      try transaction.put(.heights, commit.blocks.map { ($0.hash.bytes, StoredHeight($0.height).wireBytes) }, .replace)
+      if try Self.indexesBlocks(in: transaction) {
+        let heights = commit.blocks.map { (key: $0.hash.bytes, value: StoredHeight($0.height).wireBytes) }
+        try transaction.put(.heights, heights, .replace)
+      }
       if let last = commit.blocks.last {
         try transaction.put(.meta, Key.head, LedgerHead(of: last).wireBytes)
         if head == nil { try transaction.put(.meta, Key.first, StoredHeight(commit.blocks[0].height).wireBytes) }
@@ -202,19 +209,32 @@ extension LMDBStore {
     if try format(in: transaction) < needed { try transaction.put(.meta, Key.format, StoredHeight(needed).wireBytes) }
   }
 
+  /// The chain ID, from which runs derive hashes; nil in a file of an earlier format than 4.
+  static func leanChain(in transaction: Transaction) throws(StoreError) -> Digest? {
+    try format(in: transaction) >= leanFormat ? transaction.get(Digest.self, .meta, Key.chain) : nil
+  }
+
+  /// Whether every block has an entry under its hash. Only earlier releases look blocks up that way.
+  static func indexesBlocks(in transaction: Transaction) throws(StoreError) -> Bool {
+    try format(in: transaction) < leanFormat
+  }
+
   /// With their events. Blocks that a restore adds to a compressed ledger are compressed too.
   static func writeBlocks(
     of commit: LedgerCommit, after head: LedgerHead?, in transaction: Transaction
   ) throws(StoreError) {
+    if commit.allowsLeanFormat { try raiseFormat(to: leanFormat, in: transaction) }
     let format = try format(in: transaction)
+    let makesRuns: Bool = commit.allowsRuns || format >= runFormat
     var events = Dictionary(commit.events.map { ($0.height, $0.bytes) }) { _, last in last }
     let new = commit.blocks.map { BlockRun.Member(block: $0, events: events.removeValue(forKey: $0.height)) }
-    let single = commit.allowsRuns || format >= runFormat ? try RunTable(transaction: transaction).add(new) : new[...]
+    let single = makesRuns ? try RunTable(transaction: transaction).add(new) : new[...]
     // Blocks that follow a run in one commit show that the node is busy.
     var before: Timestamp = single.count == new.count ? head?.timestamp ?? .max : .max
+    let pause: Timestamp = makesRuns ? packingPauseBeforeRun : packingPause
     var blocks: [(block: StoredBlock, mayPack: Bool)] = []
     for member in single {
-      let followsPause = member.block.timestamp.subtracting(before) ?? 0 >= packingPause
+      let followsPause = member.block.timestamp.subtracting(before) ?? 0 >= pause
       blocks.append((member.block, (commit.allowsCompression || format >= packedFormat) && followsPause))
       before = member.block.timestamp
       events[member.block.height] = member.events
@@ -279,7 +299,8 @@ extension LMDBStore {
     try environment.read { (transaction) throws(StoreError) in try keptBlock(at: height, in: transaction) }
   }
 
-  public func height(of block: Digest) throws(StoreError) -> Height? {
+  /// Reads the index that the formats before 4 keep for their releases. Nil for a block that was stored under format 4.
+  package func height(of block: Digest) throws(StoreError) -> Height? {
     try environment.read { (transaction) throws(StoreError) -> Height? in
       guard let height = try transaction.get(StoredHeight.self, .heights, block.bytes)?.height else {
         try transaction.checkNeighbours(.heights, of: block.bytes)

@@ -73,7 +73,9 @@ public struct LedgerScrub {
     guard let block = try LedgerRepair(store).inspect(height, in: view).block else { return [] }
     var missing: [Entry] = []
     let own = StoredHeight(height).wireBytes
-    if try unlessDamaged({ () throws(StoreError) in try view.get(.heights, block.hash.bytes) }) != own {
+    if try LMDBStore.indexesBlocks(in: view),
+      try unlessDamaged({ () throws(StoreError) in try view.get(.heights, block.hash.bytes) }) != own
+    {
       missing.append((.heights, block.hash.bytes, own))
     }
     // An entry may be absent because it waits in memory, or because the transaction repeats one of a pruned block.

@@ -50,10 +50,11 @@ struct RunTable {
     else { return new[...] }
     var rest = (try takeOut(single) + new)[...]
     var oversized: [BlockRun.Member] = []
+    let leanChain: Digest? = try LMDBStore.leanChain(in: transaction)
     while let count = Self.runLength(of: rest) {
       let members = rest.prefix(count)
       rest = rest.dropFirst(count)
-      guard let frame = BlockRun.compress(members), let last = members.last?.block.height else {
+      guard let frame = BlockRun.compress(members, leanChain: leanChain), let last = members.last?.block.height else {
         oversized += members
         continue
       }

@@ -2,6 +2,7 @@
 
 import CZstd
 import Ledger
+import Primitives
 import Storage
 
 extension FuzzTarget {
@@ -14,11 +15,13 @@ extension FuzzTarget {
     let members = (0..<count).compactMap { index in
       run.block(at: index).map { BlockRun.Member(block: $0, events: run.events(at: index)) }
     }
-    _ = packed(members)
+    for chain in [nil, Market.chain] { _ = packed(members, leanChain: chain) }
   }
 
-  static func packed(_ members: [BlockRun.Member]) -> [UInt8] {
-    guard let frame = BlockRun.compress(members[...]), let run = BlockRun(frame: frame, count: members.count) else {
+  static func packed(_ members: [BlockRun.Member], leanChain: Digest? = nil) -> [UInt8] {
+    guard let frame = BlockRun.compress(members[...], leanChain: leanChain),
+      let run = BlockRun(frame: frame, count: members.count)
+    else {
       preconditionFailure("block-run: a new run cannot be read")
     }
     for (index, member) in members.enumerated() {
@@ -33,9 +36,12 @@ extension FuzzTarget {
     return blocks.sorted { $0.expectedBytes < $1.expectedBytes }.prefix(3).flatMap { block -> [[UInt8]] in
       var bare = block
       (bare.batches, bare.proposal, bare.certificates, bare.receiptsProof) = ([], [], [], [])
-      let frame = packed([BlockRun.Member(block: block, events: [1]), BlockRun.Member(block: bare, events: nil)])
-      let plain = zstd(1 << 20) { ZSTD_decompress($0, $1, frame, frame.count) }
-      return [[2, 1] + frame, [2, 0] + plain]
+      let members = [BlockRun.Member(block: block, events: [1]), BlockRun.Member(block: bare, events: nil)]
+      return [nil, Market.chain].flatMap { chain -> [[UInt8]] in
+        let frame = packed(members, leanChain: chain)
+        let plain = zstd(1 << 20) { ZSTD_decompress($0, $1, frame, frame.count) }
+        return [[2, 1] + frame, [2, 0] + plain]
+      }
     }
   }
 

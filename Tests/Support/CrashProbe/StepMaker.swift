@@ -37,6 +37,7 @@ struct StepMaker {
     // STORE-4: the first blocks are indexed at once, and the entries of later ones wait in memory.
     commit.allowsCompression = height >= 6
     commit.allowsRuns = height >= 8
+    commit.allowsLeanFormat = height >= 16
     for _ in 0..<changes {
       let value = below(4) == 0 ? nil : bytes(below(8) == 0 ? 3000 + below(6000) : below(300))
       commit.changes.append(RecordChange(table: TableID(UInt8(below(3))), key: [UInt8(below(200)), 1], value: value))

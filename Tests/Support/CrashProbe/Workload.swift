@@ -171,7 +171,6 @@ enum Content {
         add(block?.wireBytes)
         add(try store.certificate(at: height)?.bytes)
         guard let block else { continue }
-        add(try store.height(of: block.hash) == height ? [1] : [0])
         for transaction in block.transactions { add(try store.place(of: transaction)?.wireBytes) }
       }
     }

@@ -495,6 +495,9 @@ package final class Cluster {
     return nextTicket
   }
 
+  /// TSS-13: a client of this node waits for a proof.
+  package func wantProof(at node: Int) { push(node, .proofWanted, after: 0) }
+
   package func read(at node: Int) -> UInt64 {
     nextTicket += 1
     push(node, .read(ticket: nextTicket), after: 0)

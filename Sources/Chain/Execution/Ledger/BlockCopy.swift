@@ -19,10 +19,9 @@ public struct BlockCopy: Hashable, Sendable, WireCodable {
   /// Nil unless the ledger has all of it. One that began with a state lacks the contents of its first block (CKPT-5).
   public init?(at height: Height, in store: any LedgerStore) throws(StoreError) {
     guard var block = try store.block(at: height) else { return nil }
-    // STORE-1: older releases kept these, and they differ from node to node.
-    if var proposal = try? WireReader.decode(Proposal.self, from: block.proposal) {
-      (proposal.parentCertificate, proposal.nullifications) = (nil, [])
-      block.proposal = proposal.wireBytes
+    // STORE-1: older releases kept the certificates of a proposal, which differ from node to node.
+    if let proposal = try? WireReader.decode(Proposal.self, from: block.proposal) {
+      block.proposal = proposal.asStored.wireBytes
     }
     self.block = block
     events = try store.events(at: height) ?? []

@@ -41,11 +41,12 @@ public struct DescendantProof: Sendable, WireCodable {
     return nil
   }
 
-  /// Whether the descendant that made `block` final is too far above it for a proof. Reads no block.
+  /// Whether the descendant that made `block` final is too far above it for a proof. Reads at most one block.
   public static func isBeyondReach(of block: FinalBlock, in store: any LedgerStore) -> Bool {
-    let descendant: Height? = block.certificate.block.flatMap { try? store.height(of: $0) }
-    let end: Height = descendant ?? (try? store.head())?.height ?? 0
-    return end > block.proposal.header.height + Height(headersMax)
+    guard let stored = try? store.block(at: block.proposal.header.height + Height(headersMax) + 1),
+      let beyond = try? WireReader.decode(Proposal.self, from: stored.proposal).header
+    else { return false }
+    return (beyond.epoch, beyond.view) <= (block.certificate.epoch, block.certificate.view)
   }
 
   /// The certificate of finality or of state that names this block itself.

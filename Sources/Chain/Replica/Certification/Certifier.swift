@@ -56,6 +56,8 @@ struct Certifier {
   private var keys: [GroupKeys] = []
   private var choice: SignerChoice
   private var collector: ShareCollector
+  /// Which blocks get a signing round.
+  var cadence: SigningCadence = SigningCadence()
   /// For the ledger.
   private(set) var pending: CertificateLog = CertificateLog(capacity: Self.pendingMax)
   /// The highest ones that were kept since the start, ascending.
@@ -92,6 +94,7 @@ struct Certifier {
     own = index.map { Participant($0) + 1 }
     choice = SignerChoice(validators: validators)
     collector = ShareCollector(validators: validators)
+    cadence = SigningCadence()
     (party, said, attendedTo) = (nil, nil, nil)
   }
 
@@ -295,7 +298,7 @@ extension Certifier {
     _ outcome: ShareCollector.Outcome, activeEpoch: Epoch?, into effects: inout [Effect]
   ) -> GroupCertificate? {
     // The next nonces are made here, one pair per round, because no proposal or vote waits for this step.
-    if let activeEpoch { signer(of: activeEpoch)?.stock(upTo: Int(Self.noncesAtOnce)) }
+    stockNonces(of: activeEpoch)
     switch outcome {
     case .certificate(let certificate, let plan):
       for entry in plan.entries { choice.signed(entry.participant) }
@@ -312,6 +315,11 @@ extension Certifier {
       }
       return nil
     }
+  }
+
+  /// Makes one pair of nonces ahead of need, so that the next announcement does not have to make all of its own at once.
+  func stockNonces(of epoch: Epoch?) {
+    if let epoch { signer(of: epoch)?.stock(upTo: Int(Self.noncesAtOnce)) }
   }
 
   /// Marks down the signers whose shares are overdue, and drops old rounds.

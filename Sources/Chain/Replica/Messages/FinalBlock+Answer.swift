@@ -35,7 +35,7 @@ extension FinalBlock {
   /// not given: a ledger that began with a state has no batches of it (CKPT-5).
   public static func answer(from height: Height, store: any LedgerStore, blocksMax: Int = .max) -> [FinalBlock] {
     var blocks: [FinalBlock] = []
-    var hasOwnProof: Bool = false
+    var proven: Int = 0
     var room = Room()
     var next = height
     guard let first = try? store.firstHeight(), height > first else { return [] }
@@ -45,12 +45,14 @@ extension FinalBlock {
       if let certificate = try? store.certificate(at: next) {
         block.groupCertificate = try? WireReader.decode(GroupCertificate.self, from: certificate.bytes)
       }
-      hasOwnProof = hasOwnProof || block.certificate.block == stored.hash || block.stateCertificate != nil
       blocks.append(block)
+      if block.certificate.block == stored.hash || block.stateCertificate != nil { proven = blocks.count }
       next += 1
     }
+    // The asker cannot use what follows the last block with votes of its own.
+    if proven > 0 { return Array(blocks.prefix(proven)) }
     // BOUND-3
-    if !hasOwnProof, let last = blocks.indices.last {
+    if let last = blocks.indices.last {
       // A node that is given no blocks turns to state sync (CKPT-3).
       if DescendantProof.isBeyondReach(of: blocks[last], in: store) { return [] }
       blocks[last].descendantProof = DescendantProof(above: next - 1, in: store)

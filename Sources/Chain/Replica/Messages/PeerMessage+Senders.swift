@@ -2,10 +2,10 @@
 
 extension PeerMessage {
   /// OBS-1: whether an observer may send this kind to a validator.
-  static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18].contains(kind) }
+  static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18, 30].contains(kind) }
 
   /// What observers say to each other. A probe of one that takes this node for a validator means no harm.
-  static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 24, 26, 27].contains(kind) }
+  static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 24, 26, 27, 30].contains(kind) }
 
   /// RECONF-6: what a node reads of a later peer from which it catches up: its height, blocks and states.
   static func isOfSource(_ kind: UInt8) -> Bool { [5, 7, 19, 24, 26, 27].contains(kind) }
@@ -21,7 +21,7 @@ extension PeerMessage {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:
       true
     case .allowance: true
-    case .repair, .links: false
+    case .repair, .links, .wantCertificates: false
     case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false
     }

@@ -56,6 +56,8 @@ public enum PeerMessage: Sendable {
   indirect case repair(RepairMessage)
   /// OBS-11: what a validator grants a gateway.
   case allowance(GatewayAllowance)
+  /// TSS-13: somebody waits for a proof, so the next blocks should all be signed.
+  case wantCertificates
 }
 
 /// A share that no vote carries.
@@ -120,7 +122,7 @@ extension PeerMessage {
       .none
     case .repair, .links: .none
     case .ancestorBlocks: .votes
-    case .splitCheckpoint, .allowance: .none
+    case .splitCheckpoint, .allowance, .wantCertificates: .none
     case .echoed: .unhurried
     case .successions: .none
     case .bound(_, let message): message.promise
@@ -142,6 +144,7 @@ extension PeerMessage {
     case .successions, .links: 2
     case .ancestorBlocks, .splitCheckpoint: 2
     case .allowance: 3
+    case .wantCertificates: 5
     case .bound(_, let message): message.minimumVersion
     }
   }
@@ -238,6 +241,7 @@ extension PeerMessage: WireCodable {
     case .allowance(let grant):
       writer.write(UInt8(29))
       writer.write(grant.transactionsPerSecond)
+    case .wantCertificates: writer.write(UInt8(30))
     case .getState(let query):
       writer.write(UInt8(18))
       writer.write(query)
@@ -254,7 +258,7 @@ extension PeerMessage: WireCodable {
     switch self {
     case .consensus, .lane, .nonces, .share, .repair, .echo, .links: true
     case .successions: false
-    case .ancestorBlocks, .splitCheckpoint, .allowance: false
+    case .ancestorBlocks, .splitCheckpoint, .allowance, .wantCertificates: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
       .getState, .state:
       false
@@ -305,6 +309,9 @@ extension PeerMessage: WireCodable {
       let rate: Int64 = try reader.read()
       guard GatewayAllowance.rates.contains(rate) else { throw reader.invalid("allowance") }
       self = .allowance(GatewayAllowance(transactionsPerSecond: rate))
+    case 30:
+      try reader.require(version: 5)
+      self = .wantCertificates
     default: throw reader.invalid("peer message kind")
     }
   }

@@ -31,6 +31,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case coinForger, coinWithholder, electionLiar, earlyNullifier, partialLeader, electionFlooder
   case keyWithholder, dealingWithholder, acknowledgementWithholder, proofWithholder
   case phaseAlternator, handoverSpoiler, ceremonyReplayer
+  case planSpoiler
 
   /// They are honest except in the resharing of a hand-over.
   public static let ofHandovers: [AdversaryKind] = [
@@ -72,6 +73,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .silentSigner: SilentSigner()
     case .selectiveSigner: SelectiveSigner(tools)
     case .commitmentForger: CommitmentForger(tools)
+    case .planSpoiler: PlanSpoiler(tools)
     case .badRepairHelper: BadRepairHelper(tools)
     case .badDealer: BadDealer(tools)
     case .falseComplainer: FalseComplainer(tools)

@@ -62,13 +62,19 @@ extension ReplicaHost {
     (try? await loop.submit { [self] in certificates[height] }.get()) ?? nil
   }
 
-  /// Waits until `height` or a later one has a certificate; false after `timeout` nanoseconds.
+  /// TSS-13: asks the leaders to sign every block for a while, because a client needs the certificate of a particular one.
+  public func wantCertificates() {
+    loop.execute { [self] in noteProofWanted() }
+  }
+
+  /// Waits until `height` or a later one has a certificate, and asks for one meanwhile; false after `timeout` nanoseconds.
   public func waitProven(_ height: Height, timeout: Int64) async -> Bool {
     let promise = loop.makePromise(of: Void.self)
     loop.execute { [self] in
       guard height > certificates.height else { return promise.succeed(()) }
       let number = certificates.wait(for: height, promise)
       loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in certificates.giveUp(number) }
+      noteProofWanted()
     }
     do {
       try await loop.waitUnlessCancelled { promise.futureResult }

@@ -715,6 +715,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     feed(.tick)
   }
 
+  /// `wantCertificates` on the loop.
+  func noteProofWanted() {
+    if isStarted, !isHalted { feed(.proofWanted) }
+  }
+
   /// `whenLedgerFlushed` from any thread.
   public func flushLedger() async {
     let flushed: EventLoopFuture<Void> = loop.flatSubmit { [self] in
@@ -782,7 +787,7 @@ extension Input {
   fileprivate var namesPeer: Bool {
     switch self {
     case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded, .overlay(.connected): true
-    case .start, .tick, .submit, .read, .verified, .committed, .seed, .stateKept, .overlay: false
+    case .start, .tick, .submit, .read, .proofWanted, .verified, .committed, .seed, .stateKept, .overlay: false
     }
   }
 }

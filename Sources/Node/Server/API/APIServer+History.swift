@@ -157,6 +157,13 @@ extension APIServer {
     }
     let height = try await height(context, options)
     try await reachLedger(options, isFound: try host.store.certificate(covering: height) != nil)
+    // TSS-11: the newest blocks may still be waiting for a signed one above them.
+    if let latest = try host.store.latestCertificate(), latest.height < height, height <= storedHeight,
+      await host.waitProven(height, timeout: Duration64.second)
+    {
+      _ = try await proof(of: height)
+      await host.flushLedger()
+    }
     guard let stored = try host.store.certificate(covering: height) else {
       throw missing("a certificate for height \(height)")
     }

@@ -85,6 +85,8 @@ extension APIServer {
       }
       return JSONReply(ReceiptDocument(accepted: input.hash), status: .accepted)
     }
+    // The request overtakes the transaction, so that its own block is signed.
+    if wait == .proven { host.wantCertificates() }
     let outcome: SubmitOutcome = await host.submit(bytes, input, timeout: timeout, untilQueued: wait == .queued)
     return try await conclude(outcome, of: input, wait: wait)
   }

@@ -9,6 +9,7 @@ import Governance
 import HTTPTypes
 import Hummingbird
 import Ledger
+import Node
 import Outage
 import Platform
 import Primitives
@@ -165,6 +166,7 @@ extension APIServer {
     guard options.wantsProof else { return APIResponse.json(try await read(options, find)) }
     let deadline = Clock.monotonic + Self.readTimeout
     while true {
+      host.wantCertificates()
       var (document, proofs): (Document, RecordProofs) = try await read(options) { replica, point in
         (try find(&replica, point), try proofs(&replica))
       }

@@ -30,6 +30,7 @@ struct RecordsRoute: Sendable {
     let deadline: Instant = Clock.monotonic + options.timeout
     // Not every height gets a certificate of its own.
     while true {
+      api.host.wantCertificates()
       let (state, paths): (RecordValues, [StateProof]) = try await api.read(options) {
         try Self.read(names, in: $0, at: $1, paths: true)
       }

@@ -146,12 +146,15 @@ import Wire
     let certificates = try WireReader.decode(Certificates.self, from: last.certificates)
     var proposal = try WireReader.decode(Proposal.self, from: last.proposal)
     let top = Height(DescendantProof.headersMax) + 2
+    var final = certificates.state ?? certificates.final
+    final.view = top
     let blocks = (0...top).map { height -> StoredBlock in
       proposal.header.height = height
+      proposal.header.view = height
       return StoredBlock(
         height: height, hash: height == top ? last.hash : Cluster.digest(height), timestamp: 0, stateRoot: .zero,
         proposal: proposal.wireBytes, batches: [],
-        certificates: Certificates(final: certificates.state ?? certificates.final, state: nil).wireBytes,
+        certificates: Certificates(final: final, state: nil).wireBytes,
         transactions: [], receipts: [])
     }
     let store = InMemoryStore()

@@ -168,7 +168,11 @@ import Wire
   @Test func n7_certificatesFollowTheirBlocks() throws {
     let cluster = chain(4, seed: 75, epochBlocks: 200)
     let (first, last) = (cluster.validators, cluster.nodes.count - 1)
-    trade(cluster, 60)
+    // TSS-13: the request of the last observer's client reaches the validators through all the others.
+    for _ in 0..<60 {
+      cluster.wantProof(at: last)
+      trade(cluster, 1)
+    }
     let height = cluster.heights[0]
     #expect(cluster.run(for: 5 * Self.second) { cluster.heights[last] >= height })
     cluster.run(for: 3 * Self.second)

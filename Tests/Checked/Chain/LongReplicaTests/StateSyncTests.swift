@@ -87,7 +87,6 @@ import Wire
     func head() throws(StoreError) -> LedgerHead? { try inner.head() }
     func firstHeight() throws(StoreError) -> Height? { try inner.firstHeight() }
     func block(at height: Height) throws(StoreError) -> StoredBlock? { try inner.block(at: height) }
-    func height(of block: Digest) throws(StoreError) -> Height? { try inner.height(of: block) }
     func events(at height: Height) throws(StoreError) -> [UInt8]? { try inner.events(at: height) }
     func place(of transaction: Digest) throws(StoreError) -> TransactionPlace? { try inner.place(of: transaction) }
     func certificate(at height: Height) throws(StoreError) -> StoredCertificate? { try inner.certificate(at: height) }

@@ -218,6 +218,7 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .failedRoundTrusted: .script(spoiledPlans)
     case .fasterLinkReportBelieved: .linkLiars
     case .repairedShareUnchecked: .lostShares
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)

@@ -30,6 +30,7 @@ private func difference(from blocks: [StoredBlock], in store: LMDBStore) throws 
   for start in stride(from: 0, to: blocks.count, by: 9) {
     var commit = LedgerCommit(blocks: Array(blocks[start...].prefix(9)))
     (commit.allowsCompression, commit.allowsRuns) = (true, true)
+    commit.allowsLeanFormat = true
     try store.commit(commit)
   }
   for block in blocks {

@@ -13,10 +13,11 @@ import Testing
   {
     var options = SimulationOptions.calm(seed: seed, validators: validators, duration: seconds * Duration64.second)
     options.epochBlocks = epochBlocks
+    options.load.wantsProofs = true
     return options
   }
 
-  @Test func t1t2EveryBlockIsCertifiedOnceThereIsAGroupKey() {
+  @Test func t1t2EveryBlockIsCertifiedWhileProofsAreWanted() {
     let report = Simulation(calm(1)).run()
     #expect(report.violations.isEmpty, "\(report.violations.prefix(3))")
     #expect(report.firstKeyHeight > 0 && report.firstKeyHeight <= 20, "\(report.firstKeyHeight)")

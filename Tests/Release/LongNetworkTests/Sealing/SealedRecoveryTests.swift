@@ -107,7 +107,8 @@ extension NetworkTests {
       for node in [3, 4] { #expect(devnet.api(node).contradictions(of: sent).prefix(3) == []) }
 
       let proofs = sent.filter(\.isSealed).prefix(10).map { devnet.api(0).receipt(of: $0.transaction, "proof=true") }
-      let proof = try #require(proofs.first { $0.json["proof"]["receipt"] != .null })
+      let proof = try #require(
+        proofs.first { $0.json["proof"]["receipt"] != .null || $0.json["proof"]["earlierReceipt"] != .null })
       let proven = devnet.run(
         ["verify", "-", "--chain", devnet.chain, "--group-key", devnet.groupKey], input: proof.body)
       #expect(proven.code == 0, proven.summary)

@@ -34,7 +34,9 @@ import Wire
   }
 
   /// In commits of every size; the first blocks are from before the upgrade.
-  func fill(_ store: LMDBStore, count: Int, seed: UInt64, runsFrom: Height = 20) throws -> [StoredBlock] {
+  func fill(
+    _ store: LMDBStore, count: Int, seed: UInt64, runsFrom: Height = 20, leanFrom: Height = .max
+  ) throws -> [StoredBlock] {
     var random = SeededRandom(seed: seed)
     var blocks: [StoredBlock] = []
     while blocks.count < count {
@@ -46,6 +48,7 @@ import Wire
         events(block.height).map { StoredEvents(height: block.height, bytes: $0) }
       }
       (commit.allowsCompression, commit.allowsRuns) = (true, blocks.count >= runsFrom)
+      commit.allowsLeanFormat = blocks.count >= leanFrom
       try store.commit(commit)
       blocks += new
     }
@@ -67,7 +70,8 @@ import Wire
     var blocks: [StoredBlock] = []
     do {
       let store = try open("ledger")
-      blocks = try fill(store, count: 300, seed: seed)
+      // STORE-9: the first ledger stays at format 3, and the others are raised on the way.
+      blocks = try fill(store, count: 300, seed: seed, leanFrom: seed == 1 ? .max : 40 * seed)
       try expect(store, holds: blocks[...])
       try store.copy(to: scratch.path + "/part", blocksFrom: 131)
       for end in [1, 37, 100, 101, 211] {

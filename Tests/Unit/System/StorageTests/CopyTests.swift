@@ -106,7 +106,7 @@ import Wire
       kind { () throws(StoreError) in _ = try HistoryFile.write(199...200, of: store, to: path + "3") } == .missing)
   }
 
-  @Test(arguments: 1...3) func store6_noCopyIsLargerThanItsSource(format: Int) throws {
+  @Test(arguments: 1...4) func store6_noCopyIsLargerThanItsSource(format: Int) throws {
     let store = try open("ledger")
     for start in stride(from: 0, to: 300 as Height, by: 10) {
       var commit = LedgerCommit(
@@ -119,6 +119,7 @@ import Wire
         })
       commit.events = commit.blocks.map { StoredEvents(height: $0.height, bytes: [1]) }
       (commit.allowsCompression, commit.allowsRuns) = (format >= 2, format >= 3)
+      commit.allowsLeanFormat = format >= 4
       try store.commit(commit)
     }
     let path = scratch.path + "/history"

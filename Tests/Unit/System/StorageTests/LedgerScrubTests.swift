@@ -38,11 +38,12 @@ import Wire
   func events(_ height: Height) -> [UInt8] { digest(2000 + Int(height)).bytes }
   func certificate(_ height: Height) -> [UInt8] { digest(3000 + Int(height)).bytes }
 
-  func damaged(_ flip: Flip) throws -> LMDBStore {
+  func damaged(_ flip: Flip, isLean: Bool = false) throws -> LMDBStore {
     var commit = LedgerCommit(
       blocks: blocks, certificates: blocks.map { StoredCertificate(height: $0.height, bytes: certificate($0.height)) },
       events: blocks.map { StoredEvents(height: $0.height, bytes: events($0.height)) })
     commit.allowsRuns = true
+    commit.allowsLeanFormat = isLean
     let whole = try LMDBStore(path: scratch.path + "/whole", chain: digest(0))
     try whole.commit(commit)
     try whole.prune(below: 2, limit: 2)
@@ -79,10 +80,22 @@ import Wire
     for site in sites.keys { #expect(try repair.isHealed(site)) }
     #expect(try store.verify().blocks == 68)
     for block in blocks[2...] {
-      #expect(try store.block(block.hash) == block && store.events(at: block.height) == events(block.height))
+      #expect(try store.block(at: block.height) == block && store.events(at: block.height) == events(block.height))
+      #expect(try store.height(of: block.hash) == block.height)
       #expect(try store.certificate(at: block.height)?.bytes == certificate(block.height))
       #expect(try store.place(of: block.transactions[0])?.height == block.height)
     }
+  }
+
+  @Test func store9_aLeanRunIsRepairedWithoutAnIndexOfItsBlocks() throws {
+    let store = try damaged(.run, isLean: true)
+    try scrub(store)
+    for height in store.damage.sites.keys.compactMap(\.height).sorted() {
+      try LedgerRepair(store).replace(blocks[Int(height)], events: events(height), certificate: certificate(height))
+    }
+    for site in store.damage.sites.keys { #expect(try LedgerRepair(store).isHealed(site)) }
+    try scrub(store)
+    #expect(try store.verify().blocks == 68 && store.height(of: blocks[30].hash) == nil)
   }
 
   @Test(arguments: Flip.allCases) func scrub1_pruningPassesDamage(flip: Flip) throws {

@@ -26,7 +26,6 @@ import Wire
       #expect(try store.head() == nil)
       #expect(try store.firstHeight() == nil)
       #expect(try store.block(at: 0) == nil)
-      #expect(try store.block(digest(1)) == nil)
       #expect(try store.place(of: digest(1)) == nil)
       #expect(try store.certificate(at: 0) == nil)
       #expect(try store.latestCertificate() == nil)
@@ -60,8 +59,6 @@ import Wire
       #expect(try store.firstHeight() == 0)
       for block in blocks {
         #expect(try store.block(at: block.height) == block)
-        #expect(try store.block(block.hash) == block)
-        #expect(try store.height(of: block.hash) == block.height)
       }
       #expect(try store.place(of: digest(100)) == TransactionPlace(height: 1, index: 0), "the first order stands")
       #expect(try store.place(of: digest(102)) == TransactionPlace(height: 2, index: 1))
@@ -156,7 +153,6 @@ import Wire
       #expect(try store.prune(below: 6, limit: 100) == 2)
       #expect(try store.prune(below: 6, limit: 100) == 0)
       #expect(try store.block(at: 5) == nil)
-      #expect(try store.height(of: digest(5)) == nil)
       #expect(try store.place(of: digest(105)) == nil)
       #expect(try store.certificate(at: 5) == nil)
       #expect(try store.events(at: 5) == nil && store.events(at: 6) == [6])
@@ -208,7 +204,6 @@ import Wire
     #expect(try a.latestCertificate() == b.latestCertificate())
     for height in 0..<heights {
       #expect(try a.block(at: height) == b.block(at: height))
-      #expect(try a.height(of: digest(Int(height))) == b.height(of: digest(Int(height))))
       #expect(try a.certificate(at: height) == b.certificate(at: height))
       #expect(try a.certificate(covering: height) == b.certificate(covering: height))
     }

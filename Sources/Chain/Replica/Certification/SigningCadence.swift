@@ -1,0 +1,88 @@
+// Decides which blocks get a signing round (TSS-11 to TSS-13 of docs/spec/cryptography/threshold.md), and when an empty block
+// has to bring one (PACE-9 of docs/spec/protocol/blocks.md).
+
+import Primitives
+
+/// A certificate proves all ancestors of its block, so a busy network needs only a few of them a second.
+///
+/// For example, at 100 blocks a second a leader plans a signature for about every sixteenth block. If the load then ends, the
+/// next leader proposes one more block, which is empty and signed.
+///
+/// Every validator keeps its own cadence, from the times at which it saw blocks notarised. Header times are not used, because
+/// a faulty leader chooses its own. Nothing here is agreed upon: a wrong decision costs a signature or delays a proof.
+struct SigningCadence {
+  /// A notarised block.
+  struct Sighting {
+    let hash: Digest
+    let view: View
+    let height: Height
+    let hasPlan: Bool
+    /// It orders no batch.
+    let isEmpty: Bool
+  }
+
+  /// TSS-11: how long a block goes without a signing round above it. The rest of 200 ms is left for that round.
+  static let unsignedTimeMax: Instant = 180 * Duration64.millisecond
+  /// TSS-11: the network is busy while its last `busyBlocks` blocks were all notarised within `busyTime`.
+  private static let busyBlocks: Int = 4
+  private static let busyTime: Instant = 150 * Duration64.millisecond
+  /// TSS-12: a round counts as failed if it has given no certificate this many blocks later.
+  private static let roundBlocks: Height = 4
+  /// TSS-13: how long a request holds. A node repeats its own after half of that at the earliest.
+  private static let requestTime: Instant = Duration64.second
+  /// PACE-9: a closing block waits this long for work that would make it unnecessary.
+  private static let closingPause: Instant = 15 * Duration64.millisecond
+
+  private var newest: Sighting?
+  /// When the last `busyBlocks` blocks were notarised, oldest first.
+  private var times: [Instant] = []
+  /// When the first block after the last plan was notarised; nil if the newest block has a plan.
+  private var unsignedSince: Instant?
+  /// The lowest block with a plan that no certificate is known to cover.
+  private var openRound: Height?
+  private var wantedUntil: Instant = .min
+  private var nextRequest: Instant = .min
+
+  /// `certified` is the highest height with a certificate.
+  mutating func note(_ block: Sighting, certified: Height, at now: Instant) {
+    guard block.view > newest?.view ?? 0 else { return }
+    newest = block
+    if times.count == Self.busyBlocks { times.removeFirst() }
+    times.append(now)
+    unsignedSince = block.hasPlan ? nil : unsignedSince ?? now
+    if openRound ?? 0 <= certified { openRound = block.hasPlan ? block.height : nil }
+  }
+
+  /// Whether the block at `height`, which this node proposes now, is to be signed.
+  func isRoundDue(at height: Height, certified: Height, now: Instant) -> Bool {
+    guard now >= wantedUntil, times.count == Self.busyBlocks, let oldest = times.first, now - oldest < Self.busyTime
+    else { return true }
+    // A plan is only its leader's word. If plans alone counted, one faulty leader could put off every real round.
+    if let openRound, openRound > certified, height >= openRound + Self.roundBlocks, !Mutant.has(.failedRoundTrusted) {
+      return true
+    }
+    guard let unsignedSince else { return false }
+    // If this block goes unsigned, the next chance is notarised two blocks from now.
+    let blockTime: Instant = (now - oldest) / Instant(Self.busyBlocks - 1)
+    return now + 2 * blockTime >= unsignedSince + Self.unsignedTimeMax
+  }
+
+  /// PACE-9: when a block over `parent` is due only to be signed; nil if none is needed. An empty block is always meant to be
+  /// signed, so one without a plan shows that no plan could be made, and calls for no further block.
+  func closingTime(over parent: Digest, isLeader: Bool, viewEntry: Instant, now: Instant) -> Instant? {
+    guard let unsignedSince, let newest, newest.hash == parent, !newest.isEmpty else { return nil }
+    // A voter's timer must allow for a leader that saw the blocks later, and has heard no request.
+    guard isLeader else { return viewEntry + Self.unsignedTimeMax }
+    return now < wantedUntil ? viewEntry : max(unsignedSince + Self.unsignedTimeMax, viewEntry + Self.closingPause)
+  }
+
+  /// TSS-13: somebody waits for a proof, here or at another node.
+  mutating func noteWanted(at now: Instant) { wantedUntil = now + Self.requestTime }
+
+  /// TSS-13: whether this node may send a request now. If so, it counts as sent.
+  mutating func takeRequestTurn(at now: Instant) -> Bool {
+    guard now >= nextRequest else { return false }
+    nextRequest = now + Self.requestTime / 2
+    return true
+  }
+}

@@ -1,0 +1,25 @@
+// TSS-12: one leader of four spoils its signing plans while the network is busy.
+
+import Primitives
+import Simulator
+
+func spoiledPlans() -> String? {
+  var options = SimulationOptions.calm(seed: 1)
+  options.epochBlocks = 2_000
+  options.load.rate = 100_000
+  options.load.burst = 1
+  options.adversaries = [AdversaryAssignment(validator: 1, kind: .planSpoiler)]
+  let simulation = Simulation(options)
+  let host: SimulatedHost = simulation.hosts[0]
+  simulation.begin()
+  simulation.advance(until: 10 * Duration64.second) { host.certifiedHeight > 0 }
+  // The 180 ms of TSS-11, and eight blocks of about 20 ms: a spoiled one, the four of TSS-12, and a real round.
+  let patience: Instant = 350 * Duration64.millisecond
+  let end: Instant = simulation.now + 3 * Duration64.second
+  while simulation.now < end {
+    let height: Height = simulation.checker.height
+    simulation.advance(until: simulation.now + patience) { host.certifiedHeight > height }
+    if host.certifiedHeight <= height { return "TSS-12: no certificate above height \(height)" }
+  }
+  return simulation.finish().violations.first?.description
+}
