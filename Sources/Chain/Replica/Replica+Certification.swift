@@ -227,8 +227,10 @@ extension Replica {
       let last = sent.prefix(proven + 1).lastIndex(where: { $0.stateCertificate != nil })
     else { return sent }
     var spared = sent
-    for place in 0..<last
-    where sent[place].stateCertificate != nil && sent[place].groupCertificate?.headerHash == hashes[place] {
+    for place in 0..<last where sent[place].stateCertificate != nil {
+      // STORE-7: the ledger would not keep the votes of a block without a plan.
+      let isShared: Bool = committee.protocolRules.sharesStoredVotes && !sent[place].proposal.header.hasPlan
+      guard isShared || sent[place].groupCertificate?.headerHash == hashes[place] else { continue }
       spared[place].stateCertificate = nil
       counters.voteListsSpared &+= 1
     }
