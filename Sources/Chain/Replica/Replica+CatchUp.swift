@@ -89,6 +89,7 @@ extension Replica {
       // A vote of this node that others have in a certificate was durable before it left.
       orderFinal(hash, finality, restsOn: 0)
     }
+    if role.isValidator { noteForSigning(notarized: lastHash, at: now.monotonic) }
     // An observer hears of certified states nowhere else; what lies below one is the ledger's.
     ordering.stepConsensus(.caughtUp(last.proposal, role.isObserver ? proof : finality), at: now)
   }

@@ -50,7 +50,8 @@ extension Replica {
     }
     // PACE-9: the last blocks of a busy time still need a certificate above them.
     let signingTime: Instant? = certifier.cadence.closingTime(
-      over: parent, isLeader: isLeader, viewEntry: consensus.viewEntryTime, now: now)
+      over: parent, isLeader: isLeader, viewEntry: consensus.viewEntryTime, certified: certifier.highestCertified,
+      faults: committee.f, now: now)
     if let signingTime { return .paused(dueAt: min(signingTime, closeTime ?? .max)) }
     if let closeTime { return .paused(dueAt: closeTime) }
     // PACE-3: only the leader, so that nobody's timer depends on it.

@@ -62,7 +62,7 @@ extension Consensus {
   }
 
   private mutating func restore(_ proposal: Proposal) {
-    guard proposal.header.view > head.view, proposal.cutMatchesHeader else { return }
+    guard proposal.header.view > head.view, proposal.matchesFinalHeader else { return }
     let hash = proposal.header.hash(chain: committee.chain)
     store(proposal, hash, Moment(monotonic: 0, wall: proposal.header.timestamp))
     views.update(proposal.header.view, block: hash) { $0.received = nil }

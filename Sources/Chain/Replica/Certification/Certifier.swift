@@ -251,7 +251,9 @@ extension Certifier {
   }
 
   /// TSS-2: who is to sign the block that this node proposes in `view`.
-  mutating func plan(for view: View, keys: GroupKeys) -> SigningPlan? { choice.plan(for: view, keys: keys) }
+  mutating func plan(for view: View, keys: GroupKeys) -> SigningPlan? {
+    choice.plan(for: view, keys: keys, after: cadence.unsignedBlocks)
+  }
 
   /// Begins to collect shares for an executed block. Returns this node's own share, which is empty if it does not sign.
   mutating func beginRound(

@@ -32,8 +32,14 @@ struct SigningCadence {
   private static let requestTime: Instant = Duration64.second
   /// PACE-9: a closing block waits this long for work that would make it unnecessary.
   private static let closingPause: Instant = 15 * Duration64.millisecond
+  /// PACE-9: how long a closing block is given to bring its certificate, before the next leader tries again.
+  private static let retryPause: Instant = 100 * Duration64.millisecond
 
+  /// How many blocks were notarised since the last one with a plan.
+  private(set) var unsignedBlocks: UInt64 = 0
   private var newest: Sighting?
+  /// The last block that orders something and has no plan.
+  private var lastUnsigned: Height?
   /// When the last `busyBlocks` blocks were notarised, oldest first.
   private var times: [Instant] = []
   /// When the first block after the last plan was notarised; nil if the newest block has a plan.
@@ -50,6 +56,8 @@ struct SigningCadence {
     if times.count == Self.busyBlocks { times.removeFirst() }
     times.append(now)
     unsignedSince = block.hasPlan ? nil : unsignedSince ?? now
+    unsignedBlocks = block.hasPlan ? 0 : unsignedBlocks + 1
+    if !block.hasPlan, !block.isEmpty { lastUnsigned = block.height }
     if openRound ?? 0 <= certified { openRound = block.hasPlan ? block.height : nil }
   }
 
@@ -67,10 +75,17 @@ struct SigningCadence {
     return now + 2 * blockTime >= unsignedSince + Self.unsignedTimeMax
   }
 
-  /// PACE-9: when a block over `parent` is due only to be signed; nil if none is needed. An empty block is always meant to be
-  /// signed, so one without a plan shows that no plan could be made, and calls for no further block.
-  func closingTime(over parent: Digest, isLeader: Bool, viewEntry: Instant, now: Instant) -> Instant? {
-    guard let unsignedSince, let newest, newest.hash == parent, !newest.isEmpty else { return nil }
+  /// PACE-9: when a block over `parent` is due only to be signed; nil if none is needed. `faults` is how many leaders in a row
+  /// may spoil theirs.
+  func closingTime(
+    over parent: Digest, isLeader: Bool, viewEntry: Instant, certified: Height, faults: Int, now: Instant
+  ) -> Instant? {
+    guard let newest, newest.hash == parent, let lastUnsigned else { return nil }
+    guard newest.height == lastUnsigned, let unsignedSince else {
+      // Nodes get a certificate at different times, so no voter expects a retry. The count ends them where nobody can sign.
+      let mayRetry: Bool = isLeader && certified < lastUnsigned && newest.height <= lastUnsigned + Height(faults)
+      return mayRetry ? viewEntry + Self.retryPause : nil
+    }
     // A voter's timer must allow for a leader that saw the blocks later, and has heard no request.
     guard isLeader else { return viewEntry + Self.unsignedTimeMax }
     return now < wantedUntil ? viewEntry : max(unsignedSince + Self.unsignedTimeMax, viewEntry + Self.closingPause)

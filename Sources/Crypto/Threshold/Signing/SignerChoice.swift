@@ -73,9 +73,10 @@ public struct SignerChoice: Sendable {
     /// Mean place among the votes of a block, in sixteenths of a place. Who never votes is last.
     var lateness: Int
 
-    func isTried(in view: View, place: Int) -> Bool {
+    /// A trial whose view had no plan is made up for in the next plan.
+    func isTried(in view: View, after unsigned: View, place: Int) -> Bool {
       let period = SignerChoice.probation << View(min(lapses, SignerChoice.lapsesMax))
-      return view % period == View(place) % period
+      return (view % period + period - View(place) % period) % period <= unsigned
     }
   }
 
@@ -162,9 +163,9 @@ public struct SignerChoice: Sendable {
 
   /// The plan of a view: the fastest of those whose shares come, one place going round among the others of them; silent
   /// ones only to fill up, or for a try. Nil while fewer than the threshold can sign. Who announced what is no point of
-  /// the group is excluded.
-  public mutating func plan(for view: View, keys: GroupKeys) -> SigningPlan? {
-    while let plan = draft(for: view, keys: keys) {
+  /// the group is excluded. `unsigned` counts the blocks since the last plan (TSS-11).
+  public mutating func plan(for view: View, keys: GroupKeys, after unsigned: View = 0) -> SigningPlan? {
+    while let plan = draft(for: view, keys: keys, after: unsigned) {
       if CommitmentEighths.points(of: plan.entries.map(\.commitment)) != nil { return plan }
       for entry in plan.entries where CommitmentEighths.points(of: [entry.commitment]) == nil {
         exclude(entry.participant, keyEpoch: keys.epoch)
@@ -173,7 +174,7 @@ public struct SignerChoice: Sendable {
     return nil
   }
 
-  private func draft(for view: View, keys: GroupKeys) -> SigningPlan? {
+  private func draft(for view: View, keys: GroupKeys, after unsigned: View) -> SigningPlan? {
     let threshold = Int(keys.threshold)
     var entries: [Participant: SigningPlan.Entry] = [:]
     var lively: [Participant] = []
@@ -187,7 +188,7 @@ public struct SignerChoice: Sendable {
         let commitment = pool.commitment(for: view)
       else { continue }
       entries[participant] = SigningPlan.Entry(participant: participant, bootId: pool.bootId, commitment: commitment)
-      if standing.misses == 0 || standing.isTried(in: view, place: place) {
+      if standing.misses == 0 || standing.isTried(in: view, after: unsigned, place: place) {
         lively.append(participant)
       } else {
         silent.append(participant)
@@ -201,7 +202,9 @@ public struct SignerChoice: Sendable {
       signers = Array(lively.prefix(threshold - 1))
       let rest = lively.dropFirst(threshold - 1)
       let tried = rest.first { standings[Int($0) - 1].misses > 0 }
-      signers.append(tried ?? rest[rest.startIndex + Int(view % View(rest.count))])
+      // The place moves on by one with each plan, also where plans are a fixed number of views apart.
+      let turn: View = view / unsigned.saturatingAdding(1)
+      signers.append(tried ?? rest[rest.startIndex + Int(turn % View(rest.count))])
     } else {
       signers = Array((lively + silent).prefix(threshold))
     }

@@ -82,7 +82,10 @@ extension Cluster {
     }
     let (start, committee) = (cluster.heights[0], try #require(cluster.nodes[0].committee))
     // More views than a signer has nonces for at any time.
-    let headers = try (0..<24).map { try cluster.pay(through: $0 % (validators + 1)) }
+    let headers = try (0..<24).map { payment in
+      cluster.wantProof(at: 0)
+      return try cluster.pay(through: payment % (validators + 1))
+    }
     #expect(headers.allSatisfy { $0.isCandidate })
     #expect(headers.contains { $0.leader != committee.leader(of: $0.view) })
     let (end, read) = (cluster.heights[0], cluster.read(at: observer))

@@ -84,6 +84,19 @@ import Wire
     #expect(views[1] == views[0] + 1)
   }
 
+  @Test func pace9_aClosingBlockWithoutACertificateIsFollowedByAnother() throws {
+    let height: Height = try #require(try tradeToAnUnsignedBlock().last).height
+    let spoiled: View = try #require(cluster.nodes[0].replica?.consensus.view)
+    cluster.forge = { message, _, _ in
+      if case .share(let late) = message, late.view == spoiled { return nil }
+      guard case .consensus(.vote(var vote)) = message, vote.view == spoiled else { return message }
+      vote.frostShare = []
+      return .consensus(.vote(vote))
+    }
+    #expect(cluster.run(for: 320 * Self.millisecond) { cluster.nodes[0].certified > height })
+    #expect(cluster.nodes[0].certified == height + 2)
+  }
+
   @Test func pace9_aDeadLeaderIsSkippedForTheClosingBlock() throws {
     let height: Height = try #require(try tradeToAnUnsignedBlock().last).height
     let leader = Int(try #require(cluster.nodes[0].replica?.consensus.leader))
