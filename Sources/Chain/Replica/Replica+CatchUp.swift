@@ -89,6 +89,7 @@ extension Replica {
       // A vote of this node that others have in a certificate was durable before it left.
       orderFinal(hash, finality, restsOn: 0)
     }
+    if role.isValidator { noteForSigning(notarized: lastHash, at: now.monotonic) }
     // An observer hears of certified states nowhere else; what lies below one is the ledger's.
     ordering.stepConsensus(.caughtUp(last.proposal, role.isObserver ? proof : finality), at: now)
   }
@@ -131,7 +132,7 @@ extension Replica {
       let header = block.proposal.header
       let hash = header.hash(chain: chain)
       guard header.height == parent.height + 1, header.parentHash == parent.hash else { return "not a chain" }
-      guard block.proposal.cutMatchesHeader, let cut = LaneCut(canonical: block.proposal.cut) else {
+      guard block.proposal.matchesFinalHeader, let cut = LaneCut(canonical: block.proposal.cut) else {
         return "wrong cut"
       }
       guard
