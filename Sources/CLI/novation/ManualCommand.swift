@@ -107,6 +107,9 @@ enum ManualPage {
       .B NOVATION_GROUP_KEY
       Group key that \\fB\\-\\-sealed\\fR trusts, where neither \\fB\\-\\-group\\-key\\fR nor \\fB\\-\\-trust\\fR is given.
       .TP
+      .B NOVATION_PROCESSORS
+      Number of processors that a node plans its threads for, instead of those that it may use.
+      .TP
       .B NO_COLOR
       Disables colour.
 

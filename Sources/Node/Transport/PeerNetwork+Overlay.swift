@@ -56,7 +56,7 @@ extension PeerNetwork {
   func tellUp(_ session: PeerSession, as peer: Int) {
     delegate?.peerConnected(ValidatorIndex(peer))
     guard peer >= validatorCount, let key = session.remoteKey else { return }
-    let remote = session.channel.remoteAddress
+    let remote = session.remoteAddress
     // Whoever dialled says later where it listens.
     let port = session.dialled == nil ? 0 : remote?.port ?? 0
     delegate?.observerConnected(

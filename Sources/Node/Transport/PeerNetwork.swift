@@ -2,17 +2,15 @@
 // growing, jittered delays; and the sessions of observers, who dial validators and each other (`PeerNetwork+Overlay`) and
 // have places and budgets of their own.
 // A peer's number is a validator's index, or from the number of validators on an observer's place. Another committee numbers
-// its members anew: sessions belong to keys and stay. Everything runs on the event loop that carries the replica, so a
-// message goes from the socket to the replica without changing threads.
+// its members anew: sessions belong to keys and stay. Every decision is made on the event loop that carries the replica.
+// The sockets and their ciphers are on that loop too, unless the node has processors for another (`PeerLoops`).
 
 import Channel
 public import Consensus
-import Glibc
 public import Gossip
 public import Governance
 public import Logging
 public import NIOCore
-import NIOPosix
 public import Networking
 import Platform
 public import Primitives
@@ -94,9 +92,9 @@ public final class PeerNetwork: @unchecked Sendable {
   static let observerMessageBytesMax = LaneLimits.transactionBytes + 64
   static let observerBacklogBytesMax = 32 << 20
   private static let listenSetting: String = "network.listen"
-  private static let receiveBuffers = AdaptiveRecvByteBufferAllocator(minimum: 4096, initial: 65536, maximum: 1 << 20)
 
   let loop: any EventLoop
+  let loops: PeerLoops
   public let configuration: PeerNetworkConfiguration
   let log: Logger
   weak var delegate: (any PeerNetworkDelegate)?
@@ -154,12 +152,14 @@ public final class PeerNetwork: @unchecked Sendable {
   /// When a peer was last told of another life of its key.
   var toldAt: [AgreementPublicKey: Instant] = [:]
 
-  /// - Parameters: the committee at the start, and this node's place in it.
+  /// `members` is the committee at the start, and `index` this node's place in it. `socketLoop` carries the connections.
   public init(
-    configuration: PeerNetworkConfiguration, members: [Validator], index: Int?, loop: any EventLoop, log: Logger
+    configuration: PeerNetworkConfiguration, members: [Validator], index: Int?, loop: any EventLoop,
+    socketLoop: any EventLoop, log: Logger
   ) {
     self.configuration = configuration
     self.loop = loop
+    loops = PeerLoops(sessions: loop, sockets: socketLoop)
     self.log = log
     agreementKey = configuration.identity.agreementKey()
     resolver = HostResolver(loop: loop, log: log)
@@ -207,12 +207,7 @@ public final class PeerNetwork: @unchecked Sendable {
 
   /// Nanoseconds to each validator and back, smoothed by the kernel; nil without a session.
   public func roundTrips() -> EventLoopFuture<[Int64?]> {
-    let times = sessions.map { session -> EventLoopFuture<Int64?> in
-      guard let options = session?.channel as? any SocketOptionProvider else { return loop.makeSucceededFuture(nil) }
-      let time = options.getTCPInfo().map { info -> Int64? in Int64(info.tcpi_rtt) * Duration64.microsecond }
-      return time.recover { _ in nil }
-    }
-    return EventLoopFuture.whenAllSucceed(times, on: loop)
+    EventLoopFuture.whenAllSucceed(sessions.map { $0?.roundTrip() ?? loop.makeSucceededFuture(nil) }, on: loop)
   }
 
   /// Binds the listener and dials every validator of a higher index. While the address cannot be bound, the node dials
@@ -360,7 +355,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private func listen() -> EventLoopFuture<Void> {
     isListening = true
     return resolver.resolve(configuration.listenHost, port: configuration.listenPort).flatMap { [self] addresses in
-      bind(to: addresses[0])
+      loops.listen(on: addresses[0]) { [self] in open($0, secure: nil, dialled: nil, isSlowDial: false) }
     }.map { [self] channel in
       // Meanwhile this node may have ceased to be a validator, or have become one again.
       guard isListening, listener == nil, !stopped else { return channel.close(promise: nil) }
@@ -372,23 +367,13 @@ public final class PeerNetwork: @unchecked Sendable {
     }
   }
 
-  private func bind(to address: SocketAddress) -> EventLoopFuture<any NIOCore.Channel> {
-    ServerBootstrap(group: loop)
-      .serverChannelOption(.backlog, value: 256)
-      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-      .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .childChannelOption(.maxMessagesPerRead, value: 16)
-      .childChannelOption(.recvAllocator, value: Self.receiveBuffers)
-      .childChannelInitializer { [self] channel in accept(channel) }
-      .bind(to: address)
-  }
-
   public func stop() {
     stopped = true
     overdue?.cancel()
     resolver.stop()
     listener?.close(promise: nil)
-    for session in sessions { session?.channel.close(promise: nil) }
+    for session in sessions { session?.close() }
+    loops.toLinks.close()
   }
 
   // MARK: Sending
@@ -427,11 +412,8 @@ public final class PeerNetwork: @unchecked Sendable {
   /// OBS-8: what the peer sends waits in the kernel until then, and in time with the peer.
   public func rest(_ peer: Int, until end: Instant) {
     guard sessions.indices.contains(peer), let session = sessions[peer] else { return }
-    session.restsUntil = end
-    let channel = session.channel
     log.warning("temporarily ignoring a validator that sent invalid signatures", metadata: ["peer": "\(name(peer))"])
-    _ = channel.setOption(.autoRead, value: false)
-    loop.scheduleTask(in: .nanoseconds(max(0, end - Clock.monotonic))) { _ = channel.setOption(.autoRead, value: true) }
+    session.rest(until: end)
   }
 
   /// Encrypts and writes what was queued in this turn, one write a peer.
@@ -442,6 +424,7 @@ public final class PeerNetwork: @unchecked Sendable {
         backlogMax: peer < validatorCount ? configuration.backlogBytesMax : Self.observerBacklogBytesMax)
     }
     dirty.removeAll(keepingCapacity: true)
+    loops.toLinks.flush()
   }
 
   // MARK: Connections
@@ -460,20 +443,20 @@ public final class PeerNetwork: @unchecked Sendable {
     return limits
   }
 
-  private func accept(_ channel: any NIOCore.Channel) -> EventLoopFuture<Void> {
+  /// OBS-7: the cipher for an accepted connection; nil if it may not begin a handshake.
+  func admit(_ session: PeerSession) -> SecureChannel? {
     // Before a key is made for it.
-    let origin = NodeAddress(channel.remoteAddress, port: 0)?.origin ?? 0
-    guard !stopped, let place = gate.enter(from: origin, at: Clock.monotonic) else { return channel.close() }
+    let origin = NodeAddress(session.remoteAddress, port: 0)?.origin ?? 0
+    guard !stopped, let place = gate.enter(from: origin, at: Clock.monotonic) else { return nil }
     // Anybody may observe, where there are places.
     let allowed = configuration.observersMax > 0 ? nil : Set(keys.compactMap { $0 })
     let secure = SecureChannel.responder(
       identity: agreementKey, ephemeral: AgreementKey.generate(), prologue: prologue, limits: limits, allow: allowed,
       payload: greeting.wireBytes)
-    let session = PeerSession(network: self, channel: channel, secure: secure, dialled: nil, isSlowDial: false)
     let former = guests[place]
     guests[place] = session
     former?.fail("evicted to make room for another handshake")
-    return install(session)
+    return secure
   }
 
   /// A validator dials those after it, and whoever has not come for a while: a node that has missed a change of the
@@ -583,17 +566,9 @@ public final class PeerNetwork: @unchecked Sendable {
     let secure = SecureChannel.initiator(
       identity: agreementKey, remote: remote, ephemeral: AgreementKey.generate(), prologue: prologue, limits: limits,
       payload: greeting.wireBytes)
-    ClientBootstrap(group: loop)
-      .resolver(ResolvedAddresses(addresses: addresses, loop: loop))
-      .connectTimeout(dialTimeout(isSlow: isSlow))
-      .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .channelOption(.maxMessagesPerRead, value: 16)
-      .channelOption(.recvAllocator, value: Self.receiveBuffers)
-      .channelInitializer { [self] channel in
-        install(PeerSession(network: self, channel: channel, secure: secure, dialled: remote, isSlowDial: isSlow))
-      }
-      .connect(host: target.host, port: target.port)
-      .whenFailure(failed)
+    loops.connect(to: target, at: addresses, timeout: dialTimeout(isSlow: isSlow)) { [self] channel in
+      open(channel, secure: secure, dialled: remote, isSlowDial: isSlow)
+    }.whenFailure(failed)
   }
 
   /// Whoever has no place now has none in a moment either.
@@ -617,10 +592,14 @@ public final class PeerNetwork: @unchecked Sendable {
     }
   }
 
-  private func install(_ session: PeerSession) -> EventLoopFuture<Void> {
-    return session.channel.eventLoop.makeCompletedFuture {
-      try session.channel.pipeline.syncOperations.addHandler(session)
-    }
+  /// The only method that runs on the sockets' loop. It touches nothing that changes.
+  private func open(
+    _ channel: any NIOCore.Channel, secure: SecureChannel?, dialled: AgreementPublicKey?, isSlowDial: Bool
+  )
+    -> EventLoopFuture<Void>
+  {
+    let link = PeerLink(channel: channel, secure: secure, loops: loops)
+    return link.install(for: PeerSession(network: self, link: link, dialled: dialled, isSlowDial: isSlowDial))
   }
 
   // MARK: What sessions report
@@ -649,7 +628,7 @@ public final class PeerNetwork: @unchecked Sendable {
     endDial(of: session)
     if let key = session.remoteKey {
       unreached[key] = nil
-      if let address = NodeAddress(session.channel.remoteAddress, port: 0) { gate.welcome(address.origin, as: key) }
+      if let address = NodeAddress(session.remoteAddress, port: 0) { gate.welcome(address.origin, as: key) }
     }
     guard let said = Greeting(heard: session.remotePayload) else { return session.fail("malformed handshake payload") }
     guard said.canTalk(to: greeting) else {
@@ -672,7 +651,7 @@ public final class PeerNetwork: @unchecked Sendable {
       if old.isReported { delegate?.peerDisconnected(ValidatorIndex(peer)) }
       old.peer = nil
       old.isUp = false
-      old.channel.close(promise: nil)
+      old.close()
     }
     log.debug("peer connected", metadata: ["peer": "\(name(peer))"])
     session.say(.taken(lives.own.standing))
@@ -716,7 +695,7 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   private func group(of session: PeerSession) -> UInt64? {
-    NodeAddress(session.channel.remoteAddress, port: 0)?.group
+    NodeAddress(session.remoteAddress, port: 0)?.group
   }
 
   /// OBS-6: of the last observer that dialled this node and is neither expected nor named.

@@ -1,7 +1,9 @@
-// A session of the mesh on its event loop.
+// A session of the mesh: who is at the other end of a connection, how that peer stands, and which of its messages pass.
+// The connection itself is a `PeerLink`, which may live on another event loop.
 
 import Channel
 import Consensus
+import Glibc
 import NIOCore
 import Networking
 import Platform
@@ -9,13 +11,9 @@ import Primitives
 import Sodium
 import Wire
 
-/// One TCP connection and its encrypted session.
-final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
-  typealias InboundIn = ByteBuffer
-  typealias OutboundOut = ByteBuffer
-
+/// It is created on its link's loop, and confined to its network's loop after that.
+final class PeerSession: @unchecked Sendable {
   let network: PeerNetwork
-  let channel: any NIOCore.Channel
   /// The key of the validator this side dialled; nil for an accepted connection.
   let dialled: AgreementPublicKey?
   /// ASYNC-11: it is the slow dial to a validator.
@@ -46,31 +44,31 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   private var lifeMessages = Allowance(perSecond: 4, burst: 32, at: 0)
   /// Twice what OBS-1 lets pass before the replica, which hears of it a turn later, ends the session.
   private var observerMessages = Allowance(perSecond: 256, burst: 1024, at: 0)
-  private var secure: SecureChannel
+  /// The key that was dialled, or that the other side has proven.
+  private(set) var remoteKey: AgreementPublicKey?
+  /// What the other side said in the handshake.
+  private(set) var remotePayload: [UInt8] = []
+  private let link: PeerLink
+  /// The link enforces this too, but may have read ahead when it hears of a lower limit.
+  private var receivedBytesMax: Int = .max
   private var deadline: Scheduled<Void>?
-  /// Set while the session is in its channel's pipeline.
-  private var context: ChannelHandlerContext?
-  /// Buffers of the last write, kept for their memory unless they are large.
-  private var sealed: [UInt8] = []
-  private var outgoing: ByteBuffer = ByteBuffer()
-  private static let keptBytesMax: Int = 128 << 10
-  private var isOver = false
-  private var inHandshake = true
+  /// The connection is open, and the network has yet to hear of its end.
+  private var isConnected: Bool = false
+  /// Messages can be sent.
+  private var isEstablished: Bool = false
+  private var isOver: Bool = false
+  private var inHandshake: Bool = true
   private var reason: String?
 
-  init(
-    network: PeerNetwork, channel: any NIOCore.Channel, secure: SecureChannel, dialled: AgreementPublicKey?,
-    isSlowDial: Bool
-  ) {
+  init(network: PeerNetwork, link: PeerLink, dialled: AgreementPublicKey?, isSlowDial: Bool) {
     self.network = network
-    self.channel = channel
-    self.secure = secure
+    self.link = link
     self.dialled = dialled
     self.isSlowDial = isSlowDial
+    remoteKey = dialled
   }
 
-  var remoteKey: AgreementPublicKey? { secure.remoteKey }
-  var remotePayload: [UInt8] { secure.remotePayload }
+  var remoteAddress: SocketAddress? { link.channel.remoteAddress }
 
   /// The delegate takes the peer for connected.
   var isReported: Bool { isUp && !isSilent }
@@ -81,111 +79,116 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
   /// OBS-11: raises the limit on an observer's messages.
   func allow(perSecond rate: Int64) { observerMessages = Allowance(perSecond: rate, burst: 8 * rate, at: 0) }
 
-  func limitReceived(to bytes: Int) { secure.limitReceived(to: bytes) }
+  func limitReceived(to bytes: Int) {
+    receivedBytesMax = bytes
+    tellLink { $0.limitReceived(to: bytes) }
+  }
 
-  func handlerAdded(context: ChannelHandlerContext) {
-    self.context = context
-    deadline = context.eventLoop.scheduleTask(in: network.dialTimeout(isSlow: isSlowDial)) { [self] in
+  /// OBS-8: leaves what the peer sends in the kernel until `end`.
+  func rest(until end: Instant) {
+    restsUntil = end
+    tellLink { $0.setReading(false) }
+    network.loop.scheduleTask(in: .nanoseconds(max(0, end - Clock.monotonic))) { [self] in
+      tellLink { $0.setReading(true) }
+    }
+  }
+
+  /// Nanoseconds to the peer and back, smoothed by the kernel. The future may complete on the link's loop.
+  func roundTrip() -> EventLoopFuture<Int64?> {
+    guard let options = link.channel as? any SocketOptionProvider else { return network.loop.makeSucceededFuture(nil) }
+    let time = options.getTCPInfo().map { info -> Int64? in Int64(info.tcpi_rtt) * Duration64.microsecond }
+    return time.recover { _ in nil }
+  }
+
+  private func tellLink(_ command: @escaping @Sendable (PeerLink) -> Void) {
+    network.loops.toLinks.post { [link] in command(link) }
+  }
+
+  // MARK: What the link reports
+
+  func linkOpened() {
+    deadline = network.loop.scheduleTask(in: network.dialTimeout(isSlow: isSlowDial)) { [self] in
       // OBS-7: a slow inbound handshake keeps nobody out, because newer ones evict it.
-      guard dialled == nil, secure.isEstablished || network.lacksValidator else { return fail("handshake timed out") }
+      guard dialled == nil, isEstablished || network.lacksValidator else { return fail("handshake timed out") }
       let end: Instant = openedAt + network.configuration.timeouts.slowHandshake
       deadline = network.loop.scheduleTask(in: .nanoseconds(end - Clock.monotonic)) { [self] in
         fail("handshake timed out")
       }
     }
-    if context.channel.isActive { begin() }
   }
 
-  func channelActive(context: ChannelHandlerContext) { begin() }
-
-  private func begin() {
-    guard dialled != nil else { return }
-    var output: [UInt8] = []
-    do {
-      try secure.start(into: &output)
-    } catch {
-      return fail("\(error)")
-    }
-    write(output)
+  func linkConnected() {
+    isConnected = true
+    guard dialled == nil, !isOver else { return }
+    guard let secure = network.admit(self) else { return close() }
+    tellLink { $0.admit(with: secure) }
   }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+  func take(_ arrival: PeerLink.Arrival) {
     guard !isOver else { return }
-    let buffer = unwrapInboundIn(data)
-    var output: [UInt8] = []
-    var messages: [[UInt8]] = []
-    do {
-      try buffer.withUnsafeReadableBytes { try secure.receive($0, output: &output, messages: &messages) }
-    } catch {
-      return fail("\(error)")
+    if !isEstablished, let remote = arrival.remote {
+      isEstablished = true
+      remoteKey = remote.key
+      remotePayload = remote.payload
     }
     // Before the last message of the handshake, on which the other side would give up the session that works.
     if inHandshake, let dialled, network.hasLiveSession(with: dialled) {
       return fail("duplicate connection: another session came up first")
     }
-    if secure.isConfirmed { heardAt = Clock.monotonic }
-    if !output.isEmpty { write(output) }
+    if arrival.isConfirmed { heardAt = Clock.monotonic }
+    if !arrival.reply.isEmpty { tellLink { [reply = arrival.reply] in $0.write(reply) } }
     // Only now is it certain that the other side is alive and no replay: an older session may give way.
-    if inHandshake, secure.isConfirmed {
+    if inHandshake, arrival.isConfirmed {
       endHandshake()
       firstMessageDue = heardAt + (heardAt - openedAt)
       network.established(self)
     }
     if isSilent { network.resume(self) }
-    for message in messages {
-      guard let peer, !isOver else { return }
-      if let kind = message.first, LifeMessage.kinds.contains(kind) {
-        guard lifeMessages.take(1, at: heardAt) else { return fail("exceeded the rate limit for incarnation messages") }
-        network.heard(message, in: self)
-      } else if isUp {
-        guard peer < network.validatorCount || hasValidatorLimits || observerMessages.take(1, at: heardAt) else {
-          return fail("exceeded the rate limit")
-        }
-        network.received(message, from: peer)
+    for message in arrival.messages { take(message) }
+  }
+
+  private func take(_ message: [UInt8]) {
+    guard let peer, !isOver else { return }
+    guard message.count <= receivedBytesMax else {
+      return fail("\(ChannelError.messageTooLong(count: message.count, limit: receivedBytesMax))")
+    }
+    if let kind = message.first, LifeMessage.kinds.contains(kind) {
+      guard lifeMessages.take(1, at: heardAt) else { return fail("exceeded the rate limit for incarnation messages") }
+      network.heard(message, in: self)
+    } else if isUp {
+      guard peer < network.validatorCount || hasValidatorLimits || observerMessages.take(1, at: heardAt) else {
+        return fail("exceeded the rate limit")
       }
+      network.received(message, from: peer)
     }
   }
 
-  /// Writes one message at once.
+  /// `reason` is nil unless the link itself ended the connection.
+  func linkClosed(reason: String?) {
+    isOver = true
+    guard isConnected else { return }
+    isConnected = false
+    endHandshake()
+    network.closed(self, reason: self.reason ?? reason)
+  }
+
+  func linkRemoved() { endHandshake() }
+
+  // MARK: Sending
+
+  /// Sends one message without waiting for the network's next `flush`.
   func say(_ message: LifeMessage) {
-    guard secure.isEstablished, !isOver else { return }
-    var output: [UInt8] = []
-    do {
-      try secure.send(message.wireBytes, output: &output)
-    } catch {
-      return fail("\(error)")
-    }
-    write(output)
+    guard isEstablished, !isOver else { return }
+    tellLink { [bytes = message.wireBytes] in $0.send([bytes], backlogMax: .max) }
   }
 
   func flush(backlogMax: Int) {
-    guard secure.isEstablished, !isOver else { return pending.removeAll() }
-    guard backlog <= backlogMax else { return fail("peer reads too slowly: \(backlog) bytes unsent") }
-    sealed.removeAll(keepingCapacity: sealed.capacity <= Self.keptBytesMax)
-    do {
-      try secure.send(contentsOf: pending, output: &sealed)
-    } catch {
-      return fail("\(error)")
-    }
+    guard isEstablished, !isOver else { return pending.removeAll() }
+    tellLink { [pending] in $0.send(pending, backlogMax: backlogMax) }
     pending.removeAll(keepingCapacity: true)
-    write(sealed)
   }
 
-  private func write(_ bytes: [UInt8]) {
-    guard !bytes.isEmpty else { return }
-    // Normally the channel has released the buffer by now, and its memory is used again. A write that has to queue must not
-    // take a large buffer with it, or a slow reader would pin far more memory than its backlog.
-    if outgoing.capacity > Self.keptBytesMax || !channel.isWritable { outgoing = ByteBuffer() }
-    outgoing.clear()
-    bytes.withUnsafeBytes { _ = outgoing.writeBytes($0) }
-    context?.writeAndFlush(NIOAny(outgoing), promise: nil)
-  }
-
-  /// Bytes that the socket has not taken yet. Below the channel's high-water mark they count as none.
-  private var backlog: Int {
-    guard !channel.isWritable else { return 0 }
-    return (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
-  }
+  // MARK: Ending
 
   private func endHandshake() {
     guard inHandshake else { return }
@@ -194,26 +197,17 @@ final class PeerSession: ChannelInboundHandler, @unchecked Sendable {
     if dialled == nil { network.handshakeEnded(self) }
   }
 
+  /// Ends the session, with a reason for the log.
   func fail(_ reason: String) {
     guard !isOver else { return }
-    isOver = true
     self.reason = reason
-    channel.close(promise: nil)
+    close()
   }
 
-  /// A dial that fails is never active, so it never becomes inactive either.
-  func handlerRemoved(context: ChannelHandlerContext) {
-    self.context = nil
-    endHandshake()
-  }
-
-  func channelInactive(context: ChannelHandlerContext) {
+  /// The network hears of the end before this returns, whichever loop closes the socket.
+  func close() {
     isOver = true
-    endHandshake()
-    network.closed(self, reason: reason)
-  }
-
-  func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    fail(SocketFailure.reason(error))
+    tellLink { $0.close() }
+    linkClosed(reason: nil)
   }
 }

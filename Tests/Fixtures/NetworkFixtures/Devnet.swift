@@ -24,11 +24,11 @@ final class Devnet: Sendable {
   var nodeCount: Int { document["nodes"].list.count }
 
   /// Starts a network; fails the test if it does not start.
-  init(_ options: [String] = [], nodes: Int = 4, seconds: Double = Timeout.hang) throws {
+  init(_ options: [String] = [], nodes: Int = 4, seconds: Double = Timeout.hang, environment: [String] = []) throws {
     folder = try #require(TemporaryFolder(), "no temporary folder")
     let result = Program.run(
       ["devnet", "up", "--dir", folder.path("d"), "--detach", "--json"] + options, home: folder.directory,
-      seconds: seconds)
+      seconds: seconds, environment: environment)
     document = result.json
     if result.code != 0 || document["nodes"].list.count != nodes {
       tearDown()

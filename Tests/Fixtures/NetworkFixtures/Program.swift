@@ -23,9 +23,13 @@ enum Program {
   /// says. An invalid proxy fails a request before its host is looked up, and does not apply to loopback addresses.
   static let loopbackOnly: String = "ALL_PROXY=forbidden://"
 
+  /// The tests' own `NOVATION_PROCESSORS`, so that one host can run them against either layout of a node's threads.
+  private static let processors: [String] =
+    ProcessInfo.processInfo.environment["NOVATION_PROCESSORS"].map { ["NOVATION_PROCESSORS=\($0)"] } ?? []
+
   /// The variables that every run with these arguments gets.
   private static func variables(for arguments: [String]) -> [String] {
-    [assertions] + (arguments.contains(["oracle", "feed"]) ? [loopbackOnly] : [])
+    [assertions] + processors + (arguments.contains(["oracle", "feed"]) ? [loopbackOnly] : [])
   }
 
   /// A process that runs the executable with assertions on; not started yet.
@@ -56,12 +60,12 @@ enum Program {
   /// Runs a command to its end; 124 as exit code if it does not end in time. With `columns`, it prints as for a terminal.
   @discardableResult static func run(
     _ arguments: [String], home: String = "/nonexistent", input: String? = nil, seconds: Double = Timeout.hang,
-    columns: Int? = nil
+    columns: Int? = nil, environment more: [String] = []
   ) -> Result {
     guard let path else { return Result(code: 127, output: "", error: "no executable") }
     let environment = ["HOME=\(home)", "XDG_DATA_HOME=\(home)", "PATH=/usr/bin:/bin", "NO_COLOR=1"]
     let width = columns.map { ["COLUMNS=\($0)"] } ?? []
-    return execute(path, arguments, environment + width, input: input, seconds: seconds)
+    return execute(path, arguments, environment + width + more, input: input, seconds: seconds)
   }
 
   /// Runs another program of this machine, found like a shell finds it.

@@ -10,9 +10,10 @@ package import Replica
 import Sodium
 
 /// Checks small amounts on the loop, where they cost less than two thread switches, and the rest on workers. The budget for the
-/// loop bounds how long peers can occupy one turn. Confined to its loop.
+/// loop bounds how long peers can occupy one turn. In the spread layout a worker also gets the small batches of a turn, together.
+/// Confined to its loop.
 package final class BatchChecker: @unchecked Sendable {
-  private struct Job {
+  private struct Job: Sendable {
     let batch: Digest
     /// Those that are still to be checked.
     let transactions: [[UInt8]]
@@ -27,6 +28,29 @@ package final class BatchChecker: @unchecked Sendable {
     }
   }
 
+  /// One verification of several batches that have the same rules.
+  private struct Check: Sendable {
+    /// A `.verified` input for each batch.
+    let results: [Input]
+    let transactions: Int
+    let took: Instant
+
+    /// `jobs` must not be empty.
+    init(of jobs: [Job], chain: Digest) {
+      let began: Instant = Clock.monotonic
+      let all: [[UInt8]] = jobs.count == 1 ? jobs[0].transactions : jobs.flatMap { $0.transactions }
+      let checked: [TransactionInput] = TransactionCheck.run(
+        all: all, chain: chain, scheme: .ed25519, rules: jobs[0].rules)
+      var end: Int = 0
+      results = jobs.map { job in
+        end += job.transactions.count
+        return job.result(jobs.count == 1 ? checked : Array(checked[(end - job.transactions.count)..<end]))
+      }
+      transactions = all.count
+      took = Clock.monotonic - began
+    }
+  }
+
   /// In signature checks, so that all but a few envelopes go to the workers.
   private static let inlineCostMax: Int = 192
   private static let inlineBytesMax: Int = 128 << 10
@@ -34,13 +58,15 @@ package final class BatchChecker: @unchecked Sendable {
   /// that took longer than `slowTime`, the workers get everything for four times as long.
   private static let slowBytesMin: Int = 8 << 10
   private static let slowTime: Instant = 4 * Duration64.millisecond
+  /// In the spread layout the loop keeps only so many signature checks, which take less time than their way to a worker and back.
+  private static let spreadInlineCostMax: Int = 1
 
+  private let layout: ThreadLayout
   private let chain: Digest
   private let workers: NIOThreadPool
   private let loop: any EventLoop
   private var cache: CheckCache = CheckCache()
   private var jobs: [Job] = []
-  private var transactionCount: Int = 0
   private var queuedCost: Int = 0
   private var byteCount: Int = 0
   private var inlineFrom: Instant = .min
@@ -49,7 +75,8 @@ package final class BatchChecker: @unchecked Sendable {
   /// Called with the number of transactions in each check, and its duration.
   package var onTimed: (Int, Instant) -> Void = { _, _ in }
 
-  package init(chain: Digest, workers: NIOThreadPool, loop: any EventLoop) {
+  package init(chain: Digest, layout: ThreadLayout, workers: NIOThreadPool, loop: any EventLoop) {
+    self.layout = layout
     self.chain = chain
     self.workers = workers
     self.loop = loop
@@ -72,42 +99,33 @@ package final class BatchChecker: @unchecked Sendable {
     let cost: Int = transactions.reduce(0) { $0 + TransactionCheck.cost(of: $1) }
     guard queuedCost + cost <= Self.inlineCostMax, byteCount + bytes <= Self.inlineBytesMax,
       jobs.first.map({ $0.rules.version == rules.version }) ?? true, Clock.monotonic >= inlineFrom
-    else {
-      let chain: Digest = chain
-      return workers.runIfActive(eventLoop: loop) { () -> ([TransactionInput], Instant) in
-        let began: Instant = Clock.monotonic
-        let inputs: [TransactionInput] = TransactionCheck.run(
-          all: transactions, chain: chain, scheme: .ed25519, rules: rules)
-        return (inputs, Clock.monotonic - began)
-      }.whenSuccess { [self] inputs, took in
-        if !inputs.isEmpty { onTimed(inputs.count, took) }
-        onVerified(job.result(inputs))
-      }
-    }
+    else { return checkOnWorker([job]) }
     jobs.append(job)
-    transactionCount += transactions.count
     queuedCost += cost
     byteCount += bytes
   }
 
-  /// Verifies the queued batches together, and returns a `.verified` input for each.
+  /// Verifies the queued batches together, and returns a `.verified` input for each. Returns nothing if a worker gets them.
   package func checkQueued() -> [Input] {
-    guard let first = jobs.first else { return [] }
-    let began: Instant = Clock.monotonic
+    guard !jobs.isEmpty else { return [] }
     defer {
-      let took: Instant = Clock.monotonic - began
-      if took > Self.slowTime, byteCount >= Self.slowBytesMin { inlineFrom = began + 5 * took }
-      if transactionCount > 0 { onTimed(transactionCount, took) }
       jobs.removeAll(keepingCapacity: true)
-      (transactionCount, queuedCost, byteCount) = (0, 0, 0)
+      (queuedCost, byteCount) = (0, 0)
     }
-    let all: [[UInt8]] = jobs.count == 1 ? first.transactions : jobs.flatMap { $0.transactions }
-    let checked: [TransactionInput] = TransactionCheck.run(all: all, chain: chain, scheme: .ed25519, rules: first.rules)
-    guard jobs.count > 1 else { return [first.result(checked)] }
-    var end: Int = 0
-    return jobs.map { job in
-      end += job.transactions.count
-      return job.result(Array(checked[(end - job.transactions.count)..<end]))
+    if layout == .spread, queuedCost > Self.spreadInlineCostMax || byteCount >= Self.slowBytesMin {
+      checkOnWorker(jobs)
+      return []
+    }
+    let check = Check(of: jobs, chain: chain)
+    if check.took > Self.slowTime, byteCount >= Self.slowBytesMin { inlineFrom = Clock.monotonic + 4 * check.took }
+    if check.transactions > 0 { onTimed(check.transactions, check.took) }
+    return check.results
+  }
+
+  private func checkOnWorker(_ jobs: [Job]) {
+    workers.runIfActive(eventLoop: loop) { [chain] in Check(of: jobs, chain: chain) }.whenSuccess { [self] check in
+      if check.transactions > 0 { onTimed(check.transactions, check.took) }
+      for result in check.results { onVerified(result) }
     }
   }
 }

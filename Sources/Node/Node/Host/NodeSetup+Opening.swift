@@ -33,7 +33,7 @@ extension NodeSetup {
 
   /// When this returns the replica alone holds the state: its first change would otherwise copy all of it.
   public func open(
-    _ ledger: String, identity: SigningKey, life: Life, _ metrics: NodeMetrics, _ log: Logger
+    _ ledger: String, identity: SigningKey, life: Life, layout: ThreadLayout, _ metrics: NodeMetrics, _ log: Logger
   ) throws -> Works {
     var opened: LedgerOpening
     do {
@@ -69,7 +69,7 @@ extension NodeSetup {
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer,
       secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
-      retention: RetentionPolicy(configuration.ledger),
+      retention: RetentionPolicy(configuration.ledger), layout: layout,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
     return Works(

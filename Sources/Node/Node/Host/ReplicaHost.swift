@@ -111,6 +111,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var onRestart: (@Sendable () -> Void)?
   /// Called on the loop with each final block, before the streams hear of it.
   public var onFinalized: (@Sendable (FinalizedBlock) -> Void)?
+  /// Called on the loop when clients have been answered, and before long work that their responses must not wait for.
+  public var afterAnswers: () -> Void = {}
   private var isHalted = false
   /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
@@ -124,7 +126,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
-    retention: RetentionPolicy,
+    retention: RetentionPolicy, layout: ThreadLayout,
     probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
@@ -144,7 +146,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, market: replica.clearing.genesis, states: states, thread: writer, loop: loop,
       metrics: metrics)
-    checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
+    checker = BatchChecker(chain: replica.chain, layout: layout, workers: workers, loop: loop)
     forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge
     wake = LoopTimer(loop: loop)
@@ -384,6 +386,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     journal.write(through: replica.journalWanted)
     network?.flush()
     submissions.sendReceipts()
+    afterAnswers()
   }
 
   /// The released messages leave with the next turn, so that they share a write with whatever it adds.
@@ -739,6 +742,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let rewound = replica.rewind()
     let readsBegan = Clock.threadTime
     parked.serve()
+    afterAnswers()
     let readTime = Clock.threadTime - readsBegan
     if !replica.replay(rewound) {
       halt("executing the blocks above height \(replica.finalHeight) again gave another state root")
@@ -764,25 +768,4 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }.get()
   }
 
-}
-
-extension PeerMessage {
-  /// The sequence number of the batch that this message publishes.
-  fileprivate var batchSequence: UInt64? {
-    switch self {
-    case .lane(.batch(let batch)): batch.sequence
-    case .bound(_, let message): message.batchSequence
-    default: nil
-    }
-  }
-}
-
-extension Input {
-  /// Whether it says a peer's number, which another committee gives to somebody else.
-  fileprivate var namesPeer: Bool {
-    switch self {
-    case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded, .overlay(.connected): true
-    case .start, .tick, .submit, .read, .verified, .committed, .seed, .stateKept, .overlay: false
-    }
-  }
 }

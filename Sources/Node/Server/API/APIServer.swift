@@ -56,15 +56,16 @@ struct APIServer: Sendable {
     return limits
   }
 
-  /// The whole interface, on the Unix socket. `serving` is told when it answers. Its connections live on the
-  /// replica's loop, where `DirectService` serves the common requests with the help of `worker`.
-  func service(on socket: APISocket, worker: any EventLoop, serving: ServingSignal) -> some Service {
+  /// The whole interface, on the Unix socket. `serving` is told when it answers. Its connections live on
+  /// `loop`, where `DirectService` serves the common requests with the help of `worker`.
+  func service(on socket: APISocket, loop: any EventLoop, worker: any EventLoop, serving: ServingSignal) -> some Service
+  {
     let gate: RequestGate = gate(share: 1)
     let mode = UInt32(info.configuration.api.socketMode, radix: 8) ?? 0o660
     let groupName = info.configuration.api.socketGroup
     return Application(
       router: Listener(.socket, api: self).router(gate: gate),
-      server: connectionRules(direct: DirectService(api: self, gate: gate, worker: worker)),
+      server: connectionRules(direct: DirectService(api: self, gate: gate, loop: loop, worker: worker)),
       configuration: ApplicationConfiguration(
         address: .unixDomainSocket(path: socket.bindPath), serverName: Self.name,
         availableConnectionsDelegate: connectionsMax(share: 1)),
@@ -73,7 +74,7 @@ struct APIServer: Sendable {
         guard socket.publish() else { return channel.close(promise: nil) }
         serving.note()
       },
-      eventLoopGroupProvider: .shared(host.loop),
+      eventLoopGroupProvider: .shared(loop),
       logger: quiet)
   }
 

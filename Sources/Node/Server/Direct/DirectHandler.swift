@@ -5,7 +5,7 @@ import HTTPServing
 import NIOCore
 import NIOHTTP1
 
-/// Sits directly behind `HTTPProtocolHandler`. Confined to the replica's loop.
+/// Sits directly behind `HTTPProtocolHandler`. Confined to the socket's loop.
 final class DirectHandler: ChannelDuplexHandler {
   typealias InboundIn = HTTPServerRequestPart
   typealias InboundOut = HTTPServerRequestPart

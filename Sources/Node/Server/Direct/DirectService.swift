@@ -1,4 +1,4 @@
-// Serves submissions and simple reads with callbacks on the replica's loop. The decisions are `APIServer`'s; a
+// Serves submissions and simple reads with callbacks on the socket's loop. The decisions are `APIServer`'s; a
 // submission that leaves the common case is finished by the same asynchronous code that the router calls.
 
 import APIModel
@@ -14,22 +14,26 @@ import Primitives
 import Replica
 import Storage
 
-/// Shared by the connections of the socket, and confined to the replica's loop as they are.
+/// Shared by the connections of the socket, and confined to its loop as they are.
 final class DirectService: @unchecked Sendable {
   private let api: APIServer
   private let host: ReplicaHost
+  private let loop: any EventLoop
+  private let desk: ReplicaDesk
   private let gate: RequestGate
   private let verifier: SubmissionVerifier
   private var documents: DocumentWriter
   private var framer: ResponseFramer = ResponseFramer()
   let bodyMax: Int
 
-  /// - Parameter worker: where large batches of transactions are verified.
-  init(api: APIServer, gate: RequestGate, worker: any EventLoop) {
+  /// `loop` carries the connections, and `worker` verifies large batches of transactions.
+  init(api: APIServer, gate: RequestGate, loop: any EventLoop, worker: any EventLoop) {
     self.api = api
     self.gate = gate
+    self.loop = loop
     host = api.host
-    verifier = SubmissionVerifier(host: api.host, chain: api.info.chain, worker: worker)
+    desk = ReplicaDesk(host: api.host, history: api.history, socketLoop: loop)
+    verifier = SubmissionVerifier(host: api.host, chain: api.info.chain, loop: loop, worker: worker)
     documents = DocumentWriter(underlyings: api.underlyings)
     bodyMax = Int(api.limits.requestBody)
   }
@@ -39,12 +43,12 @@ final class DirectService: @unchecked Sendable {
   /// Nil if the node is at its limits.
   func admit(_ route: DirectRoute, from handler: DirectHandler) -> DirectExchange? {
     let now: Instant = Clock.monotonic
-    return gate.enter(at: now) ? DirectExchange(route: route, began: now, handler: handler) : nil
+    return gate.enter(at: now) ? DirectExchange(route: route, began: now, handler: handler, gate: gate) : nil
   }
 
   /// Undoes the admission of a request that goes to the router after all.
   func withdraw(_ exchange: DirectExchange) {
-    exchange.handler = nil
+    _ = exchange.takeHandler()
     gate.withdraw()
   }
 
@@ -59,63 +63,39 @@ final class DirectService: @unchecked Sendable {
   func read(
     _ resource: DirectRoute.Resource, _ consistency: ReadConsistency, timeout: Int64, for exchange: DirectExchange
   ) {
-    if consistency == .speculative || consistency == .local && host.isStateFinal {
-      readNow(resource, consistency, for: exchange)
-    } else if consistency == .local {
-      host.whenFinal { [self] in readNow(resource, consistency, for: exchange) }
-    } else {
-      host.whenLinearizable(timeout: timeout) { [self] failure in
-        if let failure { return respond(to: exchange, APIError(failure)) }
-        readNow(resource, consistency, for: exchange)
-      }
-    }
+    desk.read(resource, consistency, timeout: timeout, for: exchange) { [self] in respond(to: exchange, $0) }
   }
 
-  private func readNow(_ resource: DirectRoute.Resource, _ consistency: ReadConsistency, for exchange: DirectExchange) {
-    guard exchange.handler != nil else { return }
-    switch resource {
-    case .account(let id):
-      guard let view = host.withReplica({ $0.account(id, withLimits: true) }) else {
-        return respond(to: exchange, .noAccount(id.hex))
-      }
-      respond(to: exchange, about: view.orders, consistency) { [self] in documents.write(view, at: $0, totals: $1) }
-    case .order(let id):
-      guard let view = host.withReplica({ $0.clearing.order(id) }) else { return respond(to: exchange, .noOrder(id)) }
-      respond(to: exchange, about: [view], consistency) { [self] in documents.write(view, at: $0, totals: $1) }
+  private func respond(to exchange: DirectExchange, _ finding: ReplicaDesk.Finding) {
+    documents.underlyings = api.underlyings
+    switch finding {
+    case .account(let view, let point, let totals): documents.write(view, at: point, totals: totals)
+    case .order(let view, let point, let totals): documents.write(view, at: point, totals: totals)
+    case .failure(let error): return respond(to: exchange, error)
     }
-  }
-
-  private func respond(
-    to exchange: DirectExchange, about orders: [OrderView], _ consistency: ReadConsistency,
-    write: @escaping (StatePoint, [OrderID: Quantity]) -> Void
-  ) {
-    let point = host.withReplica { $0.point(consistency) }
-    let fills = host.withReplica { TotalFills(of: orders, at: point.height, in: &$0, history: api.history) }
-    fills.whenKnown { [self] totals in
-      documents.underlyings = api.underlyings
-      write(point, totals)
-      respondWithDocument(to: exchange, .ok)
-    }
+    respondWithDocument(to: exchange, .ok)
   }
 
   // MARK: Submissions
 
   func submit(_ bytes: [UInt8], timeout: Int64, for exchange: DirectExchange) {
     exchange.transaction = bytes
-    exchange.isVerifying = true
+    // The transaction goes ahead even if its client leaves.
+    exchange.hold()
     let arrival: Instant = Clock.monotonic
     verifier.verify(bytes) { [self] input in
-      exchange.isVerifying = false
-      if exchange.handler == nil { release(exchange) }
       guard api.isAdmissible(input, bytes) else {
+        exchange.release()
         return finish(exchange) { try await $0.submit(bytes, input, wait: .final, timeout: timeout) }
       }
-      host.submit(bytes, input, timeout: timeout, arrivedAt: arrival) { [self] in conclude(exchange, input, $0) }
+      desk.submit(bytes, input, timeout: timeout, arrivedAt: arrival, for: exchange) { [self] in
+        conclude(exchange, input, $0)
+      }
     }
   }
 
   private func conclude(_ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome) {
-    guard exchange.handler != nil else { return }
+    guard exchange.isAwaited else { return }
     if case .refused(let refusal) = outcome { return respond(to: exchange, APIError(refusal)) }
     guard case .final(let receipt) = outcome, !receipt.mayBeRepetition,
       !api.explainer.hasFigures(for: receipt.outcome, of: input.transaction),
@@ -129,8 +109,8 @@ final class DirectService: @unchecked Sendable {
   private func finish(
     _ exchange: DirectExchange, with route: @escaping @Sendable (APIServer) async throws -> JSONReply
   ) {
-    guard exchange.handler != nil else { return }
-    let promise: EventLoopPromise<JSONReply> = host.loop.makePromise()
+    guard exchange.isAwaited else { return }
+    let promise: EventLoopPromise<JSONReply> = loop.makePromise()
     exchange.task = Task { [api, path = exchange.route.path] in
       do {
         promise.succeed(try await route(api))
@@ -154,14 +134,9 @@ final class DirectService: @unchecked Sendable {
   }
 
   private func send(_ response: ByteBuffer, _ status: HTTPResponse.Status, to exchange: DirectExchange) {
-    guard let handler = exchange.handler.take() else { return }
-    if !exchange.isVerifying { release(exchange) }
+    guard let handler = exchange.takeHandler() else { return }
+    exchange.release()
     api.metrics.answered(exchange.route.path, status: status.code, nanoseconds: Clock.monotonic - exchange.began)
     handler.respond(response)
-  }
-
-  private func release(_ exchange: DirectExchange) {
-    if exchange.holdsSlot { gate.leave() }
-    exchange.holdsSlot = false
   }
 }

@@ -1,6 +1,6 @@
-// Decodes and verifies the transactions that arrive in one pass of the replica's loop, as one batch. Small batches are
+// Decodes and verifies the transactions that arrive in one pass of the socket's loop, as one batch. Small batches are
 // checked on the loop, which is cheaper than waking a thread. The rest goes to a worker, so that clients cannot take the
-// loop from consensus.
+// loop from consensus, or from each other.
 
 import Clearing
 import Execution
@@ -10,7 +10,7 @@ import Platform
 import Primitives
 import Sodium
 
-/// Confined to the replica's loop. The request gate bounds the queue. Results come in the order of arrival.
+/// Confined to the socket's loop. The request gate bounds the queue. Results come in the order of arrival.
 final class SubmissionVerifier {
   /// In signature checks, of which an envelope costs several.
   private static let inlineCostMax: Int = 64
@@ -21,6 +21,7 @@ final class SubmissionVerifier {
 
   private let host: ReplicaHost
   private let chain: Digest
+  private let loop: any EventLoop
   private let worker: any EventLoop
   private var transactions: [[UInt8]] = []
   private var completions: [(TransactionInput) -> Void] = []
@@ -28,9 +29,10 @@ final class SubmissionVerifier {
   private var isActive: Bool = false
   private var inlineFrom: Instant = .min
 
-  init(host: ReplicaHost, chain: Digest, worker: any EventLoop) {
+  init(host: ReplicaHost, chain: Digest, loop: any EventLoop, worker: any EventLoop) {
     self.host = host
     self.chain = chain
+    self.loop = loop
     self.worker = worker
   }
 
@@ -42,7 +44,11 @@ final class SubmissionVerifier {
 
   private func schedule() {
     isActive = true
-    host.beforeNextTurn { [self] in run() }
+    if loop === host.loop {
+      host.beforeNextTurn { [self] in run() }
+    } else {
+      loop.assumeIsolated().execute { [self] in run() }
+    }
   }
 
   private func run() {
@@ -59,7 +65,7 @@ final class SubmissionVerifier {
       return finish(waiting, inputs)
     }
     worker.submit { TransactionCheck.run(all: batch, chain: chain, scheme: .ed25519, rules: rules) }
-      .hop(to: host.loop).assumeIsolated().whenSuccess { [self] inputs in finish(waiting, inputs) }
+      .hop(to: loop).assumeIsolated().whenSuccess { [self] inputs in finish(waiting, inputs) }
   }
 
   private func finish(_ waiting: [(TransactionInput) -> Void], _ inputs: [TransactionInput]) {

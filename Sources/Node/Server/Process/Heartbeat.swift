@@ -32,6 +32,7 @@ final class ServingSignal: Sendable {
 /// Tells the service manager that the node serves and makes sense, and the log once a minute.
 struct Heartbeat: Service {
   let host: ReplicaHost
+  let loops: NodeLoops
   let notifier: SystemdNotifier
   let serving: ServingSignal
   let halted: HaltSignal
@@ -65,6 +66,7 @@ struct Heartbeat: Service {
         if let report = try? await host.readSpeculative({ [host] in host.market.report($0, host) }) {
           marketLog.note(report, in: log)
         }
+        try? await loops.waitUntilResponsive()
         if let vitality = try? await host.vitality() {
           notifier.send((vitality.makesSense ? "WATCHDOG=1\n" : "") + "STATUS=" + vitality.line, isRepeated: true)
           if statusLines.allows(at: Clock.monotonic) { log.info("\(vitality.line)") }

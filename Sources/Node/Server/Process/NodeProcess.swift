@@ -75,6 +75,7 @@ public struct NodeProcess: Sendable {
     let diskAlarm: DiskWatch.Observation = DiskAlarm.start(log: log, notifier: notifier)
     defer { diskAlarm.end() }
     let metrics = NodeMetrics()
+    let layout: ThreadLayout = try ThreadLayout.forThisProcess()
     // Only the unit starts a node that it hands the key to: else its files would belong to somebody else.
     _ = try SecretSource(configuration.identity.key)?.resolved()
     let identity = try setup.loadIdentity()
@@ -102,15 +103,15 @@ public struct NodeProcess: Sendable {
       )
     }
     let life = Life(began: Clock.wall, bootId: SecureRandom.uint64() >> 2)
-    let works = try DiskWatch.during(opening) { try setup.open(ledger, identity: identity, life: life, metrics, log) }
+    let works = try DiskWatch.during(opening) {
+      try setup.open(ledger, identity: identity, life: life, layout: layout, metrics, log)
+    }
     let (host, loop) = (works.host, works.host.loop)
-    let apiGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let streamGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let tradingGroup: MultiThreadedEventLoopGroup? =
-      configuration.trading.listen.isEmpty ? nil : MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let loops = NodeLoops(layout, replica: loop, hasTradingListener: !configuration.trading.listen.isEmpty)
     let network = PeerNetwork(
       configuration: try setup.networkConfiguration(identity: identity, works.known, life: life),
-      members: host.replica.members, index: host.replica.index.map(Int.init), loop: loop, log: log)
+      members: host.replica.members, index: host.replica.index.map(Int.init), loop: loop, socketLoop: loops.peers,
+      log: log)
     let halted = HaltSignal()
     host.onHalt = { halted.raise($0) }
     host.onRestart = { halted.raise(nil) }
@@ -130,13 +131,14 @@ public struct NodeProcess: Sendable {
       metadata: [
         "chain": "\(genesis.chain)", "height": "\(works.height)",
         "listen": "\(configuration.network.listen)", "socket": "\(configuration.api.socket)",
+        "threads": "\(layout.rawValue)",
       ])
     let history: HistoryService = HistoryService(host: host, genesis: genesis, configuration: configuration, log: log)
     do {
       let encoder = StreamEncoder { host.underlyings.all }
       let catalog = InstrumentCatalog()
       let broadcaster = StreamBroadcaster(
-        loop: streamGroup.next(), encoder: encoder, sampler: GreeksSampler(host: host, catalog: catalog),
+        loop: loops.streams.next(), encoder: encoder, sampler: GreeksSampler(host: host, catalog: catalog),
         seats: APIServer.broadcastSeats(configuration),
         idleTimeout: configuration.limits.idleTimeout)
       let api = APIServer(
@@ -144,19 +146,19 @@ public struct NodeProcess: Sendable {
         past: PastTrades(host.store, through: works.height),
         history: history, disk: DiskSurvey(host, configuration), log: log, catalog: catalog, encoder: encoder,
         broadcaster: broadcaster, waitingListeners: network.waitingListeners,
-        remoteClients: tradingGroup.map { _ in
+        remoteClients: loops.trading.map { _ in
           RemoteClients(configuration, connections: APIServer.connectionCount(share: 4, configuration))
         })
       try await serve(
-        api, on: socket, group: apiGroup, tradingLoop: tradingGroup?.next(), halted: halted, notifier: notifier,
+        api, on: socket, loops: loops, halted: halted, notifier: notifier,
         reloader: Reloader(path: setup.configurationPath, running: configuration, level: level, log: log))
     } catch {
       await history.stop()
-      await stop(works, network, [apiGroup, tradingGroup, streamGroup])
+      await stop(works, network, loops)
       throw socket.failure ?? error
     }
     await history.stop()
-    await stop(works, network, [apiGroup, tradingGroup, streamGroup])
+    await stop(works, network, loops)
     log.info("node stopped")
     if let reason = halted.reason { throw Halt(reason: reason, isDuplicate: network.isDuplicate) }
     if halted.isForRestart { try startAgain(ledger: ledger, socket, notifier) }
@@ -176,19 +178,20 @@ public struct NodeProcess: Sendable {
   }
 
   private func serve(
-    _ api: APIServer, on socket: APISocket, group: MultiThreadedEventLoopGroup, tradingLoop: (any EventLoop)?,
-    halted: HaltSignal,
-    notifier: SystemdNotifier, reloader: Reloader
+    _ api: APIServer, on socket: APISocket, loops: NodeLoops, halted: HaltSignal, notifier: SystemdNotifier,
+    reloader: Reloader
   ) async throws {
     let log = api.log
     let serving = ServingSignal(
       servers: 1 + [configuration.api.listen, configuration.trading.listen].count { !$0.isEmpty })
     let servers = [
-      api.service(on: socket, worker: group.next(), serving: serving), api.listener(group: group, serving: serving),
-      tradingLoop.flatMap { TradingListener(api)?.service(on: $0, serving: serving) },
+      api.service(on: socket, loop: loops.socket, worker: loops.router.next(), serving: serving),
+      api.listener(group: loops.router, serving: serving),
+      loops.trading.flatMap { TradingListener(api)?.service(on: $0.next(), serving: serving) },
     ]
-    let executor = LoopExecutor(group.next())
-    let heartbeat = Heartbeat(host: api.host, notifier: notifier, serving: serving, halted: halted, log: log)
+    let executor = LoopExecutor(loops.router.next())
+    let heartbeat = Heartbeat(
+      host: api.host, loops: loops, notifier: notifier, serving: serving, halted: halted, log: log)
     let signals: SignalListener = SignalListener(serving: serving, reloader: reloader)
     NodeSignals.catchStops()
     var settings = ServiceGroupConfiguration(
@@ -211,8 +214,7 @@ public struct NodeProcess: Sendable {
     }
   }
 
-  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ apiGroups: [MultiThreadedEventLoopGroup?]) async
-  {
+  private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ loops: NodeLoops) async {
     await works.host.scrubber.stop()
     await works.host.flushLedger()
     try? await works.host.loop.submit {
@@ -221,10 +223,11 @@ public struct NodeProcess: Sendable {
     }.get()
     try? await works.host.loop.flatSubmit { works.host.probes.saveAll() }.get()
     await works.states.stop()
-    for group in apiGroups { try? await group?.shutdownGracefully() }
+    await loops.stopBeforeReplica()
     // Each ends after the write that is under way.
     await works.journal.stop()
     for pool in works.pools { try? await pool.shutdownGracefully() }
     try? await works.group.shutdownGracefully()
+    await loops.stopAfterReplica()
   }
 }

@@ -4,7 +4,9 @@ import Benchmarks
 import Clearing
 import Consensus
 import Governance
+import Glibc
 import Logging
+import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
 import Platform
@@ -34,6 +36,9 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     return timeouts
   }
 
+  /// For the sockets of the stations that keep them off their own loop.
+  private static let socketLoops: MultiThreadedEventLoopGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+
   let key: SigningKey
   private let loop: any EventLoop
   private let network: PeerNetwork
@@ -43,10 +48,11 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   init(
     _ key: SigningKey, _ members: [Validator], port: Int = 0, observersMax: Int = 4,
     addresses: [PublicKey: (host: String, port: Int)] = [:], fed: Set<PublicKey> = [], life: Life? = nil,
-    version: ProtocolVersion = 1, timeouts: SessionTimeouts = Station.patient
+    version: ProtocolVersion = 1, timeouts: SessionTimeouts = Station.patient, isSpread: Bool = true,
+    on group: MultiThreadedEventLoopGroup = .singleton
   ) {
     self.key = key
-    loop = MultiThreadedEventLoopGroup.singleton.next()
+    loop = group.next()
     var configuration = PeerNetworkConfiguration(
       chain: Digest(words: (1, 2, 3, 4)), identity: key, addresses: addresses, fed: fed, observersMax: observersMax,
       listenHost: "127.0.0.1", listenPort: port, messageBytesMax: 1 << 20, backlogBytesMax: 1 << 20, life: life,
@@ -54,6 +60,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     configuration.timeouts = timeouts
     network = PeerNetwork(
       configuration: configuration, members: members, index: Self.place(of: key, members), loop: loop,
+      socketLoop: isSpread ? Self.socketLoops.next() : loop,
       log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
   }
 
@@ -92,6 +99,11 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     try await loop.submit { [self] in
       network.rest(peer, until: Clock.monotonic + 60 * Duration64.second)
     }.get()
+  }
+
+  /// Holds up the station's loop, like a long block, until `isOver` says so.
+  func stall(until isOver: @escaping @Sendable () -> Bool) {
+    loop.execute { while !isOver() { usleep(1000) } }
   }
 
   func stop() { loop.execute { [self] in network.stop() } }
@@ -134,9 +146,11 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     Validator(name: name, key: key.publicKey, host: "127.0.0.1", port: UInt16(truncatingIfNeeded: port))
   }
 
-  /// Validators with their nodes, which are not started.
+  /// Validators with their nodes, which are not started. Every other one has its sockets on its own loop, so that each test
+  /// meets both layouts.
   private func network(
-    _ count: Int, observersMax: Int = 4, haveLives: Bool = false, timeouts: SessionTimeouts = Station.patient
+    _ count: Int, observersMax: Int = 4, haveLives: Bool = false, timeouts: SessionTimeouts = Station.patient,
+    isFirstSpread: Bool = false
   ) throws -> (members: [Validator], stations: [Station]) {
     let keys = (0..<count).map { _ in SigningKey.generate() }
     let ports = try freePorts(count)
@@ -144,7 +158,8 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
     let stations = keys.indices.map {
       Station(
         keys[$0], members, port: ports[$0], observersMax: observersMax,
-        life: haveLives ? Life(began: 1, bootId: UInt64($0)) : nil, timeouts: timeouts)
+        life: haveLives ? Life(began: 1, bootId: UInt64($0)) : nil, timeouts: timeouts,
+        isSpread: $0.isMultiple(of: 2) == isFirstSpread)
     }
     return (members, stations)
   }
@@ -169,7 +184,7 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
       let port = try #require(links.peers(of: own).first?.split(separator: ":").last.flatMap { Int($0) })
       return Station(
         keys[own], members, port: ports[own], addresses: [keys[1 - own].publicKey: (host: "127.0.0.1", port: port)],
-        timeouts: timeouts)
+        timeouts: timeouts, isSpread: own == 1)
     }
     return (stations, links)
   }
@@ -429,21 +444,22 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// The replica's allowance for strangers does not cover what is said about lives (14), and bites a turn late.
-  @Test(arguments: [("\u{0e}\u{02}", 100), ("x", 3000)])
-  func whoSaysTooMuchIsHungUp(message: String, times: Int) async throws {
-    let (members, stations) = try network(1)
+  @Test(arguments: [("\u{0e}\u{02}", 100), ("x", 3000)], [false, true])
+  func whoSaysTooMuchIsHungUp(flood: (message: String, times: Int), isSpread: Bool) async throws {
+    let (members, stations) = try network(1, isFirstSpread: isSpread)
     let stranger = Station(SigningKey.generate(), members)
     defer { for station in stations + [stranger] { station.stop() } }
     try await stations[0].start()
     try await stranger.start()
     #expect(try await stations[0].sees(.up(1)))
     #expect(try await stranger.sees(.up(0)))
-    try await stranger.say(message, to: 0, times: times)
+    try await stranger.say(flood.message, to: 0, times: flood.times)
     #expect(try await stations[0].sees(.down(1)))
   }
 
-  @Test func aPeerThatStopsReadingIsDisconnectedAtTheBacklogLimit() async throws {
-    let (_, stations) = try network(2)
+  @Test(arguments: [false, true]) func aPeerThatStopsReadingIsDisconnectedAtTheBacklogLimit(isSpread: Bool) async throws
+  {
+    let (_, stations) = try network(2, isFirstSpread: isSpread)
     defer { for station in stations { station.stop() } }
     try await meet(stations)
     try await stations[1].rest(0)
@@ -455,6 +471,41 @@ private final class Station: PeerNetworkDelegate, @unchecked Sendable {
       sent += 1
     }
     #expect((5..<256).contains(sent), "the limit is four messages")
+  }
+
+  /// Together the messages are several times what a link reads before it waits for its session.
+  @Test func messagesKeepTheirOrderBetweenLoops() async throws {
+    let (_, stations) = try network(2)
+    defer { for station in stations { station.stop() } }
+    try await meet(stations)
+    let texts: [String] = (0..<200).map { "\($0)" + String(repeating: "x", count: 4 << 10) }
+    for (sender, receiver) in [(0, 1), (1, 0)] {
+      for text in texts { try await stations[sender].say(text, to: receiver) }
+      #expect(try await stations[receiver].sees(.heard(sender, texts[texts.count - 1])))
+      let isInOrder = try await stations[receiver].events().suffix(texts.count) == texts.map { .heard(sender, $0) }[...]
+      #expect(isInOrder)
+    }
+  }
+
+  @Test func aBusyNodeLeavesWhatPeersSendInTheKernel() async throws {
+    let (members, stations) = try network(2)
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let (sender, busy) = (stations[0], Station(stations[1].key, members, port: Int(members[1].port), on: group))
+    let isOver = NIOLockedValueBox(false)
+    defer {
+      isOver.withLockedValue { $0 = true }
+      for station in [sender, busy] { station.stop() }
+    }
+    try await meet([sender, busy])
+    busy.stall { isOver.withLockedValue { $0 } }
+    var sent: Int = 0
+    while sent < 256, try await sender.hasLostNobody() {
+      try await sender.say(String(repeating: "x", count: 256 << 10), to: 1)
+      sent += 1
+      // A link that read without limit would keep up with this.
+      try await Task.sleep(for: .milliseconds(5))
+    }
+    #expect(sent < 256)
   }
 
   /// Dials that fail take nobody's place among those who come in.

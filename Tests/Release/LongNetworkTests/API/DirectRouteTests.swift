@@ -1,4 +1,4 @@
-// The requests that a node serves on the replica's loop must be indistinguishable from those that go through its router.
+// The requests that a node serves on the socket's loop must be indistinguishable from those that go through its router.
 // A request with `Connection: close` always takes the router, so the same target can be asked both ways.
 
 import Foundation

@@ -32,7 +32,7 @@ struct BatchCheckerTests {
   ) async throws -> Int {
     let finished = loop.makePromise(of: (Int, [TransactionInput]).self)
     loop.execute {
-      let checker = BatchChecker(chain: .zero, workers: .singleton, loop: loop)
+      let checker = BatchChecker(chain: .zero, layout: .compact, workers: .singleton, loop: loop)
       var count = 0
       checker.onTimed = { checked, _ in count += checked }
       checker.onVerified = { if case .verified(_, let inputs) = $0 { finished.succeed((count, inputs)) } }
@@ -55,6 +55,28 @@ struct BatchCheckerTests {
     #expect(try await verifications(of: batch, known: []) == count)
     #expect(try await verifications(of: batch, known: [batch[4], batch[1]]) == count - 2)
     #expect(try await verifications(of: batch, known: batch) == 0)
+  }
+
+  @Test func inTheSpreadLayoutAWorkerChecksTheBatchesOfATurnTogether() async throws {
+    var all = try transactions(5)
+    all[3][all[3].count - 1] ^= 1
+    let batches = [Array(all[..<2]), Array(all[2...])]
+    let finished = loop.makePromise(of: (checks: [Int], verdicts: [[Bool]]).self)
+    let onTheLoop = try await loop.submit {
+      let checker = BatchChecker(chain: .zero, layout: .spread, workers: .singleton, loop: loop)
+      var seen: (checks: [Int], verdicts: [[Bool]]) = ([], [])
+      checker.onTimed = { checked, _ in seen.checks.append(checked) }
+      checker.onVerified = {
+        if case .verified(_, let inputs) = $0 { seen.verdicts.append(inputs.map(\.signatureValid)) }
+        if seen.verdicts.count == batches.count { finished.succeed(seen) }
+      }
+      for batch in batches { checker.add(.zero, batch, rules: .newest) }
+      return checker.checkQueued().count
+    }.get()
+    try #require(onTheLoop == 0)
+    let seen = try await finished.futureResult.get()
+    #expect(seen.checks == [5])
+    #expect(seen.verdicts == [[true, true], [true, false, true]])
   }
 
   @Test func obs5_aCheckCountsOnlyForTheSameBytesAndRules() async throws {

@@ -1,0 +1,98 @@
+// The direct path's way to the replica and back. Only the submission itself, and the look at the state, run on the
+// replica's loop. Parsing, signatures, documents and socket calls stay on the socket's loop, which may be another one.
+
+import APIModel
+import Clearing
+import Execution
+import NIOCore
+import Networking
+import Node
+import Primitives
+import Replica
+
+/// Its methods are called on the socket's loop, and their completions run there.
+final class ReplicaDesk: Sendable {
+  /// What a read has found.
+  enum Finding: Sendable {
+    case account(AccountView, StatePoint, totals: [OrderID: Quantity])
+    case order(OrderView, StatePoint, totals: [OrderID: Quantity])
+    case failure(APIError)
+  }
+
+  private let host: ReplicaHost
+  private let history: HistoryService
+  private let toReplica: Handoff
+  private let toSocket: Handoff
+
+  init(host: ReplicaHost, history: HistoryService, socketLoop: any EventLoop) {
+    self.host = host
+    self.history = history
+    toReplica = Handoff(from: socketLoop, to: host.loop)
+    toSocket = Handoff(from: host.loop, to: socketLoop)
+    host.loop.execute { [toSocket] in host.afterAnswers = { toSocket.flush() } }
+  }
+
+  /// Takes over a hold on the exchange, and releases it when the replica's host has the transaction.
+  func submit(
+    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant, for exchange: DirectExchange,
+    then conclude: @escaping @Sendable (SubmitOutcome) -> Void
+  ) {
+    toReplica.post { [self] in
+      exchange.release()
+      host.submit(bytes, input, timeout: timeout, arrivedAt: arrivedAt) { [self] outcome in
+        toSocket.post { conclude(outcome) }
+      }
+    }
+  }
+
+  /// `respond` is not called if the client has left.
+  func read(
+    _ resource: DirectRoute.Resource, _ consistency: ReadConsistency, timeout: Int64, for exchange: DirectExchange,
+    then respond: @escaping @Sendable (Finding) -> Void
+  ) {
+    exchange.hold()
+    toReplica.post { [self] in
+      exchange.release()
+      whenReadable(consistency, timeout: timeout) { [self] failure in
+        guard exchange.isAwaited else { return }
+        let answer: (Finding) -> Void = { [self] finding in toSocket.post { respond(finding) } }
+        if let failure { answer(.failure(APIError(failure))) } else { find(resource, consistency, then: answer) }
+      }
+    }
+  }
+
+  // MARK: On the replica's loop
+
+  private func whenReadable(_ consistency: ReadConsistency, timeout: Int64, then read: @escaping (ReadFailure?) -> Void)
+  {
+    switch consistency {
+    case .speculative: read(nil)
+    case .local: host.whenFinal { read(nil) }
+    default: host.whenLinearizable(timeout: timeout, then: read)
+    }
+  }
+
+  private func find(
+    _ resource: DirectRoute.Resource, _ consistency: ReadConsistency, then answer: @escaping (Finding) -> Void
+  ) {
+    switch resource {
+    case .account(let id):
+      guard let view = host.withReplica({ $0.account(id, withLimits: true) }) else {
+        return answer(.failure(.noAccount(id.hex)))
+      }
+      findFills(of: view.orders, consistency) { answer(.account(view, $0, totals: $1)) }
+    case .order(let id):
+      guard let view = host.withReplica({ $0.clearing.order(id) }) else { return answer(.failure(.noOrder(id))) }
+      findFills(of: [view], consistency) { answer(.order(view, $0, totals: $1)) }
+    }
+  }
+
+  private func findFills(
+    of orders: [OrderView], _ consistency: ReadConsistency,
+    then found: @escaping (StatePoint, [OrderID: Quantity]) -> Void
+  ) {
+    let point = host.withReplica { $0.point(consistency) }
+    let fills = host.withReplica { TotalFills(of: orders, at: point.height, in: &$0, history: history) }
+    fills.whenKnown { found(point, $0) }
+  }
+}

@@ -1,0 +1,193 @@
+// The socket and the cipher of one peer connection. It reads, decrypts, encrypts and writes, and decides nothing: its
+// `PeerSession` says who the peer is and what becomes of its messages.
+//
+// The two may live on different event loops, and then speak only through the handoffs of `PeerLoops`. Each direction keeps
+// its order, so a peer's messages reach the replica as they were sent, and a close never overtakes a write.
+
+import Channel
+import NIOCore
+import Networking
+import Sodium
+
+/// Confined to the loop of its channel.
+final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
+  typealias InboundIn = ByteBuffer
+  typealias OutboundIn = ByteBuffer
+  typealias OutboundOut = ByteBuffer
+
+  /// What one read of the socket has brought.
+  struct Arrival: Sendable {
+    var messages: [[UInt8]] = []
+    /// The answer of the handshake. The session has it written, unless it has no use for the connection any more.
+    var reply: [UInt8] = []
+    /// Nil until the handshake has shown who the other side is.
+    var remote: (key: AgreementPublicKey, payload: [UInt8])?
+    /// The other side has proven that it is there now.
+    var isConfirmed: Bool = false
+  }
+
+  /// After reading this much, the link waits until the session has taken it. A busy replica thus leaves what peers send in
+  /// the kernel, as it does when it reads the sockets itself.
+  private static let windowBytes: Int = 256 << 10
+  private static let keptBytesMax: Int = 128 << 10
+
+  let channel: any NIOCore.Channel
+  private let loops: PeerLoops
+  /// Set while the link is in its channel's pipeline, like `context`.
+  private var session: PeerSession?
+  private var context: ChannelHandlerContext?
+  /// Nil while an accepted connection waits for its admission. Nothing is read until then.
+  private var secure: SecureChannel?
+  /// Buffers of the last write, kept for their memory unless they are large.
+  private var sealed: [UInt8] = []
+  private var outgoing: ByteBuffer = ByteBuffer()
+  private var windowUsed: Int = 0
+  private var isReadHeld: Bool = false
+  private var isOver: Bool = false
+  private var reason: String?
+
+  /// `secure` is given where this node dialled.
+  init(channel: any NIOCore.Channel, secure: SecureChannel?, loops: PeerLoops) {
+    self.channel = channel
+    self.secure = secure
+    self.loops = loops
+  }
+
+  /// Joins the channel's pipeline, and reports to `session` from then on.
+  func install(for session: PeerSession) -> EventLoopFuture<Void> {
+    self.session = session
+    return channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(self) }
+  }
+
+  private func tellSession(_ news: @escaping @Sendable (PeerSession) -> Void) {
+    guard let session else { return }
+    loops.toSessions.post { news(session) }
+  }
+
+  // MARK: Opening and closing
+
+  func handlerAdded(context: ChannelHandlerContext) {
+    self.context = context
+    tellSession { $0.linkOpened() }
+    if context.channel.isActive { begin() }
+  }
+
+  func channelActive(context: ChannelHandlerContext) { begin() }
+
+  private func begin() {
+    tellSession { $0.linkConnected() }
+    var output: [UInt8] = []
+    do {
+      try secure?.start(into: &output)
+    } catch {
+      return fail("\(error)")
+    }
+    write(output)
+  }
+
+  /// Lets an accepted connection begin its handshake.
+  func admit(with secure: SecureChannel) {
+    self.secure = secure
+    resumeReading()
+  }
+
+  func close() {
+    isOver = true
+    channel.close(promise: nil)
+  }
+
+  private func fail(_ reason: String) {
+    guard !isOver else { return }
+    self.reason = reason
+    close()
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { fail(SocketFailure.reason(error)) }
+
+  func channelInactive(context: ChannelHandlerContext) {
+    isOver = true
+    tellSession { [reason] in $0.linkClosed(reason: reason) }
+  }
+
+  /// A dial that fails is never active, so it never becomes inactive either.
+  func handlerRemoved(context: ChannelHandlerContext) {
+    tellSession { $0.linkRemoved() }
+    self.context = nil
+    session = nil
+  }
+
+  // MARK: Reading
+
+  func limitReceived(to bytes: Int) { secure?.limitReceived(to: bytes) }
+
+  /// While this is false, what the peer sends waits in the kernel.
+  func setReading(_ isReading: Bool) { _ = channel.setOption(.autoRead, value: isReading) }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    guard !isOver, secure != nil else { return }
+    let buffer = unwrapInboundIn(data)
+    var arrival = Arrival()
+    do {
+      try buffer.withUnsafeReadableBytes {
+        try secure?.receive($0, output: &arrival.reply, messages: &arrival.messages)
+      }
+    } catch {
+      return fail("\(error)")
+    }
+    if secure?.isEstablished == true, let key = secure?.remoteKey {
+      arrival.remote = (key, secure?.remotePayload ?? [])
+    }
+    arrival.isConfirmed = secure?.isConfirmed == true
+    if !loops.toSessions.isDirect { windowUsed += buffer.readableBytes }
+    tellSession { [arrival] in $0.take(arrival) }
+  }
+
+  func read(context: ChannelHandlerContext) {
+    guard secure == nil || windowUsed >= Self.windowBytes else { return context.read() }
+    guard !isReadHeld else { return }
+    isReadHeld = true
+    guard secure != nil else { return }
+    // The answer to this comes back when the session has taken everything before it.
+    loops.toSessions.post { [self] in loops.toLinks.post { [self] in resumeReading() } }
+  }
+
+  private func resumeReading() {
+    windowUsed = 0
+    guard isReadHeld else { return }
+    isReadHeld = false
+    let isReading: Bool = (try? channel.syncOptions?.getOption(.autoRead)) ?? false
+    if isReading, !isOver { context?.read() }
+  }
+
+  // MARK: Writing
+
+  /// Encrypts the messages for one write. Ends the connection instead if more than `backlogMax` bytes are still unsent.
+  func send(_ messages: [[UInt8]], backlogMax: Int) {
+    guard !isOver else { return }
+    guard backlog <= backlogMax else { return fail("peer reads too slowly: \(backlog) bytes unsent") }
+    sealed.removeAll(keepingCapacity: sealed.capacity <= Self.keptBytesMax)
+    do {
+      try secure?.send(contentsOf: messages, output: &sealed)
+    } catch {
+      return fail("\(error)")
+    }
+    write(sealed)
+  }
+
+  /// Writes bytes that are encrypted already.
+  func write(_ bytes: [UInt8]) {
+    guard !bytes.isEmpty, !isOver else { return }
+    // Normally the channel has released the buffer by now, and its memory is used again. A write that has to queue must not
+    // take a large buffer with it, or a slow reader would pin far more memory than its backlog.
+    if outgoing.capacity > Self.keptBytesMax || !channel.isWritable { outgoing = ByteBuffer() }
+    outgoing.clear()
+    bytes.withUnsafeBytes { _ = outgoing.writeBytes($0) }
+    context?.writeAndFlush(NIOAny(outgoing), promise: nil)
+  }
+
+  /// Bytes that the socket has not taken yet. Below the channel's high-water mark they count as none.
+  private var backlog: Int {
+    guard !channel.isWritable else { return 0 }
+    return (try? channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
+  }
+}
