@@ -45,7 +45,8 @@ final class Attacker: PeerNetworkDelegate, @unchecked Sendable {
       backlogBytesMax: 64 << 20)
     var log = Logger(label: "siege")
     log.logLevel = .critical
-    network = PeerNetwork(configuration: configuration, members: genesis.members, index: index, loop: loop, log: log)
+    network = PeerNetwork(
+      configuration: configuration, members: genesis.members, index: index, loop: loop, socketLoop: loop, log: log)
   }
 
   func start() -> EventLoopFuture<Void> {
