@@ -128,9 +128,11 @@ public struct Replica {
   /// each of them may be delayed anyway, by missing data or a slow journal.
   public mutating func accept(_ input: Input, at now: Moment, into effects: inout [Effect]) {
     guard role.isValidator else {
-      // An observer forwards the submissions of one turn together.
-      if case .submit = input { return route(input, at: now, into: &effects) }
-      return step(input, at: now, into: &effects)
+      switch input {
+      // An observer forwards the submissions of one turn together, and before it executes the blocks that are checked.
+      case .submit, .verified: return route(input, at: now, into: &effects)
+      default: return step(input, at: now, into: &effects)
+      }
     }
     switch input {
     case .message(let peer, let bytes) where !isObserver(peer) && PeerMessage.isOfOrdering(bytes):
@@ -153,8 +155,11 @@ public struct Replica {
     if ordering.consensusEffects.count + ordering.laneEffects.count >= 48 { drain(at: now, into: &effects) }
   }
 
-  /// Emits the votes and the checks that the accepted inputs call for. `settle` does so too.
-  public mutating func endInputs(at now: Moment, into effects: inout [Effect]) { drain(at: now, into: &effects) }
+  /// Emits the votes, checks and forwarded transactions that the accepted inputs call for. `settle` does so too.
+  public mutating func endInputs(at now: Moment, into effects: inout [Effect]) {
+    drain(at: now, into: &effects)
+    if role.isObserver { sendOut(at: now.monotonic, into: &effects) }
+  }
 
   /// Whether `settle` may have a block to execute.
   public var hasBlockToExecute: Bool { blocks.target != blocks.executedTip }
@@ -162,6 +167,8 @@ public struct Replica {
   /// The quick part of `settle`, whose effects a host can perform before it lets `settle` execute a block.
   public mutating func settleWithoutExecuting(at now: Moment, into effects: inout [Effect]) {
     advance(isExecuting: false, at: now, into: &effects)
+    // OBS-3: observers execute a certified block while this node executes the next.
+    passOn(at: now.monotonic, into: &effects)
   }
 
   /// For metrics; nil for an observer.

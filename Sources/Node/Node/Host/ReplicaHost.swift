@@ -294,6 +294,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     isSettleDue = false
     acceptInputs(at: clock.now)
     performEffects()
+    if !inbox.isEmpty, !isHalted, !secrets.isOverdue {
+      // What observers handed in was checked meanwhile, and must not wait for a block's execution.
+      acceptInputs(at: clock.now)
+      performEffects()
+    }
     if checker.hasQueued { checkBatches() }
     if replica.hasBlockToExecute, !isHalted {
       // Receipts, reads, votes and proposals must not wait for the block.
