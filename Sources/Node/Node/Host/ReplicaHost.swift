@@ -112,6 +112,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var onRestart: (@Sendable () -> Void)?
   /// Called on the loop with each final block, before the streams hear of it.
   public var onFinalized: (@Sendable (FinalizedBlock) -> Void)?
+  /// Called on the loop when clients have been answered, and before long work that their responses must not wait for.
+  public var afterAnswers: () -> Void = {}
   private var isHalted = false
   /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
@@ -125,7 +127,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
-    retention: RetentionPolicy,
+    retention: RetentionPolicy, layout: ThreadLayout,
     probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
@@ -145,7 +147,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, market: replica.clearing.genesis, states: states, thread: writer, loop: loop,
       metrics: metrics)
-    checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
+    checker = BatchChecker(chain: replica.chain, layout: layout, workers: workers, loop: loop)
     forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge
     wake = LoopTimer(loop: loop)
@@ -293,6 +295,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     isSettleDue = false
     acceptInputs(at: clock.now)
     performEffects()
+    if !inbox.isEmpty, !isHalted, !secrets.isOverdue {
+      // What observers handed in was checked meanwhile, and must not wait for a block's execution.
+      acceptInputs(at: clock.now)
+      performEffects()
+    }
     if checker.hasQueued { checkBatches() }
     if replica.hasBlockToExecute, !isHalted {
       // Receipts, reads, votes and proposals must not wait for the block.
@@ -385,6 +392,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     journal.write(through: replica.journalWanted)
     network?.flush()
     submissions.sendReceipts()
+    afterAnswers()
   }
 
   /// The released messages leave with the next turn, so that they share a write with whatever it adds.
@@ -745,6 +753,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let rewound = replica.rewind()
     let readsBegan = Clock.threadTime
     parked.serve()
+    afterAnswers()
     let readTime = Clock.threadTime - readsBegan
     if !replica.replay(rewound) {
       halt("executing the blocks above height \(replica.finalHeight) again gave another state root")
@@ -770,25 +779,4 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }.get()
   }
 
-}
-
-extension PeerMessage {
-  /// The sequence number of the batch that this message publishes.
-  fileprivate var batchSequence: UInt64? {
-    switch self {
-    case .lane(.batch(let batch)): batch.sequence
-    case .bound(_, let message): message.batchSequence
-    default: nil
-    }
-  }
-}
-
-extension Input {
-  /// Whether it says a peer's number, which another committee gives to somebody else.
-  fileprivate var namesPeer: Bool {
-    switch self {
-    case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded, .overlay(.connected): true
-    case .start, .tick, .submit, .read, .proofWanted, .verified, .committed, .seed, .stateKept, .overlay: false
-    }
-  }
 }
