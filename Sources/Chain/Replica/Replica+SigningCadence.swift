@@ -41,10 +41,10 @@ extension Replica {
   /// TSS-13: a client of this node, or an observer, waits for a proof. The request travels towards the validators only, so it
   /// cannot circle among observers.
   mutating func wantCertificates(at now: Instant, into effects: inout [Effect]) {
-    guard signsSparsely else { return }
+    guard committee.protocolRules.signsBlocksSparsely else { return }
     certifier.cadence.noteWanted(at: now)
     guard certifier.cadence.takeRequestTurn(at: now) else { return }
-    if role.isValidator || peers.isAnyConnected { return effects.append(.broadcast(.wantCertificates)) }
+    effects.append(.broadcast(.wantCertificates))
     for link in observerService.overlay.links where observerService.overlay.isSource(link) {
       effects.append(.send(to: link, .wantCertificates))
     }

@@ -1,18 +1,19 @@
 // What is left of a proposal once its block is final (STORE-1 and STORE-8 of docs/spec/protocol/blocks.md).
 
-import Primitives
+public import Primitives
 
 extension Header {
   /// Whether the leader planned a group signature for this block.
   public var hasPlan: Bool { frostPlanHash != .zero }
 
-  /// STORE-8. The header itself decides, because the receiver of a checkpoint does not know the rules of its block. So an
-  /// elected block, which states version 2, keeps its plan.
-  fileprivate var outlastsItsPlan: Bool {
-    guard let extensionSlot else { return false }
-    let stated: ProtocolVersion = UInt32(truncatingIfNeeded: extensionSlot.words.0 >> 32).byteSwapped
-    return ProtocolRules(version: stated).omitsSpentData
+  /// The rules of the version that the header states (VER-4), for a reader that does not know its committee. An elected block
+  /// states version 2 under later versions too.
+  public var statedRules: ProtocolRules {
+    ProtocolRules(version: extensionSlot.map { UInt32(truncatingIfNeeded: $0.words.0 >> 32).byteSwapped } ?? 1)
   }
+
+  /// STORE-8. The header itself decides, because the receiver of a checkpoint does not know the rules of its block.
+  fileprivate var outlastsItsPlan: Bool { statedRules.omitsSpentData }
 }
 
 extension Proposal {

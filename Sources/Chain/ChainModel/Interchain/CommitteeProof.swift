@@ -17,7 +17,7 @@ public struct CommitteeProof: Hashable, Sendable, WireCodable {
   }
 
   /// Whether `groupKey` has certified a block that exactly these identity keys ordered. Costs one signature check.
-  func proves(_ keys: [PublicKey], chain: Digest, groupKey: PublicKey) -> Bool {
+  public func proves(_ keys: [PublicKey], chain: Digest, groupKey: PublicKey) -> Bool {
     (1...NetworkLimits.maxValidators).contains(keys.count) && certificate.height == header.height
       && certificate.headerHash == header.hash(chain: chain)
       && Committee(chain: chain, epoch: header.epoch, keys: keys).setHash == header.validatorSetHash

@@ -28,6 +28,9 @@ public struct ExportedState: Sendable, WireCodable {
   public var votes: Certificate
   /// The group's signature on the same, where it was made in time.
   public var group: GroupCertificate?
+  /// TSS-11: for a state that the group did not sign, another block of its committee that the group did. That header says whose
+  /// votes count. It follows the records in the file, which only a state of version 5 or later may have.
+  public var committeeProof: CommitteeProof?
   /// Every record after the block, ascending by table and key.
   public var records: [RecordChange]
 
@@ -58,6 +61,22 @@ public struct ExportedState: Sendable, WireCodable {
       try? WireReader.decode(GroupCertificate.self, from: $0.bytes)
     }
     self.init(chain: chain, proposal: block.proposal, votes: votes, group: group, records: records)
+    if group == nil, proposal.header.statedRules.signsBlocksSparsely {
+      committeeProof = try Self.committeeProof(for: proposal.header, in: store)
+    }
+  }
+
+  /// The nearest certified block, if the same committee ordered it.
+  private static func committeeProof(for header: Header, in store: any LedgerStore) throws(StoreError)
+    -> CommitteeProof?
+  {
+    var nearest: StoredCertificate? = try store.certificate(covering: header.height)
+    if nearest == nil { nearest = try store.latestCertificate() }
+    guard let nearest, let stored = try store.block(at: nearest.height),
+      let certificate = try? WireReader.decode(GroupCertificate.self, from: nearest.bytes),
+      let signed = try? WireReader.decode(Proposal.self, from: stored.proposal).header, signed.epoch == header.epoch
+    else { return nil }
+    return CommitteeProof(certificate: certificate, header: signed)
   }
 
   public var height: Height { proposal.header.height }
@@ -113,7 +132,7 @@ public struct ExportedState: Sendable, WireCodable {
   public enum Anchor: Sendable {
     /// The chain's genesis: its validators certified the state.
     case genesis(Genesis)
-    /// The group key: it signed the state.
+    /// The group key: it signed the state, or another block of the committee that voted for the state.
     case groupKey(PublicKey)
     /// A ledger in which a node of one's own checked every block: what it holds at that height.
     case ledger(block: Digest, stateRoot: Digest)
@@ -143,6 +162,7 @@ public struct ExportedState: Sendable, WireCodable {
         return "the votes are not from a quorum of the genesis's validators"
       }
     case .groupKey(let key):
+      if group == nil, let committeeProof { return fault(of: committeeProof, groupKey: key, scheme: scheme) }
       guard let group, group.headerHash == block, group.stateRoot == root else {
         return "it has no group signature for this state: give --genesis, or --config of a ledger that you trust"
       }
@@ -158,6 +178,16 @@ public struct ExportedState: Sendable, WireCodable {
     return nil
   }
 
+  /// The group key vouches for the committee, and that committee's votes for the state.
+  private func fault(of proof: CommitteeProof, groupKey: PublicKey, scheme: SignatureScheme) -> String? {
+    guard let keys = committeeKeys(proof.header.epoch), proof.proves(keys, chain: chain, groupKey: groupKey) else {
+      return "the signature is invalid for this group key"
+    }
+    let committee: Committee = Committee(chain: chain, epoch: proof.header.epoch, keys: keys)
+    return votes.verify(committee: committee, scheme: scheme)
+      ? nil : "the votes are not from a quorum of the committee that the group key names"
+  }
+
   public func encode(to writer: inout WireWriter) {
     writer.write(raw: Self.magic)
     writer.write(chain)
@@ -166,6 +196,7 @@ public struct ExportedState: Sendable, WireCodable {
     writer.write(group)
     writer.write(UInt32(truncatingIfNeeded: records.count))
     for record in records { RecordCoding.write(record, to: &writer) }
+    if let committeeProof { writer.write(committeeProof) }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
@@ -179,5 +210,6 @@ public struct ExportedState: Sendable, WireCodable {
     records.reserveCapacity(min(count, reader.remaining / 9))
     for _ in 0..<count { records.append(try RecordCoding.read(after: records.last, from: &reader)) }
     self.records = records
+    if reader.remaining > 0 { committeeProof = try CommitteeProof(from: &reader) }
   }
 }

@@ -112,6 +112,24 @@ import Wire
     try expectProofs(of: receipts, at: 0)
   }
 
+  @Test func resume2_theGroupKeyProvesTheUnsignedStateOfANetworkThatStopped() throws {
+    let key: PublicKey = try #require(cluster.groupKey())
+    _ = try tradeToAnUnsignedBlock()
+    cluster.run(for: 5 * Self.millisecond)
+    for node in [2, 3] { cluster.crash(node) }
+    cluster.run(for: Duration64.second)
+    let exported = try ExportedState(of: cluster.nodes[0].store, chain: cluster.genesis.chain)
+    let state = try WireReader.decode(ExportedState.self, from: exported.wireBytes)
+    #expect(state.group == nil && state.fault(anchor: .groupKey(key), scheme: .standIn) == nil)
+    #expect(state.fault(anchor: .groupKey(Cluster.key(1)), scheme: .standIn) != nil)
+
+    var otherCommittee: ExportedState = state
+    otherCommittee.committeeProof?.header.validatorSetHash = .zero
+    var falseVotes: ExportedState = state
+    falseVotes.votes.entries[0].signature = .zero
+    #expect([otherCommittee, falseVotes].allSatisfy { $0.fault(anchor: .groupKey(key), scheme: .standIn) != nil })
+  }
+
   @Test(arguments: [false, true]) func tss13_aReaderDoesNotWait(throughObserver: Bool) throws {
     let node: Int = throughObserver ? cluster.addObserver() : 2
     cluster.run(for: Duration64.second)
