@@ -10,10 +10,12 @@ let httpServer = ["HTTPTypes", "Hummingbird", "HummingbirdCore"]
 area("Base") {
   // The system's libsodium
   module("CSodium", as: .system(apt: "libsodium-dev"))
-  // BLAKE2b in vector lanes, on public data, and mapped memory for large trees and tables, in C
+  // BLAKE2b in vector lanes, on public data, in C
   module("CBlake2", as: .c)
   // Curve arithmetic and signature verification, on public data, in C
   module("CEdwards", uses: ["CSodium"], as: .c)
+  // Mapped memory that grows without a copy, for large trees and tables
+  module("CPages", as: .system(apt: nil))
   // Heights, digests, amounts, checked arithmetic, quantiles, protocol rules and assertions
   module("Primitives")
   // Canonical, bounded encoding
@@ -21,7 +23,7 @@ area("Base") {
   // Hashes, signatures and encryption from libsodium
   module("Sodium", uses: ["CBlake2", "CEdwards", "Primitives"])
   // Tables with rollback, and the Merkle state tree
-  module("Ledger", uses: ["Sodium", "Wire"])
+  module("Ledger", uses: ["CPages", "Sodium", "Wire"])
   tests("Primitives", "Wire", "Sodium", "Ledger")
 }
 area("Crypto") {

@@ -1,6 +1,6 @@
 // The bytes behind a `PagedArray`.
 
-import CBlake2
+import CPages
 
 /// Raw memory that comes from the heap while it is small, and from the kernel in whole pages once it is large.
 @frozen @usableFromInline struct PageMemory {
