@@ -11,6 +11,10 @@ public struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case inputOutput
     /// What is stored is not what was written.
     case damaged
+    /// The disk does not deliver what is stored. Like a wrong checksum that is damage, but it may pass.
+    case unreadable
+    /// The same for a part that leads to the stored entries, such as a branch page. Replacing an entry does not repair it.
+    case unreadableStructure
     /// What was written is there, and contradicts itself or says nothing to this program.
     case inconsistent
     /// The file belongs to another chain.
@@ -39,6 +43,12 @@ public struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     self.advice = advice
   }
 
+  /// Whether stored bytes are wrong or lie on a bad sector. That is an accident of one disk, so other copies are whole.
+  public var isRot: Bool { kind == .damaged || kind == .unreadable }
+
+  /// Whether the disk failed a read. Another attempt may succeed, so nothing may be thrown away on this alone.
+  public var isUnreadable: Bool { kind == .unreadable || kind == .unreadableStructure }
+
   public var description: String { advice.isEmpty ? message : "\(message) \(advice)" }
 }
 
@@ -54,7 +64,6 @@ public protocol LedgerStore: AnyObject, Sendable {
   /// The oldest block that is still kept.
   func firstHeight() throws(StoreError) -> Height?
   func block(at height: Height) throws(StoreError) -> StoredBlock?
-  func height(of block: Digest) throws(StoreError) -> Height?
   /// What moved money and positions in the block; nil if the block is not kept, or was stored without.
   func events(at height: Height) throws(StoreError) -> [UInt8]?
   /// Where a transaction was first ordered.
@@ -103,11 +112,6 @@ extension LedgerStore {
     try records { table, key, value in
       key.withUnsafeBytes { key in value.withUnsafeBytes { value in body(table, key, value) } }
     }
-  }
-
-  public func block(_ hash: Digest) throws(StoreError) -> StoredBlock? {
-    guard let height = try height(of: hash) else { return nil }
-    return try block(at: height)
   }
 }
 

@@ -29,6 +29,7 @@ struct StateNodes: Sendable {
     let edge: Edge
   }
 
+  /// The two digests are the message that `hashLeaves` hashes in place.
   struct Leaf: Sendable {
     let path: Digest
     let valueHash: Digest
@@ -43,10 +44,12 @@ struct StateNodes: Sendable {
   /// How many nodes ahead a pass prefetches: about as many cache misses as a processor can have in flight.
   static var prefetchDistance: Int { 12 }
 
-  private var inners: ContiguousArray<Inner> = [Inner()]
-  private var leaves: ContiguousArray<Leaf> = []
+  private var inners: PagedArray<Inner> = PagedArray()
+  private var leaves: PagedArray<Leaf> = PagedArray()
   private var freeInners: ContiguousArray<Reference> = []
   private var freeLeaves: ContiguousArray<Reference> = []
+
+  init() { inners.append(Inner()) }
 
   var leafCount: Int { leaves.count - freeLeaves.count }
 
@@ -56,12 +59,8 @@ struct StateNodes: Sendable {
 
   /// Starts to load a node into the processor's cache.
   @inline(__always) func prefetch(_ reference: Reference) {
-    let inner: UnsafeRawPointer? = inners.withUnsafeBytes { $0.baseAddress }
-    let leaf: UnsafeRawPointer? = leaves.withUnsafeBytes { $0.baseAddress }
-    guard let inner, let leaf else { return }
     let start: UnsafeRawPointer =
-      reference < 0
-      ? leaf + Int(~reference) &* MemoryLayout<Leaf>.stride : inner + Int(reference) &* MemoryLayout<Inner>.stride
+      reference < 0 ? UnsafeRawPointer(leaves.base + Int(~reference)) : UnsafeRawPointer(inners.base + Int(reference))
     Self.prefetch(nodeAt: start)
   }
 
@@ -83,18 +82,37 @@ struct StateNodes: Sendable {
   mutating func put(_ leaf: Leaf, hash: Digest, at edge: Edge) {
     var reference: Reference = child(at: edge)
     if reference == 0 { reference = freeLeaves.popLast() ?? 0 }
-    if reference == 0 {
-      precondition(leaves.count < Int(Int32.max), "state tree full")
-      reference = ~Reference(truncatingIfNeeded: leaves.count)
-      leaves.append(leaf)
-    } else {
-      leaves[Int(~reference)] = leaf
-    }
+    if reference == 0 { reference = store(leaf) } else { leaves[Int(~reference)] = leaf }
     link(reference, hash: hash, at: edge)
   }
 
+  /// Keeps a leaf to which no edge leads yet. It must then be passed to `attach` or to `discard`.
+  @discardableResult mutating func store(_ leaf: Leaf) -> Reference {
+    precondition(leaves.count < Int(Int32.max), "state tree full")
+    leaves.append(leaf)
+    return ~Reference(truncatingIfNeeded: leaves.count - 1)
+  }
+
+  mutating func discard(_ leaf: Reference) { freeLeaves.append(leaf) }
+
+  /// Lets an edge lead to a node, whose hash is still to be computed.
+  mutating func attach(_ reference: Reference, at edge: Edge) { inners[edge.inner].children[edge.side] = reference }
+
+  /// Puts a new, empty inner node at an edge that leads to nothing.
+  mutating func appendInner(at edge: Edge) -> Reference {
+    let reference: Reference = store(Inner())
+    attach(reference, at: edge)
+    return reference
+  }
+
+  @inline(__always) private mutating func store(_ inner: Inner) -> Reference {
+    precondition(inners.count < Int(Int32.max), "state tree full")
+    inners.append(inner)
+    return Reference(truncatingIfNeeded: inners.count - 1)
+  }
+
   mutating func removeLeaf(at edge: Edge) {
-    freeLeaves.append(child(at: edge))
+    discard(child(at: edge))
     link(0, hash: .zero, at: edge)
   }
 
@@ -111,12 +129,24 @@ struct StateNodes: Sendable {
       reference = free
       inners[Int(free)] = inner
     } else {
-      precondition(inners.count < Int(Int32.max), "state tree full")
-      reference = Reference(truncatingIfNeeded: inners.count)
-      inners.append(inner)
+      reference = store(inner)
     }
-    inners[edge.inner].children[edge.side] = reference
+    attach(reference, at: edge)
     return reference
+  }
+
+  /// Computes the hashes of the leaves to which these edges lead.
+  mutating func hashLeaves(at edges: [Edge]) {
+    inners.withUnsafeMutableBufferPointer { inners in
+      guard let base = inners.baseAddress else { return }
+      let pairs: [Blake2bPair] = edges.map { edge in
+        let leaf: UnsafeMutablePointer<Leaf> = leaves.base + Int(~inners[edge.inner].children[edge.side])
+        Self.prefetch(nodeAt: leaf)
+        let result = UnsafeMutableRawPointer(base + edge.inner) + edge.side * MemoryLayout<Digest>.stride
+        return Blake2bPair(children: leaf, result: result)
+      }
+      pairs.withUnsafeBufferPointer { Blake2bBackend.best.hash(pairs: $0, tag: StateTree.leafTag) }
+    }
   }
 
   /// Hashes stale nodes of one depth, whose children are up to date. A node over fewer than two records gives way to its child.

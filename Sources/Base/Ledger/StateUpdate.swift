@@ -9,6 +9,9 @@ import Sodium
 /// 2. It descends one depth at a time, dividing the changes by the bits of their paths and placing the leaves. The nodes of a
 ///    depth are prefetched ahead of their turn, so their cache misses overlap.
 /// 3. It climbs back one depth at a time and hashes the inner nodes that it passed.
+///
+/// The nodes that thousands of changes pass would not stay in the processor's cache from the second pass to the third. So many
+/// changes go through these passes in groups of neighbouring paths.
 struct StateUpdate {
   /// The key and the value of each change in turn. A deletion repeats its key, which keeps the digests in pairs.
   private var messages: Blake2bBatch
@@ -31,20 +34,33 @@ struct StateUpdate {
   /// Of several changes of one key the last counts. The update is empty afterwards.
   mutating func apply(to nodes: inout StateNodes) {
     guard count > 0 else { return }
-    var descent: Descent = Descent(digests: messages.finish(), isDeletion: isDeletion)
-    isDeletion = []
-    descent.run(in: &nodes)
-    descent.stale.withUnsafeBufferPointer { stale in
-      var end: Int = stale.count
-      for start in descent.levelStarts.reversed() {
-        nodes.rehash(UnsafeBufferPointer(rebasing: stale[start..<end]))
-        end = start
-      }
+    let digests: [Digest] = messages.finish()
+    defer { isDeletion = [] }
+    guard count > 2 * PathGroups.expectedCountMax else {
+      return Descent.apply(digests, isDeletion: isDeletion, to: &nodes)
     }
+    PathGroups(count: count) { digests[2 * $0] }.forEach { group in
+      var some: [Digest] = []
+      some.reserveCapacity(2 * group.count)
+      for member in group {
+        some.append(digests[2 * Int(member.number)])
+        some.append(digests[2 * Int(member.number) + 1])
+      }
+      Descent.apply(some, isDeletion: group.map { isDeletion[Int($0.number)] }, to: &nodes)
+    }
+  }
+
+  /// Stores the records as leaves for `TreeAssembly`. None may be a deletion. The update is empty afterwards.
+  mutating func storeLeaves(in nodes: inout StateNodes) {
+    let digests: [Digest] = messages.finish()
+    for number in 0..<count {
+      nodes.store(StateNodes.Leaf(path: digests[2 * number], valueHash: digests[2 * number + 1]))
+    }
+    isDeletion.removeAll(keepingCapacity: true)
   }
 }
 
-/// The second pass of `StateUpdate`.
+/// The passes of `StateUpdate` that follow the hashing of keys and values.
 private struct Descent {
   /// The changes `order[start..<end]` belong below `edge`, which leads to `node`.
   private struct Visit {
@@ -67,10 +83,22 @@ private struct Descent {
   private let leafHashes: [Digest]
   private let isDeletion: [Bool]
   /// The inner nodes that were passed, by depth, and where each depth starts.
-  private(set) var stale: [StateNodes.Stale] = []
-  private(set) var levelStarts: [Int] = []
+  private var stale: [StateNodes.Stale] = []
+  private var levelStarts: [Int] = []
 
-  init(digests: [Digest], isDeletion: [Bool]) {
+  static func apply(_ digests: [Digest], isDeletion: [Bool], to nodes: inout StateNodes) {
+    var descent: Descent = Descent(digests: digests, isDeletion: isDeletion)
+    descent.run(in: &nodes)
+    descent.stale.withUnsafeBufferPointer { stale in
+      var end: Int = stale.count
+      for start in descent.levelStarts.reversed() {
+        nodes.rehash(UnsafeBufferPointer(rebasing: stale[start..<end]))
+        end = start
+      }
+    }
+  }
+
+  private init(digests: [Digest], isDeletion: [Bool]) {
     self.digests = digests
     self.isDeletion = isDeletion
     leafHashes = Blake2b.hashAdjacentPairs(tag: StateTree.leafTag, digests)
@@ -79,7 +107,7 @@ private struct Descent {
   }
 
   /// Ends by depth 256, where the changes of a visit and its leaf all have the same path.
-  mutating func run(in nodes: inout StateNodes) {
+  private mutating func run(in nodes: inout StateNodes) {
     let count: Int = isDeletion.count
     let order: Order = Order.allocate(capacity: count)
     // Visits of one depth share no change, so there are at most `count`. A side without changes needs a spare place.

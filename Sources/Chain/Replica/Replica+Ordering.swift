@@ -38,7 +38,7 @@ extension Replica {
         if case .vote(let vote) = message { vote.kind == .first || vote.kind == .fallback && lanes.isInFallback } else {
           false
         }
-      if isBallot, lanes.sealsWithVote {
+      if isBallot, lanes.sealsWithVote(at: now.monotonic) {
         ordering.stepLanes(.seal, at: now)
         drainLanes(at: now, into: &effects)
       }
@@ -48,6 +48,7 @@ extension Replica {
     case .validate(let block, let proposal): validate(block, proposal, at: now)
     case .notarized(let block, let proposal):
       notarized(block, proposal)
+      noteForSigning(notarized: block, at: now.monotonic)
       retryVerdicts(at: now)
     case .final(let block, let certificate):
       orderFinal(block, certificate, restsOn: journal.records(behind: certificate))

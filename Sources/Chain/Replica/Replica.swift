@@ -114,7 +114,7 @@ public struct Replica {
       chain: chain, index: index, validators: committee.n, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat
     )
     keyring = CommitteeKeyring(signer: signer, keeper: secrets.kept)
-    tuner = Tuner(model: settings.tuning)
+    tuner = Tuner(model: settings.tuning, minimumPause: settings.minimumBlockInterval)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
   }
 
@@ -128,9 +128,11 @@ public struct Replica {
   /// each of them may be delayed anyway, by missing data or a slow journal.
   public mutating func accept(_ input: Input, at now: Moment, into effects: inout [Effect]) {
     guard role.isValidator else {
-      // An observer forwards the submissions of one turn together.
-      if case .submit = input { return route(input, at: now, into: &effects) }
-      return step(input, at: now, into: &effects)
+      switch input {
+      // An observer forwards the submissions of one turn together, and before it executes the blocks that are checked.
+      case .submit, .verified: return route(input, at: now, into: &effects)
+      default: return step(input, at: now, into: &effects)
+      }
     }
     switch input {
     case .message(let peer, let bytes) where !isObserver(peer) && PeerMessage.isOfOrdering(bytes):
@@ -153,8 +155,11 @@ public struct Replica {
     if ordering.consensusEffects.count + ordering.laneEffects.count >= 48 { drain(at: now, into: &effects) }
   }
 
-  /// Emits the votes and the checks that the accepted inputs call for. `settle` does so too.
-  public mutating func endInputs(at now: Moment, into effects: inout [Effect]) { drain(at: now, into: &effects) }
+  /// Emits the votes, checks and forwarded transactions that the accepted inputs call for. `settle` does so too.
+  public mutating func endInputs(at now: Moment, into effects: inout [Effect]) {
+    drain(at: now, into: &effects)
+    if role.isObserver { sendOut(at: now.monotonic, into: &effects) }
+  }
 
   /// Whether `settle` may have a block to execute.
   public var hasBlockToExecute: Bool { blocks.target != blocks.executedTip }
@@ -162,6 +167,8 @@ public struct Replica {
   /// The quick part of `settle`, whose effects a host can perform before it lets `settle` execute a block.
   public mutating func settleWithoutExecuting(at now: Moment, into effects: inout [Effect]) {
     advance(isExecuting: false, at: now, into: &effects)
+    // OBS-3: observers execute a certified block while this node executes the next.
+    passOn(at: now.monotonic, into: &effects)
   }
 
   /// For metrics; nil for an observer.
@@ -181,6 +188,7 @@ public struct Replica {
     case .connected(let peer) where isObserver(peer): admit(peer, at: now, into: &effects)
     case .disconnected(let peer) where isObserver(peer):
       sync.forget(peer)
+      follower.disconnected(peer, at: now.monotonic)
       laterPeers.disconnected(peer)
       observerService.disconnected(peer, at: now.monotonic, into: &effects)
     case .overlay(let input):
@@ -203,13 +211,14 @@ public struct Replica {
       connected(peer, at: now, into: &effects)
       introduce(to: peer, into: &effects)
     case .disconnected(let peer):
-      follower.routes.forget(peer)
+      follower.disconnected(peer, at: now.monotonic)
       dismiss(peer, into: &effects)
     case .message(let peer, let bytes): receive(bytes, from: peer, at: now, into: &effects)
     case .tick: tick(at: now, into: &effects)
     case .submit(let bytes, let input, let ticket, let isMoreComing):
       submit(bytes, input, ticket: ticket, isMoreComing: isMoreComing, at: now, into: &effects)
     case .read(let ticket): read(ticket, into: &effects)
+    case .proofWanted: wantCertificates(at: now.monotonic, into: &effects)
     case .verified(let batch, let inputs): mempool.finishCheck(of: batch, with: inputs)
     case .committed(let height): committed(height, at: now, into: &effects)
     case .seed(let seed): if !Mutant.has(.seedNotRenewed) { certifier.renew(seed) }

@@ -18,6 +18,7 @@ struct LedgerOpening {
   let store: LMDBStore
   let journal: Journal
   let state: LedgerState
+  let cover: CoverGauge
   var recovery: Recovery
 
   /// Opens the ledger of a node, creating block 0 in an empty one. Refuses one of another chain, and a damaged one unless
@@ -29,11 +30,11 @@ struct LedgerOpening {
     ledger: String, genesis: Genesis, identity: PublicKey, settings: NodeConfiguration.Ledger,
     newestVersion: ProtocolVersion, log: Logger, mayRenewJournal: (LedgerState) throws -> Bool
   ) throws -> LedgerOpening {
-    let (store, state) = try UnreadableFileWait(log: log).repeating { isLasting in
+    let (store, loaded) = try UnreadableFileWait(log: log).repeating { isLasting in
       do {
         return try openState(ledger, genesis, settings, newestVersion)
       } catch let error as StoreError
-        where error.kind == .damaged && settings.onDamage == .resync && genesis.isFetchable
+        where error.isRot && settings.onDamage == .resync && genesis.isFetchable
         && (isLasting || !error.isUnreadable)
       {
         // Only what rotted: an inconsistent ledger is no accident of this disk, and every node might have it.
@@ -41,6 +42,7 @@ struct LedgerOpening {
         return try openState(ledger, genesis, settings, newestVersion)
       }
     }
+    let state = loaded.state
     try AccountHistoryFile(ledger: ledger).unpark()
     if state.clearing.nextProtocolVersion > newestVersion, let upgrade = state.clearing.upgrade(beyond: newestVersion) {
       throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
@@ -88,7 +90,7 @@ struct LedgerOpening {
         "this validator's journal is older than the ledger: \(hope)",
         metadata: ["journal": "\(NodeHome.journalPath(ledger: ledger))"])
     }
-    return LedgerOpening(store: store, journal: journal, state: state, recovery: recovery)
+    return LedgerOpening(store: store, journal: journal, state: state, cover: loaded.cover, recovery: recovery)
   }
 
   private static func quarantine(_ ledger: String, for damage: StoreError, log: Logger) throws {
@@ -99,7 +101,7 @@ struct LedgerOpening {
         metadata: ["damage": "\(damage.message)", "aside": "\(path)"])
     } catch  where damage.isUnreadable {
       // The node goes on waiting, because the disk may yet recover.
-      throw StoreError(.damaged, damage.message, advice: "\(error).")
+      throw StoreError(damage.kind, damage.message, advice: "\(error).")
     }
   }
 
@@ -117,7 +119,7 @@ struct LedgerOpening {
 
   private static func openState(
     _ ledger: String, _ genesis: Genesis, _ settings: NodeConfiguration.Ledger, _ newestVersion: ProtocolVersion
-  ) throws -> (LMDBStore, LedgerState) {
+  ) throws -> (LMDBStore, LoadedLedger) {
     let store = try LMDBStore(
       path: NodeHome.databasePath(ledger: ledger), chain: genesis.chain, maximumMapSize: Int(settings.mapSize),
       isToBePruned: settings.history == .pruned)
@@ -129,16 +131,12 @@ struct LedgerOpening {
         let upgrade = Upgrade(version: record.version, from: record.since)
         throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
       }
-      // The tree takes as long as the tables: both are made at once.
-      let tree = try store.head().map { _ in Meanwhile { () throws(StoreError) in try StateTree(of: store) } }
-      let state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519) { store throws(StoreError) in
-        if let tree { try tree.take() } else { try StateTree(of: store) }
-      }
-      guard !state.clearing.validators.isEmpty else {
+      let loaded = try LoadedLedger(of: store, genesis: genesis)
+      guard !loaded.state.clearing.validators.isEmpty else {
         throw StoreError(
           .otherFormat, "The ledger in \(ledger) has no validator records.", advice: "Start the version that wrote it.")
       }
-      return (store, state)
+      return (store, loaded)
     } catch {
       store.close()
       throw error

@@ -33,7 +33,7 @@ extension NodeSetup {
 
   /// When this returns the replica alone holds the state: its first change would otherwise copy all of it.
   public func open(
-    _ ledger: String, identity: SigningKey, life: Life, _ metrics: NodeMetrics, _ log: Logger
+    _ ledger: String, identity: SigningKey, life: Life, layout: ThreadLayout, _ metrics: NodeMetrics, _ log: Logger
   ) throws -> Works {
     var opened: LedgerOpening
     do {
@@ -69,9 +69,10 @@ extension NodeSetup {
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer,
       secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
-      retention: RetentionPolicy(configuration.ledger),
+      retention: RetentionPolicy(configuration.ledger), layout: layout,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
+    host.cover = opened.cover
     return Works(
       host: host, states: states, journal: journal, group: group, pools: pools,
       known: KnownValidators(opened.state, genesis), height: head ?? 0)
@@ -98,6 +99,7 @@ extension NodeSetup {
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
     settings.tuning = tuning.model
+    settings.minimumBlockInterval = configuration.consensus.minimumBlockInterval ?? 0
     settings.measuresLinks = true
     settings.observersMax = observerPlaces
     (settings.gateways, settings.gatewayAllowance) = (gateways, gatewayAllowance)

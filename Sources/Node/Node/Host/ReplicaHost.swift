@@ -104,13 +104,16 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var knownUpgrade: Upgrade?
   private var removals: RemovalLog = RemovalLog()
   public private(set) var changeLog: ChangeLog = ChangeLog()
-  private var cover: CoverGauge = CoverGauge()
+  /// Whoever opens the ledger sets it before the start.
+  var cover: CoverGauge = CoverGauge()
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
   /// CKPT-5: called once when everything is there for another start of the node.
   public var onRestart: (@Sendable () -> Void)?
   /// Called on the loop with each final block, before the streams hear of it.
   public var onFinalized: (@Sendable (FinalizedBlock) -> Void)?
+  /// Called on the loop when clients have been answered, and before long work that their responses must not wait for.
+  public var afterAnswers: () -> Void = {}
   private var isHalted = false
   /// DUP-3: before this the replica is not stepped, so nothing is signed.
   public private(set) var isStarted = false
@@ -124,7 +127,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
-    retention: RetentionPolicy,
+    retention: RetentionPolicy, layout: ThreadLayout,
     probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
@@ -144,7 +147,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, market: replica.clearing.genesis, states: states, thread: writer, loop: loop,
       metrics: metrics)
-    checker = BatchChecker(chain: replica.chain, workers: workers, loop: loop)
+    checker = BatchChecker(chain: replica.chain, layout: layout, workers: workers, loop: loop)
     forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge
     wake = LoopTimer(loop: loop)
@@ -292,6 +295,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     isSettleDue = false
     acceptInputs(at: clock.now)
     performEffects()
+    if !inbox.isEmpty, !isHalted, !secrets.isOverdue {
+      // What observers handed in was checked meanwhile, and must not wait for a block's execution.
+      acceptInputs(at: clock.now)
+      performEffects()
+    }
     if checker.hasQueued { checkBatches() }
     if replica.hasBlockToExecute, !isHalted {
       // Receipts, reads, votes and proposals must not wait for the block.
@@ -384,6 +392,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     journal.write(through: replica.journalWanted)
     network?.flush()
     submissions.sendReceipts()
+    afterAnswers()
   }
 
   /// The released messages leave with the next turn, so that they share a write with whatever it adds.
@@ -529,7 +538,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     states.adopt(checkpoint).whenComplete { [self] result in
       guard !isHalted else { return }
       if case .failure(let error) = result {
-        guard (error as? StoreError)?.kind == .damaged else { return halt("\(error)") }
+        guard (error as? StoreError)?.isRot == true else { return halt("\(error)") }
         log.warning("the downloaded state was damaged on disk; restarting state sync", metadata: ["reason": "\(error)"])
       }
       onRestart?()
@@ -715,6 +724,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     feed(.tick)
   }
 
+  /// `wantCertificates` on the loop.
+  func noteProofWanted() {
+    if isStarted, !isHalted { feed(.proofWanted) }
+  }
+
   /// `whenLedgerFlushed` from any thread.
   public func flushLedger() async {
     let flushed: EventLoopFuture<Void> = loop.flatSubmit { [self] in
@@ -739,6 +753,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     let rewound = replica.rewind()
     let readsBegan = Clock.threadTime
     parked.serve()
+    afterAnswers()
     let readTime = Clock.threadTime - readsBegan
     if !replica.replay(rewound) {
       halt("executing the blocks above height \(replica.finalHeight) again gave another state root")
@@ -764,25 +779,4 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     }.get()
   }
 
-}
-
-extension PeerMessage {
-  /// The sequence number of the batch that this message publishes.
-  fileprivate var batchSequence: UInt64? {
-    switch self {
-    case .lane(.batch(let batch)): batch.sequence
-    case .bound(_, let message): message.batchSequence
-    default: nil
-    }
-  }
-}
-
-extension Input {
-  /// Whether it says a peer's number, which another committee gives to somebody else.
-  fileprivate var namesPeer: Bool {
-    switch self {
-    case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded, .overlay(.connected): true
-    case .start, .tick, .submit, .read, .verified, .committed, .seed, .stateKept, .overlay: false
-    }
-  }
 }

@@ -218,6 +218,7 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .failedRoundTrusted: .script(spoiledPlans)
     case .fasterLinkReportBelieved: .linkLiars
     case .repairedShareUnchecked: .lostShares
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
@@ -235,6 +236,7 @@ extension Mutant {
     case .certificateNotRelayed: .liveness(.withheldVotes)
     case .unfinalBlockAwaitsHeartbeat: .liveness(.missedFinality)
     case .voterSkipsGathering: .tuning(.mixedProfiles)
+    case .leaderWaitsOutInterval: .tuning(.mixedIntervals)
     case .calmMarketSkipsGathering: .tuning(.calmMarket)
     case .tunedBatchesFillWindow: .tuning(.smallBatches)
     case .profileSwitchedAtOnce: .tuning(.forgedFeatures)

@@ -61,6 +61,18 @@ struct ReferenceState {
     #expect(deepest == 40)
   }
 
+  /// The builder sorts by 32 bits of a path first, and the paths of these two keys share more.
+  @Test(arguments: [[0, 1], [1, 0], [0, 1, 0, 1], [1, 1], [1, 2, 0, 1]])
+  func aBuilderTellsSimilarPathsApart(order: [Int]) {
+    let keys: [[UInt8]] = [[13, 20, 5, 0], [17, 134, 4, 0], [1]]
+    let changes = order.enumerated().map { RecordChange(table: TableID(1), key: keys[$1], value: [UInt8($0)]) }
+    var (builder, reference) = (StateTree.Builder(count: 0), ReferenceState())
+    for change in changes { change.withBytes { builder.add(table: change.table, key: $0, value: $1 ?? $0) } }
+    reference.apply(changes)
+    let tree: StateTree = builder.finish()
+    #expect(tree.root == reference.root && tree.count == reference.values.count)
+  }
+
   @Test func aBuilderCarriesTheTreeAcrossItsBatches() {
     var (builder, tree) = (StateTree.Builder(count: 0), StateTree())
     // The last thousand replace records of the first batch.
@@ -73,6 +85,22 @@ struct ReferenceState {
     let built: StateTree = builder.finish()
     #expect(built.root == tree.root && built.count == 33_000)
     #expect(builder.finish().root == .zero)
+  }
+
+  /// More than 4,096 changes are applied in groups by path, and fewer all at once.
+  @Test func aLargeUpdateEqualsSmallOnes() {
+    var random = SeededRandom(seed: 8)
+    var (large, small) = (StateTree(), StateTree())
+    for _ in 0..<2 {
+      let changes: [RecordChange] = (0..<4_200).map { number in
+        let key: [UInt8] = withUnsafeBytes(of: random.below(3_000)) { Array($0) }
+        return RecordChange(table: TableID(1), key: key, value: number % 4 == 0 ? nil : [UInt8(number & 255)])
+      }
+      large.update(changes)
+      small.update(Array(changes[..<2_100]))
+      small.update(Array(changes[2_100...]))
+      #expect(large.root == small.root && large.count == small.count && large.count > 0)
+    }
   }
 
   @Test func emptyTreeHasRootZero() {
