@@ -29,6 +29,8 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
   /// After reading this much, the link waits until the session has taken it. A busy replica thus leaves what peers send in
   /// the kernel, as it does when it reads the sockets itself.
   private static let windowBytes: Int = 256 << 10
+  /// What a message, or a read, counts besides its bytes: about the memory that it takes while it waits.
+  private static let overheadBytes: Int = 128
   private static let keptBytesMax: Int = 128 << 10
 
   let channel: any NIOCore.Channel
@@ -75,7 +77,7 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
   func channelActive(context: ChannelHandlerContext) { begin() }
 
   private func begin() {
-    tellSession { $0.linkConnected() }
+    tellSession { [address = channel.remoteAddress] in $0.linkConnected(to: address) }
     var output: [UInt8] = []
     do {
       try secure?.start(into: &output)
@@ -138,7 +140,9 @@ final class PeerLink: ChannelDuplexHandler, @unchecked Sendable {
       arrival.remote = (key, secure?.remotePayload ?? [])
     }
     arrival.isConfirmed = secure?.isConfirmed == true
-    if !loops.toSessions.isDirect { windowUsed += buffer.readableBytes }
+    if !loops.toSessions.isDirect {
+      windowUsed += buffer.readableBytes + (1 + arrival.messages.count) * Self.overheadBytes
+    }
     tellSession { [arrival] in $0.take(arrival) }
   }
 

@@ -30,13 +30,16 @@ final class PeerLoops: Sendable {
     toSessions = Handoff(from: sockets, to: sessions)
   }
 
+  /// A link on a loop of its own looks at its window after every read, since its session cannot stop it at once.
+  private var readsPerPass: UInt { toSessions.isDirect ? 16 : 1 }
+
   /// The future completes on the sessions' loop. `initializer` runs on the sockets' loop.
   func listen(on address: SocketAddress, initializer: @escaping Initializer) -> EventLoopFuture<any Channel> {
     ServerBootstrap(group: sockets)
       .serverChannelOption(.backlog, value: Int32(Self.backlog))
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .childChannelOption(.maxMessagesPerRead, value: 16)
+      .childChannelOption(.maxMessagesPerRead, value: readsPerPass)
       .childChannelOption(.recvAllocator, value: Self.receiveBuffers)
       .childChannelInitializer { [self] channel in hasRoom() ? initializer(channel) : channel.close() }
       .bind(to: address)
@@ -60,7 +63,7 @@ final class PeerLoops: Sendable {
       .resolver(ResolvedAddresses(addresses: addresses, loop: sockets))
       .connectTimeout(timeout)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .channelOption(.maxMessagesPerRead, value: 16)
+      .channelOption(.maxMessagesPerRead, value: readsPerPass)
       .channelOption(.recvAllocator, value: Self.receiveBuffers)
       .channelInitializer(initializer)
       .connect(host: target.host, port: target.port)

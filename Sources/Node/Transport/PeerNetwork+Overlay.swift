@@ -44,6 +44,12 @@ extension PeerNetwork {
     }
   }
 
+  /// OBS-11: whether the operator has named this peer as a gateway.
+  public func isGateway(_ peer: Int) -> Bool {
+    guard sessions.indices.contains(peer), let key = sessions[peer]?.remoteKey else { return false }
+    return configuration.gateways.keys.contains(key)
+  }
+
   /// Two nodes that dial each other at one time have two sessions: both sides keep the one that the lower key dialled.
   func isCrossed(_ old: PeerSession, by new: PeerSession) -> Bool {
     guard let key = new.remoteKey, (old.dialled == nil) != (new.dialled == nil), old.other.life == new.other.life else {

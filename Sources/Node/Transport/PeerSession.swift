@@ -48,6 +48,8 @@ final class PeerSession: @unchecked Sendable {
   private(set) var remoteKey: AgreementPublicKey?
   /// What the other side said in the handshake.
   private(set) var remotePayload: [UInt8] = []
+  /// Kept here, because the channel forgets it when it closes, which may be before the network has looked.
+  private(set) var remoteAddress: SocketAddress?
   private let link: PeerLink
   /// The link enforces this too, but may have read ahead when it hears of a lower limit.
   private var receivedBytesMax: Int = .max
@@ -67,8 +69,6 @@ final class PeerSession: @unchecked Sendable {
     self.isSlowDial = isSlowDial
     remoteKey = dialled
   }
-
-  var remoteAddress: SocketAddress? { link.channel.remoteAddress }
 
   /// The delegate takes the peer for connected.
   var isReported: Bool { isUp && !isSilent }
@@ -117,7 +117,8 @@ final class PeerSession: @unchecked Sendable {
     }
   }
 
-  func linkConnected() {
+  func linkConnected(to address: SocketAddress?) {
+    remoteAddress = address
     isConnected = true
     guard dialled == nil, !isOver else { return }
     guard let secure = network.admit(self) else { return close() }

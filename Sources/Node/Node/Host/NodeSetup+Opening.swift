@@ -54,7 +54,9 @@ extension NodeSetup {
     let writer = NIOThreadPool(numberOfThreads: 1)
     let probeWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
     let secretsWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
-    let pools: [NIOThreadPool] = [workers, writer, probeWriter, secretsWriter]
+    // In the spread layout every block waits for these, so they must not queue behind what observers ask of the ledger.
+    let verifiers: NIOThreadPool? = layout == .spread ? NIOThreadPool(numberOfThreads: 2) : nil
+    let pools: [NIOThreadPool] = [workers, verifiers, writer, probeWriter, secretsWriter].compactMap(\.self)
     let journal = JournalWriter(opened.journal)
     for pool in pools { pool.start() }
     let states = StateKeeper(
@@ -69,7 +71,7 @@ extension NodeSetup {
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer,
       secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
-      retention: RetentionPolicy(configuration.ledger), layout: layout,
+      retention: RetentionPolicy(configuration.ledger), layout: layout, verifiers: verifiers ?? workers,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
     return Works(

@@ -47,7 +47,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let journal: JournalDriver
   private let committer: LedgerCommitter
   private let checker: BatchChecker
-  private var forwarded: ForwardedChecker
+  private let forwarded: ForwardedChecker
   private let judge: BackgroundJudge
   private var privateBatches: BatchAgenda = BatchAgenda()
   private let workers: NIOThreadPool
@@ -126,7 +126,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   init(
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
-    retention: RetentionPolicy, layout: ThreadLayout,
+    retention: RetentionPolicy, layout: ThreadLayout, verifiers: NIOThreadPool,
     probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
   ) {
     self.probes = probes
@@ -146,7 +146,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     committer = LedgerCommitter(
       store: store, retention: retention, market: replica.clearing.genesis, states: states, thread: writer, loop: loop,
       metrics: metrics)
-    checker = BatchChecker(chain: replica.chain, layout: layout, workers: workers, loop: loop)
+    checker = BatchChecker(chain: replica.chain, layout: layout, workers: verifiers, loop: loop)
     forwarded = ForwardedChecker(chain: replica.chain, store: store, workers: workers)
     self.judge = judge
     wake = LoopTimer(loop: loop)
@@ -419,7 +419,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     case .dial(let contact): network?.dial(contact)
     case .expect(let nodes): network?.expect(nodes)
     case .liftLimits(let peer): network?.liftLimits(of: Int(peer))
-    case .check(let bytes, let peer): forwarded.add(bytes, from: peer)
+    case .check(let bytes, let peer): forwarded.add(bytes, from: peer, isGateway: network?.isGateway(Int(peer)) == true)
     case .verify(let batch, let transactions, let rules): checker.add(batch, transactions, rules: rules)
     case .commit(let commit):
       if states.hasFetched, replica.stateProgress == nil { states.discardFetched() }

@@ -39,6 +39,20 @@ import Wire
     #expect(cluster.nodes[0].refusals.isEmpty && cluster.nodes[0].receipts[ticket]?.outcome.status == .executed)
   }
 
+  @Test func obs5_anObserverForwardsOnceAndBeforeItSettles() throws {
+    let (cluster, observer) = withObserver(seed: 2)
+    var replica = try #require(cluster.nodes[observer].replica)
+    let bytes = transfer(cluster)
+    let input = TransactionCheck.run(bytes, chain: cluster.genesis.chain, scheme: .standIn)
+    var effects: [Effect] = []
+    var forwarded: Int { effects.count { if case .send(_, .transaction(bytes)) = $0 { true } else { false } } }
+    replica.accept(.submit(bytes: bytes, input, ticket: 1), at: cluster.moment, into: &effects)
+    replica.endInputs(at: cluster.moment, into: &effects)
+    #expect(forwarded == 1)
+    replica.settle(at: cluster.moment, into: &effects)
+    #expect(forwarded == 1)
+  }
+
   @Test func answer1_aRepetitionOfWhatAnObserverHandedInWaitsForIt() {
     let (cluster, observer) = withObserver(seed: 2)
     cluster.isCut = { from, _ in from != observer }
