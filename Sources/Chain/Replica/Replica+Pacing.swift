@@ -39,7 +39,7 @@ extension Replica {
       if let work = pace?.bundleWork(in: lanes, beyond: cut, isLeader: isLeader) { return work }
       guard let count = lanes.countLanes(beyond: cut, holdingOnly: BlockPacer.holdsOnlyPrices) else {
         let pause: Instant = tuner.pause(at: now)
-        return pause > 0 && isLeader ? .paused(dueAt: consensus.viewEntryTime + pause) : .urgent
+        return pause > 0 && isLeader ? .transactions(pauseEnd: consensus.viewEntryTime + pause) : .urgent
       }
       // TUNE-3: only a leader stops gathering. A voter's timer must allow for a leader with another profile.
       if tuner.skipsGathering, isLeader || Mutant.has(.voterSkipsGathering) { return .urgent }
@@ -48,6 +48,11 @@ extension Replica {
     if let cut, parent != consensus.lastFinalHash, !lanes.isOrdered(cut) || blocks.hasSpeculativeSealing {
       return .unfinalParent(dueAt: min(consensus.viewEntryTime + consensus.measuredDelay, closeTime ?? .max))
     }
+    // PACE-9: the last blocks of a busy time still need a certificate above them.
+    let signingTime: Instant? = certifier.cadence.closingTime(
+      over: parent, isLeader: isLeader, viewEntry: consensus.viewEntryTime, certified: certifier.highestCertified,
+      faults: committee.f, now: now)
+    if let signingTime { return .paused(dueAt: min(signingTime, closeTime ?? .max)) }
     if let closeTime { return .paused(dueAt: closeTime) }
     // PACE-3: only the leader, so that nobody's timer depends on it.
     let isPauseOver: Bool = now - consensus.viewEntryTime >= BlockPacer.progressInterval
@@ -67,7 +72,7 @@ extension Replica {
 
   /// PACE-3: somebody waits for something that takes a number of blocks.
   private var isProcedureUnderWay: Bool {
-    if checkpoints.isWanted || isMakingCommitteeKey { return true }
+    if checkpoints.isWanted || isMakingCommitteeKey || clearing.hasDeferredWork { return true }
     let keys: KeySchedule = system.finalKeys
     // TSS-10: the windows of the first key are the time that validators have to start.
     guard keys.active != nil else { return false }

@@ -1,5 +1,6 @@
 // The memory of all holdings.
 
+import Ledger
 public import Primitives
 
 /// An account's position in an instrument that it holds or orders. There are millions of them, so they are kept small.
@@ -20,7 +21,7 @@ struct HoldingIndex: Sendable { fileprivate let raw: Int32 }
 
 struct HoldingStore: Sendable {
   /// With free slots, which hold nothing.
-  private(set) var all: [Holding] = []
+  private(set) var all: PagedArray<Holding> = PagedArray()
   private var free: [HoldingIndex] = []
   /// The first stays empty.
   private var lists: [OpenOrders] = [OpenOrders()]
@@ -38,10 +39,6 @@ struct HoldingStore: Sendable {
   func lots(at place: HoldingIndex) -> HeldLots {
     let list = Int(self[place].list)
     return HeldLots(quantity: self[place].quantity, buys: lists[list].buys, sells: lists[list].sells)
-  }
-
-  func places(where isWanted: (Holding) -> Bool) -> [HoldingIndex] {
-    all.indices.compactMap { isWanted(all[$0]) ? HoldingIndex(raw: Int32(truncatingIfNeeded: $0)) : nil }
   }
 
   mutating func add(_ holding: Holding) -> HoldingIndex {
@@ -77,6 +74,8 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
   var endIndex: Int { entries.count }
   subscript(index: Int) -> HoldingIndex { entries[index].place }
 
+  mutating func reserveCapacity(_ count: Int) { entries.reserveCapacity(count) }
+
   /// The first entry whose instrument is not lower.
   private func position(of instrument: InstrumentIndex) -> Int {
     entries.partitionPoint { $0.instrument.offset < instrument.offset }
@@ -91,6 +90,16 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
   mutating func insert(_ place: HoldingIndex, in instrument: InstrumentIndex) {
     let (entry, index) = (Entry(instrument: instrument, place: place), position(of: instrument))
     if index == entries.count { entries.append(entry) } else { entries.insert(entry, at: index) }
+  }
+
+  /// Asks about each holding once, in their order.
+  @inline(__always) mutating func removeAll(where isGone: (InstrumentIndex, HoldingIndex) -> Bool) {
+    var kept = 0
+    for index in entries.indices where !isGone(entries[index].instrument, entries[index].place) {
+      if kept < index { entries[kept] = entries[index] }
+      kept += 1
+    }
+    if kept < entries.count { entries.removeLast(entries.count - kept) }
   }
 
   mutating func remove(in instrument: InstrumentIndex) {

@@ -19,7 +19,7 @@ extension Input {
   var namesPeer: Bool {
     switch self {
     case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded, .overlay(.connected): true
-    case .start, .tick, .submit, .read, .verified, .committed, .seed, .stateKept, .overlay: false
+    case .start, .tick, .submit, .read, .proofWanted, .verified, .committed, .seed, .stateKept, .overlay: false
     }
   }
 }

@@ -74,6 +74,7 @@ extension NodeSetup {
       retention: RetentionPolicy(configuration.ledger), layout: layout, verifiers: verifiers ?? workers,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
+    host.cover = opened.cover
     return Works(
       host: host, states: states, journal: journal, group: group, pools: pools,
       known: KnownValidators(opened.state, genesis), height: head ?? 0)
@@ -100,6 +101,7 @@ extension NodeSetup {
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
     settings.tuning = tuning.model
+    settings.minimumBlockInterval = configuration.consensus.minimumBlockInterval ?? 0
     settings.measuresLinks = true
     settings.observersMax = observerPlaces
     (settings.gateways, settings.gatewayAllowance) = (gateways, gatewayAllowance)

@@ -104,7 +104,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private var knownUpgrade: Upgrade?
   private var removals: RemovalLog = RemovalLog()
   public private(set) var changeLog: ChangeLog = ChangeLog()
-  private var cover: CoverGauge = CoverGauge()
+  /// Whoever opens the ledger sets it before the start.
+  var cover: CoverGauge = CoverGauge()
   /// Called once when the replica must not go on: the text says why.
   public var onHalt: (@Sendable (String) -> Void)?
   /// CKPT-5: called once when everything is there for another start of the node.
@@ -537,7 +538,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     states.adopt(checkpoint).whenComplete { [self] result in
       guard !isHalted else { return }
       if case .failure(let error) = result {
-        guard (error as? StoreError)?.kind == .damaged else { return halt("\(error)") }
+        guard (error as? StoreError)?.isRot == true else { return halt("\(error)") }
         log.warning("the downloaded state was damaged on disk; restarting state sync", metadata: ["reason": "\(error)"])
       }
       onRestart?()
@@ -721,6 +722,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     guard !committer.hasFinished(commits) else { return read() }
     committer.wait(for: commits, then: read)
     feed(.tick)
+  }
+
+  /// `wantCertificates` on the loop.
+  func noteProofWanted() {
+    if isStarted, !isHalted { feed(.proofWanted) }
   }
 
   /// `whenLedgerFlushed` from any thread.
