@@ -34,7 +34,11 @@ package final class CrowdedCrash {
 
   /// Plays every story in a house of its own, and returns the first fault.
   package static func fault() -> String? {
-    for story in [waitGainsNothing, lateWarningKeepsItsRound, stopDoesNotWait, callsEndWithTheRecovery] {
+    let stories = [
+      waitGainsNothing, restingOrderGainsNothing, stalePricesConfirmNothing, outlivedWarningEndsFirst,
+      lateWarningKeepsItsRound, stopDoesNotWait, callsEndWithTheRecovery,
+    ]
+    for story in stories {
       let crash = CrowdedCrash()
       story(crash)()
       for broken in crash.market.house.checkInvariants() { crash.twin.require(false, broken.detail) }
@@ -54,8 +58,10 @@ package final class CrowdedCrash {
       market.input(market.traders[10], [transfer, market.order(1, future)]),
       market.input(LargeHouse.maker, [.fund(amount: -Self.dollar)]),
     ])
-    let refusals = market.result.outcomes.map(\.errors.count)
-    twin.require(refusals == [2, 1], "somebody gets money out or risk in while accounts wait")
+    let refusals = market.result.outcomes.flatMap(\.errors).map(\.code)
+    twin.require(
+      refusals == [.insufficientMargin, .marginCall, .fundLocked],
+      "somebody gets money out or risk in while accounts wait")
     twin.require(called == [0, 1, 10] + Array(32...39), "the second block leaves \(called) called")
 
     // Two traders get money without sending anything themselves. One has enough to end its call. The other would be called in the
@@ -67,6 +73,44 @@ package final class CrowdedCrash {
     workOffBacklog()
     twin.require(called == Array(0..<39), "the backlog ends with \(called) called")
     twin.require(!market.house.hasDeferredWork, "blocks stay due without work")
+  }
+
+  /// An order that has rested since before the fall is the one way to trade without being a sender.
+  private func restingOrderGainsNothing() {
+    let trader = market.traders[10]
+    let bid = PlaceOrder(instrument: future, side: .buy, quantity: 1, price: 88_000 * Self.dollar)
+    market.block([market.input(trader, [.place(bid)])])
+    twin.require(market.result.outcomes.allSatisfy(\.errors.isEmpty), "the order does not rest")
+    fall(to: 88_000)
+    let offer = PlaceOrder(instrument: future, side: .sell, quantity: 1, price: bid.price, timeInForce: .ioc)
+    market.block([market.input(LargeHouse.maker, [.place(offer)])])
+    let isCancelled = market.result.events.contains {
+      if case .orderCancelled(_, _, _, _, .margin) = $0.kind { true } else { false }
+    }
+    twin.require(!called.contains(10) && isCancelled, "an account that waits for its call adds risk")
+  }
+
+  /// Blocks without prices go on until the prices are stale. Calls are still made, and no warning is confirmed.
+  private func stalePricesConfirmNothing() {
+    fall(to: 88_000)
+    workOffBacklog()
+    market.round()
+    market.round()
+    let confirmed = inLiquidation
+    market.time += 5 * Duration64.second
+    workOffBacklog()
+    twin.require(confirmed.count == 10 && inLiquidation == confirmed, "\(inLiquidation) are liquidated on stale prices")
+  }
+
+  /// Most warnings would end last by their cover, and the second dip would confirm them at once.
+  private func outlivedWarningEndsFirst() {
+    fall(to: 88_000)
+    let first = called
+    // The oldest trader recovers, and the younger ones that still lack margin are more than a block reviews.
+    fall(to: 90_000)
+    let isWarned = market.house.defaults.liquidations.contains(AccountKey(AccountID(market.traders[0])))
+    twin.require(first.contains(0) && market.house.defaults.hasReviewBacklog, "the story has no backlog")
+    twin.require(!isWarned, "a warning outlives its breach")
   }
 
   private func lateWarningKeepsItsRound() {
@@ -89,7 +133,7 @@ package final class CrowdedCrash {
     for trader in market.traders {
       let view = market.house.account(AccountID(trader))
       twin.require(view?.margin.equity ?? -1 >= 0, "a debt outlives its block")
-      twin.require(view?.positions.first?.quantity ?? 0 < 100, "a cure waits for a review")
+      twin.require(view?.margin.equity ?? -1 >= view?.margin.stopLevel ?? 0, "a cure waits for a review")
     }
   }
 

@@ -146,10 +146,15 @@ extension ClearingHouse {
 
   /// If a member wants to leave the default fund in this block, finds out whether a loss may reach the fund (LIQ-13).
   private mutating func judgeFund(before inputs: [TransactionInput]) {
-    guard defaults.liquidations.count > 0 || defaults.hasReviewBacklog,
-      inputs.contains(where: { $0.transaction?.leavesFund == true })
-    else { return }
-    defaults.judgeFund(in: &market)
+    guard defaults.liquidations.count > 0 || defaults.hasReviewBacklog else { return }
+    // That reads every account in liquidation, so nobody else may cause it.
+    for input in inputs where input.signatureValid {
+      guard let transaction = input.transaction, transaction.leavesFund,
+        defaults.mayLeaveFund(transaction.account, in: market)
+      else { continue }
+      defaults.judgeFund(in: &market)
+      return
+    }
   }
 
   private mutating func fireTriggers() {

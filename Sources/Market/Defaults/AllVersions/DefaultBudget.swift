@@ -29,6 +29,8 @@ struct DefaultBudget: StateTables {
   var cures: Int = DefaultBudget.cureWorkMax
   /// The work that is left for turns above the stop level.
   var slices: Int = DefaultBudget.sliceWorkMax
+  /// The turns above the stop level that may still change nothing and count no work (STOP-15).
+  var idleTurns: Int = 256
   /// The forced fills that are left.
   var fills: Int = Limits.maxLiquidationFills
   /// The orders and triggers that may still be cancelled.

@@ -91,6 +91,11 @@ extension DefaultManagement {
     market.emit(.fundShare(account: key.id, change: isPaid ? amount : 0, amount: max(0, after)))
   }
 
+  /// Whether the lock can matter to this account in the open block. A share that is paid in now has its whole notice ahead.
+  public func mayLeaveFund(_ id: AccountID, in market: MarketState) -> Bool {
+    fundShares.contains(AccountKey(id)) || market.terms.liquidation.fundNotice <= 0
+  }
+
   /// Locks the default fund for this block if a loss in progress could reach it. The house calls this after the block's
   /// prices, and before any member takes a share out.
   ///

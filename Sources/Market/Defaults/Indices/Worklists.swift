@@ -7,12 +7,13 @@ public import Ledger
 import Primitives
 import Trading
 
-/// Everything besides an account itself on which its review and its place among the cures depend.
+/// Everything besides an account itself on which its review and its turn depend.
 private struct ValuationBasis: Equatable, Sendable {
   private struct Contract: Equatable, Sendable {
     let isStepOpen: Bool
     let isInGrace: Bool
     let hasExpired: Bool
+    let awaitsSmile: Bool
   }
 
   private let epoch: UInt64
@@ -30,7 +31,8 @@ private struct ValuationBasis: Equatable, Sendable {
         contracts.append(
           Contract(
             isStepOpen: trading.isStepOpen(number, in: market), isInGrace: market.waitsForGrace(number),
-            hasExpired: trading.record(of: number, in: market).state.hasExpired))
+            hasExpired: trading.record(of: number, in: market).state.hasExpired, awaitsSmile: market.awaitsSmile(number)
+          ))
       }
     }
   }
@@ -43,6 +45,9 @@ struct Worklists: StateTables {
   var changedSinceListing: [AccountIndex]?
   /// For accounts whose cure is due: their firm equity less their stop level (STOP-8).
   var aboveStop: [AccountIndex: Int128] = [:]
+  /// No account before this place in `liquidations.slices` holds anything that a turn above the stop level may sell. A grace or
+  /// a stale price can leave very many such accounts at the head of the queue.
+  var slicesPassedOver: RankedAccount?
   /// Nil while no figure is remembered.
   private var basis: ValuationBasis?
 
@@ -56,6 +61,10 @@ struct Worklists: StateTables {
     basis = present
     let changed = market.portfolios.takeChangedAccounts(more: true)
     if !Mutant.has(.reviewsIgnoreChanges) { changedSinceListing?.append(contentsOf: changed) }
+    for account in changed {
+      guard let record = liquidations[account] else { continue }
+      slicesPassedOver = slicesPassedOver.map { min($0, RankedAccount(rank: record.acted, account: account)) }
+    }
     if !aboveStop.isEmpty { for account in changed { aboveStop[account] = nil } }
   }
 
@@ -63,13 +72,15 @@ struct Worklists: StateTables {
   mutating func endBlock(hasBacklog: Bool, in market: inout MarketState) {
     guard basis != nil, !hasBacklog else { return }
     changedSinceListing = nil
-    if liquidations.cures.isEmpty { forgetFigures(in: &market) }
+    if liquidations.slices.isEmpty { slicesPassedOver = nil }
+    if liquidations.cures.isEmpty, slicesPassedOver == nil { forgetFigures(in: &market) }
   }
 
   mutating func forgetFigures(in market: inout MarketState) {
     basis = nil
     changedSinceListing = nil
     aboveStop = [:]
+    slicesPassedOver = nil
     _ = market.portfolios.takeChangedAccounts(more: false)
   }
 }

@@ -45,6 +45,11 @@ struct ClosableContracts {
     market.portfolios.holdsAny(account, of: isPastGrace)
   }
 
+  /// Whether the account holds something that a turn above the stop level may sell.
+  func canSellSlice(of account: AccountIndex, in market: MarketState) -> Bool {
+    canClosePosition(of: account, in: market) && !awaitsGraces(account, in: market)
+  }
+
   /// Whether any account at all can have a turn above the stop level.
   var allowSlices: Bool { isClosable.contains(true) && isPastGrace.contains(true) }
 }

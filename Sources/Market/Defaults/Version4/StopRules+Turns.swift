@@ -29,14 +29,8 @@ extension StopRules {
       let workBefore = defaults.budget.cures + defaults.budget.slices
       let recordBefore = defaults.liquidations[firm.key]
       takeTurn(of: firm, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
-      // After a rebound, very many turns do nothing but end a liquidation or call off a cure. They are work too (STOP-15).
-      let isUncounted = defaults.budget.cures + defaults.budget.slices == workBefore
-      if market.protectsBystanders, isUncounted, defaults.liquidations[firm.key] != recordBefore {
-        if isCure {
-          defaults.budget.cures -= DefaultBudget.workPerTurn
-        } else {
-          defaults.budget.slices -= DefaultBudget.workPerTurn
-        }
+      if market.protectsBystanders, defaults.budget.cures + defaults.budget.slices == workBefore {
+        countTurnWithoutSale(of: firm.key, isCure: isCure, recordBefore: recordBefore, defaults: &defaults, in: market)
       }
       market.portfolios.leaveCells(of: account)
 
@@ -49,6 +43,27 @@ extension StopRules {
       }
     }
     Refunds.finish(defaults: &defaults, in: &market)
+  }
+
+  /// After a rebound very many turns only end a liquidation, and during a grace very many find nothing to do. They are work too.
+  /// The first idle ones are free, so that in a small house a turn still follows as soon as the prices allow it (STOP-15).
+  private static func countTurnWithoutSale(
+    of key: AccountKey, isCure: Bool, recordBefore: LiquidationRecord?, defaults: inout DefaultManagement,
+    in market: MarketState
+  ) {
+    if defaults.liquidations[key] == recordBefore {
+      guard !isCure else { return }
+      defaults.budget.idleTurns -= 1
+      guard defaults.budget.idleTurns < 0 else { return }
+      // The account goes to the end of the queue, or it would use up the work of those behind it in every block.
+      let round = market.currentRound
+      defaults.liquidations.update(key) { $0.acted = round }
+    }
+    if isCure {
+      defaults.budget.cures -= DefaultBudget.workPerTurn
+    } else {
+      defaults.budget.slices -= DefaultBudget.workPerTurn
+    }
   }
 
   // MARK: One turn

@@ -26,9 +26,12 @@ struct TurnQueue {
   /// The turns of either the pools or the traders.
   init(ofPools: Bool, defaults: inout DefaultManagement, trading: Trading, in market: inout MarketState) {
     defaults.indexLiquidations(in: &market)
+    if !ofPools, defaults.worklists.slicesPassedOver != nil {
+      defaults.worklists.validate(trading: trading, in: &market)
+    }
     let candidates = ofPools ? defaults.worklists.liquidations.pools : defaults.worklists.liquidations.cures
-    let longestWaiting = ofPools ? nil : defaults.worklists.liquidations.slices.first()
-    let hasSlices = longestWaiting?.rank ?? .max < market.currentRound
+    let longestWaiting = defaults.worklists.liquidations.slices.first()
+    let hasSlices = !ofPools && longestWaiting?.rank ?? .max < market.currentRound
     guard !candidates.isEmpty || hasSlices || defaults.lostHedges.count > 0 else { return }
     let contracts = ClosableContracts(trading: trading, in: market)
     self.contracts = contracts
@@ -39,7 +42,8 @@ struct TurnQueue {
     }
     listCures(candidates, among: contracts, defaults: &defaults, trading: trading, in: &market)
     cures += Unwinding.waiting(among: contracts, defaults: defaults, in: market)
-    if contracts.allowSlices { unlisted = longestWaiting }
+    guard hasSlices, contracts.allowSlices else { return }
+    unlisted = Self.passOver(among: contracts, defaults: &defaults, trading: trading, in: &market)
     listSlices(defaults: defaults, in: market)
   }
 
@@ -115,10 +119,29 @@ struct TurnQueue {
         return
       }
       unlisted = next.successor
-      if contracts.canClosePosition(of: next.account, in: market), !contracts.awaitsGraces(next.account, in: market) {
-        slices.append(next.account)
-      }
+      if contracts.canSellSlice(of: next.account, in: market) { slices.append(next.account) }
     }
+  }
+
+  /// Returns the place behind the accounts at the head of the queue that have nothing to sell. If they are many, it is remembered,
+  /// so that they are read once for each new price and not in every block.
+  private static func passOver(
+    among contracts: ClosableContracts, defaults: inout DefaultManagement, trading: Trading,
+    in market: inout MarketState
+  ) -> RankedAccount {
+    var bound = defaults.worklists.slicesPassedOver ?? .first
+    var passed = 0
+    while let next = defaults.worklists.liquidations.slices.first(from: bound),
+      !contracts.canSellSlice(of: next.account, in: market)
+    {
+      bound = next.successor
+      passed += 1
+    }
+    if passed > slicesListedMax {
+      defaults.worklists.validate(trading: trading, in: &market)
+      defaults.worklists.slicesPassedOver = bound
+    }
+    return bound
   }
 
   private static func rank(of record: LiquidationRecord, in market: MarketState) -> Int {

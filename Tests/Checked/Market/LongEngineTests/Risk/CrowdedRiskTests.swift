@@ -50,6 +50,32 @@ struct CrowdedRiskTests: RiskSuite {
     #expect(venue.market.house.defaults.liquidations.count == 0)
   }
 
+  /// The last trader is long ETH, and the others BTC. With `holdsBoth` they also have a lot of ETH, so each gets an idle turn.
+  @Test(arguments: [false, true])
+  func `STOP-15: accounts that a grace protects keep nobody behind them from its turn`(holdsBoth: Bool) {
+    let venue = RiskMarket(funds: Array(repeating: 600, count: 701)) { $0.liquidation.grace = 60 * second }
+    let (crowd, last) = ((0..<700).map { key(10 + $0) }, key(710))
+    let legs = [venue.place(30, btc)] + (holdsBoth ? [venue.place(1, eth)] : [])
+    venue.order(maker, -21_000, btc)
+    venue.order(maker, -1_400, eth)
+    venue.block(crowd.map { venue.market.transaction($0, legs) })
+    venue.order(last, 700, eth)
+    venue.price(93_000, eth: 3_600, rounds: 2)
+    for _ in 0..<3 { venue.block() }
+
+    venue.dead = [FeedKey(0), FeedKey(0, btc.expiry)]
+    venue.price(93_000, eth: 3_600, every: 6)
+    venue.price(93_000, eth: 3_600, every: 6)
+    for _ in 0..<3 { venue.block() }
+    venue.dead = []
+    let earlier = venue.turns.count
+    venue.price(93_000, eth: 3_600)
+    venue.isReplayed = true
+    for _ in 0..<2 { venue.block() }
+    #expect(venue.turns[earlier...].map(\.account) == [AccountID(last)])
+    #expect(crowd.allSatisfy { venue.stage($0) != nil } && !venue.market.house.hasDeferredWork)
+  }
+
   @Test
   func `STOP-8, CHARGE-3: all debts are paid at once, the worst covered are cured first, and the rest a block later`() {
     let (venue, traders) = crowd(funds: (0..<2_000).map { $0 < 1_000 ? 700 : 600 })
