@@ -33,7 +33,7 @@ public struct Model: Sendable {
   /// Likewise, how many accounts blocks have left waiting for a review, added up over the blocks.
   package var accountsLeftWaiting: Int = 0
   /// WATCH-3. Tests give the engine and the model the same small numbers.
-  package var reviewsPerBlock: ClosedRange<Int> = 64...1_024
+  package var reviewsPerBlock: ClosedRange<Int> = 64...512
   /// WATCH-4: the round of the last block with prices, while a block without any reviews accounts.
   var earlierPrices: Round?
   /// The time of the opening block, while its batch executes (SEAL-9).

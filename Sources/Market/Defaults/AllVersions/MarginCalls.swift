@@ -147,21 +147,23 @@ extension DefaultManagement {
     guard bounds.headroom < 0, bounds.sureEquity >= bounds.stopMax, !isInLiquidation(key),
       market.terms.liquidation.isOn, !market.portfolios.holdsAny(account, of: isUnusable)
     else { return false }
-    let cover = market.portfolios.cover(account, .maintenance, findsStop: false)
-    guard warn(key, of: cover, in: &market) else { return false }
-    if !isCalled { Self.callMargin(of: account, equity: cover.equity, maintenance: cover.maintenance, in: &market) }
-    return true
+    return callAndWarn(account, in: &market)
   }
 
-  /// Warns an account, or confirms its warning. It must be above its stop level at usable prices, and not in liquidation.
-  /// Returns false if it needs a full review instead (STOP-3).
-  private mutating func warn(_ key: AccountKey, of cover: Cover, in market: inout MarketState) -> Bool {
-    let round = market.currentRound
+  /// Calls and warns an account, or confirms its warning. It must be above its stop level at usable prices, and neither in
+  /// liquidation nor in a grace. Returns false if it needs a full review instead (STOP-3).
+  mutating func callAndWarn(_ account: AccountIndex, in market: inout MarketState) -> Bool {
+    let key = market.portfolios[account].key
+    let cover = market.portfolios.cover(account, .maintenance, findsStop: false)
     let known = liquidations[key]
-    var record = known ?? LiquidationRecord(found: round)
+    var record = newWarning(in: market)
+    if let known { record = known }
     guard cover.isBelowMaintenance, record.covered == 0, !record.hasBegun else { return false }
-    record.confirm(cover, in: round, certainBelow: market.terms.liquidation.certainBelow)
+    record.confirm(cover, in: roundOfPrices(in: market), certainBelow: market.terms.liquidation.certainBelow)
     if record != known { liquidations.put(record, for: key) }
+    if !market.portfolios.record(account).marginCall {
+      Self.callMargin(of: account, equity: cover.equity, maintenance: cover.maintenance, in: &market)
+    }
     return true
   }
 }

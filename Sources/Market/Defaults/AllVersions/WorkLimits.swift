@@ -10,7 +10,7 @@ public struct WorkLimits: Sendable {
 
   private let reviewsPerBlock: ClosedRange<Int>
 
-  public init(reviewsPerBlock: ClosedRange<Int> = 64...1_024) {
+  public init(reviewsPerBlock: ClosedRange<Int> = 64...512) {
     precondition(reviewsPerBlock.lowerBound > 0, "a block has to review at least one account")
     self.reviewsPerBlock = reviewsPerBlock
   }

@@ -12,6 +12,8 @@ struct ClosableContracts {
   private var isClosable: [Bool]
   private var isSmilePending: [Bool]
   private var isPastGrace: [Bool]
+  /// The opposite of `isPastGrace`.
+  private var isRestrained: [Bool] = []
   private var isAnyInGrace: Bool = false
 
   init(trading: Trading, in market: MarketState) {
@@ -23,6 +25,7 @@ struct ClosableContracts {
       if market.awaitsSmile(number) { isSmilePending[number.offset] = true } else { isClosable[number.offset] = true }
       if market.waitsForGrace(number) { isAnyInGrace = true } else { isPastGrace[number.offset] = true }
     }
+    isRestrained = isPastGrace.map { !$0 }
   }
 
   /// Whether a cure could close at least one of the account's positions.
@@ -43,6 +46,11 @@ struct ClosableContracts {
   /// Whether the account has a position with a usable price, in an underlying whose grace is not running.
   func hasPricePastGrace(_ account: AccountIndex, in market: MarketState) -> Bool {
     market.portfolios.holdsAny(account, of: isPastGrace)
+  }
+
+  /// Whether all of the account's positions have usable prices, and no grace is running for any.
+  func hasOnlyPricesPastGrace(_ account: AccountIndex, in market: MarketState) -> Bool {
+    !market.portfolios.holdsAny(account, of: isRestrained)
   }
 
   /// Whether the account holds something that a turn above the stop level may sell.

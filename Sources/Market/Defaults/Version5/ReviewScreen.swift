@@ -63,6 +63,19 @@ struct ReviewScreen {
     return !contracts.hasPricePastGrace(account, in: market)
   }
 
+  /// Whether bounds show that the account waits for nothing but a margin call, a warning or its confirmation. That is nearly every
+  /// review in a crash, and one valuation is then enough for it.
+  func isPlainBreach(_ account: AccountIndex, record: LiquidationRecord?, in market: inout MarketState) -> Bool {
+    if let record, record.stage != .warned || record.covered > 0 || record.hasBegun || record.found >= priced {
+      return false
+    }
+    guard usesBounds, market.terms.liquidation.isOn, !market.reliefs.contains(market.portfolios[account].key),
+      contracts.hasOnlyPricesPastGrace(account, in: market),
+      let bounds = market.portfolios.bounds(of: account, isClose: true)
+    else { return false }
+    return bounds.sureEquity >= bounds.stopMax && bounds.equity < bounds.maintenanceMin
+  }
+
   // MARK: The order
 
   static func ranked(_ account: AccountIndex, _ record: LiquidationRecord?, in market: inout MarketState)

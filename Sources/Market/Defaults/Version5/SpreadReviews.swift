@@ -1,8 +1,8 @@
 // Margin calls, warnings and their ends are spread over blocks, beginning with the worst covered account (WATCH-2 to WATCH-4).
 //
 // For example, a fall leaves 100,000 accounts below their maintenance margins, and 50 of them below their stop levels. The block with
-// the prices reviews those 50, because the promises to other traders rest on their cures. It also calls the worst covered thousand
-// of the others, and notes a backlog. Each following block takes the next share, until one finds fewer than it may take.
+// the prices reviews those 50, because the promises to other traders rest on their cures. It also calls the worst covered few
+// hundred of the others, and notes a backlog. Each following block takes the next share, until one finds fewer than it may take.
 //
 // Only a review that changes something counts against the limit. So a node may skip whatever accounts it can prove to be in order,
 // and still chooses the same ones as a node that has just started and reads them all.
@@ -40,6 +40,8 @@ struct SpreadReviews {
   private let screen: ReviewScreen
   /// The accounts that this block reviews.
   private var chosen: [AccountIndex] = []
+  /// Those of them whose breach is plain from bounds.
+  private var plainBreaches: Set<AccountIndex> = []
 
   private init(_ scope: ReviewScope, defaults: borrowing DefaultManagement, trading: Trading, in market: MarketState) {
     self.scope = scope
@@ -150,7 +152,8 @@ struct SpreadReviews {
     }
 
     for account in chosen.sorted() {
-      defaults.checkMargin(account, trading: &trading, in: &market)
+      let isDecided = plainBreaches.contains(account) && defaults.callAndWarn(account, in: &market)
+      if !isDecided { defaults.checkMargin(account, trading: &trading, in: &market) }
       market.portfolios.leaveCells(of: account)
     }
   }
@@ -175,7 +178,9 @@ struct SpreadReviews {
   @discardableResult private mutating func choose(
     _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
   ) -> Bool {
-    guard screen.isWaiting(account, defaults: defaults, trading: trading, in: &market) else {
+    if screen.isPlainBreach(account, record: defaults.worklists.liquidations[account], in: &market) {
+      plainBreaches.insert(account)
+    } else if !screen.isWaiting(account, defaults: defaults, trading: trading, in: &market) {
       market.portfolios.leaveCells(of: account)
       return false
     }

@@ -77,6 +77,9 @@ extension Portfolios {
   public mutating func bookPayoffs(of account: AccountIndex) -> [(id: InstrumentID, lots: Quantity, amount: Amount)] {
     var payments: [(id: InstrumentID, lots: Quantity, amount: Amount)] = []
     let items = takeUnpaid(of: account) { _ in true }
+    // Its margin has counted this cash all along, so the booking is no reason to check it again.
+    let wasExcused = watch.isExcused(account)
+    defer { if wasExcused { watch.excuse(account) } }
     for item in items {
       let lots = tables.positions.remove(slot: item.slot).quantity
       payments.append((marks[item.instrument].id, lots, item.amount))

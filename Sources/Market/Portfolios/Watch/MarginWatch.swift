@@ -48,6 +48,10 @@ struct MarginWatch: Sendable {
     if account.offset >> 6 < due.count { due[account.offset >> 6] |= 1 &<< UInt64(account.offset & 63) }
   }
 
+  func isExcused(_ account: AccountIndex) -> Bool {
+    account.offset >> 6 < due.count && due[account.offset >> 6] & (1 &<< UInt64(account.offset & 63)) == 0
+  }
+
   /// Until it changes or one of its alarms is reached.
   mutating func excuse(_ account: AccountIndex) { due[account.offset >> 6] &= ~(1 &<< UInt64(account.offset & 63)) }
 

@@ -39,6 +39,7 @@ struct CrowdedRiskTests: RiskSuite {
 
   @Test func `STOP-15: turns that only end a liquidation count as work, and the rest follow in the next blocks`() {
     let (venue, _) = crowd(funds: Array(repeating: 600, count: 700))
+    venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1_000...1_000)
     venue.price(93_000, rounds: 2)
     // With so few reviews, the turns are the first to see the recovery.
     venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1...1)
@@ -54,6 +55,7 @@ struct CrowdedRiskTests: RiskSuite {
   @Test(arguments: [false, true])
   func `STOP-15: accounts that a grace protects keep nobody behind them from its turn`(holdsBoth: Bool) {
     let venue = RiskMarket(funds: Array(repeating: 600, count: 701)) { $0.liquidation.grace = 60 * second }
+    venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1_000...1_000)
     let (crowd, last) = ((0..<700).map { key(10 + $0) }, key(710))
     let legs = [venue.place(30, btc)] + (holdsBoth ? [venue.place(1, eth)] : [])
     venue.order(maker, -21_000, btc)

@@ -53,8 +53,8 @@ struct LargeHouseTests {
   }
 
   @Test
-  func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 1,024, and an eighth more by age`() {
-    let market = leveragedHouse(accounts: 1_600)
+  func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 512, and an eighth more by age`() {
+    let market = leveragedHouse(accounts: 1_300)
     market.prices[0] = usd(88_000)
     market.round()
     var calls = [market.house.statistics.marginCalls]
@@ -63,7 +63,7 @@ struct LargeHouseTests {
       market.block()
       calls.append(market.house.statistics.marginCalls)
     }
-    #expect(calls == [1_152, 1_152 + 72, 1_152 + 72 + 180, 1_600] && !market.house.hasDeferredWork)
+    #expect(calls == [576, 576 + 72, 576 + 72 + 180, 1_300] && !market.house.hasDeferredWork)
   }
 
   @Test(arguments: [false, true]) func `SETTLE-2: payoffs count at once, and are paid exactly once`(gap: Bool) {
