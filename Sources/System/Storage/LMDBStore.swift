@@ -358,14 +358,14 @@ extension LMDBStore {
   }
 
   /// The tree over all records, without comparing their checksums. It is for a caller that runs `scan` at the same time, and
-  /// uses the tree only if that succeeds.
-  public func treeOfUncheckedRecords() throws(StoreError) -> StateTree {
+  /// uses the tree only if that succeeds. Once `isWanted` returns false, the work ends with an empty tree.
+  public func treeOfUncheckedRecords(while isWanted: () -> Bool = { true }) throws(StoreError) -> StateTree {
     var builder = StateTree.Builder(count: try recordCount())
     try scan(comparingChecksums: false) { table, key, value in
       builder.add(table: table, key: key, value: value)
-      return true
+      return isWanted()
     }
-    return builder.finish()
+    return isWanted() ? builder.finish() : StateTree()
   }
 
   private func scan(

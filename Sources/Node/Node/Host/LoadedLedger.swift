@@ -5,6 +5,7 @@ import Execution
 import Ledger
 import Sodium
 import Storage
+import Synchronization
 
 /// The state, with everything that the first block would otherwise have to wait for.
 ///
@@ -21,16 +22,24 @@ struct LoadedLedger {
       cover = CoverGauge()
       return
     }
+    let isWanted = Atomic(true)
     let tree = Meanwhile { () throws(StoreError) in
       // The scan that loads the tables compares the checksums.
-      let tree = try store.treeOfUncheckedRecords()
+      let tree = try store.treeOfUncheckedRecords { isWanted.load(ordering: .relaxed) }
       // A failure shows again at the first commit.
-      try? store.prepareIndex()
+      if isWanted.load(ordering: .relaxed) { try? store.prepareIndex() }
       return tree
+    }
+    var isTaken = false
+    defer {
+      // If the tables were refused, no thread may go on beside the quarantine or the next attempt.
+      isWanted.store(false, ordering: .relaxed)
+      if !isTaken { _ = try? tree.take() }
     }
     var first = CoverGauge()
     state = try LedgerState(of: store, genesis: genesis, scheme: .ed25519) { house throws(StoreError) in
       first.prepare(for: house)
+      isTaken = true
       return try tree.take()
     }
     cover = first

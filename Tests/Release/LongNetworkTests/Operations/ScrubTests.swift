@@ -69,6 +69,17 @@ extension NetworkTests {
       #expect(devnet.advances([0, 1]) && devnet.agrees(), devnet.logs())
     }
 
+    /// The records still have the right root, so only the comparison of checksums can find this.
+    @Test func aStartFindsARecordWhoseChecksumAloneRotted() throws {
+      let devnet = try Devnet(Devnet.lively)
+      defer { devnet.tearDown() }
+      try #require(devnet.signal(SIGTERM, 0))
+      // The key is the number of the accounts' table and the account, and the checksum follows it.
+      let key = [2] + (try #require(Hex.decode(devnet.account("bob"))))
+      try flip(key, offset: key.count, in: devnet.home(0) + "/ledger/state/ledger.mdb")
+      #expect(devnet.restart(0).code == 0 && devnet.log(0).contains("quarantining"), devnet.logs())
+    }
+
     @Test func scrub4_aLostBlockIsReportedSkippedAndPruned() throws {
       let devnet = try Devnet(["--validators", "1"] + Devnet.lively, nodes: 1)
       defer { devnet.tearDown() }
