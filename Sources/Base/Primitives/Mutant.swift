@@ -18,7 +18,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case rollbackKeepsTree, undoForgetsChange, commitsLastBlockOnly
   case receiptOfNeighbour, readAsksOnlyItself, readBeforeExecution, readViewUnproven
   // Catch-up and certificates of the group.
-  case blocksUnproven, seedNotRenewed
+  case blocksUnproven, seedNotRenewed, failedRoundTrusted
   // Clearing.
   case nonceReusable, tradeAtTakerPrice, feeRoundedDown, futureGainUnpaid, openInterestOneSided
   case marginUnchecked, marginCallTooEarly, settlementUnrounded, medianTooHigh, lastComeFirstServed
@@ -44,6 +44,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case raiseAwaitsNotice, raiseCreditsOrderPrice, raiseHindersLiquidation, optionBandReachesZero
   // A large house.
   case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
+  case watchKeepsCallOpen, reviewsIgnoreCover, reviewsStarve, reviewsIgnoreChanges, stopAwaitsReview
+  case lateWarningCountsAtOnce, fundIgnoresWaitingReviews
   // Gateways and stored runs.
   case gatewayAllowanceIgnored, gatewaySignatureTrusted, runMisplacesHash, runPrunedEarly
   // Surface repair.
@@ -65,7 +67,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case renumberedCommitteeUnknown, stalledChainNotCut
   // Tuning.
   case profileSwitchedAtOnce, nullifiedViewsKeepProfile, tunedBatchesFillWindow
-  case calmMarketSkipsGathering, voterSkipsGathering
+  case calmMarketSkipsGathering, voterSkipsGathering, leaderWaitsOutInterval
   // Link reports.
   case fasterLinkReportBelieved
   // Share repair.

@@ -50,6 +50,8 @@ extension Portfolios {
     tables.accounts.update(slot: self[from].slot) { $0.cash &-= amount }
     tables.accounts.update(slot: self[to].slot) { $0.cash &+= amount }
     uncover(amount > 0 ? from : to)
+    // More cash can end a margin call or a liquidation.
+    if !Mutant.has(.watchIgnoresTrades) { watch.markDue(amount > 0 ? to : from) }
     outdateGapDebts(of: from)
     outdateGapDebts(of: to)
   }
@@ -146,6 +148,8 @@ extension Portfolios {
     _ lots: Quantity, for id: OrderID, _ order: OrderRecord, at numbers: OrderPlace, isRequeued: Bool = false
   ) {
     let (account, instrument) = numbers
+    // An account that holds and orders nothing is excused without a check, so its first order ends that.
+    if self[account].holdingCount == 0 { watch.markDue(account) } else { watch.noteChange(of: account) }
     let place = touch(account, instrument)
     let held = store.lots(at: place)
     if isRequeued, held.quantity == 0, store[ordersAt: place].count == 1 { touched.append((account, true)) }

@@ -12,6 +12,9 @@ struct DefaultBudget: StateTables {
   static let cureWorkMax: Int = 16_384
   static let sliceWorkMax: Int = 2_304
 
+  var limits: WorkLimits = WorkLimits()
+  /// While a block without prices works off a backlog of reviews: the round of the last block that had some (WATCH-4).
+  var earlierPrices: Round?
   /// What the insurance fund has paid to bidders and backstop providers.
   var drawn: Amount = 0
   /// Whether withdrawals from the default fund are suspended (LIQ-13).
@@ -26,6 +29,8 @@ struct DefaultBudget: StateTables {
   var cures: Int = DefaultBudget.cureWorkMax
   /// The work that is left for turns above the stop level.
   var slices: Int = DefaultBudget.sliceWorkMax
+  /// The turns above the stop level that may still change nothing and count no work (STOP-15).
+  var idleTurns: Int = 256
   /// The forced fills that are left.
   var fills: Int = Limits.maxLiquidationFills
   /// The orders and triggers that may still be cancelled.
@@ -36,6 +41,8 @@ struct DefaultBudget: StateTables {
   var recovered: Amount = 0
   /// How often each holder has been unwound (STOP-13).
   var unwindings: [AccountIndex: Int] = [:]
+
+  var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
 
   /// It has no tables. It conforms so that the compiler can check that `DefaultManagement` lists every stored property.
   mutating func list(_ visitor: inout some TableVisitor) {}

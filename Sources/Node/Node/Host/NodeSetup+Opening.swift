@@ -33,7 +33,7 @@ extension NodeSetup {
 
   /// When this returns the replica alone holds the state: its first change would otherwise copy all of it.
   public func open(
-    _ ledger: String, identity: SigningKey, life: Life, _ metrics: NodeMetrics, _ log: Logger
+    _ ledger: String, identity: SigningKey, life: Life, layout: ThreadLayout, _ metrics: NodeMetrics, _ log: Logger
   ) throws -> Works {
     var opened: LedgerOpening
     do {
@@ -54,7 +54,9 @@ extension NodeSetup {
     let writer = NIOThreadPool(numberOfThreads: 1)
     let probeWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
     let secretsWriter: NIOThreadPool = NIOThreadPool(numberOfThreads: 1)
-    let pools: [NIOThreadPool] = [workers, writer, probeWriter, secretsWriter]
+    // In the spread layout every block waits for these, so they must not queue behind what observers ask of the ledger.
+    let verifiers: NIOThreadPool? = layout == .spread ? NIOThreadPool(numberOfThreads: 2) : nil
+    let pools: [NIOThreadPool] = [workers, verifiers, writer, probeWriter, secretsWriter].compactMap(\.self)
     let journal = JournalWriter(opened.journal)
     for pool in pools { pool.start() }
     let states = StateKeeper(
@@ -69,7 +71,7 @@ extension NodeSetup {
       store: opened.store,
       journal: journal, loop: group.next(), workers: workers, writer: writer,
       secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
-      retention: RetentionPolicy(configuration.ledger),
+      retention: RetentionPolicy(configuration.ledger), layout: layout, verifiers: verifiers ?? workers,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
       judge: judge, mayVote: configuration.node.role == .validator, log: log)
     host.cover = opened.cover
@@ -99,6 +101,7 @@ extension NodeSetup {
     settings.consensus.delayMin = configuration.consensus.minimumDelay
     settings.consensus.delayMax = configuration.consensus.maximumDelay
     settings.tuning = tuning.model
+    settings.minimumBlockInterval = configuration.consensus.minimumBlockInterval ?? 0
     settings.measuresLinks = true
     settings.observersMax = observerPlaces
     (settings.gateways, settings.gatewayAllowance) = (gateways, gatewayAllowance)

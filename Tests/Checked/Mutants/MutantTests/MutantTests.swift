@@ -218,6 +218,7 @@ extension Mutant {
     case .readViewUnproven: .strained(.adversary(.readLiar))
     case .blocksUnproven: .strained(.adversary(.chainForger))
     case .seedNotRenewed: .resharing
+    case .failedRoundTrusted: .script(spoiledPlans)
     case .fasterLinkReportBelieved: .linkLiars
     case .repairedShareUnchecked: .lostShares
     case .renumberedCommitteeUnknown: .upgrade(.prunedWithoutKey)
@@ -235,6 +236,7 @@ extension Mutant {
     case .certificateNotRelayed: .liveness(.withheldVotes)
     case .unfinalBlockAwaitsHeartbeat: .liveness(.missedFinality)
     case .voterSkipsGathering: .tuning(.mixedProfiles)
+    case .leaderWaitsOutInterval: .tuning(.mixedIntervals)
     case .calmMarketSkipsGathering: .tuning(.calmMarket)
     case .tunedBatchesFillWindow: .tuning(.smallBatches)
     case .profileSwitchedAtOnce: .tuning(.forgedFeatures)
@@ -293,6 +295,9 @@ extension Mutant {
     case .blockedBookClockRuns: .script { PortScenario.settledBookWithoutPrices.violation() }
     case .watchIgnoresTrades, .watchIgnoresOptions: .script { CreepingMarket(seed: 1).fault }
     case .sweepSkipsAccount, .touchLeavesPayoff: .script { crowdedExpiry(gap: false) }
+    case .watchKeepsCallOpen, .reviewsIgnoreCover, .reviewsStarve, .reviewsIgnoreChanges, .stopAwaitsReview,
+      .lateWarningCountsAtOnce, .fundIgnoresWaitingReviews:
+      .script { CrowdedCrash.fault() }
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)

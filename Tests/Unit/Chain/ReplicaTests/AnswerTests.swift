@@ -39,6 +39,20 @@ import Wire
     #expect(cluster.nodes[0].refusals.isEmpty && cluster.nodes[0].receipts[ticket]?.outcome.status == .executed)
   }
 
+  @Test func obs5_anObserverForwardsOnceAndBeforeItSettles() throws {
+    let (cluster, observer) = withObserver(seed: 2)
+    var replica = try #require(cluster.nodes[observer].replica)
+    let bytes = transfer(cluster)
+    let input = TransactionCheck.run(bytes, chain: cluster.genesis.chain, scheme: .standIn)
+    var effects: [Effect] = []
+    var forwarded: Int { effects.count { if case .send(_, .transaction(bytes)) = $0 { true } else { false } } }
+    replica.accept(.submit(bytes: bytes, input, ticket: 1), at: cluster.moment, into: &effects)
+    replica.endInputs(at: cluster.moment, into: &effects)
+    #expect(forwarded == 1)
+    replica.settle(at: cluster.moment, into: &effects)
+    #expect(forwarded == 1)
+  }
+
   @Test func answer1_aRepetitionOfWhatAnObserverHandedInWaitsForIt() {
     let (cluster, observer) = withObserver(seed: 2)
     cluster.isCut = { from, _ in from != observer }
@@ -51,6 +65,27 @@ import Wire
     #expect(
       cluster.run(for: 20 * Self.second) { (0..<4).allSatisfy { cluster.nodes[$0].receipts[tickets[$0]] != nil } })
     #expect(executions(of: bytes, in: cluster) == 1 && cluster.nodes.allSatisfy(\.refusals.isEmpty))
+  }
+
+  @Test func obs5_anOrderInFlightToAValidatorThatStopsGoesToAnotherAtOnce() throws {
+    let (cluster, observer) = withObserver(seed: 2)
+    var recipients: [Int] = []
+    cluster.forge = { message, _, to in
+      guard case .transaction = message else { return message }
+      recipients.append(to)
+      return recipients.count == 1 ? nil : message
+    }
+    let ticket = cluster.submit(transfer(cluster), to: observer)
+    cluster.run(for: Self.second / 100)
+    let stopped = try #require(recipients.first)
+    // The end of another validator's session is no reason to repeat it.
+    cluster.push(observer, .disconnected(ValidatorIndex((stopped + 1) % 4)), after: 0)
+    cluster.run(for: Self.second / 100)
+    #expect(recipients == [stopped])
+    cluster.push(observer, .disconnected(ValidatorIndex(stopped)), after: 0)
+    cluster.run(for: Self.second / 2) { cluster.nodes[observer].receipts[ticket] != nil }
+    #expect(cluster.nodes[observer].receipts[ticket]?.outcome.status == .executed)
+    #expect(recipients.count == 2 && recipients.last != stopped)
   }
 
   @Test(arguments: [true, false]) func answer1_aRepetitionOfWhatHasExecutedGetsAReceipt(isInLedger: Bool) {
