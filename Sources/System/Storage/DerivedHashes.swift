@@ -1,7 +1,7 @@
 // STORE-9: leaves out of a run the hashes that follow from its other bytes (docs/spec/protocol/blocks.md).
 //
-// The offsets and domains repeat those of `Header`, `LaneBatch`, `LaneCut`, `Certificate` and `BlockEvents`. They are written
-// out here because they are part of ledger format 4, and must stay as they are if those types change.
+// The offsets and domains repeat those of `Header`, `LaneBatch`, `LaneCut`, `Certificate`, `BlockEvents` and the state tree.
+// They are written out here because they are part of ledger format 4, and must stay as they are if those types change.
 
 import Ledger
 import Primitives
@@ -24,6 +24,7 @@ struct DerivedHashes {
   private enum InProposal {
     static let parentHash: Int = 24
     static let cutHash: Int = 64
+    static let executedRoot: Int = 104
     /// The header has the extension slot of version 2 and later.
     static let signature: Int = 275
     static let cutLength: Int = 339
@@ -38,7 +39,27 @@ struct DerivedHashes {
     static let voucherBytes: Int = 66
   }
 
+  /// A block's `receiptsProof` is the path of the record of table 64. If there is a record of table 73 (PROOF-1), its value and
+  /// its path follow. Each of the three is a count (4) and a list, and a path ends with one more byte.
+  private enum InProof {
+    static let rootsPosition: [UInt8] = Blake2b.hash([73, 0]).bytes
+    /// The depth at which the paths of the two records part.
+    static let forkDepth: Int = {
+      let other: [UInt8] = Blake2b.hash([64, 0]).bytes
+      return (0..<256).first { isBitSet($0, in: rootsPosition) != isBitSet($0, in: other) } ?? 0
+    }()
+    /// A height and a root.
+    static let entryBytes: Int = 40
+    static let leafTag: UInt8 = 0x10
+    static let innerTag: UInt8 = 0x11
+
+    static func isBitSet(_ depth: Int, in position: [UInt8]) -> Bool {
+      position[depth / 8] & (0x80 >> (depth % 8)) != 0
+    }
+  }
+
   private static let blockInVotes: Int = 18
+  private static let rootInVotes: Int = 50
   private static let previousInEvents: Int = 8
 
   private let chain: Digest
@@ -47,6 +68,8 @@ struct DerivedHashes {
   private var parent: Digest = .zero
   private var parentEvents: Digest = .zero
   private var laneTips: [Int: Digest] = [:]
+  /// By the low four bytes of their heights.
+  private var stateRoots: [Int: Digest] = [:]
 
   init(_ direction: Direction, chain: Digest) {
     self.direction = direction
@@ -67,10 +90,17 @@ struct DerivedHashes {
     let cutHash: Digest = Blake2b.hash(domain: "novation/cut/v1", Array(whole(given, block.proposal)[cut]))
     exchange(cutHash, in: &block.proposal, at: InProposal.cutHash)
     exchange(parent, in: &block.proposal, at: InProposal.parentHash)
+    exchangeRoot(in: &block.proposal, at: InProposal.executedRoot)
     let header: [UInt8] = Array(whole(given, block.proposal)[..<InProposal.signature])
     parent = Blake2b.hash(domain: "novation/header/v1", chain.bytes, header)
     block.hash = Self.exchanged(block.hash, with: parent)
     exchange(parent, in: &block.certificates, at: Self.blockInVotes)
+
+    let givenRoot: Digest = block.stateRoot
+    block.stateRoot = Self.exchanged(givenRoot, with: convert(proof: &block.receiptsProof))
+    let root: Digest = direction == .omit ? givenRoot : block.stateRoot
+    exchange(root, in: &block.certificates, at: Self.rootInVotes)
+    stateRoots[Int(UInt32(truncatingIfNeeded: block.height))] = root
   }
 
   mutating func convert(events: inout [UInt8]) {
@@ -117,6 +147,39 @@ struct DerivedHashes {
       exchange(tip, in: &proposal, at: offset + InLane.hash)
       offset += InLane.afterHash + 4 + vouchers * InLane.voucherBytes
     }
+  }
+
+  // MARK: State roots
+
+  /// Converts an earlier state root, which its height (8) precedes.
+  private func exchangeRoot(in bytes: inout [UInt8], at offset: Int) {
+    let root: Digest? = Self.number(in: bytes, at: offset - 8, bytes: 4).flatMap { stateRoots[$0] }
+    exchange(root ?? .zero, in: &bytes, at: offset)
+  }
+
+  /// Returns the state root that the record of table 73 and its path lead to; zero if the proof has none.
+  private func convert(proof: inout [UInt8]) -> Digest {
+    guard let recordDepth = Self.number(in: proof, at: 0, bytes: 4) else { return .zero }
+    let valueStart: Int = 4 + recordDepth * Self.hashBytes + 1
+    guard let entries = Self.number(in: proof, at: valueStart, bytes: 4) else { return .zero }
+    let valueEnd: Int = valueStart + 4 + entries * InProof.entryBytes
+    guard let rootsDepth = Self.number(in: proof, at: valueEnd, bytes: 4), rootsDepth <= 256,
+      valueEnd + 4 + rootsDepth * Self.hashBytes <= proof.count, let position = Digest(InProof.rootsPosition)
+    else { return .zero }
+
+    let given: [UInt8] = proof
+    for entry in 0..<entries { exchangeRoot(in: &proof, at: valueStart + 4 + entry * InProof.entryBytes + 8) }
+    let valueHash: Digest = Blake2b.hash(Array(whole(given, proof)[valueStart..<valueEnd]))
+    var node: Digest = Blake2b.hashPair(tag: InProof.leafTag, position, valueHash)
+    for depth in (0..<rootsDepth).reversed() {
+      // Where the paths part, this one's node is the other one's sibling.
+      if depth == InProof.forkDepth, depth < recordDepth { exchange(node, in: &proof, at: 4 + depth * Self.hashBytes) }
+      let start: Int = valueEnd + 4 + depth * Self.hashBytes
+      let sibling: Digest = Digest(Array(proof[start..<start + Self.hashBytes])) ?? .zero
+      let isRight: Bool = InProof.isBitSet(depth, in: InProof.rootsPosition)
+      node = Blake2b.hashPair(tag: InProof.innerTag, isRight ? sibling : node, isRight ? node : sibling)
+    }
+    return node
   }
 
   // MARK: Fields

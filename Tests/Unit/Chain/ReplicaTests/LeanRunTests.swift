@@ -1,8 +1,10 @@
 // STORE-9: the store's own reading of headers, cuts, batches and events agrees with the types that write them.
 
+import Consensus
 import Execution
 import Ledger
 import Primitives
+import Replica
 import ReplicaCluster
 import Storage
 import Testing
@@ -12,8 +14,21 @@ import Testing
 @Suite struct LeanRunTests: GroupedCommitFixture {
   let cluster: Cluster = Cluster(seed: 2)
 
+  /// Those of the block, its cut, its batch and its parent's events. Three would save at most 96 bytes.
   @Test func store9_aRunOmitsFourHashesOfEachBlock() throws {
-    let heights: [Height] = try trade(count: 16).map(\.height)
+    try expectRun(of: trade(count: 16).map(\.height), toSave: 100)
+  }
+
+  /// A leader that proposes before its parent's state is certified names an earlier root, which PROOF-1 makes up for.
+  @Test func store9_aRunOmitsTwoMoreOfABlockWithRecentRoots() throws {
+    cluster.heldBack = { message, _, _ in
+      guard case .consensus(.vote(let vote)) = message, vote.kind == .finalize || vote.kind == .attest else { return 0 }
+      return 10 * Duration64.millisecond
+    }
+    try expectRun(of: trade(count: 24).dropFirst(4).map(\.height), toSave: 150)
+  }
+
+  private func expectRun(of heights: [Height], toSave bytes: Int) throws {
     cluster.run(for: Duration64.second / 2)
     let store: InMemoryStore = cluster.nodes[0].store
     let members: [BlockRun.Member] = try heights.map {
@@ -21,8 +36,7 @@ import Testing
     }
     let whole = try #require(BlockRun.compress(members[...]))
     let lean = try #require(BlockRun.compress(members[...], leanChain: cluster.genesis.chain))
-    // Those of the block, its cut, its batch and its parent's events. Three would save at most 96 bytes.
-    #expect(whole.count - lean.count > 100 * members.count, "\(whole.count) and \(lean.count) bytes")
+    #expect(whole.count - lean.count > bytes * members.count, "\(whole.count) and \(lean.count) bytes")
 
     // A wrong chain ID only makes the guesses wrong.
     for frame in [lean, try #require(BlockRun.compress(members[...], leanChain: .zero))] {
