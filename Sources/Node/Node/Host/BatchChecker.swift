@@ -58,8 +58,6 @@ package final class BatchChecker: @unchecked Sendable {
   /// that took longer than `slowTime`, the workers get everything for four times as long.
   private static let slowBytesMin: Int = 8 << 10
   private static let slowTime: Instant = 4 * Duration64.millisecond
-  /// In the spread layout the loop keeps only so many signature checks, which take less time than their way to a worker and back.
-  private static let spreadInlineCostMax: Int = 1
 
   private let layout: ThreadLayout
   private let chain: Digest
@@ -112,7 +110,7 @@ package final class BatchChecker: @unchecked Sendable {
       jobs.removeAll(keepingCapacity: true)
       (queuedCost, byteCount) = (0, 0)
     }
-    if layout == .spread, queuedCost > Self.spreadInlineCostMax || byteCount >= Self.slowBytesMin {
+    if layout == .spread, queuedCost > 0 {
       checkOnWorker(jobs)
       return []
     }
