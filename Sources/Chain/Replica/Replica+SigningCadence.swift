@@ -8,6 +8,7 @@ import Governance
 import Primitives
 import StateSync
 import Threshold
+import Tuning
 
 extension Replica {
   /// Under earlier versions every block is signed, and without a group key none is.
@@ -27,7 +28,8 @@ extension Replica {
     let height: Height = parent.header.height + 1
     return !signsSparsely || !cut.ordersBatches(beyond: parent.cut)
       || CheckpointSchedule.isNextScheduled(parent.history)
-      || certifier.cadence.isRoundDue(at: height, certified: certifier.highestCertified, now: now)
+      || certifier.cadence.isRoundDue(
+        at: height, certified: certifier.highestCertified, interval: tuner.profile.pause, now: now)
       || mayEndCommitteeOrKey(at: height)
   }
 

@@ -207,7 +207,7 @@ public struct Replica {
       // The lane waits for the last of those that came together, which this may be.
       if !isTaken, !isMoreComing, role.isValidator, lanes.hasOpenBatch { ordering.stepLanes(.tick, at: now) }
     case .connected(let peer):
-      follower.routes.forget(peer)
+      follower.connected(peer, at: now.monotonic)
       connected(peer, at: now, into: &effects)
       introduce(to: peer, into: &effects)
     case .disconnected(let peer):

@@ -61,9 +61,11 @@ struct SigningCadence {
     if openRound ?? 0 <= certified { openRound = block.hasPlan ? block.height : nil }
   }
 
-  /// Whether the block at `height`, which this node proposes now, is to be signed.
-  func isRoundDue(at height: Height, certified: Height, now: Instant) -> Bool {
-    guard now >= wantedUntil, times.count == Self.busyBlocks, let oldest = times.first, now - oldest < Self.busyTime
+  /// Whether the block at `height`, which this node proposes now, is to be signed. `interval` is the minimum block interval
+  /// (PACE-7): a network is no less busy for waiting that long before each block.
+  func isRoundDue(at height: Height, certified: Height, interval: Instant, now: Instant) -> Bool {
+    let busyTime = Self.busyTime + Instant(Self.busyBlocks) * interval
+    guard now >= wantedUntil, times.count == Self.busyBlocks, let oldest = times.first, now - oldest < busyTime
     else { return true }
     // A plan is only its leader's word. If plans alone counted, one faulty leader could put off every real round.
     if let openRound, openRound > certified, height >= openRound + Self.roundBlocks, !Mutant.has(.failedRoundTrusted) {

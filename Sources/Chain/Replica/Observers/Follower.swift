@@ -125,6 +125,12 @@ struct Follower {
     }
   }
 
+  /// A session with a validator has begun. It grants its allowance anew, and can take the transactions that found no recipient.
+  mutating func connected(_ validator: ValidatorIndex, at now: Instant) {
+    routes.forget(validator)
+    outbox.repeatSent(to: nil, at: now)
+  }
+
   /// The session with a validator or a neighbour has ended, so its allowance is gone and its transactions go to another.
   mutating func disconnected(_ peer: ValidatorIndex, at now: Instant) {
     routes.forget(peer)

@@ -29,7 +29,8 @@ struct Outbox: Sendable {
   }
 
   private var unsent: ArraySlice<Entry> = []
-  /// Those that are due come first, and the others ascend by `next`. An entry that is over stays until it is the first, or its room is needed.
+  /// Those that are due come first, and the others ascend by `next`. An entry that is over stays until it is the first, or its
+  /// room is needed.
   private var sent: ArraySlice<Entry> = []
   private var bytes = 0
   /// The latest `sendDue` left something that was due.
@@ -55,8 +56,8 @@ struct Outbox: Sendable {
     unsent.count + sent.count < Self.entriesMax && bytes + transaction.count <= Self.bytesMax
   }
 
-  /// OBS-5: the session with `peer` has ended, and it may not have passed on what it was sent. That is due again at once.
-  mutating func repeatSent(to peer: ValidatorIndex, at now: Instant) {
+  /// OBS-5: makes the entries due at once whose latest attempt went to `peer`, or with nil those that found no recipient.
+  mutating func repeatSent(to peer: ValidatorIndex?, at now: Instant) {
     var lost = sent.filter { $0.recipient == peer }
     guard !lost.isEmpty else { return }
     for place in lost.indices { lost[place].next = min(lost[place].next, now) }

@@ -88,6 +88,18 @@ import Wire
     #expect(recipients.count == 2 && recipients.last != stopped)
   }
 
+  @Test func obs5_anOrderThatLostTheLastSessionGoesOutWithTheNext() {
+    let (cluster, observer) = withObserver(seed: 2)
+    cluster.isCut = { from, _ in from == observer }
+    let ticket = cluster.submit(transfer(cluster), to: observer)
+    for validator in 0..<4 { cluster.push(observer, .disconnected(ValidatorIndex(validator)), after: 0) }
+    cluster.run(for: Self.second / 20)
+    cluster.isCut = { _, _ in false }
+    cluster.push(observer, .connected(2), after: 0)
+    cluster.run(for: Self.second / 2) { cluster.nodes[observer].receipts[ticket] != nil }
+    #expect(cluster.nodes[observer].receipts[ticket]?.outcome.status == .executed)
+  }
+
   @Test(arguments: [true, false]) func answer1_aRepetitionOfWhatHasExecutedGetsAReceipt(isInLedger: Bool) {
     let cluster = Cluster(seed: 3)
     cluster.nodes[0].isDiskStuck = !isInLedger

@@ -13,8 +13,8 @@ import Testing
   private static let ms: Instant = Duration64.millisecond
 
   /// A network whose validators have these intervals in milliseconds. It has measured its links, and is quiet.
-  private func network(intervals: [Int64]) -> Cluster {
-    let cluster = Cluster(seed: 1)
+  private func network(intervals: [Int64], epochBlocks: UInt64 = 0) -> Cluster {
+    let cluster = Cluster(seed: 1, epochBlocks: epochBlocks)
     for (node, interval) in intervals.enumerated() {
       cluster.settings.minimumBlockInterval = interval * Self.ms
       cluster.crash(node)
@@ -59,6 +59,15 @@ import Testing
     #expect(without.blocks >= 40 && blocks <= 2 + 390 / 25)
     #expect(latencies[20] - without.latencies[20] < 20 * Self.ms)
     #expect(cluster.nodes.allSatisfy { $0.replica?.consensus.measuredDelay == cluster.settings.consensus.delayMin })
+  }
+
+  @Test func tss11_aNetworkThatWaitsOutItsIntervalStillCountsAsBusy() {
+    let cluster = network(intervals: [40, 40, 40, 40], epochBlocks: 200)
+    cluster.run(for: 20 * Self.second) { cluster.nodes[0].certified > 0 }
+    #expect(cluster.nodes[0].certified > 0)
+    _ = load(cluster)
+    let hasPlans = cluster.nodes[0].finalized.suffix(6).map(\.header.hasPlan)
+    #expect(hasPlans.contains(true) && hasPlans.count { !$0 } >= 3, "\(hasPlans)")
   }
 
   @Test func pace7_aLoneOrderDoesNotWait() {
