@@ -161,10 +161,12 @@ public struct Bench: Sendable {
   func fund(_ accounts: [AccountID]) async throws {
     progress("funding \(accounts.count) traders")
     let key = try Self.key(at: options.custodian, of: "custodian")
+    // The house limits the sum of all deposits, so many thousands of signers share the money of one thousand.
+    let amount: Amount = Self.funds / Amount(max(1, (options.signers ?? 0) / 1_000))
     for start in stride(from: 0, to: accounts.count, by: 64) {
       let deposits = accounts[start..<min(start + 64, accounts.count)].enumerated().map { place, account in
         let reference = Blake2b.hash(domain: "novation/bench/v1", account.bytes + Array("\(run)/\(start + place)".utf8))
-        return Action.deposit(Deposit(account: account, amount: Self.funds, reference: reference))
+        return Action.deposit(Deposit(account: account, amount: amount, reference: reference))
       }
       try await execute(deposits, key: key)
     }

@@ -46,7 +46,7 @@ extension NetworkTests {
     @Test func manySignersTakeTurnsAndCancelTheirOwnQuotes() throws {
       let devnet: Devnet = try Devnet(["--validators", "1"], nodes: 1)
       defer { devnet.tearDown() }
-      let result: Program.Result = bench(devnet, ["--only", "held,single", "--rate", "100", "--signers", "40"])
+      let result: Program.Result = bench(devnet, ["--only", "held,single", "--rate", "100", "--signers", "10000"])
       try #require(result.code == 0, result.summary)
       // A cancellation by the wrong key would be rejected, and two in five transactions are cancellations.
       for load in result.json["loads"].list {
