@@ -66,7 +66,8 @@ import Testing
     cluster.run(for: 20 * Self.second) { cluster.nodes[0].certified > 0 }
     #expect(cluster.nodes[0].certified > 0)
     _ = load(cluster)
-    let hasPlans = cluster.nodes[0].finalized.suffix(6).map(\.header.hasPlan)
+    let ordering = cluster.nodes[0].finalized.filter { $0.transactionBytes > 0 }
+    let hasPlans = ordering.suffix(6).map(\.header.hasPlan)
     #expect(hasPlans.contains(true) && hasPlans.count { !$0 } >= 3, "\(hasPlans)")
   }
 
