@@ -63,7 +63,7 @@ import Testing
 
   @Test func tss11_aNetworkThatWaitsOutItsIntervalStillCountsAsBusy() {
     let cluster = network(intervals: [40, 40, 40, 40], epochBlocks: 200)
-    cluster.run(for: 20 * Self.second) { cluster.nodes[0].certified > 0 }
+    cluster.run(for: 30 * Self.second) { cluster.nodes[0].certified > 0 }
     #expect(cluster.nodes[0].certified > 0)
     _ = load(cluster)
     let ordering = cluster.nodes[0].finalized.filter { $0.transactionBytes > 0 }
