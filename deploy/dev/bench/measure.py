@@ -495,7 +495,7 @@ class Session:
         self.record(f"{growth.rate:,} tx/s", system, dict(zip(growth.figures, values, strict=True)))
 
     def measure_idle_growth(self) -> None:
-        """The devnets run side by side, since an idle one stores the same whatever else runs."""
+        """The devnets run side by side, which halves the wait and gives both the same machine."""
         names = [system for system in CURRENT if ("idleGrowth", system) in self.wanted]
         if not names:
             return
