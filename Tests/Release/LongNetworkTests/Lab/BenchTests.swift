@@ -55,7 +55,7 @@ extension NetworkTests {
       #expect(result.json["loads"][0]["threadCores"].keys.contains { $0.hasPrefix("NIO-ELT-") }, result.summary)
 
       let tooFew: Program.Result = bench(devnet, ["--signers", "7"])
-      #expect(tooFew.code == 2 && tooFew.summary.contains("must be from --connections (8)"), tooFew.summary)
+      #expect(tooFew.code == 2 && tooFew.error.contains("must be from --connections (8)"), tooFew.summary)
     }
 
     @Test func aVenuesSubscribersMissNothing() throws {
