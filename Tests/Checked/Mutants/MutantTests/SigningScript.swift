@@ -3,14 +3,23 @@
 import Primitives
 import Simulator
 
+/// Every sixteenth block is signed in any case, and in the rotation one validator leads all of those. Only that one can keep
+/// the network without certificates, so each gets its turn as the spoiler.
 func spoiledPlans() -> String? {
+  for spoiler in 0..<4 {
+    if let violation = plansSpoiled(by: spoiler) { return violation }
+  }
+  return nil
+}
+
+private func plansSpoiled(by spoiler: Int) -> String? {
   var options = SimulationOptions.calm(seed: 1)
   options.epochBlocks = 2_000
   options.load.rate = 100_000
   options.load.burst = 1
-  options.adversaries = [AdversaryAssignment(validator: 1, kind: .planSpoiler)]
+  options.adversaries = [AdversaryAssignment(validator: spoiler, kind: .planSpoiler)]
   let simulation = Simulation(options)
-  let host: SimulatedHost = simulation.hosts[0]
+  let host: SimulatedHost = simulation.hosts[(spoiler + 1) % 4]
   simulation.begin()
   simulation.advance(until: 10 * Duration64.second) { host.certifiedHeight > 0 }
   // The 180 ms of TSS-11, and eight blocks of about 20 ms: a spoiled one, the four of TSS-12, and a real round.
