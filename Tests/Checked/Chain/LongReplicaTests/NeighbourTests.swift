@@ -168,6 +168,9 @@ import Wire
   @Test func n7_certificatesFollowTheirBlocks() throws {
     let cluster = chain(4, seed: 75, epochBlocks: 200)
     let (first, last) = (cluster.validators, cluster.nodes.count - 1)
+    // An observer has a source only once it has been sent blocks.
+    trade(cluster, 10)
+    cluster.run(for: 2 * Self.second)
     // TSS-13: the request of the last observer's client reaches the validators through all the others.
     for _ in 0..<60 {
       cluster.wantProof(at: last)
