@@ -21,7 +21,8 @@ private func plansSpoiled(by spoiler: Int) -> String? {
   let simulation = Simulation(options)
   let host: SimulatedHost = simulation.hosts[(spoiler + 1) % 4]
   simulation.begin()
-  simulation.advance(until: 10 * Duration64.second) { host.certifiedHeight > 0 }
+  // The first twenty blocks or so come with long pauses between them, and the network is busy only after that.
+  simulation.advance(until: 10 * Duration64.second) { simulation.checker.height >= 40 }
   // The 180 ms of TSS-11, and eight blocks of about 20 ms: a spoiled one, the four of TSS-12, and a real round.
   let patience: Instant = 350 * Duration64.millisecond
   let end: Instant = simulation.now + 3 * Duration64.second
