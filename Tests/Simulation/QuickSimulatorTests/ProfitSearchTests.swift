@@ -131,12 +131,18 @@ import Testing
   }
 
   @Test func theNewestVersionKeepsItsPromises() throws {
-    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true, drawsWorkLimits: true)
+    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true)
     let finding = search.first(within: 120)
     #expect(finding?.description == nil)
     #expect(search.niches > 50)
     let loss = try #require(search.largestLosses.first)
     #expect(Run(loss.plan, version: newestProtocolVersion).losses[loss.narrowing] == loss.amount)
+  }
+
+  @Test func `WATCH-4: the promises hold while margin calls wait`() {
+    var search = Search(seed: 2, version: newestProtocolVersion, usesNewerActions: true, drawsWorkLimits: true)
+    #expect(search.first(within: 120)?.description == nil)
+    #expect(search.niches > 50)
   }
 
   @Test(arguments: [

@@ -89,7 +89,8 @@ public struct Plan: Equatable, Sendable, LosslessStringConvertible {
 
   public init?(_ text: String) {
     let words = text.split(separator: ".")
-    guard let first = words.first, let traits = UInt32(first, radix: 36) else { return nil }
+    guard let first = words.first, let traits = UInt32(first, radix: 36), traits >> Trait.allCases.count == 0
+    else { return nil }
     self.traits = traits
     for word in words.dropFirst() {
       guard let number = UInt128(word, radix: 36) else { return nil }
