@@ -6,16 +6,16 @@ import TestSupport
 import Testing
 
 @Suite struct SpreadReviewDifferentialTests {
-  @Test func `WATCH-2 to WATCH-4: the engine and the model review the same accounts in each block`() throws {
-    var leftWaiting = 0
-    for seed in TestVolume.first(4, of: 501...540 as ClosedRange<UInt64>) {
+  @Test func `WATCH-2 to WATCH-4: the engine and the model review the same accounts in each block`() {
+    let isEnough: ([Int]) -> Bool = { leftWaiting in leftWaiting.contains { $0 > 0 } }
+    let leftWaiting = TestVolume.runs(4, of: 501...540 as ClosedRange<UInt64>, until: isEnough) { seed in
       var run = Differential(seed: seed, regime: .defaults)
       run.limitReviews(to: seed.isMultiple(of: 4) ? 2 : 1)
       let difference = run.run(commands: 1_500)
-      try #require(difference == nil, "seed \(seed)")
-      leftWaiting += run.accountsLeftWaiting
+      #expect(difference == nil, "seed \(seed)")
+      return run.accountsLeftWaiting
     }
-    #expect(leftWaiting > 0)
+    #expect(isEnough(leftWaiting))
   }
 
   @Test func `WATCH-3: whom a block reviews does not depend on caches or rollbacks`() {
