@@ -93,6 +93,9 @@
     return body(UnsafeMutableBufferPointer(start: base, count: length))
   }
 
+  /// Starts to load an element into the processor's cache. An index that is out of range does no harm.
+  @inlinable public func prefetch(at index: Int) { Prefetch.line(at: base + index) }
+
   // MARK: Memory
 
   @inlinable @inline(__always) func check(_ index: Int) {

@@ -145,6 +145,13 @@ import Wire
     return body(slots[Int(slot)].record)
   }
 
+  /// Starts to load the record in a slot into the processor's cache. A slot that does not exist does no harm.
+  @inlinable public func prefetch(slot: Int32) {
+    let next = UnsafeRawPointer(slots.base + Int(slot) + 1)
+    Prefetch.line(at: next - MemoryLayout<Slot>.stride)
+    Prefetch.line(at: next - 1)
+  }
+
   /// Exclusive limit of the slot numbers in use.
   @inlinable public var slotLimit: Int32 { Int32(truncatingIfNeeded: slots.count) }
 

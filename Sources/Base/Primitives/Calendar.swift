@@ -61,11 +61,31 @@ public enum ISO8601 {
     let date = CivilDate(daysSince1970: days)
     let rest = (time % Duration64.day + Duration64.day) % Duration64.day
     let seconds = Int(rest / Duration64.second)
-    var fraction = String(rest % Duration64.second + Duration64.second).dropFirst()
-    while fraction.last == "0" { fraction.removeLast() }
-    let clock = "\(pad(seconds / 3600, 2)):\(pad(seconds / 60 % 60, 2)):\(pad(seconds % 60, 2))"
-    let suffix = fraction.isEmpty ? "Z" : ".\(fraction)Z"
-    return "\(pad(date.year, 4))-\(pad(date.month, 2))-\(pad(date.day, 2))T\(clock)\(suffix)"
+
+    // A stream's events have several times each, so the text is written as bytes.
+    return String(unsafeUninitializedCapacity: 30) { text in
+      var count = 0
+      func write(_ value: Int, digits: Int, then separator: Unicode.Scalar) {
+        var higher = value
+        for place in (count..<count + digits).reversed() {
+          text[place] = UInt8(ascii: "0") + UInt8(higher % 10)
+          higher /= 10
+        }
+        text[count + digits] = UInt8(ascii: separator)
+        count += digits + 1
+      }
+      var (fraction, decimals) = (Int(rest % Duration64.second), 9)
+      while decimals > 0, fraction.isMultiple(of: 10) { (fraction, decimals) = (fraction / 10, decimals - 1) }
+
+      write(date.year, digits: 4, then: "-")
+      write(date.month, digits: 2, then: "-")
+      write(date.day, digits: 2, then: "T")
+      write(seconds / 3600, digits: 2, then: ":")
+      write(seconds / 60 % 60, digits: 2, then: ":")
+      write(seconds % 60, digits: 2, then: decimals > 0 ? "." : "Z")
+      if decimals > 0 { write(fraction, digits: decimals, then: "Z") }
+      return count
+    }
   }
 
   /// A date, 'T' or a space, a time with optional fraction (to nanoseconds; further digits are dropped), then 'Z' or an

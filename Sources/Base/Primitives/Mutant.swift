@@ -45,7 +45,8 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // A large house.
   case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
   case watchKeepsCallOpen, reviewsIgnoreCover, reviewsStarve, reviewsIgnoreChanges, stopAwaitsReview
-  case lateWarningCountsAtOnce, fundIgnoresWaitingReviews
+  case lateWarningCountsAtOnce, fundIgnoresWaitingReviews, senderCalledAtOnce, waitingAccountIsVictim
+  case turnWithoutSaleIsFree
   // Gateways and stored runs.
   case gatewayAllowanceIgnored, gatewaySignatureTrusted, runMisplacesHash, runPrunedEarly
   // Surface repair.

@@ -179,7 +179,9 @@ extension Model {
       }
       _ = take(rest + zip(debts, parts).map { ($0.id, $1.reduce($0.amount, -)) }, in: nil)
     }
-    for id in accounts where state.cash(id) < before.state.cash(id) { _ = isHit(id) }
+    for id in accounts where state.cash(id) < before.state.cash(id) {
+      _ = isHit(id, wasInBreach: before.isInBreachDuringBacklog(id))
+    }
   }
 
   private mutating func collect(_ debts: [Due], from payers: [Due], layer: UInt8) -> [Due] {

@@ -25,8 +25,8 @@ extension Model {
     for id in all {
       if owesWaterfall(id) || state.reliefs[id] != nil {
         if hasNewPrices { chosen.insert(id) }
-      } else if wouldReviewChange(id) {
-        let cannotWait = hasNewPrices && cover(firm(id)).isBelowStop || sends(id, in: block)
+      } else if case let review = tryReview(id), review.changes {
+        let cannotWait = hasNewPrices && cover(firm(id)).isBelowStop || review.releases && sends(id, in: block)
         if cannotWait { chosen.insert(id) } else { waiting.append(id) }
       }
     }
@@ -34,12 +34,20 @@ extension Model {
     for id in all where chosen.contains(id) { checkMargin(id) }
   }
 
-  private mutating func wouldReviewChange(_ id: AccountID) -> Bool {
+  /// Whether a review would change the account's margin call or its record, and whether it would end one of them.
+  private mutating func tryReview(_ id: AccountID) -> (changes: Bool, releases: Bool) {
     var trial = self
     trial.checkMargin(id)
     bystanderCases = trial.bystanderCases
-    return trial.state.accounts[id]?.isCalled != state.accounts[id]?.isCalled
-      || trial.state.liquidations[id] != state.liquidations[id]
+    let changesCall = trial.state.accounts[id]?.isCalled != state.accounts[id]?.isCalled
+    let changesRecord = trial.state.liquidations[id] != state.liquidations[id]
+    let endsCall = changesCall && state.accounts[id]?.isCalled == true
+    return (changesCall || changesRecord, endsCall || changesRecord && trial.state.liquidations[id] == nil)
+  }
+
+  /// WATCH-4: whether a tear-up or a charge that came now would find the account in a breach of its own.
+  func isInBreachDuringBacklog(_ id: AccountID) -> Bool {
+    state.backlog != nil && cover(held(by: id)).isBelowMaintenance
   }
 
   private func sends(_ id: AccountID, in block: BlockInput) -> Bool {

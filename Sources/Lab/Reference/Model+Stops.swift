@@ -16,6 +16,8 @@ struct Queues {
   var asked: [InstrumentID: [Int64: Int]] = [:]
   /// The holders that have lost lots in this turn.
   var closed: Set<AccountID> = []
+  /// WATCH-4: whether each account lacked margin before its latest loss of lots.
+  var wasInBreach: [AccountID: Bool] = [:]
   /// STOP-13: what each holder had before it first lost lots in this block, and how often it has been unwound.
   var hedges: [AccountID: Hedges] = [:]
   var unwindings: [AccountID: Int] = [:]
@@ -69,9 +71,9 @@ extension Model {
   }
 
   /// STOP-6: whether a tear-up or a charge has left it in need of a cure.
-  mutating func isHit(_ id: AccountID) -> Bool {
+  mutating func isHit(_ id: AccountID, wasInBreach: Bool) -> Bool {
     let (entry, cover) = (entry(id), cover(firm(id)))
-    let lacksMargin = entry.stage == .warned && self.cover(outsideGraces(firm(id))).isBelowMaintenance
+    let lacksMargin = entry.stage == .warned && !wasInBreach && self.cover(outsideGraces(firm(id))).isBelowMaintenance
     guard !entry.isUrgent, cover.isBelowStop || lacksMargin else { return false }
     state.liquidations[id, default: entry].stage = .tearUp
     return true
@@ -123,7 +125,7 @@ extension Model {
           forgetMarginsIfGrown(holder)
           state.lostHedges[holder, default: Hedges()].add(hedges)
         }
-        if isHit(holder) || !hedges.isEmpty { waiting.append(holder) }
+        if isHit(holder, wasInBreach: queues.wasInBreach[holder] == true) || !hedges.isEmpty { waiting.append(holder) }
       }
     }
     finishRefunds()
@@ -223,6 +225,7 @@ extension Model {
       var given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
       // STOP-13: a holder that has been unwound in this block gives nothing in the second pass.
       if pass == 1, queues.unwindings[holder] != nil { given = 0 }
+      if given > 0, !queues.closed.contains(holder) { queues.wasInBreach[holder] = isInBreachDuringBacklog(holder) }
       if given > 0, case let before = hedges(of: holder, in: id), handOver(id, sign * given, from: debtor, to: holder) {
         queues.closed.insert(holder)
         queues.hedges[holder, default: Hedges()].add(before)

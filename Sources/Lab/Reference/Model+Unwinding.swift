@@ -85,6 +85,7 @@ extension Model {
     forgetMarginsIfGrown(holder)
     guard let lost = state.lostHedges.removeValue(forKey: holder) else { return }
     let (firm, firstEvent) = (firm(holder), state.nextEvent)
+    let wasInBreach = isInBreachDuringBacklog(holder)
     if owesWaterfall(holder), !awaitsSmile(firm) { return }
     queues.unwindings[holder, default: 0] += 1
     for series in lost.riskless { closeMatchingLegs(of: firm, in: series, since: firstEvent, &queues) }
@@ -95,7 +96,7 @@ extension Model {
       for (underlying, margin) in lost.margins { restore(margin, of: firm, in: underlying, since: firstEvent, &queues) }
     }
     guard state.nextEvent > firstEvent else { return }
-    _ = isHit(holder)
+    _ = isHit(holder, wasInBreach: wasInBreach)
     if state.liquidations[holder]?.stage ?? .warned == .warned { state.emit(.liquidationEnded(account: holder)) }
     if queues.closed.contains(where: { !self.lost(of: queues.hedges[$0] ?? Hedges(), by: $0).isEmpty }) {
       reach(.unwindingPassedOn)

@@ -105,7 +105,10 @@ extension DefaultManagement {
   public init() { self.init(budget: DefaultBudget()) }
 
   /// Gives the new block a full budget.
-  public mutating func beginBlock(limits: WorkLimits) { budget = DefaultBudget(limits: limits) }
+  public mutating func beginBlock(limits: WorkLimits, in market: MarketState) {
+    budget = DefaultBudget(limits: limits)
+    if market.protectsBystanders { budget.limitSlices(after: market.block.time - market.block.timeBefore) }
+  }
 
   /// Whether the last block that could review accounts has reached its limit, so that more may be waiting (WATCH-3).
   public var hasReviewBacklog: Bool { reviewBacklog.count > 0 }

@@ -34,6 +34,8 @@ struct HoldingStore: Sendable {
     _modify { yield &all[Int(place.raw)] }
   }
 
+  func prefetch(_ place: HoldingIndex) { all.prefetch(at: Int(place.raw)) }
+
   subscript(ordersAt place: HoldingIndex) -> OpenOrders { _read { yield lists[Int(self[place].list)] } }
 
   func lots(at place: HoldingIndex) -> HeldLots {
@@ -46,6 +48,8 @@ struct HoldingStore: Sendable {
     if place.raw == all.count { all.append(holding) } else { self[place] = holding }
     return place
   }
+
+  mutating func reserveRoomToRemove(_ count: Int) { free.reserveCapacity(free.count + count) }
 
   /// It must be empty.
   mutating func remove(_ place: HoldingIndex) { free.append(place) }
@@ -75,6 +79,9 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
   subscript(index: Int) -> HoldingIndex { entries[index].place }
 
   mutating func reserveCapacity(_ count: Int) { entries.reserveCapacity(count) }
+
+  /// Starts to load the list itself, without waiting for it.
+  func prefetch() { entries.withUnsafeBytes { Prefetch.line(at: $0.baseAddress) } }
 
   /// The first entry whose instrument is not lower.
   private func position(of instrument: InstrumentIndex) -> Int {

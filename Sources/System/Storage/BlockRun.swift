@@ -34,7 +34,10 @@ package struct BlockRun: Sendable {
   let plainBytes: Int
 
   /// Nil if the members are too large. With `leanChain`, the ID of their chain, the run is of ledger format 4.
-  package static func compress(_ members: ArraySlice<Member>, leanChain: Digest? = nil) -> [UInt8]? {
+  /// `isThorough` saves a few percent more, in twenty times the time.
+  package static func compress(_ members: ArraySlice<Member>, leanChain: Digest? = nil, isThorough: Bool = false)
+    -> [UInt8]?
+  {
     var writer = WireWriter(capacity: members.reduce(0) { $0 + $1.plainBytes })
     var derived: DerivedHashes? = leanChain.map { DerivedHashes(.omit, chain: $0) }
     if let leanChain { writer.write(raw: leanMarker + leanChain.bytes) }
@@ -49,7 +52,7 @@ package struct BlockRun: Sendable {
     }
     let plain = writer.bytes
     guard plain.count <= plainBytesMax else { return nil }
-    let level: Int32 = plain.count >= members.count * largeBlockBytes ? 1 : 3
+    let level: Int32 = plain.count >= members.count * largeBlockBytes ? 1 : isThorough ? 18 : 3
     let frame = [UInt8](unsafeUninitializedCapacity: ZSTD_compressBound(plain.count)) { buffer, count in
       let length = ZSTD_compress(buffer.baseAddress, buffer.count, plain, plain.count, level)
       count = ZSTD_isError(length) == 0 ? length : 0

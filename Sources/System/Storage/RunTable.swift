@@ -29,6 +29,9 @@ struct RunTable {
   private static let bytesMin: Int = 256 << 10
   /// A run ends with the block that makes it so large, since reading one block decompresses all of them.
   private static let bytesEnough: Int = 512 << 10
+  /// An idle network takes at least so long to fill a run, and commits its blocks as they come.
+  private static let idleRunTime: Timestamp = 20 * Duration64.second
+  private static let idleCommitBlocksMax: Int = 2
 
   let transaction: Transaction
 
@@ -54,7 +57,10 @@ struct RunTable {
     while let count = Self.runLength(of: rest) {
       let members = rest.prefix(count)
       rest = rest.dropFirst(count)
-      guard let frame = BlockRun.compress(members, leanChain: leanChain), let last = members.last?.block.height else {
+      let isThorough: Bool = leanChain != nil && Self.isIdle(members, newBlocks: new.count)
+      guard let frame = BlockRun.compress(members, leanChain: leanChain, isThorough: isThorough),
+        let last = members.last?.block.height
+      else {
         oversized += members
         continue
       }
@@ -66,6 +72,12 @@ struct RunTable {
       try LMDBStore.raiseFormat(to: LMDBStore.runFormat, in: transaction)
     }
     return oversized + rest
+  }
+
+  /// Whether the node has time to spare for this run. One that catches up or restores a backup commits many blocks at once.
+  private static func isIdle(_ members: ArraySlice<BlockRun.Member>, newBlocks: Int) -> Bool {
+    guard newBlocks <= idleCommitBlocksMax, let first = members.first, let last = members.last else { return false }
+    return last.block.timestamp.subtracting(first.block.timestamp) ?? 0 >= idleRunTime
   }
 
   /// Nil if the blocks are too few for a run.

@@ -26,7 +26,7 @@ KINDS = (
     Kind("blocks", LEDGER, ("blocks",)),
     Kind("account history", "ledger/state/accounts.mdb", ("index",)),
     Kind("records", LEDGER, ("records",)),
-    Kind("transaction and block indexes", LEDGER, ("transactions", "heights")),
+    Kind("transaction index", LEDGER, ("transactions",)),
     Kind("events", LEDGER, ("events",)),
     Kind("certificates", LEDGER, ("certificates",)),
     Kind("ledger metadata", LEDGER, ("meta", "notes")),

@@ -36,7 +36,8 @@ package final class CrowdedCrash {
   package static func fault() -> String? {
     let stories = [
       waitGainsNothing, restingOrderGainsNothing, stalePricesConfirmNothing, outlivedWarningEndsFirst,
-      lateWarningKeepsItsRound, stopDoesNotWait, callsEndWithTheRecovery,
+      lateWarningKeepsItsRound, stopDoesNotWait, callsEndWithTheRecovery, recoveredSenderDoesNotWait,
+      tearUpExcusesNoEarlierBreach,
     ]
     for story in stories {
       let crash = CrowdedCrash()
@@ -60,9 +61,10 @@ package final class CrowdedCrash {
     ])
     let refusals = market.result.outcomes.flatMap(\.errors).map(\.code)
     twin.require(
-      refusals == [.insufficientMargin, .marginCall, .fundLocked],
+      refusals == [.insufficientMargin, .insufficientMargin, .fundLocked],
       "somebody gets money out or risk in while accounts wait")
-    twin.require(called == [0, 1, 10] + Array(32...39), "the second block leaves \(called) called")
+    // Trader 10 has kept its place, although it is a sender.
+    twin.require(called == [0, 1] + Array(32...39), "the second block leaves \(called) called")
 
     // Two traders get money without sending anything themselves. One has enough to end its call. The other would be called in the
     // next block, and now falls back in the queue.
@@ -75,7 +77,6 @@ package final class CrowdedCrash {
     twin.require(!market.house.hasDeferredWork, "blocks stay due without work")
   }
 
-  /// An order that has rested since before the fall is the one way to trade without being a sender.
   private func restingOrderGainsNothing() {
     let trader = market.traders[10]
     let bid = PlaceOrder(instrument: future, side: .buy, quantity: 1, price: 88_000 * Self.dollar)
@@ -148,7 +149,47 @@ package final class CrowdedCrash {
     twin.require(called.isEmpty, "\(called) stay called")
   }
 
+  /// A well covered account comes last in the queue, but the end of its call does not keep its orders waiting.
+  private func recoveredSenderDoesNotWait() {
+    fall(to: 88_000)
+    workOffBacklog()
+    // The first gift ends the warning, and only the second is enough for the call.
+    give(200, to: 0)
+    // The second round confirms the others' warnings, which makes a backlog again.
+    for _ in 0..<2 { market.round() }
+    give(5_000, to: 0)
+    twin.require(called.contains(0) && market.house.defaults.hasReviewBacklog, "the story has no call that waits")
+    market.block([market.input(market.traders[0], [market.order(1, future)])])
+    let isAccepted = market.result.outcomes.allSatisfy(\.errors.isEmpty)
+    twin.require(isAccepted && !called.contains(0), "a recovered account is refused for its call")
+  }
+
+  /// Trader 1 has the only position against a small defaulter, and lacks margin for its own reasons.
+  private func tearUpExcusesNoEarlierBreach() {
+    let (holder, defaulter, nearFuture) = (market.traders[1], market.traders[39], market.contracts[11])
+    market.block(market.trade(defaulter, [(-100, future)]))
+    let spare = (market.house.account(AccountID(defaulter))?.cash ?? 0) - 41 * Self.dollar
+    market.block([market.input(defaulter, [.transfer(to: AccountID(LargeHouse.maker), amount: spare)])])
+    market.block(market.trade(defaulter, [(2, nearFuture)]))
+    market.block(market.trade(holder, [(-2, nearFuture)]))
+    twin.require(lots(of: holder, in: nearFuture) == -2, "the story has no holder")
+
+    fall(to: 83_000)
+    twin.require(lots(of: holder, in: nearFuture) > -2, "the story has no tear-up")
+    twin.require(market.house.defaults.hasReviewBacklog, "the story has no backlog")
+    twin.require(lots(of: holder, in: future) == 100, "a breach of its own is cured as a victim's")
+  }
+
   // MARK: Acting and reading
+
+  private func give(_ dollars: Int64, to trader: Int) {
+    let gift = Action.transfer(to: AccountID(market.traders[trader]), amount: dollars * Self.dollar)
+    market.block([market.input(LargeHouse.maker, [gift])])
+  }
+
+  private func lots(of trader: PublicKey, in contract: InstrumentID) -> Quantity {
+    market.house.market.portfolios.tables.positions[PositionKey(AccountID(trader), contract)]?.quantity ?? 0
+  }
 
   private func fall(to dollars: Int64) {
     market.prices[0] = dollars * Self.dollar

@@ -13,6 +13,7 @@ package final class LargeHouse {
 
   package var house: ClearingHouse
   package private(set) var result = BlockResult()
+  package private(set) var lastBlock: BlockInput?
   package var time = start
   /// By underlying, and a year in ppm by expiry.
   package var prices: [Price] = [100_000_000_000, 4_000_000_000]
@@ -73,6 +74,7 @@ package final class LargeHouse {
     willApply(block)
     house.apply(block, into: &result)
     house.releaseBlock()
+    lastBlock = block
     didApply(block)
   }
 

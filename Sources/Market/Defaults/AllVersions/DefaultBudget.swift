@@ -11,10 +11,14 @@ struct DefaultBudget: StateTables {
   static let workPerTurn: Int = 8
   static let cureWorkMax: Int = 16_384
   static let sliceWorkMax: Int = 2_304
+  /// From version 5, turns above the stop level get this much work in every block, and a unit more for each `timePerSliceWork`.
+  private static let sliceWorkMin: Int = 576
+  private static let timePerSliceWork: Timestamp = 50 * Duration64.microsecond
 
   var limits: WorkLimits = WorkLimits()
   /// While a block without prices works off a backlog of reviews: the round of the last block that had some (WATCH-4).
   var earlierPrices: Round?
+  var earlierBreaches: EarlierBreaches = EarlierBreaches()
   /// What the insurance fund has paid to bidders and backstop providers.
   var drawn: Amount = 0
   /// Whether withdrawals from the default fund are suspended (LIQ-13).
@@ -43,6 +47,11 @@ struct DefaultBudget: StateTables {
   var unwindings: [AccountIndex: Int] = [:]
 
   var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
+
+  /// Where blocks follow each other quickly, each takes fewer turns, so that orders do not queue behind them (STOP-15).
+  mutating func limitSlices(after elapsed: Timestamp) {
+    slices = min(Self.sliceWorkMax, Self.sliceWorkMin + Int(elapsed / Self.timePerSliceWork))
+  }
 
   /// It has no tables. It conforms so that the compiler can check that `DefaultManagement` lists every stored property.
   mutating func list(_ visitor: inout some TableVisitor) {}

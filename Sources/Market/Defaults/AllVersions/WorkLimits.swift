@@ -23,7 +23,7 @@ public struct WorkLimits: Sendable {
 
 /// What the house tells the margin check about the open block.
 public struct ReviewScope {
-  /// The transactions with a valid signature. Their senders do not wait for a review.
+  /// The transactions with a valid signature. Their senders do not wait for the end of a margin call.
   let transactions: [Transaction]
   /// Whether to check each account exactly. The outcome must be the same as with the bounds.
   let everyAccount: Bool

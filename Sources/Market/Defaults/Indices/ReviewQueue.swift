@@ -15,6 +15,10 @@ struct ReviewQueue: Sendable {
 
   var isEmpty: Bool { byAge.isEmpty }
 
+  func contains(_ account: AccountIndex) -> Bool {
+    byAge.first(from: RankedAccount(rank: 0, account: account))?.account == account
+  }
+
   /// The candidates must be ascending by account.
   mutating func replaceAll(by candidates: [RankedAccount]) {
     byAge = AccountOrder(sorted: candidates.map { RankedAccount(rank: 0, account: $0.account) })
@@ -29,11 +33,10 @@ struct ReviewQueue: Sendable {
     noteRank(of: candidate)
   }
 
-  /// Returns whether the account was in the queue.
-  @discardableResult mutating func remove(_ account: AccountIndex) -> Bool {
-    guard byAge.remove(RankedAccount(rank: 0, account: account)) else { return false }
+  /// Does nothing unless the account is in the queue.
+  mutating func remove(_ account: AccountIndex) {
+    guard byAge.remove(RankedAccount(rank: 0, account: account)) else { return }
     byCover.remove(RankedAccount(rank: UInt64(ranks[account.offset]), account: account))
-    return true
   }
 
   mutating func takeWorstCovered() -> AccountIndex? {

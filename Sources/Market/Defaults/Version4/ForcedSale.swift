@@ -143,8 +143,9 @@ struct ForcedSale {
       return outcome(closing: units * lotSize, of: number, at: price, from: before, in: &market)?.shortfall
     }
     func isUseful(_ units: Int64) -> Bool {
-      guard let withLast = shortfall(closing: units) else { return false }
       let withoutLast = shortfall(closing: units - 1) ?? .max
+      // No shortfall is negative, so nothing can lower one of zero.
+      guard withoutLast > 0, let withLast = shortfall(closing: units) else { return false }
       return withLast < withoutLast
     }
 

@@ -79,6 +79,7 @@ struct HolderQueues {
       let given = Self.lotsSpared(
         upTo: isAsked ? wanted : 0, of: number, by: holder, pass, trading: trading, in: &market)
       invariant(given <= left, "a tear-up closes more than it was asked to")
+      if given > 0, !closed.contains(holder) { budget.earlierBreaches.note(holder, in: &market) }
       if given > 0, exchange(given, of: number, from: debtor, to: holder, trading: &trading, in: &market) {
         left -= given
       }

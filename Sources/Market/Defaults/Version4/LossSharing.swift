@@ -104,8 +104,9 @@ struct LossSharing {
     var winners = Winners(of: steps, in: &market)
     var payers: Set<AccountIndex> = []
     for charge in winners.share(chargeable, of: steps, in: market) {
+      let payer = charge.payment.payer
+      if payers.insert(payer).inserted { defaults.budget.earlierBreaches.note(payer, in: &market) }
       Self.pay(charge.payment, on: .winners, defaults: &defaults, in: &market)
-      payers.insert(charge.payment.payer)
     }
 
     let deferrable = hidden.filter { awaitedSteps[$0.account] != nil }

@@ -51,6 +51,7 @@ extension StopRules {
     of key: AccountKey, isCure: Bool, recordBefore: LiquidationRecord?, defaults: inout DefaultManagement,
     in market: MarketState
   ) {
+    guard !Mutant.has(.turnWithoutSaleIsFree) else { return }
     if defaults.liquidations[key] == recordBefore {
       guard !isCure else { return }
       defaults.budget.idleTurns -= 1

@@ -86,9 +86,10 @@ enum StopRules {
     guard !record.isUrgent, !Mutant.has(.tornHolderUncured) else { return false }
 
     // An account that is in liquidation already lacks maintenance margin anyway, so only the stop level tells. The same holds
-    // for margin whose grace is running, which may be all that has kept it out of liquidation (STOP-10).
+    // where only a backlog of reviews or a grace may have kept it out of liquidation (WATCH-4, STOP-10).
     let cover = firm.cover(in: &market)
-    var needsCure = record.stage == .warned ? cover.isBelowMaintenance : firm.mustStop(cover)
+    let isBystander = record.stage == .warned && !defaults.budget.earlierBreaches.contains(account)
+    var needsCure = isBystander ? cover.isBelowMaintenance : firm.mustStop(cover)
     if needsCure, firm.isInGrace, !firm.mustStop(cover) {
       needsCure = firm.outsideGraces(in: market).cover(in: &market).isBelowMaintenance
     }
@@ -144,7 +145,7 @@ enum StopRules {
   }
 
   /// Whether equity reaches the level at which the record ends, both at the usable prices and at the present marks.
-  private static func reachesExit(_ firm: FirmAccount, _ record: LiquidationRecord?, in market: inout MarketState)
+  static func reachesExit(_ firm: FirmAccount, _ record: LiquidationRecord?, in market: inout MarketState)
     -> Bool
   {
     let levelPpm = record?.exitLevelPpm(buffer: market.terms.liquidation.buffer) ?? Ppm.whole

@@ -12,8 +12,8 @@ import Trading
 struct TurnQueue {
   private typealias Cure = (rank: Int, aboveStop: Int128, account: AccountIndex)
 
-  /// From version 5, so many turns above the stop level are listed at a time. No more can sell anything in one block.
-  private static let slicesListedMax: Int = DefaultBudget.sliceWorkMax / (DefaultBudget.workPerTurn + 1)
+  /// From version 5, so many turns above the stop level are listed at a time.
+  private static let slicesListedMax: Int = 64
 
   private var cures: ArraySlice<AccountIndex> = []
   private var slices: ArraySlice<AccountIndex> = []

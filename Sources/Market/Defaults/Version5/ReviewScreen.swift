@@ -113,6 +113,19 @@ struct ReviewScreen {
     key.id.isPool || defaults.owesWaterfall(key) || market.reliefs.contains(key)
   }
 
+  /// Whether a review would end the account's margin call, its warning or its liquidation.
+  static func hasRecovered(
+    _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
+  ) -> Bool {
+    if market.portfolios.record(account).marginCall {
+      let state = market.portfolios.statement(account, .maintenance).base
+      if DefaultManagement.changesMarginCall(of: account, state, in: &market) { return true }
+    }
+    guard market.terms.liquidation.isOn, let record = defaults.worklists.liquidations[account] else { return false }
+    let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
+    return StopRules.reachesExit(firm, record, in: &market)
+  }
+
   /// Whether a review would begin or end the account's margin call, or change its liquidation record.
   func isWaiting(
     _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState

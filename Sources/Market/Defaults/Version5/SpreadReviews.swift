@@ -35,6 +35,7 @@ extension ReviewBacklog {
 struct SpreadReviews {
   /// For so many accounts that a block takes by their cover, it takes one more by age, so that nobody waits for ever.
   private static let reviewsPerTurnByAge: Int = 8
+  private static let accountsPrefetched: Int = 16
 
   private let scope: ReviewScope
   private let screen: ReviewScreen
@@ -87,7 +88,11 @@ struct SpreadReviews {
   ) -> [AccountIndex] {
     var candidates: [RankedAccount] = []
     var doubtful: [AccountIndex] = []
-    for account in defaults.accountsDueForCheck(trading: trading, in: &market) {
+    let due = defaults.accountsDueForCheck(trading: trading, in: &market)
+    for (place, account) in due.enumerated() {
+      if place.isMultiple(of: Self.accountsPrefetched) {
+        market.portfolios.prefetch(due[place...].prefix(Self.accountsPrefetched))
+      }
       let record = defaults.worklists.liquidations[account]
       switch screen.standing(of: account, record: record, in: &market) {
       case .unchanged(let headroom):
@@ -135,9 +140,7 @@ struct SpreadReviews {
     defaults: inout DefaultManagement, trading: inout Trading, in market: inout MarketState
   ) {
     if !defaults.worklists.reviews.isEmpty {
-      for sender in market.senders(of: scope.transactions) where defaults.worklists.reviews.remove(sender) {
-        choose(sender, defaults: defaults, trading: trading, in: &market)
-      }
+      chooseRecoveredSenders(defaults: &defaults, trading: trading, in: &market)
     }
 
     let limit = defaults.budget.limits.reviews(after: market.now - market.block.timeBefore)
@@ -147,6 +150,7 @@ struct SpreadReviews {
     }
     if left == 0 {
       chooseByAge(besides: limit, defaults: &defaults, trading: trading, in: &market)
+      defaults.budget.earlierBreaches.hasBacklog = true
     } else {
       defaults.reviewBacklog.remove(SingletonKey())
     }
@@ -155,6 +159,22 @@ struct SpreadReviews {
       let isDecided = plainBreaches.contains(account) && defaults.callAndWarn(account, in: &market)
       if !isDecided { defaults.checkMargin(account, trading: &trading, in: &market) }
       market.portfolios.leaveCells(of: account)
+    }
+  }
+
+  /// A sender that has recovered must not be refused for a call that is only waiting to end. Any other sender keeps its place, so
+  /// that cancelling an order does not bring its liquidation forward.
+  private mutating func chooseRecoveredSenders(
+    defaults: inout DefaultManagement, trading: Trading, in market: inout MarketState
+  ) {
+    for sender in market.senders(of: scope.transactions) where defaults.worklists.reviews.contains(sender) {
+      let hasRecovered = ReviewScreen.hasRecovered(sender, defaults: defaults, trading: trading, in: &market)
+      if hasRecovered || Mutant.has(.senderCalledAtOnce) {
+        defaults.worklists.reviews.remove(sender)
+        choose(sender, defaults: defaults, trading: trading, in: &market)
+      } else {
+        market.portfolios.leaveCells(of: sender)
+      }
     }
   }
 

@@ -130,7 +130,10 @@ struct Unwinding {
     _ leg: Portfolios.Lots, in sale: inout ForcedSale, holders: inout HolderQueues, budget: inout DefaultBudget,
     trading: inout Trading, in market: inout MarketState
   ) {
-    if !isAnnounced { StopRules.announce(.tearUp, of: firm, reward: 0, in: &market) }
+    if !isAnnounced {
+      StopRules.announce(.tearUp, of: firm, reward: 0, in: &market)
+      budget.earlierBreaches.note(firm.account, in: &market)
+    }
     isAnnounced = true
     let unsold = sale.sellBeforeTearUp(leg.lots, of: leg.of, budget: &budget, trading: &trading, in: &market)
     guard unsold > 0, sale.cause == .matching || !market.avoidsTearUp(of: leg.of) else { return }

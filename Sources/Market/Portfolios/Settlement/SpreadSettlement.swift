@@ -7,6 +7,9 @@ public import Primitives
 public typealias Payoffs = [Amount?]
 
 extension Portfolios {
+  /// How far ahead a pass over all accounts prefetches.
+  private static let accountsAhead: Int = 8
+
   public var unpaidCount: Int { unpaid.count }
 
   public func isUnpaid(_ number: InstrumentIndex) -> Bool {
@@ -29,28 +32,49 @@ extension Portfolios {
   )? {
     guard tables.positions.count > least else { return nil }
     let (count, won) = winnings(at: payoffs)
-    guard count > least, let won else { return nil }
+    guard count > least, let won, holdersHaveRoom(payoffs) else { return nil }
     unpaid.reserve(count, accounts: accounts.count, instruments: payoffs.count)
-    for number in accounts.indices { fix(payoffs, of: AccountIndex(number)) }
+    store.reserveRoomToRemove(count)
+    for number in accounts.indices {
+      if number + Self.accountsAhead < accounts.count { accounts[number + Self.accountsAhead].holdings.prefetch() }
+      fix(payoffs, of: AccountIndex(number))
+    }
+    // If only long options are left, the margin can fall by more than any drift (MARGIN-4), which may end a margin call.
+    for account in numbers(where: { $0.marginCall }) { watch.markDue(account) }
     recent = nil
     marks.beginEpoch()
     watch.settle(payoffs, in: underlying)
     return (count, won)
   }
 
-  /// The number of positions that settle, and what their winners get. That is nil if a balance could come near its limit.
+  /// The number of positions that settle, and what their winners get. That is nil if they could take a balance near its limit.
   private func winnings(at payoffs: Payoffs) -> (positions: Int, won: Amount?) {
     var (won, lost): (Int128, Int128) = (0, 0)
     var count = 0
-    var previous: AccountIndex?
     for held in store.all where held.quantity != 0 && payoffs[held.instrument.offset] != nil {
-      guard held.account == previous || hasRoom(held.account) else { return (count, nil) }
-      previous = held.account
       count += 1
       let amount = Int128(payment(for: held, payoffs))
       if amount > 0 { won += amount } else { lost -= amount }
     }
     return (count, hasRoom(.variation) && max(won, lost) <= Limits.maxCash / 4 ? Amount(won) : nil)
+  }
+
+  private func holdersHaveRoom(_ payoffs: Payoffs) -> Bool {
+    // A record shows all of an account's cash unless an earlier expiry has left it unpaid.
+    var doubtful = numbers { $0.cash.magnitude > UInt64(Limits.maxCash / 4) }
+    for number in accounts.indices where accounts[number].unpaid != 0 { doubtful.append(AccountIndex(number)) }
+    return doubtful.allSatisfy { account in
+      hasRoom(account) || positions(of: account).allSatisfy { payoffs[$0.instrument.offset] == nil }
+    }
+  }
+
+  /// Reads the records in the order in which they lie in memory, which is many times quicker than account by account.
+  private func numbers(where isWanted: (AccountRecord) -> Bool) -> [AccountIndex] {
+    var found: [AccountIndex] = []
+    tables.accounts.forEach { _, _, record in
+      if isWanted(record), record.number < accounts.count { found.append(AccountIndex(Int(record.number))) }
+    }
+    return found
   }
 
   /// Turns one account's positions into cash. Going account by account reads each one's memory only once.
@@ -69,8 +93,6 @@ extension Portfolios {
     }
     swap(&places, &accounts[account.offset].holdings)
     accounts[account.offset].grossLots &-= lots
-    // If only long options are left, the margin can fall by more than any drift (MARGIN-4), which may end a margin call.
-    if lots > 0, record(account).marginCall { watch.markDue(account) }
   }
 
   /// Brings the account's records up to its cash. Returns the payments, ascending.

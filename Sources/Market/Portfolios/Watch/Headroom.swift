@@ -25,6 +25,18 @@ extension Portfolios {
     return found
   }
 
+  /// Starts to load what a check of these accounts will read, which lies all over memory. Each loop needs what the one before it
+  /// has asked for, so the waits of all accounts overlap. It suits a few dozen at a time.
+  public func prefetch(_ group: ArraySlice<AccountIndex>) {
+    for account in group {
+      tables.accounts.prefetch(slot: self[account].slot)
+      self[account].holdings.prefetch()
+    }
+    for account in group {
+      for place in self[account].holdings { store.prefetch(place) }
+    }
+  }
+
   /// Whether rule 25 checks the account at all. See `mayBeInBreach`.
   public func isSubjectToMargin(_ account: AccountIndex, withDebtors: Bool) -> Bool {
     if self[account].holdingCount > 0 || record(account).marginCall { return true }

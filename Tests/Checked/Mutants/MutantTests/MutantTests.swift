@@ -296,8 +296,9 @@ extension Mutant {
     case .watchIgnoresTrades, .watchIgnoresOptions: .script { CreepingMarket(seed: 1).fault }
     case .sweepSkipsAccount, .touchLeavesPayoff: .script { crowdedExpiry(gap: false) }
     case .watchKeepsCallOpen, .reviewsIgnoreCover, .reviewsStarve, .reviewsIgnoreChanges, .stopAwaitsReview,
-      .lateWarningCountsAtOnce, .fundIgnoresWaitingReviews:
+      .lateWarningCountsAtOnce, .fundIgnoresWaitingReviews, .senderCalledAtOnce, .waitingAccountIsVictim:
       .script { CrowdedCrash.fault() }
+    case .turnWithoutSaleIsFree: .script(crowdedRebound)
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)

@@ -56,7 +56,7 @@ extension NetworkTests {
     }
 
     @Test func scrub6_anUnreadableLeafIsNeverTakenForAnAbsentEntry() throws {
-      let network = try BadSectorNetwork(validators: 1)
+      let network = try BadSectorNetwork(validators: 1, leaves: ["certificates": 3])
       defer { network.tearDown() }
       let devnet = network.devnet
       let leaves = try network.pages().all(.leaf, of: "certificates")

@@ -14,13 +14,21 @@ struct BadSectorNetwork {
   let devnet: Devnet
   let disk: FaultyDisk
 
-  /// Blocks 1 to 63 are then in the first compressed run.
-  init(validators: Int, observers: Int = 0) throws {
+  /// Blocks 1 to 63 are then in the first compressed run. Only some blocks have a certificate, and the index of transactions is
+  /// written in steps. So the chain grows further until each table in `leaves` has so many of them.
+  init(validators: Int, observers: Int = 0, leaves: [String: Int] = [:]) throws {
     let sizes = ["--validators", "\(validators)", "--observers", "\(observers)"]
     devnet = try Devnet(sizes + Devnet.lively, nodes: validators + observers)
     do {
       try devnet.grow(beyond: 140, on: 0)
       try #require(devnet.signal(SIGTERM, 0))
+      for _ in 0..<10 {
+        let pages = try LedgerPages(devnet.home(0) + "/" + Self.ledger)
+        if try leaves.allSatisfy({ try pages.all(.leaf, of: $0.key).count >= $0.value }) { break }
+        try #require(devnet.restart(0).code == 0, devnet.logs())
+        try devnet.grow(beyond: devnet.api(0).height + 300, on: 0)
+        try #require(devnet.signal(SIGTERM, 0))
+      }
       disk = try FaultyDisk(over: devnet.home(0))
     } catch {
       devnet.tearDown()

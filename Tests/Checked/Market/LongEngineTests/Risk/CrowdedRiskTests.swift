@@ -17,6 +17,11 @@ struct CrowdedRiskTests: RiskSuite {
     return (venue, traders)
   }
 
+  /// Makes blocks without prices until the round's turns are done. Sixteen are enough for 1,000 of them.
+  private func workOff(_ venue: RiskMarket) {
+    for _ in 0..<16 where venue.market.house.hasDeferredWork { venue.block() }
+  }
+
   @Test func `GAP-1: the exposure of 600 accounts follows a price within two rounds`() {
     let (venue, _) = crowd(funds: Array(repeating: 600, count: 600))
     // Rounded up, because a third is 333,333 ppm.
@@ -37,6 +42,17 @@ struct CrowdedRiskTests: RiskSuite {
     #expect(Set(venue.turns.prefix(300).map(\.account)).count == 300)
   }
 
+  @Test(arguments: [(0, 576), (9, 756), (100, 2_304)] as [(Int64, Int)])
+  func `STOP-15: the work for turns grows with the time since the parent block`(milliseconds: Int64, work: Int) {
+    let (venue, _) = crowd(funds: Array(repeating: 600, count: 520))
+    venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1_000...1_000)
+    venue.price(93_000, rounds: 2)
+    let earlier = venue.turns.count
+    venue.market.time += milliseconds * Duration64.millisecond
+    venue.block()
+    #expect(venue.turns.count - earlier == work / 9)
+  }
+
   @Test func `STOP-15: turns that only end a liquidation count as work, and the rest follow in the next blocks`() {
     let (venue, _) = crowd(funds: Array(repeating: 600, count: 700))
     venue.market.house.workLimits = WorkLimits(reviewsPerBlock: 1_000...1_000)
@@ -47,7 +63,7 @@ struct CrowdedRiskTests: RiskSuite {
     // Two accounts are the block's share, and those of the validators are its senders.
     let reviewed = 2 + Market.validators.count
     #expect(venue.market.house.defaults.liquidations.count == 700 - reviewed - 2_304 / 8)
-    for _ in 0..<2 { venue.block() }
+    workOff(venue)
     #expect(venue.market.house.defaults.liquidations.count == 0)
   }
 
@@ -63,17 +79,17 @@ struct CrowdedRiskTests: RiskSuite {
     venue.block(crowd.map { venue.market.transaction($0, legs) })
     venue.order(last, 700, eth)
     venue.price(93_000, eth: 3_600, rounds: 2)
-    for _ in 0..<3 { venue.block() }
+    workOff(venue)
 
     venue.dead = [FeedKey(0), FeedKey(0, btc.expiry)]
     venue.price(93_000, eth: 3_600, every: 6)
     venue.price(93_000, eth: 3_600, every: 6)
-    for _ in 0..<3 { venue.block() }
+    workOff(venue)
     venue.dead = []
     let earlier = venue.turns.count
     venue.price(93_000, eth: 3_600)
     venue.isReplayed = true
-    for _ in 0..<2 { venue.block() }
+    workOff(venue)
     #expect(venue.turns[earlier...].map(\.account) == [AccountID(last)])
     #expect(crowd.allSatisfy { venue.stage($0) != nil } && !venue.market.house.hasDeferredWork)
   }

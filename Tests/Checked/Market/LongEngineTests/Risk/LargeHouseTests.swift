@@ -52,6 +52,10 @@ struct LargeHouseTests {
     #expect(CrowdedCrash.fault() == nil)
   }
 
+  @Test func `STOP-15: a rebound's many ends of liquidations take two blocks`() {
+    #expect(crowdedRebound() == nil)
+  }
+
   @Test
   func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 512, and an eighth more by age`() {
     let market = leveragedHouse(accounts: 1_300)
