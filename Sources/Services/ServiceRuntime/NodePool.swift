@@ -82,6 +82,8 @@ public final class NodePool: Sendable {
       if Clock.monotonic >= chainExpiry {
         chain = nil
         chainExpiry = Clock.monotonic + Self.chainInterval
+        // If the address led to a wrong node and has been corrected, a connection that is kept alive would hide that for ever.
+        if health.obstacle != nil { nodes[index].client.close() }
       }
       let (probe, time) = await Self.probe(nodes[index], chain: &chain)
       guard !Task.isCancelled else { return }
