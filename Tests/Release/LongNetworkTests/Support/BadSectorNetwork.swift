@@ -24,7 +24,7 @@ struct BadSectorNetwork {
       try #require(devnet.signal(SIGTERM, 0))
       for _ in 0..<10 {
         let pages = try LedgerPages(devnet.home(0) + "/" + Self.ledger)
-        if try leaves.allSatisfy({ try pages.all(.leaf, of: $0.key).count >= $0.value }) { break }
+        if leaves.allSatisfy({ pages.all(.leaf, of: $0.key).count >= $0.value }) { break }
         try #require(devnet.restart(0).code == 0, devnet.logs())
         try devnet.grow(beyond: devnet.api(0).height + 300, on: 0)
         try #require(devnet.signal(SIGTERM, 0))
