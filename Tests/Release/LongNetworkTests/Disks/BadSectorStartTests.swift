@@ -10,7 +10,7 @@ extension NetworkTests {
   @Suite(.serialized, .enabled(if: FaultyDisk.isAvailable, FaultyDisk.requirement)) struct BadSectorStartTests {
     private let network: BadSectorNetwork
 
-    init() throws { network = try BadSectorNetwork(validators: 1, leaves: ["transactions": 1]) }
+    init() throws { network = try BadSectorNetwork(validators: 1) }
 
     /// One page of each kind without which a node cannot start.
     private static let positions: [@Sendable (LedgerPages) throws -> Range<Int>] = [
@@ -43,6 +43,7 @@ extension NetworkTests {
 
     @Test func scrub8_aStartWaitsForEveryKindOfPage() throws {
       defer { network.tearDown() }
+      try network.grow(until: "transactions", hasLeaves: 1)
       for position in Self.positions {
         let place = try network.spoil(position(network.pages()))
         let finding = network.finding("ledger")

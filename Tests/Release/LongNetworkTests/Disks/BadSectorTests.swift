@@ -56,9 +56,10 @@ extension NetworkTests {
     }
 
     @Test func scrub6_anUnreadableLeafIsNeverTakenForAnAbsentEntry() throws {
-      let network = try BadSectorNetwork(validators: 1, leaves: ["certificates": 3])
+      let network = try BadSectorNetwork(validators: 1)
       defer { network.tearDown() }
       let devnet = network.devnet
+      try network.grow(until: "certificates", hasLeaves: 3)
       let leaves = try network.pages().all(.leaf, of: "certificates")
       try #require(leaves.count > 2)
       try network.switchScrubOff()

@@ -14,21 +14,13 @@ struct BadSectorNetwork {
   let devnet: Devnet
   let disk: FaultyDisk
 
-  /// Blocks 1 to 63 are then in the first compressed run. Only some blocks have a certificate, and the index of transactions is
-  /// written in steps. So the chain grows further until each table in `leaves` has so many of them.
-  init(validators: Int, observers: Int = 0, leaves: [String: Int] = [:]) throws {
+  /// Blocks 1 to 63 are then in the first compressed run.
+  init(validators: Int, observers: Int = 0) throws {
     let sizes = ["--validators", "\(validators)", "--observers", "\(observers)"]
     devnet = try Devnet(sizes + Devnet.lively, nodes: validators + observers)
     do {
       try devnet.grow(beyond: 140, on: 0)
       try #require(devnet.signal(SIGTERM, 0))
-      for _ in 0..<10 {
-        let pages = try LedgerPages(devnet.home(0) + "/" + Self.ledger)
-        if leaves.allSatisfy({ pages.all(.leaf, of: $0.key).count >= $0.value }) { break }
-        try #require(devnet.restart(0).code == 0, devnet.logs())
-        try devnet.grow(beyond: devnet.api(0).height + 300, on: 0)
-        try #require(devnet.signal(SIGTERM, 0))
-      }
       disk = try FaultyDisk(over: devnet.home(0))
     } catch {
       devnet.tearDown()
@@ -54,6 +46,17 @@ struct BadSectorNetwork {
 
   /// The first page of the first run.
   func spoilOldBlocks() throws -> String { try spoil(pages().first(.largeValue, of: "blocks")) }
+
+  /// Only some blocks have a certificate, and the index of transactions is written in steps, so a short chain may lack the leaves
+  /// that a test needs. The node is stopped again afterwards.
+  func grow(until table: String, hasLeaves count: Int) throws {
+    for _ in 0..<10 {
+      if try pages().all(.leaf, of: table).count >= count { return }
+      try start()
+      try devnet.grow(beyond: devnet.api(0).height + 150, on: 0)
+      try stop()
+    }
+  }
 
   func start() throws { try #require(devnet.restart(0).code == 0, devnet.logs()) }
   func stop() throws { try #require(devnet.signal(SIGTERM, 0)) }
