@@ -109,6 +109,8 @@ extension NetworkTests {
       }
       let relay = ["link", "relay", "--from", devnet.socket(0), "--to", shard]
       let relayer = try RunningService(relay, in: devnet.folder)
+      // A relayer that has never reached both networks takes a wrong node for a wrong argument, and exits.
+      try #require(relayer.logs("serving shard"), relayer.summary)
       try #require(Moment.wait { relayer.isReady && devnet.shard["signed"].integer > 0 }, relayer.summary)
 
       // The shard's socket leads to the anchor for a while.

@@ -160,10 +160,15 @@ extension NetworkTests {
       }
       let configuration: String = devnet.home(0) + "/novation.toml"
       let check = try StalledProcess(["start", "--check", "--config", configuration], in: devnet.folder)
-      let node = try ForegroundNode(configuration, log: devnet.folder.path("log"))
-      #expect(Moment.wait { node.log.contains(Self.prefix) && check.readLog().contains(Self.prefix) }, node.summary)
+      #expect(Moment.wait { check.readLog().contains(Self.prefix) }, "\(check.readLog())")
       try disk.release()
       #expect(check.waitForExit() != nil)
+
+      // Both take the ledger's lock, so the node starts after the check, as in its unit.
+      try disk.hold(.read)
+      let node = try ForegroundNode(configuration, log: devnet.folder.path("log"))
+      #expect(Moment.wait { node.log.contains(Self.prefix) }, node.summary)
+      try disk.release()
       #expect(Moment.wait { devnet.api(0).get("/readyz").status == 200 }, node.summary)
     }
 
