@@ -1,4 +1,4 @@
-// A crowd of leveraged traders in a wild market, in which most blocks leave accounts waiting for their reviews.
+// A crowd of leveraged traders in a wild market, in which blocks leave accounts waiting for their reviews.
 
 import Clearing
 import LargeHouses
