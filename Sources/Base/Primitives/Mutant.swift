@@ -46,7 +46,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case watchIgnoresTrades, watchIgnoresOptions, sweepSkipsAccount, touchLeavesPayoff
   case watchKeepsCallOpen, reviewsIgnoreCover, reviewsStarve, reviewsIgnoreChanges, stopAwaitsReview
   case lateWarningCountsAtOnce, fundIgnoresWaitingReviews, senderCalledAtOnce, waitingAccountIsVictim
-  case turnWithoutSaleIsFree
+  case turnWithoutSaleIsFree, tradersStarvePools
   // Gateways and stored runs.
   case gatewayAllowanceIgnored, gatewaySignatureTrusted, runMisplacesHash, runPrunedEarly
   // Surface repair.
