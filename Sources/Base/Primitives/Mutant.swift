@@ -121,6 +121,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case portWorkUncharged, blockedBookClockRuns
   // Custody and delegated keys.
   case delayedWithdrawalPaid, signedAccountReversed, revokedKeyKeepsStops
+  case correctionRepeatable, correctionTakesMargin
   // Resumption.
   case resumedPayoutNotHeld, lostPayoutRepeatable, resumedNumbersRepeat, holdLetsCashMove, holdLetsHouseLiquidate
   case unpaidDebitForgiven, heldWithdrawalPaysDebtor

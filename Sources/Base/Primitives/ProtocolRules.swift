@@ -113,6 +113,8 @@ public let newestProtocolVersion: ProtocolVersion = 5
   @inlinable public var limitsLoneCustodian: Bool { includes(4) }
   /// CUSTODY-11: a deposit to an account that has never signed can be reversed.
   @inlinable public var reversesDeposits: Bool { includes(4) }
+  /// CORRECT-1 to CORRECT-4: a quorum can correct a booking of the custodian, so attested deposits are recorded too.
+  @inlinable public var correctsBookings: Bool { includes(5) }
   /// KEY-2: the state knows which delegated key an order is from.
   @inlinable public var recordsOrderSigners: Bool { includes(4) }
 
