@@ -57,6 +57,8 @@ extension NetworkTests {
 
     @Test(.enabled(if: Program.runTool(["which", "hledger", "ssh-agent"]).code == 0, "no hledger or ssh-agent"))
     func theMarketPageRunsAHousesDay() throws {
+      // The books are closed a second time, because a house has more than one report from its second day on.
+      let closing = Package.commands(in: "docs/running-a-market.md", section: "## Close the books")
       let page = try ManualPage(
         following: "docs/running-a-market.md",
         before: #"unset SSH_AGENT_PID SSH_AUTH_SOCK; trap '[ -z "${SSH_AGENT_PID-}" ] || ssh-agent -k' EXIT"#,
@@ -67,6 +69,8 @@ extension NetworkTests {
           $order --side sell --price 60000 --key bob
           if $order --side buy --market --key alice; then exit 1; fi
           $order --side buy --price 60000 --time-in-force ioc --key alice
+          \(closing.joined(separator: "\n"))
+          echo "$(ls "$D"/reports/*/books.journal | wc -l) journals"
           """)
       try page.expect("Withdrawals", /1 .* 300\b/)
       try page.expect("Deposits", /new account/)
@@ -75,6 +79,7 @@ extension NetworkTests {
       try page.expect("Controls", /BTC-22APR26-200000-C +halted/)
       try page.expect("Close the books", /MARGIN USE/)
       try page.expect("Close the books", /custodian holds/)
+      try page.expect("Close the books", /\n2 journals\n/)
       try page.expect("Close the books", /"withdrawals":\[\]/)
       // The devnet's own rules, of which the page changed that of BTC.
       try page.expect("Close the books", /"stepPpm":50000,"strikes":5,"tick":"5.0+","underlying":"BTC","weeks":4/)
