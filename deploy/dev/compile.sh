@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: compile.sh release|quick|checked|debug|fuzz [OPTION...]
-# Runs `swift build` for one of the builds in docs/architecture.md: the release in .build, and the others in .build/builds.
+# Runs `swift build` for one of the builds in docs/contributing.md: the release in .build, and the others in .build/builds.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 # Up to a third of the compiler's time without optimisation goes into two passes that only remove loads and stack slots, and
