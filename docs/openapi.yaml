@@ -1742,7 +1742,7 @@ paths:
       x-listeners: [socket]
       tags: [reads]
       summary: "Stress test of all accounts; changes nothing"
-      description: "See docs/risk.md. One test runs at a time and one may wait; further requests get 429."
+      description: "See docs/stress-tests.md. One test runs at a time and one may wait; further requests get 429."
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"

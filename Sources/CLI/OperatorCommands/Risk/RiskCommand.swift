@@ -32,7 +32,7 @@ struct StressCommand: AsyncParsableCommand {
         crash,all,-30%,40%,0
         crash,ETH,-45%,60%,0
         quiet weekend,all,0,-10%,2
-      The command needs a node's socket, and changes nothing. See docs/risk.md.
+      The command needs a node's socket, and changes nothing. See docs/stress-tests.md.
       """)
 
   @Option(help: ArgumentHelp("Run these moves instead of the built-in ones.", valueName: "file"), completion: .file())
@@ -89,7 +89,7 @@ struct BacktestCommand: ParsableCommand {
         portfolio,kind,days,strike,quantity
         covered call,future,30,,1
         covered call,call,30,110%,-1
-      See docs/risk.md.
+      See docs/stress-tests.md.
       """)
 
   @Argument(help: "Option-chain snapshots: files or directories.", completion: .file()) var chains: [String]

@@ -1,4 +1,5 @@
-// The rows of a file of moves or portfolios: CSV with two columns of text and three of numbers (docs/risk.md).
+// The rows of a file of moves or portfolios: CSV with two columns of text and three of numbers
+// (docs/stress-tests.md).
 
 import OptionChains
 import Platform
