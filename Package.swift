@@ -324,7 +324,7 @@ let fetched: [(repository: String, version: Version, products: [String])] = [
   ("LebJe/TOMLKit", "0.6.0", ["TOMLKit"]),
 ]
 
-/// Which build this is. deploy/dev/compile.sh chooses, and docs/architecture.md says what each is for.
+/// Which build this is. deploy/dev/compile.sh chooses, and docs/contributing.md says what each is for.
 enum Build: String {
   case plain, quick, checked, debug, fuzz
 

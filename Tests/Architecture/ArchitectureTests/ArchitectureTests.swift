@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// Checks the rules of docs/architecture.md against the imports and the code in Sources.
+/// Checks the rules of docs/contributing.md against the imports and the code in Sources.
 @Suite struct ArchitectureTests {
   private static let engines = ["Trading", "Clearing", "Interchain", "Shards", "Books", "Execution"]
 
