@@ -38,8 +38,13 @@ struct ManualPage {
     printed = Dictionary(zip(headings, outputs)) { first, _ in first }
   }
 
+  /// What the commands of a section printed. The section before the first `##` goes by the page's first line.
+  func output(of heading: String) throws -> String {
+    try #require(printed[heading], "the page has no section \(heading)")
+  }
+
   func expect(_ heading: String, _ pattern: Regex<Substring>) throws {
-    let output: String = try #require(printed[heading], "the page has no section \(heading)")
+    let output: String = try output(of: heading)
     #expect(output.contains(pattern), "\(heading):\n\(output)")
   }
 }

@@ -9,6 +9,29 @@ import Testing
 
 extension NetworkTests {
   @Suite(.serialized) struct ManualTests {
+    /// Orders print to a terminal, as they do for a reader, because a pipe can get another layout.
+    private static let onATerminal: String = #"""
+      novation() {
+        if [ "$1" = order ]; then COLUMNS=100 script -qec "novation $*" /dev/null </dev/null; else command novation "$@"; fi
+      }
+      """#
+
+    @Test func theReadmeShowsTheReceiptThatItsTradePrints() throws {
+      let page = try ManualPage(following: "README.md", before: Self.onATerminal)
+      let printed = try #require(page.output(of: "# Novation").components(separatedBy: "for test networks only").last)
+      let block = try #require(Package.text("README.md").components(separatedBy: "```text\n").dropFirst().first)
+      let shown = block.components(separatedBy: "```")[0]
+      #expect(lastingWords(of: printed) == lastingWords(of: shown), "the command prints:\n\(printed)")
+    }
+
+    /// The words of each line of a receipt, without what differs between runs: hashes, the block, and a fee that follows the index.
+    private func lastingWords(of receipt: String) -> [[Substring]] {
+      receipt.replacing(/[0-9a-f]{8}\.\.\.[0-9a-f]{4}|[0-9a-f]{64}/, with: "HASH")
+        .replacing(/height +\d+, index \d+/, with: "height N, index N")
+        .replacing(/\s(?:29|30)(?:\.\d+)?(?=\s)/, with: " FEE")
+        .split(whereSeparator: \.isNewline).map { $0.split(separator: " ") }
+    }
+
     @Test func theQuickStartTradesVerifiesAndSurvivesAKill() throws {
       let page = try ManualPage(following: "docs/quick-start.md")
       try page.expect("Trade", /BTC-27MAR26-100000-C +1 +2000 +\d/)
