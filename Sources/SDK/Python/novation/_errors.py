@@ -15,11 +15,16 @@ _WRONG_SHAPE: tuple[type[Exception], ...] = (
 )
 
 
+def printable(text: str) -> str:
+    """A node's text, cut short and without control characters."""
+    return "".join(character if character.isprintable() else "?" for character in text[:1000])
+
+
 class NovationError(Exception):
     """The base of this package's exceptions. A message can quote a node, so it is short and printable."""
 
     def __init__(self, message: str) -> None:
-        super().__init__("".join(character if character.isprintable() else "?" for character in message[:1000]))
+        super().__init__(printable(message))
 
     def __reduce__(self) -> tuple[object, ...]:
         # By default, unpickling would call a subclass's constructor with the message alone.

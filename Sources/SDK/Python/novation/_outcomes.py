@@ -1,22 +1,55 @@
 """How a sent transaction can fail. Of `Rejected`, `NotSent` and `Unknown`, none is a subclass of another."""
 
+from decimal import Decimal
+
 from ._documents import Receipt
 from ._errors import NovationError
+from ._explanations import RejectionFigures, figures_of, words_of
 from ._transaction import Transaction
 
 
 class Rejected(NovationError):
     """The transaction is in a final block, and did not execute. `code` is its rejection code.
 
-    `rule` names the rule that refused, such as `gapAllowance`, where several rules have that code.
+    `rule` names the rule that refused, such as `gapAllowance`, where several rules have that code. `message` and `hint`
+    are the node's sentences on why, and on what to do. `tick`, `lot`, `mark_price`, `required_margin`, `equity` and
+    `shortfall` are from `figures`, and None unless they explain this rejection. The text has all of these.
     """
 
     def __init__(self, receipt: Receipt) -> None:
         rule = f" ({receipt.rule})" if receipt.rule else ""
-        super().__init__(f"transaction {receipt.transaction} was rejected: {receipt.rejection}{rule}")
+        message, hint = words_of(receipt.document.get("error"))
+        figures = figures_of(receipt.document)
+        explanation = " ".join(filter(None, (message, _sentence(figures), hint)))
+        outcome = f"transaction {receipt.transaction} was rejected: {receipt.rejection}{rule}"
+        super().__init__(f"{outcome}. {explanation}" if explanation else outcome)
         self.receipt: Receipt = receipt
         self.code: str = receipt.rejection or ""
         self.rule: str | None = receipt.rule
+        self.message: str = message
+        self.hint: str = hint
+        self.figures: RejectionFigures | None = figures
+        self.tick: Decimal | None = figures.tick if figures else None
+        self.lot: Decimal | None = figures.lot if figures else None
+        self.mark_price: Decimal | None = figures.mark_price if figures else None
+        self.required_margin: Decimal | None = figures.required_margin if figures else None
+        self.equity: Decimal | None = figures.equity if figures else None
+        self.shortfall: Decimal | None = figures.shortfall if figures else None
+
+
+def _sentence(figures: RejectionFigures | None) -> str | None:
+    if figures is None or figures.summary:
+        return figures.summary if figures else None
+    # Nodes up to 0.4.0 give the figures without words.
+    named = {
+        "tick size": figures.tick,
+        "lot size": figures.lot,
+        "mark": figures.mark_price,
+        "required margin": figures.required_margin,
+        "equity": figures.equity,
+        "shortfall": figures.shortfall,
+    }
+    return " ".join(f"The {name} is {value:f}." for name, value in named.items() if value is not None)
 
 
 class Unknown(NovationError):

@@ -2,6 +2,7 @@
 
 from ._documents import Receipt, parse
 from ._errors import NotSent, ProofError, ReadError, malformed_as
+from ._explanations import log_stop_warnings
 from ._failover import Attempts, Pool
 from ._node import Failure, Node, Request
 from ._outcomes import Rejected, Unknown
@@ -56,6 +57,7 @@ class Sender:
                 raise Unknown("it has used the client ID, and may have executed", transaction, receipt.duplicate_of)
             if receipt.rejection is not None:
                 raise Rejected(receipt)
+            log_stop_warnings(receipt.document)
             return receipt
         last = attempts.last_failure
         raise Unknown(last.message, transaction) if may_execute else NotSent(last.message, last.code)

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from ._address import account_bytes, resembles_address
 from ._documents import Event, parse
-from ._errors import InvalidInput, ReadError, malformed_as
+from ._errors import InvalidInput, ReadError, malformed_as, printable, warn
 from ._failover import Attempts, Pool
 from ._frames import Frame, Frames
 from ._node import Failure, Node, Request
@@ -50,6 +50,8 @@ class Subscription:
         self._connection: ProcessLocal[Frames] = ProcessLocal()
         # What the first node left out of the query. None before the subscription is open.
         self._ignored: set[str] | None = None
+        # Why the account's stream will stay empty, if a node has said so.
+        self._warning: str | None = None
 
     async def open(self) -> None:
         if self._ignored is not None or self.is_closed:
@@ -57,6 +59,8 @@ class Subscription:
         ignored = await Attempts(self._pool).read(self._connect)
         try:
             report_ignored(_PATH, sorted(ignored), self._query, _RELEASED_FILTERS)
+            if self._warning:
+                warn(printable(self._warning))
         except Exception:
             await self.close()
             raise
@@ -119,6 +123,7 @@ class Subscription:
             await frames.close()
             raise
         self._connection.set(frames)
+        self._warning = reply.head.headers.get("Account-Warning")
         return ignored
 
     async def _opening(self, frames: Frames) -> list[Frame]:
