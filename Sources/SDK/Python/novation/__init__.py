@@ -32,7 +32,7 @@ from ._actions import (
 from ._address import address
 from ._book import Level, OrderBook
 from ._client import AsyncClient, Client
-from ._documents import Account, Event, Fill, Holdings, Order, OrderResult, Position, Receipt
+from ._documents import Account, Event, Fill, Holdings, Order, OrderResult, Payment, Position, Receipt
 from ._errors import InvalidInput, NotSent, NovationError, ProofError, ReadError
 from ._instrument import Instrument
 from ._interchain_actions import (
@@ -106,6 +106,7 @@ __all__ = [
     "Order",
     "OrderBook",
     "OrderResult",
+    "Payment",
     "Place",
     "Position",
     "ProofError",

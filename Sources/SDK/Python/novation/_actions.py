@@ -3,9 +3,9 @@
 import struct
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass, replace
+from dataclasses import KW_ONLY, dataclass, field, replace
 from datetime import datetime
-from typing import Any, Literal, Self, get_args
+from typing import Any, ClassVar, Literal, Self, get_args
 
 from ._errors import InvalidInput, malformed_as, warn
 from ._instrument import Instrument
@@ -17,7 +17,9 @@ from ._wire import (
     Amount,
     choice,
     counted,
+    fraction,
     from_units,
+    is_percentage,
     lots,
     money,
     optional_id,
@@ -54,7 +56,7 @@ def encode_actions(actions: Sequence[Action], names: Names) -> list[bytes]:
 
 
 def _instrument(name: str, names: Names) -> bytes:
-    return struct.pack("<Q", names.id(name))
+    return struct.pack("<Q", names.resolve(name))
 
 
 def positive(amount: Amount, places: int, name: str) -> bytes:
@@ -73,12 +75,12 @@ def positive_or_none(amount: Amount | None, places: int, name: str, meaning: str
 
 
 def by_instrument(amounts: Mapping[str, Amount], places: int, what: str, names: Names) -> bytes:
-    rows = sorted((names.id(name), to_units(amount, places, what)) for name, amount in amounts.items())
+    rows = sorted((names.resolve(name), to_units(amount, places, what)) for name, amount in amounts.items())
     return counted([struct.pack("<Qq", *row) for row in rows])
 
 
 def encode_legs(legs: Mapping[str, int], names: Names) -> bytes:
-    first = min(legs, key=names.id)
+    first = min(legs, key=names.resolve)
     if to_units(legs[first], 0, "ratio") <= 0:
         raise InvalidInput(f"the ratio of {first} must be positive: negate all ratios, and trade the other side")
     return by_instrument(legs, 0, "ratio", names)
@@ -92,9 +94,22 @@ def _label(number: int) -> bytes:
 
 @dataclass(frozen=True)
 class Volatility:
-    """An option's price as an annual implied volatility: 0.65 is 65 %. The network reprices the resting order."""
+    """An option's price as an annual implied volatility: "0.65" or "65%". The network reprices the resting order.
+
+    From 500 % up it needs the percent sign, because 12 may be meant as 12 %.
+    """
 
     value: Amount
+    _EXPLICIT_FROM: ClassVar[int] = 5 * 10**6
+
+    def _millionths(self) -> int:
+        millionths = fraction(self.value, "volatility")
+        if millionths >= self._EXPLICIT_FROM and not is_percentage(self.value):
+            percent, hundredfold = (f"{from_units(millionths, places):f}".rstrip("0").rstrip(".") for places in (6, 4))
+            raise InvalidInput(f'volatility {self.value} has no unit; write "{percent}%" or "{hundredfold}%"')
+        if millionths <= 0:
+            raise InvalidInput(f"volatility must be positive, not {self.value}")
+        return millionths
 
 
 @dataclass(frozen=True)
@@ -118,6 +133,8 @@ class Place(Action):
     client_id: int | None = None
     label: int | None = None
     display: Amount | None = None
+    # The price that `market` was given.
+    _around: Amount | None = field(default=None, repr=False, compare=False)
 
     @classmethod
     def market(
@@ -131,11 +148,15 @@ class Place(Action):
         reduce_only: bool = False,
         client_id: int | None = None,
     ) -> Self:
-        """An `ioc` order. Its limit is the first tick that reaches `around`, and up to the fraction `slippage` more."""
+        """An `ioc` order. Its limit is the first tick that reaches `around`, and up to `slippage` more.
+
+        `slippage` is a fraction or a percentage: "0.01" or "1%". It does not help if `around` is itself absurd, so the
+        order is not signed if that is far from the mark.
+        """
         if not isinstance(contract, Instrument):
             raise InvalidInput("a market order needs the tick: give client.instrument(name) in place of the name")
         ppm, price, tick = (
-            to_units(slippage, 6, "slippage"),
+            fraction(slippage, "slippage"),
             to_units(around, DOLLARS, "price"),
             to_units(contract.tick, DOLLARS, "tick"),
         )
@@ -146,13 +167,14 @@ class Place(Action):
         room = price * ppm // 10**6 // tick
         ticks = -(-price // tick) + room if side == "buy" else max(1, price // tick - room)
         limit = from_units(ticks * tick, DOLLARS)
-        return cls(
+        order = cls(
             contract.name, side, quantity, limit, time_in_force="ioc", reduce_only=reduce_only, client_id=client_id
         )
+        return replace(order, _around=around)
 
     def _encode(self, names: Names) -> bytes:
         if isinstance(self.price, Volatility):
-            return bytes([41]) + replace(self, price=0)._order(names) + positive(self.price.value, 6, "volatility")
+            return bytes([41]) + replace(self, price=0)._order(names) + struct.pack("<q", self.price._millionths())
         return b"\0" + self._order(names)
 
     def _order(self, names: Names) -> bytes:
@@ -224,7 +246,7 @@ class Cancel(Action):
 
 
 def _expiry(name: str, names: Names) -> bytes:
-    number = names.id(name)
+    number = names.resolve(name)
     if name.count("-") != 1:
         raise InvalidInput(f"expiry must be written like BTC-27MAR26, not {name!r}")
     return bytes([number >> 56]) + timestamp(expiry_of(number), "expiry")
@@ -232,11 +254,14 @@ def _expiry(name: str, names: Names) -> bytes:
 
 @dataclass(frozen=True, kw_only=True)
 class Amend(Action):
-    """Changes the order with the ID `order` or `client_id`. `quantity` is the new remainder; None keeps it."""
+    """Changes the order with the ID `order` or `client_id`. `quantity` is the new remainder. None keeps a value.
+
+    Without a `price`, the trader first reads the order's present one, which costs a request.
+    """
 
     order: int | None = None
     client_id: int | None = None
-    price: Amount
+    price: Amount | None = None
     quantity: Amount | None = None
 
     def _encode(self, names: Names) -> bytes:
@@ -247,6 +272,12 @@ class Amend(Action):
         else:
             raise InvalidInput("Amend takes exactly one of order and client_id")
         quantity = positive_or_none(self.quantity, CONTRACTS, "quantity", "keeps it, and Cancel removes the order")
+        if self.price is None:
+            raise InvalidInput(
+                "Amend needs a price, a quantity or both"
+                if self.quantity is None
+                else "this Amend needs the order's price, which AsyncTrader.sign cannot read: give it, or use submit"
+            )
         return b"\2" + target + quantity + money(self.price, "price")
 
 

@@ -5,6 +5,7 @@ from typing import NamedTuple, Self
 
 from ._documents import Document, Event, decimal
 from ._errors import ReadError, malformed_as
+from ._names import canonical
 
 
 class Level(NamedTuple):
@@ -19,7 +20,7 @@ class OrderBook:
     """
 
     def __init__(self, instrument: str) -> None:
-        self.instrument: str = instrument
+        self.instrument: str = canonical(instrument)
         # Of the snapshot or the last change.
         self.height: int = 0
         self._sides: dict[str, dict[Decimal, Decimal]] = {"bids": {}, "asks": {}}

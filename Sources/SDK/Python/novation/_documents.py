@@ -72,6 +72,23 @@ class OrderResult:
 
 
 @dataclass(frozen=True)
+class Payment:
+    """The amount and the account of an action that moves money. `kind` is such as `deposit` or `transfer`.
+
+    `account` is credited or debited. If there is a `recipient`, it is the one that pays.
+    """
+
+    kind: str
+    amount: Decimal
+    account: str
+    recipient: str | None
+
+    @classmethod
+    def read(cls, row: Document) -> Self:
+        return cls(str(row["kind"]), decimal(row["amount"]), str(row["account"]), _optional(str, row.get("recipient")))
+
+
+@dataclass(frozen=True)
 class Receipt:
     """The final outcome of a transaction.
 
@@ -90,6 +107,8 @@ class Receipt:
     refused: dict[int, str]
     envelope: str | None
     document: Document = field(repr=False, compare=False)
+    # What its actions paid, in their order. They are the node's word, so a `Verifier` gives none.
+    payments: list[Payment] = field(default_factory=list, compare=False)
 
     @classmethod
     def read(cls, document: Document) -> Self:
@@ -107,6 +126,7 @@ class Receipt:
             refused={row["action"]: row["error"]["code"] for row in document.get("refused") or []},
             envelope=_optional(lambda sealed: str(sealed["state"]), document.get("sealed")),
             document=document,
+            payments=[Payment.read(row) for row in document.get("payments") or []],
         )
 
     @property

@@ -235,7 +235,7 @@ class ShardForceReduce(Action):
 
     def _encode(self, names: Names) -> bytes:
         terms = lots(self.quantity, "quantity") + money(self.price, "price")
-        return _forced(self.shard, self.sub_account, struct.pack("<BQ", 1, names.id(self.instrument)) + terms)
+        return _forced(self.shard, self.sub_account, struct.pack("<BQ", 1, names.resolve(self.instrument)) + terms)
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,14 @@ _NAME: re.Pattern[str] = re.compile(
 )
 
 
+def canonical(name: str) -> str:
+    """A name in any case, as nodes print it. Only the `d` that is a strike's decimal point stays small."""
+    if not isinstance(name, str):
+        return name
+    name = name.upper()
+    return re.sub(r"(?<=\d)D(?=\d+-[CP]$)", "d", name) if "D" in name else name
+
+
 class Names:
     """An ID packs a contract's terms, so the conversion needs only the order of the network's underlyings."""
 
@@ -29,10 +37,17 @@ class Names:
         self._ids: dict[str, int] = {}
 
     def underlying(self, symbol: str) -> int:
+        """The symbol can be in any case."""
+        if isinstance(symbol, str) and symbol not in self._symbols:
+            symbol = symbol.upper()
         if symbol not in self._symbols:
             known = ", ".join(self._symbols)
             raise UnknownUnderlying(f"{symbol!r} is not an underlying of this network, which has {known}")
         return self._symbols.index(symbol)
+
+    def resolve(self, name: str) -> int:
+        """The ID of a name in any case."""
+        return self.id(canonical(name))
 
     def id(self, name: str) -> int:
         """Accepts only the spelling that nodes print. The instrument need not be listed."""

@@ -34,13 +34,13 @@ class Queries(Session):
 
     @operation
     async def instrument(self, name: str, **options: Unpack[ReadOptions]) -> Instrument:
-        self._names.id(name)
+        name = self._names.name(self._names.resolve(name))
         return await self._query(f"/v1/instruments/{name}", _one(Instrument.read, "instrument"), **options)
 
     @operation
     async def book(self, name: str, depth: int = 10, **options: Unpack[ReadOptions]) -> OrderBook:
         """The best levels of a contract or a combo."""
-        self._names.id(name)
+        name = self._names.name(self._names.resolve(name))
         return await self._query(f"/v1/books/{name}", OrderBook.read, depth=depth, **options)
 
     @operation

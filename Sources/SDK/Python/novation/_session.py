@@ -14,8 +14,9 @@ from ._endpoint import Endpoint, Trust
 from ._errors import InvalidInput, ProofError, ReadError, UnknownUnderlying
 from ._failover import Attempts, Pool
 from ._key import FilePath
+from ._marks import MarketMemory
 from ._names import Names
-from ._node import Node, Request
+from ._node import Failure, Node, Request
 from ._parameters import Parameter, query_of, report_ignored
 from ._sending import Sender
 from ._transaction import Transaction
@@ -27,6 +28,7 @@ T = TypeVar("T")
 
 # What a pruned node does not find here, another node may have.
 _PRUNABLE: re.Pattern[str] = re.compile(r"/v1/((blocks|certificates|transactions)/|orders/\w+/history)")
+_GLANCE_SECONDS: int = 2
 
 
 class Session:
@@ -50,6 +52,7 @@ class Session:
         self._pool: Pool = Pool([make_node(Endpoint(address, trust)) for address in addresses], pinned_chain, timeout)
         self._group_key: str | None = group_key
         self._is_connected: bool = False
+        self._market: MarketMemory = MarketMemory()
 
     @operation
     async def get(self, path: str, /, **parameters: Parameter) -> Document:
@@ -158,6 +161,25 @@ class Session:
         value, ignored = await self._fetch(Request(path, query_of(parameters), body, headers), read_reply)
         report_ignored(path, ignored, parameters)
         return value
+
+    async def _glance(self, path: str, query: dict[str, str]) -> Document | None:
+        """A local read for a guard, which an order is waiting for. It gives None rather than try again."""
+        request = Request(path, {**query, "consistency": "local"})
+        deadline = time.monotonic() + _GLANCE_SECONDS
+        for node in self._pool.nodes:
+            if (seconds := deadline - time.monotonic()) <= 0:
+                break
+            try:
+                await self._pool.check_chain(node, seconds)
+                return parse(await node.fetch(request, seconds))
+            except Failure as failure:
+                if failure.code == "notFound":
+                    break
+                if failure.code == "unreachable":
+                    self._pool.demote(node)
+            except (ValueError, ArithmeticError, RecursionError):
+                continue
+        return None
 
     async def _fetch(self, request: Request, read: Callable[[bytes], T]) -> T:
         async def ask(node: Node, seconds: float) -> T:

@@ -3,17 +3,19 @@
 import itertools
 import secrets
 import time
-from collections.abc import Awaitable, Callable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from ._actions import Action, CreateCombo, Side, encode_actions
+from ._actions import Action, Amend, CreateCombo, MassQuote, Side, encode_actions
 from ._address import account_bytes
-from ._calls import Asynchronous, Blocking, finished, operation
+from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
-from ._documents import Document, Receipt
+from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, NotSent, ProofError, ReadError, malformed_as
+from ._guard import PriceGuard
 from ._key import Key
 from ._outcomes import Rejected, Unknown
 from ._process import ProcessLocal
@@ -53,6 +55,7 @@ class Trading:
         best_effort: bool = False,
         client_id: int | None = None,
         lifetime: float | None = None,
+        allow_far_price: bool = False,
     ) -> Receipt:
         """Signs once, and sends the same bytes until they have a final receipt or the client's timeout passes.
 
@@ -63,21 +66,47 @@ class Trading:
         best_effort: a rejected action does not undo the others.
         client_id: for three minutes, at most one of the account's transactions with this ID executes.
         lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
+        allow_far_price: skips the comparison with the marks, which raises `InvalidInput` for a mistyped price.
         """
-        if not sealed:
-            transaction = self.sign(*actions, best_effort=best_effort, client_id=client_id, lifetime=lifetime)
-            return await self._client._sender.send(transaction, proof=proof, is_new=True)
-        # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
-        client_id = secrets.randbits(53) if client_id is None else client_id
-        body = padded_body(encode_actions(actions, self._client._names))
-        return await self._submit_sealed(partial(self._seal, body, best_effort, client_id, lifetime), proof)
+        encoded = await self._checked(actions, sealed=sealed, allow_far_price=allow_far_price)
+        if sealed:
+            # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
+            client_id = secrets.randbits(53) if client_id is None else client_id
+            seal = partial(self._seal, padded_body(encoded), best_effort, client_id, lifetime)
+            receipt = await self._submit_sealed(seal, proof)
+        else:
+            header = self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime)
+            receipt = await self._client._sender.send(header.sign(encoded), proof=proof, is_new=True)
+        # The sides of a mass quote are replaced, and not amended.
+        if not all(isinstance(action, MassQuote) for action in actions):
+            self._client._market.note_orders(self.account, receipt.document)
+        return receipt
+
+    @operation
+    async def read_marks(self) -> None:
+        """Reads all marks, unless they are from the last minute. Only an `AsyncTrader` needs it.
+
+        Its `sign` and `firm_quote` cannot wait for a node, so they compare prices only with marks that it already has.
+        """
+        await self._guard().read_all_marks()
 
     def sign(
-        self, *actions: Action, best_effort: bool = False, client_id: int | None = None, lifetime: float | None = None
+        self,
+        *actions: Action,
+        best_effort: bool = False,
+        client_id: int | None = None,
+        lifetime: float | None = None,
+        allow_far_price: bool = False,
     ) -> Transaction:
         """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash."""
-        header = self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime)
-        return header.sign(encode_actions(actions, self._client._names))
+        self._require_connection()
+        if isinstance(self, Blocking):
+            encoded = run_blocking(self._checked(actions, sealed=False, allow_far_price=allow_far_price))
+        else:
+            encoded = encode_actions(actions, self._client._names)
+            if not allow_far_price:
+                self._guard().check_from_memory(actions)
+        return self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime).sign(encoded)
 
     @operation
     async def combo(self, legs: Mapping[str, int]) -> str:
@@ -87,13 +116,13 @@ class Trading:
         """
         names = self._client._names
         with malformed_as(InvalidInput, "legs"):
-            ratios = {names.id(name): to_units(ratio, 0, "ratio") for name, ratio in legs.items()}
+            ratios = {names.resolve(name): to_units(ratio, 0, "ratio") for name, ratio in legs.items()}
         wanted = {names.name(number): ratio for number, ratio in ratios.items()}
 
         def find(page: Document) -> str | None:
             for combo in page["combos"]:
                 if {leg["instrument"]: leg["ratio"] for leg in combo["legs"]} == wanted:
-                    return names.name(names.id(combo["name"]))
+                    return names.name(names.resolve(combo["name"]))
             return None
 
         name = await self._client._read("/v1/combos", {}, find)
@@ -121,19 +150,66 @@ class Trading:
         price: Amount,
         *,
         lifetime: float = 30,
+        allow_far_price: bool = False,
     ) -> FirmQuote:
         """Signs an offer of one instrument, or of legs by ratio. It cannot be withdrawn for `lifetime` seconds."""
         header, ratios = self._header(False, None, lifetime), {legs: 1} if isinstance(legs, str) else legs
-        return sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
+        quote = sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
+        if allow_far_price:
+            return quote
+        if isinstance(self, Blocking):
+            run_blocking(self._guard().check_quote(quote))
+        else:
+            self._guard().check_quote_from_memory(quote)
+        return quote
 
     @operation
     async def read_quote(self, text: str | bytes) -> FirmQuote:
         """Checks the signature of a firm quote's `text`. Whether its maker can honour it shows only in `Negotiate`."""
         return read_quote(text, self._client.chain_id, self._client._names)
 
-    def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
+    def _guard(self) -> PriceGuard:
+        return PriceGuard(self._client._market, self._client._glance, self._client._names, self.account)
+
+    async def _checked(self, actions: Sequence[Action], *, sealed: bool, allow_far_price: bool) -> list[bytes]:
+        """The encoded actions, once their prices have passed the guard."""
+        encoded = encode_actions(await self._with_present_prices(actions), self._client._names)
+        if allow_far_price:
+            return encoded
+        if sealed:
+            await self._guard().read_all_marks()
+            self._guard().check_from_memory(actions)
+        else:
+            await self._guard().check(actions)
+        return encoded
+
+    async def _with_present_prices(self, actions: Sequence[Action]) -> list[Action]:
+        """Completes amendments that change only a quantity. With a group key, the price is a proven one."""
+        completed = list(actions)
+        account: Account | None = None
+        for index, action in enumerate(actions):
+            if not isinstance(action, Amend) or action.price is not None or action.quantity is None:
+                continue
+            # Its other fields are checked before a node is asked.
+            encode_actions([replace(action, price=0)], self._client._names)
+            is_pinned = self._client._verifier is not None
+            if account is None:
+                account = await finished(self._client.account(self.account, proof=is_pinned))
+            for order in account.holdings.orders.values():
+                if order.id == action.order or (action.order is None and order.client_id == action.client_id):
+                    completed[index] = replace(action, price=order.price)
+                    break
+            else:
+                wanted = f"client ID {action.client_id}" if action.order is None else f"ID {action.order}"
+                raise InvalidInput(f"the account has no open order with {wanted}")
+        return completed
+
+    def _require_connection(self) -> None:
         if not self._client._is_connected:
             raise InvalidInput("signing needs a connected client: use `async with client` or `await client` first")
+
+    def _header(self, best_effort: bool, client_id: int | None, lifetime: float) -> Header:
+        self._require_connection()
         lifetime = duration(lifetime, "lifetime")
         # A nonce is valid for 180 s.
         if not 0 < lifetime <= 180:

@@ -8,7 +8,7 @@ from typing import Literal, Self, get_args
 from ._actions import Action, Place, Side
 from ._errors import InvalidInput
 from ._instrument import Instrument
-from ._names import Names
+from ._names import Names, canonical
 from ._wire import (
     DOLLARS,
     Amount,
@@ -65,7 +65,7 @@ class Trigger(Action):
 
     def _trigger(self, names: Names) -> bytes:
         watched = _order(self.order, names) + choice(self.source, get_args(Source), "source")
-        is_inverse = self.source == "index" and self.order.instrument.endswith("-P")
+        is_inverse = self.source == "index" and canonical(self.order.instrument).endswith("-P")
         return watched + bytes([self._fires_on_falling_mark() != is_inverse]) + money(self.level, "level")
 
 

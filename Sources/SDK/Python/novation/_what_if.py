@@ -5,9 +5,9 @@ from dataclasses import KW_ONLY, dataclass
 
 from ._actions import Place, Volatility
 from ._address import account_bytes
-from ._errors import InvalidInput, malformed_as
+from ._errors import InvalidInput, malformed_as, warn
 from ._model import Document
-from ._wire import CONTRACTS, DOLLARS, Amount, from_units, to_units
+from ._wire import CONTRACTS, DOLLARS, Amount, fraction, from_units, is_percentage, to_units
 
 # By instrument: a signed quantity that is traded at the mark, or (quantity, price).
 SupposedTrades = Mapping[str, Amount | tuple[Amount, Amount]]
@@ -53,8 +53,15 @@ def _order(order: Place) -> Document:
 
 
 def _move(move: Move) -> Document:
-    changes = {name: _text(getattr(move, name), 6, name) for name in ("spot", "volatility", "days")}
-    return {"underlying": move.underlying, **changes}
+    changes = {name: _change(getattr(move, name), name) for name in ("spot", "volatility")}
+    return {"underlying": move.underlying, **changes, "days": _text(move.days, 6, "days")}
+
+
+def _change(value: Amount, name: str) -> str:
+    millionths = fraction(value, name)
+    if abs(millionths) > 10**6 and not is_percentage(value):
+        warn(f'{name} {value} is read as {millionths / 10**4:g}%; write "{value}%" if you meant a percentage')
+    return f"{from_units(millionths, 6):f}"
 
 
 def _text(amount: Amount, places: int, name: str) -> str:

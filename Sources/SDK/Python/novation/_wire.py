@@ -43,6 +43,15 @@ def to_units(amount: Amount, places: int, name: str) -> int:
     raise InvalidInput(f"{name} {value} has more than {places} decimal places")
 
 
+def is_percentage(value: Amount) -> bool:
+    return isinstance(value, str) and value.rstrip().endswith("%")
+
+
+def fraction(value: Amount, name: str) -> int:
+    """In millionths, from a part of one such as 0.65 or a percentage such as "65%"."""
+    return to_units(str(value).rstrip()[:-1], 4, name) if is_percentage(value) else to_units(value, 6, name)
+
+
 def duration(seconds: float | Amount, name: str) -> float:
     """For a time limit, which need not be exact."""
     try:

@@ -5,6 +5,8 @@ from decimal import Decimal
 
 from .._actions import Side
 from .._model import Model
+from .._rounding import round_price, round_quantity
+from .._wire import Amount
 
 
 class Leg(Model):
@@ -23,6 +25,14 @@ class Combo(Model):
     best_ask: Decimal | None
     implied_bid: Decimal | None
     implied_ask: Decimal | None
+
+    def round_price(self, price: Amount | float, side: Side) -> Decimal:
+        """As `Instrument.round_price`."""
+        return round_price(price, self.tick, side)
+
+    def round_quantity(self, quantity: Amount | float) -> Decimal:
+        """As `Instrument.round_quantity`."""
+        return round_quantity(quantity, self.lot)
 
 
 class BookOrder(Model):
