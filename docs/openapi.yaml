@@ -6001,6 +6001,8 @@ components:
             - $ref: "#/components/schemas/ReliabilityTimeline"
             - type: "null"
           description: "Null on an observer."
+        downtime:
+          $ref: "#/components/schemas/ObserverDowntime"
         predictionError:
           oneOf:
             - $ref: "#/components/schemas/PredictionError"
@@ -6048,6 +6050,32 @@ components:
         effectiveSamples:
           type: number
           description: "The seconds probed, divided by the larger of 60 and twice the longest run of failures."
+    ObserverDowntime:
+      type: object
+      description: "The time for which an observer could not serve. It is absent on a validator, and until the observer has first served."
+      required: [name, recordedSeconds, seconds, stoppedSeconds, pausedSeconds, cutOffSeconds, availableShare]
+      properties:
+        name:
+          type: string
+          description: "1h or 24h"
+        recordedSeconds:
+          type: integer
+          description: "How much of the window the observer has a record of."
+        seconds:
+          type: integer
+          description: "The sum of the three causes."
+        stoppedSeconds:
+          type: integer
+          description: "The node was not running."
+        pausedSeconds:
+          type: integer
+          description: "The process was paused, suspended or blocked."
+        cutOffSeconds:
+          type: integer
+          description: "It had no peer, was catching up, or saw no final blocks."
+        availableShare:
+          type: string
+          description: "The share of the recorded seconds without downtime, from 0 to 1, rounded down."
     ProbeWindow:
       type: object
       required: [name, seconds, samples, outcomes, failingSeconds, tradableShare, latency]
