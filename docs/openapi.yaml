@@ -4720,7 +4720,7 @@ components:
         name:
           type: string
         old:
-          description: "Null if there is none, and in events."
+          description: "Null if there is none, and in events other than that of a correction."
           type: ["string", "null"]
         new:
           type: string
@@ -4740,7 +4740,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [settings, underlying, role, payment, measure]
+          enum: [settings, underlying, role, payment, measure, correction]
         summary:
           type: string
         values:
@@ -5165,7 +5165,7 @@ components:
           type: integer
         kind:
           type: string
-          enum: [add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure]
+          enum: [add, remove, replace, replaceKey, operatorKey, address, data, upgrade, parameter, settings, underlying, role, payment, measure, correction]
         values:
           type: array
           items:
@@ -6476,6 +6476,25 @@ components:
           $ref: "#/components/schemas/Hash"
         figures:
           $ref: "#/components/schemas/RejectionFigures"
+        payments:
+          type: array
+          description: "Not proven: the amount and the account of each executed action that moves money. Left out if there is none."
+          items:
+            type: object
+            required: [action, kind, amount, account]
+            properties:
+              action:
+                type: integer
+                description: The index of the action in its transaction.
+              kind:
+                type: string
+                description: Such as deposit, withdrawal or transfer. Later versions may add kinds.
+              amount:
+                $ref: "#/components/schemas/Decimal"
+              account:
+                $ref: "#/components/schemas/Hash"
+              recipient:
+                $ref: "#/components/schemas/Hash"
         newAccounts:
           type: array
           description: "Only in the answer to a submission, and not proven: accounts that its deposits opened (from protocol version 4), or will open once a quorum has attested them."
