@@ -8,7 +8,7 @@ answers, everything passes: the guard must never keep a trader from a market tha
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ._actions import Action, Amend, Place, Volatility
+from ._actions import Action, Amend, MassQuote, Place, Volatility
 from ._errors import InvalidInput, warn
 from ._limits import Limit, limit_of_maker, limits_in, use_of
 from ._marks import MEMORY_SECONDS, Glance, MarkedPrices, MarketMemory, is_combo, rows, units
@@ -99,7 +99,7 @@ class PriceGuard:
         return limits
 
     def _findings(self, limits: Sequence[Limit], actions: Sequence[Action]) -> list[_Finding]:
-        found = [*map(self._volatility_finding, actions), *map(self._finding, limits)]
+        found = [*map(_swapped_sides, actions), *map(self._volatility_finding, actions), *map(self._finding, limits)]
         return [finding for finding in found if finding]
 
     def _finding(self, limit: Limit) -> _Finding | None:
@@ -176,6 +176,18 @@ class PriceGuard:
             if (price := units(level.get("price"))) is not None and not prices.is_far(price, limit.side):
                 near += units(level.get("quantity"), CONTRACTS) or 0
         return near >= limit.taking
+
+
+def _swapped_sides(action: Action) -> _Finding | None:
+    """The network would place the high bid, and reject only the ask."""
+    for quote in action.quotes if isinstance(action, MassQuote) else ():
+        if quote.bid is None or quote.ask is None:
+            continue
+        bid, ask = (to_units(side[0], DOLLARS, "price") for side in (quote.bid, quote.ask))
+        if bid > ask and all(to_units(side[1], CONTRACTS, "quantity") > 0 for side in (quote.bid, quote.ask)):
+            remark = f"the bid for {canonical(quote.instrument)}, {_text(bid)}, is above its ask, {_text(ask)}"
+            return _Finding(remark, True, advice="swap them")
+    return None
 
 
 def _coin_remark(name: str, price: int, mark: int, index: int | None) -> str | None:
