@@ -78,6 +78,16 @@ package final class LargeHouse {
     didApply(block)
   }
 
+  /// A block in which `sender` asks something of the port, as a private book would. It is not shown to `willApply` or `didApply`.
+  package func request(by sender: PublicKey, _ body: (HousePort) throws(Rejection) -> Void) {
+    let request = input(sender, [.port(PortRequest(.book, body: []))])
+    let block = BlockInput(height: house.height + 1, timestamp: time, transactions: [request])
+    house.apply(block, into: &result) { step, port throws(Rejection) in
+      if case .request = step { try body(port) }
+    }
+    house.releaseBlock()
+  }
+
   /// Runs blocks without prices through the activation of the next protocol version.
   package func upgrade() {
     let upgrade = Upgrade(version: house.protocolVersion + 1, from: house.height + 3)

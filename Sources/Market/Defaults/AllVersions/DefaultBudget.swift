@@ -11,6 +11,8 @@ struct DefaultBudget: StateTables {
   static let workPerTurn: Int = 8
   static let cureWorkMax: Int = 16_384
   static let sliceWorkMax: Int = 2_304
+  /// From version 5, the pools have at least this much work for their turns above the stop level, whatever the traders have used.
+  static let poolSliceWorkMin: Int = 144
   /// From version 5, turns above the stop level get this much work in every block, and a unit more for each `timePerSliceWork`.
   private static let sliceWorkMin: Int = 576
   private static let timePerSliceWork: Timestamp = 50 * Duration64.microsecond

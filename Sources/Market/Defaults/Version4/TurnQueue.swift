@@ -22,9 +22,11 @@ struct TurnQueue {
   private var unlisted: RankedAccount?
   /// Nil if nobody can have a turn.
   private var contracts: ClosableContracts?
+  /// Turns above the stop level end when the budget's work for them has fallen to this.
+  private var sliceWorkFloor: Int = 0
 
   /// The turns of either the pools or the traders.
-  init(ofPools: Bool, defaults: inout DefaultManagement, trading: Trading, in market: inout MarketState) {
+  init(ofPools: Bool, defaults: inout DefaultManagement, trading: borrowing Trading, in market: inout MarketState) {
     defaults.indexLiquidations(in: &market)
     if !ofPools, defaults.worklists.slicesPassedOver != nil {
       defaults.worklists.validate(trading: trading, in: &market)
@@ -37,6 +39,10 @@ struct TurnQueue {
     self.contracts = contracts
 
     if ofPools {
+      // The pools come last, and would get nothing for as long as the traders use up every block's work (STOP-15).
+      if market.protectsBystanders, !Mutant.has(.tradersStarvePools) {
+        sliceWorkFloor = min(0, defaults.budget.slices - DefaultBudget.poolSliceWorkMin)
+      }
       listPools(candidates, among: contracts, defaults: defaults, trading: trading, in: &market)
       return
     }
@@ -52,7 +58,7 @@ struct TurnQueue {
     -> (isCure: Bool, account: AccountIndex)?
   {
     if let account = cures.popFirst() { return (true, account) }
-    if defaults.budget.slices > 0 {
+    if defaults.budget.slices > sliceWorkFloor {
       if slices.isEmpty { listSlices(defaults: defaults, in: market) }
       if let account = slices.popFirst() { return (false, account) }
     }

@@ -299,6 +299,7 @@ extension Mutant {
       .lateWarningCountsAtOnce, .fundIgnoresWaitingReviews, .senderCalledAtOnce, .waitingAccountIsVictim:
       .script { CrowdedCrash.fault() }
     case .turnWithoutSaleIsFree: .script(crowdedRebound)
+    case .tradersStarvePools: .script(crowdedPool)
     case .gatewayAllowanceIgnored: .script { rogueGateway(.greedyGateway) }
     case .gatewaySignatureTrusted: .script { rogueGateway(.forgingGateway) }
     case .runMisplacesHash, .runPrunedEarly: .script(storedRuns)

@@ -56,6 +56,10 @@ struct LargeHouseTests {
     #expect(crowdedRebound() == nil)
   }
 
+  @Test func `STOP-15: a pool has its turn in every round, although the traders use up each block's work`() {
+    #expect(crowdedPool() == nil)
+  }
+
   @Test
   func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 512, and an eighth more by age`() {
     let market = leveragedHouse(accounts: 1_300)
