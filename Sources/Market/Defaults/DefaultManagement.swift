@@ -104,8 +104,8 @@ public struct DefaultManagement: StateTables {
 extension DefaultManagement {
   public init() { self.init(budget: DefaultBudget()) }
 
-  /// Gives the new block a full budget.
-  public mutating func beginBlock(limits: WorkLimits, in market: MarketState) {
+  /// Gives the new block a full budget. It only reads `market`, which the caller would have to copy if it were not `inout`.
+  public mutating func beginBlock(limits: WorkLimits, in market: inout MarketState) {
     budget = DefaultBudget(limits: limits)
     if market.protectsBystanders { budget.limitSlices(after: market.block.time - market.block.timeBefore) }
   }

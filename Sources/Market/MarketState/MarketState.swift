@@ -21,7 +21,7 @@
 // `requireMargin`, which finds the account's prices fresh but only 4,000 USD above the margin, and refuses.
 //
 // It is large. Pass it `inout` or as a plain parameter, and never keep a copy while the original changes: the next
-// write would copy whole tables.
+// write would copy whole tables. An initializer owns its parameters, so there it has to be `borrowing`.
 
 @_exported public import EventLog
 public import Governance

@@ -84,7 +84,7 @@ extension ClearingHouse {
     let time = min(max(timeBefore, input.timestamp), Limits.latestTime)
     market.openBlock(height: input.height, time: time, sealingKey: input.sealing.key)
     trading.beginBlock()
-    defaults.beginBlock(limits: workLimits, in: market)
+    defaults.beginBlock(limits: workLimits, in: &market)
     progress = BlockProgress()
     market.block.isHeld = custody.holdsPayouts
     progress.holdsAnyAccount = market.block.isHeld || !market.payoutDebts.isEmpty

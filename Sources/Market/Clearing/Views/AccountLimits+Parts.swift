@@ -5,7 +5,7 @@ import Primitives
 
 extension AccountLimits {
   /// It may bring the account's risk arrays up to date.
-  init(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState) {
+  init(of account: AccountIndex, defaults: borrowing DefaultManagement, in market: inout MarketState) {
     let withdrawable = Withdrawable(from: account, defaults: defaults, in: &market)
     let exposures = market.portfolios.gapExposures
     let debts = exposures.isEmpty ? [] : market.portfolios.gapDebts(of: account)

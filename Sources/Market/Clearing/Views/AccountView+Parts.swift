@@ -5,13 +5,16 @@ import Primitives
 
 extension AccountView {
   /// Nil if there is no such account. It may bring the account's risk arrays up to date.
-  init?(of id: AccountID, trading: Trading, in market: inout MarketState) {
+  init?(of id: AccountID, trading: borrowing Trading, in market: inout MarketState) {
     guard let account = market.portfolios.find(id) else { return nil }
     let requirement = market.portfolios.statement(account)
-    self.init(of: account, requirement, trading: trading, in: market)
+    self = Self.view(of: account, requirement, trading: trading, in: market)
   }
 
-  private init(of account: AccountIndex, _ requirement: Requirement, trading: Trading, in market: MarketState) {
+  /// It is no initializer, because those own their arguments, and every read would copy the market.
+  private static func view(
+    of account: AccountIndex, _ requirement: Requirement, trading: Trading, in market: MarketState
+  ) -> AccountView {
     let id = market.portfolios[account].id
     let record = market.portfolios.record(account)
     // Cash and positions are as the records and events have them, so that a client that follows those counts no payoff twice.
@@ -28,7 +31,7 @@ extension AccountView {
     margin.raise = requirement.raise
 
     // Keys and acceptances that end with the last block are of no use in the next.
-    self.init(
+    var view = AccountView(
       account: id, cash: record.cash, positions: positions,
       orders: orderIDs.compactMap { trading.order($0, in: market) }, triggers: trading.triggers(of: id), margin: margin,
       fees: trading.feeView(account, in: market),
@@ -36,7 +39,8 @@ extension AccountView {
       subAccount: subAccount?.number, subAccounts: market.subAccounts(of: id),
       acceptances: acceptances.filter { $0.until > market.now }, protections: trading.protections(of: id, in: market),
       lease: trading.tables.leases[AccountKey(id)])
-    if let expiries = market.delegations.tables.keyExpiries[AccountKey(id)] { keyExpiries = expiries.times }
+    if let expiries = market.delegations.tables.keyExpiries[AccountKey(id)] { view.keyExpiries = expiries.times }
+    return view
   }
 }
 

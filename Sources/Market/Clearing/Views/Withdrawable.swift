@@ -17,7 +17,7 @@ struct Withdrawable {
   private let account: AccountIndex
 
   /// Call it between blocks. All gap debts are recorded then, so the checks change nothing but caches.
-  init(from account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState) {
+  init(from account: AccountIndex, defaults: borrowing DefaultManagement, in market: inout MarketState) {
     self.account = account
     refused = min(max(0, market.portfolios.cash(account)), Limits.maxTransfer) + 1
     // What the last block found out about the account's prices may be of a block that was rolled back since.

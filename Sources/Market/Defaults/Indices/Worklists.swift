@@ -22,7 +22,7 @@ private struct ValuationBasis: Equatable, Sendable {
   /// Time alone can change these, in a block without prices.
   private var contracts: [Contract] = []
 
-  init(trading: Trading, in market: MarketState) {
+  init(trading: borrowing Trading, in market: borrowing MarketState) {
     epoch = market.portfolios.valuationEpoch
     terms = market.terms.liquidation
     reliefs = market.reliefs.count

@@ -16,7 +16,7 @@ struct ClosableContracts {
   private var isRestrained: [Bool] = []
   private var isAnyInGrace: Bool = false
 
-  init(trading: Trading, in market: MarketState) {
+  init(trading: borrowing Trading, in market: borrowing MarketState) {
     let none = [Bool](repeating: false, count: market.marks.instruments.count)
     isClosable = none
     isSmilePending = none

@@ -26,7 +26,7 @@ struct ReviewScreen {
   private let usesBounds: Bool
   private let contracts: ClosableContracts
 
-  init(priced: Round, usesBounds: Bool, trading: Trading, in market: MarketState) {
+  init(priced: Round, usesBounds: Bool, trading: borrowing Trading, in market: borrowing MarketState) {
     self.priced = priced
     self.usesBounds = usesBounds && !Mutant.has(.marginCallTooEarly)
     contracts = ClosableContracts(trading: trading, in: market)

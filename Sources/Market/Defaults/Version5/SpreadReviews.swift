@@ -44,7 +44,10 @@ struct SpreadReviews {
   /// Those of them whose breach is plain from bounds.
   private var plainBreaches: Set<AccountIndex> = []
 
-  private init(_ scope: ReviewScope, defaults: borrowing DefaultManagement, trading: Trading, in market: MarketState) {
+  private init(
+    _ scope: ReviewScope, defaults: borrowing DefaultManagement, trading: borrowing Trading,
+    in market: borrowing MarketState
+  ) {
     self.scope = scope
     screen = ReviewScreen(
       priced: defaults.roundOfPrices(in: market), usesBounds: !scope.everyAccount, trading: trading, in: market)
