@@ -18,7 +18,8 @@ extension NetworkTests {
 
     @Test func theReadmeShowsTheReceiptThatItsTradePrints() throws {
       let page = try ManualPage(following: "README.md", before: Self.onATerminal)
-      let printed = try #require(page.output(of: "# Novation").components(separatedBy: "for test networks only").last)
+      let output = try page.output(of: "# Novation")
+      let printed = try #require(output.components(separatedBy: "for test networks only").last)
       let block = try #require(Package.text("README.md").components(separatedBy: "```text\n").dropFirst().first)
       let shown = block.components(separatedBy: "```")[0]
       #expect(lastingWords(of: printed) == lastingWords(of: shown), "the command prints:\n\(printed)")
