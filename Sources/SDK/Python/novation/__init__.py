@@ -34,6 +34,7 @@ from ._book import Level, OrderBook
 from ._client import AsyncClient, Client
 from ._documents import Account, Event, Fill, Holdings, Order, OrderResult, Payment, Position, Receipt
 from ._errors import InvalidInput, NotSent, NovationError, ProofError, ReadError
+from ._explanations import RejectionFigures, StopWarning
 from ._instrument import Instrument
 from ._interchain_actions import (
     LinkAccept,
@@ -117,6 +118,7 @@ __all__ = [
     "ReadError",
     "Receipt",
     "Rejected",
+    "RejectionFigures",
     "Revoke",
     "SeatDeposit",
     "SeatNotice",
@@ -128,6 +130,7 @@ __all__ = [
     "ShardForceWithdraw",
     "ShardWithdraw",
     "Stop",
+    "StopWarning",
     "Stream",
     "SwapClaim",
     "SwapLock",

@@ -8,6 +8,7 @@ from typing import Any, Self, TypeVar
 
 from ._actions import Side
 from ._errors import ReadError, malformed_as
+from ._explanations import RejectionFigures, StopWarning, figures_of, stop_warnings_of, words_of
 from ._model import Document as Document
 from ._model import Model
 from ._model import decimal as decimal
@@ -137,6 +138,25 @@ class Receipt:
         """
         error = self.document.get("error")
         return _optional(str, error.get("rule")) if isinstance(error, dict) else None
+
+    @property
+    def figures(self) -> RejectionFigures | None:
+        """The limit that the first rejected action or order broke. Only the answer to a submission can have it."""
+        return figures_of(self.document)
+
+    @property
+    def reasons(self) -> dict[int, str]:
+        """For each action in `refused`, the node's sentences on why, and on what to do."""
+        rows = self.document.get("refused") or []
+        return {row["action"]: " ".join(filter(None, words_of(row["error"]))) for row in rows}
+
+    @property
+    def stop_warnings(self) -> list[StopWarning]:
+        """Stop and take-profit orders that outlast a position which the transaction closed or opened.
+
+        No proof covers them, and only the answer to a submission has them.
+        """
+        return stop_warnings_of(self.document)
 
 
 @dataclass(frozen=True)
