@@ -1625,7 +1625,7 @@ paths:
             default: local
       responses:
         "200":
-          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent), in the topic instruments; settlement, in the topics settlements and instruments (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); validatorChange, in the topic governance (ChangeOutcome); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks is sent when an expiry has changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx."
+          description: "The events and their data schemas are: block (BlockEvent); fill (AccountFill) and order (AccountOrder), in the topic account; trade, also for a leg of a combo trade if instruments names the leg but not the combo (Trade); comboTrade, all legs of a combo trade (ComboTradeEvent); negotiatedTrade, all legs and makers of an RFQ trade (NegotiatedTradeEvent); bookSnapshot and book (BookEvent); orderSnapshot and orders (OrdersEvent); price, an index or an expiry's forward, from which marks follow (PriceEvent); instrumentSnapshot (InstrumentSnapshot), measureSnapshot (MeasureSnapshot) and instrument (InstrumentEvent), in the topic instruments; settlement, in the topics settlements and instruments (SettlementEvent); marginCall (MarginCallEvent); outageAddOn, in the topic margin (OutageAddOnEvent); marketChange, in the topic governance and, for risk and liquidation parameters, in margin (MarketChange); measure, in the topics governance, margin and instruments (Measure); validatorChange, in the topic governance (ChangeOutcome); liquidation (LiquidationEvent); liquidationEnded (LiquidationEndedEvent); positionMoved (PositionMovedEvent); positionsTransferred, which ends a position transfer (PositionsTransferredEvent); waterfall (WaterfallEvent); sealQueued, sealResolved, sealClosed, sealOpened and sealAbandoned, in the topic sealing (SealEvent); the events of swaps, links and shards, in the topic interchain (InterchainEvent); privateBook, in the topic private (PrivateBookEvent); certificate (CertificateEvent); expiryGreeks (ExpiryGreeks) or, for named instruments, greeks (InstrumentGreeks); speculative (SpeculativeEvent); and undone (UndoneEvent). An event's id is its height, or starts with height.sequence within a block. Certificates are sent once, when they are made, and have no id. Snapshots have no id, so a client that missed some starts again. Greeks have no id, describe the newest state, and are sent at the start of every connection. After that, expiryGreeks is sent when an expiry has changed, and greeks after every block with prices. The speculative and undone events have no id either. A client that falls behind is disconnected. An id without data is a stream position and not an event. It is sent first, after any snapshots, and then once a second while blocks have no matching event. An idle stream gets a comment every 15 seconds, or four times per limits.idle_timeout if that is more often. A browser's EventSource gets an empty stream with a retry field in place of 429 or 5xx. If the topic account names an account that does not exist, the header Account-Warning says so, and names the owner of a delegated key."
           content:
             text/event-stream:
               schema:
@@ -2350,6 +2350,15 @@ components:
         hint:
           type: string
           description: "How to fix the error."
+        advice:
+          type: object
+          description: "Only beside a proof, which fixes message and hint: the words that they have without one, if those differ. It is not proven."
+          required: [message, hint]
+          properties:
+            message:
+              type: string
+            hint:
+              type: string
     Error:
       type: object
       required: [error]
@@ -4259,14 +4268,23 @@ components:
         markPrice:
           $ref: "#/components/schemas/Decimal"
         requiredMargin:
-          description: "With insufficientMargin: initial margin plus outage add-on, with the order resting or the cash gone."
+          description: "With insufficientMargin: initial margin plus outage add-on, with the order resting or the cash gone. With marginCall: the present initial margin."
           $ref: "#/components/schemas/Decimal"
         equity:
-          description: "On the same assumption."
+          description: "On the same assumption. Without requiredMargin, the present equity."
           $ref: "#/components/schemas/Decimal"
         shortfall:
           description: "requiredMargin minus equity, and at least 0."
           $ref: "#/components/schemas/Decimal"
+        balance:
+          description: "For a withdrawal, a transfer or a bond: the account's cash."
+          $ref: "#/components/schemas/Decimal"
+        withdrawable:
+          description: "Likewise: the most that can leave the account now."
+          $ref: "#/components/schemas/Decimal"
+        summary:
+          description: "The figures as text for people."
+          type: string
         action:
           description: "The index of the rejected action."
           type: integer
@@ -6500,6 +6518,28 @@ components:
           description: "Only in the answer to a submission, and not proven: accounts that its deposits opened (from protocol version 4), or will open once a quorum has attested them."
           items:
             $ref: "#/components/schemas/Hash"
+        stopWarnings:
+          type: array
+          description: "Only in the answer to a submission, and not proven: stop and take-profit orders that outlast a position which it closed, reversed or opened."
+          items:
+            type: object
+            required: [instrument, kind, onceFilled, orders, message]
+            properties:
+              instrument:
+                type: string
+              kind:
+                type: string
+                enum: [remains, applies]
+                description: "remains: the position is closed, and the orders go on waiting. applies: the position is new, and the orders are older."
+              onceFilled:
+                type: boolean
+                description: "True if that happens only once the transaction's resting order has filled."
+              orders:
+                type: array
+                items:
+                  type: string
+              message:
+                type: string
         remaining:
           type: object
           description: "Only in the answer to a revocation, and not proven: what the key still has open on the account."
