@@ -73,10 +73,13 @@ public struct KeyLocator: Sendable {
   /// The account of an address or a hexadecimal ID. Nil for what may be a name or a path; a mistyped address is neither.
   public func spelledAccount(_ text: String) throws(KeyError) -> AccountID? {
     do {
-      return try AccountID(text: text)
+      return try AccountID(text: TypedID.digits(text))
     } catch {
       // A key may have a name such as "novation1". No name is as long as an address.
       let isKey = KeyFile.isName(text) && keystores.contains { FileAccess.exists($0.path(of: text)) }
+      if TypedID.isShortened(text), !isKey {
+        throw KeyError("\"\(text)\" is a shortened ID", hint: TypedID.shortenedAdvice)
+      }
       guard AccountID.resemblesAddress(text), !isKey, !text.hasSuffix(".key"), !text.contains("/") else { return nil }
       throw KeyError("\"\(printable(text))\" \(error)", hint: "copy it again from its owner")
     }

@@ -15,7 +15,7 @@ package struct PinOptions: ParsableArguments {
       """
       The network's group key, against which the node's answers are checked before signing. With --node or --sealed, \
       \(variable) sets the default.
-      """, valueName: "key"))
+      """, valueName: "key"), transform: IDArgument.read)
   package var groupKey: String?
   @Option(
     help: ArgumentHelp("Take the chain ID and group key from a file of `novation verify --trust`.", valueName: "file"),
@@ -50,7 +50,7 @@ package struct PinOptions: ParsableArguments {
     }
     let inherited: String? = usesEnvironment ? getenv(Self.variable).map { String(cString: $0) } : nil
     guard let text: String = groupKey ?? inherited else { return nil }
-    guard let key: PublicKey = PublicKey(hex: text) else {
+    guard let key: PublicKey = PublicKey(hex: TypedID.digits(text)) else {
       throw CommandFailure(.usage, "\(Self.variable) must be 64 hexadecimal digits, as `novation status` prints it")
     }
     return NetworkPin(chain: nil, groupKey: key)

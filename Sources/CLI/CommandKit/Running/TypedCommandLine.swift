@@ -15,13 +15,13 @@ enum TypedCommandLine {
       guard !children.isEmpty, !words[place].hasPrefix("-") else { break }
       let names: [String] = children.map { $0._commandName }
       let word: String = words[place]
-      let forms: [String] = [word, word + "s"] + (word.lowercased().hasSuffix("s") ? [String(word.dropLast())] : [])
+      let forms = CommandSuggestions.forms(of: word)
       guard let name: String = forms.compactMap({ TypedName.match($0, in: names) }).first,
         let child: Int = names.firstIndex(of: name)
       else {
         guard command.configuration.defaultSubcommand == nil else { break }
         let guesses = CommandSuggestions(root: root).guesses(
-          for: forms, after: Array(words[start..<place]), among: names)
+          for: word, after: Array(words[start..<place]), before: words.dropFirst(place + 1).first)
         guard !guesses.isEmpty else { break }
         let list = guesses.map { "`novation \($0)`" }.joined(separator: " or ")
         throw CommandFailure(.usage, "\"\(printable(word))\" is not a command", hint: "did you mean \(list)?")

@@ -41,7 +41,7 @@ package enum ChangeView {
       ("EQUITY", "equity"), ("INITIAL", "initial"), ("NEW INITIAL", "newInitial"), ("MAINTENANCE", "maintenance"),
       ("NEW MAINTENANCE", "newMaintenance"),
     ]
-    var table = TextTable([.init("ACCOUNT")] + columns.map { .init($0.0, .decimal) })
+    var table = TextTable([.init("ACCOUNT")] + columns.map { .init($0.0, .money) })
     for account in accounts {
       table.add([.init(account.text("account"))] + columns.map { .init(HumanText.decimal(account.text($0.1))) })
     }

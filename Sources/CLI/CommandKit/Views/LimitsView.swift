@@ -23,7 +23,7 @@ package enum LimitsView {
     guard let amount = withdrawable(margin), let limit = limit(margin) else { return }
     let rule = BindingRule(rawValue: margin?.text("withdrawableLimitedBy") ?? "")
     let isPlain = rule == .cash || rule == .initialMargin
-    facts.add("withdrawable", TextTable.Cell("\(amount), limited by \(limit)", isPlain ? nil : .yellow))
+    facts.add("withdrawable", money: "\(amount), limited by \(limit)", colour: isPlain ? nil : .yellow, isLimit: true)
   }
 
   /// The gap debts and the room under each allowance, after an empty line.
@@ -33,8 +33,8 @@ package enum LimitsView {
     let gaps = (margin?["gaps"]?.array ?? []).filter { !onlyPressing || isPressing($0) }
     guard !gaps.isEmpty else { return "" }
     var table = TextTable([
-      .init("GAP", priority: .high), .init("OWN DEBT", .decimal), .init("ROOM LEFT", .decimal),
-      .init("ALLOWANCE", .decimal, priority: .low),
+      .init("GAP", priority: .high), .init("OWN DEBT", .money), .init("ROOM LEFT", .money),
+      .init("ALLOWANCE", .money, priority: .low),
     ])
     for gap in gaps {
       for direction in directions {

@@ -17,10 +17,12 @@ package enum OutageAddOnView {
   }
 
   package static func add(_ margin: JSONValue?, to facts: inout Facts) {
-    facts.add("outage add-on", addOn(margin))
+    facts.add("outage add-on", money: addOn(margin))
     guard isCharged(margin) else { return }
     let left: String = available(margin)
-    facts.add("available", TextTable.Cell(left + " for new risk and withdrawals", left.hasPrefix("-") ? .red : nil))
+    facts.add(
+      "available", money: left + " for new risk and withdrawals", colour: left.hasPrefix("-") ? .red : nil,
+      isLimit: true)
   }
 
   private static func amount(_ margin: JSONValue?, _ key: String) -> Amount {

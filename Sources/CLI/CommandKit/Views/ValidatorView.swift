@@ -19,7 +19,7 @@ package enum ValidatorView {
 
   package static func list(_ document: JSONValue, _ style: Style) -> String {
     var table = TextTable([
-      .init("INDEX", .right), .init("NAME"), .init("STATE"), .init("BOND", .decimal), .init("JAIL"),
+      .init("INDEX", .right), .init("NAME"), .init("STATE"), .init("BOND", .money), .init("JAIL"),
       .init("PROTOCOL", .right), .init("ADDRESS", priority: .low), .init("KEY", priority: .low), .init("SHARE"),
     ])
     for validator in document["validators"]?.array ?? [] {

@@ -21,7 +21,7 @@ extension ValidatorCommand {
 
           novation validator operator-key agent:operator --key identity.key
         """)
-    @Argument(help: ArgumentHelp(keyHelp)) var publicKey: String
+    @Argument(help: ArgumentHelp(keyHelp), transform: IDArgument.read) var publicKey: String
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
@@ -35,9 +35,11 @@ extension ValidatorCommand.Propose {
   struct OperatorKey: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "operator-key", abstract: "Replace a validator's lost or stolen operator key.",
-      discussion: "The new key votes from the last approval on.")
-    @Argument(help: "Name, index or public key.") var validator: String
-    @Argument(help: ArgumentHelp(keyHelp)) var publicKey: String
+      discussion:
+        "The new key votes from the last approval on. A validator that still has its key uses `novation validator operator-key`."
+    )
+    @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
+    @Argument(help: ArgumentHelp(keyHelp), transform: IDArgument.read) var publicKey: String
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {

@@ -45,7 +45,7 @@ extension ValidatorCommand {
       commandName: "dismiss", abstract: "Remove a standby validator.",
       discussion:
         "This needs a quorum of validators. Until a nomination is approved, its first nominator can remove it alone.")
-    @Argument(help: "Public identity key (64 hexadecimal digits).") var publicKey: String
+    @Argument(help: "Public identity key (64 hexadecimal digits).", transform: IDArgument.read) var publicKey: String
     @OptionGroup var signing: SigningOptions
 
     func run() async throws {

@@ -11,7 +11,8 @@ struct NewcomerArguments: ParsableArguments {
   private static let nameBytes: ClosedRange<Int> = 1...64
 
   @Argument(help: "The joining line that `novation init` printed, or else a unique validator name.") var name: String
-  @Argument(help: "After a name: its public identity key (64 hexadecimal digits).") var publicKey: String?
+  @Argument(help: "After a name: its public identity key (64 hexadecimal digits).", transform: IDArgument.read)
+  var publicKey: String?
   @Argument(help: "After a name: the address at which peers reach it, HOST:PORT.") var address: AddressArgument?
   @OptionGroup var about: OperatorOptions
 
@@ -41,7 +42,9 @@ struct NewcomerArguments: ParsableArguments {
 
 /// The next identity key of a validator, and the address of the node that has it.
 struct RotationArguments: ParsableArguments {
-  @Argument(help: "The new node's joining line, or its identity key (64 hexadecimal digits).") var publicKey: String
+  @Argument(
+    help: "The new node's joining line, or its identity key (64 hexadecimal digits).", transform: IDArgument.read)
+  var publicKey: String
   @Option(help: "The new node's address, HOST:PORT. (default: that of the joining line, or else the present one)")
   var address: AddressArgument?
 

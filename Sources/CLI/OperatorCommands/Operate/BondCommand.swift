@@ -8,6 +8,7 @@ extension ValidatorCommand {
   struct Bond: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "bond", abstract: "Manage a validator's bond, which is slashed for proven misbehaviour.",
+      discussion: "The bond that a shard's validator keeps on the anchor is under `novation shard bond`.",
       subcommands: [Post.self, Release.self])
 
     struct Post: AsyncParsableCommand {

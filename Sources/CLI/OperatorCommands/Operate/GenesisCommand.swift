@@ -136,7 +136,7 @@ struct GenesisCommand: ParsableCommand {
 
     @Argument(help: "Genesis file.") var file: String
     @Option(help: "Name of a validator.") var validator: String?
-    @Option(help: "The validator's public identity key.") var key: String?
+    @Option(help: "The validator's public identity key.", transform: IDArgument.read) var key: String?
     @Option(help: "Address at which peers reach the validator: HOST:PORT.") var address: String?
     @OptionGroup var about: OperatorOptions
     @Option(help: "Account to fund.") var account: String?
@@ -187,7 +187,7 @@ struct GenesisCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "check", abstract: "Validate a genesis file and print its chain ID.")
     @Argument(help: "Genesis file.") var file: String
-    @Option(help: "Fail unless the chain ID equals this value.") var chain: String?
+    @Option(help: "Fail unless the chain ID equals this value.", transform: IDArgument.read) var chain: String?
     @Flag(help: "Print one JSON document.") var json = false
 
     private struct Document: Encodable {

@@ -17,7 +17,7 @@ struct GenesisInstall: ParsableCommand {
   @Option(help: "The node's home directory.", completion: .directory) var home: String?
   @Flag(help: "Install it for the systemd units instead of a --home directory; requires root.") var service: Bool =
     false
-  @Option(help: "Fail unless the chain ID equals this value.") var chain: String?
+  @Option(help: "Fail unless the chain ID equals this value.", transform: IDArgument.read) var chain: String?
   @OptionGroup var json: JSONFlag
 
   func validate() throws { if service == (home != nil) { throw ValidationError("Give either --home or --service.") } }

@@ -19,6 +19,8 @@ struct InstrumentCommand: AsyncParsableCommand {
         novation instrument halt BTC-25DEC26-150000-C --key listing
         novation instrument halt BTC --reason "index under review" --key listing
         novation instrument rule BTC --weeks 4 --key listing
+
+      \(MeasureHelp.roles)
       """,
     subcommands: [Add.self, Halt.self, Resume.self, Rule.self])
 
@@ -110,7 +112,8 @@ struct InstrumentCommand: AsyncParsableCommand {
 
   struct Halt: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "halt", abstract: "Halt or restrict trading; orders stay, and can be cancelled.")
+      commandName: "halt", abstract: "Halt or restrict trading; orders stay, and can be cancelled.",
+      discussion: MeasureHelp.roles)
 
     enum State: String, WordArgument { case halted, cancelOnly, reduceOnly, postOnly, auction }
 
@@ -135,7 +138,7 @@ struct InstrumentCommand: AsyncParsableCommand {
 
   struct Resume: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "resume", abstract: "Resume continuous trading, or end an auction.")
+      commandName: "resume", abstract: "Resume continuous trading, or end an auction.", discussion: MeasureHelp.roles)
     @OptionGroup var selection: Selection
 
     func run() async throws { try await selection.set(.open) { .lift(underlying: $0, kind: nil) } }

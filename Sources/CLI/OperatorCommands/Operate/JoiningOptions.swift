@@ -9,7 +9,8 @@ import Primitives
 struct JoiningOptions: ParsableArguments {
   @Option(help: "Genesis file of the network to join, or - for standard input.", completion: .file())
   var genesis: String?
-  @Option(help: "With --genesis: fail unless the chain ID equals this value.") var chain: String?
+  @Option(help: "With --genesis: fail unless the chain ID equals this value.", transform: IDArgument.read) var chain:
+    String?
   @Option(
     help: ArgumentHelp(
       "The validator's name in its joining line. (default: that of the home directory, the instance or the host)",

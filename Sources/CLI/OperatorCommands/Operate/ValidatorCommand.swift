@@ -43,7 +43,7 @@ struct ValidatorCommand: AsyncParsableCommand {
         arrived first, so the slowest validator of a healthy set has few. ROUND TRIP is the kernel's measurement \
         of the peer connection.
         """)
-    @Argument(help: "Name, index or public key. (default: all)") var validator: String?
+    @Argument(help: "Name, index or public key. (default: all)", transform: IDArgument.read) var validator: String?
     @Option(
       help: ArgumentHelp(
         "Follow this change until it is in force (exit code 0) or dropped (1), as `approve --wait` does.",

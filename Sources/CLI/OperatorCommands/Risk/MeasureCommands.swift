@@ -27,7 +27,8 @@ extension RiskCommand {
 
   struct Halt: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "halt", abstract: "Halt an underlying, as the risk manager; orders stay, and can be cancelled.")
+      commandName: "halt", abstract: "Halt an underlying, as the risk manager; orders stay, and can be cancelled.",
+      discussion: MeasureHelp.roles)
     @OptionGroup var target: Target
 
     func run() async throws { try await target.impose(.halt) }
@@ -35,7 +36,8 @@ extension RiskCommand {
 
   struct ReduceOnly: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "reduce-only", abstract: "Accept only reducing orders in an underlying, as the risk manager.")
+      commandName: "reduce-only", abstract: "Accept only reducing orders in an underlying, as the risk manager.",
+      discussion: MeasureHelp.roles)
     @OptionGroup var target: Target
 
     func run() async throws { try await target.impose(.reduceOnly) }
@@ -44,7 +46,7 @@ extension RiskCommand {
   struct Margin: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "margin", abstract: "Raise an underlying's initial margin, as the risk manager.",
-      discussion: "The raise binds new risk and withdrawals at once. It liquidates nobody.")
+      discussion: "The raise binds new risk and withdrawals at once. It liquidates nobody.\n\n" + MeasureHelp.roles)
     @OptionGroup var target: Target
     @Argument(help: "What to add to the initial margin, such as 50%.") var raise: RaiseArgument
 

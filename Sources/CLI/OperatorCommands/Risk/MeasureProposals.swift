@@ -57,7 +57,7 @@ extension ValidatorCommand.Propose {
   struct Confirm: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "confirm", abstract: "Confirm a measure of the risk manager, or impose a new one.",
-      discussion: "The reason and the raise are the risk manager's, unless you give others.")
+      discussion: "The reason and the raise are the risk manager's, unless you give others.\n\n" + MeasureHelp.roles)
     @OptionGroup var choice: MeasureChoice
     @Option(help: "What to add to the initial margin, such as 50%.") var raise: RaiseArgument?
     @OptionGroup var measure: MeasureOptions
@@ -82,7 +82,7 @@ extension ValidatorCommand.Propose {
 
   struct Lift: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "lift", abstract: "Lift a measure, whoever imposed it.")
+      commandName: "lift", abstract: "Lift a measure, whoever imposed it.", discussion: MeasureHelp.roles)
     @OptionGroup var choice: MeasureChoice
 
     func run() async throws {

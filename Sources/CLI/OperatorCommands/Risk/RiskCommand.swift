@@ -19,6 +19,8 @@ struct RiskCommand: AsyncParsableCommand {
 
         novation risk halt BTC --reason "index under review" --key risk
         novation risk margin ETH 50% --reason "fast market" --key risk
+
+      \(MeasureHelp.roles)
       """,
     subcommands: [Halt.self, ReduceOnly.self, Margin.self, StressCommand.self, BacktestCommand.self])
 }

@@ -80,8 +80,8 @@ struct OrderHistoryCommand: AsyncParsableCommand {
   private static func table(_ orders: ArraySlice<JSONValue>) -> TextTable {
     var table: TextTable = TextTable([
       .init("TIME"), .init("ORDER", priority: .high), .init("INSTRUMENT", priority: .high), .init("SIDE"),
-      .init("PRICE", .decimal), .init("FILLED", .right), .init("STATE", priority: .high),
-      .init("FEE", .right, priority: .optional), .init("REASON", priority: .low),
+      .init("PRICE", .money), .init("FILLED", .right), .init("STATE", priority: .high),
+      .init("FEE", .money, priority: .optional), .init("REASON", priority: .low),
     ])
     for order in orders {
       let hasFills: Bool = Decimal.parse(order.text("filled"), scale: Decimal.quantityScale) != 0
@@ -115,9 +115,9 @@ struct OrderShowCommand: AsyncParsableCommand {
       for (label, text) in [
         ("order", order.text("id")), ("client ID", order.text("clientId")), ("account", order.text("account")),
         ("instrument", order.text("instrument")), ("side", order.text("side")), ("state", order.text("state")),
-        ("reason", order.text("reason")), ("limit", order.amount("price")),
+        ("reason", order.text("reason")), ("limit", style.money(order.amount("price"), isExact: true)),
         ("filled", "\(order.amount("filled")) of \(order.amount("quantity"))"),
-        ("average price", order.amount("averagePrice")), ("fee", order.amount("fee")),
+        ("average price", style.money(order.amount("averagePrice"))), ("fee", style.money(order.amount("fee"))),
         ("placed", HumanText.time(order.text("placed"))), ("last change", HumanText.time(order.text("time"))),
       ] where !text.isEmpty { facts.add(label, printable(text)) }
       return facts.render(style: style)

@@ -25,7 +25,7 @@ struct CandlesQuery: AsyncParsableCommand {
     let path = page.narrow(RequestPath("candles", name).with("interval", interval.rawValue))
     query.print(try await query.readHistory(path)) { document, style in
       let (candles, keys) = (document["candles"]?.array ?? [], ["open", "high", "low", "close", "volume"])
-      var table = TextTable([.init("TIME")] + keys.map { .init($0.uppercased(), .decimal) })
+      var table = TextTable([.init("TIME")] + keys.map { .init($0.uppercased(), $0 == "volume" ? .decimal : .money) })
       for candle in candles {
         table.add([.init(HumanText.time(candle.text("time")))] + keys.map { .init(candle.amount($0)) })
       }
@@ -44,13 +44,19 @@ struct TickerQuery: AsyncParsableCommand {
 
   func run() async throws {
     query.print(try await query.readHistory(RequestPath("ticker", name))) { ticker, style in
-      var facts = Facts()
+      var facts = Facts(showsCents: true)
       facts.add("name", printable(ticker.text("name")))
       for (label, key) in [
         ("last", "last"), ("24h change", "change"), ("24h open", "open"), ("24h high", "high"), ("24h low", "low"),
         ("24h volume", "volume"), ("24h turnover", "turnover"), ("24h trades", "trades"), ("best bid", "bestBid"),
         ("best ask", "bestAsk"), ("mark", "markPrice"),
-      ] where !ticker.text(key).isEmpty { facts.add(label, printable(ticker.amount(key))) }
+      ] where !ticker.text(key).isEmpty {
+        if ["volume", "trades"].contains(key) {
+          facts.add(label, ticker.amount(key))
+        } else {
+          facts.add(label, money: ticker.amount(key))
+        }
+      }
       let (known, from) = (
         ISO8601.parse(ticker["coverage"]?.text("fromTime") ?? ""), ISO8601.parse(ticker.text("from"))
       )
@@ -72,7 +78,7 @@ struct SettlementQuery: AsyncParsableCommand {
     query.print(try await query.readHistory(page.narrow(RequestPath("settlements", name)))) { document, style in
       let settlements = document["settlements"]?.array ?? []
       var table = TextTable([
-        .init("EXPIRY"), .init("PRICE", .decimal), .init("POSITIONS", .right), .init("HEIGHT", .right),
+        .init("EXPIRY"), .init("PRICE", .money), .init("POSITIONS", .right), .init("HEIGHT", .right),
       ])
       for row in settlements {
         table.add([

@@ -39,8 +39,8 @@ struct ProfitCommand: AsyncParsableCommand {
 
   private static func render(_ document: JSONValue, _ style: Style) -> String {
     var table: TextTable = TextTable([
-      .init("INSTRUMENT", priority: .high), .init("QUANTITY", .decimal), .init("REALISED", .right),
-      .init("UNREALISED", .right), .init("FEES", .right), .init("NET", .right, priority: .high),
+      .init("INSTRUMENT", priority: .high), .init("QUANTITY", .decimal), .init("REALISED", .money),
+      .init("UNREALISED", .money), .init("FEES", .money), .init("NET", .money, priority: .high),
     ])
     for position in document["positions"]?.array ?? [] {
       table.add([.init(position.text("instrument")), .init(position.amount("quantity"))] + results(position))
@@ -71,7 +71,7 @@ struct ProfitCommand: AsyncParsableCommand {
       ("deposits", "deposits less withdrawals"), ("transfers", "transfers"),
       ("collateral", "default fund and bond"),
     ]
-    var table: TextTable = TextTable([.init("EQUITY"), .init("USD", .right)])
+    var table: TextTable = TextTable([.init("EQUITY"), .init("USD", .money)])
     table.add(["opening balance", .init(parts.cents("opening"))])
     for flow in flows where parts.amount(flow.key) != "0" {
       table.add([.init(flow.title), .init(parts.cents(flow.key))])

@@ -13,13 +13,18 @@ import Sodium
 struct LinkArgument: ParsableArguments {
   private static let digitsMin: Int = 4
 
-  @Argument(help: "Link ID, or at least its first \(digitsMin) digits.") var link: String
+  @Argument(help: "Link ID, or at least its first \(digitsMin) digits.", transform: Self.digits) var link: String
 
   func validate() throws {
     guard (Self.digitsMin...64).contains(link.utf8.count), link.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
       throw ValidationError(
         "\"\(printable(String(link.prefix(80))))\" is not a link: give \(Self.digitsMin) to 64 hexadecimal digits.")
     }
+  }
+
+  /// A shortened ID still has enough of its first digits.
+  @Sendable private static func digits(_ text: String) -> String {
+    TypedID.isShortened(text) ? String(text.prefix { $0 != "." }) : TypedID.digits(text)
   }
 
   func resolve(at api: NodeAPI, timeout: Duration) async throws(CommandFailure) -> LinkID {
@@ -43,7 +48,9 @@ struct NetworkIdentity: TypedArgument, Equatable, CustomStringConvertible {
   init(chain: Digest, groupKey: PublicKey) { (self.chain, self.groupKey) = (chain, groupKey) }
 
   init(typed text: String) throws(TypedValueError) {
-    let parts: [String] = text.lowercased().split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    let parts: [String] = text.lowercased().split(separator: ":", omittingEmptySubsequences: false).map {
+      TypedID.digits(String($0))
+    }
     guard parts.count == 2, let chain: Digest = Digest(hex: parts[0]), let key: PublicKey = PublicKey(hex: parts[1])
     else {
       throw TypedValueError(

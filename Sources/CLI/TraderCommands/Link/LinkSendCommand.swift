@@ -157,7 +157,7 @@ extension LinkCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "wait", abstract: "Show or wait for the outcome of an earlier `link send`.",
       discussion: "Exits with 0 if the peer accepted the packet, 1 if it refused it, and 4 if it is still in transit.")
-    @Argument(help: "Hash of the transaction that sent the packet.") var transaction: String
+    @Argument(help: "Hash of the transaction that sent the packet.", transform: IDArgument.read) var transaction: String
     @OptionGroup var socket: SocketOption
     @OptionGroup var timeout: TimeoutOption
     @OptionGroup var json: JSONFlag

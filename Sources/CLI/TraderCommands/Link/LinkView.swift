@@ -11,7 +11,7 @@ enum LinkView {
     guard let links: [JSONValue] = document["links"]?.array, !links.isEmpty else { return "no links\n" }
     var table: TextTable = TextTable([
       .init("LINK", priority: .high), .init("STATE", priority: .high), .init("PEER CHAIN"), .init("FEE PPM", .right),
-      .init("CAN SEND", .decimal), .init("UNSETTLED", .right),
+      .init("CAN SEND", .money), .init("UNSETTLED", .right),
     ])
     for link in links {
       table.add([
@@ -26,7 +26,7 @@ enum LinkView {
 
   static func link(_ document: JSONValue, _ style: Style) -> String {
     let link: JSONValue = document["link"] ?? .null
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("link", link.text("id"))
     facts.add("state", state(of: link))
     if link["stalled"] == true, link.text("state") == "open" {
@@ -57,7 +57,7 @@ enum LinkView {
     guard !packets.isEmpty else { return "" }
     var table: TextTable = TextTable([
       .init("PACKET", .right, priority: .high), .init("SENDER"), .init("RECIPIENT"),
-      .init("NET CASH", .decimal, priority: .high), .init("DEADLINE"), .init("POSITIONS", priority: .low),
+      .init("NET CASH", .exactMoney, priority: .high), .init("DEADLINE"), .init("POSITIONS", priority: .low),
     ])
     for packet in packets {
       let positions: [String] = (packet["positions"]?.array ?? []).map {

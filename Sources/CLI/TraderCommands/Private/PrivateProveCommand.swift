@@ -180,7 +180,7 @@ private struct BatchView {
   }
 
   func screen(_ style: Style) -> String {
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("status", outcome.refusal == nil ? .init("committed", .green) : .init("refused", .red))
     facts.add("batch", .init("\(draft.statement.batch) of book \(draft.statement.book), at height \(outcome.height)"))
     facts.add("seats", .init("\(draft.margins.count), of which \(draft.batch.states.count) changed"))

@@ -29,7 +29,7 @@ struct OfferView {
   }
 
   func screen(_ style: Style) -> String {
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("seat", .init("\(offer.seat) in book \(offer.book)"))
     facts.add("state", .init("\(offer.sequence), after \(offer.previous)"))
     let premium: Int128 = PrivateTrade(legs: offer.trade.legs.filter { $0.instrument.kind?.isOption == true }).cost
@@ -45,7 +45,7 @@ struct OfferView {
 
   private var legs: TextTable {
     var table: TextTable = TextTable([
-      .init("client"), .init("quantity", .decimal), .init("series"), .init("price", .decimal), .init("mark", .decimal),
+      .init("client"), .init("quantity", .decimal), .init("series"), .init("price", .exactMoney), .init("mark", .money),
       .init("then holds", .decimal),
     ])
     for leg in offer.trade.legs {
@@ -117,7 +117,7 @@ struct SeatView {
     if state.book.closure != nil {
       facts.add("book", .init("closed; claim your equity with `novation private claim \(state.book.number)`", .red))
     }
-    var table: TextTable = TextTable([.init("series"), .init("position", .decimal), .init("mark", .decimal)])
+    var table: TextTable = TextTable([.init("series"), .init("position", .decimal), .init("mark", .money)])
     for (name, lots) in positions {
       table.add([.init(name), contracts(lots), mark(of: instruments[name]).map(money) ?? ""])
     }

@@ -46,7 +46,7 @@ struct AccountQuery: AsyncParsableCommand {
 
   private static func list(_ page: JSONValue, _ style: Style) -> String {
     let amounts = ["balance", "equity", "initial", "maintenance"]
-    let figures: [TextTable.Column] = amounts.map { .init($0.uppercased(), .decimal) }
+    let figures: [TextTable.Column] = amounts.map { .init($0.uppercased(), .money) }
     var table = TextTable([.init("ADDRESS"), .init("MARGIN USE", .right, priority: .high)] + figures)
     for row in page["accounts"]?.array ?? [] {
       let use = TextTable.Cell(percentage(row.text("marginUse")), row.text("excess").hasPrefix("-") ? .red : nil)

@@ -8,7 +8,8 @@ extension MarketView {
   static func withdrawals(_ withdrawals: [JSONValue], _ style: Style) -> String {
     guard !withdrawals.isEmpty else { return "no open withdrawals\n" }
     var table = TextTable([
-      .init("WITHDRAWAL", .right), .init("USD", .decimal), .init("DESTINATION"), .init("SOURCE"), .init("PAYABLE FROM"),
+      .init("WITHDRAWAL", .right), .init("USD", .exactMoney), .init("DESTINATION"), .init("SOURCE"),
+      .init("PAYABLE FROM"),
       .init("UNTIL"),
       .init("ACCOUNT"),
     ])

@@ -86,7 +86,8 @@ extension QueryCommand {
         theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given. An account's Greeks are summed \
         over its positions.
         """)
-    @Argument(help: "An instrument such as BTC-27MAR26-100000-C, a key name or an account ID.")
+    @Argument(
+      help: "An instrument such as BTC-27MAR26-100000-C, a key name or an account ID.", transform: IDArgument.read)
     var subject: String
     @OptionGroup var query: QueryOptions
 
@@ -111,9 +112,9 @@ enum MarginReport {
   static func stopLevel(_ margin: JSONValue?) -> String? { margin?["stopLevel"]?.string.map { HumanText.decimal($0) } }
 
   /// Nil unless a margin notice is running.
-  static func notice(_ margin: JSONValue?) -> String? {
+  static func notice(_ margin: JSONValue?, _ style: Style) -> String? {
     guard let margin, let amount = margin["announcedMaintenance"]?.string else { return nil }
-    return "maintenance \(HumanText.decimal(amount)) from \(margin.text("noticeEnd"))"
+    return "maintenance \(style.money(HumanText.decimal(amount))) from \(margin.text("noticeEnd"))"
   }
 
   /// Whether the node would accept the requests in the question. Nil if it does not tell.
@@ -127,17 +128,17 @@ enum MarginReport {
   static func render(_ answer: JSONValue, isSupposed: Bool, hasRequests: Bool, moves: [String], _ style: Style)
     -> String
   {
-    var facts = Facts()
+    var facts = Facts(showsCents: true)
     facts.add("account", answer["account"]?.string)
     guard isSupposed else {
       facts.add("margin mode", answer["before"]?["mode"]?.string)
       for name in ["equity", "initial", "maintenance", "excess"] {
-        facts.add(name, HumanText.decimal(answer["before"]?.text(name) ?? ""))
+        facts.add(name, money: HumanText.decimal(answer["before"]?.text(name) ?? ""))
       }
-      facts.add("stop level", stopLevel(answer["before"]))
+      facts.add("stop level", money: stopLevel(answer["before"]))
       OutageAddOnView.add(answer["before"], to: &facts)
       LimitsView.add(answer["before"], to: &facts)
-      facts.add("margin notice", notice(answer["before"]))
+      facts.add("margin notice", notice(answer["before"], style))
       return facts.render(style: style) + LimitsView.gaps(answer["before"], onlyPressing: false, style)
     }
     for move in moves { facts.add("move", TextTable.Cell(move)) }
@@ -148,9 +149,9 @@ enum MarginReport {
       facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
     }
     if hasRequests, let verdict = verdict(answer) { facts.add("accepted", verdict) }
-    facts.add("fees", HumanText.decimal(answer.text("fees")))
-    facts.add("margin notice", notice(answer["after"]))
-    var table = TextTable([.init(""), .init("NOW", .decimal), .init("WHAT-IF", .decimal)])
+    facts.add("fees", money: HumanText.decimal(answer.text("fees")))
+    facts.add("margin notice", notice(answer["after"], style))
+    var table = TextTable([.init(""), .init("NOW", .money), .init("WHAT-IF", .money)])
     for name in ["equity", "initial", "maintenance", "excess"] {
       table.add([
         TextTable.Cell(name), TextTable.Cell(HumanText.decimal(answer["before"]?.text(name) ?? "")),
@@ -180,8 +181,8 @@ enum GreeksView {
     let positions = document["positions"]?.array ?? []
     guard !positions.isEmpty else { return "no positions\n" }
     var totals = TextTable([
-      .init("TOTAL"), .init("DELTA", .decimal), .init("DELTA USD", .decimal), .init("GAMMA", .decimal),
-      .init("VEGA/POINT", .decimal), .init("THETA/DAY", .decimal),
+      .init("TOTAL"), .init("DELTA", .decimal), .init("DELTA USD", .money), .init("GAMMA", .decimal),
+      .init("VEGA/POINT", .money), .init("THETA/DAY", .money),
     ])
     for total in document["totals"]?.array ?? [] {
       totals.add(
@@ -195,11 +196,11 @@ enum GreeksView {
 
   static func table(_ list: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
-      .init("INSTRUMENT"), .init("QUANTITY", .decimal, priority: .low), .init("PRICE", .decimal, priority: .low),
+      .init("INSTRUMENT"), .init("QUANTITY", .decimal, priority: .low), .init("PRICE", .money, priority: .low),
       .init("VOLATILITY", .decimal, priority: .low),
       .init("DAYS", .decimal, priority: .low), .init("DELTA", .decimal), .init("GAMMA", .decimal),
-      .init("VEGA/POINT", .decimal),
-      .init("THETA/DAY", .decimal),
+      .init("VEGA/POINT", .money),
+      .init("THETA/DAY", .money),
     ])
     for greeks in list {
       table.add(

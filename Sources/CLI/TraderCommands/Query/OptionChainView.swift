@@ -45,7 +45,7 @@ enum OptionChainView {
       if row["put"]?.object != nil { puts.add(strike + put) }
     }
     guard !both.rows.isEmpty else { return "no options\n" }
-    if both.fits(width: style.width) { return both.render(style: style) }
+    if both.fits(style) { return both.render(style: style) }
     return [calls, puts].filter { !$0.rows.isEmpty }.map { $0.render(style: style) }.joined(separator: "\n")
   }
 

@@ -10,7 +10,7 @@ enum PrivateBookQueryView {
     guard !books.isEmpty else { return "no private books\n" }
     var table: TextTable = TextTable([
       .init("book", .right), .init("state"), .init("seats", .right), .init("term", .right), .init("series", .right),
-      .init("batches", .right), .init("net deposits", .decimal), .init("member"),
+      .init("batches", .right), .init("net deposits", .money), .init("member"),
     ])
     for book in books {
       table.add([
@@ -24,7 +24,7 @@ enum PrivateBookQueryView {
 
   static func book(_ document: JSONValue, _ style: Style) -> String {
     let book: JSONValue = document["privateBook"] ?? .null
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("book", cell(book, "number"))
     facts.add("state", state(book))
     facts.add("closes", document["deadline"].flatMap(closing))
@@ -54,7 +54,7 @@ enum PrivateBookQueryView {
 
   static func seat(_ document: JSONValue, _ style: Style) -> String {
     let commitments: JSONValue = document["commitments"] ?? .null
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("cash", cell(commitments, "cash"))
     for side in ["long", "short"] {
       for (place, point) in (commitments[side]?.array ?? []).enumerated() {
@@ -67,7 +67,7 @@ enum PrivateBookQueryView {
 
   static func sheet(_ document: JSONValue, _ style: Style) -> String {
     let sheet: JSONValue = document["sheet"] ?? .null
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("sheet", cell(sheet, "number"))
     facts.add("taken", HumanText.time(cell(sheet, "time").text))
     facts.add("term", cell(sheet, "term"))
@@ -101,8 +101,8 @@ enum PrivateBookQueryView {
 
   private static func seats(_ seats: [JSONValue], _ style: Style) -> String {
     var table: TextTable = TextTable([
-      .init("seat", .right), .init("state"), .init("sequence", .right), .init("deposited", .decimal),
-      .init("withdrawn", .decimal), .init("owed", .decimal), .init("client"),
+      .init("seat", .right), .init("state"), .init("sequence", .right), .init("deposited", .money),
+      .init("withdrawn", .money), .init("owed", .money), .init("client"),
     ])
     for seat in seats {
       let hasNotice: Bool = seat["noticeGiven"] == true && seat["state"] == "active"

@@ -45,7 +45,7 @@ struct QueryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "order", abstract: "Show an open order, or all those of an account.",
       discussion: "`novation order show` also finds a filled or cancelled order.")
-    @Argument(help: "Order ID, key name or account ID.") var subject: String
+    @Argument(help: "Order ID, key name or account ID.", transform: IDArgument.read) var subject: String
     @Option(help: "Of an account's orders, show only those in this instrument.") var instrument: String?
     @OptionGroup(title: InstrumentFilterOptions.title) var filter: InstrumentFilterOptions
     @OptionGroup var query: QueryOptions
@@ -142,7 +142,7 @@ struct QueryCommand: AsyncParsableCommand {
   struct TransactionQuery: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "transaction", abstract: "Show a transaction's receipt.")
-    @Argument(help: "Transaction hash (64 hexadecimal digits).") var hash: String
+    @Argument(help: "Transaction hash (64 hexadecimal digits).", transform: IDArgument.read) var hash: String
     @OptionGroup var query: QueryOptions
 
     func validate() throws {
@@ -172,7 +172,7 @@ struct QueryCommand: AsyncParsableCommand {
   struct Validator: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "validator", abstract: "Show validators' keys, votes, key shares and latencies.")
-    @Argument(help: "Name, index or public key. (default: all)") var validator: String?
+    @Argument(help: "Name, index or public key. (default: all)", transform: IDArgument.read) var validator: String?
     @OptionGroup var query: QueryOptions
     func run() async throws {
       query.print(

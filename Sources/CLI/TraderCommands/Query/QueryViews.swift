@@ -26,7 +26,7 @@ private func sided(_ text: String) -> TextTable.Cell {
 
 enum AccountView {
   static func render(_ account: JSONValue, _ style: Style) -> String {
-    var facts = Facts()
+    var facts = Facts(showsCents: true)
     facts.add("account", account["account"]?.string)
     facts.add("address", account["address"]?.string)
     if let owner = account["owner"]?.string {
@@ -39,27 +39,29 @@ enum AccountView {
     }
     if let margin = account["margin"] {
       facts.add("margin mode", margin["mode"]?.string)
-      for name in ["equity", "initial", "maintenance"] { facts.add(name, money(margin, name)) }
-      facts.add("stop level", MarginReport.stopLevel(margin))
+      for name in ["equity", "initial", "maintenance"] { facts.add(name, money: money(margin, name).text) }
+      facts.add("stop level", money: MarginReport.stopLevel(margin))
       let excess = HumanText.decimal(margin.text("excess"))
-      facts.add("excess", TextTable.Cell(excess, excess.hasPrefix("-") ? .red : nil))
+      facts.add("excess", money: excess, colour: excess.hasPrefix("-") ? .red : nil)
       OutageAddOnView.add(margin, to: &facts)
       LimitsView.add(margin, to: &facts)
-      facts.add("margin notice", MarginReport.notice(margin))
+      facts.add("margin notice", MarginReport.notice(margin, style))
     }
     if let fees = account["fees"] {
       facts.add(
         "fees",
         "tier \(fees.text("tier")): taker \(fees.text("takerPpm")), maker \(fees.text("makerPpm")) ppm of the index")
       // Nothing is counted where the market has no tiers.
-      if HumanText.decimal(fees.text("turnover")) != "0" { facts.add("fee-tier turnover", money(fees, "turnover")) }
+      if HumanText.decimal(fees.text("turnover")) != "0" {
+        facts.add("fee-tier turnover", money: money(fees, "turnover").text)
+      }
     }
     if let lease = account["lease"], lease != .null {
       facts.add("dead man's switch", "\(lease.text("span")), until \(HumanText.time(lease.text("until")))")
     }
     if let solvency = account["proof"]?["solvency"] {
-      facts.add("total liabilities", money(solvency, "owed"))
-      facts.add("total assets", money(solvency, "held"))
+      facts.add("total liabilities", money: money(solvency, "owed").text)
+      facts.add("total assets", money: money(solvency, "held").text)
     }
     var text = facts.render(style: style)
     if let list = account["positions"]?.array, !list.isEmpty { text += "\n" + positions(list, style) }
@@ -95,7 +97,7 @@ enum AccountView {
   }
 
   static func acceptances(_ acceptances: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([.init("EXPECTED TRANSFER"), .init("FROM"), .init("CASH", .decimal), .init("UNTIL")])
+    var table = TextTable([.init("EXPECTED TRANSFER"), .init("FROM"), .init("CASH", .exactMoney), .init("UNTIL")])
     for acceptance in acceptances {
       let positions = (acceptance["positions"]?.array ?? []).map { "\($0.text("quantity")) \($0.text("instrument"))" }
       table.add([
@@ -109,7 +111,7 @@ enum AccountView {
   static func delegations(_ delegations: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
       .init("DELEGATED TO"), .init("SCOPE"), .init("UNTIL HEIGHT", .right), .init("UNDERLYINGS"),
-      .init("MAX NOTIONAL", .decimal), .init("EXPIRES"),
+      .init("MAX NOTIONAL", .money), .init("EXPIRES"),
     ])
     for delegation in delegations {
       func list(_ name: String) -> String {
@@ -130,8 +132,8 @@ enum AccountView {
   static func positions(_ positions: [JSONValue], _ style: Style) -> String {
     guard !positions.isEmpty else { return "no positions\n" }
     var table = TextTable([
-      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE PRICE", .decimal), .init("MARK", .decimal),
-      .init("UNREALISED P&L", .decimal),
+      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE PRICE", .money), .init("MARK", .money),
+      .init("UNREALISED P&L", .money),
     ])
     for position in positions {
       table.add([
@@ -161,7 +163,7 @@ enum AccountView {
     }
     var table = TextTable(
       [
-        .init("ORDER"), .init("INSTRUMENT"), .init("SIDE"), .init("PRICE", .decimal), .init("REMAINING", .decimal),
+        .init("ORDER"), .init("INSTRUMENT"), .init("SIDE"), .init("PRICE", .exactMoney), .init("REMAINING", .decimal),
         .init("FILLED", .decimal), .init("UNTIL"), .init("ONLY", priority: .low),
         .init("CLIENT ID", priority: .low), .init("LABEL", priority: .low),
       ] + special.map { TextTable.Column($0.1, .decimal, priority: .low) })
@@ -186,8 +188,8 @@ enum AccountView {
 extension AccountView {
   static func triggers(_ triggers: [JSONValue], _ style: Style) -> String {
     var table = TextTable([
-      .init("TRIGGER"), .init("INSTRUMENT"), .init("WHEN"), .init("LEVEL", .decimal), .init("SIDE"),
-      .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("LINKED TO"),
+      .init("TRIGGER"), .init("INSTRUMENT"), .init("WHEN"), .init("LEVEL", .exactMoney), .init("SIDE"),
+      .init("PRICE", .exactMoney), .init("QUANTITY", .decimal), .init("LINKED TO"),
     ])
     for trigger in triggers {
       let when = "\(trigger.text("source")) \(trigger.text("when") == "atOrAbove" ? ">=" : "<=")"
@@ -208,7 +210,8 @@ enum MarketView {
     let asks = book["asks"]?.array ?? []
     let isByOrder = (bids + asks).first?["order"] != nil
     let columns: [TextTable.Column] = [
-      .init("BID QUANTITY", .decimal), .init("BID", .decimal), .init("ASK", .decimal), .init("ASK QUANTITY", .decimal),
+      .init("BID QUANTITY", .decimal), .init("BID", .exactMoney), .init("ASK", .exactMoney),
+      .init("ASK QUANTITY", .decimal),
     ]
     var table = TextTable(
       isByOrder ? [.init("BID ORDER", .right)] + columns + [.init("ASK ORDER", .right)] : columns)
@@ -230,11 +233,11 @@ enum MarketView {
     // A list stays at one line for each instrument; a single instrument shows everything.
     let detail: TextTable.Priority = instruments.count > 1 ? .optional : .low
     let columns: [TextTable.Column] = [
-      .init("INSTRUMENT"), .init("STATE"), .init("BID", .decimal), .init("ASK", .decimal),
-      .init("MARK", .decimal), .init("SETTLEMENT PRICE", .decimal, priority: .low), .init("OPEN INTEREST", .decimal),
-      .init("LAST", .decimal, priority: detail), .init("VOLUME", .decimal, priority: detail),
-      .init("TICK", .decimal, priority: detail), .init("LOT", .decimal, priority: detail),
-      .init("INDEX", .decimal, priority: detail), .init("EXPIRY", priority: detail),
+      .init("INSTRUMENT"), .init("STATE"), .init("BID", .exactMoney), .init("ASK", .exactMoney),
+      .init("MARK", .money), .init("SETTLEMENT PRICE", .money, priority: .low), .init("OPEN INTEREST", .decimal),
+      .init("LAST", .exactMoney, priority: detail), .init("VOLUME", .decimal, priority: detail),
+      .init("TICK", .exactMoney, priority: detail), .init("LOT", .decimal, priority: detail),
+      .init("INDEX", .money, priority: detail), .init("EXPIRY", priority: detail),
     ]
     var table = TextTable(
       columns, pipeOrder: ["INSTRUMENT", "STATE", "BID", "ASK", "LAST", "MARK", "INDEX", "SETTLEMENT PRICE", "VOLUME"])
@@ -258,9 +261,9 @@ enum MarketView {
     let combos = document["combos"]?.array ?? []
     guard !combos.isEmpty else { return "no combos\n" }
     var table = TextTable([
-      .init("COMBO"), .init("LEGS", priority: .low), .init("MARK", .decimal), .init("BID", .decimal),
-      .init("ASK", .decimal),
-      .init("IMPLIED BID", .decimal), .init("IMPLIED ASK", .decimal),
+      .init("COMBO"), .init("LEGS", priority: .low), .init("MARK", .money), .init("BID", .exactMoney),
+      .init("ASK", .exactMoney),
+      .init("IMPLIED BID", .exactMoney), .init("IMPLIED ASK", .exactMoney),
     ])
     for combo in combos {
       let legs = (combo["legs"]?.array ?? []).map { "\($0["ratio"]?.integer ?? 0) \($0.text("instrument"))" }
@@ -278,7 +281,8 @@ enum MarketView {
     let hasLegs: Bool = trades.contains { !$0.text("combo").isEmpty }
     var table = TextTable(
       [
-        .init("TIME"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal), .init("HEIGHT", .right),
+        .init("TIME"), .init("TAKER"), .init("PRICE", .exactMoney), .init("QUANTITY", .decimal),
+        .init("HEIGHT", .right),
       ] + (hasLegs ? [.init("LEG OF")] : []))
     for trade in trades {
       table.add(
@@ -291,19 +295,21 @@ enum MarketView {
   }
 
   static func liquidations(_ document: JSONValue, _ style: Style) -> String {
-    var facts = Facts()
+    var facts = Facts(showsCents: true)
     let funds = document["funds"] ?? .null
-    facts.add("insurance fund", HumanText.decimal(funds.text("insurance")))
-    func against(_ required: String) -> String { " of \(HumanText.decimal(funds.text(required))) required" }
-    facts.add("house capital", HumanText.decimal(funds.text("houseCapital")) + against("houseRequired"))
-    facts.add("default fund", HumanText.decimal(funds.text("defaultFund")) + against("required"))
-    facts.add("claims", HumanText.decimal(funds.text("claims")))
-    facts.add("earned fees", funds["earnedFees"]?.string.map { HumanText.decimal($0) })
+    facts.add("insurance fund", money: HumanText.decimal(funds.text("insurance")))
+    func against(_ required: String) -> String {
+      " of \(style.money(HumanText.decimal(funds.text(required)))) required"
+    }
+    facts.add("house capital", money: HumanText.decimal(funds.text("houseCapital")) + against("houseRequired"))
+    facts.add("default fund", money: HumanText.decimal(funds.text("defaultFund")) + against("required"))
+    facts.add("claims", money: HumanText.decimal(funds.text("claims")))
+    facts.add("earned fees", money: funds["earnedFees"]?.string.map { HumanText.decimal($0) })
     let entries = document["liquidations"]?.array ?? []
     guard !entries.isEmpty else { return facts.render(style: style) + "No accounts are in liquidation.\n" }
     var table = TextTable([
-      .init("ACCOUNT"), .init("STAGE"), .init("EQUITY", .decimal), .init("MAINTENANCE", .decimal),
-      .init("REWARD", .decimal),
+      .init("ACCOUNT"), .init("STAGE"), .init("EQUITY", .money), .init("MAINTENANCE", .money),
+      .init("REWARD", .money),
     ])
     for entry in entries {
       table.add([
@@ -317,10 +323,10 @@ enum MarketView {
   static func oracle(_ oracle: JSONValue, _ style: Style) -> String {
     var text = ""
     for underlying in oracle["underlyings"]?.array ?? [] {
-      let index = HumanText.decimal(underlying.text("index"))
+      let index = style.money(HumanText.decimal(underlying.text("index")))
       text += style(.bold, printable(underlying.text("name"))) + "  \(printable(index.isEmpty ? "no price" : index))"
       let time = printable(HumanText.time(underlying.text("time")))
-      let confidence = printable(HumanText.decimal(underlying.text("confidence")))
+      let confidence = printable(style.money(HumanText.decimal(underlying.text("confidence"))))
       let (now, next) = (underlying.text("priceRange"), underlying.text("nextPriceRange"))
       let range = printable(now + (next == now ? "" : ", next \(next)"))
       text += style(.dim, "  round \(underlying.text("round"))  \(time)") + "\n"
@@ -333,7 +339,7 @@ enum MarketView {
   private static func expiries(_ expiries: [JSONValue], _ style: Style) -> String {
     guard !expiries.isEmpty else { return "" }
     var table = TextTable([
-      .init("EXPIRY"), .init("FORWARD", .decimal), .init("ATM VOLATILITY", .decimal), .init("CONFIDENCE", .decimal),
+      .init("EXPIRY"), .init("FORWARD", .money), .init("ATM VOLATILITY", .decimal), .init("CONFIDENCE", .money),
       .init("SURFACE"),
     ])
     for expiry in expiries {

@@ -13,10 +13,11 @@ struct ReliabilityCommand: AsyncParsableCommand {
       A validator measures this with one probe a second. Refused and unfinished probes count as failures, and so does \
       the time for which the node was down. The report adds the share of time in which one could trade, a prediction \
       from link measurements, the effect of losing validators, and how few operators or hosts could halt the network. \
-      The last 8,192 transactions that the node accepted are reported separately; an observer has only those. For a \
-      planned network, use `novation simulate --topology`.
+      The last 8,192 transactions that the node accepted are reported separately; an observer has those, and \
+      the time for which it was stopped or cut off. `novation query reliability` shows the chain's record of price \
+      outages. For a planned network, use `novation simulate --topology`.
       """)
-  @Option(help: "The period of probes to report.") var window: ReliabilityPeriod = .hour
+  @Option(help: "The period of probes, or of an observer's downtime, to report.") var window: ReliabilityPeriod = .hour
   @Option(help: "An additional deadline for the opening sentence, in milliseconds from 1 to 60000.") var target:
     MillisecondsArgument?
   @OptionGroup var socket: SocketOption

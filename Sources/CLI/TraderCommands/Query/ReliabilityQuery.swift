@@ -12,7 +12,8 @@ struct ReliabilityQuery: AsyncParsableCommand {
     discussion: """
       For each deadline, this is the share of the last 30 days in which the next index price was at most that far \
       away. The horizon is the shortest deadline that was missed for at most 0.1 % of 30 days. Above 16 seconds it \
-      calls for an add-on to the margin for new risk, which moves by at most 0.1 percentage points a day.
+      calls for an add-on to the margin for new risk, which moves by at most 0.1 percentage points a day. \
+      `novation reliability` shows what one node has measured.
       """)
 
   @Argument(help: "Underlying, such as BTC.") var underlying: String

@@ -43,6 +43,16 @@ struct ReliabilityView {
         ("last 24 h", timeline),
         ("", timeline == nil ? nil : ". all within 1 s  ! some missed  # over 1 % missed  _ no data"),
       ]
+    } else if let downtime = report["downtime"], downtime.object != nil {
+      facts += [
+        (
+          "available",
+          downtime.millionths("availableShare").map {
+            "\(ReliabilityText.percent($0)) of the last \(ReliabilityText.span(downtime.count("recordedSeconds")))"
+          }
+        ),
+        ("downtime", Self.causes(of: downtime)), ("probes", "none: only validators send them"),
+      ]
     } else {
       let reason: String = report["probes"] == nil ? "this node's release sends none" : "only validators send them"
       facts.append(("probes", "none: \(reason), so downtime is not counted"))
@@ -81,6 +91,14 @@ struct ReliabilityView {
     let others: [String] = counts([("carried", "inferred without sending"), ("pending", "waiting")])
     return HumanText.count(window.count("samples")) + (others.isEmpty ? "" : " (\(others.joined(separator: ", ")))")
       + (failures.isEmpty ? "; none failed" : "; failed: " + failures.joined(separator: ", "))
+  }
+
+  private static func causes(of downtime: JSONValue) -> String {
+    let causes = [
+      ("stoppedSeconds", "stopped"), ("pausedSeconds", "paused"),
+      ("cutOffSeconds", "catching up, or without peers or final blocks"),
+    ].filter { downtime.count($0.0) > 0 }.map { "\(ReliabilityText.duration(downtime.count($0.0))) \($0.1)" }
+    return causes.isEmpty ? "none" : causes.joined(separator: "; ")
   }
 
   /// One character for every two intervals, oldest first.

@@ -29,7 +29,7 @@ enum StatusView {
     for warning in ["priceWarnings", "warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
-    var facts = Facts()
+    var facts = Facts(showsCents: true)
     let network = [status.text("name"), status.text("network")].filter { !$0.isEmpty }.joined(separator: ", ")
     facts.add("network", network.isEmpty ? nil : network)
     facts.add("chain", status["chainId"]?.string)
@@ -37,16 +37,18 @@ enum StatusView {
     facts.add("standby", standby(status["standby"]))
     facts.add("state", state(status))
     facts.add("height", height(status))
-    facts.add("view, epoch", "\(status.text("view")), \(status.text("epoch"))")
+    let terms = StatusTerms(status, isExplained: style.isTerminal)
+    terms.addView(to: &facts)
     facts.add("state root", status["stateRoot"]?.string)
     facts.add("group key", status["groupKey"]?.string)
     facts.add("key generation", status["groupKeyGeneration"]?.integer.flatMap { $0 > 0 ? String($0) : nil })
-    facts.add("shares", shares(status["shares"]))
+    terms.addShares(to: &facts)
     facts.add("sealing", sealing(status["sealing"]))
-    if let fallback: TextTable.Cell = fallback(status["fallback"]) { facts.add("fallback", fallback) }
+    terms.addFallback(to: &facts)
     facts.add("peers", peers(status))
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
+    terms.addViewCounts(to: &facts)
     InterchainStatusView.add(status["interchain"], to: &facts)
     facts.add("ledger", ledger(status["ledger"]))
     addPrices(status, to: &facts)
@@ -74,13 +76,6 @@ enum StatusView {
     return "version \(present), upgrading to \(next.text("version")) at block \(next.text("from"))"
   }
 
-  /// Nil for a node that needs no share.
-  private static func shares(_ shares: JSONValue?) -> String? {
-    guard let shares, let own = shares["own"]?.string else { return nil }
-    guard let holders = shares["holders"]?.integer else { return "own \(own)" }
-    return "own \(own); \(holders) holders, \(shares.text("threshold")) must sign"
-  }
-
   /// Nil while sealing is off and no batch is left to open.
   private static func sealing(_ sealing: JSONValue?) -> String? {
     guard let sealing, sealing["enabled"]?.bool == true || sealing["locked"]?.bool == true else { return nil }
@@ -93,13 +88,6 @@ enum StatusView {
       parts.append("locked for \(HumanText.duration(span)), \(sealing["held"]?.integer ?? 0) held")
     }
     return parts.joined(separator: "; ")
-  }
-
-  /// Nil for a node of a release that does not tell.
-  private static func fallback(_ fallback: JSONValue?) -> TextTable.Cell? {
-    fallback.flatMap { JSONText.parse(FallbackDocument.self, Array(JSONText.render($0).utf8)) }.map {
-      TextTable.Cell($0.summary, $0.active ? .yellow : nil)
-    }
   }
 
   private static func role(_ status: JSONValue) -> String {
@@ -177,7 +165,6 @@ enum StatusView {
     facts.add("cleared", sum([("transactions", "transactions"), ("actions", "actions"), ("trades", "trades")]))
     facts.add(
       "contains", sum([("accounts", "accounts"), ("instruments", "instruments"), ("openOrders", "open orders")]))
-    facts.add("views", sum([("fastFinal", "fast"), ("slowFinal", "slow"), ("viewsSkipped", "skipped")]))
   }
 
   /// One line for each underlying whose sources or surface the node tells.

@@ -115,7 +115,7 @@ struct TopView {
   }
 
   private func prices(_ look: Look, _ style: Style) -> String {
-    var table = TextTable([.init("index"), .init("USD", .decimal), .init("expiries", .right), .init("round", .right)])
+    var table = TextTable([.init("index"), .init("USD", .money), .init("expiries", .right), .init("round", .right)])
     for underlying in look.oracle["underlyings"]?.array ?? [] {
       table.add([
         .init(underlying.text("name")), .init(HumanText.decimal(underlying.text("index"))),
@@ -129,7 +129,7 @@ struct TopView {
     let funds = look.liquidations["funds"]
     let open = look.status["totals"]
     let inLiquidation = look.liquidations["liquidations"]?.array?.count ?? 0
-    func usd(_ key: String) -> String { HumanText.decimal(funds?.text(key) ?? "") }
+    func usd(_ key: String) -> String { style.money(HumanText.decimal(funds?.text(key) ?? "")) }
     let liquidations = "\(inLiquidation) in liquidation"
     return "\(count(open?["accounts"])) accounts, \(count(open?["openOrders"])) open orders, "
       + "\(count(open?["marginCalls"])) margin calls, "

@@ -143,7 +143,7 @@ extension MarketView {
     let trades = document["trades"]?.array ?? []
     guard !trades.isEmpty else { return "no trades yet\n" }
     var table = TextTable([
-      .init("TIME"), .init("INSTRUMENT"), .init("TAKER"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
+      .init("TIME"), .init("INSTRUMENT"), .init("TAKER"), .init("PRICE", .exactMoney), .init("QUANTITY", .decimal),
       .init(""),
     ])
     for trade in trades.flatMap(\.withLegs) {

@@ -88,7 +88,8 @@ extension ShardCommand {
         and that the file belongs to this anchor. A quorum of approvals admits the shard.
         """)
     @Argument(help: "The shard's genesis file.", completion: .file()) var file: String
-    @Option(help: ArgumentHelp("Hash of the registered terms.", valueName: "hash")) var terms: String
+    @Option(help: ArgumentHelp("Hash of the registered terms.", valueName: "hash"), transform: IDArgument.read)
+    var terms: String
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
@@ -122,6 +123,7 @@ extension ShardCommand {
   struct Bond: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "bond", abstract: "Manage the bond that a shard's validator keeps on the anchor.",
+      discussion: "The bond that a validator keeps on its own network is under `novation validator bond`.",
       subcommands: [Post.self, Release.self])
 
     struct Post: AsyncParsableCommand {

@@ -30,7 +30,7 @@ struct ShardCommand: AsyncParsableCommand {
 }
 
 struct ShardOption: ParsableArguments {
-  @Option(help: "Name or chain ID of the shard.") var shard: String
+  @Option(help: "Name or chain ID of the shard.", transform: IDArgument.read) var shard: String
 
   func read(_ api: NodeAPI, owner: AccountID? = nil, timeout: Duration) async throws(CommandFailure) -> ShardDocument {
     try await api.shard(shard, owner: owner, timeout: timeout)

@@ -12,7 +12,7 @@ import ServiceRuntime
 
 /// What all three processes take.
 struct ShardServiceOptions: ParsableArguments {
-  @Option(help: "Name or chain ID of the shard.") var shard: String
+  @Option(help: "Name or chain ID of the shard.", transform: IDArgument.read) var shard: String
   @OptionGroup var key: KeyOption
   @Option(help: "Directory of the shard's archive; created if missing. One for each process.", completion: .directory)
   var dir: String

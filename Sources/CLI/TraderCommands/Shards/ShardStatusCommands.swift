@@ -12,7 +12,7 @@ extension ShardCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "status", abstract: "List an anchor's shards and registrations, or show one shard.",
       discussion: "On a node of a shard, it shows what has arrived from the anchor and what was sent back.")
-    @Option(help: "Name or chain ID of a shard. (default: list all)") var shard: String?
+    @Option(help: "Name or chain ID of a shard. (default: list all)", transform: IDArgument.read) var shard: String?
     @Option(help: "Also show what this owner has withdrawn or been paid: a key name or an account ID.")
     var owner: String?
     @OptionGroup var socket: SocketOption

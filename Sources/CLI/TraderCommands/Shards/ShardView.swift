@@ -11,7 +11,7 @@ enum ShardView {
   static func render(_ list: ShardsDocument, _ style: Style) -> String {
     if let home: HomeDocument = list.home { return render(home, style) }
     var table: TextTable = TextTable([
-      .init("SHARD"), .init("STATE"), .init("VAULT", .decimal), .init("SIGNED", .right), .init("POSTED", .right),
+      .init("SHARD"), .init("STATE"), .init("VAULT", .money), .init("SIGNED", .right), .init("POSTED", .right),
       .init("ACCEPTED", .right), .init("CHAIN", priority: .low),
     ])
     for shard in list.shards {
@@ -26,7 +26,7 @@ enum ShardView {
 
   static func render(_ document: ShardDocument, _ style: Style) -> String {
     let (shard, flows): (ShardSummary, ShardDocument.Flows) = (document.shard, document.flows)
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("shard", .init(shard.name, .bold))
     facts.add("chain", shard.id)
     facts.add("state", .init(state(shard), colour(shard)))
@@ -65,7 +65,7 @@ enum ShardView {
   ]
 
   private static func render(_ home: HomeDocument, _ style: Style) -> String {
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("anchor", home.anchor)
     facts.add("messages", "\(home.messagesExecuted) executed")
     facts.add("prices as of", home.anchorTime.map(HumanText.time) ?? "none yet; is a relayer running?")
@@ -76,7 +76,7 @@ enum ShardView {
   }
 
   private static func render(_ proposal: ShardsDocument.Proposal, _ style: Style) -> String {
-    var facts: Facts = Facts()
+    var facts: Facts = Facts(showsCents: true)
     facts.add("registered", .init(proposal.name, .bold))
     facts.add("chain", proposal.id)
     facts.add("terms", proposal.terms.hash)
@@ -99,7 +99,7 @@ enum ShardView {
 
   private static func bonds(_ bonds: [ShardDocument.Bond], _ style: Style) -> String {
     guard !bonds.isEmpty else { return "\nno bonds\n" }
-    var table: TextTable = TextTable([.init("VALIDATOR"), .init("BOND", .decimal)])
+    var table: TextTable = TextTable([.init("VALIDATOR"), .init("BOND", .money)])
     for bond in bonds { table.add([.init(bond.key), .init(HumanText.decimal(bond.amount))]) }
     return "\n" + table.render(style: style)
   }

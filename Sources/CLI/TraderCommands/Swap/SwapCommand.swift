@@ -142,7 +142,9 @@ struct HashArgument: TypedArgument {
   let value: Digest
 
   init(typed text: String) throws(TypedValueError) {
-    guard let value = Digest(hex: text) else { throw TypedValueError(text, "is not 64 hexadecimal digits") }
+    guard let value = Digest(hex: TypedID.digits(text)) else {
+      throw TypedValueError(text, "is not 64 hexadecimal digits")
+    }
     self.value = value
   }
 }

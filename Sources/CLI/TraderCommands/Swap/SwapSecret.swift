@@ -22,7 +22,7 @@ enum SwapSecret {
   static func read(from path: String) throws -> Digest {
     let text = String(decoding: TextEncoding.utf8(try FileAccess.read(path, limit: 1_024)), as: UTF8.self)
     let words: [Substring] = text.split(whereSeparator: \.isWhitespace)
-    guard words.count == 1, let secret = Digest(hex: String(words[0])) else {
+    guard words.count == 1, let secret = Digest(hex: TypedID.digits(String(words[0]))) else {
       throw CommandFailure(.failed, "\(printable(path)) does not hold a secret of 64 hexadecimal digits")
     }
     return secret

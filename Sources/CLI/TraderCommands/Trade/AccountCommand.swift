@@ -68,7 +68,7 @@ struct AccountCommand: AsyncParsableCommand {
       ) { style in
         guard !found.isEmpty else { return "no sub-accounts\n" }
         var table = TextTable([
-          .init("NUMBER", .right), .init("ACCOUNT"), .init("EQUITY", .decimal), .init("EXCESS MARGIN", .decimal),
+          .init("NUMBER", .right), .init("ACCOUNT"), .init("EQUITY", .money), .init("EXCESS MARGIN", .money),
         ])
         for entry in found {
           table.add([

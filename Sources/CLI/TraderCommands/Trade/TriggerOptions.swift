@@ -21,12 +21,16 @@ struct TriggerOptions: ParsableArguments {
   var trigger = SourceArgument.mark
   @Flag(
     help:
-      "One-cancels-other: place the order now, with a --stop or --take-profit that shares its quantity.")
+      "One-cancels-other: place the order now, with a --stop or --take-profit that shares its quantity. Needs --trigger-price."
+  )
   var oco = false
-  @Flag(help: "One-triggers-other (bracket): place the order now; --stop and --take-profit close what it fills.")
+  @Flag(
+    help:
+      "One-triggers-other (bracket): place the order now; --stop and --take-profit close what it fills. Needs --trigger-price."
+  )
   var oto = false
   @Option(
-    help: "With --oco or --oto: limit price, in USD per contract, of the triggered ioc orders."
+    help: "Required with --oco or --oto: limit price, in USD per contract, of the triggered ioc orders."
   )
   var triggerPrice: MoneyArgument?
   @Option(help: "Iceberg order: display only this many contracts at a time.") var iceberg: QuantityArgument?

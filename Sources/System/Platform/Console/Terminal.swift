@@ -18,7 +18,7 @@ public struct Terminal: Sendable {
   }
 
   /// For the size that the terminal has now.
-  public var style: Style { Style(isOn: hasColour, width: width) }
+  public var style: Style { Style(isOn: hasColour, width: width, isTerminal: isInteractive) }
 
   /// The terminal's own width. Without one, `COLUMNS` or no limit.
   private var width: Int {
@@ -90,10 +90,13 @@ public struct Style: Sendable {
   public let isOn: Bool
   /// In terminal columns.
   public let width: Int
+  /// A person reads it, so amounts are grouped and rounded. Any other output keeps the text that scripts parse.
+  public let isTerminal: Bool
 
-  public init(isOn: Bool, width: Int = TextLayout.standardWidth) {
+  public init(isOn: Bool, width: Int = TextLayout.standardWidth, isTerminal: Bool = false) {
     self.isOn = isOn
     self.width = width
+    self.isTerminal = isTerminal
   }
 
   /// Whether the output goes to a program or a file, where every row is one line.

@@ -8,8 +8,12 @@ public struct TextTable: Sendable {
   public enum Alignment: Sendable {
     case left
     case right
-    /// Right, with decimal points in one column: "12.5" above "1200".
+    /// Right, with decimal points in one column: "12.5" above "1200". A terminal shows "12.5" above "1,200.0".
     case decimal
+    /// Like `decimal`, but a terminal shows cents.
+    case money
+    /// Like `money`, but with further decimals where the amounts have them: for limit prices, and for sums to be paid.
+    case exactMoney
   }
 
   /// Which columns make room when the screen is too narrow.
@@ -47,6 +51,9 @@ public struct TextTable: Sendable {
     public init(stringLiteral value: String) { self.init(value) }
   }
 
+  /// A column with more decimals than this holds figures of different scales, which zeros would not make clearer.
+  private static let paddedPlacesMax: Int = 6
+
   public let columns: [Column]
   public private(set) var rows: [[Cell]] = []
   private let pipeOrder: [String]
@@ -66,6 +73,10 @@ public struct TextTable: Sendable {
   /// Lines that end in a line end, without trailing spaces.
   public func render(style: Style = Style(isOn: false)) -> String {
     if style.isPiped, !pipeOrder.isEmpty { return inPipeOrder.render(style: style) }
+    return shown(in: style).drawn(in: style)
+  }
+
+  private func drawn(in style: Style) -> String {
     let body: [[String]] = columns.indices.map(padDecimals)
     let layout: TableLayout = TableLayout(columns: columns, body: body, width: style.width)
     var text: String = grid(layout, style, alignsBottom: true) { (columns[$0].title, .dim) }
@@ -81,9 +92,27 @@ public struct TextTable: Sendable {
   }
 
   /// Whether every column has room in the grid.
-  public func fits(width: Int) -> Bool {
-    let layout: TableLayout = TableLayout(columns: columns, body: columns.indices.map(padDecimals), width: width)
+  public func fits(_ style: Style) -> Bool {
+    let body = columns.indices.map(shown(in: style).padDecimals)
+    let layout: TableLayout = TableLayout(columns: columns, body: body, width: style.width)
     return layout.folded.isEmpty && layout.hidden.isEmpty
+  }
+
+  /// On a terminal, the numbers of each column get separators and the same number of decimals.
+  private func shown(in style: Style) -> TextTable {
+    guard style.isTerminal else { return self }
+    var table = self
+    for (column, alignment) in columns.map(\.alignment).enumerated() where alignment.isNumeric {
+      let amounts = rows.map { AmountText($0[column].text) }
+      let present = amounts.compactMap(\.self)
+      let places =
+        alignment == .decimal
+        ? AmountText.exactPlaces(of: present) : AmountText.moneyPlaces(of: present, isExact: alignment == .exactMoney)
+      for case (let row, let amount?) in amounts.enumerated() {
+        table.rows[row][column].text = places > Self.paddedPlacesMax ? amount.exactText : amount.text(places: places)
+      }
+    }
+    return table
   }
 
   private var inPipeOrder: TextTable {
@@ -138,7 +167,7 @@ public struct TextTable: Sendable {
   /// The column's cells with room after the point, so that aligning right aligns the points.
   private func padDecimals(_ column: Int) -> [String] {
     let texts = rows.map { $0[column].text }
-    guard columns[column].alignment == .decimal else { return texts }
+    guard columns[column].alignment.isNumeric else { return texts }
     let tails = texts.map { text in text.firstIndex(of: ".").map { text.distance(from: $0, to: text.endIndex) } ?? 0 }
     let longest = tails.max() ?? 0
     return zip(texts, tails).map { $0 + String(repeating: " ", count: longest - $1) }
@@ -148,6 +177,10 @@ public struct TextTable: Sendable {
     let space: String = TextLayout.spaces(width - TextLayout.width(of: text))
     return alignment == .left ? text + space : space + text
   }
+}
+
+extension TextTable.Alignment {
+  fileprivate var isNumeric: Bool { self != .left && self != .right }
 }
 
 extension String {
