@@ -13,7 +13,10 @@ public struct ChainReader {
   private var progress: ChainProgress
   private var assembler: SnapshotAssembler
   private var instruments: ChainInstruments
+  private var polls: PollJoiner
   private var sampler: SnapshotSampler?
+  /// The first file that has updates after others had snapshots. That is an error, unless all of them are polls.
+  private var fileWithLateUpdates: String?
   private var files: [ChainFile] = []
   private var skipped: [ChainSummary.Skipped] = []
   private var notes: ChainNotes = ChainNotes()
@@ -30,7 +33,8 @@ public struct ChainReader {
       format: format, limits: limits, take: take,
       progress: ChainProgress(paths.flatMap { isDirectory($0) ? entries(of: $0).filter(isCSV) : [$0] }, show: progress),
       assembler: SnapshotAssembler(format),
-      instruments: ChainInstruments(wanted: format.underlyings, limit: limits.instruments))
+      instruments: ChainInstruments(wanted: format.underlyings, limit: limits.instruments),
+      polls: PollJoiner(format, limits))
     do throws(CSVError) {
       for path in paths { try reader.read(path) }
     } catch {
@@ -78,8 +82,8 @@ public struct ChainReader {
     }
   }
 
-  private mutating func skip(_ path: String, _ reason: String) {
-    skipped.append(ChainSummary.Skipped(path: path, reason: reason))
+  private mutating func skip(_ path: String, _ reason: String, remedy: String? = nil) {
+    skipped.append(ChainSummary.Skipped(path: path, reason: reason, remedy: remedy))
   }
 
   /// - Parameter isOptional: A file without the columns is skipped instead of refused.
@@ -98,10 +102,9 @@ public struct ChainReader {
     guard layout.missing.isEmpty else {
       let lack: String = "no column \(printable(layout.missing.joined(separator: ", ")))"
       guard isOptional else {
-        throw CSVError(
-          path: path, line: header.line, "the header has \(lack); map other names with --column NAME=HEADER")
+        throw CSVError(path: path, line: header.line, "the header has \(lack); \(layout.remedy)")
       }
-      return skip(path, lack)
+      return skip(path, lack, remedy: layout.remedy)
     }
     if let conflict: String = layout.conflict { throw CSVError(path: path, line: header.line, conflict) }
     try readRows(reader, layout, path: path)
@@ -113,6 +116,7 @@ public struct ChainReader {
     let file: Int32 = Int32(clamping: files.count)
     var withoutForward: Int = 0
     instruments.startFile(cells)
+    if layout.isTardis { polls.expectsTicks = true }
     files.append(ChainFile(path: path, layout: layout, cellUnits: [:]))
     while try reader.next() {
       guard let instrument: Int32 = try instruments.identify(&cells) else { continue }
@@ -121,15 +125,15 @@ public struct ChainReader {
         withoutForward += 1
         continue
       }
-      if sampler.isFull(before: row.time) {
-        files[Int(file)].cellUnits = cells.units
-        try assemble(&sampler)
+      if polls.isPassing {
+        if sampler.isFull(before: row.time) { files[Int(file)].cellUnits = cells.units }
+        try add(row, to: &sampler)
+        continue
       }
-      do throws(SnapshotSampler.Fault) {
-        try sampler.add(row)
-      } catch {
-        throw reader.error(describe(error, row))
-      }
+      polls.hold(row)
+      guard polls.isFull else { continue }
+      files[Int(file)].cellUnits = cells.units
+      try releasePolls(to: &sampler, isLast: false)
     }
     if rows + reader.rowCount > 0 { self.sampler = sampler }
     files[Int(file)].cellUnits = cells.units
@@ -138,7 +142,24 @@ public struct ChainReader {
     describe(reader, layout, withoutForward: withoutForward, path: path)
   }
 
-  // MARK: Snapshots or updates
+  private mutating func add(_ row: ChainRow, to sampler: inout SnapshotSampler) throws(CSVError) {
+    if sampler.isFull(before: row.time) { try assemble(&sampler) }
+    do throws(SnapshotSampler.Fault) {
+      try sampler.add(row)
+    } catch {
+      throw CSVError(path: files[Int(row.file)].path, line: row.line, describe(error, row))
+    }
+  }
+
+  // MARK: Snapshots, polls or updates
+
+  /// The sampler is empty until the first call has decided whether the rows are polls.
+  private mutating func releasePolls(to sampler: inout SnapshotSampler, isLast: Bool) throws(CSVError) {
+    let ready = polls.release(instruments, otherwise: sampler.meaning, isLast: isLast)
+    if polls.isJoining, sampler.meaning == .updates { sampler = SnapshotSampler(.snapshots, format, limits) }
+    try refuseLateUpdates()
+    for row in ready { try add(row, to: &sampler) }
+  }
 
   /// Rows are updates if their times are too close for snapshots, or if nearly every row has a time of its own.
   private func meaning(of cells: inout ChainCells) -> RowMeaning {
@@ -164,10 +185,14 @@ public struct ChainReader {
   /// The first file decides. Snapshots can also be read as updates, but not the reverse.
   private mutating func takeSampler(for meaning: RowMeaning, path: String) throws(CSVError) -> SnapshotSampler {
     guard let current: SnapshotSampler = sampler.take() else { return SnapshotSampler(meaning, format, limits) }
-    guard current.meaning == .updates || meaning == .snapshots else {
-      throw CSVError("\(path) has updates, but earlier files have snapshots; give --rows updates to read all that way")
-    }
+    if current.meaning == .snapshots, meaning == .updates { fileWithLateUpdates = fileWithLateUpdates ?? path }
+    try refuseLateUpdates()
     return current
+  }
+
+  private func refuseLateUpdates() throws(CSVError) {
+    guard polls.isPassing, let path = fileWithLateUpdates else { return }
+    throw CSVError("\(path) has updates, but earlier files have snapshots; give --rows updates to read all that way")
   }
 
   // MARK: Messages
@@ -175,6 +200,16 @@ public struct ChainReader {
   private var tooMany: String {
     "more than the limit of \(counted(limits.snapshots, "snapshot")) or \(counted(limits.rows, "row")) in snapshots; "
       + "give a longer --interval"
+  }
+
+  /// A shorter interval would leave even more expiries without an update.
+  private var samplingAdvice: String {
+    guard assembler.silentExpiries > 0 else {
+      return "moves between samples are not seen; a shorter --interval shows more"
+    }
+    return
+      "moves between samples are not seen, and an expiry without an update since the previous sample has no quotes "
+      + "(\(assembler.silentExpiries) in all samples); a longer --interval keeps more expiries"
   }
 
   private func describe(_ fault: SnapshotSampler.Fault, _ row: ChainRow) -> String {
@@ -185,6 +220,7 @@ public struct ChainReader {
 
   private mutating func describe(_ reader: CSVReader, _ layout: ChainLayout, withoutForward: Int, path: String) {
     if layout.isTardis { notes.add("read as Tardis options_chain", path: path) }
+    if layout.source == .deribit { notes.add("read with Deribit's column names", path: path) }
     if layout[.index] == nil { notes.add("no index price; used the nearest expiry's forward", path: path) }
     if instruments.assumedExpiryHour {
       let source: String = layout[.name] == nil ? "08:00 UTC" : "that of \(layout.name(.name))"
@@ -222,12 +258,14 @@ public struct ChainReader {
       notes.add("left out \(names); read only \(printable(format.underlyings.joined(separator: ", ")))")
     }
     var sampler: SnapshotSampler = self.sampler.take() ?? SnapshotSampler(.snapshots, format, limits)
+    if !polls.isPassing { try releasePolls(to: &sampler, isLast: true) }
     try assemble(&sampler)
+    polls.describe(&notes)
     if snapshots > 0, sampler.interval > 1 {
       let spacing: String = snapshots > 1 ? ", at most one in \(TimeSpan.format(sampler.interval))" : ""
       let what: String = counted(rows, sampler.meaning == .updates ? "update" : "row")
       notes.add("sampled \(what) into \(counted(snapshots, "snapshot"))\(spacing)")
-      if format.isHistory { notes.add("moves between samples are not seen; a shorter --interval shows more") }
+      if format.isHistory { notes.add(samplingAdvice) }
     }
     assembler.describe(&notes)
     return ChainSummary(

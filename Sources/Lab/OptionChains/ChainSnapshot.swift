@@ -33,6 +33,8 @@ public struct ChainSummary: Sendable {
   public struct Skipped: Equatable, Sendable {
     public var path: String
     public var reason: String
+    /// What would make the file readable, if it lacks columns.
+    public var remedy: String?
   }
 
   public var symbols: [String]

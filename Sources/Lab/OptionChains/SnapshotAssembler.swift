@@ -26,6 +26,8 @@ struct SnapshotAssembler {
   private static let markLifetime: Int64 = Duration64.minute
 
   private(set) var symbols: [String] = []
+  /// How often a history's snapshot lacks an expiry because none of its options had an update since the one before.
+  private(set) var silentExpiries: Int = 0
   private let format: ChainFormat
   private var instruments: ChainInstruments = ChainInstruments(wanted: [], limit: 0)
   private var files: [ChainFile] = []
@@ -74,6 +76,7 @@ struct SnapshotAssembler {
       let since = min(rows.map(\.time).min() ?? bucket.time, bucket.time - Self.markLifetime)
       latest = latest.filter { (min(since, bucket.time - Duration64.day)...bucket.time).contains($0.value.time) }
       let updated = Set(latest.values.filter { $0.time >= since }.map(expiryKey))
+      silentExpiries += Set(latest.values.map(expiryKey)).count - updated.count
       rows = latest.values.filter { updated.contains(expiryKey(of: $0)) }
     } else {
       rows = Array(latest.values)

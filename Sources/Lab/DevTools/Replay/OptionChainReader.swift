@@ -47,7 +47,7 @@ public enum OptionChainReader {
     }
     guard snapshots.contains(where: { !$0.expiries.isEmpty }) else {
       throw ReplayError(
-        "no option-chain snapshots in \(paths.joined(separator: ", ")): \(whyEmpty(recording, rows: summary.rows))")
+        "no option-chain snapshots in \(paths.joined(separator: ", ")): \(whyEmpty(recording, summary))")
     }
     for name in format.underlyings
     where format.isHistory && !summary.symbols.contains(String(name.prefix { $0 != "_" })) {
@@ -59,11 +59,14 @@ public enum OptionChainReader {
     return recording
   }
 
-  private static func whyEmpty(_ recording: Recording, rows: Int) -> String {
-    if rows > 0 { return recording.notes.joined(separator: "; ") }
-    guard let first: Recording.Skipped = recording.skipped.first else { return "there are no rows of data" }
+  private static func whyEmpty(_ recording: Recording, _ summary: ChainSummary) -> String {
+    if summary.rows > 0 { return recording.notes.joined(separator: "; ") }
+    // A table that lacks columns is more likely to be the chain than any other file of the directory.
+    guard let first = summary.skipped.first(where: { $0.remedy != nil }) ?? summary.skipped.first else {
+      return "there are no rows of data"
+    }
     return "skipped \(FilePaths.name(of: first.path)) (\(first.reason)); files are CSV or CSV.gz with the columns "
-      + ChainColumn.allCases.map(\.rawValue).joined(separator: ", ")
+      + ChainColumn.allCases.map(\.rawValue).joined(separator: ", ") + (first.remedy.map { "; " + $0 } ?? "")
   }
 
   /// Nil if no option has a volatility.

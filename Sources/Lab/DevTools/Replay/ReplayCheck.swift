@@ -55,7 +55,7 @@ public struct ReplayCheck: Codable, Sendable {
 
   public func render(style: Style) -> String {
     var table: TextTable = TextTable([
-      .init("first snapshot"), .init("index", .decimal), .init("expiries", .right), .init("options", .right),
+      .init("first snapshot"), .init("index", .money), .init("expiries", .right), .init("options", .right),
       .init("median volatility", .decimal), .init("sum of marks USD", .right),
     ])
     for item in underlyings {

@@ -187,8 +187,8 @@ extension ReplayReport {
 
   private var settlementTable: TextTable {
     var table = TextTable([
-      .init("expiry settled"), .init("underlying"), .init("price", .decimal), .init("positions", .right),
-      .init("paid USD", .decimal),
+      .init("expiry settled"), .init("underlying"), .init("price", .money), .init("positions", .right),
+      .init("paid USD", .money),
     ])
     for item in settlements {
       table.add([

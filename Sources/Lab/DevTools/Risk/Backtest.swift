@@ -123,6 +123,7 @@ public struct Backtest {
     for (number, trades) in opening.enumerated() {
       guard let trades, let cost = value(of: trades, at: marks) else {
         tallies[number].unopened += 1
+        if portfolios[number].trades(in: listed(at: place), underlying: 0) != nil { tallies[number].unquoted += 1 }
         continue
       }
       var question = WhatIf()
@@ -134,6 +135,15 @@ public struct Backtest {
       let trial = Trial(window: window, margin: view.after.margin.initial, doubt: doubt)
       open.append(Position(portfolio: number, trades: trades, cost: cost, trial: trial))
     }
+  }
+
+  /// A snapshot with every expiry that exists at its time: those quoted before it, or within the next hour.
+  private func listed(at place: Int) -> MarketSnapshot {
+    var snapshot = history.points[place].snapshot
+    let time = snapshot.time
+    let soon = history.points[place...].prefix { $0.time - time <= Duration64.hour }.flatMap(\.expiries)
+    snapshot.expiries = (quotes.values.map(\.chain) + soon).filter { $0.expiry > time }.sorted { $0.expiry < $1.expiry }
+    return snapshot
   }
 
   private func revalued(_ position: Position, at marks: [InstrumentID: Price], unquoted: Set<Timestamp>) -> Trial {

@@ -58,10 +58,7 @@ public struct BacktestReport: Encodable, Sendable {
 
     fileprivate init(_ tally: TrialTally) {
       (portfolio, underlying) = (tally.portfolio, tally.underlying)
-      reason =
-        tally.opened > 0
-        ? tally.frozen == tally.opened ? "its prices are frozen" : "all its trials are inconclusive"
-        : tally.unopened > 0 ? "the chains lack the expiries that it needs" : "it needs two snapshots"
+      reason = tally.untestedReason
     }
 
     fileprivate var note: String { "\(underlying) \(portfolio): not tested, because \(reason)" }
@@ -126,7 +123,7 @@ public struct BacktestReport: Encodable, Sendable {
     }
     var table = TextTable([
       .init("portfolio"), .init("trials", .right), .init("coverage", .right), .init("worst loss/margin", .right),
-      .init("mean margin", .right),
+      .init("mean margin", .money),
     ])
     let tested = portfolios.filter { $0.trials > 0 }
     for row in tested {

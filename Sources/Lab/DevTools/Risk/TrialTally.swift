@@ -26,12 +26,17 @@ struct Trial {
 }
 
 struct TrialTally {
+  private static let unquotedReason: String =
+    "the files have a fitting expiry, but no usable quotes of it in the snapshot where a trial would open"
+
   let portfolio: String
   let underlying: String
   /// Why the portfolio stays out of the totals, if it does.
   var exclusion: String?
   /// Windows in which the chain lacked an expiry.
   var unopened: Int = 0
+  /// Of those, the windows whose first snapshot only lacked quotes of an expiry that other snapshots have.
+  var unquoted: Int = 0
   /// Trials with an expiry far beyond its term.
   var stretched: Int = 0
   private(set) var opened: Int = 0
@@ -56,11 +61,20 @@ struct TrialTally {
     if trial.isBreach { doubts[doubt]?.breaches += 1 }
   }
 
+  /// Why no trial counts.
+  var untestedReason: String {
+    if opened > 0 { return frozen == opened ? "its prices are frozen" : "all its trials are inconclusive" }
+    if unquoted > 0 { return Self.unquotedReason }
+    return unopened > 0 ? "the chains lack the expiries that it needs" : "it needs two snapshots"
+  }
+
   var notes: [String] {
     var notes = exclusion.map { ["left out of the totals, because \($0)"] } ?? []
-    if unopened > 0 {
-      notes.append("left out of \(unopened) of \(opened + unopened) windows for lack of a fitting expiry")
+    let windows = opened + unopened
+    if unopened > unquoted {
+      notes.append("left out of \(unopened - unquoted) of \(windows) windows for lack of a fitting expiry")
     }
+    if unquoted > 0 { notes.append("left out of \(unquoted) of \(windows) windows, because \(Self.unquotedReason)") }
     if stretched > 0 { notes.append("an expiry is over twice as far as its term in \(counted(stretched, "trial"))") }
     return notes.map { "\(underlying) \(portfolio): \($0)" }
   }

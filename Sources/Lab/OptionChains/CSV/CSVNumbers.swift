@@ -39,7 +39,7 @@ public struct CSVNumbers {
   }
 
   private mutating func parse(_ column: Int) throws(CSVError) -> Number? {
-    let text: String = reader.text(column)
+    let text: String = Self.withLeadingMinus(reader.text(column))
     guard !text.allSatisfy(\.isWhitespace), !Self.placeholders.contains(text.lowercased()) else { return nil }
     let number: TypedNumber
     do {
@@ -60,6 +60,13 @@ public struct CSVNumbers {
     let value: Double = number.double
     guard value.isFinite else { throw reader.error(column: column, "is too large") }
     return Number(value: value, unit: number.unit)
+  }
+
+  /// Accounting formats write a negative number as `(1.5)` or `1.5-`.
+  private static func withLeadingMinus(_ text: String) -> String {
+    guard text.contains(where: \.isNumber) else { return text }
+    if text.hasPrefix("("), text.hasSuffix(")") { return "-" + text.dropFirst().dropLast() }
+    return text.hasSuffix("-") && text.dropLast().last?.isNumber == true ? "-" + text.dropLast() : text
   }
 
   private func ambiguity(_ column: Int) -> CSVError {
