@@ -81,11 +81,15 @@ extension NodeSetup {
   }
 
   private func makeProbes(of key: PublicKey, thread: NIOThreadPool, loop: any EventLoop, _ log: Logger) -> ProbeDriver {
-    let file: ProbeFile = ProbeFile(
-      home: configuration.node.home, format: ProbeFileFormat(chain: genesis.chain, validator: key), thread: thread,
-      loop: loop, log: log)
+    func file(named name: String) -> ProbeFile {
+      ProbeFile(
+        home: configuration.node.home, name: name, format: ProbeFileFormat(chain: genesis.chain, validator: key),
+        thread: thread, loop: loop, log: log)
+    }
+    let heartbeat = configuration.consensus.heartbeat
+    let uptime = UptimeWatch(file: file(named: UptimeWatch.fileName), heartbeat: heartbeat)
     // A former validator loads its file too, to note there that its time as an observer is not downtime.
-    return ProbeDriver(file: file, heartbeat: configuration.consensus.heartbeat, loop: loop)
+    return ProbeDriver(file: file(named: ProbeFile.name), uptime: uptime, heartbeat: heartbeat, loop: loop)
   }
 
   private func makeReplica(

@@ -17,7 +17,8 @@ extension NodeSetup {
 
   /// The node's files that its user cannot use, including those that it can start without.
   public var foreignFiles: [PathProblem] {
-    PathProblem.foreignFiles(named: ["ledger", "probes", SecretsFile.name], in: configuration.node.home)
+    PathProblem.foreignFiles(
+      named: ["ledger", "probes", UptimeWatch.fileName, SecretsFile.name], in: configuration.node.home)
   }
 
   /// Throws if the node could not use its home or its socket.

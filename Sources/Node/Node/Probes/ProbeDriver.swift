@@ -21,19 +21,21 @@ public final class ProbeDriver {
   private weak var host: ReplicaHost?
   private var schedule: ProbeSchedule
   private let file: ProbeFile
+  private let uptime: UptimeWatch
   private let loop: any EventLoop
   private let probeTimer: LoopTimer
   private let saveTimer: LoopTimer
   private var view: View = 0
 
   /// Reads the results of earlier runs from `file`.
-  init(file: ProbeFile, heartbeat: Int64, loop: any EventLoop) {
+  init(file: ProbeFile, uptime: UptimeWatch, heartbeat: Int64, loop: any EventLoop) {
     let saved: ProbeLog = file.load()
     let now: Instant = Clock.sinceBoot
     schedule = ProbeSchedule(
       recorder: ProbeRecorder(saved: saved, at: now, wall: Clock.wall), heartbeat: heartbeat,
       seed: SecureRandom.uint64(), at: now)
     self.file = file
+    self.uptime = uptime
     self.loop = loop
     probeTimer = LoopTimer(loop: loop)
     saveTimer = LoopTimer(loop: loop)
@@ -43,6 +45,9 @@ public final class ProbeDriver {
 
   /// A snapshot of the last day's results, which any thread may summarise.
   public var log: ProbeLog { schedule.recorder.log(at: Clock.sinceBoot) }
+
+  /// A snapshot of the last day's seconds as an observer (DSR-11).
+  public var uptimeLog: ProbeLog { uptime.log }
 
   /// Whether clients' transactions are being finalised.
   public var isBusy: Bool { schedule.isBusy(at: Clock.sinceBoot) }
@@ -64,7 +69,8 @@ public final class ProbeDriver {
   /// Writes all results at once, including those that earlier writes failed to save. For a node that is stopping.
   public func saveAll() -> EventLoopFuture<Void> {
     let results: ProbeLog = log
-    return results.isEmpty ? loop.makeSucceededVoidFuture() : file.save(.everything, of: results)
+    let saved = results.isEmpty ? loop.makeSucceededVoidFuture() : file.save(.everything, of: results)
+    return EventLoopFuture.andAllComplete([saved, uptime.saveAll(on: loop)], on: loop)
   }
 
   // MARK: What the host observes
@@ -97,6 +103,7 @@ public final class ProbeDriver {
     schedule.recorder.followWallClock(Clock.wall, at: now)
     var conditions = conditions(of: host)
     conditions.isMarketClosed = !host.withReplica { host.market.report($0, host).isOpen }
+    uptime.tick(on: host, conditions)
     schedule.tick(at: now, conditions) {
       let bytes: [UInt8] = ProbeMarker.encode(number: SecureRandom.uint64())
       return host.submitProbe(

@@ -1,4 +1,4 @@
-// Keeps a validator's probe results in its home. Nothing that goes wrong here stops the node.
+// Keeps a validator's probe results, or an observer's uptime, in its home. Nothing that goes wrong here stops the node.
 
 import Glibc
 import Logging
@@ -25,8 +25,11 @@ final class ProbeFile: @unchecked Sendable {
   private var writesUnderWay: Int = 0
   private var failedAt: Instant?
 
-  init(home: String, format: ProbeFileFormat, thread: NIOThreadPool, loop: any EventLoop, log: Logger) {
-    path = home + "/" + Self.name
+  init(
+    home: String, name: String = ProbeFile.name, format: ProbeFileFormat, thread: NIOThreadPool, loop: any EventLoop,
+    log: Logger
+  ) {
+    path = home + "/" + name
     self.format = format
     self.thread = thread
     self.loop = loop
@@ -37,7 +40,8 @@ final class ProbeFile: @unchecked Sendable {
   func load() -> ProbeLog {
     let home: String = FilePaths.directory(of: path)
     // A crash while the file was being replaced leaves these.
-    for name in FileAccess.names(in: home) where name.hasPrefix(Self.name + ".") && name.hasSuffix(".tmp") {
+    for name in FileAccess.names(in: home)
+    where name.hasPrefix(FilePaths.name(of: path) + ".") && name.hasSuffix(".tmp") {
       unlink(home + "/" + name)
     }
     guard FileAccess.exists(path) else { return ProbeLog() }

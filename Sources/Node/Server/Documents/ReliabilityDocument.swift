@@ -119,6 +119,8 @@ public struct ReliabilityDocument: Codable, Sendable {
   /// Null on an observer, like `timeline`.
   @Nullable public var probeWindow: ProbeTotals?
   @Nullable public var timeline: Timeline?
+  /// Only on an observer, once it has first served.
+  public var downtime: Downtime?
   /// Null until a prediction has been compared with a minute of probes.
   @Nullable public var predictionError: PredictionError?
   public var deadlines: [Deadline]

@@ -12,6 +12,8 @@ import Replica
 struct ReliabilitySnapshot: Sendable {
   /// Nil on an observer.
   let probes: ProbeLog?
+  /// Nil on a validator.
+  let uptime: ProbeLog?
   let errors: PredictionErrors
   let accepted: ReliabilityWindow
   let blocks: ReliabilityDocument.Blocks
@@ -27,6 +29,7 @@ struct ReliabilitySnapshot: Sendable {
     let isValidator: Bool = replica.index != nil
     let statistics: Consensus.Statistics = replica.consensus.statistics
     probes = isValidator ? host.probes.log : nil
+    uptime = isValidator ? nil : host.probes.uptimeLog
     errors = host.forecaster.errors
     accepted = host.reliability
     blocks = ReliabilityDocument.Blocks(
@@ -53,6 +56,8 @@ actor ReliabilityReporter {
     -> ReliabilityDocument
   {
     var document: ReliabilityDocument = Self.clientReport(query, snapshot)
+    document.downtime = snapshot.uptime.flatMap { ReliabilityDocument.Downtime($0, period: query.period) }
+    if let sentence = document.downtime?.sentence { document.summary += " " + sentence }
     guard let log: ProbeLog = snapshot.probes else { return document }
     let digest: ProbeDigest = digest(of: log, period: query.period)
     document.summary = digest.summary(target: query.target, closure: snapshot.closure)
