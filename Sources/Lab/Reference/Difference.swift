@@ -79,6 +79,7 @@ extension Model {
     return compare("account", accounts, state.accounts)
       ?? compare("positions", positions, state.positions.filter { !$0.value.isEmpty })
       ?? compare("deposit", deposits, state.deposits) ?? compare("withdrawal", withdrawals, state.withdrawals)
+      ?? payoutDebtDifference(engine)
   }
 
   private func defaultDifference(_ engine: ClearingHouse) -> String? {

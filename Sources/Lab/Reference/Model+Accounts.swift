@@ -32,6 +32,7 @@ extension Model {
     let receiver = transfer.account
     guard !isReserved(receiver), state.accounts[receiver] != nil else { throw Rejection(.unknownAccount) }
     guard receiver != giver else { throw Rejection(.sameAccount) }
+    try requireNoPayoutDebt(receiver)
     for party in [giver, receiver] { try checkHealth(party) }
     let isOwn = owner(giver) == owner(receiver)
     if !isOwn {

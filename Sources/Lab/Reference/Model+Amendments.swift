@@ -17,7 +17,7 @@ extension Model {
     guard protocolRules.governsMarket else { return false }
     var hasNewMargins = enactNotices()
     for (id, motion) in state.motions.sorted(by: { $0.key < $1.key }) where isDecided(motion) {
-      guard case .market(let change) = motion.subject else { continue }
+      guard case .market(let change) = motion.subject, change.correction == nil else { continue }
       var isValid = refusal(of: change) == nil
       if isValid, case .payment(_, let payee) = change, !isFund(payee) {
         let held = state.positions.filter { !$0.value.isEmpty }.values.map {
@@ -58,7 +58,7 @@ extension Model {
     case .role(.custodian, let key): inForce.custodian = key
     case .role(.listingAuthority, let key): inForce.listingAuthority = key
     case .role(.riskManager, let key): (controls.manager, controls.begun) = (key == .zero ? nil : key, [:])
-    case .payment, .measure: break
+    case .payment, .measure, .correction: break
     }
     report(change, id, .inForce)
     if case .measure(let measure) = change { try? changeMeasure(measure, by: .quorum) }
@@ -159,6 +159,7 @@ extension Model {
       guard InstrumentName.isSymbol(symbol) else { return .badTerms }
       if inForce.underlyings.contains(where: { $0.symbol == symbol }) { return .alreadyListed }
       if inForce.underlyings.count == 16 { return .limitReached }
+    case .correction(let correction): return refusal(ofCorrection: correction)
     case .measure(let measure):
       var trial = self
       do { try trial.changeMeasure(measure, by: .quorum) } catch { return error.code }

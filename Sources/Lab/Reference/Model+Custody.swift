@@ -65,6 +65,9 @@ extension Model {
       state.reversed[reference] = nil
       if amount > 0 { try receive(amount, account, reference) }
       if amount < 0 { try reverse(Deposit(account: account, amount: amount, reference: reference)) }
+      if amount >= 0, protocolRules.correctsBookings {
+        state.deposits[reference] = DepositDone(account: account, amount: amount, height: state.height)
+      }
       state.executed[source, default: []].insert(number)
     case .payment(let number, let paid): try closeWithdrawal(number, paid)
     }
@@ -137,6 +140,11 @@ extension Model {
       state.requests[number]?.authorised == nil && pending.from <= state.timestamp
     }
     for (number, pending) in due.sorted(by: { ($0.value.from, $0.key) < ($1.value.from, $1.key) }) {
+      // CORRECT-4
+      if state.payoutDebts[pending.account] != nil {
+        try? closeWithdrawal(number, false)
+        continue
+      }
       var from = state.timestamp
       let isSmall = protocolRules.delaysWithdrawalsAcrossAccounts && pending.amount < custody.largeFrom
       if isWithin(custody.networkDaily / (isSmall ? 1 : 2), pending.amount, leftToday()) {

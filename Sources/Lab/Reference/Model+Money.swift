@@ -117,6 +117,7 @@ extension Model {
     guard amount > 0, amount <= 1_000_000_000_000_000_000, amount <= state.cash(account) else {
       throw Rejection(.badAmount)
     }
+    try requireNoPayoutDebt(account)
     // LIQ-9
     if owesWaterfall(account) { throw Rejection(.insufficientMargin) }
     var portfolio = portfolio(account)

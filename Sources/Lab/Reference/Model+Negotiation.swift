@@ -62,6 +62,7 @@ extension Model {
       }
       for leg in quote.legs { try permitTrade(leg.instrument, quote.quantity, terms, ratio: leg.ratio) }
     }
+    try requireNoPayoutDebt(quote.maker)
     guard quote.expiry >= state.timestamp else { throw Rejection(.expired) }
     let weight = contracts(quote.legs)
     guard use.quantity > 0, use.quantity <= quote.quantity, use.quantity % lot == 0,

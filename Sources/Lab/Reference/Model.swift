@@ -118,6 +118,7 @@ public struct Model: Sendable {
     let hasNewMargins = amendMarket() || state.stop != stop
     beginBystanderRules()
     watchOutages(leader: block.leader)
+    correctDeposits()
     authoriseWithdrawals()
     endTimedOrders()
     endLeases()
@@ -129,6 +130,7 @@ public struct Model: Sendable {
     retireCombos()
     endAuctions()
     liquidate()
+    collectPayoutDebts(since: before)
     var outcomes: [TransactionOutcome] = []
     for rank in 0...2 {
       for (place, input) in block.transactions.enumerated() where Self.rank(input.transaction) == rank {
@@ -293,6 +295,7 @@ public struct Model: Sendable {
       state.actions += 1
       do throws(Rejection) {
         if !isOwn(transaction) { try permit(action, transaction) }
+        try permit(action, forDebtor: transaction.account)
         try run(action, UInt16(place), transaction)
       } catch {
         let done = state.actions

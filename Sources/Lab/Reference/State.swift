@@ -110,9 +110,9 @@ package struct Source: Equatable {
   var movingShare: Int128?
 }
 
-struct DepositDone: Equatable {
-  var account: AccountID
-  var amount: Amount
+package struct DepositDone: Equatable {
+  package var account: AccountID
+  package var amount: Amount
   var height: Height
 }
 
@@ -223,6 +223,8 @@ package struct State: Sendable {
   var reversed: [Digest: Deposit] = [:]
   /// CUSTODY-11: those that had signed when the block began.
   var claimedBefore: Set<AccountID> = []
+  /// CORRECT-4
+  var payoutDebts: [AccountID: Amount] = [:]
   /// KEY-1
   var keyExpiries: [AccountID: [PublicKey: Timestamp]] = [:]
   /// At the beginning of the block (RFQ-3).
@@ -246,7 +248,7 @@ package struct State: Sendable {
   var holds: [Series: Timestamp] = [:]
   /// CLOCK-2: the price of a held expiry, once it is final.
   var heldMeans: [Series: (price: Price, observations: Int)] = [:]
-  var deposits: [Digest: DepositDone] = [:]
+  package var deposits: [Digest: DepositDone] = [:]
   package var withdrawals: [UInt64: PendingWithdrawal] = [:]
   package var requests: [UInt64: Request] = [:]
   /// Numbers of deposits, by source, for ever.

@@ -119,6 +119,11 @@ extension Custody {
       case 0: tables.reversals.note(booking, at: market.height)
       default: try receive(amount, for: account, reference: booking.reference, in: &market)
       }
+      // A correction is checked against this record (CORRECT-1).
+      if amount >= 0, market.rules.correctsBookings {
+        let booked = DepositRecord(account: account, amount: amount, height: market.height)
+        tables.deposits.put(booked, for: DepositKey(booking.reference))
+      }
       record.received &+= amount
       if !record.hasExecuted(number) { record.execute(number) }
       tables.sources.put(record, for: SourceKey(sourceID))

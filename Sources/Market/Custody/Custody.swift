@@ -12,6 +12,7 @@
 // - A chain that is *resumed* from an older state has forgotten withdrawals that a source may already have paid. The *payout
 //   hold* freezes cash until those payments are *reconciled*, which books them again. An account that can no longer cover one
 //   owes a *payout debt*, which is taken from its waiting withdrawals before any of them is paid.
+// - A quorum can *correct* a mistyped booking. An account that cannot give the money back owes the same kind of debt.
 //
 // What it may touch
 // - It alone writes the tables of attestations, sources, booked deposits, open withdrawals, daily outflows and solvency.
@@ -19,7 +20,7 @@
 //   resumption also moves the counters ahead, so that no number of the dropped blocks is used again. It reads the terms, the
 //   validators, margins and the standing of prices, and never changes a position or a price.
 // - It only reads `DefaultManagement`, to ask whether an account may part with cash.
-// - It changes `Trading` only in a reconciliation, to cancel a debtor's orders and to postpone the ends of auctions.
+// - It changes `Trading` only to cancel a debtor's orders, and to postpone the ends of auctions after a reconciliation.
 //
 // Invariants (CustodyChecks.swift and Solvency.swift check them)
 // - The house's withdrawals account holds exactly the sum of the open withdrawals (INV-17).
@@ -39,7 +40,8 @@ public import Primitives
 
 public struct Custody: StateTables {
   public struct Tables: StateTables {
-    /// The references that a lone custodian or a reconciliation has booked, so that none counts twice.
+    /// What a lone custodian or a reconciliation has booked, so that no reference counts twice. From version 5 it also has the
+    /// attested deposits, so that they can be corrected.
     public internal(set) var deposits: Table<DepositKey, DepositRecord> = Table(id: TableID(7))
     /// The open withdrawals.
     public internal(set) var withdrawals: Table<WithdrawalKey, WithdrawalRecord> = Table(id: ClearingTable.withdrawals)

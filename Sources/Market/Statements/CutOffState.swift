@@ -18,7 +18,8 @@ public struct CutOffState: WireCodable, Equatable, Sendable {
     number / 8 < collateralised.count && collateralised[number / 8] & (1 << (number % 8)) != 0
   }
 
-  /// What accounts owe for the dropped blocks of a resumed chain (RESUME-7). Nil in a state that release 0.4.0 has stored.
+  /// What accounts owe for the dropped blocks of a resumed chain (RESUME-7), or for a corrected deposit (CORRECT-4).
+  /// Nil in a state that release 0.4.0 has stored.
   public var payoutDebts: [AccountID: Amount]? {
     var debts: [AccountID: Amount] = [:]
     for record in records where record.table == PayoutDebts.tableID {

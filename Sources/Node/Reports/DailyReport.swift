@@ -60,8 +60,8 @@ public struct DailyReport {
       throw Self.inconsistent("the \(error) that follow from the ledger's events differ from those of its state")
     }
     let summary = ReportSummary(day, books, chain: genesis.chain)
-    // Only a resumed chain can have payout debts.
-    let debts = genesis.resume == nil ? [:] : state.payoutDebts
+    // Under release 0.4.0, which did not store them, only a resumed chain could have payout debts.
+    let debts = state.payoutDebts ?? (genesis.resume == nil ? [:] : nil)
     if debts == nil { warn("release 0.4.0 stored this cut-off without the payout debts, so their column is empty") }
     try writer.write(summary, books, at: state, valuer, debts: debts) {
       progress.update(done: $0, of: summary.accountCount, "accounts")

@@ -52,6 +52,9 @@ struct JournalFile {
     try file.line("\n; payoutDebt \(Self.name(of: statement)) \(dollars(debt)) USD")
   }
 
+  /// A correction's cash is part of the day's deposits, so this comment only explains it.
+  func note(correction fields: [String]) throws { try file.line("; correction " + fields.joined(separator: ", ")) }
+
   func end() throws {
     try file.line("\n\(date) the books balance")
     for account in [Self.opening] + Self.clearing { try file.line("    \(account)  0 USD = 0 USD") }

@@ -1,6 +1,7 @@
 // Writes the same rows in each format, one account at a time.
 
 import Clearing
+import Governance
 import Primitives
 import Statements
 
@@ -12,6 +13,9 @@ final class ReportWriter {
     ["address"] + cash + ["equity", "initialMargin", "maintenanceMargin", "outageAddOn", "payoutDebt"]
   private static let positionColumns: [String] = ["instrument", "quantity", "markPrice", "value"]
   private static let balanceColumns: [String] = ["name"] + cash + ["debit", "credit"]
+  private static let correctionColumns: [String] = [
+    "time", "booking", "bookedAddress", "bookedAmount", "address", "amount",
+  ]
 
   private let summaryFile: ReportFile
   private let accounts: ReportFile?
@@ -21,6 +25,8 @@ final class ReportWriter {
   private let json: ReportFile?
   private let journal: JournalFile?
   private var instruments: [InstrumentID: (name: String, mark: Price?, markText: String)] = [:]
+  /// The day's corrections, by `correctionColumns`.
+  private var corrections: [[String]] = []
 
   init(_ day: ReportDay, formats: Set<ReportFormat>, in folder: ReportFolder) throws {
     func table(_ name: String, _ columns: [String]) throws -> ReportFile? {
@@ -40,10 +46,13 @@ final class ReportWriter {
   /// Lists those that change what the custodian holds.
   func addCustody(_ movements: [CashMovement], of events: [Event], _ height: Height, _ time: Timestamp) throws {
     let outside = SystemAccount.external.id
+    let corrected = noteCorrections(in: events, at: time)
     for movement in movements where movement.from == outside || movement.to == outside {
       let received = movement.from == outside ? movement.amount : 0 &- movement.amount
       let (kind, account, reference): (String, AccountID, String) =
         switch events[movement.event].kind {
+        case .deposit(let account, _, let reference) where corrected.contains(reference):
+          ("correction", account, Self.text(of: reference))
         case .deposit(let account, _, let reference):
           (received > 0 ? "deposit" : "reversal", account, Self.text(of: reference))
         case .withdrawalClosed(let number, let account, _, _): ("payout", account, String(number))
@@ -51,6 +60,31 @@ final class ReportWriter {
         }
       try custody?.row([String(height), ISO8601.format(time), kind, account.address, dollars(received), reference])
     }
+  }
+
+  /// Returns the references that a block has corrected. No other deposit of that block can have one of them.
+  private func noteCorrections(in events: [Event], at time: Timestamp) -> Set<Digest> {
+    var references: Set<Digest> = []
+    for event in events {
+      guard case .marketChange(let decision) = event.kind, decision.state == .inForce,
+        let correction = decision.change.correction
+      else { continue }
+      references.insert(correction.reference)
+      let figures = [correction.booked, correction.corrected].flatMap { [$0.account.address, dollars($0.amount)] }
+      corrections.append([ISO8601.format(time), correction.subject] + figures)
+    }
+    return references
+  }
+
+  private func addCorrections() throws {
+    json?.add("\"corrections\":[")
+    for (place, cells) in corrections.enumerated() {
+      json?.add(place > 0 ? ",{" : "{")
+      json?.members(Self.correctionColumns, cells)
+      json?.add("}")
+      try journal?.note(correction: zip(Self.correctionColumns, cells).map { "\($0) \($1)" })
+    }
+    try json?.line("],")
   }
 
   /// Without `debts`, their column stays empty.
@@ -65,6 +99,7 @@ final class ReportWriter {
       try json?.line("\"\(name)\":\(isText ? "\"\(value)\"" : value),")
     }
     try journal?.begin(summary)
+    try addCorrections()
     try addTrialBalance(of: books)
     try json?.line("\"accounts\":[")
     var done = 0
@@ -148,6 +183,7 @@ final class ReportWriter {
 
   /// `attest deposit` makes a reference of its source's index and its number.
   private static func text(of reference: Digest) -> String {
+    if reference == BookingCorrection.reference(ofPayout: reference.words.3) { return "payout \(reference.words.3)" }
     guard case (0, 0, let source, let number) = reference.words else { return "0x" + reference.hex }
     return source == 0 ? String(number) : "\(number) of source \(source)"
   }

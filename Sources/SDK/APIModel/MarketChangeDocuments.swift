@@ -8,7 +8,7 @@ public import Primitives
 /// One value that a change sets.
 public struct ChangedValue: Codable, Sendable {
   public let name: String
-  /// Null if there is none, and in events, which know only their block.
+  /// Null if there is none, and in events other than a correction's, which know only their block.
   @Nullable public var old: String?
   public let new: String
 
@@ -19,7 +19,7 @@ public struct ChangedValue: Codable, Sendable {
 }
 
 extension MarketChange {
-  /// settings | underlying | role | payment | measure
+  /// settings | underlying | role | payment | measure | correction
   public var kind: String {
     switch self {
     case .settings: "settings"
@@ -27,6 +27,7 @@ extension MarketChange {
     case .role: "role"
     case .payment: "payment"
     case .measure: "measure"
+    case .correction: "correction"
     }
   }
 
@@ -39,6 +40,8 @@ extension MarketChange {
     case .role(.riskManager, let key): key == .zero ? "remove the risk manager" : "make \(key.hex) the risk manager"
     case .role(let role, let key): "make \(key.hex) the \(role == .custodian ? "custodian" : "listing authority")"
     case .payment(let amount, let payee): "pay \(money(amount)) USD of earned fees to \(Self.name(of: payee))"
+    case .correction(let correction):
+      "correct \(correction.subject) from \(Self.text(of: correction.booked)) to \(Self.text(of: correction.corrected))"
     }
   }
 
@@ -59,7 +62,18 @@ extension MarketChange {
       return [
         ChangedValue("amount", old: nil, new: money(amount)), ChangedValue("to", old: nil, new: Self.name(of: payee)),
       ]
+    case .correction(let correction):
+      let (old, new) = (correction.booked, correction.corrected)
+      return [
+        ChangedValue("booking", old: nil, new: correction.subject),
+        ChangedValue("account", old: old.account.hex, new: new.account.hex),
+        ChangedValue("amount", old: money(old.amount), new: money(new.amount)),
+      ]
     }
+  }
+
+  private static func text(of entry: BookingCorrection.Entry) -> String {
+    "\(money(entry.amount)) USD for \(entry.account.address)"
   }
 
   private static func size(of terms: UnderlyingTerms) -> String {

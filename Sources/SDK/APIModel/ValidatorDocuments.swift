@@ -164,6 +164,7 @@ public struct ValidatorsDocument: Codable, Sendable {
   public struct Change: Codable, Sendable {
     public var id: UInt64
     /// add | remove | replace | replaceKey | operatorKey | address | data | upgrade | parameter | settings | underlying | role | payment
+    /// | measure | correction
     public var kind: String
     public var summary: String
     /// Absent in the answers of earlier releases.

@@ -41,10 +41,14 @@ package struct RejectionFigures {
     case .badAmount where isReversal, .duplicateReference where isReversal:
       return """
         Nothing was reversed. The number, account and amount must be those of a credited deposit that has not been \
-        reversed. A deposit must have opened the account under protocol version 4, and the account must never have signed.
+        reversed. A deposit must have opened the account under protocol version 4, and the account must never have signed. \
+        From protocol version 5, a quorum can correct any other deposit: `novation validator propose correction`.
         """
     case .duplicateReference where actions.first?.tag == .deposit:
-      return "If that deposit was reversed by mistake, book it under a new number."
+      return """
+        If that deposit was reversed by mistake, book it under a new number. If its amount or account was mistyped, \
+        see `novation validator propose correction`.
+        """
     case .badPrice:
       guard let (order, instrument) = await orderWithInstrument(), let tick = instrument["tick"]?.string else {
         return nil

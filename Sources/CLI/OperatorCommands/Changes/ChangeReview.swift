@@ -57,7 +57,7 @@ struct ChangeReview {
     case .attestationKey(let key):
       return key == nil ? Objections() : await terms()?.objectionsToAttestationKey ?? Objections()
     // The chain refuses every value of these that cannot work.
-    case .market(.underlying), .market(.payment), .market(.measure): return Objections()
+    case .market(.underlying), .market(.payment), .market(.measure), .market(.correction): return Objections()
     }
   }
 

@@ -23,7 +23,7 @@ extension ValidatorCommand {
       subcommands: [
         Add.self, Replace.self, Remove.self, ReplaceKey.self, OperatorKey.self, Address.self, Data.self, Upgrade.self,
         Parameter.self, Underlying.self, Custodian.self, ListingAuthority.self, Payment.self, RiskManager.self,
-        Confirm.self, Lift.self,
+        Confirm.self, Lift.self, Correction.self,
       ])
 
     struct Add: AsyncParsableCommand {

@@ -22,12 +22,16 @@ struct ReconcileCommand: AsyncParsableCommand {
       """,
     subcommands: [Payout.self, Correction.self, Finish.self])
 
+  private static let correctionHint: String =
+    "a quorum corrects a mistyped deposit or payout with `novation validator propose correction`"
+
   /// The steps share their rejection codes with deposits and withdrawals, whose hints would mislead.
   private static let hints: [RejectionCode: String] = [
     .unknownWithdrawal: "this books only numbers from dropped blocks; for an open one, use `novation attest payment`",
-    .duplicateReference: "this number is already reconciled, and nothing was booked again",
-    .notAuthorized: "either no payouts are held, or the key is not the custodian's or, with sources, a validator's",
-    .unknownSource: "no payouts are held, so there is nothing to reconcile",
+    .duplicateReference: "this number is already reconciled, and nothing was booked again; " + correctionHint,
+    .notAuthorized: "either no payouts are held, or the key is not the custodian's or, with sources, a validator's; "
+      + correctionHint,
+    .unknownSource: "no payouts are held, so there is nothing to reconcile; " + correctionHint,
     .notHeld: "check the amount, and attest the missing deposits first",
     .notDue: "a debtor has a withdrawal that may have been paid: report it with `novation attest payment`",
   ]
@@ -77,6 +81,8 @@ struct ReconcileCommand: AsyncParsableCommand {
         For a dropped swap or link transfer that another network has completed: debit one party with --amount=-500, \
         and credit the other. A debit takes free cash. From version 4, the account owes the rest, and a credit first cancels \
         what it owes. Number the corrections from 1.
+
+        This works only on a resumed chain. For a mistyped deposit, use `novation validator propose correction`.
         """)
     @OptionGroup var booking: Booking
     @OptionGroup var signing: SigningOptions

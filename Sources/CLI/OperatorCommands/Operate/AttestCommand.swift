@@ -60,6 +60,8 @@ struct AttestCommand: AsyncParsableCommand {
       discussion: """
         Repeat the options of the mistyped deposit. Its number is then open again, so attest it once more with the \
         right account and amount. With funding sources, both steps need a quorum of validators.
+
+        Once the account has signed, only a quorum can change its deposit: `novation validator propose correction`.
         """)
     @OptionGroup var deposit: DepositOptions
 

@@ -26,6 +26,18 @@ extension ClearingHouse {
       let changed = market.oracle.beginOutageBlock(of: underlying, ledBy: input.leader, under: market.rulebook, at: now)
       if let changed { announceAddOn(changed, of: underlying) }
     }
+    correctBookings()
+  }
+
+  /// Corrections come last, so that they leave an account the margin that this block's terms ask for. They still come before
+  /// any withdrawal is authorised (CORRECT-2).
+  private mutating func correctBookings() {
+    for (id, correction) in Corrections.decided(in: market) {
+      openTransaction()
+      Corrections.enact(correction, id, trading: &trading, custody: &custody, defaults: defaults, in: &market)
+      market.transaction.close()
+      if !market.payoutDebts.isEmpty { progress.holdsAnyAccount = true }
+    }
   }
 
   mutating func announceAddOn(_ schedule: AddOnSchedule, of underlying: UnderlyingID) {

@@ -51,8 +51,9 @@ extension ClearingHouse {
     var copy = market
     do throws(Rejection) {
       switch action {
-      case .proposeChange(let change): try ValidatorActions.propose(change, signer, account, in: &copy)
-      case .approveChange(let id): try ValidatorActions.approve(id, signer, account, in: &copy)
+      case .proposeChange(let change):
+        try ValidatorActions.propose(change, signer, account, custody: custody, in: &copy)
+      case .approveChange(let id): try ValidatorActions.approve(id, signer, account, custody: custody, in: &copy)
       case .withdrawChange(let id): try ValidatorActions.withdraw(id, signer, account, in: &copy)
       default: break
       }
@@ -62,7 +63,7 @@ extension ClearingHouse {
 
   /// Why a market change would be refused if its turn came now. For a payout it goes through all holdings.
   public func refusal(of change: MarketChange) -> MarketChangeFault? {
-    MarketChanges.fault(of: change, in: market) ?? Treasury.faultInCover(of: change, in: market)
+    MarketChanges.fault(of: change, custody: custody, in: market) ?? Treasury.faultInCover(of: change, in: market)
   }
 
   // MARK: The market's terms

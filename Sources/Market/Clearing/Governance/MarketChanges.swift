@@ -13,11 +13,12 @@ enum MarketChanges {
   }
 
   /// It is asked at the proposal, at each approval and when the change's turn comes. It reads no position.
-  static func fault(of change: MarketChange, in market: MarketState) -> MarketChangeFault? {
+  static func fault(of change: MarketChange, custody: Custody, in market: MarketState) -> MarketChangeFault? {
     switch change {
     case .payment(let amount, let payee): return Treasury.fault(inPaying: amount, to: payee, in: market)
     case _ where market.isShard:
       return MarketChangeFault(.notOnShard, "a shard takes its market's terms from its anchor")
+    case .correction(let correction): return custody.fault(in: correction, in: market)
     case .settings(let settings):
       return market.rulebook.fault(inSettings: settings, at: market.now, funds: Treasury.funds(in: market))
     case .underlying(let symbol): return market.rulebook.fault(inUnderlying: symbol)
@@ -38,8 +39,8 @@ enum MarketChanges {
     enactDueSettings(trading: &trading, custody: &custody, in: &market)
     // Finding this out goes through all holdings, so it is done at most once.
     var isFundCovered: Bool?
-    for (id, change) in market.rulebook.governance.decidedMarketChanges {
-      var isValid = fault(of: change, in: market) == nil
+    for (id, change) in market.rulebook.governance.decidedMarketChanges where change.correction == nil {
+      var isValid = fault(of: change, custody: custody, in: market) == nil
       if isValid, change.leavesHouse {
         // Without prices nobody knows what the default fund needs, so the payment waits.
         guard Treasury.arePositionsPriced(trading: trading, in: market) else { continue }
@@ -83,6 +84,7 @@ enum MarketChanges {
       report(change, id, .inForce, in: &market)
       let events = try? market.rulebook.measureEvents(of: measure, by: .quorum, at: market.now)
       Measures.carryOut(events ?? [], trading: &trading, in: &market)
+    case .correction: invariant(false, "a correction was enacted with the terms")
     case .role(.riskManager, let key):
       report(change, id, .inForce, in: &market)
       market.rulebook.appointRiskManager(key)

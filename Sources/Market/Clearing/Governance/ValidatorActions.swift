@@ -28,9 +28,10 @@ enum ValidatorActions {
   // MARK: Proposals
 
   static func propose(
-    _ change: ValidatorChange, _ signer: PublicKey, _ account: AccountIndex, in market: inout MarketState
+    _ change: ValidatorChange, _ signer: PublicKey, _ account: AccountIndex, custody: Custody,
+    in market: inout MarketState
   ) throws(Rejection) {
-    try checkMarketChange(change, signer, account, in: market)
+    try checkMarketChange(change, signer, account, custody: custody, in: market)
     let sender = sender(signer, account, in: market)
     var context = context(in: market)
     try perform(in: &market) { governance throws(GovernanceError) in
@@ -39,10 +40,10 @@ enum ValidatorActions {
     market.log.setNextChangeNumber(context.nextChange)
   }
 
-  static func approve(_ id: ChangeID, _ signer: PublicKey, _ account: AccountIndex, in market: inout MarketState)
-    throws(Rejection)
-  {
-    try checkMarketChange(market.rulebook.governance.changes[id]?.change, signer, account, in: market)
+  static func approve(
+    _ id: ChangeID, _ signer: PublicKey, _ account: AccountIndex, custody: Custody, in market: inout MarketState
+  ) throws(Rejection) {
+    try checkMarketChange(market.rulebook.governance.changes[id]?.change, signer, account, custody: custody, in: market)
     let sender = sender(signer, account, in: market)
     let context = context(in: market)
     try perform(in: &market) { governance throws(GovernanceError) in try governance.approve(id, by: sender, in: context)
@@ -58,11 +59,11 @@ enum ValidatorActions {
 
   /// Governance counts the votes for a market change, but cannot read it.
   private static func checkMarketChange(
-    _ change: ValidatorChange?, _ signer: PublicKey, _ account: AccountIndex, in market: MarketState
+    _ change: ValidatorChange?, _ signer: PublicKey, _ account: AccountIndex, custody: Custody, in market: MarketState
   ) throws(Rejection) {
     guard let change = change?.market else { return }
     try market.requireValidator(signer, account)
-    if let fault = MarketChanges.fault(of: change, in: market) { throw Rejection(fault.code) }
+    if let fault = MarketChanges.fault(of: change, custody: custody, in: market) { throw Rejection(fault.code) }
   }
 
   // MARK: Health

@@ -82,8 +82,9 @@ extension ClearingHouse {
 
     // Governance.
     case .measure(let change): try Measures.change(change, signer: signer, trading: &trading, in: &market)
-    case .proposeChange(let change): try ValidatorActions.propose(change, signer, account, in: &market)
-    case .approveChange(let id): try ValidatorActions.approve(id, signer, account, in: &market)
+    case .proposeChange(let change):
+      try ValidatorActions.propose(change, signer, account, custody: custody, in: &market)
+    case .approveChange(let id): try ValidatorActions.approve(id, signer, account, custody: custody, in: &market)
     case .withdrawChange(let id): try ValidatorActions.withdraw(id, signer, account, in: &market)
     case .standby(let step): try ValidatorActions.standby(step, signer, account, in: &market)
     case .report(let report): try ValidatorActions.reportLateness(report, signer, account, in: &market)

@@ -41,6 +41,14 @@ public struct DepositReversals: StateTables {
     return credit.amount > 0 && tables.unclaimed[AccountKey(booking.account)]?.credits.contains(credit) == true
   }
 
+  /// Whether the reference's credit was reversed, and nothing has taken its place.
+  func isReversed(_ reference: Digest) -> Bool { tables.reversed.contains(DepositKey(reference)) }
+
+  /// Makes one credit irreversible.
+  mutating func forgetCredit(_ reference: Digest, of account: AccountID) {
+    tables.unclaimed.update(AccountKey(account)) { $0.credits.removeAll { $0.reference == reference } }
+  }
+
   mutating func noteOpening(of account: AccountID, at height: Height) {
     tables.unclaimed.put(UnclaimedRecord(opened: height), for: AccountKey(account))
   }
@@ -50,7 +58,7 @@ public struct DepositReversals: StateTables {
     let account = AccountKey(booking.account)
     let reference = DepositKey(booking.reference)
     if booking.amount < 0 {
-      tables.unclaimed.update(account) { $0.credits.removeAll { $0.reference == booking.reference } }
+      forgetCredit(booking.reference, of: booking.account)
       let former = DepositRecord(account: booking.account, amount: -booking.amount, height: height)
       tables.reversed.put(former, for: reference)
       return

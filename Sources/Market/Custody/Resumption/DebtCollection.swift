@@ -54,7 +54,7 @@ extension Custody {
   }
 
   /// As much of `amount` as the account can spare, halved until paying it passes the solvency check.
-  private static func payablePart(
+  static func payablePart(
     of amount: Amount, by account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState
   ) -> Amount {
     var part = min(amount, spareCash(of: account, defaults: defaults, in: &market))

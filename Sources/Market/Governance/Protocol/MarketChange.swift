@@ -72,8 +72,12 @@ public enum MarketChange: Hashable, Sendable, WireCodable {
   case payment(Amount, to: AccountID)
   /// HALT-4
   case measure(MeasureChange)
+  /// CORRECT-1
+  case correction(BookingCorrection)
 
   public static let settingsMax: Int = 64
+
+  public var correction: BookingCorrection? { if case .correction(let correction) = self { correction } else { nil } }
 
   public func encode(to writer: inout WireWriter) {
     switch self {
@@ -94,6 +98,9 @@ public enum MarketChange: Hashable, Sendable, WireCodable {
     case .measure(let change):
       writer.write(UInt8(8))
       writer.write(change)
+    case .correction(let correction):
+      writer.write(UInt8(9))
+      writer.write(correction)
     }
   }
 
@@ -108,6 +115,7 @@ public enum MarketChange: Hashable, Sendable, WireCodable {
       self = .role(role, try reader.readBytes32())
     case 3: self = .payment(try reader.read(), to: try reader.readBytes32())
     case 8: self = .measure(try MeasureChange(from: &reader))
+    case 9: self = .correction(try BookingCorrection(from: &reader))
     default: throw reader.invalid("market change")
     }
   }

@@ -1,4 +1,4 @@
-// What accounts still owe after a chain was resumed from an earlier state (RESUME-7).
+// What accounts still owe after a chain was resumed from an earlier state (RESUME-7), or a deposit was corrected (CORRECT-4).
 //
 // If a dropped block paid out 1,000 USD, and the account can spare only 400 USD on the resumed chain, it owes 600 USD.
 // `Custody` books and collects the debt. Until it is paid, no part lets anything of value leave the account.

@@ -61,7 +61,7 @@ public enum NodeWarnings {
     let debtors = debts.debtors
     guard !debtors.isEmpty else { return nil }
     let named = debtors.prefix(8).map { "\($0.hex) owes \(MarketParameter.Unit.money.format(debts[$0])) USD" }
-    return "accounts that are held until they pay for dropped blocks (\(debtors.count)): "
+    return "accounts that are held until they pay for dropped blocks or a corrected deposit (\(debtors.count)): "
       + named.joined(separator: ", ")
   }
 

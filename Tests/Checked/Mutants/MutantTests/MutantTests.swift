@@ -283,6 +283,7 @@ extension Mutant {
     case .repairTrustsOnePeer: .script { repairAmongLiars() }
     case .delayedWithdrawalPaid: .script { CorrectionScenario.lateLimits.violation() }
     case .signedAccountReversed: .script { CorrectionScenario.claimedAccounts.violation() }
+    case .correctionRepeatable, .correctionTakesMargin: .script { spendingOfMistypedDeposit() }
     case .revokedKeyKeepsStops: .script { CorrectionScenario.revocation.violation() }
     case .periodCountsBlocksOnly: .script { CustodyScenario.evidenceAfterFastBlocks.violation() }
     case .doubtCountsAsAge: .script { PriceScenario.forcedInDoubt.violation() }

@@ -9,6 +9,7 @@ import StateSync
 func resumptionAmongThieves() -> String? { ResumptionSimulation.run(seed: 1).first }
 func resumptionWithDebtor() -> String? { ResumptionSimulation.runWithDebtor(seed: 2).first }
 func resumptionWithHeldWithdrawal() -> String? { ResumptionSimulation.runWithHeldWithdrawal(seed: 1).first }
+func spendingOfMistypedDeposit() -> String? { CorrectionSimulation.run(seed: 1).first }
 
 /// Two of seven validators agree on a false copy, answer first, and repeat themselves.
 func repairAmongLiars() -> String? {
