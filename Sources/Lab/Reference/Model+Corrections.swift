@@ -77,7 +77,8 @@ extension Model {
   /// What the account could withdraw of it before any margin raise or add-on, halved until the solvency check permits it.
   private mutating func payablePart(of amount: Amount, by account: AccountID) -> Amount {
     guard mayPayOut(portfolio(account)), !owesWaterfall(account) else { return 0 }
-    var part = Amount(max(0, min(Int128(amount), Int128(state.cash(account)), requirement(portfolio(account)).baseExcess)))
+    var part = Amount(
+      max(0, min(Int128(amount), Int128(state.cash(account)), requirement(portfolio(account)).baseExcess)))
     while part > 0 {
       let payer = party(account, .covered, payment: part)
       if marginFailure(payer, withRaise: false) == nil, beyondAllowance([payer]) == nil { break }
