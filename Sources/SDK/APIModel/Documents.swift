@@ -889,6 +889,8 @@ public struct ReceiptDocument: Codable, Sendable {
   /// What it made: numbers of withdrawals, and names of combos. Left out if nothing.
   public var withdrawals: [UInt64]?
   public var combos: [String]?
+  /// The amount and the account of each action that moves money. Left out if there is none.
+  public var payments: [PaymentDocument]?
   /// Actions that were not done though others were. Left out if there are none.
   public var refused: [RefusedActionDocument]?
   /// With `duplicateClientId`: the transaction that has the client id.

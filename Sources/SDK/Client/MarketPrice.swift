@@ -160,31 +160,18 @@ public struct StopMarketLimits: Sendable {
 /// How much worse than the mark the best price may be for a market order. Its protection counts from that price, and so
 /// does not help against a lone absurd offer.
 private enum MarkDistance {
-  /// `instruments` has the legs of a combo, whose tolerances add up. A book without a mark takes no orders anyway.
+  /// `instruments` has the legs of a combo. A book without a mark takes no orders anyway.
   static func check(_ best: Price, for side: Side, in book: JSONValue, instruments: [JSONValue]) throws(CommandFailure)
   {
-    guard let mark = book.price("markPrice") else { return }
-    let most =
-      book["legs"]?.array?.reduce(0) { (sum: Int128, leg: JSONValue) in
-        let instrument = instruments.first { $0["name"] == leg["instrument"] } ?? .null
-        return sum + abs(Int128(Int16(clamping: leg["ratio"]?.integer ?? 0))) * tolerance(instrument)
-      } ?? tolerance(book)
-    guard (Int128(best) - Int128(mark)) * (side == .buy ? 1 : -1) > most else { return }
-    let prices = [best, mark].map { HumanText.decimal(Decimal.format($0, scale: Decimal.moneyScale)) }
+    let legs = book["legs"]?.array?.map { (leg: JSONValue) -> (ratio: Int64, prices: MarkedPrices?) in
+      let contract = instruments.first { $0["name"] == leg["instrument"] } ?? .null
+      return (leg["ratio"]?.integer ?? 0, MarkedPrices(contract: contract))
+    }
+    guard let prices = MarkedPrices(legs: legs ?? [(1, MarkedPrices(contract: book))]), prices.isFar(best, for: side)
+    else { return }
     throw CommandFailure(
-      .failed, "the best \(side == .buy ? "ask" : "bid"), \(prices[0]), is far from the mark of \(prices[1])",
+      .failed,
+      "the best \(side == .buy ? "ask" : "bid"), \(best.usdText), is far from the mark of \(prices.mark.usdText)",
       hint: "to trade there, give --price with --time-in-force ioc")
-  }
-
-  /// Half the mark, but from 0.2 % to 5 % of the index, and at least two ticks.
-  private static func tolerance(_ instrument: JSONValue) -> Int128 {
-    let values = ["markPrice", "index", "tick"].map { Int128(instrument.price($0) ?? 0) }
-    return max(min(max(values[0] / 2, values[1] / 500), values[1] / 20), 2 * values[2])
-  }
-}
-
-extension JSONValue {
-  fileprivate func price(_ key: String) -> Price? {
-    self[key]?.string.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
   }
 }

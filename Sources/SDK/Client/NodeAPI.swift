@@ -151,7 +151,10 @@ public struct NodeAPI: Sendable {
   private func verified(_ result: Submission, of bytes: [UInt8], hash: Digest) -> Submission {
     do {
       guard let proven = try pin?.provenReceipt(result.receipt, of: bytes)?.completedReceipt else { return result }
-      return Self.judge(proven.withRules(of: result.receipt))
+      var members = proven.withRules(of: result.receipt).object ?? [:]
+      // They stay the node's word, and only repeat a transaction that is proven to have executed.
+      if proven["status"] == "final" { members["payments"] = result.receipt["payments"] }
+      return Self.judge(.object(members))
     } catch {
       return Self.unknown(hash, "the receipt is not proven: \(printable(String(describing: error)))")
     }

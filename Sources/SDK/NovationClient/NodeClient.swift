@@ -32,6 +32,7 @@ public struct NodeClient: Sendable {
   let api: NodeAPI
   let terms: NetworkTerms
   let timeout: Duration
+  let prices: PriceGuard
 
   /// Connects and reads the network's terms.
   ///
@@ -55,6 +56,7 @@ public struct NodeClient: Sendable {
     } catch {
       throw error.code == .unreachable ? .unreachable(error.message) : .badResponse(error.message)
     }
+    prices = PriceGuard(api: api, terms: terms, override: "set the trader's allowsFarPrices")
   }
 
   /// The network's chain id, in hexadecimal.

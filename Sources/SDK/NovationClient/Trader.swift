@@ -15,6 +15,12 @@ public struct Trader: Sendable {
   }
 
   private static let lifetime: Int64 = 30 * Duration64.second
+  private static let notedOrdersMax: Int = 64
+
+  /// Whether to sign, without a check, a price that is far from the mark or looks as if it were in coin.
+  public var allowsFarPrices: Bool = false
+  /// Hears of a value that is sent although it may be a typing error. By default it writes to standard error.
+  public var onWarning: @Sendable (String) -> Void = { Terminal.error.line("warning: " + $0) }
 
   private let node: NodeClient
   private let key: TradingKey
@@ -33,26 +39,30 @@ public struct Trader: Sendable {
   /// The account's address, which has a checksum. It is accepted wherever an id is.
   public var address: String { accountID.address }
 
-  /// Signs a transaction that expires in 30 seconds. Nothing is sent.
+  /// Compares the prices with the marks as `submit` does, and throws `invalid` for one that looks mistyped. Call it before
+  /// `sign`, which cannot read marks.
+  public func check(_ actions: [TradeAction]) async throws(NovationError) {
+    try await checkPrices(try parse(actions, .allOrNothing).actions, isSealed: false)
+  }
+
+  /// Signs a transaction that expires in 30 seconds. Nothing is sent or read, so prices are not compared with marks.
   ///
   /// For three minutes, at most one of the account's transactions with the same `clientID` executes. A repetition with the
   /// same actions gets the receipt of the first.
   public func sign(_ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil)
     throws(NovationError) -> SignedTransaction
   {
-    let parsed: ActionDocument = try parse(actions, mode)
-    return try SignedTransaction(
-      bytes: node.terms.sign(
-        parsed.actions, key: key.key, account: accountID, mode: parsed.mode, clientID: clientID, lifetime: Self.lifetime
-      ).bytes)
+    try sign(try parse(actions, mode), clientID: clientID)
   }
 
-  /// Signs the actions and sends them as `NodeClient.send` does.
+  /// Checks the prices, signs the actions and sends them as `NodeClient.send` does.
   @discardableResult
   public func submit(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
   ) async throws(NovationError) -> Receipt {
-    try await node.send(try sign(actions, mode: mode, clientID: clientID), withProof: withProof, isNew: true)
+    let parsed = try parse(actions, mode)
+    try await checkPrices(parsed.actions, isSealed: false)
+    return noting(try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true))
   }
 
   /// Sends up to 64 orders, amendments and cancels in a sealed envelope, which nobody can read until its place in the
@@ -69,6 +79,7 @@ public struct Trader: Sendable {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
     let parsed: ActionDocument = try parse(actions, mode)
+    try await checkPrices(parsed.actions, isSealed: true)
     let request: SealedRequest
     do throws(CommandFailure) {
       request = try SealedRequest(parsed.actions, account: accountID, mode: parsed.mode, clientID: clientID)
@@ -85,7 +96,36 @@ public struct Trader: Sendable {
       throw error.code == .unreachable
         ? .unreachable(error.message) : .refused(code: "sealingUnavailable", message: error.message)
     }
-    return try submission.executedReceipt()
+    return noting(try submission.executedReceipt())
+  }
+
+  private func sign(_ parsed: ActionDocument, clientID: UInt64?) throws(NovationError) -> SignedTransaction {
+    try SignedTransaction(
+      bytes: node.terms.sign(
+        parsed.actions, key: key.key, account: accountID, mode: parsed.mode, clientID: clientID, lifetime: Self.lifetime
+      ).bytes)
+  }
+
+  private func checkPrices(_ actions: [Action], isSealed: Bool) async throws(NovationError) {
+    guard !allowsFarPrices else { return }
+    do throws(CommandFailure) {
+      let warnings =
+        isSealed
+        ? try await node.prices.checkSealed(actions, of: accountID)
+        : try await node.prices.check(actions, of: accountID)
+      warnings.forEach(onWarning)
+    } catch {
+      throw .invalid(error.message + (error.hint.map { "; " + $0 } ?? ""))
+    }
+  }
+
+  /// Lets the guard learn the receipt's orders. A long receipt is that of a mass quote, whose sides are not amended.
+  private func noting(_ receipt: Receipt) -> Receipt {
+    guard (1...Self.notedOrdersMax).contains(receipt.orders.count),
+      let document = JSONText.parse(JSONValue.self, receipt.document)
+    else { return receipt }
+    node.prices.note(document, of: accountID)
+    return receipt
   }
 
   private func parse(_ actions: [TradeAction], _ mode: Mode) throws(NovationError) -> ActionDocument {
@@ -93,9 +133,11 @@ public struct Trader: Sendable {
       throw .invalid(
         "actions[\(place)].quantity: must be above zero; omit it to keep the quantity, or cancel the order")
     }
+    let document: JSONValue = ["mode": .string(mode.rawValue), "actions": .array(actions.map(\.document))]
     do throws(CommandFailure) {
-      return try ActionDocument(
-        ["mode": .string(mode.rawValue), "actions": .array(actions.map(\.document))], terms: node.terms)
+      let parsed = try ActionDocument(document, terms: node.terms)
+      MisleadingValues.warnings(in: document).forEach(onWarning)
+      return parsed
     } catch {
       throw .invalid(error.description)
     }

@@ -26,6 +26,25 @@ public struct Fill: Sendable, Hashable {
   }
 }
 
+/// The amount and the account of an action that moves money.
+public struct Payment: Sendable, Hashable {
+  /// Such as `deposit`, `withdrawal` or `transfer`. Later versions may add kinds.
+  public let kind: String
+  /// Dollars, without fees.
+  public let amount: FixedDecimal
+  /// The id of the account that is credited or debited. If there is a recipient, it is the one that pays.
+  public let account: String
+  /// The id of the account that is paid, if the action has two.
+  public let recipient: String?
+
+  init(_ fields: DocumentFields) throws(MalformedField) {
+    kind = try fields.text("kind")
+    amount = try fields.decimal("amount")
+    account = try fields.text("account")
+    recipient = fields.has("recipient") ? try fields.text("recipient") : nil
+  }
+}
+
 /// What a final transaction did.
 public struct Receipt: Sendable, Hashable {
   /// What became of one order, or one side of a quote, that the transaction placed, amended or cancelled.
@@ -70,10 +89,21 @@ public struct Receipt: Sendable, Hashable {
   public let orders: [OrderResult]
   /// The trades that it made as a taker.
   public let fills: [Fill]
+  /// What its actions paid, in their order. They are the node's word, so a proven receipt has none.
+  public var payments: [Payment] { unproven.payments }
   /// In best-effort mode: the rejection codes of actions that failed while others executed, by index.
   public let rejectedActions: [Int: String]
   /// The JSON that this was read from. Store it, or give it to `OfflineVerifier`, if it has a proof.
   public let document: [UInt8]
+  private let unproven: Unproven
+
+  /// It takes no part in comparisons, so that a receipt equals its proven self.
+  private struct Unproven: Hashable {
+    let payments: [Payment]
+
+    static func == (_: Self, _: Self) -> Bool { true }
+    func hash(into _: inout Hasher) {}
+  }
 
   package init(_ fields: DocumentFields, document: [UInt8]) throws(MalformedField) {
     transaction = try fields.text("transaction")
@@ -83,6 +113,7 @@ public struct Receipt: Sendable, Hashable {
     duplicateOf = fields.has("duplicateOf") ? try fields.text("duplicateOf") : nil
     orders = try fields.list("orders", OrderResult.init)
     fills = try fields.list("fills", Fill.init)
+    unproven = Unproven(payments: fields.has("payments") ? try fields.list("payments", Payment.init) : [])
     let refused: [(Int, String)] = fields.has("refused") ? try fields.list("refused", Self.rejectedAction) : []
     rejectedActions = Dictionary(refused) { first, _ in first }
     self.document = document

@@ -98,7 +98,7 @@ private struct PublicDeclaration {
   private static func signature(_ lines: ArraySlice<Substring>) -> String {
     let first = lines.first ?? ""
     let head =
-      first.contains(/\b(?:let|case)\s/)
+      first.contains(/\b(?:let|case)\s|\bvar\s[^{]*=/)
       ? String(first.prefix { $0 != "=" }) : String(lines.joined(separator: " ").prefix { $0 != "{" })
     return head.split(separator: " ").filter { $0 != "public" }.joined(separator: " ")
       .replacing("( ", with: "(").replacing(" )", with: ")")

@@ -16,7 +16,7 @@ package struct SubmitOptions: ParsableArguments {
   @OptionGroup package var json: JSONFlag
   @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") package var noWait = false
   @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") package var proven = false
-  @OptionGroup var lowPrice: LowPriceFlag
+  @OptionGroup var farPrice: FarPriceFlag
 
   package init() {}
 
@@ -56,15 +56,13 @@ package struct SubmitOptions: ParsableArguments {
       Terminal.error.line(
         Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
     }
+    let principal = account ?? AccountID(key.publicKey)
     if let seal, seal.sealed {
+      try await farPrice.check(at: socket.api, terms: terms) { try await $0.checkSealed(actions, of: principal) }
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
     }
-    // Not for sealed actions: the node would learn of them from the questions.
-    if !lowPrice.allowLowPrice {
-      try await CoinPriceCheck(api: socket.api, terms: terms, account: account ?? AccountID(key.publicKey))
-        .check(actions)
-    }
+    try await farPrice.check(at: socket.api, terms: terms) { try await $0.check(actions, of: principal) }
     let lifetime: Int64 = timeout.timeout.value * Duration64.second
     var result = try await submit(
       terms.sign(actions, with: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime),

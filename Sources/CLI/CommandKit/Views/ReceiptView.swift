@@ -14,6 +14,7 @@ package enum ReceiptView {
     if let reason = receipt["error"]?.refusalMessage { facts.add("reason", printable(reason)) }
     facts.add("transaction", receipt["transaction"]?.string)
     facts.add("duplicate of", receipt["duplicateOf"]?.string.map(printable))
+    addPayments(of: receipt, to: &facts)
     if let sealed: JSONValue = receipt["sealed"], sealed != .null {
       facts.add("sealed", progress(of: sealed))
       facts.add("sealing fee", fee(of: sealed))
@@ -38,6 +39,15 @@ package enum ReceiptView {
     warn(of: receipt, in: &facts)
     if let note = receipt["note"]?.string { facts.add("note", note) }
     return facts.render(style: style) + orders(receipt, style) + fills(receipt, style) + refused(receipt, style)
+  }
+
+  private static func addPayments(of receipt: JSONValue, to facts: inout Facts) {
+    for payment in receipt["payments"]?.array ?? [] {
+      let kind = payment.text("kind").map { $0.isUppercase ? " " + $0.lowercased() : String($0) }.joined()
+      facts.add("amount", printable("\(HumanText.decimal(payment.text("amount"))) USD (\(kind))"))
+      facts.add("account", printable(payment.text("account")))
+      facts.add("recipient", payment["recipient"]?.string.map(printable))
+    }
   }
 
   /// The rules behind the reasons of its orders, where those reasons would mislead. A rejected receipt has its own reason.

@@ -33,7 +33,7 @@ struct RFQCommand: AsyncParsableCommand {
     @Option(help: "Net price of all legs in USD per contract; write a negative price as --price=-5.")
     var price: MoneyArgument
     @Option(help: "How long the quote is firm, at most 3m.") var valid = "30s"
-    @OptionGroup var lowPrice: LowPriceFlag
+    @OptionGroup var farPrice: FarPriceFlag
     @OptionGroup var key: KeyOption
     @OptionGroup var principal: PrincipalOption
     @OptionGroup var socket: SocketOption
@@ -63,19 +63,21 @@ struct RFQCommand: AsyncParsableCommand {
         side: side == .buy ? .buy : .sell, price: price.value, quantity: quantity.value,
         number: Nonce.make(time: now, random: SecureRandom.uint64()),
         expiry: now.saturatingAdding(TimeSpan.parse(valid) ?? 0))
-      if !lowPrice.allowLowPrice {
-        try await CoinPriceCheck(api: socket.api, terms: terms, account: AccountID(opened.publicKey)).check(quote)
-      }
+      try await farPrice.check(at: socket.api, terms: terms) { [quote] in try await $0.check(quote) }
       quote.signature = try opened.signature(of: quote.signingBytes, lifetime: quote.expiry - now)
       Terminal.output.line(JSONText.render(FirmQuoteDocument(quote, underlyings: terms.underlyings)))
     }
 
     private func legs(_ terms: NetworkTerms) throws -> [ComboLeg] {
       if leg.count == 1, !leg[0].contains(":") { return [ComboLeg(instrument: try terms.instrument(leg[0]), ratio: 1)] }
-      return ComboLeg.sorted(
-        try leg.map(ComboCommand.Create.split).map {
-          ComboLeg(instrument: try terms.instrument($0.name), ratio: $0.ratio)
-        })
+      let typed = try leg.map(ComboCommand.Create.split).map {
+        ComboLeg(instrument: try terms.instrument($0.name), ratio: $0.ratio)
+      }
+      let legs = ComboLeg.sorted(typed)
+      if !legs.allSatisfy(typed.contains) {
+        Terminal.warn("the legs were reversed: --side and --price apply to the opposite of the strategy you entered")
+      }
+      return legs
     }
   }
 

@@ -129,8 +129,10 @@ extension APIServer {
       try? WireReader.decode(Transaction.self, from: $0)
     }
     try requireFirstUse(of: outcome, by: transaction)
-    return ReceiptDocument(
+    var document = ReceiptDocument(
       receipt, of: transaction, underlyings: underlyings, restingSides: explainer.sides(of: receipt, host))
+    document.payments = explainer.storedPayments(of: receipt, transaction, host)
+    return document
   }
 
   /// Nil if its bytes are pruned or out of reach (PROOF-2). Only `storedReceipt` says whether it executed.

@@ -1,4 +1,5 @@
-// Adds to a receipt what its proven bytes lack: the limit behind a rejection, and the side of a sealed order that rests.
+// Adds to a receipt what its proven bytes lack: the limit behind a rejection, the side of a sealed order that rests, and
+// the amounts that it moved.
 
 import APIModel
 import Clearing
@@ -15,9 +16,10 @@ final class ReceiptExplainer: Sendable {
   /// Figures are found on the replica's loop. Rejections beyond this rate go without them.
   private let gate: RequestGate = RequestGate(concurrentMax: 20, perSecond: 20)
 
-  /// Whether `document` would add figures or warnings.
+  /// Whether `document` would add figures, warnings or payments.
   func hasFigures(for outcome: TransactionOutcome, of transaction: Transaction?) -> Bool {
     if ReceiptWarnings(outcome, of: transaction) != nil { return true }
+    if ReceiptPayments(outcome, of: transaction) != nil { return true }
     guard Self.explicableError(of: outcome) != nil, gate.enter(at: Clock.monotonic) else { return false }
     gate.withdraw()
     return true
@@ -38,7 +40,36 @@ final class ReceiptExplainer: Sendable {
       document.newAccounts = try? await warnings.newAccounts(at: receipt.height, api.host)
       document.remaining = try? await warnings.remaining(api.host)
     }
+    document.payments = await payments(of: receipt, transaction, api.host)
     return document
+  }
+
+  // MARK: Payments
+
+  /// For a receipt in the ledger.
+  func storedPayments(of receipt: Receipt, _ transaction: Transaction?, _ host: ReplicaHost) -> [PaymentDocument]? {
+    guard let payments = ReceiptPayments(receipt.outcome, of: transaction) else { return nil }
+    return payments.documents(events: payments.needsEvents ? Self.events(at: receipt.height, host) ?? [] : [])
+  }
+
+  private func payments(of receipt: Receipt, _ transaction: Transaction?, _ host: ReplicaHost) async
+    -> [PaymentDocument]?
+  {
+    guard let payments = ReceiptPayments(receipt.outcome, of: transaction) else { return nil }
+    guard payments.needsEvents else { return payments.documents(events: []) }
+    await host.flushLedger()
+    let numbers = payments.withdrawalNumbers
+    let open: [UInt64: WithdrawalRecord]? = try? await host.readSpeculative { replica in
+      var found: [UInt64: WithdrawalRecord] = [:]
+      for number in numbers { found[number] = replica.clearing.custody.tables.withdrawals[WithdrawalKey(number)] }
+      return found
+    }
+    return payments.documents(events: Self.events(at: receipt.height, host) ?? [], openWithdrawals: open ?? [:])
+  }
+
+  private static func events(at height: Height, _ host: ReplicaHost) -> [Event]? {
+    guard let bytes = try? host.store.events(at: height) else { return nil }
+    return (try? WireReader.decode(BlockEvents.self, from: bytes))?.events
   }
 
   // MARK: Sides
@@ -52,10 +83,8 @@ final class ReceiptExplainer: Sendable {
   /// Empty if the ledger lacks the events of the receipt's block.
   func sides(of receipt: Receipt, _ host: ReplicaHost) -> [OrderID: Side] {
     if let known = sidesInMemory(of: receipt, host) { return known }
-    guard let bytes = try? host.store.events(at: receipt.height),
-      let block = try? WireReader.decode(BlockEvents.self, from: bytes)
-    else { return [:] }
-    return host.restingSides.note(block.events, at: receipt.height)
+    guard let events = Self.events(at: receipt.height, host) else { return [:] }
+    return host.restingSides.note(events, at: receipt.height)
   }
 
   // MARK: Figures

@@ -95,7 +95,8 @@ extension NetworkTests {
       #expect(devnet.place("sell", combo, "1", at: "500", by: "maker1").code == 0)
 
       let terms = ["/v1/genesis", "/v1/certificates/latest"]
-      let common = terms + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
+      let marks = ["/v1/instruments", "/v1/combos", "/v1/oracle"]
+      let common = terms + marks + ["/v1/sealing", "/v1/sealing", "/v1/transactions"]
       let lists = terms + ["/v1/instruments", "/v1/combos"]
       let cases: [(arguments: [String], before: [String], fills: Bool)] = [
         (order("buy", future.name, "--price", String(future.mark)), [], true),
@@ -123,7 +124,7 @@ extension NetworkTests {
         #expect(requests.map(\.path) == before + common, "\(arguments)")
         for request in requests {
           let names = request.target.matches(of: /[?&](\w+)=/).map(\.1)
-          #expect(Set(names).isSubset(of: ["timeout", "proof", "wait"]), "\(request.target)")
+          #expect(Set(names).isSubset(of: ["timeout", "proof", "wait", "consistency"]), "\(request.target)")
         }
         let sent = try WireReader.decode(Transaction.self, from: try #require(requests.last).body)
         #expect(sent.sealingKey?.hex == Self.sealingKey(devnet) && sent.mode == .allOrNothing)
@@ -141,7 +142,7 @@ extension NetworkTests {
       }
       defer { proxy.stop() }
       var seen: Set<[String]> = []
-      for arguments in [resting, order("sell", "ETH-27MAR26", "--price", "7"), ["cancel", "--all"]] {
+      for arguments in [resting, order("sell", "ETH-27MAR26", "--price", "7000"), ["cancel", "--all"]] {
         #expect(through(proxy, arguments).code == 1)
         let requests = proxy.takeRequests()
         #expect(requests.count { $0.method == "POST" } == 1)

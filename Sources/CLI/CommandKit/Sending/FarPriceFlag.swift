@@ -1,0 +1,24 @@
+// The command's use of `PriceGuard`, and the flag that overrides it.
+
+package import ArgumentParser
+package import Client
+import Platform
+
+package struct FarPriceFlag: ParsableArguments {
+  /// Release 0.4.0 had only the second name.
+  @Flag(
+    name: [.long, .customLong("allow-low-price")],
+    help: ArgumentHelp("Send a price that is far from the mark, or looks as if it were in coin.", visibility: .hidden))
+  package var allowFarPrice: Bool = false
+
+  package init() {}
+
+  /// Runs a check unless the flag is given, and prints its warnings.
+  package func check(
+    at api: NodeAPI, terms: NetworkTerms, _ check: (PriceGuard) async throws -> [String]
+  ) async throws {
+    guard !allowFarPrice else { return }
+    let warnings = try await check(PriceGuard(api: api, terms: terms, override: "add --allow-far-price"))
+    for warning in warnings { Terminal.warn(warning) }
+  }
+}

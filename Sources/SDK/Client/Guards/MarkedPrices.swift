@@ -1,0 +1,83 @@
+// What a typed price is compared with: the mark of a contract or of several legs, and how far from it a price may be.
+
+import ClearingModel
+public import Platform
+public import Primitives
+
+struct MarkedPrices: Sendable {
+  /// A price this many times the mark, or this small a part of it, has probably gained or lost a digit.
+  private static let slipFactor: Int128 = 5
+
+  var mark: Price
+  /// How much worse than the mark a price can be before it counts as far.
+  private let tolerance: Int128
+
+  /// From a node's document of a contract; nil while it has no mark. The tolerance is half the mark, but from 0.2 % to 5 %
+  /// of the index, and at least two ticks.
+  init?(contract: JSONValue) {
+    guard let mark = contract.price("markPrice") else { return nil }
+    let index = Int128(contract.price("index") ?? 0)
+    let tick = Int128(contract.price("tick") ?? 0)
+    self.mark = mark
+    tolerance = max(min(max(Int128(mark) / 2, index / 500), index / 20), 2 * tick)
+  }
+
+  /// The marks and the tolerances of the legs add up. Nil unless every leg has a mark.
+  init?(legs: [(ratio: Int64, prices: MarkedPrices?)]) {
+    var mark: Int128 = 0
+    var tolerance: Int128 = 0
+    for leg in legs {
+      guard let prices = leg.prices else { return nil }
+      let ratio = Int128(Int16(clamping: leg.ratio))
+      mark += ratio * Int128(prices.mark)
+      tolerance += abs(ratio) * prices.tolerance
+    }
+    self.mark = Price(clamping: mark)
+    self.tolerance = tolerance
+  }
+
+  /// Only a price that is worse for this side is far: a low bid or a high ask costs its sender nothing.
+  func isFar(_ price: Price, for side: Side) -> Bool {
+    (Int128(price) - Int128(mark)) * Int128(side.sign) > tolerance
+  }
+
+  /// Whether a far price is also off by a factor of five or has the wrong sign.
+  func isSlip(_ price: Price, for side: Side) -> Bool {
+    guard isFar(price, for: side) else { return false }
+    // To buy a combo with a negative mark is to sell its opposite.
+    let size = Int128(price) * (mark < 0 ? -1 : 1)
+    let markSize = abs(Int128(mark))
+    return (side == .buy) == (mark >= 0) ? size >= Self.slipFactor * markSize : size * Self.slipFactor <= markSize
+  }
+}
+
+/// Other venues quote options in the underlying coin. Typed here, such a price offers an option for a few cents.
+public enum CoinPriceCheck {
+  private static let dollar: Price = 1_000_000
+
+  /// Nil unless the price is below 1 USD and a twentieth of the mark, and within a factor of five of the mark in coin.
+  public static func remark(on price: Price, _ instrument: JSONValue) -> String? {
+    guard let mark = instrument.price("markPrice"), let index = instrument.price("index") else { return nil }
+    return remark(on: price, of: instrument["name"]?.string ?? "", mark: mark, index: index)
+  }
+
+  static func remark(on price: Price, of name: String, mark: Price, index: Price) -> String? {
+    guard (1..<dollar).contains(price), mark / 20 > price else { return nil }
+    let converted = Int64(clamping: Int128(price) * Int128(index) / Int128(dollar))
+    guard converted >= mark / 5, converted / 5 <= mark else { return nil }
+    let coin = printable(String(name.prefix { $0 != "-" }))
+    return
+      "prices are in USD, not \(coin): \(price.usdText) \(coin) is about \((converted / 10_000 * 10_000).usdText) USD, and "
+      + "\(printable(name)) is marked at \(mark.usdText)"
+  }
+}
+
+extension Price {
+  var usdText: String { HumanText.decimal(Decimal.format(self, scale: Decimal.moneyScale)) }
+}
+
+extension JSONValue {
+  func price(_ key: String) -> Price? {
+    self[key]?.string.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) }
+  }
+}

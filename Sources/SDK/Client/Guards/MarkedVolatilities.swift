@@ -1,0 +1,55 @@
+// What the volatility of an order is compared with: the lowest and the highest that the oracle has for its expiry.
+
+import ClearingModel
+import Platform
+import Primitives
+
+struct MarkedVolatilities: Sendable {
+  private struct Expiry: Hashable {
+    let underlying: String
+    let time: Timestamp
+  }
+
+  private static let slipFactor: Int64 = 3
+  /// From 500 % a volatility can only be typed with a percent sign, which shows that it is meant.
+  private static let explicitFrom: Int64 = 5_000_000
+
+  let readAt: ContinuousClock.Instant = .now
+  /// In 1e-6.
+  private var ranges: [Expiry: ClosedRange<Int64>] = [:]
+
+  /// From the document of `/v1/oracle`. Without one, every order passes.
+  init(_ oracle: JSONValue?) {
+    for underlying in oracle?["underlyings"]?.array ?? [] {
+      for expiry in underlying["expiries"]?.array ?? [] {
+        let values = (expiry["volatilities"]?.array ?? []).compactMap { value in
+          value.decimalText.flatMap { Decimal.parse($0, scale: 6) }
+        }
+        guard let symbol = underlying["name"]?.string, let time = expiry["expiry"]?.string.flatMap(ISO8601.parse),
+          let lowest = values.min(), let highest = values.max(), lowest > 0
+        else { continue }
+        ranges[Expiry(underlying: symbol, time: time)] = lowest...highest
+      }
+    }
+  }
+
+  /// Nil unless the order buys at over three times the highest volatility, or sells below a third of the lowest.
+  func finding(_ wanted: VolatilityOrder, named name: String) -> (remark: String, isRefused: Bool)? {
+    let order = wanted.order
+    let expiry = Expiry(underlying: String(name.prefix { $0 != "-" }), time: order.instrument.expiry)
+    guard let range = ranges[expiry] else { return nil }
+    let isSlip =
+      order.side == .buy
+      ? wanted.volatility / Self.slipFactor > range.upperBound : wanted.volatility < range.lowerBound / Self.slipFactor
+    guard isSlip else { return nil }
+    let remark =
+      "\(order.side == .buy ? "buying" : "selling") \(name) at a volatility of \(Self.percent(wanted.volatility)) is far "
+      + "from the marks of its expiry, \(Self.percent(range.lowerBound)) to \(Self.percent(range.upperBound))"
+    let canRest = ![.ioc, .fok, .auctionOnly].contains(order.timeInForce)
+    return (remark, canRest && wanted.volatility < Self.explicitFrom)
+  }
+
+  private static func percent(_ volatility: Int64) -> String {
+    HumanText.decimal(Decimal.format(volatility / 1000, scale: 1)) + "%"
+  }
+}
