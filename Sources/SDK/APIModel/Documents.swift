@@ -42,6 +42,8 @@ public struct ErrorDocument: Codable, Sendable {
     public var neverExecutes: String?
     /// The `BindingRule` that refused, where the code has several. No proof covers it, and a stored receipt lacks it.
     public var rule: String?
+    /// Only beside a proof, which fixes `message` and `hint`: the words that they have without one, if those differ.
+    public var advice: RefusalAdvice?
 
     public init(code: String, message: String, hint: String) {
       self.code = code
@@ -903,6 +905,8 @@ public struct ReceiptDocument: Codable, Sendable {
   public var newAccounts: [String]?
   /// Likewise, after a revocation.
   public var remaining: RemainingOrdersDocument?
+  /// Likewise, after a position was closed or opened.
+  public var stopWarnings: [StopWarningDocument]?
   @Nullable public var proof: CertificateDocument?
   @Nullable public var error: ErrorDocument.Detail?
   /// Only where it is what was read.

@@ -63,29 +63,31 @@ extension RejectionCode {
 extension ErrorDocument.Detail {
   init(_ code: RejectionCode, by rule: BindingRule?) {
     let wording = code.wording(under: rule)
-    self.init(code: code.name, message: wording?.message ?? code.message, hint: wording?.hint ?? code.hint)
+    self.init(code: code.name, message: wording?.message ?? code.message, hint: wording?.hint ?? code.generalHint)
     self.rule = rule?.rawValue
   }
 
-  fileprivate mutating func useWordsOfCode() {
+  fileprivate mutating func useWordsOfCode(keepingAdvice: Bool) {
     guard let known = RejectionCode.allCases.first(where: { $0.name == code }),
-      rule != nil || known.wording(under: nil) != nil
+      message != known.message || hint != known.hint
     else { return }
+    if keepingAdvice { advice = RefusalAdvice(message: message, hint: hint) }
     message = known.message
     hint = known.hint
   }
 }
 
 extension ReceiptDocument {
-  /// Adds the proof, and puts back the messages and hints that a verifier expects. The names of the rules stay.
+  /// Adds the proof, and puts back the messages and hints that a verifier expects. The names of the rules stay, and the
+  /// better words move to `advice`.
   public mutating func attach(_ proof: CertificateDocument?) {
     self.proof = proof
-    if proof != nil { useWordsOfCodes() }
+    if proof != nil { useWordsOfCodes(keepingAdvice: true) }
   }
 
   /// Puts back the messages and hints that never change, which are those of a proven receipt.
-  public mutating func useWordsOfCodes() {
-    error?.useWordsOfCode()
-    for index in (refused ?? []).indices { refused?[index].error.useWordsOfCode() }
+  public mutating func useWordsOfCodes(keepingAdvice: Bool = false) {
+    error?.useWordsOfCode(keepingAdvice: keepingAdvice)
+    for index in (refused ?? []).indices { refused?[index].error.useWordsOfCode(keepingAdvice: keepingAdvice) }
   }
 }

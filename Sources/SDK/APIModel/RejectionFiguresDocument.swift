@@ -12,6 +12,11 @@ public struct RejectionFiguresDocument: Codable, Sendable {
   public var requiredMargin: String?
   public var equity: String?
   public var shortfall: String?
+  /// For a payment: the account's cash, and the most that can leave it now.
+  public var balance: String?
+  public var withdrawable: String?
+  /// The figures in a sentence or two, for people.
+  public var summary: String?
 
   public init(action: UInt16, height: UInt64) { (self.action, self.height) = (action, height) }
 }

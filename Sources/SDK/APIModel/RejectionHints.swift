@@ -66,7 +66,7 @@ extension RejectionCode {
     case .alreadyRelayed: "Nothing is lost: another relayer was first."
     case .outOfSequence: "Deliver the earlier ones first; `novation link relay` keeps the order."
     case .tooEarly:
-      "Try again later. A resumed chain opens with `novation reconcile finish`, but an account that it or a corrected deposit left in debt can only deposit, or close with --reduce-only --time-in-force ioc within 1 % of the mark; see `novation status`."
+      "Try again later. A resumed chain opens with `novation reconcile finish`, but an account that it left in debt can only deposit, or close with --reduce-only --time-in-force ioc within 1 % of the mark; see `novation status`."
     case .overAllowance: "Send less, or wait: the allowance refills evenly over a day."
     case .unknownLock: "The lock may have been claimed or refunded; `novation export interchain` shows which."
     case .badPreimage: "Give the 32-byte secret, not its hash."

@@ -13,6 +13,8 @@ public struct EventSubscription: Sendable {
   private let target: String
   /// Nil until a node has sent an `id`.
   public private(set) var lastEventID: String?
+  /// Hears why an account's stream will stay empty, each time that it opens.
+  public var onWarning: @Sendable (String) -> Void = { _ in }
 
   public init(target: String, after lastEventID: String? = nil) {
     (self.target, self.lastEventID) = (target, lastEventID)
@@ -22,7 +24,9 @@ public struct EventSubscription: Sendable {
   public mutating func read(
     from client: HTTPClient, opened: () -> Void = {}, take: (ServerSentEvent) -> Bool
   ) async throws(ClientError) -> Outcome {
-    switch try await client.events(target, after: lastEventID, withPositions: true, timeout: .seconds(5)) {
+    switch try await client.events(
+      target, after: lastEventID, withPositions: true, timeout: .seconds(5), onWarning: onWarning)
+    {
     case .refused(let reply): return .refused(reply)
     case .events(let events):
       opened()

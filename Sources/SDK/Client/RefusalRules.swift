@@ -10,19 +10,31 @@ extension JSONValue {
   public var bindingRule: BindingRule? { self["rule"]?.string.flatMap { BindingRule(rawValue: $0) } }
 
   /// Of an error.
-  public var refusalMessage: String? { wording?.message ?? self["message"]?.string }
-  var refusalHint: String? { wording?.hint ?? self["hint"]?.string }
-
-  private var wording: (message: String, hint: String)? {
-    let code = RejectionCode.allCases.first { $0.name == self["code"]?.string }
-    return code?.wording(under: bindingRule) ?? bindingRule?.wording
+  public var refusalMessage: String? {
+    self["advice"]?["message"]?.string ?? wording?.message ?? self["message"]?.string
   }
 
-  /// This proven receipt with the known rules that the node has named in its own form of it. No proof covers them, and they
-  /// only explain a refusal that is proven.
+  var refusalHint: String? {
+    if let hint = self["advice"]?["hint"]?.string ?? wording?.hint { return hint }
+    // An older node gives a code's own hint, which may suit only a trader's order.
+    return self["hint"]?.string == rejectionCode?.hint ? rejectionCode?.generalHint : self["hint"]?.string
+  }
+
+  private var rejectionCode: RejectionCode? { RejectionCode.allCases.first { $0.name == self["code"]?.string } }
+
+  private var wording: (message: String, hint: String)? {
+    rejectionCode?.wording(under: bindingRule) ?? bindingRule?.wording
+  }
+
+  /// This proven receipt with the rules, advice, figures and warnings that the node has given in its own form of it. No proof
+  /// covers them, and they only explain an outcome that is proven.
   func withRules(of claimed: JSONValue) -> JSONValue {
     guard var members = object else { return self }
-    if let error = members["error"] { members["error"] = error.naming(claimed["error"]?.bindingRule) }
+    if var error = members["error"]?.naming(claimed["error"]?.bindingRule).object {
+      error["advice"] = claimed["error"]?["advice"]
+      members["error"] = .object(error)
+    }
+    for key in ["figures", "stopWarnings"] { members[key] = claimed[key] }
     if let orders = members["orders"]?.array, let named = claimed["orders"]?.array, named.count == orders.count {
       members["orders"] = .array(zip(orders, named).map { $0["error"]?.string == nil ? $0 : $0.naming($1.bindingRule) })
     }

@@ -48,6 +48,10 @@ public struct AccountEvents: AsyncSequence, Sendable {
 
   fileprivate let stream: ResumingStream
 
+  /// Nil unless the account did not exist when the stream opened. For a delegated key's own address, it names the account
+  /// that has the key's orders.
+  public var warning: String? { stream.warning }
+
   /// Call it once.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(reader: stream.reader()) }
 }

@@ -9,8 +9,9 @@ public enum NovationError: Error, Hashable, CustomStringConvertible {
   /// The node cannot be reached, or its certificate is not trusted. No transaction was sent.
   case unreachable(String)
   /// The node refused the request, with a code such as `notFound`, `expired` or `slowDown`. It took no transaction.
+  /// The message ends with the node's advice.
   case refused(code: String, message: String)
-  /// The transaction is final and had no effect. `Receipt.rejection` gives the reason.
+  /// The transaction is final and had no effect. `Receipt.rejection` is the code, beside `message`, `hint` and `figures`.
   case rejected(Receipt)
   /// The transaction with this hash may have executed, or may still. Send the same `SignedTransaction` again or ask for
   /// its receipt; do not sign it again without a client id.
@@ -23,11 +24,16 @@ public enum NovationError: Error, Hashable, CustomStringConvertible {
     switch self {
     case .invalid(let message), .unreachable(let message), .badResponse(let message): message
     case .refused(let code, let message): "\(message) (\(code))"
-    case .rejected(let receipt):
-      "the transaction was rejected: \(printable(receipt.rejection ?? ""))"
-        + (receipt.rule.map { " (\(printable($0)))" } ?? "")
+    case .rejected(let receipt): Self.description(of: receipt)
     case .outcomeUnknown(let transaction, let reason): "transaction \(transaction): \(reason)"
     }
+  }
+
+  private static func description(of receipt: Receipt) -> String {
+    let rule = receipt.rule.map { " (\($0))" } ?? ""
+    let sentences = [receipt.message, receipt.figures?.summary, receipt.hint].compactMap(\.self)
+    let explanation = sentences.isEmpty ? "" : ". " + sentences.joined(separator: " ")
+    return printable("the transaction was rejected: \(receipt.rejection ?? "")\(rule)\(explanation)")
   }
 
   /// For a request that has no effect, so that it does not matter whether it arrived.
@@ -40,7 +46,8 @@ public enum NovationError: Error, Hashable, CustomStringConvertible {
 
   init(refusal reply: HTTPReply) {
     let (code, failure): (String, CommandFailure) = NodeAPI.refusal(reply)
-    self = failure.code == .unreachable ? .unreachable(failure.message) : .refused(code: code, message: failure.message)
+    self =
+      failure.code == .unreachable ? .unreachable(failure.message) : .refused(code: code, message: failure.description)
   }
 
   init(_ error: MalformedField) { self = .badResponse("the response is malformed: \(error)") }

@@ -2,6 +2,7 @@
 
 import Client
 import NovationTypes
+import Synchronization
 
 struct ResumingStream: Sendable {
   fileprivate typealias Connection = AsyncThrowingStream<ServerSentEvent, any Error>
@@ -49,14 +50,16 @@ struct ResumingStream: Sendable {
     let target: String
     let timeout: Duration
 
-    func open(after cursor: String, _ retries: inout Retries) async throws(NovationError) -> Connection {
+    func open(
+      after cursor: String, _ retries: inout Retries, onWarning: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws(NovationError) -> Connection {
       while true {
         let failure: NovationError
         var isTemporary: Bool = true
         var requested: Duration?
         do throws(ClientError) {
           switch try await client.events(
-            target, after: cursor, withPositions: true, timeout: .seconds(retries.secondsLeft))
+            target, after: cursor, withPositions: true, timeout: .seconds(retries.secondsLeft), onWarning: onWarning)
           {
           case .events(let connection): return connection
           case .refused(let reply):
@@ -75,6 +78,8 @@ struct ResumingStream: Sendable {
   private let source: Source
   private let connection: Connection
   private let cursor: String
+  /// What the node said when the stream first opened.
+  let warning: String?
 
   init(_ path: RequestPath, on node: NodeClient, after cursor: String?) async throws(NovationError) {
     guard cursor?.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) != false, cursor != "" else {
@@ -85,7 +90,9 @@ struct ResumingStream: Sendable {
     let start: String
     if let cursor { start = cursor } else { start = String(try await node.height()) }
     var retries = Retries(timeout: node.timeout)
-    connection = try await source.open(after: start, &retries)
+    let heard = Mutex<String?>(nil)
+    connection = try await source.open(after: start, &retries) { text in heard.withLock { $0 = text } }
+    warning = heard.withLock { $0 }
     (self.source, self.cursor) = (source, start)
   }
 

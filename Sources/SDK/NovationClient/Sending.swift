@@ -50,7 +50,7 @@ extension NodeAPI.Submission {
     if status == "rejected", !fields.has("height"), let failure {
       throw failure.code == .unreachable
         ? .unreachable(failure.message)
-        : .refused(code: printable(receipt["error"]?["code"]?.string ?? ""), message: failure.message)
+        : .refused(code: printable(receipt["error"]?["code"]?.string ?? ""), message: failure.description)
     }
     let result: Receipt
     do throws(MalformedField) {

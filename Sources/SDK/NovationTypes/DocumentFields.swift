@@ -32,6 +32,16 @@ package struct DocumentFields {
     }
   }
 
+  /// A list of ids.
+  package func numbers(_ key: String) throws(MalformedField) -> [UInt64] {
+    try read(key, "a list of ids") { value in
+      let numbers = value.array?.compactMap { $0.string.flatMap { UInt64($0) } }
+      return numbers?.count == value.array?.count ? numbers : nil
+    }
+  }
+
+  package func flag(_ key: String) throws(MalformedField) -> Bool { try read(key, "true or false", \.bool) }
+
   package func time(_ key: String) throws(MalformedField) -> Date {
     try read(key, "a time") { value in
       value.string.flatMap(ISO8601.parse).map { Date(timeIntervalSince1970: Double($0) / 1e9) }

@@ -89,7 +89,7 @@ package struct SubmitOptions: ParsableArguments {
       Terminal.output.show(ReceiptView.render(result.receipt, style: Terminal.output.style))
     }
     if var failure = result.failure ?? ReceiptView.refusal(result.receipt) {
-      if let sentence = await figures?.sentence(for: result.receipt) {
+      if let sentence = await figures?.sentence(for: result.receipt) ?? result.receipt["figures"]?["summary"]?.string {
         failure.message = HumanText.advise(failure.message, printable(sentence))
         if figures?.replacesHint == true { failure.hint = nil }
       }

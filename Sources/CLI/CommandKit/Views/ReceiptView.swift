@@ -37,6 +37,9 @@ package enum ReceiptView {
     if !legs.isEmpty { facts.add("legs", legs.joined(separator: ", ")) }
     facts.add("stopped by", stoppingRules(of: receipt))
     warn(of: receipt, in: &facts)
+    for warning in receipt["stopWarnings"]?.array ?? [] {
+      facts.add("warning", TextTable.Cell(printable(warning.text("message")), .yellow))
+    }
     if let note = receipt["note"]?.string { facts.add("note", note) }
     return facts.render(style: style) + orders(receipt, style) + fills(receipt, style) + refused(receipt, style)
   }
@@ -183,9 +186,10 @@ extension ReceiptView {
       let code = RejectionCode.allCases.first(where: { $0.name == first.text("error") })
     else { return nil }
     let wording = code.wording(under: first.bindingRule)
+    let hint = wording?.hint ?? code.generalHint
     return CommandFailure(
       .failed, "order in \(printable(first.text("instrument"))) rejected: \(wording?.message ?? code.message)",
-      hint: wording?.hint)
+      hint: hint.isEmpty ? nil : hint)
   }
 
   /// An immediate order that found nobody to trade with was taken, and has ended as it should.

@@ -34,6 +34,7 @@ struct OrderWatchCommand: AsyncParsableCommand {
       .with("instruments", instrument.isEmpty ? nil : instrument.joined(separator: ","))
       .with("from", from.map { String($0) })
     var subscription: EventSubscription = EventSubscription(target: path.description, after: after)
+    subscription.onWarning = { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + $0) }
     var shown: UInt64 = 0
     var reported: String? = ""
     try await subscription.follow(options.socket.api.client) { failure in

@@ -74,6 +74,7 @@ extension ClearingHouse: StateTables {
     let oracle: Oracle.Unloaded
     let custody: Custody.Unloaded
     let commands: [Int32]
+    let delegations: [Int32]
     let portfolios: Portfolios.Unloaded
     let defaults: DefaultManagement.Unloaded
   }
@@ -82,7 +83,8 @@ extension ClearingHouse: StateTables {
   private mutating func unload(_ scope: TableScope) -> Unloaded {
     Unloaded(
       trading: trading.unload(scope, in: &market), oracle: market.oracle.unload(scope), custody: custody.unload(scope),
-      commands: market.commands.unload(scope, accounts: market.portfolios), portfolios: market.portfolios.unload(scope),
+      commands: market.commands.unload(scope, accounts: market.portfolios),
+      delegations: market.delegations.unload(scope), portfolios: market.portfolios.unload(scope),
       defaults: defaults.unload(scope))
   }
 
@@ -97,6 +99,7 @@ extension ClearingHouse: StateTables {
     let accountCount = Int(market.totals.nextAccount)
     market.portfolios.load(unloaded.portfolios, accounts: accountCount, settled: payoffs)
     market.commands.load(unloaded.commands, accounts: market.portfolios)
+    market.delegations.load(unloaded.delegations)
     trading.loadOrders(unloaded.trading, in: &market)
     defaults.load(unloaded.defaults, in: &market)
     custody.load(unloaded.custody, at: market.now)

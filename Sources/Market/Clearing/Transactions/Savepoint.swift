@@ -31,9 +31,11 @@ extension ClearingHouse {
   /// have none that a transaction can change.
   mutating func restore(_ point: Savepoint) {
     let withdrawals = custody.unload(.since(point.tables))
+    let delegations = market.delegations.unload(.since(point.tables))
     trading.restore(point.trading, in: &market)
     defaults.restore(point.defaults)
     rollback(to: point.tables)
     custody.load(withdrawals, at: market.now)
+    market.delegations.load(delegations)
   }
 }

@@ -27,6 +27,7 @@ public struct Delegations: StateTables {
   public private(set) var tables: Tables = Tables()
   /// The valid keys at the start of the block, for the accounts that have changed them since.
   private var atBlockStart: [AccountID: [Delegation]] = [:]
+  private(set) var index: DelegatorIndex = DelegatorIndex()
 
   public init() {}
 
@@ -40,6 +41,10 @@ public struct Delegations: StateTables {
 
   func valid(of id: AccountID, for signer: PublicKey, at now: Moment) -> Delegation? {
     all(of: id).first { $0.key == signer && isValid($0, of: id, at: now) }
+  }
+
+  func hasValidKey(of id: AccountID, for delegate: AccountID, at now: Moment) -> Bool {
+    all(of: id).contains { AccountID($0.key) == delegate && isValid($0, of: id, at: now) }
   }
 
   func validAtBlockStart(of id: AccountID, now: Moment) -> [Delegation] { atBlockStart[id] ?? valid(of: id, at: now) }
@@ -64,6 +69,8 @@ public struct Delegations: StateTables {
     guard kept.count < Limits.maxDelegations else { throw Rejection(.limitReached) }
     kept.append(delegation)
     kept.sort { $0.key < $1.key }
+    index.remove(all(of: id), of: id)
+    index.insert(kept, of: id)
     tables.delegations.put(DelegationsRecord(delegations: kept), for: AccountKey(id))
     setExpiry(expiresAt, of: delegation.key, among: kept, of: id)
   }
@@ -72,7 +79,7 @@ public struct Delegations: StateTables {
     var kept = all(of: id)
     guard let index = kept.firstIndex(where: { $0.key == key }) else { throw Rejection(.unknownKey) }
     noteBlockStart(of: id, at: now)
-    kept.remove(at: index)
+    self.index.remove([kept.remove(at: index)], of: id)
     setExpiry(nil, of: key, among: kept, of: id)
     if kept.isEmpty {
       tables.delegations.remove(AccountKey(id))
@@ -96,5 +103,23 @@ public struct Delegations: StateTables {
     } else {
       tables.keyExpiries.put(record, for: AccountKey(id))
     }
+  }
+
+  // MARK: Loading
+
+  /// Takes the records of a scope out of the index before the table is rolled back, and returns their slots.
+  public mutating func unload(_ scope: TableScope) -> [Int32] {
+    let slots = tables.delegations.slots(in: scope)
+    if case .everything = scope {
+      index = DelegatorIndex()
+      return slots
+    }
+    for (key, record) in tables.delegations.records(at: slots) { index.remove(record.delegations, of: key.id) }
+    return slots
+  }
+
+  /// Adds the records in these slots to the index.
+  public mutating func load(_ slots: [Int32]) {
+    for (key, record) in tables.delegations.records(at: slots) { index.insert(record.delegations, of: key.id) }
   }
 }

@@ -35,6 +35,17 @@ extension MarketState {
     delegations.valid(of: id, for: signer, at: moment)
   }
 
+  /// Accounts that have delegated to the key whose own account is `delegate`: those for which it can sign now, and those
+  /// whose delegation has run out. Both are ascending.
+  ///
+  /// Anybody can delegate to a key, so this looks at no more than 16 accounts. Which ones differs from node to node, and so
+  /// no rule may depend on the result.
+  public func delegators(of delegate: AccountID) -> (valid: [AccountID], ended: [AccountID]) {
+    let accounts = delegations.index.accounts(delegatingTo: delegate, limit: 16)
+    let valid = accounts.filter { delegations.hasValidKey(of: $0, for: delegate, at: moment) }
+    return (valid, accounts.filter { !valid.contains($0) })
+  }
+
   /// Whether the key is the account's owner, or has any right to act for it.
   public func maySign(_ signer: PublicKey, for id: AccountID) -> Bool {
     ownerID(of: id) == AccountID(signer) || delegation(of: id, to: signer) != nil

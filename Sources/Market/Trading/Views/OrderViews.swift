@@ -21,6 +21,8 @@ extension Trading {
     tables.triggers[OrderKey(id)].map { TriggerView(id, $0) }
   }
 
+  public func hasTriggers(_ id: AccountID) -> Bool { triggerQueues.owned[id] != nil }
+
   /// Every trigger of an account, ascending by number.
   public func triggers(of id: AccountID) -> [TriggerView] {
     triggerQueues.owned[id, default: []].sorted().compactMap { trigger($0) }

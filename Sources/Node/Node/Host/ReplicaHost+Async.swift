@@ -8,15 +8,25 @@ public import Threshold
 
 extension ReplicaHost {
   /// Hands a checked transaction to the replica and waits for finality at most `timeout` nanoseconds.
+  ///
+  /// `inspect` runs on the loop as the outcome is handed out, so it can look at the state without another crossing.
+  public func submit<Finding: Sendable>(
+    _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, untilQueued: Bool = false,
+    inspect: @escaping @Sendable (SubmitOutcome) -> [Finding]
+  ) async -> (outcome: SubmitOutcome, findings: [Finding]) {
+    let result: (SubmitOutcome, [Finding])? = try? await loop.waitUnlessCancelled { [self] in
+      let promise: EventLoopPromise<(SubmitOutcome, [Finding])> = loop.makePromise()
+      submit(bytes, input, timeout: timeout, untilQueued: untilQueued, then: { promise.succeed(($0, inspect($0))) })
+      return promise.futureResult
+    }
+    return result ?? (.unknown, [])
+  }
+
+  /// The same for a caller that needs only the outcome.
   public func submit(_ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, untilQueued: Bool = false) async
     -> SubmitOutcome
   {
-    let outcome: SubmitOutcome? = try? await loop.waitUnlessCancelled { [self] in
-      let promise: EventLoopPromise<SubmitOutcome> = loop.makePromise()
-      submit(bytes, input, timeout: timeout, untilQueued: untilQueued) { promise.succeed($0) }
-      return promise.futureResult
-    }
-    return outcome ?? .unknown
+    await submit(bytes, input, timeout: timeout, untilQueued: untilQueued, inspect: { _ in [Never]() }).outcome
   }
 
   /// The same without waiting: the outcome if the replica has one at once, or nil when the transaction is on its way.

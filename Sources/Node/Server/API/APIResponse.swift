@@ -38,8 +38,8 @@ struct APIError: Error {
     .init(.notFound, "notFound", what, hint: hint)
   }
 
-  static func noAccount(_ id: String) -> APIError {
-    .notFound("there is no account \(id)", hint: RejectionCode.unknownAccount.hint)
+  static func noAccount(_ id: AccountID, in clearing: borrowing ClearingHouse) -> APIError {
+    .notFound("there is no account \(id.hex)", hint: KeyAdvice(about: id, in: clearing).readingHint)
   }
 
   static func noOrder(_ id: OrderID) -> APIError {

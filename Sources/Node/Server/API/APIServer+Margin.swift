@@ -32,7 +32,7 @@ extension APIServer {
         do throws(WhatIfFault) {
           return MarginAnswerDocument(
             try replica.clearing.whatIf(account, question, withVerdict: true), at: point, underlyings: terms)
-        } catch { throw APIError(error, account: account.hex, underlyings: terms) }
+        } catch { throw APIError(error, account: account, in: replica.clearing) }
       })
   }
 
@@ -57,7 +57,7 @@ extension APIServer {
     return APIResponse.json(
       try await read(try ReadOptions(request)) { replica, point in
         guard let greeks = replica.clearing.greeks(of: id) else {
-          throw APIError.noAccount(id.hex)
+          throw APIError.noAccount(id, in: replica.clearing)
         }
         return AccountGreeksDocument(
           account: id.hex,

@@ -62,7 +62,7 @@ extension APIServer {
     let only = try request.uri.queryParameters["instrument"].map { try instrumentID(String($0)) }
     let filter: InstrumentFilter = try InstrumentFilter(request, underlyings: underlyings)
     let find: @Sendable (inout Replica) throws -> AccountView = { replica in
-      guard var view = replica.account(id, withLimits: true) else { throw APIError.noAccount(id.hex) }
+      guard var view = replica.account(id, withLimits: true) else { throw APIError.noAccount(id, in: replica.clearing) }
       view.keep { (only == nil || $0 == only) && filter.matches($0, state: replica.clearing.instrument($0)?.state) }
       return view
     }

@@ -53,7 +53,7 @@ extension APIServer {
     // An envelope that has joined the queue gets its receipt whether or not it has expired since.
     if let pending = try await pendingEnvelope(input) {
       if wait == .accepted || wait == .queued { return try await conclude(.queued(pending), of: input, wait: wait) }
-      return try await conclude(await host.submit(bytes, input, timeout: timeout), of: input, wait: wait)
+      return try await execute(bytes, input, wait: wait, timeout: timeout)
     }
     do {
       try check(input, bytes)
@@ -87,11 +87,21 @@ extension APIServer {
     }
     // The request overtakes the transaction, so that its own block is signed.
     if wait == .proven { host.wantCertificates() }
-    let outcome: SubmitOutcome = await host.submit(bytes, input, timeout: timeout, untilQueued: wait == .queued)
-    return try await conclude(outcome, of: input, wait: wait)
+    return try await execute(bytes, input, wait: wait, timeout: timeout)
   }
 
-  func conclude(_ outcome: SubmitOutcome, of input: TransactionInput, wait: Wait) async throws -> JSONReply {
+  private func execute(_ bytes: [UInt8], _ input: TransactionInput, wait: Wait, timeout: Int64) async throws
+    -> JSONReply
+  {
+    let (outcome, stops) = await host.submit(
+      bytes, input, timeout: timeout, untilQueued: wait == .queued,
+      inspect: { [host] in StopWarnings.find(after: $0, of: input, host) })
+    return try await conclude(outcome, of: input, wait: wait, stops: stops)
+  }
+
+  func conclude(_ outcome: SubmitOutcome, of input: TransactionInput, wait: Wait, stops: [StopWarningDocument] = [])
+    async throws -> JSONReply
+  {
     switch outcome {
     case .final(let receipt):
       // The same bytes may have been on their way through another node: then these were executed, and only their repetition
@@ -106,7 +116,9 @@ extension APIServer {
         return try await respond(document, wait: wait)
       }
       try requireFirstUse(of: receipt.outcome, by: input.transaction)
-      return try await respond(explainer.document(receipt, of: input.transaction, api: self), wait: wait)
+      var document = try await explainer.document(receipt, of: input.transaction, api: self)
+      if !stops.isEmpty { document.stopWarnings = stops }
+      return try await respond(document, wait: wait)
     case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:

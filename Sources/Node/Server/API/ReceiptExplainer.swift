@@ -13,14 +13,14 @@ import Storage
 import Wire
 
 final class ReceiptExplainer: Sendable {
-  /// Figures are found on the replica's loop. Rejections beyond this rate go without them.
+  /// Figures and advice are found on the replica's loop. Rejections beyond this rate go without them.
   private let gate: RequestGate = RequestGate(concurrentMax: 20, perSecond: 20)
 
   /// Whether `document` would add figures, warnings or payments.
   func hasFigures(for outcome: TransactionOutcome, of transaction: Transaction?) -> Bool {
     if ReceiptWarnings(outcome, of: transaction) != nil { return true }
     if ReceiptPayments(outcome, of: transaction) != nil { return true }
-    guard Self.explicableError(of: outcome) != nil, gate.enter(at: Clock.monotonic) else { return false }
+    guard RejectionLookup(outcome, of: transaction) != nil, gate.enter(at: Clock.monotonic) else { return false }
     gate.withdraw()
     return true
   }
@@ -31,9 +31,9 @@ final class ReceiptExplainer: Sendable {
     if sidesInMemory(of: receipt, api.host) == nil { await api.host.flushLedger() }
     var document = ReceiptDocument(
       receipt, of: transaction, underlyings: api.underlyings, restingSides: sides(of: receipt, api.host))
-    if let error = Self.explicableError(of: outcome), gate.enter(at: Clock.monotonic) {
+    if let lookup = RejectionLookup(outcome, of: transaction), gate.enter(at: Clock.monotonic) {
       defer { gate.leave() }
-      document.figures = try await api.host.readSpeculative { Self.figures(error, outcome, transaction, in: $0) }
+      try await api.host.readSpeculative { lookup.findings(in: &$0) }.add(to: &document)
     }
     if let warnings = ReceiptWarnings(outcome, of: transaction) {
       // The transaction has executed, so its receipt goes out even if the node is stopping.
@@ -85,64 +85,5 @@ final class ReceiptExplainer: Sendable {
     if let known = sidesInMemory(of: receipt, host) { return known }
     guard let events = Self.events(at: receipt.height, host) else { return [:] }
     return host.restingSides.note(events, at: receipt.height)
-  }
-
-  // MARK: Figures
-
-  private static func explicableError(of outcome: TransactionOutcome) -> ActionError? {
-    func isExplicable(_ code: RejectionCode?) -> Bool {
-      code == .badPrice || code == .badQuantity || code == .outsideBand || code == .insufficientMargin
-    }
-    // One side of a quote is rejected without its action.
-    return outcome.errors.first { isExplicable($0.code) }
-      ?? outcome.orders.first { isExplicable($0.error) }.flatMap { order in
-        order.error.map { ActionError(action: order.action, code: $0) }
-      }
-  }
-
-  private static func figures(
-    _ error: ActionError, _ outcome: TransactionOutcome, _ transaction: Transaction?, in replica: borrowing Replica
-  ) -> RejectionFiguresDocument? {
-    var figures = RejectionFiguresDocument(action: error.action, height: replica.point(.speculative).height)
-    guard error.code == .insufficientMargin else {
-      guard let order = outcome.orders.first(where: { $0.action == error.action && $0.error == error.code }),
-        let terms = terms(of: order.instrument, in: replica.clearing)
-      else { return nil }
-      figures.instrument = InstrumentName.format(order.instrument, underlyings: replica.clearing.terms.underlyings)
-      (figures.tick, figures.lot, figures.markPrice) = (money(terms.tick), lots(terms.lot), terms.mark.map(money))
-      return figures
-    }
-    guard let transaction, let question = question(about: Int(error.action), of: transaction),
-      let margin = try? replica.clearing.whatIf(transaction.account, question).after.margin
-    else { return nil }
-    let required = margin.initial.saturatingAdding(margin.outageAddOn)
-    // GAP-3 has the same code, and the margin would not explain it.
-    guard required > margin.equity || margin.stopLevel == nil else { return nil }
-    (figures.requiredMargin, figures.equity) = (money(required), money(margin.equity))
-    figures.shortfall = money(max(0, Amount(clamping: Int128(required) - Int128(margin.equity))))
-    return figures
-  }
-
-  private static func terms(of id: InstrumentID, in clearing: borrowing ClearingHouse) -> (
-    tick: Price, lot: Quantity, mark: Price?
-  )? {
-    guard let record = clearing.trading.tables.instruments[id] else { return nil }
-    return (record.tick, record.lot, clearing.instrument(id)?.markPrice)
-  }
-
-  /// What the transaction would have done up to this action. Nil unless that is plain orders, withdrawals and transfers.
-  private static func question(about place: Int, of transaction: Transaction) -> WhatIf? {
-    guard transaction.actions.indices.contains(place) else { return nil }
-    var question = WhatIf()
-    for action in transaction.actions[(transaction.mode == .allOrNothing ? 0 : place)...place] {
-      switch action {
-      case .place(let order):
-        question.orders.append(
-          WhatIf.Order(instrument: order.instrument, side: order.side, lots: order.quantity, price: order.price))
-      case .withdraw(let amount, _, _), .transfer(_, let amount): question.cash &-= amount
-      default: return nil
-      }
-    }
-    return question
   }
 }

@@ -68,10 +68,11 @@ extension WhatIf {
 }
 
 extension APIError {
-  init(_ fault: WhatIfFault, account: String, underlyings: [UnderlyingTerms]) {
+  init(_ fault: WhatIfFault, account: AccountID, in clearing: borrowing ClearingHouse) {
+    let underlyings = clearing.terms.underlyings
     func name(_ id: InstrumentID) -> String { InstrumentName.format(id, underlyings: underlyings) }
     switch fault {
-    case .noAccount: self = .noAccount(account)
+    case .noAccount: self = .noAccount(account, in: clearing)
     case .tooManyItems: self = WhatIf.tooMany
     case .noInstrument(let id):
       self = .malformed(

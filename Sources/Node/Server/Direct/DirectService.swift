@@ -89,18 +89,20 @@ final class DirectService: @unchecked Sendable {
         return finish(exchange) { try await $0.submit(bytes, input, wait: .final, timeout: timeout) }
       }
       desk.submit(bytes, input, timeout: timeout, arrivedAt: arrival, for: exchange) { [self] in
-        conclude(exchange, input, $0)
+        conclude(exchange, input, $0, stops: $1)
       }
     }
   }
 
-  private func conclude(_ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome) {
+  private func conclude(
+    _ exchange: DirectExchange, _ input: TransactionInput, _ outcome: SubmitOutcome, stops: [StopWarningDocument]
+  ) {
     guard exchange.isAwaited else { return }
     if case .refused(let refusal) = outcome { return respond(to: exchange, APIError(refusal)) }
-    guard case .final(let receipt) = outcome, !receipt.mayBeRepetition,
+    guard case .final(let receipt) = outcome, !receipt.mayBeRepetition, stops.isEmpty,
       !api.explainer.hasFigures(for: receipt.outcome, of: input.transaction),
       let sides = api.explainer.sidesInMemory(of: receipt, host)
-    else { return finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final) } }
+    else { return finish(exchange) { try await $0.conclude(outcome, of: input, wait: .final, stops: stops) } }
     documents.underlyings = api.underlyings
     documents.write(receipt, of: input.transaction, restingSides: sides)
     respondWithDocument(to: exchange, receipt.outcome.status == .executed ? .ok : .unprocessableContent)

@@ -35,12 +35,13 @@ final class ReplicaDesk: Sendable {
   /// Takes over a hold on the exchange, and releases it when the replica's host has the transaction.
   func submit(
     _ bytes: [UInt8], _ input: TransactionInput, timeout: Int64, arrivedAt: Instant, for exchange: DirectExchange,
-    then conclude: @escaping @Sendable (SubmitOutcome) -> Void
+    then conclude: @escaping @Sendable (SubmitOutcome, [StopWarningDocument]) -> Void
   ) {
     toReplica.post { [self] in
       exchange.release()
       host.submit(bytes, input, timeout: timeout, arrivedAt: arrivedAt) { [self] outcome in
-        toSocket.post { conclude(outcome) }
+        let stops = StopWarnings.find(after: outcome, of: input, host)
+        toSocket.post { conclude(outcome, stops) }
       }
     }
   }
@@ -78,7 +79,7 @@ final class ReplicaDesk: Sendable {
     switch resource {
     case .account(let id):
       guard let view = host.withReplica({ $0.account(id, withLimits: true) }) else {
-        return answer(.failure(.noAccount(id.hex)))
+        return answer(.failure(host.withReplica { .noAccount(id, in: $0.clearing) }))
       }
       findFills(of: view.orders, consistency) { answer(.account(view, $0, totals: $1)) }
     case .order(let id):

@@ -75,7 +75,7 @@ struct HistoryRoutes: Sendable {
     let (answers, answer): (AsyncThrowingStream<ProfitDocument, any Error>, AsyncThrowingStream.Continuation) =
       AsyncThrowingStream.makeStream(of: ProfitDocument.self)
     try await api.host.readLocal { [cursor] replica in
-      guard let view = replica.account(account) else { throw APIError.noAccount(account.hex) }
+      guard let view = replica.account(account) else { throw APIError.noAccount(account, in: replica.clearing) }
       let point: ReadPoint = ReadPoint(replica.point(options.consistency))
       api.history.read(at: point.height) { found in
         answer.yield(
@@ -119,7 +119,7 @@ struct HistoryRoutes: Sendable {
     }
     let point: ReadPoint = try await api.read(options) { replica, point in
       guard replica.clearing.market.portfolios.tables.accounts.contains(AccountKey(account)) else {
-        throw APIError.noAccount(account.hex)
+        throw APIError.noAccount(account, in: replica.clearing)
       }
       return point
     }

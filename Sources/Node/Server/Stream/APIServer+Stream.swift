@@ -16,8 +16,22 @@ import Replica
 extension APIServer {
   func stream(_ request: Request, max streamsMax: Int) async throws -> Response {
     let asked: StreamRequest = try StreamRequest(request, underlyings: underlyings)
+    guard let account = asked.wanted.account else { return try await open(asked, max: streamsMax) }
+    try await requireHistory(from: asked.from)
+    // A stream may open before the first deposit, so a missing account is no error.
+    let missing: APIError? = try await host.readSpeculative { replica in
+      let isMissing = !replica.isBehind && replica.clearing.market.portfolios.find(account) == nil
+      return isMissing ? APIError.noAccount(account, in: replica.clearing) : nil
+    }
+    var response = try await open(asked, max: streamsMax)
+    if let missing, let name = HTTPField.Name("Account-Warning") {
+      response.headers[name] = "\(missing.message), so its stream is empty. \(missing.hint)"
+    }
+    return response
+  }
+
+  private func open(_ asked: StreamRequest, max streamsMax: Int) async throws -> Response {
     let wanted: StreamTopics = asked.wanted
-    if wanted.account != nil { try await requireHistory(from: asked.from) }
     let feed: StreamFeed = StreamFeed(asked, broadcaster: broadcaster)
     let snapshot: (@Sendable (Replica) -> StreamSnapshot)? =
       wanted.topics.isDisjoint(with: ["books", "orders", "instruments"])

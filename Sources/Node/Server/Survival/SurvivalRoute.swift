@@ -54,7 +54,9 @@ final class SurvivalRoute: Sendable {
     guard pending.add(1, ordering: .relaxed).newValue <= Self.pendingMax else { throw APIError.busy }
     let host: ReplicaHost = api.host
     let (portfolio, point, readAt): (Portfolio, ReadPoint, Timestamp) = try await api.read(options) { replica, point in
-      guard let portfolio = replica.clearing.portfolio(of: id) else { throw APIError.noAccount(id.hex) }
+      guard let portfolio = replica.clearing.portfolio(of: id) else {
+        throw APIError.noAccount(id, in: replica.clearing)
+      }
       return (portfolio, point, host.clock.wall)
     }
     // A validator that has left the set still has its old probes.

@@ -62,17 +62,19 @@ struct TradingListener: Sendable {
       throw APIError.operatorOnly("the action \(action.tag)")
     }
     let (account, signer, hash): (AccountID, PublicKey, Digest) = (transaction.account, transaction.signer, input.hash)
-    let (refusal, isStranger): (RejectionCode?, Bool) = try await api.host.readSpeculative { replica in
-      let refusal: RejectionCode? = replica.isBehind ? nil : Self.refusal(of: signer, for: account, in: replica)
-      return (
-        refusal == nil || replica.mayExecute(hash) ? nil : refusal,
-        replica.index == nil && replica.gatewayAllowance == 0
-      )
+    let (refusal, isStranger): (APIError?, Bool) = try await api.host.readSpeculative { replica in
+      let isStranger = replica.index == nil && replica.gatewayAllowance == 0
+      guard !replica.isBehind, let code = Self.refusal(of: signer, for: account, in: replica), !replica.mayExecute(hash)
+      else { return (nil, isStranger) }
+      let advice = SignerAdvice(transaction, actionAt: 0)?.advice(on: code, in: replica.clearing)
+      let refusal = APIError(
+        .conflict, code.name, advice?.message ?? code.message, hint: advice?.hint ?? code.generalHint)
+      return (refusal, isStranger)
     }
     // A key without any rights must not fill the ledger with rejections. What it sent while it had them keeps its receipt.
-    if let refusal, try api.host.store.place(of: hash) == nil {
-      let pruned = api.prunedHint(nonceTime: Nonce.time(of: transaction.nonce)).map { " " + $0 } ?? ""
-      throw APIError(.conflict, refusal.name, refusal.message, hint: refusal.hint + pruned)
+    if var refusal, try api.host.store.place(of: hash) == nil {
+      if let pruned = api.prunedHint(nonceTime: Nonce.time(of: transaction.nonce)) { refusal.hint += " " + pruned }
+      throw refusal
     }
     if isStranger { try clients.admit(.forwarded, units: 1 + extra, for: client) }
   }

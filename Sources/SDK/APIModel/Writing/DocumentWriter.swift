@@ -163,7 +163,7 @@ public struct DocumentWriter: ~Copyable {
     json.key("code")
     json.string(code.name)
     json.key("hint")
-    json.string(wording?.hint ?? code.hint)
+    json.string(wording?.hint ?? code.generalHint)
     json.key("message")
     json.string(wording?.message ?? code.message)
     append(rule)

@@ -13,6 +13,11 @@ public struct SSHAgent: Sendable {
   /// A list needs no confirmation.
   private static let listTimeout: Int64 = 5 * Duration64.second
 
+  /// Ed25519 signs the whole message, so all of it must reach a token. Gnuk's firmware takes this many bytes.
+  private static let gnukBytesMax: Int = 256
+  /// GnuPG 2.2 hands the message to any card in one line of hexadecimal digits, which has room for this many bytes.
+  private static let gnuPGCardBytesMax: Int = 476
+
   private let path: String
 
   /// The agent that the environment names.
@@ -73,8 +78,8 @@ public struct SSHAgent: Sendable {
     case .refusal:
       throw KeyError(
         "ssh-agent refused to sign with \(name)",
-        hint:
-          "the confirmation was denied or could not be shown, the token is missing, or the key is locked or restricted to hosts"
+        hint: Self.sizeHint(bytes: message.count)
+          + "the confirmation was denied or could not be shown, the token is missing, or the key is locked or restricted to hosts"
       )
     case .signature(let signature):
       guard Ed25519.verify(signature, message, by: try key.publicKey()) else {
@@ -84,6 +89,15 @@ public struct SSHAgent: Sendable {
       return signature
     case .keys: throw garbled
     }
+  }
+
+  /// An agent gives no reason for a refusal. Empty if the message is too short for its length to be a known one.
+  private static func sizeHint(bytes: Int) -> String {
+    guard bytes > gnukBytesMax else { return "" }
+    return
+      "the message has \(bytes) bytes, and a Gnuk token signs at most \(gnukBytesMax), any card under GnuPG 2.2 at most "
+      + "\(gnuPGCardBytesMax). With such a token, send fewer actions at a time, or delegate to a key file for sealed orders. "
+      + "Otherwise "
   }
 
   private var garbled: KeyError {

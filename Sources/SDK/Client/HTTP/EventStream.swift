@@ -24,12 +24,14 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   private let errorLimit: Int
   private let stream: AsyncThrowingStream<ServerSentEvent, any Error>
   private let continuation: AsyncThrowingStream<ServerSentEvent, any Error>.Continuation
+  private let onWarning: @Sendable (String) -> Void
   private var parser: ServerSentEventParser
   private var refusal: HTTPReply?
   /// The size of each event that waits, and their sum.
   private var waiting: (sizes: CircularBuffer<Int>, bytes: Int) = ([], 0)
 
-  init(channel: any Channel, errorLimit: Int, withPositions: Bool) {
+  init(channel: any Channel, errorLimit: Int, withPositions: Bool, onWarning: @escaping @Sendable (String) -> Void) {
+    self.onWarning = onWarning
     parser = ServerSentEventParser(limit: Self.eventBytesMax, withPositions: withPositions)
     promise = channel.eventLoop.makePromise()
     self.errorLimit = errorLimit
@@ -40,6 +42,9 @@ final class StreamReceiver: PromisedReceiver, @unchecked Sendable {
   func head(_ head: HTTPResponseHead) {
     let type = head.headers.first(name: "Content-Type")
     if head.status == .ok, MediaType.essence(of: type) == MediaType.eventStream {
+      if let warning = head.headers.first(name: "Account-Warning") {
+        onWarning(printable(String(warning.prefix(1000))))
+      }
       guard let names = HTTPReply(head).ignoredParameters else { return promise.succeed(.events(stream)) }
       let error: JSONValue = [
         "code": "ignoredParameters", "message": .string("these topics cannot be filtered by \(names)"),

@@ -74,14 +74,15 @@ public final class HTTPClient: Sendable {
 
   /// Opens a stream of server-sent events. The status of a refusal comes as `.refused`. `after`: the `id` to resume
   /// from. `withPositions`: see `ServerSentEventParser`. The stream fails after `silenceMax` without a byte; a node sends
-  /// one at least every 15 s.
+  /// one at least every 15 s. `onWarning` hears, before this returns, why an account's stream will stay empty.
   public func events(
     _ target: String, after lastEventID: String? = nil, withPositions: Bool = false, timeout: Duration = .seconds(30),
-    silenceMax: Duration = .seconds(45)
+    silenceMax: Duration = .seconds(45), onWarning: @escaping @Sendable (String) -> Void = { _ in }
   ) async throws(ClientError) -> EventStreamReply {
     let deadline = NIODeadline.now() + TimeAmount(timeout)
     let connection = try await connect(deadline: deadline, silenceMax: silenceMax)
-    let receiver = StreamReceiver(channel: connection.channel, errorLimit: replyLimit, withPositions: withPositions)
+    let receiver = StreamReceiver(
+      channel: connection.channel, errorLimit: replyLimit, withPositions: withPositions, onWarning: onWarning)
     var headers: HTTPHeaders = ["Accept": MediaType.eventStream, "Accept-Encoding": "identity"]
     if let lastEventID { headers.add(name: "Last-Event-ID", value: lastEventID) }
     return try await run(.get(target), headers: headers, on: connection, receiver, deadline, timeout)

@@ -1,0 +1,136 @@
+// Warns of stop and take-profit orders that outlast a position.
+//
+// A trigger belongs to the account, and not to a position. A trader who closes a long position by hand keeps its sell stop,
+// and that stop then guards the next long position at a level that was chosen for the old one. So the receipt that closes a
+// position names the triggers that remain, and the receipt that opens one names the older triggers that now apply.
+
+import APIModel
+import Clearing
+import Execution
+import Ledger
+import Node
+import Primitives
+import Replica
+
+enum StopWarnings {
+  /// What a transaction has done to one position. Lots are negative where it sold.
+  private struct PositionChange {
+    var traded: [Quantity] = []
+    var resting: Quantity = 0
+  }
+
+  /// A message names no more triggers than this. The document lists them all.
+  private static let namedMax: Int = 8
+
+  /// Call it on the replica's loop, as the receipt is handed out. An account without triggers costs at most one lookup.
+  static func find(after submitted: SubmitOutcome, of input: TransactionInput, _ host: ReplicaHost)
+    -> [StopWarningDocument]
+  {
+    guard case .final(let receipt) = submitted else { return [] }
+    return host.withReplica { replica in
+      guard replica.clearing.trading.tables.triggers.count > 0, let transaction = input.transaction else { return [] }
+      return find(after: receipt.outcome, of: transaction, in: replica.clearing)
+    }
+  }
+
+  private static func find(
+    after outcome: TransactionOutcome, of transaction: Transaction, in clearing: borrowing ClearingHouse
+  ) -> [StopWarningDocument] {
+    guard outcome.status == .executed, clearing.trading.hasTriggers(transaction.account),
+      let account = clearing.market.portfolios.find(transaction.account)
+    else { return [] }
+    let changes = changes(by: outcome, of: transaction)
+    guard !changes.isEmpty else { return [] }
+    // What came with the transaction, or is linked to one of its orders, is meant for the new position.
+    let own = Set(outcome.orders.map(\.id))
+    let older = clearing.triggers(of: transaction.account).filter { trigger in
+      trigger.order.quantity > 0 && !own.contains(trigger.id) && trigger.parent.map(own.contains) != true
+    }
+    var warnings: [StopWarningDocument] = []
+    for (instrument, change) in changes.sorted(by: { $0.key < $1.key }) {
+      guard let number = clearing.market.marks.numbers[instrument] else { continue }
+      let held = clearing.market.portfolios.held(account, number)
+      for side in [Side.sell, .buy] {
+        let triggers = older.filter { $0.order.instrument == instrument && $0.order.side == side }
+        guard !triggers.isEmpty, let (kind, onceFilled) = effect(of: change, endingAt: held, on: side) else { continue }
+        let name = InstrumentName.format(instrument, underlyings: clearing.terms.underlyings)
+        warnings.append(
+          StopWarningDocument(
+            instrument: name, kind: kind, onceFilled: onceFilled, orders: triggers.map { String($0.id) },
+            message: message(kind, onceFilled: onceFilled, about: triggers, on: side, in: name)))
+      }
+    }
+    return warnings
+  }
+
+  private static func changes(by outcome: TransactionOutcome, of transaction: Transaction)
+    -> [InstrumentID: PositionChange]
+  {
+    var changes: [InstrumentID: PositionChange] = [:]
+    for fill in outcome.fills {
+      changes[fill.instrument, default: PositionChange()].traded.append(signed(fill.quantity, fill.side))
+    }
+    for place in transaction.actions.indices {
+      guard case .transferPositions(let transfer) = transaction.actions[place],
+        !outcome.errors.contains(where: { Int($0.action) == place })
+      else { continue }
+      for moved in transfer.positions {
+        changes[moved.instrument, default: PositionChange()].traded.append(0 &- moved.quantity)
+      }
+    }
+    // A resting order gets no receipt when it fills, so this is the only chance to speak of it.
+    if transaction.actions.count == 1, case .place(let order) = transaction.actions[0],
+      let result = outcome.orders.first, result.state == .open
+    {
+      changes[order.instrument, default: PositionChange()].resting = signed(result.remaining, order.side)
+    }
+    return changes
+  }
+
+  private static func signed(_ lots: Quantity, _ side: Side) -> Quantity { side == .buy ? lots : -lots }
+
+  /// What the change means for triggers on `side`. Nil if they had a position to close throughout, or never had one.
+  private static func effect(of change: PositionChange, endingAt held: Quantity, on side: Side)
+    -> (kind: StopWarningDocument.Kind, onceFilled: Bool)?
+  {
+    func kind(at position: Quantity) -> StopWarningDocument.Kind {
+      let isClosable = side == .sell ? position > 0 : position < 0
+      return isClosable ? .applies : .remains
+    }
+    // Going back fill by fill also finds a position that one transaction has closed and opened again.
+    var earlier = held
+    for lots in change.traded.reversed() {
+      earlier &-= lots
+      if kind(at: earlier) != kind(at: held) { return (kind(at: held), false) }
+    }
+    let later = kind(at: held &+ change.resting)
+    return later == kind(at: held) ? nil : (later, true)
+  }
+
+  private static func message(
+    _ kind: StopWarningDocument.Kind, onceFilled: Bool, about triggers: [TriggerView], on side: Side, in name: String
+  ) -> String {
+    let isOne = triggers.count == 1
+    var named = triggers.prefix(namedMax).map { "\($0.id) (at \(money($0.level)))" }.joined(separator: ", ")
+    if triggers.count > namedMax { named += " and \(triggers.count - namedMax) more" }
+    let orders = "stop or take-profit \(isOne ? "order" : "orders") \(named)"
+    let position = "\(side == .sell ? "long" : "short") position in \(name)"
+    var sentences: [String] = []
+    switch kind {
+    case .remains:
+      let opening = onceFilled ? "Once this order fills, the" : "The"
+      sentences.append(
+        "\(opening) \(position) is closed, but \(orders) \(isOne ? "remains" : "remain"), and would apply to the next one."
+      )
+      if triggers.contains(where: { !$0.order.reduceOnly }) {
+        sentences.append("An order that is not reduce-only can also open a position when it fires.")
+      }
+    case .applies:
+      let opening = onceFilled ? "Once this order fills, the" : "The"
+      sentences.append("\(opening) older \(orders) \(isOne ? "applies" : "apply") to the new \(position).")
+    }
+    let cancel = isOne ? "it with `novation order cancel \(triggers[0].id)`" : "each with `novation order cancel ID`"
+    sentences.append("Unless you want that, cancel \(cancel).")
+    return sentences.joined(separator: " ")
+  }
+}
