@@ -32,6 +32,9 @@ class InterchainTests(unittest.TestCase):
             execute(self.alice, action)
         return caught.exception.code
 
+    def assert_paid(self, receipt: n.Receipt, kind: str, amount: int, account: str) -> None:
+        self.assertEqual([(row.kind, row.amount, row.account) for row in receipt.payments], [(kind, amount, account)])
+
     def test_a_swap_is_locked_and_claimed(self) -> None:
         secret, payer = bytes(range(32)), self.alice.account
         lock = sha256(secret).hexdigest()
@@ -61,7 +64,8 @@ class InterchainTests(unittest.TestCase):
                 outbound=200_000,
                 inbound=200_000,
             )
-            execute(net.trader("maker1", net.client()), opening)
+            opened = execute(net.trader("maker1", net.client()), opening)
+            self.assertEqual([row.kind for row in opened.payments], ["linkFee"])
         relayer = near.key_file("maker2")
         deposit = ("--account", n.Key.load(relayer).public, "--amount", "100", "--key", "custodian")
         far.command("attest", "deposit", "--number", "1", *deposit, "--socket", far.socket)
@@ -72,7 +76,7 @@ class InterchainTests(unittest.TestCase):
         execute(self.alice, n.Place(CALL, "buy", 1, 6000))
         end = datetime.now(UTC) + timedelta(hours=1)
         execute(recipient, n.LinkAccept(link, self.alice.account, {CALL: 1}, least_cash=9000, until=end))
-        execute(
+        sent = execute(
             self.alice,
             n.LinkSend(
                 link,
@@ -84,6 +88,7 @@ class InterchainTests(unittest.TestCase):
                 positions={CALL: 1},
             ),
         )
+        self.assert_paid(sent, "linkTransfer", 9000, self.alice.account)
         (packet,) = self.client.link(link, account=self.alice.account).packets
         self.assertEqual(self.rejection(n.LinkCollect(packet.parcel or "")), "tooEarly")
         execute(self.alice, n.LinkConcede(link, packet.number))
@@ -101,11 +106,11 @@ class InterchainTests(unittest.TestCase):
         inside = self.enterContext(n.Client(entry["socket"], timeout=PATIENCE))
         alice, bob = (self.net.trader(name, inside) for name in ("alice", "bob"))
         for trader in (self.alice, self.bob):
-            execute(trader, n.ShardDeposit(shard, 50_000))
+            self.assert_paid(execute(trader, n.ShardDeposit(shard, 50_000)), "shardDeposit", 50_000, trader.account)
         until(lambda: (home := inside.shards().home) and home.received == 100_000, "the deposits")
         execute(bob, n.Place(CALL, "sell", 1, 6300), n.Place(CALL, "buy", 1, 6200))
         execute(alice, n.Place(CALL, "buy", 1, 6300), n.Place(CALL, "buy", 1, 5))
-        execute(alice, n.ShardWithdraw(1000))
+        self.assert_paid(execute(alice, n.ShardWithdraw(1000)), "shardWithdrawal", 1000, owner)
         for action in (
             n.ShardForceCancel(shard),
             n.ShardForceReduce(shard, CALL, -1, 6200),
@@ -137,7 +142,7 @@ class InterchainTests(unittest.TestCase):
         ):
             self.net.command("private", *step.split(), "--socket", self.net.socket)
         number = self.client.private_book(0).seats[0].number
-        execute(self.alice, n.SeatDeposit(0, number, 5000))
+        self.assert_paid(execute(self.alice, n.SeatDeposit(0, number, 5000)), "seatDeposit", 5000, self.alice.account)
         # The member asks for a sheet.
         execute(self.bob, n.RawAction(bytes([219, 6, 0, 0, 0, 5, 0, 0, 0, 0, 0])))
         execute(self.alice, n.SeatNotice(0, number))

@@ -1,0 +1,157 @@
+// The table of guards, against the command and the Swift library. test_guard_table.py runs it against Python.
+
+import Foundation
+import NovationClient
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import NetworkFixtures
+
+extension NetworkTests {
+  @Suite(.serialized) struct GuardTableTests {
+    private typealias Outcome = (name: String, text: String)
+
+    private static let call: String = "ETH-24JUN26-3850-C"
+    private let table: JSON
+
+    init() throws {
+      table = try #require(JSON.parse(TemporaryFolder.contents(of: PackageRoot.path("Tests/EndToEnd/guards.json"))))
+    }
+
+    @Test func theManualListsEveryGuard() throws {
+      let page = TemporaryFolder.contents(of: PackageRoot.path("docs/trading.md"))
+      let section = try #require(page.components(separatedBy: "\n## ").first { $0.hasPrefix("Typing errors") })
+      let listed = section.matches(of: /\n\| \*\*(.+?)\*\*/).map { String($0.1) }
+      #expect(Set(listed) == Set(table["rows"].list.map { $0["guard"].text }))
+    }
+
+    @Test func theCommandAndTheLibraryFollowTheTable() async throws {
+      let devnet = try Devnet(["--validators", "1", "--clock-start", "2026-03-25T09:00:00Z"], nodes: 1)
+      defer { devnet.tearDown() }
+      try #require(
+        Moment.wait {
+          !devnet.api(0).get("/v1/sealing").json["key"].text.isEmpty
+            && !devnet.api(0).get("/v1/instruments/\(Self.call)").json["instrument"]["markPrice"].text.isEmpty
+        })
+      let legs = table["legs"].members.flatMap { ["--leg", "\($0.key):\($0.value.rendered)"] }
+      let combo = devnet.ask(["combo", "create", "--key", devnet.keyPath("bob")] + legs).json["combos"][0].text
+      var clientID = 0
+      for template in table["rows"].list {
+        for client in ["command", "swift"]
+        where template["clients"] == .null || template["clients"].list.contains(.string(client)) {
+          clientID += 1
+          let text = template.rendered.replacing("$COMBO", with: combo)
+          let row = try #require(JSON.parse(text.replacing(#""clientId":"7""#, with: #""clientId":"\#(clientID)""#)))
+          try await place(row["book"].list, by: "maker1", on: devnet)
+          try await place(row["own"].list, by: "alice", on: devnet)
+          let outcome = client == "command" ? command(row, on: devnet) : try await library(row, on: devnet)
+          let says = row["says"].text
+          #expect(
+            outcome.name == row["outcome"].text && (says.isEmpty || outcome.text.contains(says)),
+            "\(client), \(row["guard"].text): \(row["case"].text): \(outcome)")
+          for name in ["alice", "maker1"] {
+            try await trader(name, at: devnet.socket(0), devnet).submit([.cancelAll()])
+          }
+        }
+      }
+      try await expectNoReadForEachOrder(on: devnet)
+    }
+
+    private func expectNoReadForEachOrder(on devnet: Devnet) async throws {
+      let proxy = try RecordingProxy(to: devnet.api(0))
+      defer { proxy.stop() }
+      let maker = try await trader("maker2", at: proxy.socket, devnet)
+      _ = proxy.takeRequests()
+      for price: FixedDecimal in [100, 110, 120] {
+        let placed = try await Self.atFreshPrices {
+          try await maker.submit([.place(.buy, 1, of: Self.call, at: price)])
+        }
+        let id = try #require(placed.orders.first).id
+        _ = try await Self.atFreshPrices { try await maker.submit([.amend(order: id, price: price + 1)]) }
+      }
+      let reads = proxy.takeRequests().filter { $0.method == "GET" }.map(\.path)
+      #expect(reads == ["/v1/instruments/\(Self.call)"])
+      await #expect(throws: NovationError.self) { try await maker.check([.place(.buy, 1, of: Self.call, at: 3650)]) }
+    }
+
+    // MARK: The command
+
+    private func command(_ row: JSON, on devnet: Devnet) -> Outcome {
+      let action = row["action"]
+      var options = ["--key", devnet.keyPath("alice")]
+      if row["sealed"].flag { options += ["--sealed", "--seal-expiry", "2m"] }
+      if row["override"].flag { options.append("--allow-far-price") }
+      let result =
+        if let words = Self.words(for: action, taker: devnet.account("bob")) {
+          devnet.ask(words + options)
+        } else {
+          devnet.ask(["submit", "-"] + options, input: #"{"actions": [\#(action.rendered)]}"#)
+        }
+      if result.code == 0 { return (result.error.contains("warning:") ? "warned" : "sent", result.error) }
+      let code = result.json["error"]["code"].text
+      return result.json["height"] == .null ? ("refused", result.error + result.output) : ("rejected", code)
+    }
+
+    /// Nil for an action that is tried as a file of `novation submit`.
+    private static func words(for action: JSON, taker: String) -> [String]? {
+      func options(_ names: [String: String]) -> [String] {
+        names.compactMap { action[$0.key] == .null ? nil : "--\($0.value)=\(action[$0.key].text)" }
+      }
+      let terms = options(["side": "side", "quantity": "quantity", "price": "price", "clientId": "client-id"])
+      let order = options(["instrument": "instrument", "volatility": "volatility", "timeInForce": "time-in-force"])
+      return switch action["type"].text {
+      case "place": ["order", "place"] + terms + order
+      case "market": ["order", "place", "--market"] + terms + order
+      case "amend": ["order", "amend"] + terms
+      case "firmQuote": ["rfq", "quote", "--taker", taker, "--leg", action["instrument"].text] + terms
+      case "withdraw": ["withdraw"] + options(["amount": "amount", "destination": "destination"])
+      default: nil
+      }
+    }
+
+    // MARK: The library
+
+    private func library(_ row: JSON, on devnet: Devnet) async throws -> Outcome {
+      let warnings = Mutex<[String]>([])
+      var sender = try await trader("alice", at: devnet.socket(0), devnet)
+      sender.allowsFarPrices = row["override"].flag
+      sender.onWarning = { text in warnings.withLock { $0.append(text) } }
+      let actions = [try TradeAction(json: row["action"].rendered)]
+      do {
+        _ = try await Self.atFreshPrices {
+          try await row["sealed"].flag ? sender.submitSealed(actions) : sender.submit(actions)
+        }
+      } catch NovationError.invalid(let message) {
+        return ("refused", message)
+      } catch NovationError.rejected(let receipt) {
+        return ("rejected", receipt.rejection ?? "")
+      }
+      return warnings.withLock { ($0.isEmpty ? "sent" : "warned", $0.joined()) }
+    }
+
+    private func place(_ orders: [JSON], by name: String, on devnet: Devnet) async throws {
+      guard !orders.isEmpty else { return }
+      var owner = try await trader(name, at: devnet.socket(0), devnet)
+      owner.allowsFarPrices = true
+      _ = try await Self.atFreshPrices { try await owner.submit(orders.map { try TradeAction(json: $0.rendered) }) }
+    }
+
+    /// Each has a new connection, which remembers no marks.
+    private func trader(_ name: String, at socket: String, _ devnet: Devnet) async throws -> Trader {
+      try await Trader(NodeClient(.socket(socket), timeout: .seconds(120)), key: TradingKey(file: devnet.keyPath(name)))
+    }
+
+    /// A busy machine can leave the node without prices for a moment.
+    private static func atFreshPrices(_ submit: () async throws -> Receipt) async throws -> Receipt {
+      for _ in 0..<120 {
+        do {
+          return try await submit()
+        } catch NovationError.rejected(let receipt) where ["stalePrice", "noMark"].contains(receipt.rejection) {
+          try await Task.sleep(for: .milliseconds(500))
+        }
+      }
+      return try await submit()
+    }
+  }
+}
