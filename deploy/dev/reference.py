@@ -184,6 +184,8 @@ def swift_api(module: Path) -> Iterator[Row]:
         opened = TYPE.match(each.code)
         owner = f"{each.scope}.{opened[1]}".lstrip(".") if opened else each.scope
         code = each.code if "(" in each.code.split(" = ")[0] else each.code.split(" = ")[0]
+        # A property's default closure has been cut off like a body.
+        code = code.removesuffix(" =")
         rows.append((owner, not opened, {"Type": f"`{owner}`", "Declaration": f"`{code}`", "Meaning": each.comment}))
     yield from (row for _, _, row in sorted(rows, key=lambda entry: entry[:2]))
 

@@ -23,6 +23,8 @@ class OrderBook:
         self.instrument: str = canonical(instrument)
         # Of the snapshot or the last change.
         self.height: int = 0
+        # The last snapshot, as the node sent it.
+        self.document: Document = {}
         self._sides: dict[str, dict[Decimal, Decimal]] = {"bids": {}, "asks": {}}
 
     @classmethod
@@ -47,6 +49,8 @@ class OrderBook:
             return False
         with malformed_as(ReadError, "a book"):
             self.height = int(event.document["height"])
+            if event.name == "bookSnapshot":
+                self.document = event.document
             for side, levels in self._sides.items():
                 if event.name == "bookSnapshot":
                     levels.clear()
