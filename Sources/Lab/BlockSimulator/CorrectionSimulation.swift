@@ -1,6 +1,6 @@
 // CORRECT-1 to CORRECT-4: a deposit is booked a hundred times too high, and its receiver tries to keep the money.
 //
-// The thief spends a random part of it on a position, an order, a waiting withdrawal and a gift to an accomplice. A quorum then
+// The thief spends a random part of it on a position, an order, a stop, a waiting withdrawal and a gift to an accomplice. A quorum then
 // approves the same correction twice. The simulation keeps the bank's own total, and compares the house's books with it.
 
 import Clearing
@@ -54,6 +54,8 @@ package final class CorrectionSimulation {
     let lots: Quantity = dice.number(in: 1_000...3_000)
     require(network.trade(future, lots: lots, buyer: thief, seller: maker) == nil, "the first trade failed")
     perform(.place(PlaceOrder(instrument: future, side: .buy, quantity: 1_000, price: dollars(90_000))))
+    let sale = PlaceOrder(instrument: future, side: .sell, quantity: lots, price: dollars(90_000), reduceOnly: true)
+    perform(.trigger(TriggerOrder(order: sale, source: .mark, condition: .atOrBelow, level: dollars(95_000))))
     perform(.withdraw(amount: dice.number(in: dollars(100_000)...dollars(200_000)), destination: [1]))
     perform(.transfer(to: accomplice.account, amount: dice.number(in: 1...dollars(100_000))))
   }
@@ -88,6 +90,7 @@ package final class CorrectionSimulation {
     ]
     for way in ways { require(network.send(way, by: thief) != nil, "CORRECT-4: a debtor could send \(way)") }
     require(network.house.withdrawals(from: 0, limit: .max).isEmpty, "CORRECT-3: a debtor's withdrawal still waits")
+    require(network.house.trading.triggers(of: thief.account).isEmpty, "CORRECT-3: a debtor's stop can still fire")
   }
 
   private func repay() {

@@ -71,7 +71,9 @@ extension Model {
     if payablePart(of: amount, by: account) < amount {
       for order in state.ordersOf(account).sorted(by: { $0.id < $1.id }) { remove(order, .margin) }
     }
-    lend(amount - payablePart(of: amount, by: account), to: account)
+    let advance = amount - payablePart(of: amount, by: account)
+    if advance > 0 { dropTriggers(.margin) { $0.account == account } }
+    lend(advance, to: account)
   }
 
   /// What the account could withdraw of it before any margin raise or add-on, halved until the solvency check permits it.

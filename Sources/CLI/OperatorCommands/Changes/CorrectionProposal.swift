@@ -16,7 +16,7 @@ extension ValidatorCommand.Propose {
         Repeat the options of the mistyped deposit, and add --new-amount, --new-account or both. The correction \
         applies in the block after a quorum has approved it.
 
-        An account that cannot spare the money loses its waiting withdrawals and its orders, but keeps its margin. \
+        An account that cannot spare the money loses its waiting withdrawals, orders and stops, but keeps its margin. \
         The house's fee account advances the rest, and the account is restricted until it has repaid that.
 
           novation validator propose correction --number 2 --account alice --amount 50000 --new-amount 500 \\
@@ -55,6 +55,12 @@ extension ValidatorCommand.Propose {
       let socket = options.signing.submit.socket
       try await requireVersion(of: socket.api)
       let terms = try await NetworkTerms.load(from: socket.api, timeout: options.signing.duration)
+      // A payout's record does not say which source has paid, so the network could not refuse a wrong one.
+      guard payout == nil || source != nil || terms.sources.count < 2 else {
+        throw CommandFailure(
+          .failed, "a payout's correction must name the funding source that has paid",
+          hint: "nothing was sent; add --source with one of \(terms.sources.joined(separator: ", "))")
+      }
       let sourceID = try terms.source(source)
       let keys = KeyLocator(socket: socket.socket)
       let sign: Amount = payout == nil ? 1 : -1

@@ -129,6 +129,8 @@ extension Custody {
     }
     let advance = Self.shortfall(of: account, paying: amount, defaults: defaults, in: &market)
     let id = market.portfolios[account].id
+    // A stop would trade at any price in the band, and so could hand the advance to an accomplice.
+    if advance > 0 { trading.cancelTriggers(trading.triggers(of: id).map(\.id), .margin, in: &market) }
     let rules = market.rules
     market.payoutDebts.add(advance, for: id, under: rules)
     Self.payFromFees(advance, to: account, in: &market)

@@ -42,9 +42,10 @@ public struct BookingCorrection: Hashable, Sendable, WireCodable {
 
   /// Such as "deposit 17".
   public var subject: String {
-    if isOfPayout { return "payout \(reference.words.3)" }
-    guard case (0, 0, let source, let number) = reference.words else { return "deposit 0x" + reference.hex }
-    return source == 0 ? "deposit \(number)" : "deposit \(number) of source \(source)"
+    let ofSource = source == 0 ? "" : " of source \(source)"
+    if isOfPayout { return "payout \(reference.words.3)" + ofSource }
+    guard case (0, 0, _, let number) = reference.words else { return "deposit 0x" + reference.hex }
+    return "deposit \(number)" + ofSource
   }
 
   public func encode(to writer: inout WireWriter) {
