@@ -1,0 +1,192 @@
+"""The unified methods that need no account."""
+
+import time
+from collections.abc import Sequence
+from datetime import datetime
+from decimal import Decimal
+from typing import Any
+
+from .._calls import finished, operation
+from .._documents import Event
+from .._errors import ReadError, malformed_as
+from .._instrument import Instrument
+from .._stream import AsyncStream, Stream
+from ..models.events import ExpiryGreeks, Mark
+from ..models.market import Candle, Ticker, Trade
+from ._arguments import count, known
+from ._description import PAGE_ROWS, TIMEFRAMES
+from ._errors import as_ccxt_errors
+from ._library import Params, Structure, ccxt
+from ._paging import Pages, Period
+from ._shared import Shared
+from ._symbols import symbol_of, underlying_of
+
+_BOOK_LEVELS: int = 100
+_EXPIRED_STATES: frozenset[str] = frozenset({"settling", "settled"})
+
+
+class MarketData(Shared):
+    @operation
+    async def fetch_markets(self, params: Params = None) -> list[Structure]:
+        """Futures and options. Their fees are those of the first tier, as a fraction of the index."""
+        known(params)
+        terms = await finished(self._client.parameters())
+        values = {parameter.name: parameter.value for parameter in terms.market.parameters}
+        with malformed_as(ReadError, "the list of parameters"):
+            taker, maker = (Decimal(values[name]) / 10**6 for name in ("fees.takerPpm", "fees.makerPpm"))
+        return [self._structures.market(contract, taker, maker) for contract in await self._contracts(None)]
+
+    @operation
+    async def fetch_ticker(self, symbol: str, params: Params = None) -> Structure:
+        known(params)
+        contract = await self._contract(symbol)
+        return self._structures.ticker(contract, await self._day(contract))
+
+    @operation
+    async def fetch_tickers(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
+        """Takes one more request for each contract that has ever traded."""
+        known(params)
+        contracts = await self._contracts(await self._names(symbols))
+        return {symbol_of(row.name): self._structures.ticker(row, await self._day(row)) for row in contracts}
+
+    @operation
+    async def fetch_order_book(self, symbol: str, limit: int | None = None, params: Params = None) -> Structure:
+        """The best 100 levels by default. The `nonce` is the height of the block."""
+        known(params)
+        depth = count(limit, _BOOK_LEVELS)
+        name = (await self._market(symbol))["id"]
+        with as_ccxt_errors(missing=ccxt.BadSymbol):
+            return self._structures.book(await finished(self._client.book(name, min(depth, PAGE_ROWS))))
+
+    @operation
+    async def fetch_trades(
+        self, symbol: str, since: int | None = None, limit: int | None = None, params: Params = None
+    ) -> list[Structure]:
+        period = Period.of(since, limit, known(params, "until"))
+        name = await self._listed_or_expired(symbol)
+
+        async def read(**paging: Any) -> tuple[Sequence[Trade], str | None]:
+            page = await self._history(self._client.trades, name, **paging)
+            return page.trades, page.next
+
+        with as_ccxt_errors(missing=ccxt.BadSymbol):
+            return list(map(self._structures.public_trade, await Pages(read, _time_of).rows(period)))
+
+    @operation
+    async def fetch_ohlcv(
+        self,
+        symbol: str,
+        timeframe: str = "1m",
+        since: int | None = None,
+        limit: int | None = None,
+        params: Params = None,
+    ) -> list[list[Any]]:
+        """An interval without trades has no candle. `{"price": "index"}` gives those of the underlying's index."""
+        given = known(params, "until", "price")
+        period = Period.of(since, limit, given)
+        if timeframe not in TIMEFRAMES:
+            raise ccxt.BadRequest(f"novation has the timeframes {', '.join(TIMEFRAMES)}, not {timeframe!r}")
+        if given.get("price", "index") != "index":
+            raise ccxt.NotSupported(f"novation has candles of trades and of the index, not of {given['price']!r}")
+        if period.since is not None and limit is not None:
+            # For candles, ccxt counts the intervals from `since` on, whether they have a candle or not.
+            period = period.within(period.limit * self.parse_timeframe(timeframe) * 1000)
+        name = await self._listed_or_expired(symbol)
+        subject = underlying_of(name) if "price" in given else name
+
+        async def read(**paging: Any) -> tuple[Sequence[Candle], str | None]:
+            page = await self._history(self._client.candles, subject, timeframe, **paging)
+            return page.candles[::-1], page.next
+
+        with as_ccxt_errors(missing=ccxt.BadSymbol):
+            return list(map(self._structures.candle, await Pages(read, _time_of).rows(period)))
+
+    @operation
+    async def fetch_option(self, symbol: str, params: Params = None) -> Structure:
+        known(params)
+        contract = await self._contract(symbol)
+        if contract.kind == "future":
+            raise ccxt.BadSymbol(f"novation {symbol} is not an option")
+        has_greeks = contract.mark_price is not None and contract.state not in _EXPIRED_STATES
+        greeks = await finished(self._client.greeks(contract.name)) if has_greeks else None
+        return self._structures.option(contract, await self._day(contract), greeks)
+
+    @operation
+    async def fetch_option_chain(self, code: str, params: Params = None) -> dict[str, Structure]:
+        """All unexpired options on an underlying such as BTC. It takes as many requests as `fetch_tickers`."""
+        known(params)
+        underlyings = [underlying.name for underlying in (await finished(self._client.status())).underlyings]
+        if code not in underlyings:
+            raise ccxt.BadSymbol(f"novation has no underlying {code!r}, only {', '.join(underlyings)}")
+        contracts = _unexpired(await finished(self._client.instruments(underlying=code, kind="option")))
+        marks = {name: mark for name, (mark, _) in (await self._marks(contracts)).items()}
+        return {
+            symbol_of(row.name): self._structures.option(row, await self._day(row), marks.get(row.name))
+            for row in contracts
+        }
+
+    @operation
+    async def fetch_greeks(self, symbol: str, params: Params = None) -> Structure:
+        """Of one long contract. The volatility is a fraction, and `underlyingPrice` is the expiry's forward."""
+        known(params)
+        contract = await self._contract(symbol)
+        greeks = await finished(self._client.greeks(contract.name))
+        return self._structures.greeks(contract, greeks, greeks.forward)
+
+    @operation
+    async def fetch_all_greeks(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
+        """Of the given contracts, or of all unexpired options."""
+        known(params)
+        names = await self._names(symbols)
+        contracts = [row for row in _unexpired(await self._contracts(names)) if names or row.kind != "future"]
+        marks = await self._marks(contracts)
+        return {
+            symbol_of(row.name): self._structures.greeks(row, *marks[row.name])
+            for row in contracts
+            if row.name in marks
+        }
+
+    async def _contract(self, symbol: str) -> Instrument:
+        name = (await self._market(symbol))["id"]
+        with as_ccxt_errors(missing=ccxt.BadSymbol):
+            return await finished(self._client.instrument(name))
+
+    async def _contracts(self, names: set[str] | None) -> list[Instrument]:
+        underlyings = None if names is None else sorted(set(map(underlying_of, names)))
+        contracts = await finished(self._client.instruments(underlying=underlyings))
+        return [contract for contract in contracts if names is None or contract.name in names]
+
+    async def _day(self, contract: Instrument) -> Ticker | None:
+        return await self._history(self._client.ticker, contract.name) if contract.volume else None
+
+    async def _marks(self, contracts: list[Instrument]) -> dict[str, tuple[Mark, Decimal | None]]:
+        """The Greeks and the forward, by name. A stream opens with every expiry's, where reads would give one each."""
+        marks: dict[str, tuple[Mark, Decimal | None]] = {}
+        awaited = {(contract.underlying, contract.expiry) for contract in contracts}
+        if not awaited:
+            return marks
+        deadline = time.monotonic() + self._client._pool.timeout
+        # The blocks keep the loop turning if an expiry never comes, as when it has been settled meanwhile.
+        stream = self._client.stream("greeks", "blocks", underlying=sorted({name for name, _ in awaited}))
+        try:
+            while awaited:
+                if isinstance(expiry := (await _next_event(stream)).value, ExpiryGreeks):
+                    awaited.discard((expiry.underlying, expiry.expiry))
+                    marks.update({mark.instrument: (mark, expiry.forward) for mark in expiry.instruments})
+                if awaited and time.monotonic() > deadline:
+                    raise ccxt.RequestTimeout("novation did not get the Greeks of every expiry in time")
+        finally:
+            await finished(stream.close())
+        return marks
+
+
+def _time_of(row: Trade | Candle) -> datetime:
+    return row.time
+
+
+def _unexpired(contracts: list[Instrument]) -> list[Instrument]:
+    return [contract for contract in contracts if contract.state not in _EXPIRED_STATES]
+
+
+async def _next_event(stream: Stream | AsyncStream) -> Event:
+    return next(stream) if isinstance(stream, Stream) else await anext(stream)

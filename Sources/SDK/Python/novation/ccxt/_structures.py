@@ -1,0 +1,300 @@
+"""The client's values as ccxt's unified structures. What the node does not say is None, and never a guess.
+
+That is why orders and positions avoid ccxt's `safe_order` and `safe_position`, which derive a cost from the limit
+price and a margin from the leverage.
+"""
+
+from collections.abc import Iterable
+from datetime import datetime
+from decimal import Decimal
+from typing import Any
+
+from .._actions import Place
+from .._book import OrderBook
+from .._documents import Account, Fill, OrderResult, Receipt
+from .._instrument import Instrument
+from .._triggers import Trigger
+from ..models.accounts import AccountOrder, MarkedPosition, OpenOrder, WaitingTrigger
+from ..models.events import Mark
+from ..models.market import Candle, Greeks, Ticker, Trade
+from ._library import Structure
+from ._own_trades import OwnTrade
+from ._paging import milliseconds
+from ._symbols import symbol_of
+
+_CURRENCY: str = "USD"
+_QUANTITY_MAX: int = 100_000
+_PRICE_MAX: int = 1_000_000
+_INACTIVE_STATES: frozenset[str] = frozenset({"cancelOnly", "halted", "settling", "settled"})
+# ccxt's validators know only these three, so an expired order and a trigger that was rejected count as cancelled.
+_STATUSES: dict[str, str] = {"waiting": "open", "open": "open", "filled": "closed"}
+_TIMES_IN_FORCE: dict[str | None, str] = {"gtc": "GTC", "ioc": "IOC", "fok": "FOK"}
+_ORDER_KEYS: str = """
+    timestamp datetime lastTradeTimestamp lastUpdateTimestamp type timeInForce postOnly reduceOnly side price
+    triggerPrice stopPrice stopLossPrice takeProfitPrice amount filled remaining cost average fee
+"""
+
+
+class Structures:
+    def __init__(self, exchange: Any) -> None:
+        self._exchange: Any = exchange
+
+    # The market
+
+    def market(self, contract: Instrument, taker: Decimal, maker: Decimal) -> Structure:
+        is_option = contract.kind != "future"
+        expiry = milliseconds(contract.expiry)
+        market = {
+            "id": contract.name,
+            "symbol": symbol_of(contract.name),
+            **dict.fromkeys(("base", "baseId"), contract.underlying),
+            **dict.fromkeys(("quote", "quoteId", "settle", "settleId"), _CURRENCY),
+            **dict.fromkeys(("spot", "margin", "swap", "inverse"), False),
+            **dict.fromkeys(("contract", "linear"), True),
+            "type": "option" if is_option else "future",
+            "subType": "linear",
+            "future": not is_option,
+            "option": is_option,
+            "active": contract.state not in _INACTIVE_STATES,
+            "expiry": expiry,
+            "expiryDatetime": self._exchange.iso8601(expiry),
+            "optionType": contract.kind if is_option else None,
+            **self._numbers(strike=contract.strike, contractSize=1, taker=taker, maker=maker),
+            "precision": self._numbers(amount=contract.lot, price=contract.tick),
+            "limits": {
+                "amount": self._numbers(min=contract.lot, max=_QUANTITY_MAX),
+                "price": self._numbers(min=contract.tick, max=_PRICE_MAX),
+                "cost": {"min": None, "max": None},
+                "leverage": {"min": None, "max": None},
+            },
+            "marginModes": {"cross": True, "isolated": False},
+            "info": contract.document,
+        }
+        return dict(self._exchange.safe_market_structure(market))
+
+    def ticker(self, contract: Instrument, day: Ticker | None) -> Structure:
+        """`day` is None for a contract that has never traded."""
+        last = day.last if day else None
+        volume, turnover = (day.volume, day.turnover) if day else (Decimal(0), Decimal(0))
+        first = day.open if day else None
+        change = last - first if last and first else None
+        return {
+            "symbol": symbol_of(contract.name),
+            **self._now(),
+            **self._numbers(bid=contract.best_bid, ask=contract.best_ask, bidVolume=None, askVolume=None),
+            **self._numbers(open=first, high=day.high if day else None, low=day.low if day else None),
+            **self._numbers(last=last, close=last, previousClose=None, change=change),
+            **self._numbers(percentage=_ratio(change, first, 100), average=_middle(first, last)),
+            **self._numbers(baseVolume=volume, quoteVolume=turnover, vwap=_ratio(turnover, volume)),
+            **self._numbers(markPrice=contract.mark_price, indexPrice=contract.index),
+            "info": {**contract.document, "ticker": day.document if day else None},
+        }
+
+    def option(self, contract: Instrument, day: Ticker | None, mark: Mark | Greeks | None) -> Structure:
+        ticker = self.ticker(contract, day)
+        return {
+            **{key: ticker[key] for key in ("symbol", "timestamp", "datetime", "change", "percentage", "info")},
+            **{key: ticker[key] for key in ("baseVolume", "quoteVolume")},
+            "currency": contract.underlying,
+            **self._prices(contract),
+            **self._numbers(midPrice=_middle(contract.best_bid, contract.best_ask), underlyingPrice=contract.index),
+            **self._numbers(impliedVolatility=mark.volatility if mark else None, openInterest=contract.open_interest),
+        }
+
+    def greeks(self, contract: Instrument, mark: Mark | Greeks, forward: Decimal | None) -> Structure:
+        """As on other option venues, vega is for one point of volatility, and theta for one day."""
+        return {
+            "symbol": symbol_of(contract.name),
+            **self._now(),
+            **dict.fromkeys(("rho", "vanna", "volga", "charm", "bidSize", "askSize")),
+            **dict.fromkeys(("bidImpliedVolatility", "askImpliedVolatility")),
+            **self._prices(contract),
+            **self._numbers(delta=mark.delta, gamma=mark.gamma, vega=mark.vega_per_point, theta=mark.theta_per_day),
+            **self._numbers(markImpliedVolatility=mark.volatility, underlyingPrice=forward),
+            "info": mark.document,
+        }
+
+    def book(self, book: OrderBook, depth: int | None = None) -> Structure:
+        sides = {"bids": book.bids[:depth], "asks": book.asks[:depth]}
+        return {
+            "symbol": symbol_of(book.instrument),
+            **{side: [list(map(self._number, level)) for level in levels] for side, levels in sides.items()},
+            **self._now(),
+            "nonce": book.height,
+        }
+
+    def candle(self, candle: Candle) -> list[Any]:
+        amounts = (candle.open, candle.high, candle.low, candle.close, candle.volume)
+        return [milliseconds(candle.time), *map(self._number, amounts)]
+
+    def public_trade(self, trade: Trade) -> Structure:
+        return {
+            **self._trade(trade.instrument, trade.taker_side, trade.price, trade.quantity, None),
+            **self._time(trade.time),
+            "id": str(trade.sequence),
+            "order": None,
+            "takerOrMaker": "taker",
+            "info": trade.document,
+        }
+
+    # The account
+
+    def balance(self, account: Account) -> Structure:
+        """The total is the equity, which includes the value of positions. What is free is what new risk can use."""
+        margin = account.details.margin
+        total = max(margin.equity, Decimal(0))
+        free = min(max(margin.excess - margin.outage_add_on, Decimal(0)), total)
+        amounts = self._numbers(free=free, used=total - free, total=total, debt=total - margin.equity)
+        by_kind = {kind: {_CURRENCY: amount} for kind, amount in amounts.items()}
+        return {_CURRENCY: amounts, **by_kind, **self._now(), "info": account.document}
+
+    def position(self, position: MarkedPosition, account: Account) -> Structure:
+        """Margin belongs to the whole portfolio, so the collateral, leverage and margin ratio rest on its equity."""
+        mark, size = position.mark_price, abs(position.quantity)
+        notional = None if mark is None else size * mark
+        profit = None if mark is None else (mark - position.average_price) * position.quantity
+        equity = account.equity if account.equity > 0 else None
+        return {
+            **dict.fromkeys(("id", "lastUpdateTimestamp", "lastPrice", "realizedPnl", "liquidationPrice")),
+            **dict.fromkeys(("initialMargin", "initialMarginPercentage", "positionMargin", "stopLossPrice")),
+            **dict.fromkeys(("maintenanceMargin", "maintenanceMarginPercentage", "takeProfitPrice")),
+            "symbol": symbol_of(position.instrument),
+            **self._now(),
+            "side": "long" if position.quantity > 0 else "short",
+            "marginMode": "cross",
+            "hedged": False,
+            **self._numbers(contracts=size, contractSize=1, entryPrice=position.average_price, markPrice=mark),
+            **self._numbers(notional=notional, collateral=equity, leverage=_ratio(notional, equity)),
+            **self._numbers(unrealizedPnl=profit, percentage=_ratio(profit, size * position.average_price, 100)),
+            **self._numbers(marginRatio=_ratio(account.maintenance_margin or None, equity)),
+            "info": position.document,
+        }
+
+    def own_trade(self, trade: OwnTrade) -> Structure:
+        return {
+            **self._trade(trade.instrument, trade.side, trade.price, trade.quantity, trade.fee),
+            **self._time(trade.time),
+            "id": trade.id,
+            "order": _text(trade.order),
+            "takerOrMaker": trade.role,
+            "info": trade.document,
+        }
+
+    def order(self, order: AccountOrder, live: OpenOrder | WaitingTrigger | None = None) -> Structure:
+        """An order from the node's history. Only the `live` order in the account has its flags and trigger price."""
+        cost = order.filled and (None if order.average_price is None else order.filled * order.average_price)
+        is_post_only = live.post_only if isinstance(live, OpenOrder) else None
+        return {
+            **self._order(order),
+            **self._time(order.placed),
+            "clientOrderId": _text(order.client_id),
+            "lastUpdateTimestamp": milliseconds(order.time),
+            "type": "limit",
+            "side": order.side,
+            **_time_in_force(order.time_in_force, is_post_only),
+            "reduceOnly": live.reduce_only if live else None,
+            **self._trigger_price(live.level if isinstance(live, WaitingTrigger) else None),
+            **self._numbers(price=order.price, amount=order.quantity, filled=order.filled, remaining=order.remaining),
+            **self._numbers(cost=cost, average=order.average_price if order.filled else None),
+            **self._fee(order.fee),
+            "info": order.document,
+        }
+
+    def placed_order(self, action: Place | Trigger, kind: str, receipt: Receipt) -> Structure:
+        """A new order from its receipt, which has the fills but no time."""
+        order, result = action.order if isinstance(action, Trigger) else action, receipt.orders[0]
+        cost = _sum(fill.price * fill.quantity for fill in receipt.fills)
+        return {
+            **self.changed_order(result, receipt.document["orders"][0]),
+            "type": kind,
+            "side": order.side,
+            **_time_in_force(order.time_in_force, order.post_only),
+            "reduceOnly": order.reduce_only,
+            **self._trigger_price(action.level if isinstance(action, Trigger) else None),
+            **self._numbers(price=result.price or order.price, amount=order.quantity, filled=result.filled),
+            **self._numbers(cost=cost, average=_ratio(cost, result.filled)),
+            **self._fee(_sum(fill.fee for fill in receipt.fills)),
+            "trades": list(map(self._taken, receipt.fills, receipt.document["fills"])),
+            "info": receipt.document,
+        }
+
+    def changed_order(self, result: OrderResult, row: Structure) -> Structure:
+        """An order from a receipt's `row`. That counts fills only since the last amendment, so they are left out."""
+        return {
+            **self._order(result),
+            "clientOrderId": _text(row.get("clientId")),
+            **self._numbers(price=result.price, remaining=result.remaining),
+            "info": row,
+        }
+
+    # Their parts
+
+    def _order(self, order: AccountOrder | OrderResult) -> Structure:
+        return {
+            **dict.fromkeys(_ORDER_KEYS.split()),
+            "id": str(order.id),
+            "symbol": symbol_of(order.instrument),
+            "status": _STATUSES.get(order.state, "canceled"),
+            "trades": [],
+            "fees": [],
+        }
+
+    def _taken(self, fill: Fill, row: Structure) -> Structure:
+        return {
+            **self._trade(fill.instrument, fill.side, fill.price, fill.quantity, fill.fee),
+            "timestamp": None,
+            "datetime": None,
+            "id": _text(fill.trade),
+            "order": _text(fill.order),
+            "takerOrMaker": "taker",
+            "info": row,
+        }
+
+    def _trade(self, name: str, side: str, price: Decimal, quantity: Decimal, fee: Decimal | None) -> Structure:
+        amounts = self._numbers(price=price, amount=quantity, cost=price * quantity)
+        return {"symbol": symbol_of(name), "type": None, "side": side, **amounts, **self._fee(fee)}
+
+    def _fee(self, cost: Decimal | None) -> Structure:
+        fee = {"currency": None if cost is None else _CURRENCY, "cost": self._number(cost)}
+        return {"fee": fee, "fees": [] if cost is None else [dict(fee)]}
+
+    def _prices(self, contract: Instrument) -> Structure:
+        best = self._numbers(bidPrice=contract.best_bid, askPrice=contract.best_ask)
+        return {**best, **self._numbers(markPrice=contract.mark_price, lastPrice=contract.last_price)}
+
+    def _trigger_price(self, level: object) -> Structure:
+        return self._numbers(triggerPrice=level, stopPrice=level)
+
+    def _time(self, moment: datetime) -> Structure:
+        return {"timestamp": (at := milliseconds(moment)), "datetime": self._exchange.iso8601(at)}
+
+    def _now(self) -> Structure:
+        """A read of the present state has a height but no time, so it gets that of its arrival."""
+        return {"timestamp": (at := self._exchange.milliseconds()), "datetime": self._exchange.iso8601(at)}
+
+    def _numbers(self, **amounts: object) -> Structure:
+        return {key: self._number(amount) for key, amount in amounts.items()}
+
+    def _number(self, amount: object) -> Any:
+        """A float, unless the exchange's setting `number` names another type."""
+        return None if amount is None else self._exchange.parse_number(f"{Decimal(str(amount)):f}")
+
+
+def _time_in_force(name: str | None, is_post_only: bool | None) -> Structure:
+    return {"timeInForce": "PO" if is_post_only else _TIMES_IN_FORCE.get(name), "postOnly": is_post_only}
+
+
+def _text(number: object) -> str | None:
+    return None if number is None else str(number)
+
+
+def _sum(amounts: Iterable[Decimal]) -> Decimal:
+    return sum(amounts, Decimal(0))
+
+
+def _ratio(part: Decimal | None, whole: Decimal | None, scale: int = 1) -> Decimal | None:
+    return part * scale / whole if part is not None and whole else None
+
+
+def _middle(first: Decimal | None, second: Decimal | None) -> Decimal | None:
+    return (first + second) / 2 if first and second else None

@@ -1,0 +1,45 @@
+"""ccxt's unified symbols, and the network's names for the same contracts.
+
+`BTC-22APR26-100000-C` is `BTC/USD:USD-260422-100000-C`. Both hold all of a contract's terms, so the conversion also
+works for one that has expired. An expiry at another hour than 08:00 UTC keeps its suffix: `BTC/USD:USD-260422T12`.
+"""
+
+import re
+from datetime import datetime
+
+from .._names import Names, expiry_of
+from ._library import ccxt
+
+_MONTHS: list[str] = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split()  # noqa: SIM905
+_NAME: re.Pattern[str] = re.compile(rf"(\w+)-(\d\d?)({'|'.join(_MONTHS)})(\d\d)((?:T\d\d)?(?:-[\dd]+-[CP])?)")
+_SYMBOL: re.Pattern[str] = re.compile(r"(\w+)/USD:USD-(\d\d)(0[1-9]|1[0-2])(\d\d)((?:T\d\d)?(?:-[\d.]+-[CP])?)")
+
+
+def symbol_of(name: str) -> str:
+    """A combo has no unified symbol, and keeps its name."""
+    if not (match := _NAME.fullmatch(name)):
+        return name
+    underlying, day, month, year, rest = match.groups()
+    return f"{underlying}/USD:USD-{year}{_MONTHS.index(month) + 1:02}{day:0>2}{rest.replace('d', '.')}"
+
+
+def name_of(symbol: str) -> str:
+    """As everywhere in ccxt, a market's ID can stand for its symbol. The contract need not be listed."""
+    if isinstance(symbol, str) and _NAME.fullmatch(symbol):
+        return symbol
+    if symbol is None:
+        raise ccxt.ArgumentsRequired("novation needs a symbol for this call")
+    if not isinstance(symbol, str) or not (match := _SYMBOL.fullmatch(symbol)):
+        raise ccxt.BadSymbol(
+            f"novation has no market {symbol!r}: symbols look like BTC/USD:USD-260422 and BTC/USD:USD-260422-100000-C"
+        )
+    underlying, year, month, day, rest = match.groups()
+    return f"{underlying}-{int(day)}{_MONTHS[int(month) - 1]}{year}{rest.replace('.', 'd')}"
+
+
+def underlying_of(name: str) -> str:
+    return name.partition("-")[0]
+
+
+def expiry_in(name: str) -> datetime:
+    return expiry_of(Names([underlying_of(name)]).id(name))

@@ -1,0 +1,144 @@
+"""The asyncio ccxt class and its streams on a real node. `ccxt_support` hands every result to ccxt's validators."""
+
+import asyncio
+import unittest
+from typing import Any
+
+import ccxt  # type: ignore[import-untyped]
+from ccxt_support import TwoTraders, Validated, new_id, patiently
+from faulty_proxy import FaultyProxy
+from local_network import PATIENCE, execute
+from novation import TransferPositions
+from novation.ccxt.pro import AsyncNovation
+
+
+class CcxtWatchTests(TwoTraders, unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self) -> None:
+        asyncio.get_running_loop().set_debug(False)
+
+    def exchange(self, name: str = "maker1", node: str | None = None, **settings: Any) -> Any:
+        exchange = AsyncNovation(self.settings(name, node or self.net.urls[0], **settings))
+        self.addAsyncCleanup(exchange.close)
+        return Validated(exchange)
+
+    async def collect(self, watch: Any, symbol: str, count: int, **options: Any) -> list[Any]:
+        rows: list[Any] = []
+        async with asyncio.timeout(PATIENCE):
+            while len(rows) < count:
+                rows += await watch(symbol, **options)
+        return rows
+
+    async def test_every_read_gives_what_the_blocking_class_gives(self) -> None:
+        symbol, price = self.contract("-3150-P")
+        order = self.offer(symbol, 2, price)
+        self.take(symbol, 1)
+        exchange = self.exchange()
+        for name in ("trades", "my_trades", "orders", "open_orders", "closed_orders", "canceled_orders", "ohlcv"):
+            self.assertEqual(
+                await getattr(exchange, f"fetch_{name}")(symbol), getattr(self.maker, f"fetch_{name}")(symbol)
+            )
+        for name in ("ticker", "order_book", "option", "greeks", "position"):
+            self.assertEqual((await getattr(exchange, f"fetch_{name}")(symbol))["symbol"], symbol)
+        self.assertIn(symbol, await exchange.fetch_option_chain("ETH"))
+        self.assertEqual(await exchange.fetch_order(order["id"]), self.maker.fetch_order(order["id"]))
+        self.assertGreater((await exchange.fetch_balance())["USD"]["free"], 0)
+
+    async def test_more_books_than_a_client_has_streams_stay_current(self) -> None:
+        symbol, price = self.contract("-3000-P")
+        exchange = self.exchange()
+        others = [name for name in await exchange.load_markets() if name.startswith("BTC")][:70]
+        books = await asyncio.gather(*map(exchange.watch_order_book, [symbol, *others]))
+        self.assertEqual([book["symbol"] for book in books], [symbol, *others])
+        self.offer(symbol, 1, price)
+        self.offer(symbol, 2, price + 1)
+        async with asyncio.timeout(PATIENCE):
+            while (await exchange.watch_order_book(symbol))["asks"] != [[price, 1], [price + 1, 2]]:
+                pass
+            self.take(symbol, 1)
+            self.assertEqual((await exchange.watch_order_book(symbol, 1))["asks"], [[price + 1, 2]])
+        self.assertEqual(books[0]["asks"], [])
+        waiting = asyncio.create_task(exchange.watch_order_book(symbol))
+        await asyncio.sleep(0)
+        await exchange.un_watch_order_book(symbol)
+        with self.assertRaises(ccxt.UnsubscribeError):
+            await waiting
+
+    async def test_an_order_placed_just_after_the_first_watch_is_seen(self) -> None:
+        symbol, price = self.contract("-2800-P")
+        exchange = self.exchange()
+        params = {"clientOrderId": new_id(), "triggerPrice": price / 4}
+        place = [exchange.create_order(symbol, "limit", "sell", 1, price, params) for _ in range(3)]
+        async with asyncio.timeout(PATIENCE):
+            first, second, *orders = await asyncio.gather(exchange.watch_orders(), exchange.watch_orders(), *place)
+            self.assertEqual(first, second)
+            self.assertEqual({order["id"] for order in orders}, {first[0]["id"]})
+            await exchange.cancel_order(first[0]["id"])
+            self.assertEqual([order["status"] for order in await exchange.watch_orders()], ["canceled"])
+
+    async def test_each_fill_comes_once_whatever_interrupts_the_watch(self) -> None:
+        symbol, price = self.contract("")
+        proxy = FaultyProxy(self.net.socket)
+        self.addCleanup(proxy.stop)
+        # Every connection breaks within a few events.
+        proxy.stream_bytes = 2000
+        exchange = self.exchange("maker2", proxy.url)
+        start = exchange.milliseconds()
+        self.offer(symbol, 1, price)
+        self.take(symbol, 0.01)
+        fills = await self.collect(exchange.watch_my_trades, symbol, 1, since=start)
+        with self.assertRaises(TimeoutError):
+            await asyncio.wait_for(exchange.watch_my_trades(symbol), 0.05)
+        for size in range(2, 7):
+            self.take(symbol, size / 100)
+        parent = self.net.trader("maker2", self.client)
+        execute(self.accounts["maker2"], TransferPositions(parent.account, {"ETH-1APR26": "0.05"}))
+        execute(parent, TransferPositions(self.accounts["maker2"].account, {"ETH-1APR26": "0.05"}))
+        fills += await self.collect(exchange.watch_my_trades, symbol, 7, limit=2)
+        recorded = self.taker.fetch_my_trades(symbol)
+        self.assertEqual([{**fill, "info": None} for fill in fills], [{**fill, "info": None} for fill in recorded])
+        self.assertGreater(proxy.streams, 1)
+
+    async def test_a_watch_resumes_after_no_node_has_served_it(self) -> None:
+        symbol, price = self.contract("-2450-P")
+        proxy = FaultyProxy(self.net.socket)
+        self.addCleanup(proxy.stop)
+        exchange = self.exchange("maker2", proxy.url)
+        await exchange.load_markets()
+        proxy.stream_bytes = 1000
+        # The first outage comes before the stream has started, and the second one breaks it.
+        for _ in range(2):
+            proxy.headers["Content-Encoding"] = "unreadable"
+            with self.assertRaises(ccxt.OperationFailed):
+                watch = asyncio.create_task(exchange.watch_my_trades(symbol))
+                # These events use up the bytes that the proxy allows an open stream.
+                for _ in range(3):
+                    patiently(self.taker.create_order, symbol, "limit", "buy", 1, 0.1, {"timeInForce": "IOC"})
+                await watch
+            self.offer(symbol, 1, price + 1)
+            taken = self.take(symbol, 1)
+            proxy.headers.clear()
+            (fill,) = await self.collect(exchange.watch_my_trades, symbol, 1)
+            self.assertEqual(fill["order"], taken["id"])
+
+    async def test_without_new_updates_a_watch_returns_all_recent_rows(self) -> None:
+        symbol, price = self.contract("-4050-C")
+        exchange = self.exchange(newUpdates=False)
+        start = exchange.milliseconds()
+        orders = []
+        for _ in range(2):
+            orders.append(self.offer(symbol, 1, price)["id"])
+            async with asyncio.timeout(PATIENCE):
+                self.assertEqual([order["id"] for order in await exchange.watch_orders(symbol, start)], orders)
+
+    async def test_closing_ends_the_watches_and_leaves_no_task(self) -> None:
+        symbol, _ = self.contract("-4200-C")
+        before = asyncio.all_tasks()
+        exchange = self.exchange()
+        await exchange.watch_order_book(symbol)
+        watches = asyncio.gather(exchange.watch_order_book(symbol), exchange.watch_orders(), return_exceptions=True)
+        await exchange.fetch_balance()
+        await exchange.close()
+        self.assertEqual([type(result) for result in await watches], [ccxt.ExchangeClosedByUser] * 2)
+        self.assertEqual(asyncio.all_tasks(), before)
+        with self.assertRaises(ccxt.ExchangeClosedByUser):
+            await exchange.fetch_ticker(symbol)
