@@ -132,7 +132,7 @@ package enum ReceiptView {
       fields.insert("side", at: 2)
     }
     if orders.contains(where: { !$0.text("price").isEmpty }) {
-      columns.append(.init("RESTING PRICE", .decimal))
+      columns.append(.init("RESTING PRICE", .exactMoney))
       fields.append("price")
     }
     if orders.contains(where: { !$0.text("error").isEmpty }) {
@@ -163,8 +163,8 @@ package enum ReceiptView {
   private static func fills(_ receipt: JSONValue, _ style: Style) -> String {
     guard let fills = receipt["fills"]?.array, !fills.isEmpty else { return "" }
     let columns: [TextTable.Column] = [
-      .init("FILL", priority: .high), .init("SIDE"), .init("PRICE", .decimal), .init("QUANTITY", .decimal),
-      .init("FEE", .decimal), .init("MAKER", priority: .low),
+      .init("FILL", priority: .high), .init("SIDE"), .init("PRICE", .exactMoney), .init("QUANTITY", .decimal),
+      .init("FEE", .exactMoney), .init("MAKER", priority: .low),
     ]
     var table = TextTable(columns, pipeOrder: ["FILL", "PRICE", "QUANTITY", "MAKER"])
     for fill in fills {

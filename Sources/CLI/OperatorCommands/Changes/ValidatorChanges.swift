@@ -53,7 +53,8 @@ extension ValidatorCommand {
 
             novation validator propose replace frankfurt1 LINE --operator Example --key identity.key
           """)
-      @Argument(help: "Name, index or public key of the validator that leaves.") var validator: String
+      @Argument(help: "Name, index or public key of the validator that leaves.", transform: IDArgument.read)
+      var validator: String
       @OptionGroup var newcomer: NewcomerArguments
       @Flag(help: unseenHelp) var unseen: Bool = false
       @OptionGroup var options: ProposalOptions
@@ -67,8 +68,13 @@ extension ValidatorCommand {
     }
 
     struct Remove: AsyncParsableCommand {
-      static let configuration = CommandConfiguration(commandName: "remove", abstract: "Remove a validator.")
-      @Argument(help: "Name, index or public key.") var validator: String
+      static let configuration = CommandConfiguration(
+        commandName: "remove", abstract: "Remove a validator.",
+        discussion: """
+          A validator proposes its own removal with `novation validator retire`. `novation validator dismiss` removes a \
+          standby.
+          """)
+      @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @OptionGroup var options: ProposalOptions
 
       func run() async throws {
@@ -82,9 +88,9 @@ extension ValidatorCommand {
         commandName: "replace-key", abstract: "Replace a validator's identity key.",
         discussion: """
           Start a node with the new key first, because it must take part in the resharing. Changing the address in \
-          the same change needs protocol version 5.
+          the same change needs protocol version 5. A validator replaces its own key with `novation validator rotate-key`.
           """)
-      @Argument(help: "Name, index or public key.") var validator: String
+      @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @OptionGroup var rotation: RotationArguments
       @OptionGroup var options: ProposalOptions
 
@@ -99,7 +105,7 @@ extension ValidatorCommand {
       static let configuration = CommandConfiguration(
         commandName: "address", abstract: "Change a validator's address.",
         discussion: "Its node should listen there first, because the change applies with its last approval.")
-      @Argument(help: "Name, index or public key.") var validator: String
+      @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
       @OptionGroup var options: ProposalOptions
 
@@ -114,7 +120,7 @@ extension ValidatorCommand {
     struct Data: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
         commandName: "data", abstract: "Change a validator's operator details.")
-      @Argument(help: "Name, index or public key.") var validator: String
+      @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @OptionGroup var about: OperatorOptions
       @OptionGroup var options: ProposalOptions
 
@@ -190,7 +196,10 @@ extension ValidatorCommand {
   struct Retire: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "retire", abstract: "Propose removing this validator from the set.",
-      discussion: "The node continues as an observer once the change takes effect.")
+      discussion: """
+        The node continues as an observer once the change takes effect. `novation validator propose remove` removes \
+        another validator.
+        """)
     @OptionGroup var options: ProposalOptions
 
     func run() async throws {
@@ -204,7 +213,8 @@ extension ValidatorCommand {
       commandName: "rotate-key", abstract: "Propose a new identity key for this validator.",
       discussion: """
         Start a node with the new key first, because it must take part in the resharing. An operator key stays. \
-        Changing the address in the same change needs protocol version 5.
+        Changing the address in the same change needs protocol version 5. `novation validator propose replace-key` \
+        replaces another validator's key.
         """)
     @OptionGroup var rotation: RotationArguments
     @OptionGroup var options: ProposalOptions

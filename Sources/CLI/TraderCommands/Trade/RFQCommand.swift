@@ -95,7 +95,7 @@ struct RFQCommand: AsyncParsableCommand {
       let documents = try RFQCommand.read(file, terms).map { FirmQuoteDocument($0, underlyings: terms.underlyings) }
       if json.json { return Terminal.output.line(JSONText.render(["quotes": documents])) }
       var table = TextTable([
-        .init("MAKER"), .init("SIDE"), .init("QUANTITY", .decimal), .init("PRICE", .decimal), .init("LEGS"),
+        .init("MAKER"), .init("SIDE"), .init("QUANTITY", .decimal), .init("PRICE", .exactMoney), .init("LEGS"),
         .init("EXPIRES"),
       ])
       for quote in documents {
