@@ -48,7 +48,7 @@ class AccountData(Shared):
         """An order in any state, by its ID or by `clientOrderId`."""
         given = known(params, "clientOrderId", "trigger", "stop")
         order = await self._find_order(*order_reference(id, given), symbol)
-        return (await self._with_flags([order], order.instrument))[0]
+        return await self._with_flags(order)
 
     @operation
     async def fetch_open_orders(
@@ -143,9 +143,18 @@ class AccountData(Shared):
         details = (await self._account(name)).details
         return {order.id: order for order in details.orders} | {trigger.id: trigger for trigger in details.triggers}
 
-    async def _with_flags(self, orders: list[AccountOrder], name: str | None) -> list[Structure]:
-        live = await self._live_orders(name) if any(order.state in OPEN_STATES for order in orders) else {}
-        return [self._structures.order(order, live.get(order.id)) for order in orders]
+    async def _with_flags(self, order: AccountOrder) -> Structure:
+        """A resting order can be read alone, but a trigger only with the whole account."""
+        live: OpenOrder | WaitingTrigger | None = None
+        if order.state == "waiting":
+            live = (await self._live_orders(order.instrument)).get(order.id)
+        elif order.state == "open":
+            try:
+                live = await finished(self._client.open_order(order.id))
+            except ReadError as error:
+                if error.code != "notFound":
+                    raise
+        return self._structures.order(order, live)
 
     async def _recorded(self, ids: set[int], name: str | None) -> list[AccountOrder]:
         """The history's entries of those orders that are still open, oldest first."""
@@ -179,7 +188,8 @@ class AccountData(Shared):
 
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
             orders = await Pages(read, lambda order: order.placed).rows(period)
-        return await self._with_flags(orders, name)
+        live = await self._live_orders(name) if any(order.state in OPEN_STATES for order in orders) else {}
+        return [self._structures.order(order, live.get(order.id)) for order in orders]
 
     async def _heights(self, period: Period) -> range:
         """The blocks of the period that the node has kept."""

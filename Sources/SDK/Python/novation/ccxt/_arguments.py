@@ -45,7 +45,7 @@ def one_of(value: object, name: str, *choices: str) -> str:
 def positive(value: object, name: str) -> Decimal:
     """A float counts as the shortest decimal that gives it, so 0.1 is exactly a tenth."""
     if value is None:
-        raise ccxt.ArgumentsRequired(f"novation needs the {name} for this order")
+        raise ccxt.ArgumentsRequired(f"novation needs the {name} for this call")
     try:
         number = Decimal(str(value))
     except InvalidOperation:

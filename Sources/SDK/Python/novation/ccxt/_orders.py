@@ -183,8 +183,8 @@ class Orders(AccountData):
         return self._structures.changed_order(result, row)
 
     async def _flagged_if_possible(self, order: AccountOrder) -> Structure:
-        with suppress(ccxt.BaseError):
-            return (await self._with_flags([order], order.instrument))[0]
+        with suppress(NovationError, ccxt.BaseError):
+            return await self._with_flags(order)
         return self._structures.order(order)
 
 

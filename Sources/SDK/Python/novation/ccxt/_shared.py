@@ -94,4 +94,4 @@ class Shared:
         """None, like an empty list, selects all markets."""
         if isinstance(symbols, str):
             raise ccxt.BadRequest("novation symbols must be a list")
-        return {(await self._market(symbol))["id"] for symbol in symbols} if symbols else None
+        return {await self._listed_or_expired(symbol) for symbol in symbols} if symbols else None
