@@ -265,7 +265,7 @@ public struct ChainReader {
       let spacing: String = snapshots > 1 ? ", at most one in \(TimeSpan.format(sampler.interval))" : ""
       let what: String = counted(rows, sampler.meaning == .updates ? "update" : "row")
       notes.add("sampled \(what) into \(counted(snapshots, "snapshot"))\(spacing)")
-      if format.isHistory { notes.add(samplingAdvice) }
+      if format.isHistory, !polls.isOverruled { notes.add(samplingAdvice) }
     }
     assembler.describe(&notes)
     return ChainSummary(

@@ -37,7 +37,8 @@ struct PollJoiner {
   private var state: State = .undecided
   private var held: [ChainRow] = []
   private var heldMax: Int
-  private var isOverruled: Bool = false
+  /// Whether the rows are polls, but the user has said otherwise.
+  private(set) var isOverruled: Bool = false
   private var isDisordered: Bool = false
   private var joined: (count: Int, longest: Int64, until: Timestamp) = (0, 0, .min)
 

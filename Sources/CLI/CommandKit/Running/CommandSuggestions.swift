@@ -24,6 +24,9 @@ struct CommandSuggestions {
     "account deposit": ["attest deposit"], "account withdraw": ["withdraw request"], "account transfer": ["transfer"],
     "account position": ["query position"], "account margin": ["query margin"], "account pnl": ["pnl"],
     "account statement": ["export statement"], "account history": ["order history", "export statement"],
+    "query status": ["status"], "query pnl": ["pnl"], "query chain": ["chain"], "query history": ["order history"],
+    "query fill": ["order history"], "export pnl": ["export statement", "pnl"], "devnet start": ["devnet up"],
+    "devnet stop": ["devnet down"],
   ]
 
   /// Words that ask to see something.
@@ -54,15 +57,17 @@ struct CommandSuggestions {
     {
       found = guesses(for: forms, about: noun, named: named, in: commands)
     }
-    // Neither the program nor `query` is a noun, so there the word itself says what the command is about.
-    if found.isEmpty, path.isEmpty || path == ["query"] { found = Self.shallowest(named) + Self.synonym(of: forms) }
+    // Without a noun, the word itself says what the command is about.
+    if found.isEmpty, path.isEmpty { found = Self.shallowest(named) + Self.synonym(of: forms) }
     guard found.isEmpty else { return Array(found.prefix(3)) }
 
     let siblings = commands.filter { $0.dropLast() == path[...] }.compactMap(\.last)
-    if let slip = TypedName.closest(to: word, in: siblings + siblings.map { $0 + "s" }) {
+    // A word that means something is no slip: `key delete` is not `key delegate`.
+    let isAction = Self.acting.contains(word.lowercased())
+    if !isAction, let slip = TypedName.closest(to: word, in: siblings + siblings.map { $0 + "s" }) {
       return [(path + [slip]).joined(separator: " ")]
     }
-    let mayBeName = named.isEmpty && !Self.acting.contains(word.lowercased())
+    let mayBeName = named.isEmpty && !isAction
     return mayBeName && path.count == 1 && Self.queried.contains(path[0]) ? ["query \(path[0]) \(printable(word))"] : []
   }
 

@@ -58,7 +58,7 @@ struct FeedReportView {
 
   private var sourceTable: String {
     var table = TextTable([
-      .init("UNDERLYING"), .init("SOURCE"), .init("PRICE", .right), .init("DEVIATION", .right), .init("STATE"),
+      .init("UNDERLYING"), .init("SOURCE"), .init("PRICE", .exactMoney), .init("DEVIATION", .right), .init("STATE"),
     ])
     for report in reports {
       for source in report.sources {

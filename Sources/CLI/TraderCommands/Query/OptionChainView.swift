@@ -10,11 +10,13 @@ enum OptionChainView {
   static func render(_ chain: JSONValue, _ style: Style) -> String {
     var text = MarketWarnings(status: chain).render(style)
     text +=
-      style(.bold, printable(chain.text("underlying"))) + "  index " + printable(HumanText.decimal(chain.text("index")))
+      style(.bold, printable(chain.text("underlying"))) + "  index "
+      + printable(style.money(HumanText.decimal(chain.text("index"))))
       + style(.dim, "  at height \(chain["height"]?.integer ?? 0), local") + "\n"
     for expiry in chain["expiries"]?.array ?? [] {
       text += "\n" + style(.bold, printable(expiry.text("name")))
-      text += printable("  forward \(HumanText.decimal(expiry.text("forward"))), \(expiry.text("days")) days") + "\n"
+      let forward = style.money(HumanText.decimal(expiry.text("forward")))
+      text += printable("  forward \(forward), \(expiry.text("days")) days") + "\n"
       if let note = MarketView.carryNote(expiry) { text += style(.yellow, note) + "\n" }
       text += tables(expiry, style)
     }

@@ -35,7 +35,9 @@ enum ShardView {
     let parts: [(String, String)] = [
       (flows.deposited, "deposited"), (flows.slashed, "slashed"), (flows.paid, "paid"), (flows.surplus, "to insurance"),
     ]
-    let moved: [String] = parts.map { "\(HumanText.decimal($0)) \($1)" }.filter { !$0.hasPrefix("0 ") }
+    let moved: [String] = parts.map { (HumanText.decimal($0), $1) }.filter { $0.0 != "0" }.map {
+      "\(style.money($0)) \($1)"
+    }
     facts.add("vault", usd(shard.vault) + (moved.isEmpty ? "" : " (\(moved.joined(separator: ", ")))"))
     facts.add("payouts", document.payouts.map { usd($0.total) + " in all" })
     facts.add("paid to owner", document.paid.map(usd))
