@@ -111,7 +111,7 @@ extension APIServer {
       throw missing("transaction \(hash.hex)")
     }
     if options.wantsProof, let height = document.height, let index = document.index {
-      document.proof = try await receiptProof(height, Int(index))
+      document.attach(try await receiptProof(height, Int(index)))
     }
     document.consistency = options.consistency.rawValue
     return APIResponse.json(document)

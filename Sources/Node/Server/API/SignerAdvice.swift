@@ -25,6 +25,15 @@ struct SignerAdvice {
 
   /// Nil if the signer and the account are not the cause, as far as the state shows now.
   func advice(on code: RejectionCode, in clearing: borrowing ClearingHouse) -> RefusalAdvice? {
+    guard var advice = cause(of: code, in: clearing) else { return nil }
+    // This code's own sentence is true whatever the cause is, and scripts may look for it.
+    if code == .notAuthorized, !advice.message.hasPrefix(code.message) {
+      advice.message = "\(code.message) \(advice.message)"
+    }
+    return advice
+  }
+
+  private func cause(of code: RejectionCode, in clearing: borrowing ClearingHouse) -> RefusalAdvice? {
     switch code {
     case .unknownAccount, .notAuthorized:
       guard clearing.market.maySign(signer, for: account) else { return withoutRight(in: clearing) }
@@ -48,7 +57,12 @@ struct SignerAdvice {
   }
 
   private func withoutAccount(in clearing: borrowing ClearingHouse) -> RefusalAdvice? {
-    KeyAdvice(about: account, in: clearing).missingAccountHint.map {
+    if case .postBond = action {
+      return RefusalAdvice(
+        message: "A bond comes from the key's own account, and this key has none.",
+        hint: "Deposit or transfer the amount to \(account.address), and post the bond again.")
+    }
+    return KeyAdvice(about: account, in: clearing).missingAccountHint.map {
       RefusalAdvice(message: "The key signed for itself, and has no account of its own.", hint: $0)
     }
   }

@@ -19,6 +19,14 @@ enum StopWarnings {
     var resting: Quantity = 0
   }
 
+  /// What it means for the triggers on one side of an instrument, if there are any.
+  private struct Effect {
+    let instrument: InstrumentID
+    let side: Side
+    let kind: StopWarningDocument.Kind
+    let onceFilled: Bool
+  }
+
   /// A message names no more triggers than this. The document lists them all.
   private static let namedMax: Int = 8
 
@@ -39,26 +47,34 @@ enum StopWarnings {
     guard outcome.status == .executed, clearing.trading.hasTriggers(transaction.account),
       let account = clearing.market.portfolios.find(transaction.account)
     else { return [] }
-    let changes = changes(by: outcome, of: transaction)
-    guard !changes.isEmpty else { return [] }
-    // What came with the transaction, or is linked to one of its orders, is meant for the new position.
-    let own = Set(outcome.orders.map(\.id))
-    let older = clearing.triggers(of: transaction.account).filter { trigger in
-      trigger.order.quantity > 0 && !own.contains(trigger.id) && trigger.parent.map(own.contains) != true
-    }
-    var warnings: [StopWarningDocument] = []
-    for (instrument, change) in changes.sorted(by: { $0.key < $1.key }) {
+    // Most orders neither open nor close a position, and their receipts need no look at the triggers.
+    var effects: [Effect] = []
+    for (instrument, change) in changes(by: outcome, of: transaction) {
       guard let number = clearing.market.marks.numbers[instrument] else { continue }
       let held = clearing.market.portfolios.held(account, number)
       for side in [Side.sell, .buy] {
-        let triggers = older.filter { $0.order.instrument == instrument && $0.order.side == side }
-        guard !triggers.isEmpty, let (kind, onceFilled) = effect(of: change, endingAt: held, on: side) else { continue }
-        let name = InstrumentName.format(instrument, underlyings: clearing.terms.underlyings)
-        warnings.append(
-          StopWarningDocument(
-            instrument: name, kind: kind, onceFilled: onceFilled, orders: triggers.map { String($0.id) },
-            message: message(kind, onceFilled: onceFilled, about: triggers, on: side, in: name)))
+        guard let (kind, onceFilled) = effect(of: change, endingAt: held, on: side) else { continue }
+        effects.append(Effect(instrument: instrument, side: side, kind: kind, onceFilled: onceFilled))
       }
+    }
+    guard !effects.isEmpty else { return [] }
+    // What came with the transaction, or is linked to one of its orders, is meant for the new position.
+    let own = Set(outcome.orders.map(\.id))
+    let instruments = Set(effects.map(\.instrument))
+    let older = clearing.triggers(of: transaction.account).filter { trigger in
+      instruments.contains(trigger.order.instrument) && trigger.order.quantity > 0 && !own.contains(trigger.id)
+        && trigger.parent.map(own.contains) != true
+    }
+    var warnings: [StopWarningDocument] = []
+    for effect in effects.sorted(by: { $0.instrument < $1.instrument }) {
+      let triggers = older.filter { $0.order.instrument == effect.instrument && $0.order.side == effect.side }
+      guard !triggers.isEmpty else { continue }
+      let name = InstrumentName.format(effect.instrument, underlyings: clearing.terms.underlyings)
+      let text = message(effect.kind, onceFilled: effect.onceFilled, about: triggers, on: effect.side, in: name)
+      warnings.append(
+        StopWarningDocument(
+          instrument: name, kind: effect.kind, onceFilled: effect.onceFilled, orders: triggers.map { String($0.id) },
+          message: text))
     }
     return warnings
   }
