@@ -42,7 +42,7 @@ public struct Trader: Sendable {
   /// Compares the prices with the marks as `submit` does, and throws `invalid` for one that looks mistyped. Call it before
   /// `sign`, which cannot read marks.
   public func check(_ actions: [TradeAction]) async throws(NovationError) {
-    try await checkPrices(try parse(actions, .allOrNothing).actions, isSealed: false)
+    try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false)
   }
 
   /// Signs a transaction that expires in 30 seconds. Nothing is sent or read, so prices are not compared with marks.
@@ -55,14 +55,16 @@ public struct Trader: Sendable {
     try sign(try parse(actions, mode), clientID: clientID)
   }
 
-  /// Checks the prices, signs the actions and sends them as `NodeClient.send` does.
+  /// Checks the prices, signs the actions and sends them as `NodeClient.send` does. A repetition of a `clientID` is not
+  /// checked again, so that it gets the first receipt.
   @discardableResult
   public func submit(
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
   ) async throws(NovationError) -> Receipt {
     let parsed = try parse(actions, mode)
-    try await checkPrices(parsed.actions, isSealed: false)
-    return noting(try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true))
+    try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
+    let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
+    return noting(receipt, of: parsed.actions)
   }
 
   /// Sends up to 64 orders, amendments and cancels in a sealed envelope, which nobody can read until its place in the
@@ -79,13 +81,14 @@ public struct Trader: Sendable {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
     let parsed: ActionDocument = try parse(actions, mode)
-    try await checkPrices(parsed.actions, isSealed: true)
+    try await checkPrices(parsed.actions, clientID: clientID, isSealed: true)
     let request: SealedRequest
     do throws(CommandFailure) {
       request = try SealedRequest(parsed.actions, account: accountID, mode: parsed.mode, clientID: clientID)
     } catch {
       throw .invalid(error.message)
     }
+    if let clientID { node.prices.noteSigned(clientID: clientID, of: accountID) }
     let submission: NodeAPI.Submission
     do throws(CommandFailure) {
       submission = try await request.submit(
@@ -96,23 +99,21 @@ public struct Trader: Sendable {
       throw error.code == .unreachable
         ? .unreachable(error.message) : .refused(code: "sealingUnavailable", message: error.message)
     }
-    return noting(try submission.executedReceipt())
+    return noting(try submission.executedReceipt(), of: parsed.actions)
   }
 
   private func sign(_ parsed: ActionDocument, clientID: UInt64?) throws(NovationError) -> SignedTransaction {
-    try SignedTransaction(
+    if let clientID { node.prices.noteSigned(clientID: clientID, of: accountID) }
+    return try SignedTransaction(
       bytes: node.terms.sign(
         parsed.actions, key: key.key, account: accountID, mode: parsed.mode, clientID: clientID, lifetime: Self.lifetime
       ).bytes)
   }
 
-  private func checkPrices(_ actions: [Action], isSealed: Bool) async throws(NovationError) {
+  private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool) async throws(NovationError) {
     guard !allowsFarPrices else { return }
     do throws(CommandFailure) {
-      let warnings =
-        isSealed
-        ? try await node.prices.checkSealed(actions, of: accountID)
-        : try await node.prices.check(actions, of: accountID)
+      let warnings = try await node.prices.check(actions, of: accountID, clientID: clientID, isSealed: isSealed)
       warnings.forEach(onWarning)
     } catch {
       throw .invalid(error.message + (error.hint.map { "; " + $0 } ?? ""))
@@ -120,11 +121,11 @@ public struct Trader: Sendable {
   }
 
   /// Lets the guard learn the receipt's orders. A long receipt is that of a mass quote, whose sides are not amended.
-  private func noting(_ receipt: Receipt) -> Receipt {
+  private func noting(_ receipt: Receipt, of actions: [Action]) -> Receipt {
     guard (1...Self.notedOrdersMax).contains(receipt.orders.count),
       let document = JSONText.parse(JSONValue.self, receipt.document)
     else { return receipt }
-    node.prices.note(document, of: accountID)
+    node.prices.note(document, of: actions, by: accountID)
     return receipt
   }
 

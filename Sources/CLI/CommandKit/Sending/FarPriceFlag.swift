@@ -18,7 +18,8 @@ package struct FarPriceFlag: ParsableArguments {
     at api: NodeAPI, terms: NetworkTerms, _ check: (PriceGuard) async throws -> [String]
   ) async throws {
     guard !allowFarPrice else { return }
-    let warnings = try await check(PriceGuard(api: api, terms: terms, override: "add --allow-far-price"))
+    let prices = PriceGuard(api: api, terms: terms, override: "add --allow-far-price", isStrictOnCoinPrices: true)
+    let warnings = try await check(prices)
     for warning in warnings { Terminal.warn(warning) }
   }
 }

@@ -57,12 +57,13 @@ package struct SubmitOptions: ParsableArguments {
         Terminal.error.style(.yellow, "warning:") + " without https://, others can read and change the node's answers")
     }
     let principal = account ?? AccountID(key.publicKey)
+    try await farPrice.check(at: socket.api, terms: terms) {
+      try await $0.check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true)
+    }
     if let seal, seal.sealed {
-      try await farPrice.check(at: socket.api, terms: terms) { try await $0.checkSealed(actions, of: principal) }
       return try await seal.submit(
         actions, key: key, account: account, mode: mode, clientID: clientID, chain: terms.chain, self)
     }
-    try await farPrice.check(at: socket.api, terms: terms) { try await $0.check(actions, of: principal) }
     let lifetime: Int64 = timeout.timeout.value * Duration64.second
     var result = try await submit(
       terms.sign(actions, with: key, account: account, mode: mode, clientID: clientID, lifetime: lifetime),

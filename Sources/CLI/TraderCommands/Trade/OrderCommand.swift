@@ -176,6 +176,9 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     private func presentPrice() async throws -> Price {
+      if seal.sealed {
+        Terminal.warn("without --price, the account is read first, so the node can guess that this is an amendment")
+      }
       let orders: [JSONValue] = try await signing.submit.api(isSealed: seal.sealed)
         .openOrders(of: try signing.account(), timeout: signing.duration)
       let order = orders.first {

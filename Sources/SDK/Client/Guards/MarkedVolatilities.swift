@@ -18,9 +18,9 @@ struct MarkedVolatilities: Sendable {
   /// In 1e-6.
   private var ranges: [Expiry: ClosedRange<Int64>] = [:]
 
-  /// From the document of `/v1/oracle`. Without one, every order passes.
-  init(_ oracle: JSONValue?) {
-    for underlying in oracle?["underlyings"]?.array ?? [] {
+  /// From the document of `/v1/oracle`.
+  init(_ oracle: JSONValue) {
+    for underlying in oracle["underlyings"]?.array ?? [] {
       for expiry in underlying["expiries"]?.array ?? [] {
         let values = (expiry["volatilities"]?.array ?? []).compactMap { value in
           value.decimalText.flatMap { Decimal.parse($0, scale: 6) }
@@ -46,7 +46,7 @@ struct MarkedVolatilities: Sendable {
       "\(order.side == .buy ? "buying" : "selling") \(name) at a volatility of \(Self.percent(wanted.volatility)) is far "
       + "from the marks of its expiry, \(Self.percent(range.lowerBound)) to \(Self.percent(range.upperBound))"
     let canRest = ![.ioc, .fok, .auctionOnly].contains(order.timeInForce)
-    return (remark, canRest && wanted.volatility < Self.explicitFrom)
+    return (remark, canRest && !order.reduceOnly && wanted.volatility < Self.explicitFrom)
   }
 
   private static func percent(_ volatility: Int64) -> String {

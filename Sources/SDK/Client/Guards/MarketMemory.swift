@@ -23,6 +23,9 @@ struct MarketMemory: Sendable {
       bestAsk = ["bestAsk", "impliedAsk"].compactMap(document.price).min()
       legs = (document["legs"]?.array ?? []).map { ($0["instrument"]?.string ?? "", $0["ratio"]?.integer ?? 0) }
     }
+
+    /// The best price that an order of this side can have.
+    func best(for side: Side) -> Price? { side == .buy ? bestAsk : bestBid }
   }
 
   struct OpenOrder: Sendable {
@@ -30,9 +33,10 @@ struct MarketMemory: Sendable {
     let side: Side
     let price: Price
     let remaining: Quantity
+    let isReduceOnly: Bool
   }
 
-  /// One of the node's two lists. A read that failed counts too, so that a silent node is not asked for each order.
+  /// One of the node's two lists. A read that fails leaves it as it is.
   struct List: Sendable {
     private var wholeReadAt: ContinuousClock.Instant?
     private var rows: [String: (listing: Listing?, readAt: ContinuousClock.Instant)] = [:]
@@ -44,9 +48,7 @@ struct MarketMemory: Sendable {
 
     func has(_ name: String) -> Bool { rows[name] != nil }
 
-    func listing(_ name: String, since oldest: ContinuousClock.Instant) -> Listing? {
-      knows(name, since: oldest) ? rows[name]?.listing : nil
-    }
+    func listing(_ name: String) -> Listing? { rows[name]?.listing }
 
     mutating func note(_ document: JSONValue?, of name: String) { rows[name] = (document.map(Listing.init), .now) }
 
@@ -70,14 +72,16 @@ struct MarketMemory: Sendable {
   var contracts: List = List()
   var combos: List = List()
   var volatilities: MarkedVolatilities?
+  var failures: FailedReads = FailedReads()
+  var clientIDs: SignedClientIDs = SignedClientIDs()
   private var orders: [OrderKey: OpenOrder] = [:]
 
   func order(_ reference: OrderReference, of account: AccountID) -> OpenOrder? {
     orders[OrderKey(account: account, reference: reference)]
   }
 
-  /// Takes the `orders` of a receipt or of an account.
-  mutating func noteOrders(_ documents: [JSONValue], of account: AccountID) {
+  /// Takes the `orders` of a receipt or of an account. A receipt gives no flags, so its sender says what they may be.
+  mutating func noteOrders(_ documents: [JSONValue], of account: AccountID, mayBeReduceOnly: Bool) {
     if orders.count > Self.ordersMax { orders = [:] }
     for document in documents {
       guard let instrument = document["instrument"]?.string, let price = document.price("price"),
@@ -86,7 +90,11 @@ struct MarketMemory: Sendable {
         let side = document["side"]?.string.flatMap({ Side(name: $0) }) ?? order(.order(id), of: account)?.side
       else { continue }
       let remaining = document["remaining"]?.string.flatMap { Decimal.parse($0, scale: Decimal.quantityScale) }
-      let order = OpenOrder(instrument: instrument, side: side, price: price, remaining: remaining ?? 0)
+      let isReduceOnly =
+        document["reduceOnly"].map { $0 == .bool(true) } ?? self.order(.order(id), of: account)?.isReduceOnly
+      let order = OpenOrder(
+        instrument: instrument, side: side, price: price, remaining: remaining ?? 0,
+        isReduceOnly: isReduceOnly ?? mayBeReduceOnly)
       orders[OrderKey(account: account, reference: .order(id))] = order
       if let clientID = document["clientId"]?.scalarText.flatMap({ UInt64($0) }) {
         orders[OrderKey(account: account, reference: .client(clientID))] = order

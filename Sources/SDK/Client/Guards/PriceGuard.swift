@@ -2,8 +2,8 @@
 // Tests/EndToEnd/guards.json says what all three must do.
 //
 // A mistyped price is far from the mark, so a mark that is a minute old is enough to suspect it. The guard therefore remembers
-// marks, and ordinary orders cost no request. Only a suspect price is compared with a fresh mark. If the node does not
-// answer, everything passes: the guard must never keep a trader from a market that works.
+// marks, and ordinary orders cost no request. Only a fresh mark can refuse a price. If the node does not answer, the old
+// marks still warn, and everything is sent: the guard must never keep a trader from a market that works.
 
 import APIModel
 public import ClearingModel
@@ -16,7 +16,9 @@ public final class PriceGuard: Sendable {
     enum Verdict {
       case warning
       case refusal
-      /// A refusal, unless the book fills this quantity near the mark. The limit was then only a way to trade at once.
+      /// A refusal, unless the book shows this very price.
+      case refusalUnlessShown
+      /// The same, or unless the book fills this quantity near the mark. The limit was then only a way to trade at once.
       case refusalUnlessFilled(Quantity, MarkedPrices)
     }
 
@@ -33,62 +35,92 @@ public final class PriceGuard: Sendable {
   private let terms: NetworkTerms
   /// How the caller overrides a refusal, as the end of a sentence.
   private let override: String
+  /// Whether a sale at a price in coin is refused even if it is reduce-only, or somebody bids that price. The command has
+  /// always done so. A program's order is sent with a warning.
+  private let isStrictOnCoinPrices: Bool
   private let memory: Mutex<MarketMemory> = Mutex(MarketMemory())
 
-  public init(api: NodeAPI, terms: NetworkTerms, override: String) {
+  public init(api: NodeAPI, terms: NetworkTerms, override: String, isStrictOnCoinPrices: Bool = false) {
     self.api = api
     self.terms = terms
     self.override = override
+    self.isStrictOnCoinPrices = isStrictOnCoinPrices
   }
 
   /// Throws for a price that must not be signed, and returns the warnings about others.
-  public func check(_ actions: [Action], of account: AccountID) async throws(CommandFailure) -> [String] {
-    try refuseSwappedSides(in: actions)
-    let orders = Self.volatilityOrders(in: actions)
-    if !orders.isEmpty { await readVolatilities(notOlderThan: Self.memorySpan) }
-    if !findings(orders).isEmpty { await readVolatilities(notOlderThan: Self.freshSpan) }
-    let warnings = try decide(orders)
-    return warnings + (try await checkLimits(actions, of: account))
+  ///
+  /// A repetition of a signed `clientID` is not checked. Its first attempt may have executed and emptied the book, and the
+  /// caller must get that receipt.
+  public func check(_ actions: [Action], of account: AccountID, clientID: UInt64?, isSealed: Bool)
+    async throws(CommandFailure) -> [String]
+  {
+    if let clientID, memory.withLock({ $0.clientIDs.contains(clientID, of: account) }) { return [] }
+    let freshFrom = ContinuousClock.now - Self.freshSpan
+    do throws(CommandFailure) {
+      try refuseSwappedSides(in: actions)
+      if isSealed { return try await checkSealed(actions, of: account, freshFrom: freshFrom) }
+      let warnings = try await checkVolatilities(Self.volatilityOrders(in: actions), freshFrom: freshFrom)
+      return warnings + (try await checkLimits(actions, of: account, freshFrom: freshFrom))
+    } catch {
+      guard clientID != nil || actions.flatMap(Self.orders).contains(where: { $0.clientID != nil }) else { throw error }
+      var failure = error
+      failure.message += "; an earlier attempt with this client ID is not affected, and may have executed"
+      throw failure
+    }
   }
 
-  private func checkLimits(_ actions: [Action], of account: AccountID) async throws(CommandFailure) -> [String] {
+  /// It reads the list of all contracts, so that the node does not learn which are quoted.
+  public func check(_ quote: FirmQuote) async throws(CommandFailure) -> [String] {
+    let freshFrom = ContinuousClock.now - Self.freshSpan
+    await readList(isCombos: false, unlessSince: freshFrom)
+    return try decide(findings([PriceLimit(quote, isTaken: false)]), freshFrom: freshFrom)
+  }
+
+  private func checkLimits(_ actions: [Action], of account: AccountID, freshFrom: ContinuousClock.Instant)
+    async throws(CommandFailure) -> [String]
+  {
     let amendments = actions.compactMap { if case .amend(let amendment) = $0 { amendment } else { nil } }
     let knowsOrders = memory.withLock { known in amendments.allSatisfy { known.order($0.order, of: account) != nil } }
     if !knowsOrders { await readOrders(of: account) }
     var limits = limits(in: actions, of: account)
-    await readMarks(for: limits, notOlderThan: Self.memorySpan)
+    await readMarks(for: limits, unlessSince: .now - Self.memorySpan)
     guard !findings(limits).isEmpty else { return [] }
 
     // Another program may have amended the order, or reused its client ID.
     if knowsOrders, !amendments.isEmpty { await readOrders(of: account) }
     limits = self.limits(in: actions, of: account)
-    await readMarks(for: limits, notOlderThan: Self.freshSpan)
+    await readMarks(for: limits, unlessSince: freshFrom)
     var warnings: [String] = []
     for finding in findings(limits) {
-      guard await isHarmless(finding) else { throw refusal(finding.remark) }
+      if await isRefusedByBook(finding, freshFrom: freshFrom) { throw refusal(finding.remark) }
       warnings.append(finding.remark)
     }
     return warnings
   }
 
-  /// SEAL-2: no request depends on the actions. It reads all marks once a minute, and neither an account nor a book.
-  public func checkSealed(_ actions: [Action], of account: AccountID) async throws(CommandFailure) -> [String] {
-    await readList(isCombos: false, unlessSince: .now - Self.memorySpan)
-    await readList(isCombos: true, unlessSince: .now - Self.memorySpan)
-    await readVolatilities(notOlderThan: Self.memorySpan)
-    let warnings = try decide(Self.volatilityOrders(in: actions))
-    return warnings + (try decide(findings(limits(in: actions, of: account))))
+  /// SEAL-2: no request names an instrument or an account. It reads all marks once a minute, and again before it refuses.
+  private func checkSealed(_ actions: [Action], of account: AccountID, freshFrom: ContinuousClock.Instant)
+    async throws(CommandFailure) -> [String]
+  {
+    let orders = Self.volatilityOrders(in: actions)
+    let limits = limits(in: actions, of: account)
+    await readAllMarks(unlessSince: .now - Self.memorySpan)
+    if findings(orders).contains(where: \.isRefused) || findings(limits).contains(where: isRefusedByBestPrices) {
+      await readAllMarks(unlessSince: freshFrom)
+    }
+    let warnings = try decide(orders, freshFrom: freshFrom)
+    return warnings + (try decide(findings(limits), freshFrom: freshFrom))
   }
 
-  /// It reads the list of all contracts, so that the node does not learn which are quoted.
-  public func check(_ quote: FirmQuote) async throws(CommandFailure) -> [String] {
-    await readList(isCombos: false, unlessSince: .now - Self.memorySpan)
-    return try decide(findings([PriceLimit(quote, isTaken: false)]))
+  /// Learns that a transaction with this client ID may reach the network.
+  public func noteSigned(clientID: UInt64, of account: AccountID) {
+    memory.withLock { $0.clientIDs.insert(clientID, of: account) }
   }
 
-  /// Learns the orders in a receipt, so that amending them costs no request.
-  public func note(_ receipt: JSONValue, of account: AccountID) {
-    memory.withLock { $0.noteOrders(receipt["orders"]?.array ?? [], of: account) }
+  /// Learns the orders in the receipt of these actions, so that amending them costs no request.
+  public func note(_ receipt: JSONValue, of actions: [Action], by account: AccountID) {
+    let mayBeReduceOnly = actions.flatMap(Self.orders).contains(where: \.reduceOnly)
+    memory.withLock { $0.noteOrders(receipt["orders"]?.array ?? [], of: account, mayBeReduceOnly: mayBeReduceOnly) }
   }
 
   // MARK: Deciding
@@ -100,7 +132,18 @@ public final class PriceGuard: Sendable {
         let instrument = InstrumentName.parse(order.instrument, underlyings: terms.underlyings)
       else { return [] }
       let quantity = amendment.quantity > 0 ? amendment.quantity : order.remaining
-      return [PriceLimit(instrument, order.side, amendment.price, .resting(taking: quantity))]
+      let use = PriceLimit.Use.resting(taking: quantity)
+      return [PriceLimit(instrument, order.side, amendment.price, use, isReduceOnly: order.isReduceOnly)]
+    }
+  }
+
+  private static func orders(in action: Action) -> [PlaceOrder] {
+    switch action {
+    case .place(let order): [order]
+    case .placeInVolatility(let wanted): [wanted.order]
+    case .trigger(let trigger): [trigger.order]
+    case .linked(let linked): (linked.order.map { [$0] } ?? []) + linked.triggers.map(\.order)
+    default: []
     }
   }
 
@@ -127,8 +170,7 @@ public final class PriceGuard: Sendable {
       if instrument.kind?.isOption == true, let index = listing.index,
         let remark = CoinPriceCheck.remark(on: limit.price, of: subject, mark: prices.mark, index: index)
       {
-        let isGivenAway = limit.side == .sell && limit.canBeTaken
-        return Finding(limit: limit, remark: remark, verdict: isGivenAway ? .refusal : .warning)
+        return Finding(limit: limit, remark: remark, verdict: verdict(onCoinPrice: limit))
       }
     }
     let order = "\(limit.side == .buy ? "buying" : "selling") \(subject) at \(limit.price.usdText)"
@@ -140,44 +182,69 @@ public final class PriceGuard: Sendable {
     }
     guard prices.isFar(limit.price, for: limit.side) else { return nil }
     var verdict = Finding.Verdict.warning
-    if prices.isSlip(limit.price, for: limit.side) {
+    // Somebody who is getting out of a position must not be held up.
+    if prices.isSlip(limit.price, for: limit.side), !limit.isReduceOnly {
       if case .resting(let quantity) = limit.use { verdict = .refusalUnlessFilled(quantity, prices) }
-      if limit.use == .firm { verdict = .refusal }
+      if limit.use == .firm { verdict = .refusalUnlessShown }
     }
     return Finding(limit: limit, remark: "\(order) is far from the mark of \(prices.mark.usdText)", verdict: verdict)
   }
 
-  private func decide(_ findings: [Finding]) throws(CommandFailure) -> [String] {
-    if let harmful = findings.first(where: { !isHarmlessByBestPrice($0) }) { throw refusal(harmful.remark) }
+  private func verdict(onCoinPrice limit: PriceLimit) -> Finding.Verdict {
+    guard limit.side == .sell, limit.canBeTaken else { return .warning }
+    if isStrictOnCoinPrices { return .refusal }
+    return limit.isReduceOnly ? .warning : .refusalUnlessShown
+  }
+
+  private func decide(_ findings: [Finding], freshFrom: ContinuousClock.Instant) throws(CommandFailure) -> [String] {
+    for finding in findings where hasMarks(for: finding.limit, since: freshFrom) && isRefusedByBestPrices(finding) {
+      throw refusal(finding.remark)
+    }
     return findings.map(\.remark)
   }
 
-  /// A combo also trades with the books of its legs, so only its best price counts.
-  private func isHarmless(_ finding: Finding) async -> Bool {
-    guard isHarmlessByBestPrice(finding) else { return false }
-    guard case .refusalUnlessFilled(let quantity, let prices) = finding.verdict, quantity > 0,
-      let instrument = finding.limit.instrument, !instrument.isCombo,
+  /// A combo also trades with the books of its legs, so only its best prices count.
+  private func isRefusedByBook(_ finding: Finding, freshFrom: ContinuousClock.Instant) async -> Bool {
+    let limit = finding.limit
+    guard hasMarks(for: limit, since: freshFrom) else { return false }
+    switch finding.verdict {
+    case .warning: return false
+    case .refusal: return true
+    case .refusalUnlessShown, .refusalUnlessFilled: break
+    }
+    guard let instrument = limit.instrument, !instrument.isCombo, !isShownByBestPrices(limit),
       let book = await read(RequestPath("books", name(instrument)).with("depth", "100"))
-    else { return true }
-    let side = finding.limit.side
-    var missing = quantity
-    for level in book[side == .buy ? "asks" : "bids"]?.array ?? [] {
-      guard missing > 0, let price = level.price("price"), !prices.isFar(price, for: side) else { break }
+    else { return isRefusedByBestPrices(finding) }
+    let levels = book[limit.side == .buy ? "asks" : "bids"]?.array ?? []
+    if levels.contains(where: { $0.price("price") == limit.price }) { return false }
+    if isRefusedByBestPrices(finding) { return true }
+    guard case .refusalUnlessFilled(var missing, let prices) = finding.verdict else { return false }
+    for level in levels {
+      guard missing > 0, let price = level.price("price"), !prices.isFar(price, for: limit.side) else { break }
       missing -= max(0, level["quantity"]?.string.flatMap { Decimal.parse($0, scale: Decimal.quantityScale) } ?? 0)
     }
-    return missing <= 0
+    return missing > 0
   }
 
-  private func isHarmlessByBestPrice(_ finding: Finding) -> Bool {
+  private func isRefusedByBestPrices(_ finding: Finding) -> Bool {
+    let limit = finding.limit
     switch finding.verdict {
-    case .warning: return true
-    case .refusal: return false
+    case .warning: return false
+    case .refusal: return true
+    case .refusalUnlessShown: return !isShownByBestPrices(limit)
     case .refusalUnlessFilled(_, let prices):
-      let side = finding.limit.side
-      let listing = finding.limit.instrument.flatMap(listing)
-      guard let best = side == .buy ? listing?.bestAsk : listing?.bestBid else { return false }
-      return !prices.isFar(best, for: side)
+      if isShownByBestPrices(limit) { return false }
+      guard let best = limit.instrument.flatMap(listing)?.best(for: limit.side) else { return true }
+      return prices.isFar(best, for: limit.side)
     }
+  }
+
+  /// Whether it takes the best offer at exactly its price, or goes no further than an order that waits on its own side.
+  private func isShownByBestPrices(_ limit: PriceLimit) -> Bool {
+    guard let listing = limit.instrument.flatMap(listing) else { return false }
+    if listing.best(for: limit.side) == limit.price { return true }
+    guard let rival = listing.best(for: limit.side.opposite) else { return false }
+    return limit.side == .buy ? limit.price <= rival : limit.price >= rival
   }
 
   private func refusal(_ remark: String, advice: String = "give the price in USD per contract") -> CommandFailure {
@@ -195,15 +262,31 @@ public final class PriceGuard: Sendable {
     return orders.compactMap { marks?.finding($0, named: name($0.order.instrument)) }
   }
 
-  private func decide(_ orders: [VolatilityOrder]) throws(CommandFailure) -> [String] {
+  private func checkVolatilities(_ orders: [VolatilityOrder], freshFrom: ContinuousClock.Instant)
+    async throws(CommandFailure) -> [String]
+  {
+    if !orders.isEmpty { await readVolatilities(unlessSince: .now - Self.memorySpan) }
+    if !findings(orders).isEmpty { await readVolatilities(unlessSince: freshFrom) }
+    return try decide(orders, freshFrom: freshFrom)
+  }
+
+  private func decide(_ orders: [VolatilityOrder], freshFrom: ContinuousClock.Instant) throws(CommandFailure)
+    -> [String]
+  {
     let found = findings(orders)
-    if let slip = found.first(where: \.isRefused) { throw refusal(slip.remark, advice: "write 65% as 0.65 or 65%") }
+    if hasVolatilities(since: freshFrom), let slip = found.first(where: \.isRefused) {
+      throw refusal(slip.remark, advice: "write 65% as 0.65 or 65%")
+    }
     return found.map(\.remark)
   }
 
-  private func readVolatilities(notOlderThan span: Duration) async {
-    if let readAt = memory.withLock({ $0.volatilities?.readAt }), readAt >= .now - span { return }
-    let marks = MarkedVolatilities(await read(RequestPath("oracle")))
+  private func hasVolatilities(since oldest: ContinuousClock.Instant) -> Bool {
+    memory.withLock { $0.volatilities?.readAt }.map { $0 >= oldest } ?? false
+  }
+
+  private func readVolatilities(unlessSince oldest: ContinuousClock.Instant) async {
+    guard !hasVolatilities(since: oldest), let oracle = await read(RequestPath("oracle")) else { return }
+    let marks = MarkedVolatilities(oracle)
     memory.withLock { $0.volatilities = marks }
   }
 
@@ -218,9 +301,15 @@ public final class PriceGuard: Sendable {
   }
 
   private func listing(_ name: String, isCombo: Bool) -> MarketMemory.Listing? {
-    // The reads of one check take time, and must not outdate what it has just found recent enough.
-    let oldest = ContinuousClock.now - (Self.memorySpan + Self.patience * 3)
-    return memory.withLock { (isCombo ? $0.combos : $0.contracts).listing(name, since: oldest) }
+    memory.withLock { (isCombo ? $0.combos : $0.contracts).listing(name) }
+  }
+
+  private func hasMarks(for limit: PriceLimit, since oldest: ContinuousClock.Instant) -> Bool {
+    limit.legs.allSatisfy { leg in
+      let legs = Set(listing(leg.instrument)?.legs.map(\.name) ?? [])
+      return unknown([name(leg.instrument)], areCombos: leg.instrument.isCombo, since: oldest).isEmpty
+        && unknown(legs, areCombos: false, since: oldest).isEmpty
+    }
   }
 
   private func prices(of instrument: InstrumentID) -> MarkedPrices? {
@@ -229,8 +318,7 @@ public final class PriceGuard: Sendable {
     return MarkedPrices(legs: found.legs.map { ($0.ratio, listing($0.name, isCombo: false)?.prices) })
   }
 
-  private func readMarks(for limits: [PriceLimit], notOlderThan span: Duration) async {
-    let oldest = ContinuousClock.now - span
+  private func readMarks(for limits: [PriceLimit], unlessSince oldest: ContinuousClock.Instant) async {
     let instruments = Set(limits.flatMap(\.legs).map(\.instrument))
     let combos = Set(instruments.filter(\.isCombo).map(name))
     if !unknown(combos, areCombos: true, since: oldest).isEmpty { await readList(isCombos: true, wanted: combos) }
@@ -239,7 +327,7 @@ public final class PriceGuard: Sendable {
     let missing = unknown(contracts, areCombos: false, since: oldest)
     guard let first = missing.first else { return }
     guard missing.count == 1 else { return await readList(isCombos: false, wanted: contracts) }
-    let document = await read(RequestPath("instruments", first))?["instrument"]
+    guard let document = await read(RequestPath("instruments", first))?["instrument"] else { return }
     memory.withLock { $0.contracts.note(document, of: first) }
   }
 
@@ -251,6 +339,12 @@ public final class PriceGuard: Sendable {
     }
   }
 
+  private func readAllMarks(unlessSince oldest: ContinuousClock.Instant) async {
+    await readList(isCombos: false, unlessSince: oldest)
+    await readList(isCombos: true, unlessSince: oldest)
+    await readVolatilities(unlessSince: oldest)
+  }
+
   private func readList(isCombos: Bool, unlessSince oldest: ContinuousClock.Instant) async {
     let isRecent = memory.withLock { (isCombos ? $0.combos : $0.contracts).knows(nil, since: oldest) }
     if !isRecent { await readList(isCombos: isCombos, wanted: []) }
@@ -258,7 +352,7 @@ public final class PriceGuard: Sendable {
 
   private func readList(isCombos: Bool, wanted: Set<String>) async {
     let path = isCombos ? "combos" : "instruments"
-    let documents = await read(RequestPath(path))?[path]?.array ?? []
+    guard let documents = await read(RequestPath(path))?[path]?.array else { return }
     var list = MarketMemory.List()
     list.noteAll(documents, wanted: wanted)
     memory.withLock { [list] in if isCombos { $0.combos = list } else { $0.contracts = list } }
@@ -266,10 +360,15 @@ public final class PriceGuard: Sendable {
 
   private func readOrders(of account: AccountID) async {
     guard let document = await read(RequestPath("accounts", account.hex)) else { return }
-    note(document, of: account)
+    memory.withLock { $0.noteOrders(document["orders"]?.array ?? [], of: account, mayBeReduceOnly: false) }
   }
 
   private func read(_ path: RequestPath) async -> JSONValue? {
-    try? await api.read(path.with("consistency", "local"), timeout: Self.patience)
+    guard !memory.withLock({ $0.failures.isPaused(path.description) }) else { return nil }
+    let start = ContinuousClock.now
+    if let document = try? await api.read(path.with("consistency", "local"), timeout: Self.patience) { return document }
+    let wasSlow = start.duration(to: .now) > Self.patience / 2
+    memory.withLock { $0.failures.note(path.description, wasSlow: wasSlow) }
+    return nil
   }
 }

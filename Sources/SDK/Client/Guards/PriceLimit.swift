@@ -22,6 +22,7 @@ struct PriceLimit {
   let side: Side
   let price: Price
   let use: Use
+  let isReduceOnly: Bool
 
   /// The contract or combo, unless there are several legs.
   var instrument: InstrumentID? { legs.count == 1 ? legs.first?.instrument : nil }
@@ -31,11 +32,12 @@ struct PriceLimit {
     if case .triggered(_, let canRest) = use { canRest } else { use != .immediate }
   }
 
-  init(_ instrument: InstrumentID, _ side: Side, _ price: Price, _ use: Use) {
+  init(_ instrument: InstrumentID, _ side: Side, _ price: Price, _ use: Use, isReduceOnly: Bool = false) {
     legs = [ComboLeg(instrument: instrument, ratio: 1)]
     self.side = side
     self.price = price
     self.use = use
+    self.isReduceOnly = isReduceOnly
   }
 
   init(_ quote: FirmQuote, isTaken: Bool) {
@@ -43,6 +45,7 @@ struct PriceLimit {
     side = isTaken ? quote.side.opposite : quote.side
     price = quote.price
     use = isTaken ? .immediate : .firm
+    isReduceOnly = false
   }
 
   /// An amendment has none here, because it does not name its instrument or its side.
@@ -64,13 +67,13 @@ struct PriceLimit {
       case .auctionOnly: .auction
       default: .resting(taking: order.postOnly ? 0 : order.quantity)
       }
-    return PriceLimit(order.instrument, order.side, order.price, use)
+    return PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
   }
 
   private static func limit(of trigger: TriggerOrder) -> PriceLimit {
     let order = trigger.order
     let use = Use.triggered(level: trigger.source == .mark ? trigger.level : nil, canRest: limit(of: order).canBeTaken)
-    return PriceLimit(order.instrument, order.side, order.price, use)
+    return PriceLimit(order.instrument, order.side, order.price, use, isReduceOnly: order.reduceOnly)
   }
 
   private static func limits(of quote: Quote) -> [PriceLimit] {
