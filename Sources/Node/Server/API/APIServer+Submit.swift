@@ -107,8 +107,12 @@ extension APIServer {
       // The same bytes may have been on their way through another node: then these were executed, and only their repetition
       // was refused.
       if receipt.outcome.mayRefuseCopy {
-        guard let first = try await firstReceipt(input.hash, by: receipt.height) else {
+        guard var first = try await firstReceipt(input.hash, by: receipt.height) else {
           throw APIError.unknown(input.hash)
+        }
+        // No copy came first, so this rejection is the outcome, and gets the advice that a stored receipt lacks.
+        if receipt.outcome.rejection == .notAuthorized, first.height == receipt.height, first.index == receipt.index {
+          first.error = try await explainer.document(receipt, of: input.transaction, api: self).error
         }
         return try await respond(first, wait: wait)
       }

@@ -27,18 +27,15 @@ enum ActionAdvice {
         "Take out less, or cancel orders and reduce positions first; `novation query margin NAME` shows how much can leave."
       )
     case (.stalePrice, .withdraw), (.stalePrice, .transfer), (.stalePrice, .postBond):
-      (
-        "The account's positions cannot be valued, because a price is too old or too uncertain.",
-        "Try again when `novation status` shows usable prices."
-      )
+      (nil, "The account's positions cannot be valued now. Try again when `novation status` shows usable prices.")
     case (.insufficientMargin, .negotiate), (.insufficientMargin, .transferPositions), (.marginCall, .negotiate),
       (.marginCall, .transferPositions):
       (nil, "It can be either party's account. See `novation query margin NAME` for both, or reduce the size.")
     case (.expired, .negotiate), (.nonceUsed, .negotiate), (.nonceOutOfWindow, .negotiate):
       ("The firm quote has expired, or has been used.", "Ask the maker for a new quote. Signing again does not help.")
     case (.notAuthorized, .negotiate):
-      ("The firm quote is for another taker, or its signer cannot bind the maker.", "Ask the maker for a new quote.")
-    case (.notAuthorized, .openSubAccount): ("A sub-account cannot open another.", "Send it for the main account.")
+      (nil, "The firm quote is for another taker, or its signer cannot bind the maker. Ask the maker for a new quote.")
+    case (.notAuthorized, .openSubAccount): (nil, "A sub-account cannot open another. Send it for the main account.")
     case (.badPrice, .bid):
       (
         "The reward on offer is below the bid's least reward.",

@@ -4,6 +4,7 @@ import APIModel
 import Clearing
 import Execution
 import Ledger
+import Platform
 import Primitives
 import Replica
 
@@ -54,6 +55,8 @@ struct FiguresLookup {
     return figures.summary == nil ? nil : figures
   }
 
+  private func text(_ amount: Amount) -> String { HumanText.decimal(money(amount)) }
+
   // MARK: Instruments
 
   private func addInstrument(to figures: inout RejectionFiguresDocument, in clearing: borrowing ClearingHouse) {
@@ -63,8 +66,10 @@ struct FiguresLookup {
     figures.tick = money(record.tick)
     figures.lot = lots(record.lot)
     figures.markPrice = clearing.instrument(id)?.markPrice.map(money)
-    let mark = figures.markPrice.map { "a mark of \($0)" } ?? "no mark"
-    figures.add("\(name) has a tick size of \(money(record.tick)), a lot size of \(lots(record.lot)) and \(mark).")
+    let mark = figures.markPrice.map { "a mark of \(HumanText.decimal($0))" } ?? "no mark"
+    figures.add(
+      "\(name) has a tick size of \(text(record.tick)), a lot size of \(HumanText.decimal(lots(record.lot))) and \(mark)."
+    )
   }
 
   private func instrument(in clearing: borrowing ClearingHouse) -> InstrumentID? {
@@ -95,22 +100,23 @@ struct FiguresLookup {
     guard let transaction else { return }
     let question = error.code == .marginCall ? nil : question(about: transaction)
     guard let margin = try? clearing.whatIf(transaction.account, question ?? WhatIf()).after.margin else { return }
-    let equity = money(margin.equity)
     // A margin call ends at the initial margin. New risk must also cover the add-on.
     let required = error.code == .marginCall ? margin.initial : margin.initial.saturatingAdding(margin.outageAddOn)
     let shortfall = max(0, Amount(clamping: Int128(required) - Int128(margin.equity)))
     if question == nil, error.code == .insufficientMargin || shortfall == 0 {
-      figures.equity = equity
-      return figures.add("Without this request, equity is \(equity) USD and the margin is \(money(required)).")
+      figures.equity = money(margin.equity)
+      return figures.add(
+        "Without this request, equity is \(text(margin.equity)) USD and the margin is \(text(required)).")
     }
     // GAP-3 has the same code, and the margin would not explain it.
     guard shortfall > 0 || margin.stopLevel == nil else { return }
     figures.requiredMargin = money(required)
-    figures.equity = equity
+    figures.equity = money(margin.equity)
     figures.shortfall = money(shortfall)
     let subject = question == nil ? "The account" : "With this request, the account"
     figures.add(
-      "\(subject) needs a margin of \(money(required)) USD, has equity of \(equity), and is \(money(shortfall)) short.")
+      "\(subject) needs a margin of \(text(required)) USD, has equity of \(text(margin.equity)), and is \(text(shortfall)) short."
+    )
   }
 
   private func addFunds(to figures: inout RejectionFiguresDocument, in replica: inout Replica) {
@@ -121,11 +127,11 @@ struct FiguresLookup {
     }
     guard let id = transaction?.account, let view = replica.account(id, withLimits: true), let limits = view.limits
     else { return }
-    let balance = money(view.cash)
-    figures.balance = balance
+    figures.balance = money(view.cash)
     figures.withdrawable = money(limits.withdrawable)
     figures.add(
-      "The amount is \(money(amount)) USD, the balance is \(balance), and \(money(limits.withdrawable)) can leave now.")
+      "The amount is \(text(amount)) USD, the balance is \(text(view.cash)), and \(text(limits.withdrawable)) can leave now."
+    )
   }
 
   /// What the transaction would have done up to the action. Nil unless that is plain orders, withdrawals and transfers.

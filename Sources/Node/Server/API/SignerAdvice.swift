@@ -7,6 +7,7 @@ import APIModel
 import Clearing
 import Governance
 import Ledger
+import Platform
 import Primitives
 
 struct SignerAdvice {
@@ -97,8 +98,9 @@ struct SignerAdvice {
       guard error.code == code else { return nil }
     }
     guard code == .notAuthorized else {
+      let limit = HumanText.decimal(money(delegation.orderNotional))
       return RefusalAdvice(
-        message: "The delegation limits an order to \(money(delegation.orderNotional)) USD, valued at the index price.",
+        message: "The delegation limits an order to \(limit) USD, valued at the index price.",
         hint: "Reduce the size, or have the owner raise the limit.")
     }
     var scope = DelegationScope.names.filter { delegation.scope.contains($0.scope) }.map(\.name).joined(separator: ", ")

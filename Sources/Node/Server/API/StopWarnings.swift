@@ -9,6 +9,7 @@ import Clearing
 import Execution
 import Ledger
 import Node
+import Platform
 import Primitives
 import Replica
 
@@ -127,7 +128,8 @@ enum StopWarnings {
     _ kind: StopWarningDocument.Kind, onceFilled: Bool, about triggers: [TriggerView], on side: Side, in name: String
   ) -> String {
     let isOne = triggers.count == 1
-    var named = triggers.prefix(namedMax).map { "\($0.id) (at \(money($0.level)))" }.joined(separator: ", ")
+    var named = triggers.prefix(namedMax).map { "\($0.id) (at \(HumanText.decimal(money($0.level))))" }.joined(
+      separator: ", ")
     if triggers.count > namedMax { named += " and \(triggers.count - namedMax) more" }
     let orders = "stop or take-profit \(isOne ? "order" : "orders") \(named)"
     let position = "\(side == .sell ? "long" : "short") position in \(name)"
