@@ -96,6 +96,18 @@ import Testing
     #expect(refusal { try Reading(other.text(), mapped) }.contains("has no column futures_price;"))
   }
 
+  @Test(arguments: [
+    "timestamp,instrument_name,best_bid_price,best_ask_price,mark_price,underlying_price,mark_iv,index_price",
+    "creation_timestamp,instrument_name,bid_price,ask_price,mark_price,underlying_price,mark_iv,estimated_delivery_price",
+  ])
+  func readsDeribitsTickersAndBookSummaries(header: String) throws {
+    var deribit = table.scaling(.volatility, by: 100).without(.kind, .strike, .expiry, .currency)
+    deribit.header = header.split(separator: ",").map(String.init)
+    let reading = try Reading(deribit.text())
+    reading.expectCleanValues()
+    #expect(reading.summary.notes.contains("chain.csv: read with Deribit's column names"))
+  }
+
   @Test(arguments: ChainColumn.allCases) func theStandardLayoutNeedsEveryColumn(column: ChainColumn) {
     #expect(
       refusal { try Reading(table.without(column).text()) }.contains(":1: the header has no column \(column.rawValue);")

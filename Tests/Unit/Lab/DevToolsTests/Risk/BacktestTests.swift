@@ -52,7 +52,19 @@ import Testing
       if freezes { $0[1].expiries[1].forward = 100_000 } else { $0[1].expiries = [] }
     }
     #expect([report.trials, report.breaches] == [1, 1])
-    #expect(report.notes.contains("BTC a: left out of 1 of 2 windows for lack of a fitting expiry"))
+    #expect(
+      report.notes.contains { $0.hasPrefix("BTC a: left out of 1 of 2 windows, because the files have a fitting") })
+  }
+
+  @Test(arguments: ["(1.5)", "1.5-"]) func anAccountantsNegativeIsAShortLeg(quantity: String) throws {
+    let report = try run([(0, 100_000), (24, 150_000)], portfolios("a,future,30,,\(quantity)"))
+    #expect(report.breaches == 1)
+    #expect(throws: (any Error).self) { try portfolios("a,future,30,,(-1.5)") }
+  }
+
+  @Test func onlyAnExpiryThatNoSnapshotHasIsCalledLacking() throws {
+    let report = try run([(0, 100_000), (24, 99_000)], portfolios("near,future,30,,1\nfar,future,3000,,1"))
+    #expect(report.untested.map(\.reason) == ["the chains lack the expiries that it needs"])
   }
 
   @Test(arguments: [60, 1_440] as [Int64], [false, true])
