@@ -1,10 +1,12 @@
 """The ccxt class behind a proxy that loses replies: no order executes twice, or is refused if it may have executed."""
 
+from functools import partialmethod
 from typing import Any
+from unittest.mock import patch
 
 import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, new_id, patiently
-from faulty_proxy import Fault, FaultyProxy
+from faulty_proxy import Fault, FaultyProxy, Handler
 from local_network import until
 from novation import Transaction
 from novation.ccxt import Novation
@@ -66,6 +68,34 @@ class CcxtRetryTests(TwoTraders):
         self.assertEqual(self.remote.create_order(*order)["id"], str(receipt.orders[0].id))
         self.assertEqual(self.remote.cancel_order(None, symbol, params)["status"], "canceled")
         self.assertRaises(ccxt.OrderNotFound, self.remote.cancel_order, None, symbol, params)
+
+    def test_a_retry_is_unknown_if_no_node_can_look_it_up(self) -> None:
+        symbol, price = self.contract("-3700-P")
+        order = (symbol, "limit", "buy", 1, price, {"clientOrderId": new_id()})
+        # The first attempt is then too old to arrive.
+        with patch("novation.ccxt._unsettled.LIFETIME_SECONDS", -10):
+            self.lose(*order, forwards=True)
+        restarted = Novation(self.settings("maker2", self.proxy.url))
+        self.addCleanup(restarted.close)
+        restarted.load_markets()
+        for code, status in (("historyOff", 404), ("pruned", 410)):
+            body = f'{{"error": {{"code": "{code}", "message": "no", "hint": ""}}}}'.encode()
+            with patch.object(Handler, "do_GET", partialmethod(Handler.answer, status, body)):
+                for exchange in (self.remote, restarted):
+                    with self.assertRaisesRegex(ccxt.OperationFailed, "cannot tell whether") as unknown:
+                        exchange.create_order(*order)
+                    self.assertEqual(unknown.exception.client_order_id, order[-1]["clientOrderId"])
+        self.assertEqual(len(self.proxy.transactions), 1)
+
+    def test_a_market_order_takes_an_absurd_offer_only_to_reduce_a_position(self) -> None:
+        symbol, price = self.contract("-2450-C")
+        self.offer(symbol, 1, price)
+        self.take(symbol, 1)
+        patiently(self.taker.create_order, symbol, "limit", "sell", 1, 2 * price)
+        with self.assertRaisesRegex(ccxt.InvalidOrder, "far from the mark"):
+            self.maker.create_order(symbol, "market", "buy", 1)
+        with self.assertWarnsRegex(UserWarning, "far from the mark"):
+            patiently(self.maker.create_order, symbol, "market", "buy", 1, None, {"reduceOnly": True})
 
     def test_a_refused_order_leaves_its_client_id_free(self) -> None:
         symbol, price = self.contract("-3850-C")

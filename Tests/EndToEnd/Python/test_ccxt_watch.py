@@ -98,6 +98,22 @@ class CcxtWatchTests(TwoTraders, unittest.IsolatedAsyncioTestCase):
         self.assertEqual([{**fill, "info": None} for fill in fills], [{**fill, "info": None} for fill in recorded])
         self.assertGreater(proxy.streams, 1)
 
+    async def test_a_since_before_the_running_stream_is_refused_instead_of_ignored(self) -> None:
+        symbol, price = self.contract("-2450-C")
+        self.offer(symbol, 2, price)
+        self.take(symbol, 1)
+        last_seen = self.taker.fetch_my_trades(symbol)[0]["timestamp"]
+        exchange = self.exchange("maker2")
+        await exchange.load_markets()
+        with self.assertRaises(TimeoutError):
+            await asyncio.wait_for(exchange.watch_orders(), 0.05)
+        async with asyncio.timeout(PATIENCE):
+            with self.assertRaisesRegex(ccxt.BadRequest, "started the account's stream after"):
+                await exchange.watch_my_trades(symbol, last_seen)
+        taken = self.take(symbol, 1)
+        (fill,) = await self.collect(exchange.watch_my_trades, symbol, 1, since=taken["timestamp"])
+        self.assertEqual(fill["order"], taken["id"])
+
     async def test_a_watch_resumes_after_no_node_has_served_it(self) -> None:
         symbol, price = self.contract("-2450-P")
         proxy = FaultyProxy(self.net.socket)

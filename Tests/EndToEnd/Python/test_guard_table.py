@@ -37,6 +37,7 @@ class GuardTests(unittest.TestCase):
 
     def action(self, fields: dict[str, Any]) -> n.Action:
         client_id = int(fields["clientId"]) if "clientId" in fields else None
+        reduce_only = fields.get("reduceOnly", False)
         match fields["type"]:
             case "amend":
                 return n.Amend(client_id=client_id, price=fields.get("price"), quantity=fields.get("quantity"))
@@ -51,13 +52,15 @@ class GuardTests(unittest.TestCase):
                 return n.MassQuote([n.Quote(row["instrument"], bid, ask)])
             case "market":
                 contract = self.client.instrument(fields["instrument"])
-                return n.Place.market(contract, fields["side"], fields["quantity"], contract.best_ask or 0)
+                around = fields.get("around") or contract.best_ask or 0
+                return n.Place.market(contract, fields["side"], fields["quantity"], around, reduce_only=reduce_only)
         order = n.Place(
             fields["instrument"].replace("$COMBO", self.combo),
             fields["side"],
             fields["quantity"],
             fields["price"] if "price" in fields else n.Volatility(fields["volatility"]),
             time_in_force=fields.get("timeInForce", "gtc"),
+            reduce_only=reduce_only,
             client_id=client_id,
         )
         return n.Stop(order, fields["trigger"]["level"]) if fields["type"] == "trigger" else order
@@ -72,7 +75,9 @@ class GuardTests(unittest.TestCase):
             try:
                 if fields["type"] == "firmQuote":
                     terms = (fields[key] for key in ("instrument", "side", "quantity", "price"))
-                    sender.firm_quote(self.other.account, *terms, allow_far_price=override)
+                    sender.read_marks()
+                    with patch("novation._guard._FRESH_SECONDS", PATIENCE):
+                        sender.firm_quote(self.other.account, *terms, allow_far_price=override)
                 else:
                     execute(sender, self.action(fields), sealed=row.get("sealed", False), allow_far_price=override)
             except n.InvalidInput as error:
@@ -98,11 +103,14 @@ class GuardTests(unittest.TestCase):
                 self.assertEqual(outcome, row["outcome"], text)
                 self.assertIn(row.get("says", ""), text)
 
-    def test_orders_and_amendments_cost_no_read_each_and_a_stale_mark_refuses_nothing(self) -> None:
+    def behind_proxy(self) -> tuple[FaultyProxy, n.Trader]:
         proxy = FaultyProxy(shared().socket)
         self.addCleanup(proxy.stop)
-        client = self.enterContext(n.Client(proxy.url, timeout=PATIENCE))
-        sender = n.Trader(client, n.Key.load(shared().key_file("maker1")), self.sender.account)
+        client = self.enterContext(n.Client(proxy.url, group_key=shared().group_key, timeout=PATIENCE))
+        return proxy, n.Trader(client, n.Key.load(shared().key_file("maker1")), self.sender.account)
+
+    def test_orders_and_amendments_cost_no_read_each_and_a_stale_mark_refuses_nothing(self) -> None:
+        proxy, sender = self.behind_proxy()
         path = f"/v1/instruments/{CALL}"
         proxy.edits[path] = lambda document: document["instrument"].update(markPrice="10")
         with (
@@ -117,10 +125,71 @@ class GuardTests(unittest.TestCase):
         with patch("novation._guard._FRESH_SECONDS", 0):
             self.assertEqual(execute(sender, n.Place(CALL, "buy", 1, 300)).orders[0].state, "open")
 
-    def test_signing_is_guarded_too(self) -> None:
+    @patch("novation._guard._FRESH_SECONDS", 0)
+    def test_an_old_mark_refuses_no_sealed_order_signature_or_firm_quote(self) -> None:
+        proxy, sender = self.behind_proxy()
+
+        def before_the_jump(document: dict[str, Any]) -> None:
+            next(row for row in document["instruments"] if row["name"] == CALL).update(markPrice="10")
+
+        proxy.edits["/v1/instruments"] = before_the_jump
+        sender.read_marks()
+        proxy.edits.clear()
+        bid = n.Place(CALL, "buy", 1, 300)
+        with patch.object(Handler, "do_GET", autospec=True, side_effect=Handler.do_GET) as reads:
+            with self.assertWarnsRegex(UserWarning, "mark of 10"):
+                sender.sign(bid)
+            with self.assertWarnsRegex(UserWarning, "mark of 10"):
+                sender.firm_quote(self.other.account, CALL, "buy", 1, 300)
+            with self.assertRaisesRegex(n.InvalidInput, "a sealed Amend needs a price"):
+                sender.submit(n.Amend(order=1, quantity=1), sealed=True)
+            self.assertEqual(reads.call_count, 0)
+            self.assertEqual(execute(sender, bid, sealed=True).orders[0].state, "open")
+        self.assertEqual([call for call in reads.call_args_list if CALL in call.args[0].path], [])
+
+    def test_signing_reads_nothing_and_still_refuses_what_needs_no_mark(self) -> None:
+        _, sender = self.behind_proxy()
+        with patch.object(Handler, "do_GET", autospec=True, side_effect=Handler.do_GET) as reads:
+            sender.sign(n.Place(CALL, "buy", 1, 300), n.Amend(order=1, price=300))
+            sender.firm_quote(self.other.account, CALL, "buy", 1, 300)
+            with self.assertRaisesRegex(n.InvalidInput, "above its ask"):
+                sender.sign(n.MassQuote([n.Quote(CALL, (400, 1), (330, 1))]))
+        self.assertEqual(reads.call_count, 0)
+
+    @patch("novation._guard._FRESH_SECONDS", 0)
+    @patch("novation._marks._PAUSE_SECONDS", PATIENCE)
+    def test_after_a_failed_read_the_old_mark_warns_and_the_read_is_not_repeated(self) -> None:
+        _, sender = self.behind_proxy()
+        order = execute(self.sender, n.Place(CALL, "buy", 1, 100)).orders[0].id
+        sender.read_marks()
+        with patch.object(Handler, "do_GET", autospec=True, side_effect=lambda self: self.answer(503, b"")) as reads:
+            for _ in range(2):
+                with self.assertWarnsRegex(UserWarning, "far from the mark"):
+                    execute(sender, n.Place(CALL, "buy", 1, 3650))
+                self.assertRaises(n.Rejected, execute, sender, n.Amend(order=order + 10**6, price=101))
+        paths = [call.args[0].path.partition("?")[0] for call in reads.call_args_list]
+        self.assertEqual(paths, [f"/v1/instruments/{CALL}", f"/v1/accounts/{sender.account}"])
+
+    @patch("novation._guard._FRESH_SECONDS", 0)
+    def test_a_retry_gets_the_first_receipt_although_it_has_emptied_the_book(self) -> None:
+        _, sender = self.behind_proxy()
+        generous = n.Place(CALL, "buy", 1, 3650)
+        execute(self.other, n.Place(CALL, "sell", 1, 400))
+        with self.assertWarnsRegex(UserWarning, "far from the mark"):
+            first = execute(sender, generous, client_id=41)
+        self.assertEqual(sender.submit(generous, client_id=41).fills, first.fills)
+        self.assertEqual(len(first.fills), 1)
+        # A restarted program cannot know that it is a retry.
+        with self.assertRaisesRegex(n.InvalidInput, "an earlier attempt with this client ID is not affected"):
+            self.sender.submit(generous, client_id=41)
+
+    @patch("novation._guard._FRESH_SECONDS", PATIENCE)
+    def test_signing_is_guarded_by_fresh_marks(self) -> None:
         slip = n.Place(CALL, "sell", 1, "0.1")
+        _, sender = self.behind_proxy()
+        sender.read_marks()
         with self.assertRaisesRegex(n.InvalidInput, "not ETH"):
-            self.sender.sign(slip)
+            sender.sign(slip)
 
         async def sign() -> None:
             async with n.AsyncClient(shared().socket, timeout=PATIENCE) as client:

@@ -135,6 +135,8 @@ class Place(Action):
     display: Amount | None = None
     # The price that `market` was given.
     _around: Amount | None = field(default=None, repr=False, compare=False)
+    # Whether a library has taken that price from the book, so that the caller has not seen it.
+    _is_blind: bool = field(default=False, repr=False, compare=False)
 
     @classmethod
     def market(
@@ -150,8 +152,8 @@ class Place(Action):
     ) -> Self:
         """An `ioc` order. Its limit is the first tick that reaches `around`, and up to `slippage` more.
 
-        `slippage` is a fraction or a percentage: "0.01" or "1%". It does not help if `around` is itself absurd, so the
-        order is not signed if that is far from the mark.
+        `slippage` is a fraction or a percentage: "0.01" or "1%". It does not help if `around` is itself absurd. If that
+        is far from the mark, the order is signed only if the book shows such a price, or if it is `reduce_only`.
         """
         if not isinstance(contract, Instrument):
             raise InvalidInput("a market order needs the tick: give client.instrument(name) in place of the name")
@@ -256,7 +258,7 @@ def _expiry(name: str, names: Names) -> bytes:
 class Amend(Action):
     """Changes the order with the ID `order` or `client_id`. `quantity` is the new remainder. None keeps a value.
 
-    Without a `price`, the trader first reads the order's present one, which costs a request.
+    Without a `price`, the trader first reads the order's present one, which costs a request. A sealed one needs it.
     """
 
     order: int | None = None

@@ -1,16 +1,19 @@
 """Catches a mistyped price before it is signed. Tests/EndToEnd/guards.json says what every client must do.
 
 A mistyped price is far from the mark, so a mark that is a minute old is enough to suspect it. The client therefore
-remembers marks, and ordinary orders cost no request. Only a suspect price is compared with a fresh mark. If no node
-answers, everything passes: the guard must never keep a trader from a market that works.
+remembers marks, and ordinary orders cost no request. Only a fresh mark can refuse a price. If no node answers, the old
+marks still warn, and everything is sent: the guard must never keep a trader from a market that works.
 """
 
+import math
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
 from ._errors import InvalidInput, warn
-from ._limits import Limit, limit_of_maker, limits_in, use_of
+from ._limits import Limit, limit_of_maker, limits_in, orders_in, use_of
 from ._marks import MEMORY_SECONDS, Glance, MarkedPrices, MarketMemory, is_combo, rows, units
 from ._names import Names, canonical, expiry_of
 from ._rfq import FirmQuote
@@ -27,63 +30,72 @@ class _Finding:
     remark: str
     is_refused: bool
     advice: str = "give the price in USD per contract"
-    # If the book fills this order near these prices, its limit was only a way to trade at once, and is not refused.
-    unless_filled: tuple[Limit, MarkedPrices] | None = None
+    # The monotonic time of the oldest mark behind it.
+    read_at: float = math.inf
+    # With a limit, a refusal becomes a warning if the book supports that price.
+    unless_supported: tuple[Limit, MarkedPrices] | None = None
 
 
 class PriceGuard:
-    """Each check raises `InvalidInput` for a price that must not be signed, and warns of others."""
+    """It serves one call. A check raises `InvalidInput` for a price that must not be signed, and warns of others."""
 
-    def __init__(self, memory: MarketMemory, glance: Glance, names: Names, account: str) -> None:
+    def __init__(
+        self, memory: MarketMemory, glance: Glance, names: Names, account: str, client_id: int | None = None
+    ) -> None:
         self._memory: MarketMemory = memory
-        self._glance: Glance = glance
+        self._glance: Glance = memory.pausing(glance)
         self._names: Names = names
         self._account: str = account
+        self._client_id: int | None = client_id
+        self._remembered_from: float = time.monotonic() - MEMORY_SECONDS
+        self._fresh_from: float = time.monotonic() - _FRESH_SECONDS
 
     async def check(self, actions: Sequence[Action]) -> None:
         amendments = [action for action in actions if isinstance(action, Amend)]
         knows_orders = all(self._memory.order(self._account, each.order, each.client_id) for each in amendments)
         if not knows_orders:
             await self._read_orders()
-        if not await self._read_and_find(actions, MEMORY_SECONDS):
+        if not await self._read_and_find(actions, self._remembered_from):
             return
         # Another program may have amended the order, or reused its client ID.
         if amendments and knows_orders:
             await self._read_orders()
-        findings = await self._read_and_find(actions, _FRESH_SECONDS)
+        findings = await self._read_and_find(actions, self._fresh_from)
         for finding in findings:
-            if not await self._is_harmless(finding):
-                raise _refusal(finding)
-        self._decide(findings)
+            if await self._is_refused_by_book(finding):
+                raise self._refusal(finding, actions)
+        for finding in findings:
+            warn(finding.remark)
 
-    async def read_all_marks(self) -> None:
-        """SEAL-2: no request depends on what is to be checked."""
-        await self._memory.read_all(self._glance, "instruments", MEMORY_SECONDS)
-        await self._memory.read_all(self._glance, "combos", MEMORY_SECONDS)
-        await self._memory.read_volatilities(self._glance, MEMORY_SECONDS)
+    async def check_sealed(self, actions: Sequence[Action]) -> None:
+        """SEAL-2: no request names an instrument or an account. It reads all marks again before it refuses."""
+        await self._read_all_marks(self._remembered_from)
+        if any(map(self._is_refused_by_best_prices, self._findings(self._limits(actions), actions))):
+            await self.read_fresh_marks()
+        self.check_from_memory(actions)
+
+    async def read_fresh_marks(self) -> None:
+        await self._read_all_marks(self._fresh_from)
 
     def check_from_memory(self, actions: Sequence[Action]) -> None:
-        """A price passes if its mark has not been read within the last minute."""
-        self._decide(self._findings(self._limits(actions), actions))
-
-    async def check_quote(self, quote: FirmQuote) -> None:
-        """It reads the list of all contracts, so that the node does not learn which are quoted."""
-        await self._memory.read_all(self._glance, "instruments", MEMORY_SECONDS)
-        if self._finding(limit_of_maker(quote)):
-            await self._memory.read_all(self._glance, "instruments", _FRESH_SECONDS)
-        self.check_quote_from_memory(quote)
+        self._decide(self._findings(self._limits(actions), actions), actions)
 
     def check_quote_from_memory(self, quote: FirmQuote) -> None:
-        self._decide(self._findings([limit_of_maker(quote)], ()))
+        self._decide(self._findings([limit_of_maker(quote)], ()), ())
+
+    async def _read_all_marks(self, oldest: float) -> None:
+        await self._memory.read_all(self._glance, "instruments", oldest)
+        await self._memory.read_all(self._glance, "combos", oldest)
+        await self._memory.read_volatilities(self._glance, oldest)
 
     async def _read_orders(self) -> None:
         self._memory.note_orders(self._account, await self._glance(f"/v1/accounts/{self._account}", {}))
 
-    async def _read_and_find(self, actions: Sequence[Action], seconds: float) -> list[_Finding]:
+    async def _read_and_find(self, actions: Sequence[Action], oldest: float) -> list[_Finding]:
         limits = self._limits(actions)
-        await self._memory.read_marks(self._glance, {name for limit in limits for name in limit.legs}, seconds)
+        await self._memory.read_marks(self._glance, {name for limit in limits for name in limit.legs}, oldest)
         if any(isinstance(action, Place) and isinstance(action.price, Volatility) for action in actions):
-            await self._memory.read_volatilities(self._glance, seconds)
+            await self._memory.read_volatilities(self._glance, oldest)
         return self._findings(limits, actions)
 
     def _limits(self, actions: Sequence[Action]) -> list[Limit]:
@@ -95,7 +107,7 @@ class PriceGuard:
             price = to_units(action.price, DOLLARS, "price")
             if order and order.price != price:
                 taking = to_units(action.quantity or 0, CONTRACTS, "quantity") or order.remaining
-                limits.append(Limit({order.instrument: 1}, order.side, price, "resting", taking))
+                limits.append(Limit({order.instrument: 1}, order.side, price, "resting", taking, order.is_reduce_only))
         return limits
 
     def _findings(self, limits: Sequence[Limit], actions: Sequence[Action]) -> list[_Finding]:
@@ -106,15 +118,24 @@ class PriceGuard:
         prices = MarkedPrices.of_legs((ratio, self._memory.prices(name)) for name, ratio in limit.legs.items())
         if prices is None:
             return None
-        name = limit.instrument
+        name, is_market = limit.instrument, limit.use in ("market", "blind")
+        # Somebody who is getting out of a position must not be held up.
+        may_refuse = not limit.is_reduce_only
+        finding = partial(
+            _Finding,
+            read_at=min(map(self._memory.read_at, limit.legs), default=-math.inf),
+            unless_supported=None if limit.use == "blind" else (limit, prices),
+        )
         if name and (listing := self._memory.listing(name)):
             # The node rejects such a price, and its receipt says why.
             is_off_tick = bool(listing.tick and limit.price % listing.tick)
             is_out_of_range = not is_combo(name) and not 0 < limit.price <= _PRICE_MAX
-            if limit.use not in ("firm", "market") and (is_off_tick or is_out_of_range):
+            if limit.use != "firm" and not is_market and (is_off_tick or is_out_of_range):
                 return None
-            if limit.use != "market" and (remark := _coin_remark(name, limit.price, prices.mark, listing.index)):
-                return _Finding(remark, limit.side == "sell" and limit.use != "immediate")
+            if not is_market and (remark := _coin_remark(name, limit.price, prices.mark, listing.index)):
+                # A bid near the mark does not excuse it, as it would a generous limit: it was not meant in USD.
+                is_given_away = may_refuse and limit.side == "sell" and limit.use != "immediate"
+                return finding(remark, is_given_away, unless_supported=(limit._replace(use="firm"), prices))
         if limit.is_triggered:
             if limit.level is None or not prices._replace(mark=limit.level).is_slip(limit.price, limit.side):
                 return None
@@ -122,10 +143,10 @@ class PriceGuard:
         if not prices.is_far(limit.price, limit.side):
             return None
         remark = f"{_order_text(limit)} is far from the mark of {_text(prices.mark)}"
-        if limit.use == "market":
-            return _Finding(remark, True, advice='give a limit with time_in_force="ioc"')
-        is_refused = limit.use in ("resting", "firm") and prices.is_slip(limit.price, limit.side)
-        return _Finding(remark, is_refused, unless_filled=(limit, prices) if limit.use == "resting" else None)
+        if is_market:
+            return finding(remark, may_refuse, advice='give a limit with time_in_force="ioc"')
+        is_slip = limit.use in ("resting", "firm") and prices.is_slip(limit.price, limit.side)
+        return finding(remark, may_refuse and is_slip)
 
     def _volatility_finding(self, order: Action) -> _Finding | None:
         if not isinstance(order, Place) or not isinstance(order.price, Volatility):
@@ -142,40 +163,68 @@ class PriceGuard:
             f"{order.side}ing {name} at a volatility of {_percent(volatility)} is far from the marks of its expiry, "
             f"{_percent(lowest)} to {_percent(highest)}"
         )
-        is_refused = use_of(order) == "resting" and volatility < Volatility._EXPLICIT_FROM
-        return _Finding(remark, is_refused, advice="write 65% as 0.65 or 65%")
+        is_refused = use_of(order) == "resting" and not order.reduce_only and volatility < Volatility._EXPLICIT_FROM
+        return _Finding(remark, is_refused, "write 65% as 0.65 or 65%", self._memory.volatilities_read_at)
 
-    def _decide(self, findings: Sequence[_Finding]) -> None:
+    def _decide(self, findings: Sequence[_Finding], actions: Sequence[Action]) -> None:
         for finding in findings:
-            if not self._is_harmless_by_best_price(finding):
-                raise _refusal(finding)
+            if finding.read_at >= self._fresh_from and self._is_refused_by_best_prices(finding):
+                raise self._refusal(finding, actions)
         for finding in findings:
             warn(finding.remark)
 
-    def _is_harmless_by_best_price(self, finding: _Finding) -> bool:
-        if not finding.is_refused or finding.unless_filled is None:
-            return not finding.is_refused
-        limit, prices = finding.unless_filled
+    def _is_refused_by_best_prices(self, finding: _Finding) -> bool:
+        if not finding.is_refused or finding.unless_supported is None:
+            return finding.is_refused
+        limit, prices = finding.unless_supported
+        if self._is_shown_by_best_prices(limit, prices):
+            return False
         listing = self._memory.listing(limit.instrument or "")
         best = listing.best_for(limit.side) if listing else None
-        return best is not None and not prices.is_far(best, limit.side)
+        # If the book fills it near the mark, its limit was only a way to trade at once.
+        return limit.use != "resting" or best is None or prices.is_far(best, limit.side)
 
-    async def _is_harmless(self, finding: _Finding) -> bool:
-        """A combo also trades with the books of its legs, so only its best price counts."""
-        if not self._is_harmless_by_best_price(finding):
+    def _is_shown_by_best_prices(self, limit: Limit, prices: MarkedPrices) -> bool:
+        """Whether it takes the best offer at that price, or goes no further than an order on its own side."""
+        if (listing := self._memory.listing(limit.instrument or "")) is None:
             return False
-        if not finding.is_refused or finding.unless_filled is None:
+        best, rival = listing.best_for(limit.side), listing.best_for("sell" if limit.side == "buy" else "buy")
+        if best == limit.price:
             return True
-        limit, prices = finding.unless_filled
-        if not limit.taking or limit.instrument is None or is_combo(limit.instrument):
+        # The best price may have moved since the caller of `Place.market` read it.
+        if (
+            limit.use == "market"
+            and best is not None
+            and not prices._replace(mark=best).is_far(limit.price, limit.side)
+        ):
             return True
+        return rival is not None and (limit.price <= rival if limit.side == "buy" else limit.price >= rival)
+
+    async def _is_refused_by_book(self, finding: _Finding) -> bool:
+        """A combo also trades with the books of its legs, so only its best prices count."""
+        if not finding.is_refused or finding.read_at < self._fresh_from:
+            return False
+        if finding.unless_supported is None:
+            return True
+        limit, prices = finding.unless_supported
+        is_refused = self._is_refused_by_best_prices(finding)
+        if limit.instrument is None or is_combo(limit.instrument) or self._is_shown_by_best_prices(limit, prices):
+            return is_refused
         if (book := await self._glance(f"/v1/books/{limit.instrument}", {"depth": "100"})) is None:
-            return True
+            return is_refused
         near = 0
         for level in rows(book, "asks" if limit.side == "buy" else "bids"):
-            if (price := units(level.get("price"))) is not None and not prices.is_far(price, limit.side):
+            if (price := units(level.get("price"))) == limit.price:
+                return False
+            if price is not None and not prices.is_far(price, limit.side):
                 near += units(level.get("quantity"), CONTRACTS) or 0
-        return near >= limit.taking
+        return is_refused or near < limit.taking
+
+    def _refusal(self, finding: _Finding, actions: Sequence[Action]) -> InvalidInput:
+        text = f"nothing was signed: {finding.remark}"
+        if self._client_id is not None or any(order.client_id is not None for order in orders_in(actions)):
+            text += "; an earlier attempt with this client ID is not affected, and may have executed"
+        return InvalidInput(f"{text}; {finding.advice}, or pass allow_far_price=True")
 
 
 def _swapped_sides(action: Action) -> _Finding | None:
@@ -202,10 +251,6 @@ def _coin_remark(name: str, price: int, mark: int, index: int | None) -> str | N
         f"prices are in USD, not {coin}: {_text(price)} {coin} is about {_text(converted // 10_000 * 10_000)} USD, "
         f"and {name} is marked at {_text(mark)}"
     )
-
-
-def _refusal(finding: _Finding) -> InvalidInput:
-    return InvalidInput(f"nothing was signed: {finding.remark}; {finding.advice}, or pass allow_far_price=True")
 
 
 def _order_text(limit: Limit) -> str:

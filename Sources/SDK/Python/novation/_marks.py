@@ -3,6 +3,7 @@
 Prices are millionths of a dollar. A node's malformed value counts as missing, and so lets an order pass.
 """
 
+import math
 import time
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
@@ -22,6 +23,9 @@ MEMORY_SECONDS: int = 60
 _SLIP_FACTOR: int = 5
 # Nothing reports the end of an order to the memory, so it starts again when it is full.
 _ORDERS_MAX: int = 50_000
+# For this long, a read that has failed is not made again.
+_PAUSE_SECONDS: int = 10
+_SLOW_SECONDS: int = 1
 
 
 def units(text: Any, places: int = DOLLARS) -> int | None:
@@ -106,6 +110,7 @@ class OpenOrder:
     side: str
     price: int
     remaining: int
+    is_reduce_only: bool
 
 
 def is_combo(name: str) -> bool:
@@ -113,7 +118,7 @@ def is_combo(name: str) -> bool:
 
 
 class MarketMemory:
-    """A read that failed is remembered too, so that a silent node is not asked for each order.
+    """A read that fails changes no mark. The time `oldest` of a read is a monotonic one.
 
     Threads share it without a lock: each change is one assignment, and a lost one only costs another read.
     """
@@ -123,11 +128,37 @@ class MarketMemory:
         self._volatilities: dict[tuple[str, datetime], tuple[int, int]] = {}
         self._read_at: dict[str, float] = {}
         self._orders: dict[tuple[str, str, str], OpenOrder] = {}
+        self._paused_until: dict[str, float] = {}
+        self._silent_until: float = -math.inf
+
+    def pausing(self, glance: Glance) -> Glance:
+        """`glance`, but it leaves out a path that has just failed, and every path if the failure kept it waiting."""
+
+        async def read(path: str, query: dict[str, str]) -> Document | None:
+            start = time.monotonic()
+            if start < max(self._silent_until, self._paused_until.get(path, -math.inf)):
+                return None
+            if (document := await glance(path, query)) is None:
+                now = time.monotonic()
+                paused = {other: end for other, end in self._paused_until.items() if end > now}
+                self._paused_until = {**paused, path: now + _PAUSE_SECONDS}
+                if now - start > _SLOW_SECONDS:
+                    self._silent_until = now + _PAUSE_SECONDS
+            return document
+
+        return read
 
     def listing(self, name: str) -> Listing | None:
-        listing, read_at = self._listings["combos" if is_combo(name) else "instruments"].get(name, (None, 0))
-        # The reads of one check take time, and must not outdate what it has just found recent enough.
-        return listing if time.monotonic() - read_at <= MEMORY_SECONDS + 6 else None
+        return self._row(name)[0]
+
+    def read_at(self, name: str) -> float:
+        """When its mark was read. That of a combo is as old as the oldest of its legs."""
+        listing, read_at = self._row(name)
+        return min([read_at, *(self._row(leg)[1] for leg in (listing.legs if listing else ()))])
+
+    @property
+    def volatilities_read_at(self) -> float:
+        return self._read_at.get("oracle", -math.inf)
 
     def prices(self, name: str) -> MarkedPrices | None:
         if (listing := self.listing(name)) is None:
@@ -140,13 +171,13 @@ class MarketMemory:
 
     def volatilities(self, underlying: str, expiry: datetime) -> tuple[int, int] | None:
         """The lowest and the highest that the oracle has for an expiry."""
-        return self._volatilities.get((underlying, expiry)) if self._is_recent("oracle", MEMORY_SECONDS + 6) else None
+        return self._volatilities.get((underlying, expiry))
 
     def order(self, account: str, order: int | None, client_id: int | None) -> OpenOrder | None:
         return self._orders.get((account, "clientId", str(client_id)) if order is None else (account, "id", str(order)))
 
-    def note_orders(self, account: str, document: Document | None) -> None:
-        """Takes the `orders` of a receipt or of an account."""
+    def note_orders(self, account: str, document: Document | None, *, may_be_reduce_only: bool = False) -> None:
+        """Takes the `orders` of a receipt or of an account. A receipt has no flags, so the caller supplies one."""
         if len(self._orders) > _ORDERS_MAX:
             self._orders = {}
         for row in rows(document, "orders"):
@@ -154,36 +185,38 @@ class MarketMemory:
             earlier = self._orders.get((account, "id", str(row.get("id"))))
             side = row.get("side") or (earlier.side if earlier else None)
             if side and (price := units(row.get("price"))) is not None:
-                order = OpenOrder(str(row.get("instrument")), side, price, units(row.get("remaining"), CONTRACTS) or 0)
+                is_reduce_only = row.get("reduceOnly", earlier.is_reduce_only if earlier else may_be_reduce_only)
+                remaining = units(row.get("remaining"), CONTRACTS) or 0
+                order = OpenOrder(str(row.get("instrument")), side, price, remaining, bool(is_reduce_only))
                 for key in ("id", "clientId"):
                     if row.get(key) is not None:
                         self._orders[account, key, str(row[key])] = order
 
-    async def read_marks(self, glance: Glance, names: Collection[str], seconds: float) -> None:
-        """Reads those that are older than `seconds`, with one request for the contracts and one for the combos."""
+    async def read_marks(self, glance: Glance, names: Collection[str], oldest: float) -> None:
+        """Reads those that are older than `oldest`, with one request for the contracts and one for the combos."""
         combos = [name for name in names if is_combo(name)]
-        if self._unknown("combos", combos, seconds):
+        if self._unknown("combos", combos, oldest):
             await self._read_list(glance, "combos", combos)
         legs = (leg for name in combos if (listing := self.listing(name)) for leg in listing.legs)
         contracts = [name for name in {*names, *legs} if not is_combo(name)]
-        match self._unknown("instruments", contracts, seconds):
+        match self._unknown("instruments", contracts, oldest):
             case [name]:
                 found = (await glance(f"/v1/instruments/{name}", {}) or {}).get("instrument")
-                listing = Listing(found) if isinstance(found, dict) else None
-                self._listings["instruments"][name] = (listing, time.monotonic())
+                if isinstance(found, dict):
+                    self._listings["instruments"][name] = (Listing(found), time.monotonic())
             case [_, *_]:
                 await self._read_list(glance, "instruments", contracts)
 
-    async def read_all(self, glance: Glance, kind: str, seconds: float) -> None:
+    async def read_all(self, glance: Glance, kind: str, oldest: float) -> None:
         """Reads all `instruments` or `combos`, which does not tell the node which of them are meant."""
-        if not self._is_recent(kind, seconds):
+        if not self._is_recent(kind, oldest):
             await self._read_list(glance, kind, ())
 
-    async def read_volatilities(self, glance: Glance, seconds: float) -> None:
-        if self._is_recent("oracle", seconds):
+    async def read_volatilities(self, glance: Glance, oldest: float) -> None:
+        if self._is_recent("oracle", oldest) or (oracle := await glance("/v1/oracle", {})) is None:
             return
         found: dict[tuple[str, datetime], tuple[int, int]] = {}
-        for underlying in rows(await glance("/v1/oracle", {}), "underlyings"):
+        for underlying in rows(oracle, "underlyings"):
             for expiry in rows(underlying, "expiries"):
                 try:
                     values = [to_units(text, 6, "volatility") for text in expiry["volatilities"]]
@@ -193,18 +226,22 @@ class MarketMemory:
         self._volatilities = found
         self._read_at["oracle"] = time.monotonic()
 
-    def _is_recent(self, kind: str, seconds: float) -> bool:
-        return kind in self._read_at and time.monotonic() - self._read_at[kind] <= seconds
+    def _row(self, name: str) -> tuple[Listing | None, float]:
+        return self._listings["combos" if is_combo(name) else "instruments"].get(name, (None, -math.inf))
 
-    def _unknown(self, kind: str, names: Sequence[str], seconds: float) -> list[str]:
-        known, oldest = self._listings[kind], time.monotonic() - seconds
+    def _is_recent(self, kind: str, oldest: float) -> bool:
+        return self._read_at.get(kind, -math.inf) >= oldest
+
+    def _unknown(self, kind: str, names: Sequence[str], oldest: float) -> list[str]:
+        known = self._listings[kind]
         return [name for name in names if name not in known or known[name][1] < oldest]
 
     async def _read_list(self, glance: Glance, kind: str, wanted: Sequence[str]) -> None:
         """Replaces the list, which also forgets expired contracts. Those of `wanted` that it lacks are not listed."""
-        found = rows(await glance(f"/v1/{kind}", {}), kind)
+        if (document := await glance(f"/v1/{kind}", {})) is None:
+            return
         now = time.monotonic()
         listings: dict[str, tuple[Listing | None, float]] = dict.fromkeys(wanted, (None, now))
-        listings.update((str(row.get("name")), (Listing(row), now)) for row in found)
+        listings.update((str(row.get("name")), (Listing(row), now)) for row in rows(document, kind))
         self._listings[kind] = listings
         self._read_at[kind] = now

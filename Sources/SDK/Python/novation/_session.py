@@ -19,6 +19,7 @@ from ._names import Names
 from ._node import Failure, Node, Request
 from ._parameters import Parameter, query_of, report_ignored
 from ._sending import Sender
+from ._signed_ids import SignedClientIDs
 from ._transaction import Transaction
 from ._trees import require
 from ._verifier import UNDERLYINGS_REQUEST, Verifier, combo_request
@@ -53,6 +54,7 @@ class Session:
         self._group_key: str | None = group_key
         self._is_connected: bool = False
         self._market: MarketMemory = MarketMemory()
+        self._signed_ids: SignedClientIDs = SignedClientIDs()
 
     @operation
     async def get(self, path: str, /, **parameters: Parameter) -> Document:

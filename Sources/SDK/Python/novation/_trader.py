@@ -17,6 +17,7 @@ from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, NotSent, ProofError, ReadError, malformed_as
 from ._guard import PriceGuard
 from ._key import Key
+from ._limits import orders_in
 from ._outcomes import Rejected, Unknown
 from ._process import ProcessLocal
 from ._queries import Queries
@@ -64,11 +65,15 @@ class Trading:
         sealed: encrypts the actions until their place in the chain is fixed. It never falls back to plain text.
         proof: waits for the receipt's proof, and verifies it if the client has a group key.
         best_effort: a rejected action does not undo the others.
-        client_id: for three minutes, at most one of the account's transactions with this ID executes.
+        client_id: for three minutes, at most one of the account's transactions with this ID executes. The
+            prices of a repetition are not checked again, so that it gets the first receipt.
         lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
         allow_far_price: skips the comparison with the marks, which raises `InvalidInput` for a mistyped price.
         """
-        encoded = await self._checked(actions, sealed=sealed, allow_far_price=allow_far_price)
+        encoded = encode_actions(await self._with_present_prices(actions, sealed=sealed), self._client._names)
+        if self._needs_check(client_id, allow_far_price):
+            guard = self._guard(client_id)
+            await (guard.check_sealed(actions) if sealed else guard.check(actions))
         if sealed:
             # Every envelope of this call carries the ID, so at most one executes. JSON readers see 53 bits exactly.
             client_id = secrets.randbits(53) if client_id is None else client_id
@@ -79,16 +84,17 @@ class Trading:
             receipt = await self._client._sender.send(header.sign(encoded), proof=proof, is_new=True)
         # The sides of a mass quote are replaced, and not amended.
         if not all(isinstance(action, MassQuote) for action in actions):
-            self._client._market.note_orders(self.account, receipt.document)
+            has_reduce_only = any(order.reduce_only for order in orders_in(actions))
+            self._client._market.note_orders(self.account, receipt.document, may_be_reduce_only=has_reduce_only)
         return receipt
 
     @operation
     async def read_marks(self) -> None:
-        """Reads all marks, unless they are from the last minute. Only an `AsyncTrader` needs it.
+        """Reads all marks, unless they are from the last second.
 
-        Its `sign` and `firm_quote` cannot wait for a node, so they compare prices only with marks that it already has.
+        `sign` and `firm_quote` read none. They refuse a price on marks of the last second, and warn on older ones.
         """
-        await self._guard().read_all_marks()
+        await self._guard().read_fresh_marks()
 
     def sign(
         self,
@@ -100,12 +106,11 @@ class Trading:
     ) -> Transaction:
         """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash."""
         self._require_connection()
-        if isinstance(self, Blocking):
-            encoded = run_blocking(self._checked(actions, sealed=False, allow_far_price=allow_far_price))
-        else:
-            encoded = encode_actions(actions, self._client._names)
-            if not allow_far_price:
-                self._guard().check_from_memory(actions)
+        is_blocking = isinstance(self, Blocking)
+        completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
+        encoded = encode_actions(completed, self._client._names)
+        if self._needs_check(client_id, allow_far_price):
+            self._guard(client_id).check_from_memory(actions)
         return self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime).sign(encoded)
 
     @operation
@@ -155,11 +160,7 @@ class Trading:
         """Signs an offer of one instrument, or of legs by ratio. It cannot be withdrawn for `lifetime` seconds."""
         header, ratios = self._header(False, None, lifetime), {legs: 1} if isinstance(legs, str) else legs
         quote = sign_quote(header, self._client._names, taker, ratios, side, quantity, price)
-        if allow_far_price:
-            return quote
-        if isinstance(self, Blocking):
-            run_blocking(self._guard().check_quote(quote))
-        else:
+        if not allow_far_price:
             self._guard().check_quote_from_memory(quote)
         return quote
 
@@ -168,28 +169,22 @@ class Trading:
         """Checks the signature of a firm quote's `text`. Whether its maker can honour it shows only in `Negotiate`."""
         return read_quote(text, self._client.chain_id, self._client._names)
 
-    def _guard(self) -> PriceGuard:
-        return PriceGuard(self._client._market, self._client._glance, self._client._names, self.account)
+    def _needs_check(self, client_id: int | None, allow_far_price: bool) -> bool:
+        """The first attempt of a repetition may have executed and emptied the book, and the caller must learn that."""
+        return not allow_far_price and not self._client._signed_ids.has(self.account, client_id)
 
-    async def _checked(self, actions: Sequence[Action], *, sealed: bool, allow_far_price: bool) -> list[bytes]:
-        """The encoded actions, once their prices have passed the guard."""
-        encoded = encode_actions(await self._with_present_prices(actions), self._client._names)
-        if allow_far_price:
-            return encoded
-        if sealed:
-            await self._guard().read_all_marks()
-            self._guard().check_from_memory(actions)
-        else:
-            await self._guard().check(actions)
-        return encoded
+    def _guard(self, client_id: int | None = None) -> PriceGuard:
+        return PriceGuard(self._client._market, self._client._glance, self._client._names, self.account, client_id)
 
-    async def _with_present_prices(self, actions: Sequence[Action]) -> list[Action]:
+    async def _with_present_prices(self, actions: Sequence[Action], *, sealed: bool) -> list[Action]:
         """Completes amendments that change only a quantity. With a group key, the price is a proven one."""
         completed = list(actions)
         account: Account | None = None
         for index, action in enumerate(actions):
             if not isinstance(action, Amend) or action.price is not None or action.quantity is None:
                 continue
+            if sealed:
+                raise InvalidInput("a sealed Amend needs a price: reading the present one would give the order away")
             # Its other fields are checked before a node is asked.
             encode_actions([replace(action, price=0)], self._client._names)
             is_pinned = self._client._verifier is not None
@@ -214,6 +209,7 @@ class Trading:
         # A nonce is valid for 180 s.
         if not 0 < lifetime <= 180:
             raise InvalidInput("lifetime must be more than 0 and at most 180 seconds")
+        self._client._signed_ids.add(self.account, client_id)
         now = time.time_ns()
         return Header(
             chain=bytes.fromhex(self._client.chain_id),

@@ -31,6 +31,8 @@ class _Queue:
         self._capacity: int = capacity
         self.rows: dict[str, Structure] = dict(rows)
         self.lost: int = 0
+        # The latest time of an update that was lost.
+        self.lost_until: int = -1
         # Concurrent calls all get the same batch, as in ccxt.
         self.batches: int = 0
         self.batch: list[Structure] = []
@@ -38,7 +40,7 @@ class _Queue:
     def add(self, row: Structure) -> None:
         self.rows[row["id"]] = row
         if len(self.rows) > self._capacity:
-            del self.rows[next(iter(self.rows))]
+            self.lost_until = max(self.lost_until, self.rows.pop(next(iter(self.rows)))["timestamp"])
             self.lost += 1
 
     def drop_before(self, since: int) -> None:
@@ -65,10 +67,12 @@ class Updates:
             if queue:
                 queue.add(row)
 
-    def subscribe(self, symbol: str | None) -> None:
+    def subscribe(self, symbol: str | None, since: int | None) -> None:
         if symbol not in self._queues:
             recent = {key: row for key, row in self._recent.rows.items() if symbol in (None, row["symbol"])}
             self._queues[symbol] = _Queue(recent, _WAITING_MAX)
+            if since is not None and since <= self._recent.lost_until:
+                self._queues[symbol].lost = self._recent.lost
 
     async def next_batch(self, symbol: str | None, since: int | None, limit: int | None) -> list[Structure]:
         """At most `limit` updates, oldest first. The rest wait for the next call."""
@@ -107,6 +111,9 @@ class AccountFeed:
         self._client: AsyncClient = client
         self._account: str = account
         self._since: int | None = since
+        # The height before the stream's first block, and a time from which the stream is known to have everything.
+        self._start_height: int | None = None
+        self._complete_from: int | None = since
         self._structures: Structures = structures
         self._own_trades: OwnTrades = OwnTrades()
         # It outlives a failure, and then resumes where it was.
@@ -118,6 +125,19 @@ class AccountFeed:
         """Waits for the first attempt to fix the starting block. Whatever executes afterwards is in the stream."""
         await self._has_tried.wait()
 
+    async def require(self, since: int) -> None:
+        """Raises if the stream has started too late for a call that wants everything from `since` on."""
+        if self._complete_from is not None and since >= self._complete_from:
+            return
+        await self._feed.until(lambda: self._start_height is not None)
+        first = (await self._client.height_at(moment_of(since))).found
+        if first is not None and first <= (self._start_height or 0):
+            raise ccxt.BadRequest(
+                f"novation an earlier watch call has started the account's stream after {since}: give that call this "
+                "`since` too, or fetch what came before and watch without it"
+            )
+        self._complete_from = since
+
     async def close(self) -> None:
         self._has_tried.set()
         await self._feed.close()
@@ -128,13 +148,16 @@ class AccountFeed:
         if self._stream is None:
             now = time.time_ns() // 10**6
             try:
-                self._stream = self._client.stream("account", account=self._account, after=await self._start())
+                height = await self._start()
+                self._stream = self._client.stream("account", account=self._account, after=height)
             except NovationError:
                 # Resting orders can be filled while this program reaches no node.
                 self._since = now if self._since is None else self._since
                 raise
             finally:
                 self._has_tried.set()
+            self._start_height = height
+            self._feed.notify()
         async for event in self._stream:
             if isinstance(value := event.value, AccountOrder):
                 self.orders.add(self._structures.order(value))

@@ -4,7 +4,8 @@ Two rules hold throughout. An order that may have executed is never reported as 
 receipt, no later read can turn the call into an error.
 """
 
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from decimal import Decimal
 
 from .._actions import Action, Amend, Cancel, Lease
@@ -134,7 +135,7 @@ class Orders(AccountData):
         # The network forgets a closed order's client ID after 211 s, and only a node's history remembers it longer.
         is_checked = request.is_client_id_given and self.options.get("checkClientOrderIds")
         if is_checked or self._unsettled.may_have_executed(request.client_id):
-            with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
+            with _unknown_if_unreadable(request.client_id):
                 if earlier := await self._look_up(None, request.client_id):
                     return await self._repeated(request, symbol, earlier)
         market = await self._market(symbol)
@@ -151,7 +152,8 @@ class Orders(AccountData):
             if rejection.code != "duplicateClientId":
                 raise
             if earlier := await self._look_up_if_possible(request.client_id):
-                return await self._repeated(request, symbol, earlier)
+                with _unknown_if_unreadable(request.client_id):
+                    return await self._repeated(request, symbol, earlier)
             message = f"novation an order with the clientOrderId {request.client_id} exists, but could not be read"
             raise ccxt.RequestTimeout(message) from rejection
         with malformed_as(ReadError, "the receipt of an order that has executed"):
@@ -195,6 +197,21 @@ async def _submit(trader: Trading, action: Action, *, allow_far_price: bool = Fa
         # The guard's advice names the client's arguments.
         advice = str(error).replace("allow_far_price=True", "the parameter allowFarPrice")
         raise InvalidInput(advice.replace('time_in_force="ioc"', "the timeInForce IOC")) from None
+
+
+@contextmanager
+def _unknown_if_unreadable(client_id: int) -> Iterator[None]:
+    """Surrounds the search for an earlier attempt. A node that refuses to say has not refused the order."""
+    try:
+        with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
+            yield
+    except (ccxt.AccountNotEnabled, ccxt.DuplicateOrderId):
+        raise
+    except ccxt.ExchangeError as error:
+        raise ccxt.OperationFailed(
+            f"novation cannot tell whether an order with the clientOrderId {client_id} has executed, and has placed "
+            f"no new one; ask a node that keeps history ({error})"
+        ) from error
 
 
 def _naming(error: Exception, request: OrderRequest) -> Exception:

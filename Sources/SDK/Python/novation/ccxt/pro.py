@@ -80,14 +80,16 @@ class AsyncNovation(MarketData, Orders, Asynchronous, Exchange):  # type: ignore
     ) -> list[Structure]:
         """The orders that have changed since the last call with this symbol, each in its latest state."""
         known(params)
-        return await self._watch(self._started_account_feed(since).orders, self.orders, symbol, since, limit)
+        feed = self._started_account_feed(since)
+        return await self._watch(feed, feed.orders, self.orders, symbol, since, limit)
 
     async def watch_my_trades(
         self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
         """The fills since the last call with this symbol. Each comes once, also when nodes fail."""
         known(params)
-        return await self._watch(self._started_account_feed(since).trades, self.myTrades, symbol, since, limit)
+        feed = self._started_account_feed(since)
+        return await self._watch(feed, feed.trades, self.myTrades, symbol, since, limit)
 
     @property
     def _client(self) -> AsyncClient:
@@ -117,14 +119,16 @@ class AsyncNovation(MarketData, Orders, Asynchronous, Exchange):  # type: ignore
         return self._account_feed
 
     async def _watch(
-        self, updates: Updates, cache: Any, symbol: str | None, since: int | None, limit: int | None
+        self, feed: AccountFeed, updates: Updates, cache: Any, symbol: str | None, since: int | None, limit: int | None
     ) -> list[Structure]:
         since, limit = timestamp(since, "since"), None if limit is None else count(limit, 0)
         symbol = None if symbol is None else symbol_of(name_of(symbol))
         # The stream is already running, and does not wait while the markets load.
-        updates.subscribe(symbol)
+        updates.subscribe(symbol, since)
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
             await self._optional_name(symbol)
+            if since is not None:
+                await feed.require(since)
             batch = await updates.next_batch(symbol, since, limit if self.newUpdates else None)
         if self.newUpdates:
             return batch
