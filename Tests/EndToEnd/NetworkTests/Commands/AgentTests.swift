@@ -58,6 +58,24 @@ extension NetworkTests {
     private static func field(_ bytes: [UInt8]) -> [UInt8] { [0, 0, 0, UInt8(bytes.count)] + bytes }
     private static func ed25519(_ bytes: [UInt8]) -> [UInt8] { field(field(Array("ssh-ed25519".utf8)) + field(bytes)) }
 
+    @Test func theRefusalOfALongMessageStatesTheLimitsOfTokens() throws {
+      defer { agent.tearDown() }
+      let path = agent.folder.path("token")
+      let token = try #require(Trap(path: path))
+      let list = Self.field(
+        [12, 0, 0, 0, 1] + Self.ed25519(SigningKey.generate().publicKey.bytes) + Self.field([0x6b]))
+      for length in [256, 587] {
+        let served: () -> Void = Thread.detached { for bytes in [list, Self.field([5])] { token.answer(bytes) } }
+        let held = try SSHAgent(path: path).key(named: "k")
+        let failure = #expect(throws: CommandFailure.self) {
+          try held.signature(of: Array(repeating: 1, count: length), lifetime: Duration64.minute)
+        }
+        let hint = try #require(failure?.hint)
+        #expect(["587 bytes", "256", "476"].allSatisfy { hint.contains($0) == (length == 587) }, "\(hint)")
+        served()
+      }
+    }
+
     @Test func `AGENT-2: only a valid signature of the message is taken from an agent`() throws {
       defer { agent.tearDown() }
       let (path, key) = (agent.folder.path("liar"), SigningKey.generate())

@@ -1,0 +1,73 @@
+// What NovationClient says about a refusal, and about a stop that outlasts its position, against a real node.
+
+import Foundation
+import NovationClient
+import Testing
+
+@testable import NetworkFixtures
+
+extension NetworkTests {
+  @Suite(.serialized, .devnet) struct LibraryRefusalTests {
+    private let devnet: Devnet
+    private let future: (name: String, mark: Int, low: String)
+
+    init() throws {
+      devnet = try Devnet.current()
+      future = try devnet.future()
+    }
+
+    private func connect() async throws -> NodeClient {
+      try await NodeClient(.socket(devnet.socket(0)), chainID: devnet.chain, groupKey: devnet.groupKey)
+    }
+
+    private func trader(_ name: String) async throws -> Trader {
+      try await Trader(connect(), key: TradingKey(file: devnet.keyPath(name)))
+    }
+
+    @Test func aRejectionHasItsSentenceAndFigures() async throws {
+      let alice = try await trader("alice")
+      let price = try #require(FixedDecimal("\(future.mark - 100).3"))
+      let error = await #expect(throws: NovationError.self) {
+        try await alice.submit([.place(.buy, 1, of: future.name, at: price)])
+      }
+      guard case .rejected(let receipt) = try #require(error) else { throw try #require(error) }
+      #expect(receipt.rejection == "badPrice" && receipt.figures?.tick == "0.5" && receipt.figures?.markPrice != nil)
+      for part in [receipt.message, receipt.hint, "tick size of 0.5"] {
+        #expect(error?.description.contains(try #require(part)) == true)
+      }
+    }
+
+    @Test func aDelegatedKeyThatActsForItselfIsToldItsOwner() async throws {
+      let (node, owner) = try await (connect(), trader("alice").address)
+      let key = try TradingKey(seed: Array(repeating: 88, count: 32))
+      let given = devnet.ask([
+        "key", "delegate", key.publicKey, "--scope", "trade", "--for", "1d", "--key", devnet.keyPath("alice"),
+      ])
+      #expect(given.code == 0, given.summary)
+      let bot = try Trader(node, key: key)
+      let plain = await #expect(throws: NovationError.self) { try await bot.submit([.cancelAll()]) }
+      let proven = await #expect(throws: NovationError.self) { try await bot.submit([.cancelAll()], withProof: true) }
+      let read = await #expect(throws: NovationError.self) { try await node.account(key.address) }
+      let warning = try await node.events(of: key.address).warning
+      for text in [plain?.description, proven?.description, read?.description, warning] {
+        #expect(text?.contains(owner) == true && text?.lowercased().contains("deposit") == false, "\(text ?? "")")
+      }
+      #expect(try await node.events(of: owner).warning == nil)
+    }
+
+    @Test func closingAPositionNamesItsStop() async throws {
+      let (maker, bob) = try await (trader("maker1"), trader("bob"))
+      let mark = try #require(FixedDecimal(String(future.mark)))
+      try await maker.submit([.quote([Quote(future.name, bid: (mark - 100, 1), ask: (mark + 100, 1))])])
+      #expect(try await bob.submit([.place(.buy, "0.1", of: future.name, at: mark + 100)]).stopWarnings.isEmpty)
+      let level = String(future.mark - 5_000)
+      let stop = devnet.place(
+        "sell", future.name, "0.1", at: level, by: "bob", node: 0, ["--stop", level, "--reduce-only"])
+      let id = try #require(UInt64(stop.json["orders"][0]["id"].text), stop.summary)
+      let closed = try await bob.submit([.place(.sell, "0.1", of: future.name, at: mark - 100)], withProof: true)
+      #expect(closed.stopWarnings.map(\.kind) == [.remains] && closed.stopWarnings.first?.orders == [id])
+      let opened = try await bob.submit([.place(.buy, "0.1", of: future.name, at: mark + 100)])
+      #expect(opened.stopWarnings.map(\.kind) == [.applies])
+    }
+  }
+}
