@@ -85,6 +85,16 @@ class FigureTests(RefusalCase):
         receipt = execute(self.owner, Cancel(all=True), Cancel(order=FAR_HEIGHT), best_effort=True)
         self.assertIn("novation order show", receipt.reasons[1])
 
+    def test_the_stored_proof_of_a_refusal_verifies(self) -> None:
+        rejected = self.rejection(self.owner, Cancel(order=FAR_HEIGHT)).receipt
+        partly = execute(self.owner, Cancel(all=True), Cancel(order=FAR_HEIGHT), best_effort=True)
+        for receipt in (rejected, partly):
+            stored = self.net.folder / "stored-receipt.json"
+            query = ("query", "transaction", receipt.transaction, "--proof", "--json")
+            stored.write_text(self.command(*query).stdout)
+            self.assertIn("unknownOrder", stored.read_text())
+            self.net.command("verify", stored, "--chain", self.net.chain, "--group-key", self.net.group_key)
+
 
 class WrongKeyTests(RefusalCase):
     def delegate(self, **terms: Any) -> Key:
@@ -111,6 +121,18 @@ class WrongKeyTests(RefusalCase):
             self.assert_names_owner(read.exception)
         execute(self.owner, Revoke(key.public))
         self.assertNotIn(address(self.owner.account), str(self.rejection(Trader(self.client, key), Cancel(all=True))))
+
+    def test_a_delegation_from_a_stranger_does_not_mislead_a_new_trader(self) -> None:
+        hint = self.rejection(Trader(self.client, self.delegate()), Cancel(all=True)).hint
+        for part in ("If you set it up", "send it no money", "fund its own address"):
+            self.assertIn(part, hint)
+
+    def test_a_bond_needs_money_in_the_account_of_the_key_itself(self) -> None:
+        keys = self.net.folder / "bond-keys"
+        self.net.command("key", "new", "node", "--unencrypted", "--keystore", keys)
+        result = self.command("validator", "bond", "post", "10", "--key", str(keys / "node.key"), "--json")
+        own = address(Key.load(keys / "node.key").public)
+        self.assertIn(f"transfer the amount to {own}", json.loads(result.stdout)["error"]["hint"])
 
     def test_only_the_stream_of_a_missing_account_warns(self) -> None:
         key = self.delegate()
@@ -204,6 +226,10 @@ class StopWarningTests(RefusalCase):
         order = f"order place --side sell --quantity 1 --price {self.mark + 50} --instrument {self.future.name}"
         self.assertRegex(self.command(*order.split(), *signer).stdout, f"Once this order fills.*order cancel {stop}")
         self.assertEqual(self.command("order", "cancel", str(stop), *signer).returncode, 0)
+
+    def test_a_stop_in_another_instrument_is_not_named(self) -> None:
+        execute(self.owner, Stop(Place("ETH-24JUN26-3850-C", "sell", 1, 90, reduce_only=True), 100))
+        self.assertEqual([self.found(self.take(side, 1)) for side in ("buy", "sell")], [[], []])
 
     def test_the_stop_of_a_bracket_is_not_an_older_one(self) -> None:
         execute(self.maker, Place(self.future.name, "sell", 2, self.mark))

@@ -12,6 +12,8 @@ extension NetworkTests {
   @Suite(.serialized) struct GuardTableTests {
     private typealias Outcome = (name: String, text: String)
 
+    private enum Phase { case beforeJump, failing, working }
+
     private static let call: String = "ETH-24JUN26-3850-C"
     private let table: JSON
 
@@ -56,6 +58,64 @@ extension NetworkTests {
         }
       }
       try await expectNoReadForEachOrder(on: devnet)
+      try await expectFirstReceiptForRetry(on: devnet)
+      try await expectNoRefusalOnOldMarks(on: devnet)
+    }
+
+    private func expectFirstReceiptForRetry(on devnet: Devnet) async throws {
+      let seller = try await trader("maker1", at: devnet.socket(0), devnet)
+      var buyer = try await trader("maker2", at: devnet.socket(0), devnet)
+      buyer.onWarning = { _ in }
+      let generous: [TradeAction] = [.place(.buy, 1, of: Self.call, at: 3650)]
+      _ = try await Self.atFreshPrices { try await seller.submit([.place(.sell, 1, of: Self.call, at: 400)]) }
+      let first = try await Self.atFreshPrices { try await buyer.submit(generous, clientID: 41) }
+      let second = try await buyer.submit(generous, clientID: 41)
+      #expect(first.fills.count == 1 && second.height == first.height)
+
+      // A restarted program cannot know that it is a retry.
+      let restarted = try await trader("maker2", at: devnet.socket(0), devnet)
+      let refusal = await #expect(throws: NovationError.self) { try await restarted.submit(generous, clientID: 41) }
+      #expect(String(describing: refusal).contains("an earlier attempt with this client ID is not affected"))
+    }
+
+    /// The trader remembers a mark of 10 from before a jump. Then the node fails to give the new one, and then gives it.
+    private func expectNoRefusalOnOldMarks(on devnet: Devnet) async throws {
+      let phase = Mutex<Phase>(.beforeJump)
+      let proxy = try RecordingProxy(to: devnet.api(0)) { request, forward in
+        guard request.path.hasPrefix("/v1/instruments") || request.path.hasPrefix("/v1/accounts") else {
+          return forward()
+        }
+        var answer = Answer()
+        switch phase.withLock({ $0 }) {
+        case .beforeJump:
+          answer.status = 200
+          answer.body = #"{"instruments": [{"name": "\#(Self.call)", "markPrice": "10"}]}"#
+        case .failing: answer.status = 404
+        case .working: answer = forward()
+        }
+        return answer
+      }
+      defer { proxy.stop() }
+      let warnings = Mutex<[String]>([])
+      let node = try await NodeClient(.socket(proxy.socket), groupKey: devnet.groupKey, timeout: .seconds(120))
+      var sender = try Trader(node, key: TradingKey(file: devnet.keyPath("maker2")))
+      sender.onWarning = { text in warnings.withLock { $0.append(text) } }
+      let bid: TradeAction = .place(.buy, 1, of: Self.call, at: 300)
+      // Two contracts make it read the list of all.
+      try await sender.check([.place(.buy, 1, of: Self.call, at: 5), .place(.buy, 1, of: "ETH-24JUN26-2100-C", at: 5)])
+      // A mark is fresh for a second.
+      try await Task.sleep(for: .milliseconds(1100))
+
+      phase.withLock { $0 = .failing }
+      _ = proxy.takeRequests()
+      for _ in 0..<2 { try await sender.check([bid, .amend(order: 999_999, price: 300)]) }
+      #expect(warnings.withLock { $0.count == 2 && $0.allSatisfy { $0.contains("mark of 10") } })
+      #expect(proxy.takeRequests().map(\.path) == ["/v1/accounts/\(sender.account)", "/v1/instruments/\(Self.call)"])
+
+      phase.withLock { $0 = .working }
+      _ = try await Self.atFreshPrices { try await sender.submitSealed([bid]) }
+      #expect(warnings.withLock { $0.count } == 2)
+      #expect(!proxy.takeRequests().contains { $0.target.contains(Self.call) })
     }
 
     private func expectNoReadForEachOrder(on devnet: Devnet) async throws {
@@ -88,7 +148,11 @@ extension NetworkTests {
         } else {
           devnet.ask(["submit", "-"] + options, input: #"{"actions": [\#(action.rendered)]}"#)
         }
-      if result.code == 0 { return (result.error.contains("warning:") ? "warned" : "sent", result.error) }
+      // A devnet's key files draw a warning of their own.
+      let isWarned = result.error.split(separator: "\n").contains {
+        $0.contains("warning:") && !$0.contains("unencrypted")
+      }
+      if result.code == 0 { return (isWarned ? "warned" : "sent", result.error) }
       let code = result.json["error"]["code"].text
       return result.json["height"] == .null ? ("refused", result.error + result.output) : ("rejected", code)
     }
@@ -99,7 +163,8 @@ extension NetworkTests {
         names.compactMap { action[$0.key] == .null ? nil : "--\($0.value)=\(action[$0.key].text)" }
       }
       let terms = options(["side": "side", "quantity": "quantity", "price": "price", "clientId": "client-id"])
-      let order = options(["instrument": "instrument", "volatility": "volatility", "timeInForce": "time-in-force"])
+      var order = options(["instrument": "instrument", "volatility": "volatility", "timeInForce": "time-in-force"])
+      if action["reduceOnly"].flag { order.append("--reduce-only") }
       return switch action["type"].text {
       case "place": ["order", "place"] + terms + order
       case "market": ["order", "place", "--market"] + terms + order
