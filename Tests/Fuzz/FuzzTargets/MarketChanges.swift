@@ -36,7 +36,14 @@ extension FuzzTarget {
 
   private static var changes: [MarketChange] {
     [.settings(settings), .underlying("SOL"), .role(.custodian, Market.authority), .payment(1, to: .zero)]
-      + settings.map { .settings([$0]) } + measures.map(MarketChange.measure)
+      + settings.map { .settings([$0]) } + measures.map(MarketChange.measure) + [.correction(correction)]
+  }
+
+  private static var correction: BookingCorrection {
+    let account = AccountID(Market.authority)
+    return BookingCorrection(
+      reference: BookingCorrection.reference(ofDeposit: 1), booked: .init(account: account, amount: 2),
+      corrected: .init(account: account, amount: 1))
   }
 
   /// Of kinds that the market's scripts do not produce.

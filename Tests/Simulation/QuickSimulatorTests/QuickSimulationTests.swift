@@ -36,6 +36,10 @@ import Testing
     #expect(ResumptionSimulation.runWithHeldWithdrawal(seed: seed, version: 4).contains("RESUME-10: a debtor was paid"))
   }
 
+  @Test(arguments: [1, 2] as [UInt64]) func `CORRECT-1 to CORRECT-4 Nobody keeps a mistyped deposit`(seed: UInt64) {
+    #expect(CorrectionSimulation.run(seed: seed) == [])
+  }
+
   @Test(arguments: [MemberConduct.honest, .silent]) func aPrivateBookPaysItsClients(conduct: MemberConduct) {
     var options = WorldOptions(seed: 1, books: BookOptions(members: [conduct]))
     options.faultySteps = 30

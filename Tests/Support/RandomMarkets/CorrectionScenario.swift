@@ -1,5 +1,5 @@
-// Scripts for late custody limits (CUSTODY-10), reversed deposits (CUSTODY-11) and a revoked key's orders (KEY-2). The engine runs
-// beside the model, and rolls each block back once.
+// Scripts for late custody limits (CUSTODY-10), reversed deposits (CUSTODY-11), corrected ones (CORRECT-1) and a revoked key's
+// orders (KEY-2). The engine runs beside the model, and rolls each block back once.
 
 import Clearing
 import Governance
@@ -7,18 +7,19 @@ import Ledger
 import Primitives
 
 public enum CorrectionScenario: Sendable {
-  case lateLimits, reversal, attestedReversal, claimedAccounts, revocation, beforeUpgrade
+  case lateLimits, reversal, attestedReversal, claimedAccounts, revocation, beforeUpgrade, spentDeposit
 
   /// The first expectation that fails.
   public func violation() -> String? {
     let market = DefaultMarket(
       version: [.lateLimits, .beforeUpgrade].contains(self) ? 3 : newestProtocolVersion, traders: 3,
-      custody: self == .attestedReversal ? CustodyTerms(sources: ["bank"]) : nil)
+      custody: [.attestedReversal, .spentDeposit].contains(self) ? CustodyTerms(sources: ["bank"]) : nil)
     let script = Script(market: market, future: market.instrument(.future))
     switch self {
     case .lateLimits: script.lateLimits()
     case .reversal, .attestedReversal: script.reversal()
     case .claimedAccounts: script.claimedAccounts()
+    case .spentDeposit: script.spentDeposit()
     case .revocation: script.revocation()
     case .beforeUpgrade: script.beforeUpgrade()
     }
@@ -113,6 +114,34 @@ private struct Script {
     // The nonces are forgotten by now.
     market.run(1, every: 300)
     for (number, account) in zip(UInt64(1)..., accounts) { book(number, -500, account, gets: .duplicateReference) }
+  }
+
+  func spentDeposit() {
+    book(1, 500_000, id(typo))
+    market.trade(typo, 1_000, future, with: owner)
+    act(typo, .place(bid(99_000)))
+    act(typo, withdrawal(200_000))
+    act(typo, .transfer(to: id(2), amount: usd(1_000)))
+    let correction = BookingCorrection(
+      reference: BookingCorrection.reference(ofDeposit: 1), booked: .init(account: id(typo), amount: usd(500_000)),
+      corrected: .init(account: id(typo + 1), amount: usd(500)))
+    market.decide(.market(.correction(correction)))
+    market.expect(market.engine.market.payoutDebts[id(typo)] > usd(15_000), "the margin is owed")
+    act(
+      DefaultMarket.validators.lowerBound, .proposeChange(.market(.correction(correction))), gets: .duplicateReference)
+    for action in [withdrawal(10), .place(bid(99_000))] { act(typo, action, gets: .tooEarly) }
+
+    market.order(owner, 1_000, future)
+    var close = PlaceOrder(
+      instrument: future, side: .sell, quantity: 1_000, price: usd(98_999), timeInForce: .ioc, reduceOnly: true)
+    act(typo, .place(close), gets: .tooEarly)
+    close.price = usd(99_000)
+    act(typo, .place(close))
+    market.run(1)
+    market.expect(market.equity(typo) == 0, "the freed margin is collected")
+    book(2, 5_000, id(typo))
+    market.run(1)
+    market.expect(market.engine.market.payoutDebts.isEmpty, "a deposit pays for the gift")
   }
 
   // MARK: Keys

@@ -98,7 +98,7 @@ public struct Differential {
   /// With `isSealing`, the validators turn sealed orders on as soon as the version allows it.
   public init(
     seed: UInt64, regime: Generator.Regime = .ordinary, isSealing: Bool = false, isGoverned: Bool = false,
-    hasRogueManager: Bool = false, losesSurfaces: Bool = false,
+    hasRogueManager: Bool = false, losesSurfaces: Bool = false, mistypesDeposits: Bool = false,
     listingRules: [ListingRule] = [], lastVersion: ProtocolVersion = newestProtocolVersion
   ) {
     var (genesis, chain, cast) = Generator.market(seed: seed, regime: regime)
@@ -108,6 +108,7 @@ public struct Differential {
     if losesSurfaces { generator.surfaceOutages = SurfaceOutages(seed: seed) }
     generator.isGoverned = isGoverned
     generator.hasRogueManager = hasRogueManager
+    generator.mistypesDeposits = mistypesDeposits
     generator.lastVersion = lastVersion
     detours = SeededRandom(seed: seed).stream(2)
     var version = Generator.Era(seed: seed).firstVersion(upTo: lastVersion)
@@ -250,6 +251,7 @@ public struct Differential {
       case .marketChange(let event):
         report.marketChanges["\("\(event.change)".prefix { $0 != "(" }) \(event.state)", default: 0] += 1
       case .measure(let event): report.marketChanges["measure \(event.state)", default: 0] += 1
+      case .transfer(SystemAccount.fees.id, _, ..<0): report.marketChanges["debt collected", default: 0] += 1
       case .trade: report.trades += 1
       case .comboTrade: report.comboTrades += 1
       case .negotiatedTrade: report.negotiatedTrades += 1

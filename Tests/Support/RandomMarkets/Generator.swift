@@ -68,6 +68,8 @@ public struct Generator: Sendable {
   var surfaceOutages: SurfaceOutages?
   /// Whether quorums change the market.
   var isGoverned: Bool = false
+  /// Whether deposits are mistyped, and quorums correct them.
+  var mistypesDeposits: Bool = false
   /// Whether a trader holds the risk manager's key.
   var hasRogueManager: Bool = false
   /// The validators upgrade no further.
@@ -202,6 +204,7 @@ public struct Generator: Sendable {
     if hasRogueManager { wishes += measures(on: model) }
     wishes += splitWithdrawal(on: model)
     wishes += governance(on: model)
+    if mistypesDeposits { wishes += corrections(on: model) }
     return wishes
   }
 

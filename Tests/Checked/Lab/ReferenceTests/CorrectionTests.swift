@@ -20,6 +20,10 @@ import Testing
     #expect(CorrectionScenario.claimedAccounts.violation() == nil)
   }
 
+  @Test func `CORRECT-1 to CORRECT-4: a spent deposit is corrected, and its debt collected`() {
+    #expect(CorrectionScenario.spentDeposit.violation() == nil)
+  }
+
   @Test func `KEY-2: a revocation cancels what the key placed, amended, quoted or armed`() {
     #expect(CorrectionScenario.revocation.violation() == nil)
   }

@@ -20,6 +20,24 @@ import Testing
     for outcome in reached { #expect(report.marketChanges[outcome] ?? 0 > 0, "\(outcome)") }
   }
 
+  @Test func `CORRECT-1 to CORRECT-4: both correct the same deposits, and restrict the same debtors`() {
+    var report = Differential.Report()
+    let outcomes = ["correction inForce", "correction refused", "debt collected"]
+    // Odd seeds start at the newest version. The run goes on for a while if an outcome is missing.
+    for seed in stride(from: 1 as UInt64, to: 100, by: 2)
+    where seed <= TestVolume.choose(quick: 9, full: 99) || outcomes.contains(where: { report.marketChanges[$0] == nil })
+    {
+      var run = Differential(
+        seed: seed, regime: seed % 5 == 2 ? .defaults : .ordinary, isSealing: seed % 5 == 3, isGoverned: seed % 5 == 4,
+        mistypesDeposits: true)
+      #expect(run.run(commands: 1_500) == nil, "seed \(seed)")
+      report.add(run.report)
+    }
+    for outcome in outcomes {
+      #expect(report.marketChanges[outcome] ?? 0 > 0, "\(outcome)")
+    }
+  }
+
   @Test func `HALT-1 to HALT-8: engine and model agree while traders hold the risk manager's key`() {
     var report = Differential.Report()
     for seed in TestVolume.first(4, of: Array(UInt64(1)...40)) {

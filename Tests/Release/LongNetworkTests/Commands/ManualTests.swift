@@ -71,9 +71,18 @@ extension NetworkTests {
           $order --side buy --price 60000 --time-in-force ioc --key alice
           \(closing.joined(separator: "\n"))
           echo "$(ls "$D"/reports/*/books.journal | wc -l) journals"
+          grep -h correction "$D"/reports/*/*
+          novation attest reverse --number 2 --account bob --amount 500 --key custodian 2>&1 || true
+          novation reconcile correction 1 --account bob --amount=-500 --key custodian 2>&1 || true
           """)
       try page.expect("Withdrawals", /1 .* 300\b/)
       try page.expect("Deposits", /new account/)
+      try page.expect("Correct a deposit", /correct deposit 2 from 50000\.0+ USD for novation1\w+ to 500\.0+ USD/)
+      try page.expect("Close the books", /,correction,novation1\w+,-49500\.0+,2\b/)
+      try page.expect("Close the books", /\n; correction time 20.*booking deposit 2, .*bookedAmount 50000\.0+,/)
+      try page.expect("Close the books", /"corrections":\[\{"time":.*"amount":"500\.0+"\}\]/)
+      try page.expect(
+        "Close the books", /(?s)Nothing was reversed.*propose correction.*payouts are held.*propose correction/)
       try page.expect("Controls", /warning: ETH is halted by the risk manager until 20.*"index under review"/)
       try page.expect("Controls", /BTC's initial margin is raised 50 % by a quorum until 20.*"fast market"/)
       try page.expect("Controls", /BTC-22APR26-200000-C +halted/)
