@@ -36,12 +36,28 @@ extension NetworkTests {
       try chain(devnet)
       try piped(devnet)
       try top(devnet)
+      try forPeople(devnet)
+    }
+
+    private func onTerminal(_ command: String, _ devnet: Devnet) throws -> String {
+      let line = "stty cols 200; NO_COLOR=1 \(try #require(Program.path)) \(command) --socket \(devnet.socket(0))"
+      return Program.runTool(["script", "-qec", line, "/dev/null"]).output
+    }
+
+    /// A terminal gets cents in one column and explained terms, which a pipe does not.
+    private func forPeople(_ devnet: Devnet) throws {
+      let account = try onTerminal("query account \(devnet.account("alice"))", devnet)
+      let amounts = account.split(whereSeparator: \.isNewline).filter { $0.contains(#/^(equity|initial|excess) /#) }
+      #expect(amounts.count == 3 && Set(amounts.map(\.count)).count == 1, "\(account)")
+      #expect(amounts.allSatisfy { $0.contains(#/ \d{1,3}(,\d{3})*\.\d\d$/#) }, "\(account)")
+      #expect(try onTerminal("status", devnet).contains("final after one round of votes"))
+      #expect(devnet.run(["status", "--socket", devnet.socket(0)]).output.contains(#/\nviews +[\d,]+ fast, /#))
     }
 
     /// A terminal would erase the last character of a full line if "erase to the end of the line" followed it.
     private func top(_ devnet: Devnet) throws {
-      let once = devnet.run(["top", "--once", "--socket", devnet.socket(0)]).output
-      let line = try #require(once.split(separator: "\n").first { $0.hasSuffix("in liquidation") })
+      let once = try onTerminal("top --once", devnet)
+      let line = try #require(once.split(whereSeparator: \.isNewline).first { $0.hasSuffix("in liquidation") })
       let command = "stty rows 60 cols \(line.count); \(try #require(Program.path)) top --socket \(devnet.socket(0))"
       let live = Program.runTool(["script", "-qec", command, "/dev/null"], input: "q\n")
       #expect(
