@@ -21,7 +21,7 @@ struct MarketPolls {
   private static let pauseMax: Int64 = 15 * Duration64.minute
   /// A recorder repeats a failed request within this time.
   private static let retryDelayMax: Int64 = Duration64.minute
-  /// At most one row in so many of a poll repeats an earlier one.
+  /// At most one row in so many of a poll repeats an earlier one, and at most as many are stale.
   private static let rowsPerRetry: Int = 10
 
   /// In order of time.
@@ -30,11 +30,12 @@ struct MarketPolls {
   /// For each row, the position of the same instrument's row before it, or -1.
   private let previous: [Int]
 
-  init(sorted rows: [ChainRow]) {
+  init(sorted all: [ChainRow]) {
+    let rows = Self.withoutCopies(all)
     self.rows = rows
     var latest: [Int32: Int] = [:]
     previous = rows.indices.map { latest.updateValue($0, forKey: rows[$0].instrument) ?? -1 }
-    polls = withRetries(passes()).map(poll)
+    polls = withStaleRows(withRetries(passes()).map(poll))
   }
 
   /// How often a poll lacks an instrument that an earlier and a later poll both have.
@@ -54,6 +55,12 @@ struct MarketPolls {
   func latestRows(of poll: Poll) -> [ChainRow] {
     let replaced = Set(poll.rows.map { previous[$0] }.filter(poll.rows.contains))
     return poll.rows.filter { !replaced.contains($0) }.map { rows[$0] }
+  }
+
+  /// Exports that overlap have rows twice. Of an instrument's rows with one time, the last counts.
+  private static func withoutCopies(_ rows: [ChainRow]) -> [ChainRow] {
+    var laterTimes: [Int32: Timestamp] = [:]
+    return rows.reversed().filter { laterTimes.updateValue($0.time, forKey: $0.instrument) != $0.time }.reversed()
   }
 
   private func pause(before row: Int) -> Int64 { rows[row].time - rows[row - 1].time }
@@ -99,6 +106,30 @@ struct MarketPolls {
       retries = 0
     }
     return joined
+  }
+
+  /// A venue may stamp a quiet option with the time of its last change, long before the poll that fetched it. So a few rows before
+  /// a poll that lacks their instruments belong to it. The poll keeps its own times.
+  private func withStaleRows(_ polls: [Poll]) -> [Poll] {
+    var joined: [Poll] = []
+    var staleRows = 0
+    // The last row before the poll that was added last, among those whose instrument that poll has.
+    var lastRepeated = -1
+    for poll in polls.reversed() {
+      let repeated = poll.rows.map { previous[$0] }.filter { $0 < poll.rows.lowerBound }.max() ?? -1
+      if let next = joined.last, lastRepeated < poll.rows.lowerBound,
+        (staleRows + poll.rows.count) * Self.rowsPerRetry <= next.rows.count + poll.rows.count
+      {
+        joined[joined.count - 1].rows = poll.rows.lowerBound..<next.rows.upperBound
+        staleRows += poll.rows.count
+        lastRepeated = max(lastRepeated, repeated)
+      } else {
+        joined.append(poll)
+        staleRows = 0
+        lastRepeated = repeated
+      }
+    }
+    return joined.reversed()
   }
 
   private func poll(of range: Range<Int>) -> Poll {

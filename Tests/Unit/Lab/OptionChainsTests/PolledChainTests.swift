@@ -75,6 +75,19 @@ import Testing
     #expect(try read(polls(period: 3_600, step: 4) + [retry]).snapshots == control)
   }
 
+  @Test func aStaleRowBelongsToThePollThatLacksIt() throws {
+    let rows = (0..<4).flatMap { (number: Int) -> [String] in
+      let start = instant(Table.time) + Int64(number) * 24 * Duration64.hour
+      return poll(number) { $0 == 3 ? start - 20 * Duration64.minute : start + Int64($0) * 4 * Self.second }
+    }
+    #expect(try read(rows).snapshots == read(polls(period: 86_400, step: 0)).snapshots)
+  }
+
+  @Test func exportsMayOverlap() throws {
+    let rows = polls(period: 86_400, step: 4)
+    #expect(try read(rows + rows[10..<20]).snapshots == read(polls(period: 86_400, step: 0)).snapshots)
+  }
+
   @Test func aDirectoryMayMixPollsWithSnapshots() throws {
     let scratch = Scratch()
     let control = polls(period: 3_600, step: 0)
