@@ -33,7 +33,7 @@ package enum LimitsView {
     let gaps = (margin?["gaps"]?.array ?? []).filter { !onlyPressing || isPressing($0) }
     guard !gaps.isEmpty else { return "" }
     var table = TextTable([
-      .init("GAP", priority: .high), .init("OWN DEBT", .money), .init("ROOM LEFT", .money),
+      .init("GAP", priority: .high), .init("OWN DEBT", .money), .init("ROOM LEFT", .exactMoney),
       .init("ALLOWANCE", .money, priority: .low),
     ])
     for gap in gaps {

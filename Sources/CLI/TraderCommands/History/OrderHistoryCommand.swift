@@ -80,7 +80,7 @@ struct OrderHistoryCommand: AsyncParsableCommand {
   private static func table(_ orders: ArraySlice<JSONValue>) -> TextTable {
     var table: TextTable = TextTable([
       .init("TIME"), .init("ORDER", priority: .high), .init("INSTRUMENT", priority: .high), .init("SIDE"),
-      .init("PRICE", .money), .init("FILLED", .right), .init("STATE", priority: .high),
+      .init("PRICE", .exactMoney), .init("FILLED", .right), .init("STATE", priority: .high),
       .init("FEE", .money, priority: .optional), .init("REASON", priority: .low),
     ])
     for order in orders {

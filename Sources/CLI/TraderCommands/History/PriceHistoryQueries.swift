@@ -78,7 +78,7 @@ struct SettlementQuery: AsyncParsableCommand {
     query.print(try await query.readHistory(page.narrow(RequestPath("settlements", name)))) { document, style in
       let settlements = document["settlements"]?.array ?? []
       var table = TextTable([
-        .init("EXPIRY"), .init("PRICE", .money), .init("POSITIONS", .right), .init("HEIGHT", .right),
+        .init("EXPIRY"), .init("PRICE", .exactMoney), .init("POSITIONS", .right), .init("HEIGHT", .right),
       ])
       for row in settlements {
         table.add([

@@ -11,7 +11,7 @@ enum LinkView {
     guard let links: [JSONValue] = document["links"]?.array, !links.isEmpty else { return "no links\n" }
     var table: TextTable = TextTable([
       .init("LINK", priority: .high), .init("STATE", priority: .high), .init("PEER CHAIN"), .init("FEE PPM", .right),
-      .init("CAN SEND", .money), .init("UNSETTLED", .right),
+      .init("CAN SEND", .exactMoney), .init("UNSETTLED", .right),
     ])
     for link in links {
       table.add([
@@ -26,7 +26,7 @@ enum LinkView {
 
   static func link(_ document: JSONValue, _ style: Style) -> String {
     let link: JSONValue = document["link"] ?? .null
-    var facts: Facts = Facts(showsCents: true)
+    var facts: Facts = Facts()
     facts.add("link", link.text("id"))
     facts.add("state", state(of: link))
     if link["stalled"] == true, link.text("state") == "open" {

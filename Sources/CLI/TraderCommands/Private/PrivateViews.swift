@@ -29,7 +29,7 @@ struct OfferView {
   }
 
   func screen(_ style: Style) -> String {
-    var facts: Facts = Facts(showsCents: true)
+    var facts: Facts = Facts()
     facts.add("seat", .init("\(offer.seat) in book \(offer.book)"))
     facts.add("state", .init("\(offer.sequence), after \(offer.previous)"))
     let premium: Int128 = PrivateTrade(legs: offer.trade.legs.filter { $0.instrument.kind?.isOption == true }).cost

@@ -234,7 +234,7 @@ enum MarketView {
     let detail: TextTable.Priority = instruments.count > 1 ? .optional : .low
     let columns: [TextTable.Column] = [
       .init("INSTRUMENT"), .init("STATE"), .init("BID", .exactMoney), .init("ASK", .exactMoney),
-      .init("MARK", .money), .init("SETTLEMENT PRICE", .money, priority: .low), .init("OPEN INTEREST", .decimal),
+      .init("MARK", .money), .init("SETTLEMENT PRICE", .exactMoney, priority: .low), .init("OPEN INTEREST", .decimal),
       .init("LAST", .exactMoney, priority: detail), .init("VOLUME", .decimal, priority: detail),
       .init("TICK", .exactMoney, priority: detail), .init("LOT", .decimal, priority: detail),
       .init("INDEX", .money, priority: detail), .init("EXPIRY", priority: detail),

@@ -35,10 +35,12 @@ struct AmountText {
     return min(exact, leadingZeros + 3)
   }
 
-  /// "-993,170.00". Rounds half away from zero, or cuts the further digits off if `isCut`.
+  /// "-993,170.00". Rounds half away from zero, or cuts the further digits off if `isCut`. An amount that would look like
+  /// zero keeps its own decimals.
   func text(places: Int, isCut: Bool = false) -> String {
     var digits = whole + (fraction + repeatElement(Self.zero, count: places)).prefix(places)
     if !isCut, fraction.count > places, fraction[places] >= UInt8(ascii: "5") { Self.increment(&digits) }
+    if fraction.count > places, digits.allSatisfy({ $0 == Self.zero }) { return exactText }
     var text = isNegative ? "-" : ""
     for (position, digit) in digits.enumerated() {
       let beforePoint = digits.count - places - position
