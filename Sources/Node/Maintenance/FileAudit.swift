@@ -21,7 +21,7 @@ struct FileAudit {
   /// One for each file that exists.
   func findings(_ progress: (String) -> Void) -> [Finding] {
     progress("reading the account history")
-    var found: [Finding?] = [accountHistory(), probes(), holds()]
+    var found: [Finding?] = [accountHistory(), reliabilityRecord("probes"), reliabilityRecord("uptime"), holds()]
     for name in FileAccess.names(in: ledger) where name.hasPrefix("checkpoint-") {
       let path = ledger + "/" + name
       progress("reading \(name)")
@@ -66,10 +66,11 @@ struct FileAudit {
     }
   }
 
-  private func probes() -> Finding? {
+  /// A validator keeps its probes, and an observer its uptime, in the same format.
+  private func reliabilityRecord(_ name: String) -> Finding? {
     guard let key = try? node.loadIdentityFile().file.publicKey else { return nil }
-    let path = node.configuration.node.home + "/probes"
-    return check("probes", path, advice: "`rm \(path)`: it holds only the last day's reliability figures.") {
+    let path = node.configuration.node.home + "/" + name
+    return check(name, path, advice: "`rm \(path)`: it holds only the last day's reliability figures.") {
       let bytes = try FileAccess.read(path, limit: ProbeFileFormat.bytesMax)
       _ = try ProbeFileFormat(chain: node.genesis.chain, validator: key).decode(bytes)
     }
