@@ -14,7 +14,7 @@ from unittest.mock import patch
 import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, new_id, patiently
 from local_network import ROOT, execute, until
-from novation import Delegate, Key, TransferPositions, address
+from novation import Delegate, Key, Place, TransferPositions, address
 from novation.ccxt import Novation
 from novation.ccxt._symbols import name_of, symbol_of
 from novation.ccxt.pro import AsyncNovation
@@ -168,6 +168,7 @@ class CcxtOrderTests(TwoTraders):
         self.assertEqual(pick(trade, "order side takerOrMaker amount"), (order["id"], "sell", "maker", 0.3))
         position = self.maker.fetch_position(symbol)
         self.assertEqual(pick(position, "side contracts entryPrice"), ("short", 0.3, price))
+        self.assertEqual([row["fee"] for row in self.taker.fetch_my_trades(symbol)], [taken["fee"]])
         balance = self.maker.fetch_balance()
         self.assertEqual(balance["total"]["USD"], float(balance["info"]["margin"]["equity"]))
         self.assertEqual(balance["USD"]["used"], float(balance["info"]["margin"]["initial"]))
@@ -265,6 +266,17 @@ class CcxtOrderTests(TwoTraders):
         self.assertEqual(ids(self.maker.fetch_open_orders(symbol, params={"trigger": False})), [resting["id"]])
         self.assertEqual(ids(self.maker.fetch_open_orders(symbol)), ids(self.maker.cancel_all_orders(symbol)))
         self.assertEqual(self.maker.fetch_open_orders(symbol), [])
+
+    def test_another_client_s_combo_order_is_fetched_and_cancelled_by_its_symbol(self) -> None:
+        owner = self.accounts["maker1"]
+        legs = {name_of(self.contract(suffix)[0]): ratio for suffix, ratio in (("-3150-C", 1), ("-3500-C", -1))}
+        combo = owner.combo(legs)
+        self.addCleanup(self.maker.cancel_all_orders)
+        first, second = (str(execute(owner, Place(combo, "buy", 1, 1)).orders[0].id) for _ in range(2))
+        symbols = {order["id"]: order["symbol"] for order in self.maker.fetch_open_orders()}
+        self.assertEqual(self.maker.fetch_order(first, symbols[first])["status"], "open")
+        self.assertEqual(self.maker.cancel_order(first, symbols[first])["status"], "canceled")
+        self.assertEqual(ids(self.maker.cancel_all_orders(symbols[second])), [second])
 
     def test_the_dead_man_s_switch_cancels(self) -> None:
         symbol, price = self.contract("-4550-P")

@@ -14,7 +14,7 @@ from ._library import Params, Structure, ccxt
 from ._own_trades import LEDGER_TYPES, OwnTrade, OwnTrades
 from ._paging import Pages, Period, moment_of
 from ._shared import Shared
-from ._symbols import name_of
+from ._symbols import order_instrument_of
 
 OPEN_STATES: tuple[str, ...] = ("open", "waiting")
 _CANCELED_STATES: tuple[str, ...] = ("cancelled", "expired", "rejected")
@@ -118,7 +118,7 @@ class AccountData(Shared):
         return page.orders[0] if page.orders else None
 
     async def _find_order(self, order: int | None, client_id: int | None, symbol: str | None) -> AccountOrder:
-        name = None if symbol is None else name_of(symbol)
+        name = None if symbol is None else order_instrument_of(symbol)
         await self._load_markets_once()
         may_arrive = self._unsettled.may_still_execute(client_id)
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):

@@ -21,7 +21,7 @@ from ._arguments import flag, known, one_of, order_reference, positive
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
 from ._order_request import OrderRequest, rounded_amount, rounded_price
-from ._symbols import name_of, symbol_of
+from ._symbols import order_instrument_of, symbol_of
 from ._unsettled import LIFETIME_SECONDS
 
 
@@ -97,7 +97,7 @@ class Orders(AccountData):
         """Raises `OrderNotFound` if the order is no longer open. Then `fetch_order` says whether it was filled."""
         order, client_id = order_reference(id, known(params, "clientOrderId", "trigger", "stop"))
         if symbol is not None:
-            name_of(symbol)
+            order_instrument_of(symbol)
         may_arrive = self._unsettled.may_still_execute(client_id)
         try:
             receipt = await _submit(self._connection.trader, Cancel(order=order, client_id=client_id))
@@ -115,9 +115,8 @@ class Orders(AccountData):
         """Cancels resting orders and waiting triggers in one transaction."""
         known(params)
         with as_ccxt_errors(invalid=ccxt.BadSymbol):
-            receipt = await _submit(
-                self._connection.trader, Cancel(all=True) if symbol is None else Cancel(instrument=name_of(symbol))
-            )
+            cancel = Cancel(all=True) if symbol is None else Cancel(instrument=order_instrument_of(symbol))
+            receipt = await _submit(self._connection.trader, cancel)
         return list(map(self._structures.changed_order, receipt.orders, receipt.document["orders"]))
 
     @operation

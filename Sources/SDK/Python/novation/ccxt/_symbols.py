@@ -13,6 +13,7 @@ from ._library import ccxt
 _MONTHS: list[str] = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split()  # noqa: SIM905
 _NAME: re.Pattern[str] = re.compile(rf"(\w+)-(\d\d?)({'|'.join(_MONTHS)})(\d\d)((?:T\d\d)?(?:-[\dd]+-[CP])?)")
 _SYMBOL: re.Pattern[str] = re.compile(r"(\w+)/USD:USD-(\d\d)(0[1-9]|1[0-2])(\d\d)((?:T\d\d)?(?:-[\d.]+-[CP])?)")
+_COMBO: re.Pattern[str] = re.compile(r"\w+-COMBO-\d+")
 
 
 def symbol_of(name: str) -> str:
@@ -35,6 +36,11 @@ def name_of(symbol: str) -> str:
         )
     underlying, year, month, day, rest = match.groups()
     return f"{underlying}-{int(day)}{_MONTHS[int(month) - 1]}{year}{rest.replace('.', 'd')}"
+
+
+def order_instrument_of(symbol: str) -> str:
+    """Like `name_of`, for an existing order. That can be in a combo, if another client of the account placed it."""
+    return symbol if isinstance(symbol, str) and _COMBO.fullmatch(symbol) else name_of(symbol)
 
 
 def underlying_of(name: str) -> str:
