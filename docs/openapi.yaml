@@ -1070,7 +1070,7 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "The key, terms and queue of sealed orders"
-      description: "Check the proof and its age before sealing to the key (spec/proofs.md). Without a key, reason says why, and the proof shows that there is none."
+      description: "Check the proof and its age before sealing to the key (spec/cryptography/proofs.md). Without a key, reason says why, and the proof shows that there is none."
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -1349,7 +1349,7 @@ paths:
       x-listeners: [socket, trading]
       tags: [reads]
       summary: "Any records of one state, by table and key; changes nothing"
-      description: "The bodies are binary (spec/http.md). At most 4096 names, and 8 MiB in the answer."
+      description: "The bodies are binary (spec/operations/http.md). At most 4096 names, and 8 MiB in the answer."
       parameters:
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/ReadTimeout"
@@ -1392,7 +1392,7 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "The proposals and batches of consecutive final blocks"
-      description: "The answer is binary (spec/http.md)."
+      description: "The answer is binary (spec/operations/http.md)."
       parameters:
         - name: from
           in: query
@@ -4744,7 +4744,7 @@ components:
           type: string
     MarketChange:
       type: object
-      description: "A decided change of the market (spec/governance.md)."
+      description: "A decided change of the market (spec/market/governance.md)."
       required: [id, state, from, kind, summary, values, height]
       properties:
         id:
@@ -5949,7 +5949,7 @@ components:
           description: "The event's sequence number in the chain. Both sides of a trade have the same."
         type:
           type: string
-          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, measure, validatorChange, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/http.md)"
+          description: "deposit, withdrawal, withdrawalPaid, withdrawalRefused, transfer, trade, settlement, positionMoved, gain, waterfall, fundShare, claimPaid, bond, offence, positionsTransferred, outageAddOn, marketChange, measure, validatorChange, sealQueued, sealResolved, sealClosed, sealOpened, sealAbandoned, privateBook, or an event of a swap, link or shard (spec/operations/http.md)"
         account:
           $ref: "#/components/schemas/Hash"
         counterparty:
@@ -7921,7 +7921,7 @@ components:
           $ref: "#/components/schemas/Proof"
     PrivateBookEvent:
       type: object
-      description: "An event of a private book (spec/http.md). The cash and positions that it moves have events of their own."
+      description: "An event of a private book (spec/operations/http.md). The cash and positions that it moves have events of their own."
       required: [height, kind, book, seat, number, account, amount, reason]
       properties:
         kind:
@@ -7946,7 +7946,7 @@ components:
           type: ["string", "null"]
     InterchainEvent:
       type: object
-      description: "An event of a swap, link or shard (spec/http.md). The cash and positions that it moves have events of their own."
+      description: "An event of a swap, link or shard (spec/operations/http.md). The cash and positions that it moves have events of their own."
       required: [height, subject, number, account, amount, detail, reason]
       properties:
         height:
