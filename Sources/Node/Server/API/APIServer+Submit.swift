@@ -111,7 +111,7 @@ extension APIServer {
           throw APIError.unknown(input.hash)
         }
         // No copy came first, so this rejection is the outcome, and gets the advice that a stored receipt lacks.
-        if receipt.outcome.rejection == .notAuthorized, first.height == receipt.height, first.index == receipt.index {
+        if first.height == receipt.height, first.index == receipt.index {
           first.error = try await explainer.document(receipt, of: input.transaction, api: self).error
         }
         return try await respond(first, wait: wait)

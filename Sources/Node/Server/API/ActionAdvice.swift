@@ -32,7 +32,10 @@ enum ActionAdvice {
       (.marginCall, .transferPositions):
       (nil, "It can be either party's account. See `novation query margin NAME` for both, or reduce the size.")
     case (.expired, .negotiate), (.nonceUsed, .negotiate), (.nonceOutOfWindow, .negotiate):
-      ("The firm quote has expired, or has been used.", "Ask the maker for a new quote. Signing again does not help.")
+      (
+        code.message + " It is the firm quote that has expired, or has been used.",
+        "Ask the maker for a new quote. Signing again does not help."
+      )
     case (.notAuthorized, .negotiate):
       (nil, "The firm quote is for another taker, or its signer cannot bind the maker. Ask the maker for a new quote.")
     case (.notAuthorized, .openSubAccount): (nil, "A sub-account cannot open another. Send it for the main account.")

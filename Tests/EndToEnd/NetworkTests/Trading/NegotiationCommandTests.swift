@@ -49,6 +49,7 @@ extension NetworkTests {
       #expect(fills.map { $0["price"].decimal } == [Decimal(future.mark + 10), Decimal(future.mark + 20)])
       let again = take([dear], ["--quantity", "0.1"])
       #expect(again.code == 1 && again.error.contains("nonce"), again.summary)
+      #expect(again.error.lowercased().contains("ask the maker for a new quote"), again.summary)
       let trades = devnet.ask(["query", "trade", future.name], node: 2)
       #expect(trades.json["trades"].list.contains { $0["price"].decimal == Decimal(future.mark + 20) }, trades.summary)
     }
