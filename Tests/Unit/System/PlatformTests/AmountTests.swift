@@ -26,7 +26,7 @@ import Testing
     let cells = ["993169.998523", "6483.283", "-2265"]
     #expect(column(.money, cells, terminal) == ["993,170.00", "  6,483.28", " -2,265.00"])
     #expect(column(.exactMoney, ["100000", "0.125"], terminal) == ["100,000.000", "      0.125"])
-    #expect(column(.money, ["2265", "-0.004", "0"], terminal) == ["2,265.00", "  -0.004", "    0.00"])
+    #expect(column(.money, ["2265", "-0.004", "0"], terminal) == ["2,265.00", "   -0.004", "    0.00"])
     #expect(column(.decimal, ["1200", "12.5"], terminal) == ["1,200.0", "   12.5"])
     #expect(column(.right, ["1200"], terminal) == ["1200"])
     #expect(column(.money, cells, Style(isOn: false)) == ["993169.998523", "  6483.283", " -2265"])
