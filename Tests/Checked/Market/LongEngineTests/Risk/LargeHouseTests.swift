@@ -60,6 +60,16 @@ struct LargeHouseTests {
     #expect(crowdedPool() == nil)
   }
 
+  @Test func `STOP-15: beyond the traders' work, pools have 144 units, and the one left out is served next`() throws {
+    let rounds = try #require(poolTurnsInCrowd(pools: 17))
+    #expect(rounds.map(\.count) == [16, 16, 16])
+    #expect(Set(rounds[0] + rounds[1]).count == 17)
+  }
+
+  @Test func `STOP-8: under version 4, a pool waits while the traders use up each block's work`() {
+    #expect(poolTurnsInCrowd(pools: 1, version: 4) == [[], [], []])
+  }
+
   @Test
   func `WATCH-3: a block reviews one account for each 100 microseconds, from 64 to 512, and an eighth more by age`() {
     let market = leveragedHouse(accounts: 1_300)
