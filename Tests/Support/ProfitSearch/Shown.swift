@@ -18,12 +18,15 @@ struct Shown {
   private let party: Party
   private let command: Command
   private let figure: Figure
+  /// The account is in a margin call although it has its initial margin, so the review that ends the call waits (WATCH-3).
+  private let awaitsEndOfCall: Bool
 
   init?(before command: Command, in venue: Venue, _ standard: Standard) {
     guard let party = Party(command.account), command.actions.count == 1, command.signer == party.key else {
       return nil
     }
     (self.party, self.command) = (party, command)
+    awaitsEndOfCall = Self.margin(of: party, in: venue).map { $0.mode == .marginCall && $0.excess >= 0 } ?? false
     switch command.actions[0] {
     case .transfer(let payee, _) where !Self.isIdle(payee, in: venue): return nil
     case .withdraw(let amount, _, 0), .transfer(_, let amount):
@@ -51,6 +54,10 @@ struct Shown {
     }
   }
 
+  private static func margin(of party: Party, in venue: Venue) -> MarginView? {
+    venue.read { $0.account(party.id)?.margin }
+  }
+
   /// A payee's own positions and orders can change what it may be sent (DOUBT-2, Y4).
   private static func isIdle(_ payee: AccountID, in venue: Venue) -> Bool {
     guard let party = Party(payee), party != .pool, let view = venue.house.account(payee) else { return false }
@@ -70,6 +77,8 @@ struct Shown {
         "10: a payment " + (amount <= limit ? "within what is shown is refused" : "beyond what is shown is made"),
         "\(party) was shown \(dollars(limit)), and asked for \(dollars(amount))")
     case .order(_, let refusal):
+      // The what-if is of the last block, and that review may have come before the order.
+      if refusal == .marginCall, awaitsEndOfCall, Self.margin(of: party, in: venue)?.mode != .marginCall { break }
       guard isComplete ? refusal != error?.code : refusal == nil && isLackOfMargin else { break }
       card.breach(
         "10: a what-if disagrees with its order",
