@@ -10,7 +10,7 @@ python_package=(--network-script Tests/EndToEnd/Python/run.sh)
 released_python=(--network-script Tests/Compatibility/Release/python.sh)
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 scripts=()
-for tested in EndToEnd/Soak Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Reference; do
+for tested in EndToEnd/Soak Scripts/Ansible Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Reference; do
   scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
 
