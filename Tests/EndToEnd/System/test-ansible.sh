@@ -20,10 +20,10 @@ site=$(block "ansible-site")
 upgrade=$(block "ansible-upgrade")
 join=$(block "ansible-join")
 
-# Leaves the files of the latest release in `old_files`, and makes them once. The package comes from that release's own scripts
-# and units. It had no tarball, so its executable and units are put into a copy of this checkout's.
+# Leaves the files of the latest release in `old_files`, and makes them once. The package and the tarball come from that
+# release's own scripts and units.
 pack_old_release() {
-  local executable source top
+  local executable source
   executable=$(realpath "$(deploy/dev/release.sh "$old")")
   choose_release "$old"
   old_files=$PWD/$release_cache/dist
@@ -37,12 +37,7 @@ pack_old_release() {
   ln -s "$PWD"/.build/{release,release.yaml,checkouts} "$executable" "$source/.build/"
   DPKG_DEB_COMPRESSOR_LEVEL=0 "$source/deploy/package.sh" >>"$log"
   cp "$source"/.build/novation_*.deb "$old_files/"
-  top=novation-$old-linux-$(uname -m)
-  mkdir "$source/$top"
-  tar -xzf .build/dist/novation-*.tar.gz -C "$source/$top" --strip-components 1
-  cp "$executable" "$source/$top/bin/novation"
-  cp "$source"/systemd/*.{service,timer} "$source/$top/lib/systemd/system/"
-  tar -c -C "$source" "$top" | gzip -1 >"$old_files/$top.tar.gz"
+  "$source/deploy/tarball.sh" "$old_files" >>"$log"
   rm -r "$source"
   (cd "$old_files" && sha256sum novation[_-]* >SHA256SUMS)
 }
