@@ -83,15 +83,21 @@ class TableTests(unittest.TestCase):
 
     def test_a_figure_may_be_a_tenth_worse_than_in_the_previous_release(self) -> None:
         for row, within, beyond in (("single", 900, 899), ("validators13", 1100, 1101)):
-            (check,) = table.select([row], ["0.4.0"])
+            (check,) = table.select([row], ["0.5.0"])
             for value, is_met in ((within, True), (beyond, False)):
                 samples = {check.value: [value], (check.value[0], "previous"): [1000]}
                 self.assertEqual(table.judge(check, samples).is_met, is_met)
 
-    def test_the_previous_release_has_every_row_and_needs_no_other_system(self) -> None:
-        targets = table.select(table.ROWS, ["0.4.0"])
-        self.assertEqual({target.row for target in targets}, set(table.ROWS) - {"etcd", "interval", "python", "scrub"})
-        self.assertEqual({system for _, system in table.needed(targets)}, {"new", "previous"})
+    def test_the_last_two_releases_have_every_row_and_need_no_other_system(self) -> None:
+        rows = set(table.ROWS) - {"etcd", "interval", "python", "scrub"}
+        for release, name in (("0.4.0", "fourth"), ("0.5.0", "previous")):
+            targets = table.select(table.ROWS, [release])
+            self.assertEqual({target.row for target in targets}, rows)
+            self.assertEqual({system for _, system in table.needed(targets)}, {"new", name})
+
+    def test_no_figure_has_to_improve_on_the_previous_release(self) -> None:
+        limits = {(target.bound, float(target.limit)) for target in table.select(table.ROWS, ["0.5.0"])}
+        self.assertEqual(limits, {(">=", 0.9), ("<=", 1.1)})
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
         limits = {target.value[0]: str(target.limit) for target in table.select(table.ROWS, ["0.2.0"])}
@@ -105,7 +111,7 @@ class TableTests(unittest.TestCase):
         costs = ("fallSeconds", "steadyMegabytes", "restartSeconds")
         self.assertEqual(limits, {f"{row}.{cost}": 1 for row in ("house", "protected") for cost in costs})
 
-    def test_these_figures_must_improve_on_the_previous_release(self) -> None:
+    def test_these_figures_must_improve_on_the_fourth_release(self) -> None:
         targets = table.select(table.ROWS, ["0.4.0"])
         self.assertEqual(
             {target.value[0]: float(target.limit) for target in targets if target.bound == "<=" and target.limit < 1},
@@ -139,7 +145,7 @@ class TableTests(unittest.TestCase):
             mock.patch.object(session, "bench") as bench,
             mock.patch("systems.ledger_bytes"),
             mock.patch("time.sleep"),
-            mock.patch("idle_growth.measure", return_value=[1.0, 1.0]),
+            mock.patch("idle_growth.measure", return_value=[1.0, 1.0, 1.0]),
             mock.patch("measure.number", str),
             mock.patch("measure.max", create=True, return_value=1.0),
         ):
@@ -153,7 +159,11 @@ class TableTests(unittest.TestCase):
         self.assertLessEqual(wanted, set(session.samples))
         self.assertEqual(
             [call.args[0] for call in bench.call_args_list if call.args[1] != "new"],
-            ["previous, 4 validators, signatures", "previous, private books, proofs"],
+            [
+                f"{system}, {run}"
+                for run in ("4 validators, signatures", "private books, proofs")
+                for system in ("previous", "fourth")
+            ],
         )
 
     def test_some_phase_measures_every_figure(self) -> None:
@@ -182,7 +192,7 @@ class TableTests(unittest.TestCase):
 class HouseTests(unittest.TestCase):
     def measure_million(self, fall_price_age: float) -> tuple[measure.Session, list[tuple[str, ...]]]:
         """The session, and the options of each run of house.sh: first the previous release's."""
-        wanted = table.needed(table.select(["million"], table.BASELINES))
+        wanted = table.needed(table.select(["million"], ["0.5.0", "limits"]))
         executables = {"new": Path("new"), "previous": Path("previous")}
         session = measure.Session(executables, Path(), 1, wanted, Path("kept"), upgrades_houses=True)
         report = dict.fromkeys(measure.LARGE_FIGURES, 1.0) | {"fallPriceAge": fall_price_age}

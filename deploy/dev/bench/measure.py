@@ -26,7 +26,7 @@ SCRUB_PAIRS: int = 10
 # Within which a node has committed what is final.
 COMMIT_SECONDS: float = 2
 # The systems that have every feature.
-CURRENT: tuple[str, ...] = ("new", "previous")
+CURRENT: tuple[str, ...] = ("new", "previous", "fourth")
 
 
 @dataclass(frozen=True)
@@ -385,7 +385,7 @@ class Session:
             *on(CROWDED, *CURRENT),
             *on(THIRTEEN, "old", *CURRENT),
             *on(SEALED, *CURRENT),
-            *on(FALLBACK_OFF, "previous", "new"),
+            *on(FALLBACK_OFF, "fourth", "previous", "new"),
             *on(ALL_ON, "new"),
             *on(SEALING_OFF, *CURRENT),
             *on(VENUE, "second", *CURRENT),
@@ -495,7 +495,7 @@ class Session:
         self.record(f"{growth.rate:,} tx/s", system, dict(zip(growth.figures, values, strict=True)))
 
     def measure_idle_growth(self) -> None:
-        """The devnets run side by side, which halves the wait and gives both the same machine."""
+        """The devnets run side by side, which shortens the wait and gives all the same machine."""
         names = [system for system in CURRENT if ("idleGrowth", system) in self.wanted]
         if not names:
             return

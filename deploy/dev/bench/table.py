@@ -2,7 +2,7 @@
 
 import statistics
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import Literal
 
@@ -13,7 +13,7 @@ Key = tuple[str, str]
 Samples = Mapping[Key, Sequence[float]]
 
 # "previous" is always the latest release. An improvement stays measured against the release that it improved on.
-RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "third": "0.3.0", "previous": "0.4.0"}
+RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "third": "0.3.0", "fourth": "0.4.0", "previous": "0.5.0"}
 # "limits" are the targets that need no other system.
 BASELINE_OF_SYSTEM: dict[str, str] = {**RELEASES, "etcd": "etcd", "new": "limits"}
 BASELINES: tuple[str, ...] = tuple(BASELINE_OF_SYSTEM.values())
@@ -38,15 +38,25 @@ class Target:
 
 
 def no_slower(row: str, title: str, figure: str, better: Literal["higher", "lower"] = "lower") -> Target:
-    """Within `NOISE` of the previous release."""
+    """Within `NOISE` of release 0.4.0."""
     if better == "higher":
-        return Target(row, title, (figure, "new"), (figure, "previous"), ">=", 1 - NOISE)
-    return Target(row, title, (figure, "new"), (figure, "previous"), "<=", 1 + NOISE)
+        return Target(row, title, (figure, "new"), (figure, "fourth"), ">=", 1 - NOISE)
+    return Target(row, title, (figure, "new"), (figure, "fourth"), "<=", 1 + NOISE)
 
 
 def improved(row: str, title: str, figure: str, limit: str) -> Target:
-    """At most this fraction of the previous release's figure."""
-    return Target(row, title, (figure, "new"), (figure, "previous"), "<=", Fraction(limit))
+    """At most this fraction of the figure of release 0.4.0."""
+    return Target(row, title, (figure, "new"), (figure, "fourth"), "<=", Fraction(limit))
+
+
+def with_previous_release(*targets: Target) -> tuple[Target, ...]:
+    """Every figure that is compared with 0.4.0 must also be within `NOISE` of the previous release."""
+    limits = {">=": 1 - NOISE, "<=": 1 + NOISE}
+    return targets + tuple(
+        replace(target, baseline=(target.value[0], "previous"), limit=limits[target.bound])
+        for target in targets
+        if target.against == RELEASES["fourth"]
+    )
 
 
 def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
@@ -89,7 +99,7 @@ def crash_and_restart(row: str, crash_limit: str, restart_limit: str) -> list[Ta
 
 
 def large_house(row: str, crash_limit: str, restart_limit: str) -> list[Target]:
-    """Cancels against those of a small house with steady prices, and costs against 0.3.0 and the last release."""
+    """Cancels against those of a small house with steady prices, and costs against releases 0.3.0 and 0.4.0."""
     cancels = (
         (f"{row}: cancel p99, large/small", "steady", 3),
         ("  during an expiry", "expiry", 10),
@@ -113,7 +123,7 @@ def large_house(row: str, crash_limit: str, restart_limit: str) -> list[Target]:
 
 
 THIRD: Fraction = Fraction(1, 3)
-TARGETS: tuple[Target, ...] = (
+TARGETS: tuple[Target, ...] = with_previous_release(
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
     Target("etcd", "  against etcd's puts/s", ("single", "new"), ("puts", "etcd"), ">=", Fraction(3, 2)),
     against_release("batch", "actions/s, 64 a transaction", "batch", ">=", Fraction(3)),
