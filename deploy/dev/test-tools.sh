@@ -43,8 +43,8 @@ wheels=("flit_core==$flit_version" PyNaCl==1.6.2 cffi==2.1.1 pycparser==3.0
 wheels+=(ccxt==4.6.0 aiohappyeyeballs==2.7.1 aiohttp==3.14.5 aiohttp-fast-zlib==0.3.0 aiosignal==1.4.0 attrs==26.1.0
   charset_normalizer==3.4.7 'coincurve==21.0.0;python_version<"3.14"' cryptography==51.0.1 frozenlist==1.8.0
   multidict==6.9.1 propcache==0.5.2 requests==2.34.2 urllib3==2.8.0 uvloop==0.23.0 yarl==1.25.1 zlib-ng==1.1.0)
-# The lowest versions that pyproject.toml allows, where those above are newer, and what only they need.
-lowest_wheels=(PyNaCl==1.5.0 httpx==0.28.0 anyio==4.0.0 sniffio==1.3.1)
+# The lowest versions that pyproject.toml allows, where those above are newer, an anyio 3, and what only they need.
+lowest_wheels=(PyNaCl==1.5.0 httpx==0.28.0 anyio==3.7.1 sniffio==1.3.1)
 if [ "$*" = --lint ]; then
   installed+=('make make no Makefile target runs' 'shellcheck shellcheck the scripts are not linted')
   python_packages+=(mypy==2.5.0 ruff==0.17.8)

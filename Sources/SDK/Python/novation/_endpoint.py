@@ -46,5 +46,9 @@ class Endpoint:
         self._route = {"proxy": proxy_for(url)}
 
     @property
+    def is_socket(self) -> bool:
+        return "uds" in self._route
+
+    @property
     def transport_options(self) -> dict[str, Any]:
         return {"verify": self._trust.context, **self._route}
