@@ -64,6 +64,7 @@ options = parser.parse_args()
 try:
     with Client(*options.node, chain_id=options.chain, group_key=options.group_key, timeout=600) as client:
         trader = Trader(client, Key.load(options.key, password_file=options.password_file), options.account)
+        trader.strict = True
         patterns = [name if "*" in name else client.instrument(name).name for name in options.instruments]
         with suppress(KeyboardInterrupt):
             run(client, trader, patterns)

@@ -6,7 +6,8 @@ import Primitives
 /// A connection to one node.
 ///
 ///     let node = try await NodeClient(.url("https://node.example.org"), chainID: chainID)
-///     let trader = try Trader(node, key: TradingKey(file: "bot.key"))
+///     var trader = try Trader(node, key: TradingKey(file: "bot.key"))
+///     trader.isStrict = true
 ///     try await trader.submit([.place(.buy, "0.5", of: "BTC-27MAR26", at: 95_000)])
 ///
 /// Any number of tasks can share it. Its sockets close when the last copy is released. Reads reflect every transaction that

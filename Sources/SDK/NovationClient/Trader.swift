@@ -17,6 +17,8 @@ public struct Trader: Sendable {
   private static let lifetime: Int64 = 30 * Duration64.second
   private static let notedOrdersMax: Int = 64
 
+  /// Whether `submit` and `submitSealed` throw `invalid` for a price that looks mistyped. Otherwise they warn, and send it.
+  public var isStrict: Bool = false
   /// Whether to sign, without a check, a price that is far from the mark or looks as if it were in coin.
   public var allowsFarPrices: Bool = false
   /// Hears of a value that is sent although it may be a typing error. By default it writes to standard error.
@@ -39,10 +41,10 @@ public struct Trader: Sendable {
   /// The account's address, which has a checksum. It is accepted wherever an id is.
   public var address: String { accountID.address }
 
-  /// Compares the prices with the marks as `submit` does, and throws `invalid` for one that looks mistyped. Call it before
-  /// `sign`, which cannot read marks.
+  /// Compares the prices with the marks, and throws `invalid` for one that looks mistyped, whatever `isStrict` says. Call it
+  /// before `sign`, which cannot read marks.
   public func check(_ actions: [TradeAction]) async throws(NovationError) {
-    try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false)
+    try await checkPrices(try parse(actions, .allOrNothing).actions, clientID: nil, isSealed: false, refuses: true)
   }
 
   /// Signs a transaction that expires in 30 seconds. Nothing is sent or read, so prices are not compared with marks.
@@ -62,7 +64,7 @@ public struct Trader: Sendable {
     _ actions: [TradeAction], mode: Mode = .allOrNothing, clientID: UInt64? = nil, withProof: Bool = false
   ) async throws(NovationError) -> Receipt {
     let parsed = try parse(actions, mode)
-    try await checkPrices(parsed.actions, clientID: clientID, isSealed: false)
+    try await checkPrices(parsed.actions, clientID: clientID, isSealed: false, refuses: isStrict)
     let receipt = try await node.send(try sign(parsed, clientID: clientID), withProof: withProof, isNew: true)
     return noting(receipt, of: parsed.actions)
   }
@@ -81,7 +83,7 @@ public struct Trader: Sendable {
       throw .invalid("sealing needs a group key: without one, a node on another machine could read the orders")
     }
     let parsed: ActionDocument = try parse(actions, mode)
-    try await checkPrices(parsed.actions, clientID: clientID, isSealed: true)
+    try await checkPrices(parsed.actions, clientID: clientID, isSealed: true, refuses: isStrict)
     let request: SealedRequest
     do throws(CommandFailure) {
       request = try SealedRequest(parsed.actions, account: accountID, mode: parsed.mode, clientID: clientID)
@@ -110,10 +112,13 @@ public struct Trader: Sendable {
       ).bytes)
   }
 
-  private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool) async throws(NovationError) {
+  private func checkPrices(_ actions: [Action], clientID: UInt64?, isSealed: Bool, refuses: Bool)
+    async throws(NovationError)
+  {
     guard !allowsFarPrices else { return }
     do throws(CommandFailure) {
-      let warnings = try await node.prices.check(actions, of: accountID, clientID: clientID, isSealed: isSealed)
+      let warnings = try await node.prices.check(
+        actions, of: accountID, clientID: clientID, isSealed: isSealed, isStrict: refuses)
       warnings.forEach(onWarning)
     } catch {
       throw .invalid(error.message + (error.hint.map { "; " + $0 } ?? ""))

@@ -1,10 +1,12 @@
 """The table of guards against this package, and what the guards cost. GuardTableTests.swift has the other clients."""
 
 import asyncio
+import itertools
 import json
 import unittest
 import warnings
 from decimal import Decimal
+from functools import partialmethod
 from typing import Any
 from unittest.mock import patch
 
@@ -65,10 +67,11 @@ class GuardTests(unittest.TestCase):
         )
         return n.Stop(order, fields["trigger"]["level"]) if fields["type"] == "trigger" else order
 
-    def outcome(self, row: dict[str, Any]) -> tuple[str, str]:
+    def outcome(self, row: dict[str, Any], *, strict: bool) -> tuple[str, str]:
         # A new client has no memory of the book that the last row left.
         client = self.enterContext(n.Client(shared().socket, group_key=shared().group_key, timeout=PATIENCE))
         sender = n.Trader(client, n.Key.load(shared().key_file("maker1")), self.sender.account)
+        sender.strict = strict
         fields, override = row["action"], row.get("override", False)
         with warnings.catch_warnings(record=True) as caught:
             warnings.simplefilter("always", UserWarning)
@@ -88,26 +91,74 @@ class GuardTests(unittest.TestCase):
         return "warned" if texts else "sent", " ".join(texts)
 
     def test_the_package_follows_the_table(self) -> None:
-        for number, row in enumerate(TABLE["rows"]):
+        for number, (row, strict) in enumerate(itertools.product(TABLE["rows"], (False, True))):
             if "python" not in row.get("clients", ["python"]):
                 continue
             # A client ID stays in use after its order has ended.
             row = json.loads(json.dumps(row).replace('"clientId": "7"', f'"clientId": "{number}"'))
-            with self.subTest(f"{row['guard']}: {row['case']}"):
+            with self.subTest(f"{row['guard']}: {row['case']}", strict=strict):
                 for trader, key in ((self.other, "book"), (self.sender, "own")):
                     for fields in row.get(key, []):
                         execute(trader, self.action(fields), allow_far_price=True)
-                outcome, text = self.outcome(row)
+                outcome, text = self.outcome(row, strict=strict)
                 if outcome != "refused" or "book" in row or "own" in row:
                     self.clear()
-                self.assertEqual(outcome, row["outcome"], text)
+                self.assertEqual(outcome, row.get("strict", row["outcome"]) if strict else row["outcome"], text)
                 self.assertIn(row.get("says", ""), text)
+                if outcome == "refused":
+                    self.assertIn(row.get("refusalSays", ""), text)
 
-    def behind_proxy(self) -> tuple[FaultyProxy, n.Trader]:
+    def test_a_filter_that_raises_warnings_stops_only_a_strict_trader(self) -> None:
+        _, sender = self.behind_proxy(strict=False)
+        with warnings.catch_warnings(), self.assertLogs("novation", "WARNING") as log:
+            warnings.simplefilter("error", UserWarning)
+            self.assertEqual(execute(sender, n.Place(CALL, "buy", 1, 2190)).orders[0].state, "open")
+            self.client.what_if(sender.account, moves=[n.Move("ETH", spot=5)])
+            with self.client.stream("account", account=n.Key(bytes(range(32))).public):
+                pass
+            sender.strict = True
+            self.assertRaisesRegex(UserWarning, "far from the mark", sender.submit, n.Place(CALL, "buy", 1, 730))
+        self.assertEqual(len(log.output), 3, log.output)
+        self.assertIn("far from the mark", log.output[0])
+
+    def test_an_order_is_sent_whatever_happens_to_the_reads_of_its_guard(self) -> None:
+        order = execute(self.sender, n.Place(CALL, "buy", 1, 100)).orders[0].id
+        actions = (n.Place(CALL, "buy", "0.1", 2190), n.Place(CALL, "buy", "0.1", n.Volatility("4.5")))
+        for status, body in ((429, b""), (503, b""), (200, b"[]"), (200, b"<html>"), (200, b'{"instrument": 1}')):
+            _, sender = self.behind_proxy(strict=False)
+            with (
+                self.subTest(status=status, body=body),
+                patch.object(Handler, "do_GET", partialmethod(Handler.answer, status, body)),
+            ):
+                receipt = execute(sender, *actions, n.Amend(order=order, price=2190))
+                self.assertEqual([result.state for result in receipt.orders], ["open"] * 3)
+
+    @patch("novation._guard._FRESH_SECONDS", PATIENCE)
+    def test_an_async_trader_refuses_only_if_it_is_strict(self) -> None:
+        slip = n.Place(CALL, "buy", 1, 2190)
+
+        async def trade() -> None:
+            async with n.AsyncClient(shared().socket, timeout=PATIENCE) as client:
+                trader = n.AsyncTrader(client, n.Key.load(shared().key_file("maker1")), self.sender.account)
+                trader.strict = True
+                with self.assertRaisesRegex(n.InvalidInput, "far from the mark"):
+                    await trader.submit(slip)
+                trader.strict = False
+                with self.assertWarnsRegex(UserWarning, "far from the mark"):
+                    trader.sign(slip)
+                with self.assertWarnsRegex(UserWarning, "far from the mark"):
+                    receipt = await trader.submit(slip, best_effort=True, lifetime=120)
+                self.assertIsNone(receipt.rejection)
+
+        asyncio.run(trade())
+
+    def behind_proxy(self, *, strict: bool = True) -> tuple[FaultyProxy, n.Trader]:
         proxy = FaultyProxy(shared().socket)
         self.addCleanup(proxy.stop)
         client = self.enterContext(n.Client(proxy.url, group_key=shared().group_key, timeout=PATIENCE))
-        return proxy, n.Trader(client, n.Key.load(shared().key_file("maker1")), self.sender.account)
+        trader = n.Trader(client, n.Key.load(shared().key_file("maker1")), self.sender.account)
+        trader.strict = strict
+        return proxy, trader
 
     def test_orders_and_amendments_cost_no_read_each_and_a_stale_mark_refuses_nothing(self) -> None:
         proxy, sender = self.behind_proxy()
@@ -181,7 +232,7 @@ class GuardTests(unittest.TestCase):
         self.assertEqual(len(first.fills), 1)
         # A restarted program cannot know that it is a retry.
         with self.assertRaisesRegex(n.InvalidInput, "an earlier attempt with this client ID is not affected"):
-            self.sender.submit(generous, client_id=41)
+            self.behind_proxy()[1].submit(generous, client_id=41)
 
     @patch("novation._guard._FRESH_SECONDS", PATIENCE)
     def test_signing_is_guarded_by_fresh_marks(self) -> None:
@@ -194,6 +245,7 @@ class GuardTests(unittest.TestCase):
         async def sign() -> None:
             async with n.AsyncClient(shared().socket, timeout=PATIENCE) as client:
                 trader = n.AsyncTrader(client, n.Key.load(shared().key_file("maker1")))
+                trader.strict = True
                 await trader.read_marks()
                 with self.assertRaisesRegex(n.InvalidInput, "not ETH"):
                     trader.sign(slip)

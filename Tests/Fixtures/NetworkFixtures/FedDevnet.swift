@@ -82,7 +82,7 @@ struct FedDevnet {
   }
 
   func submit(_ actions: [String], by trader: String) throws {
-    try must("submit - --allow-far-price", by: trader, input: transaction(actions, mode: "allOrNothing"))
+    try must("submit -", by: trader, input: transaction(actions, mode: "allOrNothing"))
   }
 
   /// The action for an order of signed contracts.

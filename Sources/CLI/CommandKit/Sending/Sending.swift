@@ -17,6 +17,7 @@ package struct SubmitOptions: ParsableArguments {
   @Flag(help: "Return once the node accepts the transaction, without waiting for finality.") package var noWait = false
   @Flag(help: "Also wait for the block's certificate, and include it in the receipt.") package var proven = false
   @OptionGroup var farPrice: FarPriceFlag
+  @OptionGroup var strictness: StrictFlag
 
   package init() {}
 
@@ -25,6 +26,9 @@ package struct SubmitOptions: ParsableArguments {
   }
 
   package var wait: NodeAPI.Wait { noWait ? .accepted : proven ? .proven : .final }
+
+  /// Whether what looks like a mistake is refused. Otherwise it is sent with a warning.
+  package var isStrict: Bool { strictness.applies(isJSON: json.json) }
 
   /// The node's API, with the pinned group key if there is one.
   package func api(isSealed: Bool = false) throws(CommandFailure) -> NodeAPI {
@@ -58,7 +62,7 @@ package struct SubmitOptions: ParsableArguments {
     }
     let principal = account ?? AccountID(key.publicKey)
     try await farPrice.check(at: socket.api, terms: terms) {
-      try await $0.check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true)
+      try await $0.check(actions, of: principal, clientID: clientID, isSealed: seal?.sealed == true, isStrict: isStrict)
     }
     if let seal, seal.sealed {
       return try await seal.submit(

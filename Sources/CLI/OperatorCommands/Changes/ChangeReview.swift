@@ -1,7 +1,8 @@
 // Finds values of a change that the chain would accept, but that cannot work.
 //
 // The chain checks only what every node can decide alike, and its released rules never change. So these checks are advice to the one
-// who signs: a refusal where the value can never work, and a warning where an unusual network could still want it.
+// who signs: a refusal where the value can never work, and a warning where an unusual network could still want it. A command that is
+// not strict (`StrictFlag`) turns the refusals into warnings too.
 
 import Client
 import CommandKit
@@ -21,6 +22,9 @@ struct Objections {
   static func + (first: Objections, second: Objections) -> Objections {
     Objections(refusals: first.refusals + second.refusals, warnings: first.warnings + second.warnings)
   }
+
+  /// The same objections, for a command that sends the change anyway.
+  var asWarnings: Objections { Objections(warnings: refusals + warnings) }
 
   /// Refuses a key that is no Ed25519 point of the right order.
   static func toSigning(with key: PublicKey) -> Objections {

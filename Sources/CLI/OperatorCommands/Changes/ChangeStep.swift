@@ -106,8 +106,11 @@ struct ChangeStep {
 
   private mutating func review(in roster: Roster) async {
     guard let change, refusal?.isAboutNode != false else { return }
-    let objections = await ChangeReview(roster: roster, api: signing.submit.socket.api, timeout: signing.duration)
+    let found = await ChangeReview(roster: roster, api: signing.submit.socket.api, timeout: signing.duration)
       .objections(to: change, values: described?["values"]?.array ?? [], isProposal: approved == nil)
+    // No script is older than the review of a proposal that came with protocol version 5.
+    let isNewProposal = approved == nil && Self.adviceBeforeVersion5(for: change) != nil
+    let objections = signing.submit.isStrict || isNewProposal ? found : found.asWarnings
     warnings = objections.warnings
     if let reason = objections.refusals.first { refusal = StepRefusal(code: nil, message: reason) }
   }

@@ -25,8 +25,7 @@ extension ValidatorCommand {
 
     func run() async throws {
       let new = try newcomer.validator()
-      let roster = Roster(try await signing.validators())
-      let objections = SetReview(roster).objections(toNominating: new, version: try await signing.protocolVersion())
+      let objections = try await review(new)
       if let reason = objections.refusals.first {
         throw CommandFailure(.failed, "refused: \(reason)", hint: "nothing was sent")
       }
@@ -37,6 +36,19 @@ extension ValidatorCommand {
         The candidate becomes a standby once a quorum has submitted identical nominations; see `novation \
         validator status`.
         """)
+    }
+
+    /// Unless the command is strict, neither an objection nor a failed read stops the nomination.
+    private func review(_ new: Governance.Validator) async throws -> Objections {
+      let isStrict = signing.submit.isStrict
+      do {
+        let roster = Roster(try await signing.validators())
+        let found = SetReview(roster).objections(toNominating: new, version: try await signing.protocolVersion())
+        return isStrict ? found : found.asWarnings
+      } catch {
+        if isStrict { throw error }
+        return Objections.warning("the nomination could not be checked: \(error)")
+      }
     }
   }
 

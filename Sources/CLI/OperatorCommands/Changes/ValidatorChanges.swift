@@ -156,8 +156,9 @@ extension ValidatorCommand {
     static let configuration = CommandConfiguration(
       commandName: "approve", abstract: "Approve a proposed change.",
       discussion: """
-        It shows the change before it signs, and refuses one with a value that can never work. The last approval \
-        starts the resharing, so it first waits for a new node to connect and catch up, for at most --timeout.
+        It shows the change before it signs. At a prompt or with --strict, it refuses one with a value that can \
+        never work, and otherwise it warns. The last approval starts the resharing, so it first waits for a new \
+        node to connect and catch up, for at most --timeout.
         """)
     @Argument(help: "Change number.") var change: UInt64
     @Flag(help: "Show the change, and the accounts that it would leave short of margin, without approving it.")

@@ -1,4 +1,4 @@
-// Keeps the custodian of a version 4 network from releasing a debtor's withdrawals. Later versions see to that themselves
+// Tells the custodian of a version 4 network that it would release a debtor's withdrawals. Later versions prevent that themselves
 // (RESUME-10), and earlier ones record no debts.
 
 import APIModel

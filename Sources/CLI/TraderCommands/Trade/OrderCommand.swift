@@ -27,6 +27,9 @@ struct OrderCommand: AsyncParsableCommand {
         or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
         cancels the other. With --market as well, it then trades at once within --protection of the trigger price, \
         and any rest is cancelled.
+
+        A price that looks mistyped is refused at a prompt or with --strict, and otherwise sent with a warning. \
+        --allow-far-price skips the check.
         """
     )
 

@@ -34,12 +34,13 @@ struct RFQCommand: AsyncParsableCommand {
     var price: MoneyArgument
     @Option(help: "How long the quote is firm, at most 3m.") var valid = "30s"
     @OptionGroup var farPrice: FarPriceFlag
+    @OptionGroup var strictness: StrictFlag
     @OptionGroup var key: KeyOption
     @OptionGroup var principal: PrincipalOption
     @OptionGroup var socket: SocketOption
     @OptionGroup var pin: PinOptions
     @OptionGroup var timeout: TimeoutOption
-    @Flag(help: "Has no effect: the quote is always printed as JSON.") var json: Bool = false
+    @Flag(help: "Does not change the output: the quote is always printed as JSON.") var json: Bool = false
 
     func validate() throws {
       guard let span = TimeSpan.parse(valid), (Duration64.second...Limits.nonceLifetime).contains(span) else {
@@ -56,14 +57,21 @@ struct RFQCommand: AsyncParsableCommand {
       let opened = try key.open(socket: socket.socket)
       let account = try KeyLocator(socket: socket.socket).account(taker)
       let terms = try await NetworkTerms.load(from: pin.api(socket), timeout: timeout.timeout.duration)
+      let maker = try principal.account(socket: socket.socket, key: opened.publicKey)
+      let quotedLegs = try legs(terms)
+      func unsignedQuote(at time: Timestamp) -> FirmQuote {
+        FirmQuote(
+          chain: terms.chain, maker: maker, signer: opened.publicKey, taker: account, legs: quotedLegs,
+          side: side == .buy ? .buy : .sell, price: price.value, quantity: quantity.value,
+          number: Nonce.make(time: time, random: SecureRandom.uint64()),
+          expiry: time.saturatingAdding(TimeSpan.parse(valid) ?? 0))
+      }
+      let draft = unsignedQuote(at: Clock.wall)
+      let isStrict = strictness.applies(isJSON: json)
+      try await farPrice.check(at: socket.api, terms: terms) { try await $0.check(draft, isStrict: isStrict) }
+      // The check may have waited for the node, which must not shorten the quote's life.
       let now = Clock.wall
-      var quote = FirmQuote(
-        chain: terms.chain, maker: try principal.account(socket: socket.socket, key: opened.publicKey),
-        signer: opened.publicKey, taker: account, legs: try legs(terms),
-        side: side == .buy ? .buy : .sell, price: price.value, quantity: quantity.value,
-        number: Nonce.make(time: now, random: SecureRandom.uint64()),
-        expiry: now.saturatingAdding(TimeSpan.parse(valid) ?? 0))
-      try await farPrice.check(at: socket.api, terms: terms) { [quote] in try await $0.check(quote) }
+      var quote = unsignedQuote(at: now)
       quote.signature = try opened.signature(of: quote.signingBytes, lifetime: quote.expiry - now)
       Terminal.output.line(JSONText.render(FirmQuoteDocument(quote, underlyings: terms.underlyings)))
     }

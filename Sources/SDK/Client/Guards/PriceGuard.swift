@@ -4,6 +4,9 @@
 // A mistyped price is far from the mark, so a mark that is a minute old is enough to suspect it. The guard therefore remembers
 // marks, and ordinary orders cost no request. Only a fresh mark can refuse a price. If the node does not answer, the old
 // marks still warn, and everything is sent: the guard must never keep a trader from a market that works.
+//
+// Only a strict check refuses. Any other turns the same findings into warnings, because programs that are older than the guard
+// must keep working. It also leaves out the reads that only a refusal needs.
 
 import APIModel
 public import ClearingModel
@@ -15,6 +18,7 @@ public final class PriceGuard: Sendable {
   private struct Finding {
     enum Verdict {
       case warning
+      /// Only for a sale at a price in coin, and only with `isStrictOnCoinPrices`.
       case refusal
       /// A refusal, unless the book shows this very price.
       case refusalUnlessShown
@@ -25,6 +29,9 @@ public final class PriceGuard: Sendable {
     let limit: PriceLimit
     let remark: String
     let verdict: Verdict
+
+    /// Whether it is refused even if the check is not strict.
+    var isAlwaysRefused: Bool { if case .refusal = verdict { true } else { false } }
   }
 
   private static let memorySpan: Duration = .seconds(60)
@@ -35,8 +42,8 @@ public final class PriceGuard: Sendable {
   private let terms: NetworkTerms
   /// How the caller overrides a refusal, as the end of a sentence.
   private let override: String
-  /// Whether a sale at a price in coin is refused even if it is reduce-only, or somebody bids that price. The command has
-  /// always done so. A program's order is sent with a warning.
+  /// Whether an unsealed sale at a price in coin is refused by every check, even if it is reduce-only or somebody bids that
+  /// price. The command has always done so.
   private let isStrictOnCoinPrices: Bool
   private let memory: Mutex<MarketMemory> = Mutex(MarketMemory())
 
@@ -51,16 +58,22 @@ public final class PriceGuard: Sendable {
   ///
   /// A repetition of a signed `clientID` is not checked. Its first attempt may have executed and emptied the book, and the
   /// caller must get that receipt.
-  public func check(_ actions: [Action], of account: AccountID, clientID: UInt64?, isSealed: Bool)
+  public func check(_ actions: [Action], of account: AccountID, clientID: UInt64?, isSealed: Bool, isStrict: Bool)
     async throws(CommandFailure) -> [String]
   {
     if let clientID, memory.withLock({ $0.clientIDs.contains(clientID, of: account) }) { return [] }
     let freshFrom = ContinuousClock.now - Self.freshSpan
     do throws(CommandFailure) {
-      try refuseSwappedSides(in: actions)
-      if isSealed { return try await checkSealed(actions, of: account, freshFrom: freshFrom) }
-      let warnings = try await checkVolatilities(Self.volatilityOrders(in: actions), freshFrom: freshFrom)
-      return warnings + (try await checkLimits(actions, of: account, freshFrom: freshFrom))
+      var warnings = swappedSides(in: actions)
+      if isStrict, let remark = warnings.first { throw refusal(remark, advice: "swap them") }
+      if isSealed {
+        warnings += try await checkSealed(actions, of: account, isStrict: isStrict, freshFrom: freshFrom)
+      } else {
+        let orders = Self.volatilityOrders(in: actions)
+        warnings += try await checkVolatilities(orders, isStrict: isStrict, freshFrom: freshFrom)
+        warnings += try await checkLimits(actions, of: account, isStrict: isStrict, freshFrom: freshFrom)
+      }
+      return warnings
     } catch {
       guard clientID != nil || actions.flatMap(Self.orders).contains(where: { $0.clientID != nil }) else { throw error }
       var failure = error
@@ -70,15 +83,17 @@ public final class PriceGuard: Sendable {
   }
 
   /// It reads the list of all contracts, so that the node does not learn which are quoted.
-  public func check(_ quote: FirmQuote) async throws(CommandFailure) -> [String] {
+  public func check(_ quote: FirmQuote, isStrict: Bool) async throws(CommandFailure) -> [String] {
     let freshFrom = ContinuousClock.now - Self.freshSpan
     await readList(isCombos: false, unlessSince: freshFrom)
-    return try decide(findings([PriceLimit(quote, isTaken: false)]), freshFrom: freshFrom)
+    let found: [Finding] = findings([PriceLimit(quote, isTaken: false)])
+    guard isStrict || found.contains(where: \.isAlwaysRefused) else { return found.map(\.remark) }
+    return try decide(found, freshFrom: freshFrom)
   }
 
-  private func checkLimits(_ actions: [Action], of account: AccountID, freshFrom: ContinuousClock.Instant)
-    async throws(CommandFailure) -> [String]
-  {
+  private func checkLimits(
+    _ actions: [Action], of account: AccountID, isStrict: Bool, freshFrom: ContinuousClock.Instant
+  ) async throws(CommandFailure) -> [String] {
     let amendments = actions.compactMap { if case .amend(let amendment) = $0 { amendment } else { nil } }
     let knowsOrders = memory.withLock { known in amendments.allSatisfy { known.order($0.order, of: account) != nil } }
     if !knowsOrders { await readOrders(of: account) }
@@ -87,24 +102,27 @@ public final class PriceGuard: Sendable {
     guard !findings(limits).isEmpty else { return [] }
 
     // Another program may have amended the order, or reused its client ID.
-    if knowsOrders, !amendments.isEmpty { await readOrders(of: account) }
+    if isStrict, knowsOrders, !amendments.isEmpty { await readOrders(of: account) }
     limits = self.limits(in: actions, of: account)
     await readMarks(for: limits, unlessSince: freshFrom)
-    var warnings: [String] = []
-    for finding in findings(limits) {
+    let found: [Finding] = findings(limits)
+    for finding in found where isStrict || finding.isAlwaysRefused {
       if await isRefusedByBook(finding, freshFrom: freshFrom) { throw refusal(finding.remark) }
-      warnings.append(finding.remark)
     }
-    return warnings
+    return found.map(\.remark)
   }
 
   /// SEAL-2: no request names an instrument or an account. It reads all marks once a minute, and again before it refuses.
-  private func checkSealed(_ actions: [Action], of account: AccountID, freshFrom: ContinuousClock.Instant)
-    async throws(CommandFailure) -> [String]
-  {
+  private func checkSealed(
+    _ actions: [Action], of account: AccountID, isStrict: Bool, freshFrom: ContinuousClock.Instant
+  ) async throws(CommandFailure) -> [String] {
     let orders = Self.volatilityOrders(in: actions)
     let limits = limits(in: actions, of: account)
     await readAllMarks(unlessSince: .now - Self.memorySpan)
+    guard isStrict else {
+      let remarks: [String] = findings(orders).map(\.remark)
+      return remarks + findings(limits).map(\.remark)
+    }
     if findings(orders).contains(where: \.isRefused) || findings(limits).contains(where: isRefusedByBestPrices) {
       await readAllMarks(unlessSince: freshFrom)
     }
@@ -148,13 +166,15 @@ public final class PriceGuard: Sendable {
   }
 
   /// The network would place the high bid, and reject only the ask.
-  private func refuseSwappedSides(in actions: [Action]) throws(CommandFailure) {
+  private func swappedSides(in actions: [Action]) -> [String] {
+    var remarks: [String] = []
     for case .quote(let quotes) in actions {
       for quote in quotes where quote.bidQuantity > 0 && quote.askQuantity > 0 && quote.bidPrice > quote.askPrice {
         let prices = "\(quote.bidPrice.usdText), is above its ask, \(quote.askPrice.usdText)"
-        throw refusal("the bid for \(name(quote.instrument)), \(prices)", advice: "swap them")
+        remarks.append("the bid for \(name(quote.instrument)), \(prices)")
       }
     }
+    return remarks
   }
 
   private func findings(_ limits: [PriceLimit]) -> [Finding] { limits.compactMap(finding) }
@@ -262,11 +282,12 @@ public final class PriceGuard: Sendable {
     return orders.compactMap { marks?.finding($0, named: name($0.order.instrument)) }
   }
 
-  private func checkVolatilities(_ orders: [VolatilityOrder], freshFrom: ContinuousClock.Instant)
+  private func checkVolatilities(_ orders: [VolatilityOrder], isStrict: Bool, freshFrom: ContinuousClock.Instant)
     async throws(CommandFailure) -> [String]
   {
     if !orders.isEmpty { await readVolatilities(unlessSince: .now - Self.memorySpan) }
     if !findings(orders).isEmpty { await readVolatilities(unlessSince: freshFrom) }
+    guard isStrict else { return findings(orders).map(\.remark) }
     return try decide(orders, freshFrom: freshFrom)
   }
 

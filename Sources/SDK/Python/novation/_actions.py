@@ -153,7 +153,7 @@ class Place(Action):
         """An `ioc` order. Its limit is the first tick that reaches `around`, and up to `slippage` more.
 
         `slippage` is a fraction or a percentage: "0.01" or "1%". It does not help if `around` is itself absurd. If that
-        is far from the mark, the order is signed only if the book shows such a price, or if it is `reduce_only`.
+        is far from the mark, a `strict` trader refuses it, unless the book shows such a price or it is `reduce_only`.
         """
         if not isinstance(contract, Instrument):
             raise InvalidInput("a market order needs the tick: give client.instrument(name) in place of the name")

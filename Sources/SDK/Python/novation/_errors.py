@@ -1,6 +1,7 @@
 """The exceptions that any module can raise. Those that hold a transaction or its receipt are in `_outcomes`."""
 
 import inspect
+import logging
 import struct
 import warnings
 
@@ -65,6 +66,14 @@ def warn(message: str) -> None:
     while frame and str(frame.f_globals.get("__package__")).partition(".")[0] == __package__:
         frame, level = frame.f_back, level + 1
     warnings.warn(message, stacklevel=level)
+
+
+def advise(message: str) -> None:
+    """A warning that never stops the call. Where a filter such as `-W error` would raise it, it is logged instead."""
+    try:
+        warn(message)
+    except UserWarning:
+        logging.getLogger("novation").warning("%s", message)
 
 
 class malformed_as:

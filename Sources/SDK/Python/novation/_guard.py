@@ -3,6 +3,9 @@
 A mistyped price is far from the mark, so a mark that is a minute old is enough to suspect it. The client therefore
 remembers marks, and ordinary orders cost no request. Only a fresh mark can refuse a price. If no node answers, the old
 marks still warn, and everything is sent: the guard must never keep a trader from a market that works.
+
+Only a strict guard refuses. Any other turns the same findings into warnings, because programs that are older than the
+guard must keep working. It also leaves out the reads that only a refusal needs.
 """
 
 import math
@@ -12,7 +15,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from ._actions import Action, Amend, MassQuote, Place, Volatility
-from ._errors import InvalidInput, warn
+from ._errors import InvalidInput, advise, warn
 from ._limits import Limit, limit_of_maker, limits_in, orders_in, use_of
 from ._marks import MEMORY_SECONDS, Glance, MarkedPrices, MarketMemory, is_combo, rows, units
 from ._names import Names, canonical, expiry_of
@@ -37,16 +40,24 @@ class _Finding:
 
 
 class PriceGuard:
-    """It serves one call. A check raises `InvalidInput` for a price that must not be signed, and warns of others."""
+    """It serves one call. A strict check raises `InvalidInput` for a price that must not be signed."""
 
     def __init__(
-        self, memory: MarketMemory, glance: Glance, names: Names, account: str, client_id: int | None = None
+        self,
+        memory: MarketMemory,
+        glance: Glance,
+        names: Names,
+        account: str,
+        client_id: int | None,
+        *,
+        is_strict: bool,
     ) -> None:
         self._memory: MarketMemory = memory
         self._glance: Glance = memory.pausing(glance)
         self._names: Names = names
         self._account: str = account
         self._client_id: int | None = client_id
+        self._is_strict: bool = is_strict
         self._remembered_from: float = time.monotonic() - MEMORY_SECONDS
         self._fresh_from: float = time.monotonic() - _FRESH_SECONDS
 
@@ -58,19 +69,19 @@ class PriceGuard:
         if not await self._read_and_find(actions, self._remembered_from):
             return
         # Another program may have amended the order, or reused its client ID.
-        if amendments and knows_orders:
+        if self._is_strict and amendments and knows_orders:
             await self._read_orders()
         findings = await self._read_and_find(actions, self._fresh_from)
         for finding in findings:
-            if await self._is_refused_by_book(finding):
+            if self._is_strict and await self._is_refused_by_book(finding):
                 raise self._refusal(finding, actions)
-        for finding in findings:
-            warn(finding.remark)
+        self._warn(findings)
 
     async def check_sealed(self, actions: Sequence[Action]) -> None:
         """SEAL-2: no request names an instrument or an account. It reads all marks again before it refuses."""
         await self._read_all_marks(self._remembered_from)
-        if any(map(self._is_refused_by_best_prices, self._findings(self._limits(actions), actions))):
+        findings = self._findings(self._limits(actions), actions)
+        if self._is_strict and any(map(self._is_refused_by_best_prices, findings)):
             await self.read_fresh_marks()
         self.check_from_memory(actions)
 
@@ -168,10 +179,15 @@ class PriceGuard:
 
     def _decide(self, findings: Sequence[_Finding], actions: Sequence[Action]) -> None:
         for finding in findings:
-            if finding.read_at >= self._fresh_from and self._is_refused_by_best_prices(finding):
+            if self._is_strict and finding.read_at >= self._fresh_from and self._is_refused_by_best_prices(finding):
                 raise self._refusal(finding, actions)
+        self._warn(findings)
+
+    def _warn(self, findings: Sequence[_Finding]) -> None:
+        """Only a strict trader lets a filter turn these warnings into exceptions."""
+        report = warn if self._is_strict else advise
         for finding in findings:
-            warn(finding.remark)
+            report(finding.remark)
 
     def _is_refused_by_best_prices(self, finding: _Finding) -> bool:
         if not finding.is_refused or finding.unless_supported is None:

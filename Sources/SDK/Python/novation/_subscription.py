@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from ._address import account_bytes, resembles_address
 from ._documents import Event, parse
-from ._errors import InvalidInput, ReadError, malformed_as, printable, warn
+from ._errors import InvalidInput, ReadError, advise, malformed_as, printable
 from ._failover import Attempts, Pool
 from ._frames import Frame, Frames
 from ._node import Failure, Node, Request
@@ -60,7 +60,7 @@ class Subscription:
         try:
             report_ignored(_PATH, sorted(ignored), self._query, _RELEASED_FILTERS)
             if self._warning:
-                warn(printable(self._warning))
+                advise(printable(self._warning))
         except Exception:
             await self.close()
             raise

@@ -46,6 +46,8 @@ class Trading:
         self._client: Queries = client
         self._key: Key = key
         self.account: str = key.public if account is None else account_bytes(account, "account").hex()
+        # Whether a price that looks mistyped raises `InvalidInput`. Otherwise it is sent with a warning.
+        self.strict: bool = False
 
     @operation
     async def submit(
@@ -68,7 +70,8 @@ class Trading:
         client_id: for three minutes, at most one of the account's transactions with this ID executes. The
             prices of a repetition are not checked again, so that it gets the first receipt.
         lifetime: the seconds after which it can no longer execute: 30, or 5 if it is sealed.
-        allow_far_price: skips the comparison with the marks, which raises `InvalidInput` for a mistyped price.
+        allow_far_price: skips the comparison with the marks. That warns of a mistyped price, or raises
+            `InvalidInput` if the trader is `strict`.
         """
         encoded = encode_actions(await self._with_present_prices(actions, sealed=sealed), self._client._names)
         if self._needs_check(client_id, allow_far_price):
@@ -92,7 +95,8 @@ class Trading:
     async def read_marks(self) -> None:
         """Reads all marks, unless they are from the last second.
 
-        `sign` and `firm_quote` read none. They refuse a price on marks of the last second, and warn on older ones.
+        `sign` and `firm_quote` read none. If the trader is `strict`, they refuse a price on marks of the last
+        second. Otherwise they warn.
         """
         await self._guard().read_fresh_marks()
 
@@ -174,7 +178,8 @@ class Trading:
         return not allow_far_price and not self._client._signed_ids.has(self.account, client_id)
 
     def _guard(self, client_id: int | None = None) -> PriceGuard:
-        return PriceGuard(self._client._market, self._client._glance, self._client._names, self.account, client_id)
+        client = self._client
+        return PriceGuard(client._market, client._glance, client._names, self.account, client_id, is_strict=self.strict)
 
     async def _with_present_prices(self, actions: Sequence[Action], *, sealed: bool) -> list[Action]:
         """Completes amendments that change only a quantity. With a group key, the price is a proven one."""
@@ -259,6 +264,7 @@ class Trader(Trading, Blocking):
     """Acts for the key's main account, or for `account`: a sub-account, or an account that has delegated to the key.
 
     It keeps no state, so threads and programs can trade for one account without coordination.
+    Set `strict = True` to have it refuse a price that looks mistyped, which it otherwise sends with a warning.
     """
 
     def __init__(self, client: Client, key: Key, account: str | None = None) -> None:

@@ -5,7 +5,7 @@ from dataclasses import KW_ONLY, dataclass
 
 from ._actions import Place, Volatility
 from ._address import account_bytes
-from ._errors import InvalidInput, malformed_as, warn
+from ._errors import InvalidInput, advise, malformed_as
 from ._model import Document
 from ._wire import CONTRACTS, DOLLARS, Amount, fraction, from_units, is_percentage, to_units
 
@@ -60,7 +60,7 @@ def _move(move: Move) -> Document:
 def _change(value: Amount, name: str) -> str:
     millionths = fraction(value, name)
     if abs(millionths) > 10**6 and not is_percentage(value):
-        warn(f'{name} {value} is read as {millionths / 10**4:g}%; write "{value}%" if you meant a percentage')
+        advise(f'{name} {value} is read as {millionths / 10**4:g}%; write "{value}%" if you meant a percentage')
     return f"{from_units(millionths, 6):f}"
 
 

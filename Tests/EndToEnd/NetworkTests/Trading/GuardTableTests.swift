@@ -14,6 +14,14 @@ extension NetworkTests {
 
     private enum Phase { case beforeJump, failing, working }
 
+    /// Who sends a row's action.
+    private enum Sender: CaseIterable {
+      case command, strictCommand, commandAtPrompt, library, strictLibrary
+
+      var client: String { self == .library || self == .strictLibrary ? "swift" : "command" }
+      var isStrict: Bool { self != .command && self != .library }
+    }
+
     private static let call: String = "ETH-24JUN26-3850-C"
     private let table: JSON
 
@@ -40,31 +48,69 @@ extension NetworkTests {
       let combo = devnet.ask(["combo", "create", "--key", devnet.keyPath("bob")] + legs).json["combos"][0].text
       var clientID = 0
       for template in table["rows"].list {
-        for client in ["command", "swift"]
-        where template["clients"] == .null || template["clients"].list.contains(.string(client)) {
+        for sender in Sender.allCases where Self.isTried(template, by: sender) {
           clientID += 1
           let text = template.rendered.replacing("$COMBO", with: combo)
           let row = try #require(JSON.parse(text.replacing(#""clientId":"7""#, with: #""clientId":"\#(clientID)""#)))
           try await place(row["book"].list, by: "maker1", on: devnet)
           try await place(row["own"].list, by: "alice", on: devnet)
-          let outcome = client == "command" ? command(row, on: devnet) : try await library(row, on: devnet)
-          let says = row["says"].text
+          let outcome: Outcome
+          if sender.client == "command" {
+            outcome = try command(row, by: sender, on: devnet)
+          } else {
+            outcome = try await library(row, isStrict: sender.isStrict, on: devnet)
+          }
           #expect(
-            outcome.name == row["outcome"].text && (says.isEmpty || outcome.text.contains(says)),
-            "\(client), \(row["guard"].text): \(row["case"].text): \(outcome)")
+            Self.isExpected(outcome, of: row, by: sender),
+            "\(sender), \(row["guard"].text): \(row["case"].text): \(outcome)")
           for name in ["alice", "maker1"] {
             try await trader(name, at: devnet.socket(0), devnet).submit([.cancelAll()])
           }
         }
       }
+      try expectOnlyAPersonIsStopped(on: devnet)
       try await expectNoReadForEachOrder(on: devnet)
       try await expectFirstReceiptForRetry(on: devnet)
       try await expectNoRefusalOnOldMarks(on: devnet)
     }
 
+    /// At a prompt, only the rows are tried in which strictness matters.
+    private static func isTried(_ row: JSON, by sender: Sender) -> Bool {
+      if sender == .commandAtPrompt, row["strict"] == .null { return false }
+      return row["clients"] == .null || row["clients"].list.contains(.string(sender.client))
+    }
+
+    private static func isExpected(_ outcome: Outcome, of row: JSON, by sender: Sender) -> Bool {
+      let isStrict = sender.isStrict || row["alwaysStrict"].list.contains(.string(sender.client))
+      let name: String = isStrict && row["strict"] != .null ? row["strict"].text : row["outcome"].text
+      let phrases: [String] = [row["says"].text, name == "refused" ? row["refusalSays"].text : ""]
+      return outcome.name == name && phrases.allSatisfy { $0.isEmpty || outcome.text.contains($0) }
+    }
+
+    /// A terminal alone makes no person: a script that is started from one must run as it does anywhere else.
+    private func expectOnlyAPersonIsStopped(on devnet: Devnet) throws {
+      let order = [
+        "order", "place", "--side", "buy", "--instrument", Self.call, "--quantity", "0.1", "--price", "2190",
+      ]
+      let bid = try Prompt.line(order + ["--key", devnet.keyPath("alice"), "--socket", devnet.socket(0)])
+      devnet.folder.write("bid.sh", bid + "\nexit $?\n")
+      let script = "sh " + devnet.folder.path("bid.sh")
+      let cases: [(line: String, code: Int32)] = [
+        (bid, 1), ("\(bid) --json --strict", 1), (script, 0), ("\(bid) --json", 0), ("\(bid) </dev/null", 0),
+        ("\(bid) >/dev/null", 0), ("receipt=$(\(bid))", 0), ("script -qec \"exec \(bid)\" /dev/null", 0),
+      ]
+      for (line, code) in cases {
+        let result = Program.atFreshPrices { Prompt.enter(line, in: devnet.folder) }
+        #expect(result.code == code && result.error.contains("far from the mark"), "\(line): \(result.summary)")
+      }
+      let cancelled = devnet.ask(["order", "cancel", "--all", "--key", devnet.keyPath("alice")])
+      #expect(cancelled.json["orders"].list.count == cases.filter { $0.code == 0 }.count, cancelled.summary)
+    }
+
     private func expectFirstReceiptForRetry(on devnet: Devnet) async throws {
       let seller = try await trader("maker1", at: devnet.socket(0), devnet)
       var buyer = try await trader("maker2", at: devnet.socket(0), devnet)
+      buyer.isStrict = true
       buyer.onWarning = { _ in }
       let generous: [TradeAction] = [.place(.buy, 1, of: Self.call, at: 3650)]
       _ = try await Self.atFreshPrices { try await seller.submit([.place(.sell, 1, of: Self.call, at: 400)]) }
@@ -73,7 +119,8 @@ extension NetworkTests {
       #expect(first.fills.count == 1 && second.height == first.height)
 
       // A restarted program cannot know that it is a retry.
-      let restarted = try await trader("maker2", at: devnet.socket(0), devnet)
+      var restarted = try await trader("maker2", at: devnet.socket(0), devnet)
+      restarted.isStrict = true
       let refusal = await #expect(throws: NovationError.self) { try await restarted.submit(generous, clientID: 41) }
       #expect(String(describing: refusal).contains("an earlier attempt with this client ID is not affected"))
     }
@@ -99,6 +146,7 @@ extension NetworkTests {
       let warnings = Mutex<[String]>([])
       let node = try await NodeClient(.socket(proxy.socket), groupKey: devnet.groupKey, timeout: .seconds(120))
       var sender = try Trader(node, key: TradingKey(file: devnet.keyPath("maker2")))
+      sender.isStrict = true
       sender.onWarning = { text in warnings.withLock { $0.append(text) } }
       let bid: TradeAction = .place(.buy, 1, of: Self.call, at: 300)
       // Two contracts make it read the list of all.
@@ -137,17 +185,21 @@ extension NetworkTests {
 
     // MARK: The command
 
-    private func command(_ row: JSON, on devnet: Devnet) -> Outcome {
+    private func command(_ row: JSON, by sender: Sender, on devnet: Devnet) throws -> Outcome {
       let action = row["action"]
       var options = ["--key", devnet.keyPath("alice")]
       if row["sealed"].flag { options += ["--sealed", "--seal-expiry", "2m"] }
       if row["override"].flag { options.append("--allow-far-price") }
-      let result =
-        if let words = Self.words(for: action, taker: devnet.account("bob")) {
-          devnet.ask(words + options)
-        } else {
-          devnet.ask(["submit", "-"] + options, input: #"{"actions": [\#(action.rendered)]}"#)
-        }
+      if sender == .strictCommand { options.append("--strict") }
+      devnet.folder.write("actions.json", #"{"actions": [\#(action.rendered)]}"#)
+      let words =
+        Self.words(for: action, taker: devnet.account("bob")) ?? ["submit", devnet.folder.path("actions.json")]
+      if sender == .commandAtPrompt {
+        let line = try Prompt.line(words + options + ["--socket", devnet.socket(0)])
+        let typed = Program.atFreshPrices { Prompt.enter(line, in: devnet.folder) }
+        return (typed.code == 1 && typed.error.contains("nothing was signed") ? "refused" : "not refused", typed.error)
+      }
+      let result = devnet.ask(words + options)
       // A devnet's key files draw a warning of their own.
       let isWarned = result.error.split(separator: "\n").contains {
         $0.contains("warning:") && !$0.contains("unencrypted")
@@ -177,9 +229,10 @@ extension NetworkTests {
 
     // MARK: The library
 
-    private func library(_ row: JSON, on devnet: Devnet) async throws -> Outcome {
+    private func library(_ row: JSON, isStrict: Bool, on devnet: Devnet) async throws -> Outcome {
       let warnings = Mutex<[String]>([])
       var sender = try await trader("alice", at: devnet.socket(0), devnet)
+      sender.isStrict = isStrict
       sender.allowsFarPrices = row["override"].flag
       sender.onWarning = { text in warnings.withLock { $0.append(text) } }
       let actions = [try TradeAction(json: row["action"].rendered)]
@@ -198,7 +251,7 @@ extension NetworkTests {
     private func place(_ orders: [JSON], by name: String, on devnet: Devnet) async throws {
       guard !orders.isEmpty else { return }
       var owner = try await trader(name, at: devnet.socket(0), devnet)
-      owner.allowsFarPrices = true
+      owner.onWarning = { _ in }
       _ = try await Self.atFreshPrices { try await owner.submit(orders.map { try TradeAction(json: $0.rendered) }) }
     }
 

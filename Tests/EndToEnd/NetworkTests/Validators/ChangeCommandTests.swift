@@ -53,7 +53,7 @@ extension NetworkTests {
         ("propose replace-key node1 \(alice)", "is the operator key of node3"),
         ("propose operator-key node1 bob", "is the attestation key of node2"),
       ] {
-        let result = run(line, on: devnet)
+        let result = run(line + " --strict", on: devnet)
         #expect(
           result.code == 1 && result.error.contains(reason) && result.output.isEmpty, "\(line): \(result.summary)")
       }
@@ -74,6 +74,15 @@ extension NetworkTests {
       }
       let sound = try must("propose parameter fees.takerPpm 250 --dry-run", on: devnet)
       #expect(sound.error.isEmpty, sound.summary)
+
+      // A script that does not ask for the refusal is only warned, unless the command never sent such a value.
+      for line in ["propose address node1 224.0.0.1:7470", "nominate spare \(devnet.account("maker1")) 224.0.0.1:7470"]
+      {
+        let sent = try must(line, on: devnet)
+        #expect(sent.error.contains("warning: the address 224.0.0.1:7470 is a multicast address"), sent.summary)
+      }
+      #expect(devnet.api(0).get("/v1/validators").json["changes"].list.count == 1)
+      #expect(run("propose replace node1 new \(bob) 127.0.0.1:9 --unseen", on: devnet).code == 1)
     }
 
     /// Another program can propose anything that the chain accepts.
@@ -95,8 +104,10 @@ extension NetworkTests {
       let answer = devnet.api(0).post("/v1/transactions", type: "application/octet-stream", proposal.wireBytes)
       try #require(answer.json["status"].text == "final", answer.summary)
       for (id, reason) in [(1, "is the broadcast address"), (2, "nobody can sign with it")] {
-        let result = run("approve \(id)", as: 1, on: devnet)
+        let result = run("approve \(id) --strict", as: 1, on: devnet)
         #expect(result.code == 1 && result.error.contains(reason), result.summary)
+        let sent = try must("approve \(id)", as: 1, on: devnet)
+        #expect(sent.error.contains("warning: ") && sent.error.contains(reason), sent.summary)
       }
     }
 

@@ -142,7 +142,7 @@ extension NetworkTests {
       }
       defer { proxy.stop() }
       var seen: Set<[String]> = []
-      for arguments in [resting, order("sell", "ETH-27MAR26", "--price", "7000"), ["cancel", "--all"]] {
+      for arguments in [resting, order("sell", "ETH-27MAR26", "--price", "7"), ["cancel", "--all"]] {
         #expect(through(proxy, arguments).code == 1)
         let requests = proxy.takeRequests()
         #expect(requests.count { $0.method == "POST" } == 1)

@@ -15,7 +15,7 @@ extension NetworkTests {
         try net.trade("alice", 1, cheap, at: 80)
         #expect(net.positions("alice") == [cheap: 1])
         for order in ["buy --instrument \(cheap) --price 2500", "sell --instrument \(dear) --price 5"] {
-          let result = net.ask("order place --allow-far-price --quantity 1 --side " + order, by: "alice")
+          let result = net.ask("order place --quantity 1 --side " + order, by: "alice")
           #expect(result.json["error"]["code"].text == "outsideBand", result.summary)
         }
         try net.trade("alice", 1, dear, at: 2_200)

@@ -53,7 +53,9 @@ class Connection:
     @property
     def trader(self) -> Trading:
         key = self._signing_key()
-        return self._make_trader(self.client, key, self.account)
+        trader = self._make_trader(self.client, key, self.account)
+        trader.strict = True
+        return trader
 
     @property
     def has_key(self) -> bool:

@@ -59,6 +59,7 @@ import NovationVerifier
         let order: TradeAction = .place(
           options.side, min(options.quantity ?? contract.lot, best.quantity), of: contract.name, at: best.price,
           timeInForce: .immediateOrCancel)
+        try await trader.check([order])
         let transaction: SignedTransaction = try trader.sign([order])
         let answer: Receipt = try await node.send(transaction, withProof: true)
         // Up to here everything is the node's word. Only the proven receipt decides whether to try again.
