@@ -234,6 +234,7 @@ testFolder("Support") {
   module("ReplicaCluster", uses: ["Replica"])
   module("RandomMarkets", uses: ["Reference"])
   module("LargeHouses", uses: ["Clearing"], .unoptimised)
+  module("RecordedRuns", uses: ["BlockSimulator", "LargeHouses", "RandomMarkets"], .unoptimised)
   module("ProfitSearch", uses: ["Clearing"])
   module("FindProfit", uses: ["ProfitSearch"], .unoptimised, as: .executable)
   module("Scenarios", uses: ["Simulator"], .unoptimised)
@@ -305,6 +306,7 @@ testFolder("Checked/Simulation") {
 }
 testFolder("Checked/Mutants") {
   tests("Mutant", uses: ["BlockSimulator", "LargeHouses", "ProfitSearch", "RandomMarkets", "Scenarios"])
+  tests("Digest", uses: ["RecordedRuns"])
 }
 
 // Only `make test-release` and `make test-full` compile these.

@@ -15,8 +15,8 @@ public enum Assertions {
 
 @usableFromInline @inline(never) func invariantFailure(_ message: StaticString, file: StaticString, line: UInt) {
   #if MUTANTS
-    // A mutant breaks invariants on purpose, and its test has to survive to report it.
-    if Mutant.active != nil { return }
+    // A mutant or an inverted rule breaks invariants on purpose, and its test has to survive to report it.
+    if Mutant.active != nil || ProtocolRules.inverted != nil { return }
   #endif
   // Unlike `preconditionFailure`, this prints its message in an optimised build.
   fatalError("broken invariant: \(message)", file: file, line: line)

@@ -18,7 +18,24 @@ public let newestProtocolVersion: ProtocolVersion = 5
   @inlinable public static var newest: ProtocolRules { ProtocolRules(version: newestProtocolVersion) }
 
   /// Whether this version has an action, table, parameter or message that `first` introduced.
-  @inlinable public func includes(_ first: ProtocolVersion) -> Bool { version >= first }
+  ///
+  /// `rule` is the name of the flag that asks. Only the checked build looks at it.
+  @inlinable @inline(__always)
+  public func includes(_ first: ProtocolVersion, rule: StaticString = #function) -> Bool {
+    #if MUTANTS
+      if Self.inverted != nil, Self.isInverted(rule) { return version < first }
+    #endif
+    return version >= first
+  }
+
+  #if MUTANTS
+    /// The name of the one flag that gives the wrong answer, so that a test can show that something depends on it. Like
+    /// `Mutant.active`, it is set by the one test that runs.
+    nonisolated(unsafe) public static var inverted: String?
+
+    @usableFromInline @inline(never)
+    static func isInverted(_ rule: StaticString) -> Bool { inverted == rule.description }
+  #endif
 
   // MARK: Consensus
 

@@ -6,7 +6,7 @@
 import Clearing
 import Execution
 import Governance
-import Primitives
+package import Primitives
 import Sodium
 
 package final class CorrectionSimulation {
@@ -28,8 +28,11 @@ package final class CorrectionSimulation {
   private var debt: Amount { network.executor.clearing.market.payoutDebts[thief.account] }
 
   /// Returns the violations. Networks with odd seeds have funding sources.
-  package static func run(seed: UInt64) -> [String] {
-    let simulation = CorrectionSimulation(seed: seed)
+  package static func run(
+    seed: UInt64, version: ProtocolVersion = newestProtocolVersion, observer: BlockObserver? = nil
+  ) -> [String] {
+    let simulation = CorrectionSimulation(seed: seed, version: version)
+    simulation.network.show(to: observer)
     simulation.spend()
     simulation.correctTwice()
     simulation.tryToEscape()
@@ -37,12 +40,15 @@ package final class CorrectionSimulation {
     return simulation.violations + simulation.network.violations()
   }
 
-  private init(seed: UInt64) {
+  private init(seed: UInt64, version: ProtocolVersion) {
     dice = Dice(SeededRandom(seed: seed))
     hasSources = seed % 2 == 1
     var custody = CustodyTerms(sources: hasSources ? ["setup", "bank"] : [])
     custody.delay = Self.delay
-    network = SimulatedNetwork("a", clock: VirtualClock()) { $0.market.custody = custody }
+    network = SimulatedNetwork("a", clock: VirtualClock()) {
+      $0.version = version
+      $0.market.custody = custody
+    }
     bank = -network.cash(SystemAccount.external.id)
   }
 

@@ -31,8 +31,11 @@ package final class ResumptionSimulation {
   private var future: InstrumentID { network.market.future }
 
   /// Returns the violations. Networks with odd seeds have funding sources. `version` must have swaps.
-  package static func run(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> [String] {
+  package static func run(
+    seed: UInt64, version: ProtocolVersion = newestProtocolVersion, observer: BlockObserver? = nil
+  ) -> [String] {
     let simulation = ResumptionSimulation(seed: seed, version: version)
+    simulation.network.show(to: observer)
     simulation.prepare()
     simulation.loseBlocks()
     simulation.hold()
@@ -41,17 +44,22 @@ package final class ResumptionSimulation {
   }
 
   /// RESUME-7: a thief closes a position and withdraws its margin in the lost blocks, and tries both again after the hold.
-  package static func runWithDebtor(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> [String] {
+  package static func runWithDebtor(
+    seed: UInt64, version: ProtocolVersion = newestProtocolVersion, observer: BlockObserver? = nil
+  ) -> [String] {
     let simulation = ResumptionSimulation(seed: seed, version: version)
+    simulation.network.show(to: observer)
     simulation.loseClose(by: simulation.thieves[0])
     simulation.repeatClose(by: simulation.thieves[0])
     return simulation.violations + simulation.network.violations()
   }
 
   /// RESUME-10: a thief has a withdrawal of all its cash waiting. In the lost blocks it cancels that and is paid a small one.
-  package static func runWithHeldWithdrawal(seed: UInt64, version: ProtocolVersion = newestProtocolVersion) -> [String]
-  {
+  package static func runWithHeldWithdrawal(
+    seed: UInt64, version: ProtocolVersion = newestProtocolVersion, observer: BlockObserver? = nil
+  ) -> [String] {
     let simulation = ResumptionSimulation(seed: seed, version: version, delay: delay)
+    simulation.network.show(to: observer)
     simulation.loseCancellation(by: simulation.thieves[0])
     simulation.awaitHeldWithdrawal(of: simulation.thieves[0])
     return simulation.violations + simulation.network.violations()

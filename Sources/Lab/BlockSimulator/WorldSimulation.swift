@@ -55,6 +55,13 @@ public final class WorldSimulation {
   /// Runs the simulation to its end, or to the first step with a violation.
   public static func run(_ options: WorldOptions) -> WorldReport { WorldSimulation(options).play() }
 
+  /// The same, and shows `observer` the blocks of every network and shard from the first step on.
+  package static func run(_ options: WorldOptions, observer: @escaping BlockObserver) -> WorldReport {
+    let simulation = WorldSimulation(options)
+    for site in simulation.allSites { site.network.show(to: observer) }
+    return simulation.play()
+  }
+
   // MARK: Setting up
 
   private init(_ options: WorldOptions) {

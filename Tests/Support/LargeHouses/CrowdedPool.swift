@@ -11,10 +11,13 @@ package func crowdedPool() -> String? {
 }
 
 /// The numbers of the pools that have a turn, for each of three rounds. Each pool holds one position.
-/// Nil if a pool cannot be opened, or the traders leave work over.
-package func poolTurnsInCrowd(pools: UInt8, version: ProtocolVersion = newestProtocolVersion) -> [[UInt8]]? {
+/// Nil if a pool cannot be opened, or the traders leave work over. `prepare` gets the house before anybody trades.
+package func poolTurnsInCrowd(
+  pools: UInt8, version: ProtocolVersion = newestProtocolVersion, prepare: (LargeHouse) -> Void = { _ in }
+) -> [[UInt8]]? {
   // A block has work for 256 of these traders, and each round has only one block.
   let market = LargeHouse(funds: Array(repeating: 2_100, count: 300), version: version)
+  prepare(market)
   let future = market.contracts[22]
   let numbers = Array(0..<pools)
   market.block(market.traders.flatMap { market.trade($0, [(100, future)]) })

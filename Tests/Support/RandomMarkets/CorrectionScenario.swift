@@ -1,19 +1,22 @@
 // Scripts for late custody limits (CUSTODY-10), reversed deposits (CUSTODY-11), corrected ones (CORRECT-1) and a revoked key's
 // orders (KEY-2). The engine runs beside the model, and rolls each block back once.
 
-import Clearing
+public import Clearing
 import Governance
 import Ledger
-import Primitives
+public import Primitives
 
-public enum CorrectionScenario: Sendable {
+public enum CorrectionScenario: CaseIterable, Sendable {
   case lateLimits, reversal, attestedReversal, claimedAccounts, revocation, beforeUpgrade, spentDeposit
 
-  /// The first expectation that fails.
-  public func violation() -> String? {
+  /// The first expectation that fails. An `observer` sees every block, in place of the model.
+  public func violation(
+    version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
+  ) -> String? {
     let market = DefaultMarket(
-      version: [.lateLimits, .beforeUpgrade].contains(self) ? 3 : newestProtocolVersion, traders: 3,
+      version: [.lateLimits, .beforeUpgrade].contains(self) ? 3 : version, traders: 3, hasModel: observer == nil,
       custody: [.attestedReversal, .spentDeposit].contains(self) ? CustodyTerms(sources: ["bank"]) : nil)
+    market.observer = observer
     let script = Script(market: market, future: market.instrument(.future))
     switch self {
     case .lateLimits: script.lateLimits()

@@ -1,20 +1,23 @@
 // Scripts for raised margin and the bands of options, on the engine and the model together.
 
-import Clearing
+public import Clearing
 import Governance
-import Primitives
+public import Primitives
 
-public enum CrisisScenario: Sendable {
+public enum CrisisScenario: CaseIterable, Sendable {
   case announcedRange, bargainOrder, liquidation, closingSpread, optionBands, saleBeyondBand
 
-  /// The first expectation that fails.
-  public func violation() -> String? {
+  /// The first expectation that fails. An `observer` sees every block, in place of the model.
+  public func violation(
+    version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
+  ) -> String? {
     var rules = TradingRules()
     if self == .optionBands || self == .saleBeyondBand {
       (rules.limitOfMark, rules.limitOfIndex, rules.limitOfVolatility) = (300_000, 50_000, 300_000)
       (rules.bandOfMark, rules.bandOfIndex, rules.bandOfVolatility) = (50_000, 25_000, 150_000)
     }
-    let market = DefaultMarket(version: newestProtocolVersion, trading: rules)
+    let market = DefaultMarket(version: version, hasModel: observer == nil, trading: rules)
+    market.observer = observer
     switch self {
     case .announcedRange: market.announceRange()
     case .bargainOrder: market.fillBargain()
@@ -22,7 +25,7 @@ public enum CrisisScenario: Sendable {
     case .optionBands: market.probeBands()
     case .saleBeyondBand: market.sellBeyondBand()
     case .liquidation:
-      let plain = DefaultMarket(version: newestProtocolVersion, hasModel: false).liquidate(isRaised: false)
+      let plain = DefaultMarket(version: version, hasModel: false).liquidate(isRaised: false)
       market.expect(market.liquidate(isRaised: true) == plain, "a raise changes no liquidation")
     }
     return market.fault

@@ -1,7 +1,7 @@
 // A scripted market for defaults: one underlying, numbered traders, and a round a second. Amounts are in 1e-6 USD.
 
 public import Clearing
-import Governance
+public import Governance
 import Ledger
 public import Primitives
 import Reference
@@ -29,6 +29,8 @@ public final class DefaultMarket {
   public var silentDays: Set<Int64> = []
   /// For whom each delegated key signs.
   var principals: [Int: AccountID] = [:]
+  /// Sees each block's result, and the engine after it.
+  public var observer: ((BlockResult, ClearingHouse) -> Void)?
 
   /// Each trader has 100 million USD, and the insurance fund 105,000. With `hasModel`, the engine also rolls every block back
   /// once, and is compared with the model.
@@ -116,7 +118,7 @@ public final class DefaultMarket {
   }
 
   /// It takes three blocks.
-  func decide(_ change: ValidatorChange) {
+  public func decide(_ change: ValidatorChange) {
     let id = engine.statistics.nextChange
     apply(Self.validators.map { ($0, $0 == Self.validators.first ? .proposeChange(change) : .approveChange(id)) })
     for _ in 0..<2 { apply([]) }
@@ -128,7 +130,7 @@ public final class DefaultMarket {
     decide(.market(.settings([MarketSetting(code: 128, value: .number(1_000_000_000 * Self.usd))])))
   }
 
-  func upgrade() {
+  public func upgrade() {
     let upgrade = Upgrade(version: engine.protocolVersion + 1, from: engine.height + 3)
     decide(.upgrade(upgrade))
     expect(engine.protocolVersion == upgrade.version, "an upgrade")
@@ -184,6 +186,7 @@ public final class DefaultMarket {
     }
     engine.releaseBlock()
     fault = fault ?? (engine.checkInvariants() + engine.checkEvents(result.events)).first.map { "\($0)" }
+    observer?(result, engine)
     events += result.events.map(\.kind)
     return result.outcomes.first?.rejection
   }

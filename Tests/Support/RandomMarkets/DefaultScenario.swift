@@ -1,23 +1,26 @@
 // Scripted defaults with the results that DEFAULT-1 to DEFAULT-8 promise. Each one fails under version 2, and kills mutants.
 
-import Clearing
+public import Clearing
 import Ledger
 public import Primitives
 
-public enum DefaultScenario: Sendable {
+public enum DefaultScenario: CaseIterable, Sendable {
   case ownerBids, partialBids, cheapestBuyer, barelySolvent, noEquityToSell, thinBook, upgradeBeforeTearUp
   case unhedgedHolder, collateralisedHolder, resetBeforeTearUp, resetBeforeHaircut, worthlessOptions
   case hedgeAgain, dustTearUp, lossDuringRelief, absentHolder
   case hedgeWithSecondKey, emptyFunds, riskAfterRelief
 
-  /// The first expectation that fails.
-  public func violation(version: ProtocolVersion = 3) -> String? {
-    let market = DefaultMarket(version: self == .upgradeBeforeTearUp ? 2 : version) {
+  /// The first expectation that fails. An `observer` sees every block, in place of the model.
+  public func violation(version: ProtocolVersion = 3, observer: ((BlockResult, ClearingHouse) -> Void)? = nil)
+    -> String?
+  {
+    let market = DefaultMarket(version: self == .upgradeBeforeTearUp ? 2 : version, hasModel: observer == nil) {
       ($0.auctionTurns, $0.lastTurns) = (4, 10)
       if [.resetBeforeTearUp, .resetBeforeHaircut, .worthlessOptions, .hedgeWithSecondKey, .emptyFunds].contains(self) {
         $0.insurance = 0
       }
     }
+    market.observer = observer
     let script = Script(market: market, future: market.instrument(.future))
     switch self {
     case .ownerBids, .partialBids: script.ownerBids(inParts: self == .partialBids)

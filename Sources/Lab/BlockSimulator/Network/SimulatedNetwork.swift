@@ -15,6 +15,9 @@ public import Sodium
 public import Threshold
 import Wire
 
+/// Sees a block of a simulated network, and the engine after it.
+package typealias BlockObserver = (SimulatedBlock, ClearingHouse) -> Void
+
 public final class SimulatedNetwork {
   /// What each block adds to the shared clock.
   public static let blockTime: Timestamp = Duration64.millisecond
@@ -196,6 +199,16 @@ public final class SimulatedNetwork {
   public func signer(of key: PublicKey) -> Signer? { signers[key] }
 
   // MARK: Blocks
+
+  /// Shows `observer` every block from now on, beside those who watch already.
+  package func show(to observer: BlockObserver?) {
+    guard let observer else { return }
+    let earlier = witness
+    witness = { [unowned self] block, before in
+      earlier?(block, before)
+      observer(block, executor.clearing)
+    }
+  }
 
   /// Signs a transaction and queues it for the next block.
   @discardableResult public func submit(_ actions: [Action], by signer: Signer, account: AccountID? = nil) -> Digest {
