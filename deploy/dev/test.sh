@@ -7,7 +7,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 python_package=(--network-script Tests/EndToEnd/Python/run.sh)
-released_python=(--network-script Tests/Compatibility/Release/python.sh)
+released_python=()
+for tested in 0.4.0 0.5.0; do released_python+=(--network-script "Tests/Compatibility/Release/python.sh $tested"); done
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
 scripts=()
 for tested in EndToEnd/Soak Scripts/Ansible Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Reference; do

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Runs the latest release's tests of the Python package, unchanged, on this checkout's package and executable.
-# NOVATION_EXECUTABLE names another executable. Arguments go to unittest.
+# Usage: python.sh VERSION [ARGUMENT...]
+# Runs a release's tests of the Python package on this checkout's package and executable.
+# NOVATION_EXECUTABLE names another executable. Further arguments go to unittest.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 
-choose_release "${releases[-1]}"
+version=${1:-}
+choose_release "$version"
 (require_release) || exit 77
 export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/bin/novation}
 [ -x "$NOVATION_EXECUTABLE" ] || refuse "no $NOVATION_EXECUTABLE: run make build first"
@@ -12,8 +14,17 @@ export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/bin/novation}
 # The tests find the package, the manual and the wheels relative to themselves.
 root=$(mktemp -d "${TMPDIR:-/tmp}/novation-python.XXXXXX")
 trap 'rm -rf "$root"' EXIT
-git archive "$release" Tests/EndToEnd/Python Tests/EndToEnd/outcomes.json | tar -x -m -C "$root"
+git archive "$release" Tests/EndToEnd | tar -x -m -C "$root"
 ln -s "$PWD"/{Sources,docs,deploy,.build} "$root"
 # The list of the API must match the package exactly, so the release's own would refuse every addition.
 ln -s "$PWD/Tests/Architecture" "$root/Tests"
-PYTHONPATH=$PWD/Sources/SDK/Python python3 -B -m unittest discover --start-directory "$root/Tests/EndToEnd/Python" "$@"
+# Release 0.5.0 refused every likely typing error. Today only a strict trader does, so its tests of these guards get strict ones.
+if [ "$version" = 0.5.0 ]; then
+  cat >>"$root/Tests/EndToEnd/Python/test_guard_table.py" <<'END'
+def setUpModule():
+    always = property(lambda trader: True, lambda trader, value: None)
+    for kind in (n.Trader, n.AsyncTrader):
+        unittest.enterModuleContext(patch.object(kind, "strict", always, create=True))
+END
+fi
+PYTHONPATH=$PWD/Sources/SDK/Python python3 -B -m unittest discover --start-directory "$root/Tests/EndToEnd/Python" "${@:2}"
