@@ -36,6 +36,10 @@ extension NetworkTests {
         large += [release.migrated, release.lagging, release.jailed]
       }
       if version >= 4 { small.append(release.legacy) }
+      if version >= 5 {
+        small += [release.unwound, release.deferred, release.crowded]
+        large.append(release.replaced)
+      }
       for frozen in TestVolume.isFull ? small + large : small {
         let network: RevivedNetwork = try RevivedNetwork(frozen)
         defer { network.stop() }

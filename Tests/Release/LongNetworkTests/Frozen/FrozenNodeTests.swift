@@ -12,7 +12,9 @@ import Testing
 extension NetworkTests {
   @Suite(.serialized) struct FrozenNodeTests: FrozenNodeFixture {
     /// One of the validators was killed during a key generation, and one observer began with a fetched state.
-    @Test(arguments: FrozenRelease.sample) func aNetworkGoesOnReplaysAndUpgrades(version: ProtocolVersion) throws {
+    /// It takes the last two releases, because the last one may have no version to upgrade to.
+    @Test(arguments: TestVolume.first(2, of: FrozenRelease.versions.sorted(by: >)))
+    func aNetworkGoesOnReplaysAndUpgrades(version: ProtocolVersion) throws {
       let frozen: FrozenNetwork = try FrozenRelease(version).market
       let network: RevivedNetwork = try RevivedNetwork(frozen)
       defer { network.stop() }

@@ -101,8 +101,10 @@ import Wire
         if case .marketChange(let made) = event.kind, made.state == .inForce { tags.insert(made.change.wireBytes[0]) }
       }
     }
-    // Version 4 adds the measures, whose tag is 8.
-    let expected: [UInt8] = version >= 4 ? [0, 1, 2, 3, 8] : [0, 1, 2, 3]
+    var expected: [UInt8] = [0, 1, 2, 3]
+    // Version 4 adds the measures, and version 5 the corrections.
+    if version >= 4 { expected.append(8) }
+    if version >= 5 { expected.append(9) }
     #expect(tags.sorted() == expected)
   }
 
