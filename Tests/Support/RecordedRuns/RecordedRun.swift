@@ -28,9 +28,10 @@ public struct RecordedRun {
     switch settings.kind {
     case "market": drive = try RandomMarketRun(&settings).play
     case "committee": drive = try CommitteeRun(&settings).play
-    case "crowd", "expiry", "pools": drive = try LargeHouseRun(&settings).play
+    case "crowd", "expiry", "pools", "poolStates": drive = try LargeHouseRun(&settings).play
     case "defaults", "crisis", "corrections", "latePrices": drive = try StoryRun(&settings).play
     case "world", "books", "interchain", "resumption", "correction": drive = try SimulationRun(&settings).play
+    case "rareCases": drive = try RareCaseRun(&settings).play
     case "shard": drive = try ShardRun(&settings).play
     default: throw RunFault("there is no run of the kind \(settings.kind)")
     }

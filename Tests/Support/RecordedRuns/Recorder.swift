@@ -28,7 +28,8 @@ final class Recorder {
   init(expecting expected: Trail? = nil) { self.expected = expected }
 
   /// `house` is the engine after the block. Without a `root`, the recorder keeps a state tree of the blocks' changes.
-  func record(_ result: BlockResult, after house: ClearingHouse, root: Digest? = nil) {
+  /// `answers` are those of further views, which the driver has asked itself.
+  func record(_ result: BlockResult, after house: ClearingHouse, root: Digest? = nil, answers: [UInt8] = []) {
     guard !hasDiverged else { return }
     // The views fill caches, so they get a copy.
     var house = house
@@ -38,7 +39,7 @@ final class Recorder {
 
     var situations = Situation.all(in: result.events, after: house)
     if isActivation { situations += Situation.ofActivation(in: &house, wasLocked: chain.isLocked) }
-    let views = read(&house, after: result, of: &chain, isActivation: isActivation)
+    let views = Blake2b.hash(read(&house, after: result, of: &chain, isActivation: isActivation) + answers)
     let block = Trail.Block(
       height: house.height, version: house.protocolVersion, state: root ?? chain.tree.root,
       events: Self.hash(result.events), receipts: Self.hash(result.outcomes), work: result.work, views: views,
@@ -54,7 +55,7 @@ final class Recorder {
 
   /// The audits, the views and the loading of tables ask for versions too, although they change no state.
   private func read(_ house: inout ClearingHouse, after result: BlockResult, of chain: inout Chain, isActivation: Bool)
-    -> Digest
+    -> [UInt8]
   {
     var writer = WireWriter()
     for violation in house.checkEvents(result.events) { writer.write(violation.invariant) }
@@ -67,7 +68,7 @@ final class Recorder {
       var reloaded = house.reloaded()
       chain.views.sample(&reloaded, into: &writer)
     }
-    return Blake2b.hash(writer.finish())
+    return writer.finish()
   }
 
   private static func hash(_ events: [Event]) -> Digest {

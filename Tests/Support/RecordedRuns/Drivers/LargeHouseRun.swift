@@ -3,10 +3,12 @@
 //   crowd seed=N version=N [to=N]     Leveraged traders in a wild market, of whom a block reviews only one.
 //   expiry version=N [to=N] price=N   An expiry with more positions than a block pays, which settles at this price in USD.
 //   pools version=N                   Traders use up the work for turns, while private books' pools lack margin too.
+//   poolStates version=N              The same, with what a private book is told about its pool after each block.
 
 import Clearing
 import LargeHouses
 import Primitives
+import Wire
 
 struct LargeHouseRun {
   private static let dollar: Amount = 1_000_000
@@ -23,6 +25,9 @@ struct LargeHouseRun {
       let versions = try settings.versions()
       let price = try settings.required("price") { Price($0) } * Self.dollar
       script = { Self.expire(at: price, versions: versions, recorder: $0) }
+    case "poolStates":
+      let version = try settings.version()
+      script = { recorder in _ = poolTurnsInCrowd(pools: 2, version: version) { $0.showWithPool(to: recorder) } }
     default:
       let version = try settings.version()
       script = { recorder in _ = poolTurnsInCrowd(pools: 2, version: version) { $0.show(to: recorder) } }
@@ -96,5 +101,16 @@ struct LargeHouseRun {
 extension LargeHouse {
   fileprivate func show(to recorder: Recorder) {
     didApply = { [unowned self] _ in recorder.record(result, after: house) }
+  }
+
+  fileprivate func showWithPool(to recorder: Recorder) {
+    didApply = { [unowned self] _ in
+      var copy = house
+      let pool = copy.state(ofPool: AccountID.pool(0))
+      var writer = WireWriter()
+      for amount in [pool.equity, pool.initialMargin, pool.maintenanceMargin, pool.openGain] { writer.write(amount) }
+      writer.write(pool.isInLiquidation)
+      recorder.record(result, after: house, answers: writer.finish())
+    }
   }
 }
