@@ -120,7 +120,7 @@ extension Custody {
       default: try receive(amount, for: account, reference: booking.reference, in: &market)
       }
       // A correction is checked against this record (CORRECT-1).
-      if amount >= 0, market.rules.correctsBookings {
+      if amount >= 0, market.era.rules.correctsBookings {
         let booked = DepositRecord(account: account, amount: amount, height: market.height)
         tables.deposits.put(booked, for: DepositKey(booking.reference))
       }

@@ -11,7 +11,7 @@ extension Custody {
   ) throws(Rejection) {
     let use = Self.priceUse(ofTransferFrom: account, to: id, in: &market)
     try defaults.requireFree(amount, account, for: use, in: &market)
-    let mayReceive = !id.isReserved || (id.isHouseFund && market.rules.governsMarket)
+    let mayReceive = !id.isReserved || (id.isHouseFund && market.era.rules.governsMarket)
     guard mayReceive, let receiver = market.portfolios.find(id) else { throw Rejection(.unknownAccount) }
     guard receiver != account else { throw Rejection(.sameAccount) }
     guard market.portfolios.hasRoom(receiver) else { throw Rejection(.badAmount) }

@@ -34,7 +34,7 @@ extension DefaultManagement {
   /// The house acts on every account on which it has to (INV-4). Before version 4, it also comes to an end with each (INV-22).
   public func checkDebtors(trading: Trading, in market: inout MarketState) -> [Violation] {
     guard market.terms.liquidation.isOn else { return [] }
-    if market.checksSolvency { return checkStops(trading: trading, in: &market) }
+    if market.era.checksSolvency { return checkStops(trading: trading, in: &market) }
     return checkTurnCounts() + checkNegativeEquity(in: &market)
   }
 

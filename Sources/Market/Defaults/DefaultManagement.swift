@@ -107,7 +107,7 @@ extension DefaultManagement {
   /// Gives the new block a full budget. It only reads `market`, which the caller would have to copy if it were not `inout`.
   public mutating func beginBlock(limits: WorkLimits, in market: inout MarketState) {
     budget = DefaultBudget(limits: limits)
-    if market.protectsBystanders { budget.limitSlices(after: market.block.time - market.block.timeBefore) }
+    if market.era.protectsBystanders { budget.limitSlices(after: market.block.time - market.block.timeBefore) }
   }
 
   /// Whether the last block that could review accounts has reached its limit, so that more may be waiting (WATCH-3).

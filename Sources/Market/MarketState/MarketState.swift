@@ -80,13 +80,10 @@ public struct MarketState: StateTables {
   public var terms: MarketTerms { @_transparent _read { yield rulebook.terms } }
   public var genesis: MarketGenesis { @_transparent _read { yield rulebook.genesis } }
   public var totals: TotalsRecord { @_transparent _read { yield log.totals } }
-  @_transparent public var rules: ProtocolRules { rulebook.rules }
+  /// The rules that apply now.
+  @_transparent public var era: Era { portfolios.marks.era }
   @_transparent public var chain: Digest { rulebook.chain }
   @_transparent public var isShard: Bool { rulebook.isShard }
-  /// Whether the risk rules of version 4 apply, under which every fill and payment passes a `SolvencyCheck`.
-  @_transparent public var checksSolvency: Bool { portfolios.marks.stopStage != .scenarios }
-  /// Whether the risk rules of version 5 apply, which change some of those of version 4 (STOP-14).
-  @_transparent public var protectsBystanders: Bool { portfolios.marks.protectsBystanders }
 
   public func parameter(_ parameter: Parameter) -> Int64 { rulebook.parameter(parameter) }
 
@@ -120,7 +117,7 @@ public struct MarketState: StateTables {
 
   public mutating func emit(_ kind: consuming EventKind) {
     // A damaged state may claim version 0, so events of version 1 always pass.
-    invariant(kind.tag.since <= max(rules.version, 1), "event emitted before its protocol version")
+    invariant(kind.tag.since <= max(rulebook.rules.version, 1), "event emitted before its protocol version")
     log.append(kind)
   }
 }

@@ -28,8 +28,8 @@ extension MarketState {
 
   private var priceStamp: PriceStamp {
     PriceStamp(
-      rounds: totals.rounds, settledInstruments: totals.settledInstruments, rules: rules,
-      settlementRounds: settlementRounds, checksSolvency: checksSolvency)
+      rounds: totals.rounds, settledInstruments: totals.settledInstruments, rules: era.rules,
+      settlementRounds: settlementRounds, checksSolvency: era.checksSolvency)
   }
 
   /// Whether a round, a settlement, a listing or a new version has come since the marks were derived.
@@ -38,14 +38,14 @@ extension MarketState {
   /// False from the activation of a version until that block's prices: so long the marks follow the version before.
   public var areMarksUnderPresentRules: Bool {
     guard let markedAt else { return false }
-    return markedAt.rules == rules && markedAt.settlementRounds == settlementRounds
-      && markedAt.checksSolvency == checksSolvency
+    return markedAt.rules == era.rules && markedAt.settlementRounds == settlementRounds
+      && markedAt.checksSolvency == era.checksSolvency
   }
 
   /// Whether this block activates a version that moves marks without a new round (MARK-1, SURF-6).
   public var isRemarkedByUpgrade: Bool {
     guard rulebook.governance.protocolState.versionRecord?.since == height else { return false }
-    return marks.groups.contains { $0.source?.forecast != nil || rules.repairsSurfaces && feed($0.key) != nil }
+    return marks.groups.contains { $0.source?.forecast != nil || era.rules.repairsSurfaces && feed($0.key) != nil }
   }
 
   /// Brings every mark up to the oracle's prices. Where `other` was derived from the same prices, its results are taken.
@@ -59,9 +59,9 @@ extension MarketState {
   /// Brings the margin rates up to the terms, the index prices and the outage add-ons.
   public mutating func refreshRates() {
     let indexes = indexRounds
-    let stages = rulebook.marginStages
-    let rates = marginRates(at: indexes, mayRaise: stages.stop != .scenarios)
-    marks.follow(rates, indexes: indexes, stages: stages, protectsBystanders: rulebook.protectsBystanders)
+    let era = rulebook.era
+    let rates = marginRates(at: indexes, mayRaise: era.checksSolvency)
+    marks.follow(rates, indexes: indexes, era: era, notices: rulebook.runningNotices)
   }
 
   /// Puts terms into force and values everything under them. It stores nothing, so a copy can try out a proposal.
@@ -118,7 +118,7 @@ extension MarketState {
   /// In the last half hour before an expiry, marks follow the expected settlement price (MARK-1).
   private func markSource(of group: ExpiryGroup, reusing other: Marks?) -> MarkSource? {
     guard var source = oracle.markSource(of: group.key, under: rulebook) else { return nil }
-    guard rules.marksFollowSettlementMean, let index = feed(FeedKey(group.key.underlying)) else { return source }
+    guard era.rules.marksFollowSettlementMean, let index = feed(FeedKey(group.key.underlying)) else { return source }
 
     // A forecast reads up to 1,800 rounds, so it is derived once for each round of the index. An excerpt of another
     // engine may lack the rounds to derive it at all.
@@ -131,7 +131,7 @@ extension MarketState {
         group.key, index: index, roundsMin: roundsMin, roundSpan: rulebook.roundSpan)
     }
 
-    if checksSolvency {
+    if era.checksSolvency {
       let hasExpired = index.marketTime >= group.key.expiry
       source.movingShare = hasExpired ? 0 : source.forecast?.exactShare
     }

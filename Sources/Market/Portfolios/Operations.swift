@@ -76,7 +76,7 @@ extension Portfolios {
 
   /// Under W2 a fill can raise the cash that the account's other orders would take. Version 4 looks again.
   @inline(__always) private func staysCovered(_ party: Party) -> Bool {
-    party.isResting && (marks.stopStage == .scenarios || !isCollateralised(party.account))
+    party.isResting && (!marks.era.checksSolvency || !isCollateralised(party.account))
   }
 
   /// Novation: a contract with the clearing house is added, or an opposite one closed. Closing a future pays what it has

@@ -4,10 +4,10 @@
 // applies to the initial margin at once, and can cause a margin call only after a notice. Version 5 raises no margin,
 // and records only when its rules begin (STOP-14).
 //
-// The stage follows a record and not the version, because the activating block may be waiting for a batch of sealed
+// The era follows a record and not the version, because the activating block may be waiting for a batch of sealed
 // orders, and that batch must execute under the rules of its close.
 
-import ClearingModel
+public import ClearingModel
 import Governance
 public import Ledger
 public import Portfolios
@@ -52,13 +52,19 @@ extension Rulebook {
     tables.amendments[SingletonKey()]?.announced.first { $0.setting.changesMargin }?.from
   }
 
-  /// Whether the floor and the stop level are unknown, under notice or in force.
-  public var marginStages: (floor: MarginStage, stop: MarginStage) {
-    let hasStopLevel = rules.curesAtStopLevel && rules.hasOneSolvencyCheck
-    return (
-      stage(of: tables.marginNotice[SingletonKey()], isInRules: rules.marginsBetweenScenarios),
-      stage(of: tables.stopNotice[SingletonKey()], isInRules: hasStopLevel)
-    )
+  /// The era that the records give. It takes three look-ups, so the parts that have the marks read the copy there.
+  public var era: Era {
+    let key = SingletonKey()
+    return Era(
+      rules: rules, hasMarginFloor: hasBegun(tables.marginNotice[key], isInRules: rules.marginsBetweenScenarios),
+      checksSolvency: hasBegun(tables.stopNotice[key], isInRules: rules.curesAtStopLevel && rules.hasOneSolvencyCheck),
+      protectsBystanders: hasBegun(tables.bystanderRules[key], isInRules: rules.protectsBystanders))
+  }
+
+  public var runningNotices: RunningNotices {
+    RunningNotices(
+      ofFloor: tables.marginNotice[SingletonKey()]?.isOver == false,
+      ofStopLevel: tables.stopNotice[SingletonKey()]?.isOver == false)
   }
 
   /// Whether the rules have a floor whose notice has yet to begin or to end.
@@ -87,12 +93,7 @@ extension Rulebook {
     return true
   }
 
-  /// Whether the risk rules of version 5 have begun (STOP-14).
-  public var protectsBystanders: Bool {
-    stage(of: tables.bystanderRules[SingletonKey()], isInRules: rules.protectsBystanders) == .inForce
-  }
-
-  /// Whether the protocol version has those rules, and their beginning is not recorded yet.
+  /// Whether the protocol version has the risk rules of version 5, and their beginning is not recorded yet.
   public var awaitsBystanderRules: Bool { rules.protectsBystanders && tables.bystanderRules.count == 0 }
 
   public mutating func beginBystanderRules(at now: Timestamp) {
@@ -120,10 +121,10 @@ extension Rulebook {
     return MarginNoticeRecord(began: known?.began ?? now, isOver: isOver)
   }
 
-  private func stage(of notice: MarginNoticeRecord?, isInRules: Bool) -> MarginStage {
-    if let notice { return notice.isOver ? .inForce : .notice }
+  private func hasBegun(_ notice: MarginNoticeRecord?, isInRules: Bool) -> Bool {
+    if notice != nil { return true }
     // A chain that is founded with a rule needs no notice. It gets its record in block 1 (VER-7).
     let isFounding = governance.protocolState.versionRecord?.since == 0
-    return isInRules && isFounding ? .inForce : .scenarios
+    return isInRules && isFounding
   }
 }

@@ -86,7 +86,7 @@ extension Settlement {
   }
 
   private static func settlementPrice(of key: FeedKey, roundsMin: Int, in market: MarketState) -> SettlementMean? {
-    market.oracle.settlementPrice(key, roundsMin: roundsMin, under: market.rules)
+    market.oracle.settlementPrice(key, roundsMin: roundsMin, under: market.era.rules)
   }
 
   /// Pays the holders, now or over the next blocks, and marks the instruments as settled. If neither way of paying is

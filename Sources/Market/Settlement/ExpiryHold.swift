@@ -47,12 +47,12 @@ extension Settlement {
   /// it settles when its anchor does.
   mutating func holdExpiriesInGap(in market: MarketState) {
     let gap = market.now - market.block.timeBefore
-    guard gap > Limits.haltAfter, market.rules.expiriesAwaitGrace, !market.isShard,
+    guard gap > Limits.haltAfter, market.era.rules.expiriesAwaitGrace, !market.isShard,
       !Mutant.has(.expiryInGapSettlesAtOnce)
     else { return }
 
     // Only an outage prolongs the running holds. If an idle chain's longest heartbeat did, they would never end (PERIOD-2).
-    if RunningTime.outage(inGap: gap, wasIdle: market.rules.pausesPeriods) > 0 {
+    if RunningTime.outage(inGap: gap, wasIdle: market.era.rules.pausesPeriods) > 0 {
       for key in tables.expiryHolds.sortedKeys() {
         tables.expiryHolds.update(key) { $0.postpone(by: gap) }
       }

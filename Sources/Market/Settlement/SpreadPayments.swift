@@ -16,7 +16,7 @@ extension Settlement {
   static func spreadPayments(
     _ key: FeedKey, _ instruments: [InstrumentIndex], at price: Price, in market: inout MarketState
   ) -> Int? {
-    guard market.rules.spreadsSettlement, market.checksSolvency, !market.isShard else { return nil }
+    guard market.era.rules.spreadsSettlement, market.era.checksSolvency, !market.isShard else { return nil }
     var payoffs = Payoffs(repeating: nil, count: market.marks.instruments.count)
     for number in instruments { payoffs[number.offset] = market.payoff(of: number, at: price) }
     let positionsMax = Limits.payoffsPerBlock.upperBound
@@ -68,7 +68,7 @@ extension Settlement {
   /// Empty if no position can be unpaid.
   public func settledPayoffs(trading: Trading, in market: MarketState) -> Payoffs {
     let now = market.marketNow
-    let expired = market.rules.spreadsSettlement ? market.marks.groups.filter { $0.key.expiry <= now } : []
+    let expired = market.era.rules.spreadsSettlement ? market.marks.groups.filter { $0.key.expiry <= now } : []
     guard !expired.isEmpty || market.portfolios.unpaidCount > 0 else { return [] }
     var payoffs = Payoffs(repeating: nil, count: market.marks.instruments.count)
     for number in expired.flatMap(\.instruments) {

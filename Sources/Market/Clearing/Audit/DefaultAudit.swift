@@ -18,7 +18,7 @@ extension BlockAudit {
         (debtor, missing, last) = (decision.account, -Int128(decision.equity), 0)
         slippage = Int128(max(0, decision.equity)) + Int128(CloseOutRecord.largestBudget(for: decision.maintenance))
       case .trade(let trade) where trade.taker == debtor:
-        missing += market.rules.boundsDefaultCosts ? slippage : Int128(trade.takerFee)
+        missing += market.era.rules.boundsDefaultCosts ? slippage : Int128(trade.takerFee)
         slippage = 0
       case .waterfall(let account, let layer, let payer, let amount) where account == debtor:
         missing -= Int128(amount)
@@ -67,7 +67,7 @@ extension BlockAudit {
 
   /// INV-27: a close-out belongs to a liquidation, and neither spends nor offers more than its largest budget (DEFAULT-1).
   func checkCloseOuts(_ events: [Event]) -> [Violation] {
-    guard market.rules.boundsDefaultCosts else { return [] }
+    guard market.era.rules.boundsDefaultCosts else { return [] }
     var faulty: [AccountID] = []
     defaults.closeOuts.forEach { key, _, record in
       if !defaults.isInLiquidation(key) || record.spent > CloseOutRecord.largestBudget(for: record.peakMargin) {
@@ -126,7 +126,7 @@ extension BlockAudit {
       }
       let left = (market.portfolios.tables.positions[position.key]?.quantity ?? 0) - traded[position.key, default: 0]
       if left != 0, insolvent.contains(position.key.account) { note("\(left) lots are left") }
-      if !market.rules.boundsDefaultCosts, isOutOfTurn(position, sides, Set(traded.keys)) {
+      if !market.era.rules.boundsDefaultCosts, isOutOfTurn(position, sides, Set(traded.keys)) {
         note("closed without a gain, and others have one")
       }
     }

@@ -13,7 +13,7 @@ struct BlockAudit {
 
   /// Checks the payments of the waterfall, under the rules in force.
   func checkLossSharing(_ events: [Event]) -> [Violation] {
-    if market.checksSolvency { return checkCharges(events) }
+    if market.era.checksSolvency { return checkCharges(events) }
     return checkWaterfall(events) + checkTearUps(events) + checkCloseOuts(events)
   }
 
@@ -91,7 +91,7 @@ struct BlockAudit {
 
   /// INV-11: whom the house acted on was short of margin or on sale (POOL-4), on a fresh index, in the state that the event names.
   private func fault(_ decision: LiquidationEvent) -> String? {
-    if decision.height != (market.checksSolvency ? market.height : market.block.parent) {
+    if decision.height != (market.era.checksSolvency ? market.height : market.block.parent) {
       return "a liquidation on the state of height \(decision.height)"
     }
     let isOnSale: Bool = defaults.poolSales.contains(AccountKey(decision.account))
@@ -102,15 +102,17 @@ struct BlockAudit {
     let wasOnSale =
       decision.account.isPool && market.portfolios.find(decision.account).map { market.portfolios.isFlat($0) } != false
     let isHidden =
-      market.checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || wasOnSale)
+      market.era.checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || wasOnSale)
     // STOP-5: a debtor keeps no position, whatever credit its unpriced ones get.
-    let isDebtor = market.checksSolvency && defaults.owesWaterfall(AccountKey(decision.account))
+    let isDebtor = market.era.checksSolvency && defaults.owesWaterfall(AccountKey(decision.account))
     if !isOnSale, !isHidden, !isDebtor, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
       return "\(decision.account) was liquidated with enough equity"
     }
     let isFresh = decision.prices.contains { $0.expiry == 0 && market.now - $0.time <= Limits.freshFor }
     // CHARGE-3: a settlement can leave a debt beside positions without a usable price.
-    guard !isFresh, decision.stage != .debt, !market.checksSolvency || decision.stage != .insolvent else { return nil }
+    guard !isFresh, decision.stage != .debt, !market.era.checksSolvency || decision.stage != .insolvent else {
+      return nil
+    }
     return "\(decision.account) was liquidated on old prices"
   }
 

@@ -22,7 +22,7 @@ extension ClearingHouse {
     settleExpiries()
     settlement.pruneInstruments(trading: &trading, in: &market)
     if trading.listByRules(in: &market) { market.refreshMarks() }
-    if market.checksSolvency { market.forgetPriceFindings() }
+    if market.era.checksSolvency { market.forgetPriceFindings() }
 
     let hasNewRounds = market.totals.rounds != roundsBefore
     let hasSettled = market.totals.settledInstruments != settledBefore

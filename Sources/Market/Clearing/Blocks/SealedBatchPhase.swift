@@ -24,7 +24,7 @@ extension ClearingHouse {
     let height = market.height
     let time = market.now
     if !Mutant.has(.batchAtOpeningTime) { market.log.setClock(height: lock.height, time: lock.time) }
-    let rules = market.rules
+    let rules = market.era.rules
     let opened: [Transaction?] = zip(envelopes, bodies).map { envelope, body in
       guard let body, let actions = try? SealedBody.decode(body, rules: rules) else { return nil }
       return Transaction(envelope.label, actions: actions)

@@ -20,7 +20,7 @@ extension ClearingHouse {
     if market.rulebook.awaitsBystanderRules { beginBystanderRules() }
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
     // This comes after governance, so that the rules, the validators and the maximum add-on are those of this block.
-    guard market.rules.chargesForOutages else { return }
+    guard market.era.rules.chargesForOutages else { return }
     for number in market.terms.underlyings.indices {
       let underlying = UnderlyingID(truncatingIfNeeded: number)
       let changed = market.oracle.beginOutageBlock(of: underlying, ledBy: input.leader, under: market.rulebook, at: now)
@@ -52,14 +52,14 @@ extension ClearingHouse {
   mutating func measureOutage() {
     let timeBefore = market.block.timeBefore
     let underlyings = market.terms.underlyings.count
-    let wasIdle = market.rules.pausesPeriods && !market.oracle.hadPrices(at: timeBefore, underlyings: underlyings)
+    let wasIdle = market.era.rules.pausesPeriods && !market.oracle.hadPrices(at: timeBefore, underlyings: underlyings)
     market.block.outage = RunningTime.outage(inGap: market.block.time - timeBefore, wasIdle: wasIdle)
     progress.wasMarketStopped = (wasIdle || market.block.isHeld) && market.portfolios.tables.positions.count > 0
   }
 
   /// Each part moves the ends of its periods, before any of them can end or begin (PERIOD-3).
   private mutating func prolongPeriods() {
-    guard market.rules.pausesPeriods, !Mutant.has(.periodsRunInOutage) else { return }
+    guard market.era.rules.pausesPeriods, !Mutant.has(.periodsRunInOutage) else { return }
     let outage = market.block.outage
     let timeBefore = market.block.timeBefore
     let time = market.block.time
@@ -85,8 +85,8 @@ extension ClearingHouse {
     for underlying in market.terms.underlyings.indices where market.isInGrace(UnderlyingID(underlying)) {
       isInGrace = true
     }
-    let isFounded = market.protectsBystanders
-    guard isFounded || (market.checksSolvency && !isInGrace) else { return }
+    let isFounded = market.era.protectsBystanders
+    guard isFounded || (market.era.checksSolvency && !isInGrace) else { return }
     let now = market.now
     market.rulebook.beginBystanderRules(at: now)
     market.refreshRates()
@@ -96,15 +96,15 @@ extension ClearingHouse {
   /// Begins and ends the notices of the margin floor and the stop level, after an upgrade (MARGIN-5, STOP-9).
   private mutating func advanceMarginNotices() {
     let now = market.now
-    let hasFloor = market.marks.stage == .inForce || Mutant.has(.marginNoticeSkipped)
-    let hasStopLevel = market.marks.stopStage == .inForce
+    let hasFloor = market.era.hasMarginFloor && !market.marks.notices.ofFloor || Mutant.has(.marginNoticeSkipped)
+    let hasStopLevel = market.era.checksSolvency && !market.marks.notices.ofStopLevel
     if market.rulebook.awaitsFloorNotice, market.rulebook.advanceFloorNotice(at: now, isNeedless: hasFloor) {
       market.refreshRates()
     }
 
     guard market.rulebook.awaitsStopNotice else { return }
     // Version 4 does not know who won an earlier gap, so it waits until the older rules have shared that loss.
-    guard market.checksSolvency || !defaults.isSharingLoss(in: &market) else { return }
+    guard market.era.checksSolvency || !defaults.isSharingLoss(in: &market) else { return }
     let isNeedless = hasStopLevel || Mutant.has(.stopNoticeSkipped)
     guard market.rulebook.advanceStopNotice(at: now, isNeedless: isNeedless) else { return }
     market.refreshRates()

@@ -16,7 +16,7 @@ enum AnchorTerms {
       MarketChanges.enact(.underlying(symbol), 0, trading: &trading, custody: &custody, in: &market)
     }
 
-    for section in MarketParameter.Section.allCases where !section.isByUnderlying || market.rules.boundsGapLosses {
+    for section in MarketParameter.Section.allCases where !section.isByUnderlying || market.era.rules.boundsGapLosses {
       let targets = anchor.targets(in: section)
       // A value may fit only beside one that the anchor has announced for later, so those that fail are tried together.
       var failed: [MarketSetting] = []
@@ -35,7 +35,7 @@ enum AnchorTerms {
 
   /// A shard that upgrades after its anchor has passed over gap allowances and price ranges until then (GAP-2, RAISE-4).
   private static func lacksValuesByUnderlying(of anchor: MarketAmendments, in market: MarketState) -> Bool {
-    guard market.rules.boundsGapLosses, !anchor.isBehind(market.rulebook.amendments) else { return false }
+    guard market.era.rules.boundsGapLosses, !anchor.isBehind(market.rulebook.amendments) else { return false }
     let targets = anchor.targets(in: .gaps) + anchor.targets(in: .ranges)
     return targets.contains { !undecided(among: $0.settings, in: market).isEmpty }
   }

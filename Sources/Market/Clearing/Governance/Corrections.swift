@@ -5,7 +5,7 @@ import Primitives
 
 enum Corrections {
   static func decided(in market: MarketState) -> [(id: ChangeID, correction: BookingCorrection)] {
-    guard market.rules.correctsBookings else { return [] }
+    guard market.era.rules.correctsBookings else { return [] }
     return market.rulebook.governance.decidedMarketChanges.compactMap { id, change in
       change.correction.map { (id, $0) }
     }

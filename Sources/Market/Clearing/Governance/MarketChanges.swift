@@ -35,7 +35,7 @@ enum MarketChanges {
 
   /// Runs at the start of a block that is not waiting, after a locked batch has executed under the terms of its close.
   static func enactDecided(trading: inout Trading, custody: inout Custody, in market: inout MarketState) {
-    guard market.rules.governsMarket else { return }
+    guard market.era.rules.governsMarket else { return }
     enactDueSettings(trading: &trading, custody: &custody, in: &market)
     // Finding this out goes through all holdings, so it is done at most once.
     var isFundCovered: Bool?
@@ -57,7 +57,7 @@ enum MarketChanges {
       }
     }
     let now = market.now
-    if market.rules.requiresSafeTerms { market.oracle.shortenGraces(under: market.rulebook, at: now) }
+    if market.era.rules.requiresSafeTerms { market.oracle.shortenGraces(under: market.rulebook, at: now) }
     openAccountsOfRoles(in: &market)
   }
 

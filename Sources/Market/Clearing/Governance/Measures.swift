@@ -30,7 +30,7 @@ enum Measures {
 
   /// On a shard, applies what the anchor has decided (HALT-9).
   static func follow(_ update: ControlUpdate, trading: inout Trading, in market: inout MarketState) {
-    guard market.rules.hasRiskControls, !Mutant.has(.shardIgnoresHalt) else { return }
+    guard market.era.rules.hasRiskControls, !Mutant.has(.shardIgnoresHalt) else { return }
     switch update {
     case .measure(let event): carryOut([event], trading: &trading, in: &market)
     case .state(let id, let state):

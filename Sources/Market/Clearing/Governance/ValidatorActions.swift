@@ -169,6 +169,9 @@ enum ValidatorActions {
   }
 
   static func apply(_ effects: [GovernanceEffect], in market: inout MarketState) {
+    // Governance may have activated a version.
+    let rules = market.rulebook.rules
+    market.marks.follow(rules)
     for effect in effects {
       switch effect {
       case .ensureAccount(let id): market.openAccount(id)

@@ -106,7 +106,7 @@ extension Duty {
   static func requireFee(
     _ amount: Amount, _ account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState
   ) throws(Rejection) {
-    guard market.rules.waivesPricesForDuties else { return try defaults.requireFree(amount, account, in: &market) }
+    guard market.era.rules.waivesPricesForDuties else { return try defaults.requireFree(amount, account, in: &market) }
     try market.checkFree(account, amount)
     let owes = defaults.owesWaterfall(market.portfolios[account].key)
     guard !owes, market.portfolios.requirement(account).base.excess >= amount else {

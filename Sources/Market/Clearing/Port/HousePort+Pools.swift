@@ -31,7 +31,7 @@ extension ClearingHouse {
       cash: market.portfolios.cash(account), equity: margin.equity, initialMargin: margin.initial,
       maintenanceMargin: margin.maintenance,
       portfolio: netPortfolio(of: account), isInLiquidation: isLiquidated,
-      newMargin: market.marks.stage == .notice ? margin.floorAddition : 0,
+      newMargin: market.marks.notices.ofFloor ? margin.floorAddition : 0,
       openGain: max(0, market.portfolios.openGain(account)))
   }
 

@@ -48,7 +48,7 @@ public struct HousePort {
   public var chain: Digest { house.chain }
   public var genesis: MarketGenesis { market.rulebook.genesis }
   public var terms: MarketTerms { market.rulebook.terms }
-  public var rules: ProtocolRules { market.rules }
+  public var rules: ProtocolRules { market.era.rules }
   public var isShard: Bool { market.isShard }
   /// RESUME-6
   public var holdsPayouts: Bool { market.block.isHeld }

@@ -100,7 +100,7 @@ extension ClearingHouse {
       instrument: market.marks[number].id, mark: mark,
       values: (0..<Marks.scenarios).map { [lots = market.marks.lots] in mark &+ lots.change(of: number, in: $0) },
       longCharge: isOption ? market.marks.lots[number].bought.haircut : charge, shortCharge: charge)
-    if market.marks.stage == .inForce { risk.curve = market.marks.lots.curve(of: number) }
+    if market.era.hasMarginFloor, !market.marks.notices.ofFloor { risk.curve = market.marks.lots.curve(of: number) }
     return risk
   }
 

@@ -40,7 +40,7 @@ struct AccountExcerpt: Sendable {
     for order in question.orders { copyInstrument(order.instrument, from: source) }
 
     var histories = withChecks ? Self.laggingUnderlyings(in: question, of: source) : []
-    if source.market.rules.marksFollowSettlementMean {
+    if source.market.era.rules.marksFollowSettlementMean {
       for underlying in Set(question.moves.map(\.underlying)) {
         if reachesSettlementWindow(of: underlying, after: question.moves) { histories.insert(underlying) }
       }

@@ -9,7 +9,7 @@ extension AccountLimits {
     let withdrawable = Withdrawable(from: account, defaults: defaults, in: &market)
     let exposures = market.portfolios.gapExposures
     let debts = exposures.isEmpty ? [] : market.portfolios.gapDebts(of: account)
-    let boundsSum = market.protectsBystanders
+    let boundsSum = market.era.protectsBystanders
     let gaps = zip(exposures, debts).enumerated().map { number, gap in
       Gap(
         underlying: UnderlyingID(number), allowance: gap.0.allowance, debts: gap.1,

@@ -85,7 +85,7 @@ public struct Portfolio: Sendable {
     }
     house.market.refreshMarks()
     var charge = house.market.portfolios.margin(account, in: Int(exposure.underlying))
-    if house.market.checksSolvency {
+    if house.market.era.checksSolvency {
       charge.maintenance = Int128(house.market.portfolios.cover(account, in: 1 << exposure.underlying).maintenance)
     }
     return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: charge.maintenance))

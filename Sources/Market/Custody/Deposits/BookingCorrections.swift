@@ -131,7 +131,7 @@ extension Custody {
     let id = market.portfolios[account].id
     // A stop would trade at any price in the band, and so could hand the advance to an accomplice.
     if advance > 0 { trading.cancelTriggers(trading.triggers(of: id).map(\.id), .margin, in: &market) }
-    let rules = market.rules
+    let rules = market.era.rules
     market.payoutDebts.add(advance, for: id, under: rules)
     Self.payFromFees(advance, to: account, in: &market)
   }

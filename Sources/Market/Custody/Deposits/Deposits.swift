@@ -40,7 +40,7 @@ extension Custody {
     let account = try market.admitAccount(id)
     market.portfolios.move(amount, from: .external, to: account)
     market.log.countDeposit(amount)
-    if existing == nil, market.rules.reversesDeposits, !market.isShard {
+    if existing == nil, market.era.rules.reversesDeposits, !market.isShard {
       tables.reversals.noteOpening(of: id, at: market.height)
     }
     tables.reversals.note(Deposit(account: id, amount: amount, reference: reference), at: market.height)

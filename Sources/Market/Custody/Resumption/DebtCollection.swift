@@ -26,7 +26,7 @@ extension Custody {
       trading.cancelOrders(orders, .margin, in: &market)
     }
     let payable = Self.payablePart(of: amount, by: account, defaults: defaults, in: &market)
-    let rules = market.rules
+    let rules = market.era.rules
     market.payoutDebts.add(amount - payable, for: id, under: rules)
     return payable
   }

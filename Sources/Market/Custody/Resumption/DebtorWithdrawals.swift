@@ -15,7 +15,7 @@ import Primitives
 extension Custody {
   /// Whether the withdrawal must not be authorised, because its account has a payout debt.
   static func isWithheld(_ record: WithdrawalRecord, in market: MarketState) -> Bool {
-    guard market.rules.collectsFromHeldWithdrawals, !Mutant.has(.heldWithdrawalPaysDebtor) else { return false }
+    guard market.era.rules.collectsFromHeldWithdrawals, !Mutant.has(.heldWithdrawalPaysDebtor) else { return false }
     return market.payoutDebts[record.account] > 0
   }
 

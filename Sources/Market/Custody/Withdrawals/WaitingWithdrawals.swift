@@ -23,7 +23,7 @@ extension Custody {
       }
       let networkTotal = outflow(of: Self.networkID).amount(on: Self.day(of: now)) + record.amount
       // A small amount that had to wait keeps its access to the half that large ones cannot take (OUTFLOW-1).
-      let isSmall = market.rules.delaysWithdrawalsAcrossAccounts && record.amount < terms.largeFrom
+      let isSmall = market.era.rules.delaysWithdrawalsAcrossAccounts && record.amount < terms.largeFrom
       let limit = isSmall ? terms.networkDaily : terms.networkDaily / 2
       if networkTotal <= limit {
         record.schedule(from: now, under: terms)
@@ -41,7 +41,8 @@ extension Custody {
   /// What has fallen due between the two moves just past the header's time, so that the next ordinary block decides on it
   /// before any transaction (CUSTODY-9).
   public mutating func postponeWithdrawals(past headerTime: Timestamp, in market: MarketState) {
-    guard headerTime > market.now, market.rules.withdrawalsFollowHeaderTime, !Mutant.has(.withdrawalIgnoresHeaderTime),
+    guard headerTime > market.now, market.era.rules.withdrawalsFollowHeaderTime,
+      !Mutant.has(.withdrawalIgnoresHeaderTime),
       let terms = market.terms.custody
     else { return }
     // The cap leaves room for the longest payment period, whatever the header says.

@@ -47,7 +47,7 @@ extension Custody {
     // A large withdrawal has to fit into the half of a later day that large ones get.
     let networkTotal = waits ? 2 * amount : outflow(of: Self.networkID).amount(on: today) + amount
     // What others withdraw can make this one wait, but cannot have it refused (OUTFLOW-1).
-    let sharesAllowance = market.rules.delaysWithdrawalsAcrossAccounts && terms.delay > 0 && !waits
+    let sharesAllowance = market.era.rules.delaysWithdrawalsAcrossAccounts && terms.delay > 0 && !waits
     let mustFitNetwork = sharesAllowance ? amount : networkTotal
     guard ownerTotal <= terms.accountDaily, mustFitNetwork <= terms.networkDaily else { throw Rejection(.dailyLimit) }
     if sharesAllowance {
@@ -63,7 +63,7 @@ extension Custody {
   /// The minimum doubles with each tenth of the slots that is taken. Waiting requests can be cancelled and renewed for ever, so
   /// at a fixed minimum a modest sum would keep every slot occupied (OUTFLOW-1).
   private func minimumWithdrawal(under terms: CustodyTerms, in market: MarketState) -> Int128 {
-    guard market.rules.delaysWithdrawalsAcrossAccounts else { return Int128(terms.least) }
+    guard market.era.rules.delaysWithdrawalsAcrossAccounts else { return Int128(terms.least) }
     let doublings = Self.minimumDoublings * tables.withdrawals.count / Limits.maxPendingWithdrawals
     return Int128(terms.least) << doublings
   }

@@ -28,7 +28,7 @@ extension DefaultManagement {
   public func requireHealthy(_ account: AccountIndex, mayBeCalled: Bool = false, in market: inout MarketState)
     throws(Rejection)
   {
-    if market.checksSolvency, mayBeCalled {
+    if market.era.checksSolvency, mayBeCalled {
       try requireSolventParcel(account, in: &market)
       return
     }

@@ -15,12 +15,12 @@ extension MarketState {
   func hasFreshPrice(_ number: InstrumentIndex) -> Bool { mayLiquidate(on: priceStanding(of: number)) }
 
   func mayLiquidate(on standing: PriceStanding?) -> Bool {
-    standing?.permits(cureUse, at: now, under: rules) == true
+    standing?.permits(cureUse, at: now, under: era.rules) == true
   }
 
   /// Whether a contract's price is usable during the grace, but only for a cure (STOP-10).
   func waitsForGrace(_ number: InstrumentIndex) -> Bool {
-    protectsBystanders && isInGrace(marks[number].id.underlying)
+    era.protectsBystanders && isInGrace(marks[number].id.underlying)
   }
 
   /// Whether it is an option on carried volatilities. Its mark may miss a spike, so the house tears it up only for an account that

@@ -14,7 +14,7 @@ extension DefaultManagement {
     _ scope: ReviewScope, trading: inout Trading, in market: inout MarketState
   ) -> [AccountIndex] {
     indexLiquidations(in: &market)
-    guard market.protectsBystanders else {
+    guard market.era.protectsBystanders else {
       return checkAllAtOnce(everyAccount: scope.everyAccount, trading: &trading, in: &market)
     }
     return SpreadReviews.followPrices(scope, defaults: &self, trading: &trading, in: &market)
@@ -77,7 +77,7 @@ extension DefaultManagement {
     let key = market.portfolios[account].key
     let isCalled = market.portfolios.record(account).marginCall
     let isWatched = watches(key, in: market) || Mutant.has(.liquidationSpreadsToPools)
-    let checksSolvency = market.checksSolvency
+    let checksSolvency = market.era.checksSolvency
 
     // The bounded margins are upper bounds (MARGIN-2), and neither the maintenance margin nor the stop level exceeds the
     // initial margin. So an account that covers them needs no closer look.

@@ -80,7 +80,7 @@ struct CostLimit {
     if case .debt(let debt) = cause {
       // A debtor has nothing, so the house's own funds pay: the debt again, or from version 5 at least 1 % of the margin (STOP-11).
       let funds = market.portfolios.cash(.houseCapital).saturatingAdding(market.portfolios.cash(.insurance))
-      let floor = market.protectsBystanders ? Self.leastForDebtor(withMargin: margin) : 0
+      let floor = market.era.protectsBystanders ? Self.leastForDebtor(withMargin: margin) : 0
       limit = min(max(debt, floor), shareOfMargin(Self.debtorCostMaxPpm), max(0, funds - refundsDue))
     }
     if Mutant.has(.salePriceUnlimited) { limit = margin }

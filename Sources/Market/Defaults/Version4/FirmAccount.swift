@@ -72,7 +72,7 @@ struct FirmAccount {
     var openGain = market.portfolios.openGain(account) &- deferredGain
     // From version 5 even that sure gain repays no debt before its step has ended. It would be refunded to others at once, and
     // then be missing for the debts of those who lost it (CHARGE-5).
-    let lockedGain = isFlat && market.protectsBystanders ? max(0, openGain) : 0
+    let lockedGain = isFlat && market.era.protectsBystanders ? max(0, openGain) : 0
     if isFlat { openGain = min(0, openGain) }
     isComplete = unpriced.isEmpty && openGain == 0 && deferred == 0
     mayRecover = !isComplete || lockedGain > 0
@@ -180,7 +180,7 @@ struct FirmAccount {
   ///
   /// Version 5 does not ask, because a lower offer turned every honest raise in a fast market into tear-ups (HALT-11).
   func isUnderUnconfirmedRaise(in market: MarketState) -> Bool {
-    guard !market.protectsBystanders || Mutant.has(.raiseLimitsOffer) else { return false }
+    guard !market.era.protectsBystanders || Mutant.has(.raiseLimitsOffer) else { return false }
     let controls = market.terms.controls
     // A second is enough to empty a book, so every raise counts for its longest lifetime, and a minute for makers to return.
     // A raise is that recent exactly if its cooldown ends after this horizon.

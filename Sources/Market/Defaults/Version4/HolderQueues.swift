@@ -96,7 +96,7 @@ struct HolderQueues {
     trading: inout Trading, in market: inout MarketState
   ) -> Bool {
     // A pool's positions answer to those of its book's clients, so only its member can decide which to close (STOP-13).
-    if market.protectsBystanders, !market.portfolios[holder].id.isPool, !Mutant.has(.matchingLegsLeftOpen) {
+    if market.era.protectsBystanders, !market.portfolios[holder].id.isPool, !Mutant.has(.matchingLegsLeftOpen) {
       hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)
     }
     guard trading.exchange(number, lots: lots, from: debtor, to: holder, in: &market) else { return false }

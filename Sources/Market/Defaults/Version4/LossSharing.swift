@@ -130,7 +130,9 @@ struct LossSharing {
     // The debtor has to repay only what came from others (CHARGE-5).
     if layer != .ownFundShare {
       defaults.liquidations.update(debtorKey) { $0.covered = $0.covered.saturatingAdding(amount) }
-      if market.protectsBystanders { defaults.payments.add(amount, by: market.portfolios[payment.payer].id, on: layer) }
+      if market.era.protectsBystanders {
+        defaults.payments.add(amount, by: market.portfolios[payment.payer].id, on: layer)
+      }
     }
     market.emit(.waterfall(debtor: debtorKey.id, layer: layer.rawValue, payer: sourceID, amount: amount))
     if source == .defaultFund {

@@ -14,7 +14,7 @@ extension StopRules {
   ) {
     var gains = steps
     Deferrals.release(into: &gains, in: &market)
-    if market.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) {
+    if market.era.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) {
       var missing: [AccountAmount] = []
       for account in market.portfolios.debtors(among: uncovered, after: gains) {
         // An account that is left with nothing could not pay even the smallest spread to be closed.

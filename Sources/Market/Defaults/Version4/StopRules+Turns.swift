@@ -29,7 +29,7 @@ extension StopRules {
       let workBefore = defaults.budget.cures + defaults.budget.slices
       let recordBefore = defaults.liquidations[firm.key]
       takeTurn(of: firm, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
-      if market.protectsBystanders, defaults.budget.cures + defaults.budget.slices == workBefore {
+      if market.era.protectsBystanders, defaults.budget.cures + defaults.budget.slices == workBefore {
         countTurnWithoutSale(of: firm.key, isCure: isCure, recordBefore: recordBefore, defaults: &defaults, in: market)
       }
       market.portfolios.leaveCells(of: account)
@@ -98,7 +98,7 @@ extension StopRules {
     // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then. From
     // version 5 so is one whose first cure had to leave positions, but for a single unit: that cure has had the debt as its
     // limit, so the later ones get only the least limit (STOP-11).
-    let remainingDebt: Amount = market.protectsBystanders ? min(1, record.covered) : 0
+    let remainingDebt: Amount = market.era.protectsBystanders ? min(1, record.covered) : 0
     let earlierDebt = record.insolventTurns == 0 ? record.covered : remainingDebt
     let debt = defaults.budget.debts.removeValue(forKey: firm.account) ?? earlierDebt
     let earlierTurns = record.turns

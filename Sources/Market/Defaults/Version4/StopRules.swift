@@ -19,7 +19,7 @@ import Trading
 enum StopRules {
   /// The protocol version alone does not decide this. A block that waits for a sealed batch can activate the version, and
   /// still leaves the market under the earlier rules.
-  static func areInForce(in market: MarketState) -> Bool { market.checksSolvency }
+  static func areInForce(in market: MarketState) -> Bool { market.era.checksSolvency }
 
   /// Pays the claims of earlier versions, drops their close-outs, and ends each relief when its time is over (STOP-9).
   static func windUpEarlierVersions(defaults: inout DefaultManagement, in market: inout MarketState) {
@@ -132,7 +132,7 @@ enum StopRules {
     let repaid = min(owed, firm.sureEquity(in: &market))
     invariant(repaid >= 0, "a recovery pays the debtor")
     market.moveInLiquidation(repaid, from: firm.account, to: .insurance)
-    if market.protectsBystanders { defaults.budget.recovered = defaults.budget.recovered.saturatingAdding(repaid) }
+    if market.era.protectsBystanders { defaults.budget.recovered = defaults.budget.recovered.saturatingAdding(repaid) }
     if repaid > 0 { defaults.liquidations.update(firm.key) { $0.covered -= repaid } }
     return repaid
   }

@@ -40,7 +40,7 @@ struct TurnQueue {
 
     if ofPools {
       // The pools come last, and would get nothing for as long as the traders use up every block's work (STOP-15).
-      if market.protectsBystanders, !Mutant.has(.tradersStarvePools) {
+      if market.era.protectsBystanders, !Mutant.has(.tradersStarvePools) {
         sliceWorkFloor = min(0, defaults.budget.slices - DefaultBudget.poolSliceWorkMin)
       }
       listPools(candidates, among: contracts, defaults: defaults, trading: trading, in: &market)
@@ -117,7 +117,7 @@ struct TurnQueue {
   /// Lists the next traders that have had no turn in this round, and hold something that such a turn may sell.
   private mutating func listSlices(defaults: DefaultManagement, in market: MarketState) {
     guard let contracts else { return }
-    let countMax = market.protectsBystanders ? Self.slicesListedMax : .max
+    let countMax = market.era.protectsBystanders ? Self.slicesListedMax : .max
     let now = market.currentRound
     while slices.count < countMax, let bound = unlisted {
       guard let next = defaults.worklists.liquidations.slices.first(from: bound), next.rank < now else {
@@ -151,7 +151,7 @@ struct TurnQueue {
   }
 
   private static func rank(of record: LiquidationRecord, in market: MarketState) -> Int {
-    market.protectsBystanders && record.covered > 0 ? 0 : 1
+    market.era.protectsBystanders && record.covered > 0 ? 0 : 1
   }
 
   private static func mayAct(
@@ -161,6 +161,7 @@ struct TurnQueue {
     // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
     // A victim's turns are not counted, so only `acted` shows them, and only after the round in which it was found.
     let hasHadTurn = (record.hasBegun || record.acted > record.found) && record.acted >= market.currentRound
-    return !(market.protectsBystanders && record.isUrgent && hasHadTurn && contracts.awaitsSmile(account, in: market))
+    return
+      !(market.era.protectsBystanders && record.isUrgent && hasHadTurn && contracts.awaitsSmile(account, in: market))
   }
 }

@@ -17,7 +17,7 @@ extension ReleasedRules {
     let terms = market.terms.liquidation
     if isExcused(debtor, state, in: market) { return 0 }
     if state.equity < 0 {
-      if market.rules.boundsDefaultCosts {
+      if market.era.rules.boundsDefaultCosts {
         return closeOutTerms(for: debtor, state, defaults: defaults, in: market).offer
       }
       let margin = Int128(max(0, state.maintenance))

@@ -80,7 +80,7 @@ extension ReleasedRules {
     if let record = defaults.liquidations[key] {
       offer = takeoverReward(for: debtor, record, state, defaults: defaults, in: market)
     }
-    if offer == 0, market.rules.boundsDefaultCosts { return nil }
+    if offer == 0, market.era.rules.boundsDefaultCosts { return nil }
     return offer
   }
 

@@ -38,7 +38,7 @@ extension ReleasedRules {
       let state = standing(of: account, defaults: defaults, in: &market)
       guard !isCured(state, in: market) else { return }
       // Earlier slices have changed what the account can pay, so each is planned or checked again.
-      if market.rules.boundsDefaultCosts {
+      if market.era.rules.boundsDefaultCosts {
         if let renewed = planSlice(of: account, slice.instrument, defaults: defaults, trading: trading, in: &market) {
           trade(renewed, for: account, defaults: &defaults, trading: &trading, in: &market)
         }
@@ -151,7 +151,7 @@ extension ReleasedRules {
     // A pool's fee must not use up the share that margins the rest, and so bring about a tear-up (POOL-5).
     let reserved = state.isOnSale ? state.maintenance : 0
     var fee = min(fullFee, Int128(state.equity) - Int128(reserved))
-    if market.rules.boundsDefaultCosts, !Mutant.has(.feeDrainsEquity) {
+    if market.era.rules.boundsDefaultCosts, !Mutant.has(.feeDrainsEquity) {
       // The remaining positions keep their share of the equity, which pays for selling them (DEFAULT-3).
       let covered = Int128(max(0, min(before.equity, before.maintenance)))
       let kept = covered * Int128(state.maintenance) / Int128(max(1, before.maintenance))

@@ -30,7 +30,9 @@ extension ReleasedRules {
     of account: AccountIndex, defaults: inout DefaultManagement, trading: Trading, in market: inout MarketState
   ) {
     let key = market.portfolios[account].key
-    guard market.rules.boundsDefaultCosts, closeOutTurns(of: key, defaults: defaults, in: market) > 0 else { return }
+    guard market.era.rules.boundsDefaultCosts, closeOutTurns(of: key, defaults: defaults, in: market) > 0 else {
+      return
+    }
     var record = defaults.closeOuts[key] ?? CloseOutRecord()
     let margin = market.portfolios.requirement(account).maintenance
     let isQueued = isQueuedBehindOthers(account, defaults: defaults, trading: trading, in: market)
@@ -83,7 +85,9 @@ extension ReleasedRules {
   static func defersTearUp(
     of account: AccountIndex, after stage: LiquidationStage, defaults: DefaultManagement, in market: inout MarketState
   ) -> Bool {
-    guard market.rules.boundsDefaultCosts, stage != .tearUp, !Mutant.has(.tearUpInterruptsSale) else { return false }
+    guard market.era.rules.boundsDefaultCosts, stage != .tearUp, !Mutant.has(.tearUpInterruptsSale) else {
+      return false
+    }
     let margin = market.portfolios.requirement(account).maintenance
     let key = market.portfolios[account].key
     return defaults.closeOuts[key]?.isProgressing(margin: margin) ?? true

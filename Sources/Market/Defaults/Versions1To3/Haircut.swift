@@ -9,7 +9,7 @@ extension ReleasedRules {
   typealias HaircutLimit = (account: AccountIndex, limit: Amount)
 
   static func takeHaircut(for debtor: AccountIndex, defaults: inout DefaultManagement, in market: inout MarketState) {
-    let sharesByMargin = market.rules.boundsDefaultCosts
+    let sharesByMargin = market.era.rules.boundsDefaultCosts
     let limits =
       if sharesByMargin {
         haircutLimitsByMargin(except: debtor, defaults: defaults, in: &market)

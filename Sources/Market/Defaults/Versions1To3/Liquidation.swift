@@ -45,7 +45,7 @@ extension ReleasedRules {
       return false
     }
     let underlying = market.marks[holding.instrument].id.underlying
-    return market.rules.awaitsOutageGrace && market.wasInGrace(underlying)
+    return market.era.rules.awaitsOutageGrace && market.wasInGrace(underlying)
   }
 
   /// The accounts in liquidation and the pools on sale that have had no turn in this round, by their last turn.

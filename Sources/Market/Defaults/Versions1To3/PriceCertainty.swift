@@ -17,7 +17,7 @@ extension ReleasedRules {
 
   /// Whether the mark of one of the account's positions is in doubt. That is never so before version 3 (DOUBT-4).
   static func holdsPriceInDoubt(_ account: AccountIndex, in market: MarketState) -> Bool {
-    guard market.rules.refusesDoubt else { return false }
+    guard market.era.rules.refusesDoubt else { return false }
     return market.portfolios.positions(of: account).contains {
       market.priceStanding(of: $0.instrument)?.isInDoubt == true
     }
@@ -27,7 +27,7 @@ extension ReleasedRules {
   static func isAnyIndexContested(in market: MarketState) -> Bool {
     let now = market.now
     let known = indexStandings(in: market).compactMap { $0 }
-    return known.contains { now - $0.time <= Limits.haltAfter && $0.isContested(at: now, under: market.rules) }
+    return known.contains { now - $0.time <= Limits.haltAfter && $0.isContested(at: now, under: market.era.rules) }
   }
 
   /// Whether the debtor's shortfall is certain enough to act on (LIQ-2).
@@ -52,7 +52,7 @@ extension ReleasedRules {
         hasFreshIndex = true
         if market.mayLiquidate(on: standing) { continue }
       }
-      if market.rules.refusesDoubt, standing?.isInDoubt == true {
+      if market.era.rules.refusesDoubt, standing?.isInDoubt == true {
         let errorPerLot =
           if isIndexFresh[underlying] { markErrorPerLot(number, in: market) } else { market.notionalPerLot(number) }
         credit += Int128(lots.magnitude) * errorPerLot

@@ -34,7 +34,7 @@ extension ReleasedRules {
     let widest = widestBand(of: number, in: market)
     let atWidest = SliceAttempt(lots: lots, band: widest)
     let atMark = SliceAttempt(lots: lots, band: 0)
-    guard market.rules.boundsDefaultCosts else { return [atWidest, atMark] }
+    guard market.era.rules.boundsDefaultCosts else { return [atWidest, atMark] }
     let state = standing(of: account, defaults: defaults, in: &market)
     guard state.maintenance > 0 else { return [] }
     let underlying = market.marks[number].underlying

@@ -29,7 +29,7 @@ extension ReleasedRules {
     coverFromFunds(debtor, defaults: &defaults, in: &market)
     let state = market.portfolios.requirement(debtor)
     let share = isWhole ? Ppm.whole : curingShare(state, reward: 0, in: market)
-    let sharesByStake = market.rules.boundsDefaultCosts
+    let sharesByStake = market.era.rules.boundsDefaultCosts
     var instruments: [InstrumentIndex] = []
     var lots: [Quantity] = []
     // Lots that have to wait for the next turn or a fresh price count too, so that all holders on the other side lose alike.

@@ -35,7 +35,7 @@ extension MarketState {
       guard let number = marks.numbers[id] else { return nil }
       return priceStanding(of: number)
     }
-    var standing = oracle.standing(ofContract: id, under: rules)
+    var standing = oracle.standing(ofContract: id, under: era.rules)
     standing?.extendGrace(until: graceEnd(id.underlying))
     return standing
   }
@@ -52,11 +52,11 @@ extension MarketState {
     if let combo = marks[number].combo {
       standing = PriceStanding(time: now)
       for leg in combo.legs {
-        guard let ofLeg = marks.standing(of: leg.number, under: rules) else { return nil }
+        guard let ofLeg = marks.standing(of: leg.number, under: era.rules) else { return nil }
         standing?.join(ofLeg)
       }
     } else {
-      standing = marks.standing(of: number, under: rules)
+      standing = marks.standing(of: number, under: era.rules)
     }
     standing?.extendGrace(until: graceEnd(marks[number].id.underlying))
     return standing
@@ -81,13 +81,13 @@ extension MarketState {
   /// From version 5 the grace does not hold that up, because an account below its stop level is about to spend other people's
   /// money. A resumed chain that holds payouts still waits, since its balances are not final (STOP-10).
   public var cureUse: PriceUse {
-    protectsBystanders && !block.isHeld && !Mutant.has(.graceDelaysCure) ? .trade : .liquidation
+    era.protectsBystanders && !block.isHeld && !Mutant.has(.graceDelaysCure) ? .trade : .liquidation
   }
 
   /// Whether it is an option whose mark ignores a jump of its smile, because only one round has reported that. From version 5
   /// the house forces no trade at such a mark (STOP-12).
   public func awaitsSmile(_ number: InstrumentIndex) -> Bool {
-    guard marks[number].isDegraded, protectsBystanders, !Mutant.has(.pendingSmileTraded) else { return false }
+    guard marks[number].isDegraded, era.protectsBystanders, !Mutant.has(.pendingSmileTraded) else { return false }
     let id = marks[number].id
     return oracle.tables.smiles[FeedKey(id.underlying, id.expiry)]?.fault == .jump
   }
@@ -105,14 +105,16 @@ extension MarketState {
 
   public func permits(_ use: PriceUse, _ standing: PriceStanding?) -> Bool {
     guard let standing else { return false }
-    return standing.permits(use, at: transaction.forcedAt ?? now, under: rules)
+    return standing.permits(use, at: transaction.forcedAt ?? now, under: era.rules)
   }
 
   /// Whether a contract's price permits the use now, and does not lag behind a move of the index (CHARGE-1).
   ///
   /// Feeds complete their rounds separately. One that has yet to show a move would make a hedge across expiries look lost.
   public func hasCurrentPrice(_ number: InstrumentIndex, for use: PriceUse) -> Bool {
-    guard let standing = priceStanding(of: number), standing.permits(use, at: now, under: rules) else { return false }
+    guard let standing = priceStanding(of: number), standing.permits(use, at: now, under: era.rules) else {
+      return false
+    }
     return !marks.lagsIndex(number) || !hasIndexMoved(sinceRoundOf: marks[number].id)
   }
 

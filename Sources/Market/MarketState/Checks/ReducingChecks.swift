@@ -9,11 +9,11 @@ extension MarketState {
   /// than the mark must leave the maintenance margin covered, or as well covered in proportion as it was. Otherwise the
   /// margin that closing frees could be given away to an accomplice, down to a debt.
   public mutating func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
-    guard !checksSolvency else { return isNoWorse(account, after: fill) }
+    guard !era.checksSolvency else { return isNoWorse(account, after: fill) }
     let before = portfolios.requirement(account)
     let after = portfolios.requirement(account, with: fill)
     // Only the budget of a close-out may create a debt or add to one (DEFAULT-3).
-    let addsDebt = after.debt > before.debt && rules.boundsDefaultCosts && terms.liquidation.isOn
+    let addsDebt = after.debt > before.debt && era.rules.boundsDefaultCosts && terms.liquidation.isOn
     guard after.excessAtMarks >= before.excessAtMarks, !addsDebt else { return false }
 
     let isAtMarkOrBetter = fill.lots.signum() * marks.lots[fill.instrument].edge(over: fill.price) >= 0
@@ -26,7 +26,7 @@ extension MarketState {
   /// Whether a fill counts as reducing although it opens a position, because it hedges the others (COVER-3). Before
   /// version 4 only an account that has lost a hedge to another's default may do that (DEFAULT-7).
   public mutating func restoresHedge(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
-    guard !checksSolvency else { return isNoWorse(account, after: fill) }
+    guard !era.checksSolvency else { return isNoWorse(account, after: fill) }
     guard reliefs.contains(portfolios[account].key), !marks[fill.instrument].id.isCombo else { return false }
     return portfolios.requirement(account, with: fill).maintenance < portfolios.requirement(account).maintenance
   }

@@ -71,7 +71,7 @@ extension MarketState {
 
   /// Notes an account's present state, before an action that is judged by its result.
   public mutating func include(_ account: AccountIndex, in check: inout SolvencyCheck) {
-    guard checksSolvency else { return }
+    guard era.checksSolvency else { return }
     let role = trader(account).role
     check.include(account, as: role, in: &portfolios)
   }

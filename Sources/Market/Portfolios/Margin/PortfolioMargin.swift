@@ -164,12 +164,12 @@ struct PortfolioMargin: Sendable {
     var margin = rates.margin(of: sums, losing: worst)
     if change == nil, entries[entry].epoch != marks.epoch {
       entries[entry].epoch = marks.epoch
-      var sag = Int128(marks.stage == .scenarios ? 0 : sums.charges.sag)
+      var sag = Int128(marks.era.hasMarginFloor ? sums.charges.sag : 0)
       if let raise = rates.raise { sag += raise.total(on: sag, announced: 0) }
       entries[entry].cushion = margin.value - margin.initial - margin.outageAddOn - sag - builds[cell].orderNeeds
     }
-    guard marks.stage != .scenarios else { return margin }
-    let (scanned, raisesMaintenance) = (margin, marks.stage == .inForce || precision == .announced)
+    guard marks.era.hasMarginFloor else { return margin }
+    let (scanned, raisesMaintenance) = (margin, !marks.notices.ofFloor || precision == .announced)
     func matters(_ loss: WorstLoss) -> Bool {
       precision != .maintenance && Int128(loss.withOrders) > scanned.risk
         || raisesMaintenance && rates.maintenance(for: loss) > scanned.maintenance

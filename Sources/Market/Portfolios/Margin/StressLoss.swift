@@ -29,7 +29,7 @@ public struct StressPass: Sendable {
       next += 1
       guard portfolios[account].holdingCount > 0 || portfolios.cash(account) < 0 else { continue }
       let present = portfolios.stress(account, by: shares, &equity)
-      if marks.stage != .scenarios, !portfolios.isCollateralised(account),
+      if marks.era.hasMarginFloor, !portfolios.isCollateralised(account),
         present < Portfolios.grossMargin(of: portfolios[account].holdings, in: portfolios.store, &marks)
       {
         equity[ExpiryMarket.tails.count] = present - portfolios.worstLoss(account, &margin, &marks)

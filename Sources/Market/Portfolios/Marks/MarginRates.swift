@@ -128,11 +128,3 @@ public struct MarginRates: Equatable, Sendable {
     return product >> 64 == 0 ? Int128(UInt64(truncatingIfNeeded: product) / 1_000_000) : product / 1_000_000
   }
 }
-
-/// MARGIN-5
-public enum MarginStage: Sendable {
-  /// Rules 22 and 23 alone.
-  case scenarios
-  case notice
-  case inForce
-}

@@ -25,13 +25,11 @@ public struct Marks: Sendable {
   public private(set) var lots: LotRisks = LotRisks()
   /// By underlying.
   public private(set) var rates: [MarginRates] = []
-  public private(set) var stage: MarginStage = .scenarios
-  /// STOP-9: `scenarios` until the risk rules of version 4 apply.
-  public private(set) var stopStage: MarginStage = .scenarios
-  /// Whether they apply on a network with liquidation, so that steps and gaps are counted.
+  /// The rules that apply now. Every part of the engine reads them from here.
+  public private(set) var era: Era = .first
+  public private(set) var notices: RunningNotices = RunningNotices()
+  /// Whether the network has liquidation, so that steps and gaps are counted.
   public private(set) var countsGaps: Bool = false
-  /// Whether the risk rules of version 5 apply (STOP-14).
-  public private(set) var protectsBystanders: Bool = false
   /// RAISE-1: in any underlying.
   public private(set) var hasRaise: Bool = false
   private(set) var epoch: UInt64 = 1
@@ -115,16 +113,21 @@ public struct Marks: Sendable {
 
   // MARK: Prices
 
-  public mutating func follow(
-    _ rates: [MarginRates], indexes: [FeedRecord?], stages: (floor: MarginStage, stop: MarginStage),
-    protectsBystanders: Bool
-  ) {
-    // No margin depends on it, so it begins no epoch.
-    self.protectsBystanders = protectsBystanders
+  /// Takes the rules of a version that has just been activated. The marks follow with the block's prices.
+  public mutating func follow(_ rules: ProtocolRules) { era.rules = rules }
+
+  public mutating func follow(_ rates: [MarginRates], indexes: [FeedRecord?], era: Era, notices: RunningNotices) {
+    // No margin depends on the rest of the era, so a change there begins no epoch.
+    let hasNewMarginRules =
+      era.hasMarginFloor != self.era.hasMarginFloor || era.checksSolvency != self.era.checksSolvency
+      || notices != self.notices
+    self.era = era
+    self.notices = notices
     rounds = indexes.map { $0.map { (PriceStanding(time: $0.time, isInDoubt: $0.isInDoubt), $0.marketTime) } }
-    guard rates != self.rates || stages != (stage, stopStage) else { return }
-    (self.rates, stage, stopStage, epoch) = (rates, stages.floor, stages.stop, epoch + 1)
-    countsGaps = stopStage != .scenarios && rates.first?.hasLiquidation == true
+    guard rates != self.rates || hasNewMarginRules else { return }
+    self.rates = rates
+    epoch += 1
+    countsGaps = era.checksSolvency && rates.first?.hasLiquidation == true
     hasRaise = rates.contains { $0.raise != nil }
   }
 
@@ -233,7 +236,7 @@ public struct Marks: Sendable {
       let change = Int128(lots.change(of: instrument, in: slot))
       (fall, rise) = (max(fall, -change), max(rise, change))
     }
-    if stage != .scenarios { (fall, rise) = (fall + Int128(lot.bought.sag), rise + Int128(lot.sold.sag)) }
+    if era.hasMarginFloor { (fall, rise) = (fall + Int128(lot.bought.sag), rise + Int128(lot.sold.sag)) }
     let rates = rates[lot.underlying]
     needs[instrument.offset] = LotNeeds(
       epoch: epoch, buy: rates.need(of: lot, .buy, loss: fall, vega: vega),

@@ -79,7 +79,9 @@ extension Portfolios {
     _ account: AccountIndex, after trade: Lots? = nil, in underlyings: UInt64 = .max, _ precision: Precision = .exact,
     findsStop: Bool = true
   ) -> Cover {
-    var cover = Cover(equity: equity(account), isInNotice: marks.stopStage != .inForce && precision != .announced)
+    var cover = Cover(
+      equity: equity(account),
+      isInNotice: (!marks.era.checksSolvency || marks.notices.ofStopLevel) && precision != .announced)
     for underlying in marks.rates.indices where underlyings & 1 << underlying != 0 {
       var change: CellChange?
       if let trade, marks[trade.of].underlying == underlying {
@@ -113,7 +115,7 @@ extension Portfolios {
   /// The requirement as margin calls and readers see it: from version 4, orders are no part of the maintenance margin.
   public mutating func statement(_ account: AccountIndex, _ precision: Precision = .exact) -> Requirement {
     var state = requirement(account, precision)
-    guard marks.stopStage != .scenarios else { return state }
+    guard marks.era.checksSolvency else { return state }
     let cover = cover(account, precision)
     let isCovered = cover.collateral != nil && cover.uncovered == 0
     (state.maintenance, state.stop) = isCovered ? (0, 0) : (cover.maintenance, cover.stop)

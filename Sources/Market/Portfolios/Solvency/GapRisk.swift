@@ -78,7 +78,7 @@ struct GapRisk {
 
 extension Portfolios {
   /// Whether an account's equity is divided among its underlyings (GAP-4).
-  @inline(__always) var joinsGaps: Bool { marks.protectsBystanders && !Mutant.has(.equityCountsForEachCoin) }
+  @inline(__always) var joinsGaps: Bool { marks.era.protectsBystanders && !Mutant.has(.equityCountsForEachCoin) }
 
   /// An account's risk with the given equity, as its positions are or after the fills.
   mutating func gapRisk(of account: AccountIndex, equity: Amount, after fills: [Hypothesis] = []) -> GapRisk {
@@ -88,7 +88,7 @@ extension Portfolios {
     for underlying in marks.rates.indices {
       let ladder = gapLadder(account, underlying, after: fills)
       losses.append(ladder.worst)
-      if marks.protectsBystanders { presentLoss += Int128(ladder.present.worst) }
+      if marks.era.protectsBystanders { presentLoss += Int128(ladder.present.worst) }
     }
     return GapRisk(equity: equity, losses: losses, presentLoss: presentLoss, isJoint: joinsGaps)
   }

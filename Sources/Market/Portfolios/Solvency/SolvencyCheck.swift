@@ -43,7 +43,7 @@ public struct SolvencyCheck {
     _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], countsPrice: Bool = false, payment: Amount = 0,
     in all: inout Portfolios
   ) {
-    guard all.marks.stopStage != .scenarios, !parties.contains(where: { $0.account == account }) else { return }
+    guard all.marks.era.checksSolvency, !parties.contains(where: { $0.account == account }) else { return }
     var party = Party(account: account, role: role, fills: fills, payment: payment, countsPrice: countsPrice)
     if fills.isEmpty, all.marks.countsGaps { party.risk = risk(of: account, &all) }
     if fills.isEmpty, role == .uncovered {
@@ -108,7 +108,7 @@ public struct SolvencyCheck {
       (party: $0, before: $0.risk ?? risk(of: $0.account, &all), after: risk(of: $0.account, after: $0, &all))
     }
     for (party, before, after) in results where party.role == .covered || party.role == .uncovered {
-      if all.marks.protectsBystanders, after.isSafer(than: before) { continue }
+      if all.marks.era.protectsBystanders, after.isSafer(than: before) { continue }
       for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
         var exposure = all.tables.gaps[underlying]
         var change = GapSums()
@@ -118,7 +118,7 @@ public struct SolvencyCheck {
         }
         let allowance = Int128(all.gapAllowance(of: underlying))
         let isBarred: GapDirections
-        if all.marks.protectsBystanders {
+        if all.marks.era.protectsBystanders {
           let isFull = exposure.directionsBeyond(allowance)
           let needsRoom = after.directionsNeedingRoom(underlying, since: before)
           isBarred = (fall: isFull.fall && needsRoom.fall, rise: isFull.rise && needsRoom.rise)

@@ -96,7 +96,7 @@ struct ScenarioSums: Sendable {
 
 extension Portfolios {
   /// Before version 4, open orders count in the maintenance margin.
-  var hasBounds: Bool { marks.stopStage != .scenarios && marks.stage != .scenarios }
+  var hasBounds: Bool { marks.era.checksSolvency && marks.era.hasMarginFloor }
 
   /// Nil for an account whose standing depends on more than its cash and positions. Unless `isClose`, hedges are ignored where
   /// that leaves ample headroom.

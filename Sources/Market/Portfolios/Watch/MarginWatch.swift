@@ -6,8 +6,9 @@ struct MarginWatch: Sendable {
   /// What the margin formula depends on besides the marks.
   private struct Formula: Equatable, Sendable {
     let risk: RiskParameters?
-    let stage: MarginStage
-    let stopStage: MarginStage
+    let hasMarginFloor: Bool
+    let checksSolvency: Bool
+    let notices: RunningNotices
     let hasLiquidation: Bool?
     let exitLevelPpm: Int64?
   }
@@ -72,7 +73,8 @@ struct MarginWatch: Sendable {
     _ held: [(number: InstrumentIndex, profile: LotProfile)], _ marks: borrowing Marks, accounts count: Int
   ) -> [AccountIndex] {
     let now = Formula(
-      risk: marks.rates.first?.risk, stage: marks.stage, stopStage: marks.stopStage,
+      risk: marks.rates.first?.risk, hasMarginFloor: marks.era.hasMarginFloor, checksSolvency: marks.era.checksSolvency,
+      notices: marks.notices,
       hasLiquidation: marks.rates.first?.hasLiquidation, exitLevelPpm: marks.rates.first?.exitLevelPpm)
     if now != formula { (due, alarms, formula) = ([], [], now) }
     while due.count << 6 < count { due.append(.max) }

@@ -77,7 +77,7 @@ extension Trading {
       return (mark - width, mark + width)
     }
     let width = volatilityWidth(of: number, band, in: market)
-    guard band.ofIndexPpm > 0, market.checksSolvency else { return (mark - width, mark + width) }
+    guard band.ofIndexPpm > 0, market.era.checksSolvency else { return (mark - width, mark + width) }
 
     // Vega alone leaves no room near expiry or far from the money, and elsewhere can exceed the option's whole value.
     // So the range has a least width, and reaches down by the same ratio as it reaches up (BAND-1).

@@ -131,7 +131,7 @@ extension Trading {
       // A buyer without margin may trade only if the fill helps the account, and a smaller fill may not.
       guard tradableLots(buy.entry, buy.record, number, lots: lots, price: price, in: &market) == lots else { return 0 }
     }
-    guard market.checksSolvency else { return lots }
+    guard market.era.checksSolvency else { return lots }
     let sale = Hypothesis(instrument: number, lots: -lots, price: price, fills: true)
     let seller = market.trader(sell.entry.account)
     guard let failure = market.failure(of: sale, for: seller, from: buy.entry.account) else { return lots }

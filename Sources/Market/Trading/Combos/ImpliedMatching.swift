@@ -57,7 +57,7 @@ extension Trading {
       invariant(wanted == 0, "a leg's book gives fewer lots than were counted in it")
     }
 
-    if market.checksSolvency, let failure = solvencyFailure(of: plan, for: taker, lots: lots, in: &market) {
+    if market.era.checksSolvency, let failure = solvencyFailure(of: plan, for: taker, lots: lots, in: &market) {
       if failure.account == taker.account { taker.stop(failure.rejection) }
       let failedOrders = plan.filter { $0.order.account == failure.account }.map(\.order.id)
       cancelOrders(failedOrders, .margin, in: &market)

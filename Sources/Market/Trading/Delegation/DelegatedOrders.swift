@@ -7,7 +7,7 @@ public import Primitives
 extension Trading {
   /// Attributes everything that a finished transaction has placed, amended or quoted to its signer.
   public mutating func recordSigner(_ key: PublicKey, isDelegated: Bool, in market: MarketState) {
-    guard market.rules.recordsOrderSigners else { return }
+    guard market.era.rules.recordsOrderSigners else { return }
     for order in market.transaction.outcome.orders where order.state == .open || order.state == .waiting {
       if !isDelegated {
         tables.signers.forget(order.id)

@@ -20,7 +20,7 @@ extension Trading {
       throw Rejection(.unknownInstrument)
     }
     guard !current.hasExpired, !state.hasExpired, !id.isCombo else { throw Rejection(.instrumentNotOpen) }
-    if market.rules.hasRiskControls { restated.insert(id) }
+    if market.era.rules.hasRiskControls { restated.insert(id) }
     guard current != state else { return }
 
     if state == .auction {

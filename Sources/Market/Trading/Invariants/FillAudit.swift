@@ -22,7 +22,7 @@ extension Trading {
         fault = "trade \(trade.trade) is not in whole lots"
       } else if event.sequence > max(changes.terms, changes.auctionEnds[trade.instrument] ?? 0) {
         // A forced sale may give the maker a better price than it asked for (STOP-5).
-        let mayImprove = market.checksSolvency && isForced(event.sequence)
+        let mayImprove = market.era.checksSolvency && isForced(event.sequence)
         fault = matchingFault(
           of: trade, makerPrice: restingPrices[trade.makerOrder] ?? trade.price, mayImprove: mayImprove,
           isAtCurrentMark: event.sequence > changes.prices, in: market)

@@ -50,7 +50,7 @@ extension Trading {
   ) -> Bool {
     guard market.portfolios.hasRoom(account) else { return false }
     // From protocol version 4, `mayFill` judges the fill itself.
-    if market.checksSolvency { return true }
+    if market.era.checksSolvency { return true }
     if market.portfolios.isCovered(account) { return true }
     let fill = Hypothesis(
       instrument: instrument, lots: record.side.sign * lots, price: price, fills: true, wasResting: true)
@@ -65,7 +65,7 @@ extension Trading {
   mutating func mayFill(
     _ taker: inout Taker, _ lots: Quantity, of maker: BookOrder, at price: Price, in market: inout MarketState
   ) -> Bool {
-    guard market.checksSolvency else { return true }
+    guard market.era.checksSolvency else { return true }
     let fill = Hypothesis(instrument: taker.instrument, lots: taker.side.sign * lots, price: price, fills: true)
     guard let failure = market.failure(of: fill, for: (taker.account, taker.role), from: maker.account) else {
       return true

@@ -27,7 +27,7 @@ extension Trading {
     let width = forcedSaleWidth(number, in: market)
     var gainMax = width
     if state == .auction {
-      let fee = market.protectsBystanders ? 0 : market.marks.rates[market.marks[number].underlying].takerFee
+      let fee = market.era.protectsBystanders ? 0 : market.marks.rates[market.marks[number].underlying].takerFee
       gainMax = fee * Limits.pricePerLot
     }
     let roundedWidth = width - width % Limits.pricePerLot
@@ -43,7 +43,7 @@ extension Trading {
 
   /// What a fill of `forcedFill` costs the account against the mark. From version 5 it pays no taker fee (STOP-11).
   public static func cost(ofForced fill: Hypothesis, in market: MarketState) -> Amount {
-    guard market.protectsBystanders else { return market.marks.cost(of: fill) }
+    guard market.era.protectsBystanders else { return market.marks.cost(of: fill) }
     return 0 &- fill.lots &* market.marks.lots[fill.instrument].edge(over: fill.price)
   }
 

@@ -127,7 +127,7 @@ extension Trading {
   private func admitParty(
     _ account: AccountIndex, adding lots: Quantity, of package: Package, in market: MarketState
   ) throws(Rejection) {
-    if !market.checksSolvency, market.portfolios.record(account).marginCall {
+    if !market.era.checksSolvency, market.portfolios.record(account).marginCall {
       // An account that was given time to hedge again may trade, but must restore its initial margin (DEFAULT-7).
       guard market.reliefs.contains(market.portfolios[account].key) else { throw Rejection(.marginCall) }
     }
@@ -175,7 +175,7 @@ extension Trading {
   ) throws(Rejection) {
     for party in parties { try market.portfolios.checkItems(party) }
     if !Mutant.has(.negotiationUnchecked) { try market.require(check) }
-    if !market.checksSolvency {
+    if !market.era.checksSolvency {
       for party in parties where !market.portfolios.isCovered(party) { throw Rejection(.insufficientMargin) }
     }
     // The marks of a degraded surface are less certain, so trading on it takes a reserve above the margin (Y4).

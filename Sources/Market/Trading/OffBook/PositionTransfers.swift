@@ -45,7 +45,9 @@ extension Trading {
       // Both accounts are checked on the result, since positions and cash may offset each other (P2, INV-9).
       if !Mutant.has(.positionTransferUnchecked) { try market.require(check) }
       for party in parties {
-        guard market.checksSolvency || market.portfolios.isCovered(party) else { throw Rejection(.insufficientMargin) }
+        guard market.era.checksSolvency || market.portfolios.isCovered(party) else {
+          throw Rejection(.insufficientMargin)
+        }
         let requirement = market.portfolios.requirement(party)
         guard market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
       }

@@ -138,7 +138,7 @@ extension Trading {
 
     // The equity does not cover the order, so it is admitted only if filling it leaves the account no worse off. While
     // it rests its worst case may exceed the equity, and so each of its fills is checked separately.
-    guard isReducing || market.checksSolvency || restoresHedge(order, account, number, in: &market) else {
+    guard isReducing || market.era.checksSolvency || restoresHedge(order, account, number, in: &market) else {
       throw Rejection(.insufficientMargin, by: .initialMargin)
     }
     var filled = resting

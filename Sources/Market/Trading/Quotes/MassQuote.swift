@@ -28,7 +28,7 @@ extension Trading {
   ) throws(Rejection) {
     guard market.transaction.spendQuotes(quotes.count) else { throw Rejection(.limitReached) }
     // When both sides leave before either enters, a maker can move its bid to or beyond its previous ask (QUOTE-1).
-    let replacesTogether = market.rules.replacesQuotesTogether && !Mutant.has(.quoteMeetsOwnFormerSide)
+    let replacesTogether = market.era.rules.replacesQuotesTogether && !Mutant.has(.quoteMeetsOwnFormerSide)
     market.transaction.outcome.orders.reserveCapacity(2 * quotes.count)
     for quote in quotes {
       var bid = QuoteSide(instrument: quote.instrument, side: .buy, price: quote.bidPrice, quantity: quote.bidQuantity)
@@ -54,7 +54,7 @@ extension Trading {
       if quantity < record.remaining { shrinkOrder(formerID, record, to: quantity, in: &market) }
       new.former = (formerID, record)
       new.keepsPriority = true
-    } else if quantity != 0, market.rules.replacesQuotesTogether {
+    } else if quantity != 0, market.era.rules.replacesQuotesTogether {
       // The new quote takes over the number and the record, so the state changes one record instead of two (QUOTE-2).
       let level = unindexOrder(formerID, record, at: (account, number), in: &market)
       market.emit(.book(BookEvent(formerID, record, shown: 0, level: level)))

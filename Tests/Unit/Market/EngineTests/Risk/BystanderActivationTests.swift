@@ -41,13 +41,13 @@ struct BystanderActivationTests: RiskSuite {
     venue.upgrade()
     venue.isReplayed = true
     venue.price(79_000, eth: 3_700, rounds: 9)
-    #expect(venue.market.house.protocolVersion == 5 && !venue.market.house.market.protectsBystanders)
+    #expect(venue.market.house.protocolVersion == 5 && !venue.market.house.market.era.protectsBystanders)
     #expect(venue.turns.count == earlierTurns && venue.debt == 0)
 
     #expect(venue.act(key(14), .transfer(to: AccountID(dave), amount: usd(20_000))) == nil)
     venue.order(maker, 25_000, eth)
     venue.price(79_000, eth: 3_700, rounds: 4)
-    #expect(venue.market.house.market.protectsBystanders && venue.market.house.liquidations().isEmpty)
+    #expect(venue.market.house.market.era.protectsBystanders && venue.market.house.liquidations().isEmpty)
     #expect(venue.debt == usd(1_000) && venue.held(alice, btc) == 0 && venue.held(carol, eth) < 25_000)
     #expect(Set(venue.turns.map(\.account)) == [AccountID(alice), AccountID(carol)] && venue.held(dave, btc) == 1_000)
   }
