@@ -11,10 +11,10 @@ struct BlockAudit {
   let defaults: DefaultManagement
   let progress: BlockProgress
 
-  /// Checks the payments of the waterfall, under the rules in force.
+  /// Checks the payments of the waterfall.
   func checkLossSharing(_ events: [Event]) -> [Violation] {
-    if market.era.checksSolvency { return checkCharges(events) }
-    return checkWaterfall(events) + checkTearUps(events) + checkCloseOuts(events)
+    guard market.era.checksSolvency else { return EarlierRules.checkLossSharing(events, by: self) }
+    return checkCharges(events)
   }
 
   /// Checks each trade, liquidation and haircut by itself.
@@ -91,29 +91,33 @@ struct BlockAudit {
 
   /// INV-11: whom the house acted on was short of margin or on sale (POOL-4), on a fresh index, in the state that the event names.
   private func fault(_ decision: LiquidationEvent) -> String? {
-    if decision.height != (market.era.checksSolvency ? market.height : market.block.parent) {
-      return "a liquidation on the state of height \(decision.height)"
-    }
-    let isOnSale: Bool = defaults.poolSales.contains(AccountKey(decision.account))
-    let buffer = Int128(decision.maintenance) * Int128(market.terms.liquidation.buffer)
+    guard market.era.checksSolvency else { return EarlierRules.fault(decision, by: self) }
+    if decision.height != market.height { return "a liquidation on the state of height \(decision.height)" }
     // STOP-1, STOP-5: the event shows neither W2, nor the legs of a package that have just been sold, nor a sale that has ended.
     let isCure = decision.stage.rawValue >= LiquidationStage.backstop.rawValue
     let isCollateralised = market.portfolios.tables.accounts[AccountKey(decision.account)]?.isCollateralised == true
     let wasOnSale =
       decision.account.isPool && market.portfolios.find(decision.account).map { market.portfolios.isFlat($0) } != false
-    let isHidden =
-      market.era.checksSolvency && (isCure && isCollateralised || decision.stage == .tearUp || wasOnSale)
+    let isHidden = isCure && isCollateralised || decision.stage == .tearUp || wasOnSale
     // STOP-5: a debtor keeps no position, whatever credit its unpriced ones get.
-    let isDebtor = market.era.checksSolvency && defaults.owesWaterfall(AccountKey(decision.account))
-    if !isOnSale, !isHidden, !isDebtor, Int128(decision.equity) * 1_000_000 >= max(0, buffer) {
+    let isDebtor = defaults.owesWaterfall(AccountKey(decision.account))
+    if !isShortOfMarginOrOnSale(decision), !isHidden, !isDebtor {
       return "\(decision.account) was liquidated with enough equity"
     }
-    let isFresh = decision.prices.contains { $0.expiry == 0 && market.now - $0.time <= Limits.freshFor }
     // CHARGE-3: a settlement can leave a debt beside positions without a usable price.
-    guard !isFresh, decision.stage != .debt, !market.era.checksSolvency || decision.stage != .insolvent else {
-      return nil
-    }
+    guard !hasFreshIndex(decision), decision.stage != .debt, decision.stage != .insolvent else { return nil }
     return "\(decision.account) was liquidated on old prices"
+  }
+
+  /// Whether the event shows less equity than ends a liquidation, or names a pool that is being sold.
+  func isShortOfMarginOrOnSale(_ decision: LiquidationEvent) -> Bool {
+    let buffer = Int128(decision.maintenance) * Int128(market.terms.liquidation.buffer)
+    return Int128(decision.equity) * 1_000_000 < max(0, buffer)
+      || defaults.poolSales.contains(AccountKey(decision.account))
+  }
+
+  func hasFreshIndex(_ decision: LiquidationEvent) -> Bool {
+    decision.prices.contains { $0.expiry == 0 && market.now - $0.time <= Limits.freshFor }
   }
 
   // MARK: Positions

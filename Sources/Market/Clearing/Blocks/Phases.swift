@@ -35,8 +35,8 @@ extension ClearingHouse {
     applyNewTerms(input)
     // 3. What time alone brings about.
     applyDeadlines()
-    // 4. Claims, liquidation before version 4, and the other systems' deadlines.
-    liquidate { defaults, trading, market in defaults.liquidate(trading: &trading, in: &market) }
+    // 4. What earlier versions' defaults have left to do, and the other systems' deadlines.
+    EarlierRules.liquidate(in: &self)
     pass(.begin, to: interchain)
     if progress.holdsAnyAccount { custody.collectDebts(defaults: defaults, in: &market) }
     progress.firstOfCommands = market.totals.nextEvent
@@ -129,7 +129,7 @@ extension ClearingHouse {
   }
 
   /// Runs a step of default management as an internal transaction, unless nobody is in default.
-  private mutating func liquidate(_ step: (inout DefaultManagement, inout Trading, inout MarketState) -> Void) {
+  mutating func liquidate(_ step: (inout DefaultManagement, inout Trading, inout MarketState) -> Void) {
     guard !defaults.isIdle(in: market) else { return }
     openTransaction()
     let first = market.totals.nextEvent

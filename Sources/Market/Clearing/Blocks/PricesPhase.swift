@@ -6,7 +6,8 @@ import Primitives
 
 extension ClearingHouse {
   mutating func applyPrices(before inputs: [TransactionInput]) {
-    if !defaults.isIdle(in: market) { defaults.prepareForPrices(in: &market) }
+    // Today's rules have nothing to do before the prices.
+    EarlierRules.prepareForPrices(defaults: defaults, in: &market)
     // Whether prices have changed is told by stored counters, so that a restarted node checks margins in the same blocks.
     let roundsBefore = market.totals.rounds
     let settledBefore = market.totals.settledInstruments
@@ -22,7 +23,7 @@ extension ClearingHouse {
     settleExpiries()
     settlement.pruneInstruments(trading: &trading, in: &market)
     if trading.listByRules(in: &market) { market.refreshMarks() }
-    if market.era.checksSolvency { market.forgetPriceFindings() }
+    forgetPriceFindings()
 
     let hasNewRounds = market.totals.rounds != roundsBefore
     let hasSettled = market.totals.settledInstruments != settledBefore
@@ -46,6 +47,12 @@ extension ClearingHouse {
       trading.repriceVolatilityOrders(in: &market)
       market.transaction.close()
     }
+  }
+
+  /// What the block has found out about the age of accounts' prices no longer holds once new rounds are in.
+  private mutating func forgetPriceFindings() {
+    guard market.era.checksSolvency else { return }
+    market.forgetPriceFindings()
   }
 
   private func reviewScope(before inputs: [TransactionInput]) -> ReviewScope {

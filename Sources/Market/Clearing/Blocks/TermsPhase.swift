@@ -12,21 +12,28 @@ extension ClearingHouse {
   mutating func applyNewTerms(_ input: BlockInput) {
     ValidatorActions.beginBlock(input, in: &market)
     prolongPeriods()
-    advanceMarginNotices()
+    // This step and the next of `EarlierRules` begin the risk rules that an upgrade has brought.
+    EarlierRules.advanceMarginNotices(defaults: defaults, in: &market)
     Measures.lapse(trading: &trading, in: &market)
     MarketChanges.enactDecided(trading: &trading, custody: &custody, in: &market)
     let now = market.now
     if market.block.isHeld { market.oracle.renewGraces(under: market.rulebook, at: now) }
-    if market.rulebook.awaitsBystanderRules { beginBystanderRules() }
+    EarlierRules.beginBystanderRules(in: &market)
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
-    // This comes after governance, so that the rules, the validators and the maximum add-on are those of this block.
+    advanceOutageAddOns(ledBy: input.leader)
+    correctBookings()
+  }
+
+  /// Moves each underlying's outage add-on along its schedule. This comes after governance, so that the rules, the validators
+  /// and the maximum add-on are those of this block.
+  private mutating func advanceOutageAddOns(ledBy leader: PublicKey?) {
     guard market.era.rules.chargesForOutages else { return }
+    let now = market.now
     for number in market.terms.underlyings.indices {
       let underlying = UnderlyingID(truncatingIfNeeded: number)
-      let changed = market.oracle.beginOutageBlock(of: underlying, ledBy: input.leader, under: market.rulebook, at: now)
+      let changed = market.oracle.beginOutageBlock(of: underlying, ledBy: leader, under: market.rulebook, at: now)
       if let changed { announceAddOn(changed, of: underlying) }
     }
-    correctBookings()
   }
 
   /// Corrections come last, so that they leave an account the margin that this block's terms ask for. They still come before
@@ -51,10 +58,15 @@ extension ClearingHouse {
   /// Finds out how much of the time since the previous block was an outage, on that block's state (PERIOD-2, PERIOD-4).
   mutating func measureOutage() {
     let timeBefore = market.block.timeBefore
-    let underlyings = market.terms.underlyings.count
-    let wasIdle = market.era.rules.pausesPeriods && !market.oracle.hadPrices(at: timeBefore, underlyings: underlyings)
+    let wasIdle = wasWithoutPrices(at: timeBefore)
     market.block.outage = RunningTime.outage(inGap: market.block.time - timeBefore, wasIdle: wasIdle)
     progress.wasMarketStopped = (wasIdle || market.block.isHeld) && market.portfolios.tables.positions.count > 0
+  }
+
+  /// A network without prices makes blocks only as a slow heartbeat, so a gap between two of them is no outage (PERIOD-4).
+  private func wasWithoutPrices(at time: Timestamp) -> Bool {
+    guard market.era.rules.pausesPeriods else { return false }
+    return !market.oracle.hadPrices(at: time, underlyings: market.terms.underlyings.count)
   }
 
   /// Each part moves the ends of its periods, before any of them can end or begin (PERIOD-3).
@@ -76,38 +88,5 @@ extension ClearingHouse {
     market.rulebook.governance.prolongPeriods(by: outage, at: time)
     market.reliefs.prolong(by: outage, runningAt: timeBefore)
     trading.prolongAuctions(by: outage, runningAt: timeBefore)
-  }
-
-  /// The risk rules of version 5 build on those of version 4. They give no grace below the stop level, so they wait for the end
-  /// of any grace that traders were promised under the earlier rules (STOP-14).
-  private mutating func beginBystanderRules() {
-    var isInGrace = false
-    for underlying in market.terms.underlyings.indices where market.isInGrace(UnderlyingID(underlying)) {
-      isInGrace = true
-    }
-    let isFounded = market.era.protectsBystanders
-    guard isFounded || (market.era.checksSolvency && !isInGrace) else { return }
-    let now = market.now
-    market.rulebook.beginBystanderRules(at: now)
-    market.refreshRates()
-    if !isFounded { market.portfolios.revalueGapDebts() }
-  }
-
-  /// Begins and ends the notices of the margin floor and the stop level, after an upgrade (MARGIN-5, STOP-9).
-  private mutating func advanceMarginNotices() {
-    let now = market.now
-    let hasFloor = market.era.hasMarginFloor && !market.marks.notices.ofFloor || Mutant.has(.marginNoticeSkipped)
-    let hasStopLevel = market.era.checksSolvency && !market.marks.notices.ofStopLevel
-    if market.rulebook.awaitsFloorNotice, market.rulebook.advanceFloorNotice(at: now, isNeedless: hasFloor) {
-      market.refreshRates()
-    }
-
-    guard market.rulebook.awaitsStopNotice else { return }
-    // Version 4 does not know who won an earlier gap, so it waits until the older rules have shared that loss.
-    guard market.era.checksSolvency || !defaults.isSharingLoss(in: &market) else { return }
-    let isNeedless = hasStopLevel || Mutant.has(.stopNoticeSkipped)
-    guard market.rulebook.advanceStopNotice(at: now, isNeedless: isNeedless) else { return }
-    market.refreshRates()
-    if !hasStopLevel { market.block.hasNewMargins = true }
   }
 }

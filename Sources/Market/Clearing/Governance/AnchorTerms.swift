@@ -16,7 +16,7 @@ enum AnchorTerms {
       MarketChanges.enact(.underlying(symbol), 0, trading: &trading, custody: &custody, in: &market)
     }
 
-    for section in MarketParameter.Section.allCases where !section.isByUnderlying || market.era.rules.boundsGapLosses {
+    for section in followedSections(in: market) {
       let targets = anchor.targets(in: section)
       // A value may fit only beside one that the anchor has announced for later, so those that fail are tried together.
       var failed: [MarketSetting] = []
@@ -33,9 +33,15 @@ enum AnchorTerms {
     market.rulebook.store(amendments)
   }
 
+  private static func followedSections(in market: MarketState) -> [MarketParameter.Section] {
+    guard market.era.rules.boundsGapLosses else { return EarlierRules.followedSections }
+    return MarketParameter.Section.allCases
+  }
+
   /// A shard that upgrades after its anchor has passed over gap allowances and price ranges until then (GAP-2, RAISE-4).
   private static func lacksValuesByUnderlying(of anchor: MarketAmendments, in market: MarketState) -> Bool {
-    guard market.era.rules.boundsGapLosses, !anchor.isBehind(market.rulebook.amendments) else { return false }
+    guard market.era.rules.boundsGapLosses else { return false }
+    guard !anchor.isBehind(market.rulebook.amendments) else { return false }
     let targets = anchor.targets(in: .gaps) + anchor.targets(in: .ranges)
     return targets.contains { !undecided(among: $0.settings, in: market).isEmpty }
   }

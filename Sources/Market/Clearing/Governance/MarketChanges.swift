@@ -56,9 +56,15 @@ enum MarketChanges {
         report(change, id, .refused, in: &market)
       }
     }
-    let now = market.now
-    if market.era.rules.requiresSafeTerms { market.oracle.shortenGraces(under: market.rulebook, at: now) }
+    shortenGraces(in: &market)
     openAccountsOfRoles(in: &market)
+  }
+
+  /// A running grace may not outlast what the terms now allow for one.
+  private static func shortenGraces(in market: inout MarketState) {
+    guard market.era.rules.requiresSafeTerms else { return }
+    let now = market.now
+    market.oracle.shortenGraces(under: market.rulebook, at: now)
   }
 
   /// Whoever has a role needs an account for its nonces, also if a resumed genesis has named it (GOV-5).

@@ -11,7 +11,8 @@ import SealQueue
 enum SealedOrders {
   /// Whether the rules and the parameter `sealing` allow envelopes. Admission also needs an active key.
   static func areAllowed(in market: MarketState) -> Bool {
-    market.era.rules.allowsSealedOrders && market.parameter(.sealing) == 1
+    guard market.era.rules.allowsSealedOrders else { return false }
+    return market.parameter(.sealing) == 1
   }
 
   /// How long the queue gathers envelopes before it closes.

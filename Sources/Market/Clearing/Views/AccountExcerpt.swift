@@ -40,11 +40,7 @@ struct AccountExcerpt: Sendable {
     for order in question.orders { copyInstrument(order.instrument, from: source) }
 
     var histories = withChecks ? Self.laggingUnderlyings(in: question, of: source) : []
-    if source.market.era.rules.marksFollowSettlementMean {
-      for underlying in Set(question.moves.map(\.underlying)) {
-        if reachesSettlementWindow(of: underlying, after: question.moves) { histories.insert(underlying) }
-      }
-    }
+    histories.formUnion(underlyingsMarkedOnForecast(after: question, in: source.market.era))
     for underlying in histories { house.market.oracle.copyHistory(of: underlying, from: source.market.oracle) }
 
     if withChecks { shareRestrictions(of: source) }
@@ -53,6 +49,12 @@ struct AccountExcerpt: Sendable {
       let id = source.market.portfolios[account].id
       house.market.portfolios.adoptGapExposures(of: source.market.portfolios, for: id)
     }
+  }
+
+  /// The underlyings that the question moves into a settlement window, where marks follow the index history (MARK-1).
+  private func underlyingsMarkedOnForecast(after question: WhatIf, in era: Era) -> Set<UnderlyingID> {
+    guard era.rules.marksFollowSettlementMean else { return [] }
+    return Set(question.moves.map(\.underlying)).filter { reachesSettlementWindow(of: $0, after: question.moves) }
   }
 
   /// Takes over what can refuse an action although it is no part of any margin.

@@ -9,11 +9,11 @@ extension AccountLimits {
     let withdrawable = Withdrawable(from: account, defaults: defaults, in: &market)
     let exposures = market.portfolios.gapExposures
     let debts = exposures.isEmpty ? [] : market.portfolios.gapDebts(of: account)
-    let boundsSum = market.era.protectsBystanders
+    let era = market.era
     let gaps = zip(exposures, debts).enumerated().map { number, gap in
       Gap(
         underlying: UnderlyingID(number), allowance: gap.0.allowance, debts: gap.1,
-        room: gap.0.room(boundsSum: boundsSum))
+        room: gap.0.room(in: era))
     }
     self.init(withdrawable: withdrawable.amount, limitedBy: withdrawable.limitedBy, gaps: gaps)
   }
@@ -21,12 +21,16 @@ extension AccountLimits {
 
 extension GapView {
   /// What each exposure can still grow by before the allowance is exceeded.
-  ///
-  /// - Parameter boundsSum: Whether the two exposures together must also stay within twice the allowance (GAP-5).
-  fileprivate func room(boundsSum: Bool) -> (fall: Amount, rise: Amount) {
+  fileprivate func room(in era: Era) -> (fall: Amount, rise: Amount) {
     let belowFall = Int128(allowance) - Int128(fall)
     let belowRise = Int128(allowance) - Int128(rise)
-    let belowSum = boundsSum ? belowFall + belowRise : .max
+    let belowSum = roomOfBothExposures(in: era)
     return (Amount(clamping: max(0, min(belowFall, belowSum))), Amount(clamping: max(0, min(belowRise, belowSum))))
+  }
+
+  /// The two exposures together must also stay within twice the allowance (GAP-5).
+  private func roomOfBothExposures(in era: Era) -> Int128 {
+    guard era.protectsBystanders else { return .max }
+    return 2 * Int128(allowance) - Int128(fall) - Int128(rise)
   }
 }

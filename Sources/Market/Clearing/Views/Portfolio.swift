@@ -84,11 +84,15 @@ public struct Portfolio: Sendable {
       house.market.oracle.supposeRound(moved, of: key)
     }
     house.market.refreshMarks()
-    var charge = house.market.portfolios.margin(account, in: Int(exposure.underlying))
-    if house.market.era.checksSolvency {
-      charge.maintenance = Int128(house.market.portfolios.cover(account, in: 1 << exposure.underlying).maintenance)
-    }
-    return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: charge.maintenance))
+    let charge = house.market.portfolios.margin(account, in: Int(exposure.underlying))
+    let maintenance = maintenanceMargin(in: exposure.underlying, ofScenarios: charge.maintenance)
+    return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: maintenance))
+  }
+
+  /// The maintenance margin that a review would ask for, which can differ from that of the scenarios alone (COVER-1).
+  private mutating func maintenanceMargin(in underlying: UnderlyingID, ofScenarios scenarios: Int128) -> Int128 {
+    guard house.market.era.checksSolvency else { return scenarios }
+    return Int128(house.market.portfolios.cover(account, in: 1 << underlying).maintenance)
   }
 
   /// The strikes at which the account is net long options, with the forward and the total volatility to expiry in Q56. Its value
