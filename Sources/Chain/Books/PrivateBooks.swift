@@ -61,36 +61,36 @@ public struct PrivateBooks: StateTables {
 
   /// If this throws, the caller rolls these tables back.
   public mutating func run(
-    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: inout HousePort
   ) throws(Rejection) {
     let action: BookAction = try request.decode(BookAction.self)
     var book: BookRecord = try subject(of: action, from: sender, in: context)
     switch action {
-    case .notice(_, let seat): try giveNotice(for: seat, of: &book, from: sender, in: context, house: house)
-    case .claim(_, let seat, let opening): return try claim(seat, of: book, opening, from: sender, house: house)
+    case .notice(_, let seat): try giveNotice(for: seat, of: &book, from: sender, in: context, house: &house)
+    case .claim(_, let seat, let opening): return try claim(seat, of: book, opening, from: sender, house: &house)
     // RESUME-6: a book is closed to trading like the market.
     case _ where house.holdsPayouts: throw Rejection(.tooEarly)
-    case .create: try create(book, by: sender, house: house)
-    case .admit(_, let client): try admit(client, to: &book, house: house)
-    case .deposit(_, let seat, let amount): try deposit(amount, in: seat, of: &book, from: sender, house: house)
-    case .fund(_, let amount): try fund(book, with: amount, house: house)
-    case .hedge(_, let transfer): try hedge(book, with: transfer, house: house)
-    case .sheet(_, let series): try takeSheet(of: &book, nextSeries: series, house: house)
-    case .submit(_, let part): try submit(part, for: book, house: house)
+    case .create: try create(book, by: sender, house: &house)
+    case .admit(_, let client): try admit(client, to: &book, house: &house)
+    case .deposit(_, let seat, let amount): try deposit(amount, in: seat, of: &book, from: sender, house: &house)
+    case .fund(_, let amount): try fund(book, with: amount, house: &house)
+    case .hedge(_, let transfer): try hedge(book, with: transfer, house: &house)
+    case .sheet(_, let series): try takeSheet(of: &book, nextSeries: series, house: &house)
+    case .submit(_, let part): try submit(part, for: book, house: &house)
     case .open(_, let seat, let opening, let transfer):
-      return try open(seat, of: book, opening, transfer, from: sender, house: house)
+      return try open(seat, of: book, opening, transfer, from: sender, house: &house)
     }
     store(book)
   }
 
   /// After the block's prices, settlements and transactions, and also at the start of a resumed chain's first block.
-  public mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: HousePort) {
+  public mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: inout HousePort) {
     guard books.count > 0 else { return }
     // The states in a pending batch were signed for the old chain.
-    guard !context.hasResumed else { return updateEachBook { $0.overtakeSheet(of: &$1, house: house) } }
-    updateEachBook { $0.followExpiry(of: &$1, house: house) }
-    decideDueBatch(in: context, judge: judge, house: house)
-    updateEachBook { $0.watch(&$1, in: context, house: house) }
+    guard !context.hasResumed else { return updateEachBook { $0.overtakeSheet(of: &$1, house: &house) } }
+    updateEachBook { $0.followExpiry(of: &$1, house: &house) }
+    decideDueBatch(in: context, judge: judge, house: &house)
+    updateEachBook { $0.watch(&$1, in: context, house: &house) }
   }
 
   private mutating func updateEachBook(_ change: (inout PrivateBooks, inout BookRecord) -> Void) {
@@ -144,7 +144,7 @@ extension BookAction {
 }
 
 extension HousePort {
-  func emit(
+  mutating func emit(
     _ kind: PrivateBookEvent.Kind, in book: BookRecord, seat: SeatNumber = 0, number: UInt64 = 0,
     account: AccountID = .zero, amount: Amount = 0, reason: RejectionCode? = nil
   ) {

@@ -62,7 +62,7 @@ public struct BlockExecutor: Sendable {
     }
     let passage: SealBarrier.Passage? = passBarrier(block, orderedBy: committee, into: &input)
     var result: BlockResult = BlockResult()
-    clearing.apply(input, into: &result) { step, house throws(Rejection) in try system.perform(step, house) }
+    clearing.apply(input, into: &result) { step, house throws(Rejection) in try system.perform(step, &house) }
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
     system.keepRecentRoots(above: block.header.executedHeight, parentRoot: tree.root, under: clearing.rules)
     let events: [UInt8] = system.seal(

@@ -50,16 +50,16 @@ extension HomeLink {
 
   /// The caller rolls the tables back if this throws.
   public mutating func run(
-    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: inout HousePort
   ) throws(Rejection) {
     guard let anchor = house.genesis.anchor else { throw Rejection(.wrongPeer) }
     guard request.system == .delivery else {
       guard case .sendHome(let amount) = try request.decode(ShardAction.self) else { throw Rejection(.notOnShard) }
-      return try sendHome(amount, from: sender.account, house: house)
+      return try sendHome(amount, from: sender.account, house: &house)
     }
     var pin: PeerPin = pin ?? PeerPin(chain: anchor.chain, groupKey: anchor.groupKey)
     switch try request.decode(ShardDelivery.self) {
-    case .records(let records): try receive(records, pin: &pin, house: house)
+    case .records(let records): try receive(records, pin: &pin, house: &house)
     case .succession(let succession):
       house.charge(signatures: succession.endorsements.count)
       try pin.follow(succession, now: house.time, scheme: context.scheme)
@@ -72,14 +72,18 @@ extension HomeLink {
     if pin != self.pin { pins.put(pin, for: SingletonKey()) }
   }
 
-  private mutating func receive(_ records: CertifiedRecords, pin: inout PeerPin, house: HousePort) throws(Rejection) {
+  private mutating func receive(_ records: CertifiedRecords, pin: inout PeerPin, house: inout HousePort)
+    throws(Rejection)
+  {
     var home: HomeRecord = record
     let messages: [HomeMessage] = try Self.newMessages(in: records, after: home, shard: house.chain)
     // SHARD-2: no message comes without the prices of its certificate, which are as new as those at its sending.
     guard let time = records.time, let bulletin = records[.priceBulletin]?.decode(PriceBulletin.self) else {
       throw Rejection(.malformed)
     }
-    let history = house.takesAnchorHistory ? try Self.history(in: records) : nil
+    // Since version 3, a shard takes what depends on past prices from its anchor (SHARD-12).
+    let takesHistory = house.rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
+    let history = takesHistory ? try Self.history(in: records) : nil
     // A shard whose clock lags would otherwise take old prices for fresh ones for as long as it likes.
     guard time <= house.time.saturatingAdding(ShardLimits.clockSkew) else { throw Rejection(.tooEarly) }
     try pin.verify(records)
@@ -130,14 +134,14 @@ extension HomeLink {
   // MARK: Messages
 
   /// Executes the block's messages, now that its prices are in place. A message that fails is executed all the same.
-  public mutating func endBlock(in context: InterchainContext, house: HousePort) {
+  public mutating func endBlock(in context: InterchainContext, house: inout HousePort) {
     let pending: [HomeMessage] = record.pending
     guard !pending.isEmpty else { return }
     record.pending = []
     let first: UInt64 = record.messagesExecuted &- UInt64(pending.count)
     for (place, message) in pending.enumerated() {
       let number: UInt64 = first &+ UInt64(place)
-      let failure: RejectionCode? = execute(message, number: number, house: house)
+      let failure: RejectionCode? = execute(message, number: number, house: &house)
       house.emit(
         InterchainEvent(
           .shardMessageExecuted, subject: house.chain, number: number, account: message.account,
@@ -145,25 +149,25 @@ extension HomeLink {
     }
   }
 
-  private mutating func execute(_ message: HomeMessage, number: UInt64, house: HousePort) -> RejectionCode? {
+  private mutating func execute(_ message: HomeMessage, number: UInt64, house: inout HousePort) -> RejectionCode? {
     switch message.body {
     case .tick, .market: return nil
-    case .deposit(let owner, let amount): return credit(amount, to: owner, number: number, house: house)
+    case .deposit(let owner, let amount): return credit(amount, to: owner, number: number, house: &house)
     case .forced(let account, let action):
       guard house.hasAccount(account) else { return .unknownAccount }
-      return house.attempt { () throws(Rejection) in
+      return house.attempt { house throws(Rejection) in
         switch action {
         case .cancelOrders: house.cancelOrders(of: account)
         case .reduce(let instrument, let quantity, let price):
           try house.reduce(instrument, quantity: quantity, price: price, for: account, pricesAsOf: message.sentAt)
-        case .sendHome(let amount): try sendHome(amount, from: account, pricesAsOf: message.sentAt, house: house)
+        case .sendHome(let amount): try sendHome(amount, from: account, pricesAsOf: message.sentAt, house: &house)
         }
       }
     }
   }
 
   /// What the account cannot take goes straight back.
-  private mutating func credit(_ amount: Amount, to owner: AccountID, number: UInt64, house: HousePort)
+  private mutating func credit(_ amount: Amount, to owner: AccountID, number: UInt64, house: inout HousePort)
     -> RejectionCode?
   {
     // The anchor keeps this bound itself. Here it only stops a corrupt anchor from causing an overflow.
@@ -173,10 +177,10 @@ extension HomeLink {
     record.received = received
     let reference: Digest = Blake2b.hash(
       domain: "novation/shard-deposit/v1", ShardNumberKey(house.chain, number).wireBytes)
-    let failure: RejectionCode? = house.attempt { () throws(Rejection) in
+    let failure: RejectionCode? = house.attempt { house throws(Rejection) in
       try house.credit(amount, to: owner, reference: reference)
     }
-    if failure != nil { addSentHome(amount, by: owner, house: house) }
+    if failure != nil { addSentHome(amount, by: owner, house: &house) }
     return failure
   }
 
@@ -184,15 +188,15 @@ extension HomeLink {
 
   /// The engine refuses to pay out more than came in. Nothing has changed when this throws.
   private mutating func sendHome(
-    _ amount: Amount, from account: AccountID, pricesAsOf: Timestamp? = nil, house: HousePort
+    _ amount: Amount, from account: AccountID, pricesAsOf: Timestamp? = nil, house: inout HousePort
   )
     throws(Rejection)
   {
     try house.debit(amount, from: account, pricesAsOf: pricesAsOf)
-    addSentHome(amount, by: house.owner(of: account), house: house)
+    addSentHome(amount, by: house.owner(of: account), house: &house)
   }
 
-  private mutating func addSentHome(_ amount: Amount, by owner: AccountID, house: HousePort) {
+  private mutating func addSentHome(_ amount: Amount, by owner: AccountID, house: inout HousePort) {
     // An accepted state that nobody checked may hold any totals, and a replay must not trap on them.
     totals.put(TotalRecord(sentHome(by: owner).saturatingAdding(amount)), for: AccountKey(owner))
     record.sentHome = record.sentHome.saturatingAdding(amount)

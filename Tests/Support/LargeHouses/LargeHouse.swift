@@ -79,11 +79,11 @@ package final class LargeHouse {
   }
 
   /// A block in which `sender` asks something of the port, as a private book would. It is not shown to `willApply` or `didApply`.
-  package func request(by sender: PublicKey, _ body: (HousePort) throws(Rejection) -> Void) {
+  package func request(by sender: PublicKey, _ body: (inout HousePort) throws(Rejection) -> Void) {
     let request = input(sender, [.port(PortRequest(.book, body: []))])
     let block = BlockInput(height: house.height + 1, timestamp: time, transactions: [request])
     house.apply(block, into: &result) { step, port throws(Rejection) in
-      if case .request = step { try body(port) }
+      if case .request = step { try body(&port) }
     }
     house.releaseBlock()
   }

@@ -13,7 +13,7 @@ enum PortCall {
   case everything(to: Party)
   case pool([MovedPosition], cash: Amount)
 
-  func perform(for sender: AccountID, through port: HousePort) throws(Rejection) {
+  func perform(for sender: AccountID, through port: inout HousePort) throws(Rejection) {
     switch self {
     case .openPool:
       try port.openPool(Party.pool.id)

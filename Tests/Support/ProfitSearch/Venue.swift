@@ -225,7 +225,7 @@ final class Venue {
       sealing: SealingInput(key: Role.authority, verdict: .opened(bodies)))
     var result = BlockResult()
     house.apply(block, into: &result) { step, port throws(Rejection) in
-      if case .request(_, let sender) = step { try commands.last?.call?.perform(for: sender.account, through: port) }
+      if case .request(_, let sender) = step { try commands.last?.call?.perform(for: sender.account, through: &port) }
       // As a private book does, here one without clients.
       if case .end = step, port.state(ofPool: Party.pool.id).isInLiquidation {
         port.sell(pool: Party.pool.id, reserving: 0)

@@ -6,21 +6,21 @@ import ZeroKnowledge
 
 extension BookRecord {
   /// At the end of each block. `prices` are those of the term, if it has any.
-  mutating func pauseIfBlocked(_ pool: PoolState, at prices: TermPrices?, isQueued: Bool, house: HousePort) {
+  mutating func pauseIfBlocked(_ pool: PoolState, at prices: TermPrices?, isQueued: Bool, house: borrowing HousePort) {
     // `forgiveWait` decides about the time in the queue, so that none counts twice.
     guard !(isQueued && Self.protectsMembers(house)), isBlocked(pool, at: prices, house: house) else { return }
     paused = paused.saturatingAdding(house.time - house.previousTime - house.outage)
   }
 
   /// ZK-15: other members decide how long a batch waits, and the market what happens meanwhile.
-  mutating func forgiveWait(of batch: PendingBatch, house: HousePort) {
+  mutating func forgiveWait(of batch: PendingBatch, house: borrowing HousePort) {
     guard Self.protectsMembers(house) else { return }
     paused = paused.saturatingAdding(batch.due - batch.admitted)
   }
 
   /// A member cannot commit without the prices for a sheet. After settlement it can choose any series that has them, and
   /// needs none to honour a notice.
-  private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: HousePort) -> Bool {
+  private func isBlocked(_ pool: PoolState, at prices: TermPrices?, house: borrowing HousePort) -> Bool {
     if house.holdsPayouts { return true }
     guard payoffs == nil else {
       // HALT-10: it need not move to another underlying.
@@ -38,7 +38,7 @@ extension BookRecord {
       && share.spare(at: prices.series, poolMargin: pool.initialMargin - pool.newMargin) >= reserve
   }
 
-  private static func protectsMembers(_ house: HousePort) -> Bool {
+  private static func protectsMembers(_ house: borrowing HousePort) -> Bool {
     house.rules.pausesBlockedBooks && !Mutant.has(.blockedBookClockRuns)
   }
 }

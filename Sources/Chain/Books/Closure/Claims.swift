@@ -8,13 +8,14 @@ import ZeroKnowledge
 extension PrivateBooks {
   /// Anybody may open a seat, since it pays only its client. The payment follows at the end of a block.
   mutating func claim(
-    _ number: SeatNumber, of book: BookRecord, _ opening: PublishedOpening, from sender: PortSender, house: HousePort
+    _ number: SeatNumber, of book: BookRecord, _ opening: PublishedOpening, from sender: PortSender,
+    house: inout HousePort
   ) throws(Rejection) {
     guard book.closure != nil else { throw Rejection(.bookOpen) }
     let seat: SeatRecord = try activeSeat(number, of: book)
     guard let closure = closure(of: book.number) else { throw Rejection(.stalePrice) }
     invariant(closure.unopened > 0, "an active seat of a closed book counts as unopened")
-    try withOpening(opening, of: seat, in: book.number, from: sender, house: house) { books throws(Rejection) in
+    try withOpening(opening, of: seat, in: book.number, from: sender, house: &house) { books, house throws(Rejection) in
       var book: BookRecord = book
       let equity: Int128 = try books.detach(seat, opening.position, marks: closure.marks, from: &book)
       books.closures.update(PrivateBookKey(book.number)) {
@@ -27,7 +28,7 @@ extension PrivateBooks {
   }
 
   /// Shares out a flat pool's cash. It does nothing unless a seat has been opened or money has arrived since the last time.
-  mutating func distribute(_ book: inout BookRecord, _ before: ClosureRecord, house: HousePort) {
+  mutating func distribute(_ book: inout BookRecord, _ before: ClosureRecord, house: inout HousePort) {
     let cash: Amount = house.cash(of: book.pool)
     guard cash > 0, cash != before.leftover else { return }
     invariant(house.state(ofPool: book.pool).isFlat, "a pool is shared out only once it has no positions")
@@ -39,10 +40,10 @@ extension PrivateBooks {
     // A payment that the house refuses stays in the pool, and is tried again in the next block.
     var isComplete: Bool = true
     for (seat, amount) in zip(opened, payout.payments(from: cash)) where amount > 0 {
-      let isPaid: Bool = pay(amount, to: seat, of: &book, house: house)
+      let isPaid: Bool = pay(amount, to: seat, of: &book, house: &house)
       if isPaid { paid[seat.number, default: 0] += Int128(amount) } else { isComplete = false }
     }
-    if book.seats.isEmpty { isComplete = payRemainder(of: book, house: house) }
+    if book.seats.isEmpty { isComplete = payRemainder(of: book, house: &house) }
     var closure: ClosureRecord = before
     closure.paid = book.seats.compactMap { seat in paid[seat].map { PartPayment(seat: seat, amount: $0) } }
     closure.leftover = isComplete ? house.cash(of: book.pool) : nil
@@ -50,7 +51,8 @@ extension PrivateBooks {
   }
 
   /// Returns whether the house made the payment.
-  private mutating func pay(_ amount: Amount, to seat: SeatRecord, of book: inout BookRecord, house: HousePort) -> Bool
+  private mutating func pay(_ amount: Amount, to seat: SeatRecord, of book: inout BookRecord, house: inout HousePort)
+    -> Bool
   {
     do { try house.pay(amount, fromPool: book.pool, to: seat.account) } catch { return false }
     invariant(Int128(amount) <= seat.owed ?? 0, "no seat gets more than it is owed")
@@ -64,7 +66,7 @@ extension PrivateBooks {
   }
 
   /// Only once every seat is opened and paid in full. Returns whether the pool is empty.
-  private func payRemainder(of book: BookRecord, house: HousePort) -> Bool {
+  private func payRemainder(of book: BookRecord, house: inout HousePort) -> Bool {
     invariant(book.unpaid == 0, "the member is paid only after every client")
     let amount: Amount = min(house.cash(of: book.pool), Limits.maxTransfer)
     guard amount > 0 else { return true }

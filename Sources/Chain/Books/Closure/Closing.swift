@@ -14,29 +14,30 @@ extension PrivateBooks {
   ///
   /// The house moves positions only at fresh marks. So the seats are fixed, and their equity reserved, before any liquidation
   /// of the pool can spend it.
-  mutating func watch(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
-    if book.closure == nil { closeIfFailed(&book, in: context, house: house) }
-    guard book.closure != nil, let closure = closure(of: book.number) ?? fixSeats(of: book, in: context, house: house)
+  mutating func watch(_ book: inout BookRecord, in context: InterchainContext, house: inout HousePort) {
+    if book.closure == nil { closeIfFailed(&book, in: context, house: &house) }
+    guard book.closure != nil, let closure = closure(of: book.number) ?? fixSeats(of: book, in: context, house: &house)
     else { return }
     guard house.state(ofPool: book.pool).isFlat else {
       return house.sell(pool: book.pool, reserving: Amount(clamping: book.unpaid + closure.unopenedEquity(of: book)))
     }
     guard closure.unopened == 0 || context.runningTime - closure.fixedAt >= book.terms.claimPeriod else { return }
-    distribute(&book, closure, house: house)
+    distribute(&book, closure, house: &house)
   }
 
-  private mutating func closeIfFailed(_ book: inout BookRecord, in context: InterchainContext, house: HousePort) {
+  private mutating func closeIfFailed(_ book: inout BookRecord, in context: InterchainContext, house: inout HousePort) {
     let prices: TermPrices? = try? house.prices(of: book.series)
     let pool = house.state(ofPool: book.pool)
     book.pauseIfBlocked(pool, at: prices, isQueued: hasLiveBatch(book.number), house: house)
     guard let reason = failure(of: book, pool, at: prices, in: context, house: house) else { return }
     book.closure = BookClosure(reason: reason, time: context.runningTime)
-    discardSheet(of: &book, house: house)
+    discardSheet(of: &book, house: &house)
     house.emit(.closed, in: book, number: UInt64(reason.rawValue), account: book.member)
   }
 
   private func failure(
-    of book: BookRecord, _ pool: PoolState, at prices: TermPrices?, in context: InterchainContext, house: HousePort
+    of book: BookRecord, _ pool: PoolState, at prices: TermPrices?, in context: InterchainContext,
+    house: borrowing HousePort
   )
     -> ClosureReason?
   {
@@ -57,7 +58,8 @@ extension PrivateBooks {
 
   /// Nil while there are neither payoffs nor fresh marks. A degraded surface does not delay this, since it does not delay
   /// liquidation.
-  private mutating func fixSeats(of book: BookRecord, in context: InterchainContext, house: HousePort) -> ClosureRecord?
+  private mutating func fixSeats(of book: BookRecord, in context: InterchainContext, house: inout HousePort)
+    -> ClosureRecord?
   {
     // A pool below its stop level is cured during a grace, so its seats cannot wait for the end of that (STOP-10).
     let pool = house.state(ofPool: book.pool)

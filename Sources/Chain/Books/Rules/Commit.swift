@@ -10,7 +10,7 @@ import ZeroKnowledge
 extension PrivateBooks {
   /// If this throws, the caller rolls back both these tables and the house.
   mutating func commit(
-    _ judged: BatchCase, queued: PendingBatch, in context: InterchainContext, judge: BatchJudge, house: HousePort
+    _ judged: BatchCase, queued: PendingBatch, in context: InterchainContext, judge: BatchJudge, house: inout HousePort
   ) throws(Rejection) {
     guard var book = book(queued.book), let sheet = sheet(of: queued.book) else { throw Rejection(.noSheet) }
     invariant(book.closure == nil && sheet.number == queued.sheet, "a live batch has its sheet and an open book")
@@ -25,8 +25,8 @@ extension PrivateBooks {
 
     try house.execute(batch.transfer, in: book)
     if batch.transfer.cash != 0 { house.emit(.funded, in: book, account: book.member, amount: batch.transfer.cash) }
-    for signed in batch.states { try apply(signed.state, to: &book, house: house) }
-    try payExits(of: &book, house: house)
+    for signed in batch.states { try apply(signed.state, to: &book, house: &house) }
+    try payExits(of: &book, house: &house)
     invariant(book.unpaid == 0, "a commit pays every exit")
     try beginTerm(of: &book, with: sheet, rolledCash: rolledCash)
     book.cash = Int128(batch.totals.cash)
@@ -36,12 +36,12 @@ extension PrivateBooks {
     try house.requireCover(of: book, at: prices.series, sparing: book.terms.reserve)
     book.batches += 1
     book.lastCommit = book.time(at: context.runningTime)
-    discardSheet(of: &book, house: house)
+    discardSheet(of: &book, house: &house)
     store(book)
   }
 
   /// Stores a checked state, and pays its client the increase of its withdrawals.
-  private mutating func apply(_ state: SeatState, to book: inout BookRecord, house: HousePort) throws(Rejection) {
+  private mutating func apply(_ state: SeatState, to book: inout BookRecord, house: inout HousePort) throws(Rejection) {
     var seat: SeatRecord = try activeSeat(state.seat, of: book)
     let increase: Amount = state.withdrawn - seat.withdrawn
     invariant(increase >= 0 && state.sequence > seat.sequence, "a seat's withdrawals and sequence never go back")
@@ -56,7 +56,7 @@ extension PrivateBooks {
     house.emit(.paid, in: book, seat: seat.number, account: seat.account, amount: increase)
   }
 
-  private mutating func payExits(of book: inout BookRecord, house: HousePort) throws(Rejection) {
+  private mutating func payExits(of book: inout BookRecord, house: inout HousePort) throws(Rejection) {
     for seat in storedSeats(of: book) {
       guard let owed = seat.owed else { continue }
       guard let amount = Amount(exactly: owed) else { throw Rejection(.badAmount) }

@@ -6,7 +6,7 @@ import Primitives
 import ZeroKnowledge
 
 extension PrivateBooks {
-  func create(_ book: BookRecord, by sender: PortSender, house: HousePort) throws(Rejection) {
+  func create(_ book: BookRecord, by sender: PortSender, house: inout HousePort) throws(Rejection) {
     guard house.isListingAuthority(sender.key) else { throw Rejection(.notAuthorized) }
     guard Int(book.number) < BookLimits.numbers, book.terms.isAcceptable, book.series.formsTerm else {
       throw Rejection(.badTerms)

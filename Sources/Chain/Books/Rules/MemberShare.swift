@@ -42,12 +42,12 @@ public struct MemberShare: Hashable, Sendable {
 
 extension PrivateBooks {
   /// More cash never harms the clients, so the share need not be covered afterwards.
-  func fund(_ book: BookRecord, with amount: Amount, house: HousePort) throws(Rejection) {
+  func fund(_ book: BookRecord, with amount: Amount, house: inout HousePort) throws(Rejection) {
     try house.pay(amount, from: book.member, toPool: book.pool)
     house.emit(.funded, in: book, account: book.member, amount: amount)
   }
 
-  func hedge(_ book: BookRecord, with transfer: PoolTransfer, house: HousePort) throws(Rejection) {
+  func hedge(_ book: BookRecord, with transfer: PoolTransfer, house: inout HousePort) throws(Rejection) {
     try transfer.checkOutsideBatch(for: book)
     let risks: [SeriesRisk] = try house.risks(of: book, forHedge: true)
     try house.execute(transfer, in: book)
@@ -72,11 +72,12 @@ extension PoolTransfer {
 }
 
 extension HousePort {
-  func execute(_ transfer: PoolTransfer, in book: BookRecord) throws(Rejection) {
+  mutating func execute(_ transfer: PoolTransfer, in book: BookRecord) throws(Rejection) {
     try self.transfer(transfer.positions, cash: transfer.cash, from: book.member, toPool: book.pool)
   }
 
-  func requireCover(of book: BookRecord, at risks: [SeriesRisk], sparing reserve: Amount = 0) throws(Rejection) {
+  mutating func requireCover(of book: BookRecord, at risks: [SeriesRisk], sparing reserve: Amount = 0) throws(Rejection)
+  {
     let pool: PoolState = state(ofPool: book.pool)
     let spare: Int128 = MemberShare(of: book, pool: pool).spare(at: risks, poolMargin: pool.initialMargin)
     guard spare >= Int128(reserve) || Mutant.has(.bookShareUncovered) else { throw Rejection(.shareUncovered) }

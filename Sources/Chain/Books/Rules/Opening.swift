@@ -8,10 +8,10 @@ import ZeroKnowledge
 extension PrivateBooks {
   mutating func open(
     _ number: SeatNumber, of book: BookRecord, _ opening: PublishedOpening, _ transfer: PoolTransfer,
-    from sender: PortSender, house: HousePort
+    from sender: PortSender, house: inout HousePort
   ) throws(Rejection) {
     let seat: SeatRecord = try activeSeat(number, of: book)
-    try withOpening(opening, of: seat, in: book.number, from: sender, house: house) { books throws(Rejection) in
+    try withOpening(opening, of: seat, in: book.number, from: sender, house: &house) { books, house throws(Rejection) in
       var book: BookRecord = book
       try transfer.checkOutsideBatch(for: book)
       let risks: [SeriesRisk] = try house.risks(of: book)
@@ -19,7 +19,7 @@ extension PrivateBooks {
       try house.execute(transfer, in: book)
       // Without this, opening an accomplice's seat would pay out its margin and leave its risk in the pool.
       if !Mutant.has(.openingLeavesShareUncovered) { try house.requireCover(of: book, at: risks) }
-      if !Mutant.has(.openingKeepsBatch) { books.discardSheet(of: &book, house: house) }
+      if !Mutant.has(.openingKeepsBatch) { books.discardSheet(of: &book, house: &house) }
       books.store(book)
       house.emit(.seatOpened, in: book, seat: number, account: seat.account, amount: Amount(clamping: equity))
     }
@@ -28,14 +28,14 @@ extension PrivateBooks {
   /// Runs `body` on the opening's word, and checks the opening only if nothing cheaper has refused the request. A wrong opening
   /// undoes `body` but keeps its fee and its place in the block, so that the costly check cannot be repeated for free.
   mutating func withOpening(
-    _ opening: PublishedOpening, of seat: SeatRecord, in book: BookID, from sender: PortSender, house: HousePort,
-    _ body: (inout PrivateBooks) throws(Rejection) -> Void
+    _ opening: PublishedOpening, of seat: SeatRecord, in book: BookID, from sender: PortSender, house: inout HousePort,
+    _ body: (inout PrivateBooks, inout HousePort) throws(Rejection) -> Void
   ) throws(Rejection) {
-    try payForOpening(of: seat, in: book, from: sender, house: house)
+    try payForOpening(of: seat, in: book, from: sender, house: &house)
     let marks: TableMarks = mark()
     var isWrong: Bool = false
-    let refusal: RejectionCode? = house.attempt { () throws(Rejection) in
-      try body(&self)
+    let refusal: RejectionCode? = house.attempt { house throws(Rejection) in
+      try body(&self, &house)
       isWrong = !opening.opens(seat.commitments) && !Mutant.has(.seatOpeningUnchecked)
       if isWrong { throw Rejection(.badOpening) }
     }
@@ -45,7 +45,9 @@ extension PrivateBooks {
     house.refuse(refusal)
   }
 
-  private mutating func payForOpening(of seat: SeatRecord, in book: BookID, from sender: PortSender, house: HousePort)
+  private mutating func payForOpening(
+    of seat: SeatRecord, in book: BookID, from sender: PortSender, house: inout HousePort
+  )
     throws(Rejection)
   {
     // All of a client's money may be in the pool, so its first claim is free, and nobody can crowd it out. An open book has no

@@ -20,7 +20,7 @@ extension PrivateBooks {
   // MARK: Parts
 
   /// The bytes are only stored here. Nothing in them is read before the batch is due.
-  mutating func submit(_ part: BatchPart, for book: BookRecord, house: HousePort) throws(Rejection) {
+  mutating func submit(_ part: BatchPart, for book: BookRecord, house: inout HousePort) throws(Rejection) {
     try requireNoPendingBatch(of: book)
     guard let sheet = sheet(of: book.number), sheet.number == part.sheet else { throw Rejection(.noSheet) }
     guard house.time - sheet.time <= book.terms.sheetAge || Mutant.has(.bookSheetAgeUnchecked) else {
@@ -37,7 +37,7 @@ extension PrivateBooks {
     try house.payFee(BookLimits.fee, from: book.member)
     if part.index == 0 { removeParts(of: book.number) }
     parts.put(part, for: PartKey(book.number, part.index))
-    if part.index + 1 == part.count { enqueue(endingWith: part, for: book, seats: sheet.deposits.count, house: house) }
+    if part.index + 1 == part.count { enqueue(endingWith: part, for: book, seats: sheet.deposits.count, house: &house) }
   }
 
   func storedBytes(of book: BookID) -> [UInt8] {
@@ -54,7 +54,7 @@ extension PrivateBooks {
 
   // MARK: The queue
 
-  private mutating func enqueue(endingWith last: BatchPart, for book: BookRecord, seats: Int, house: HousePort) {
+  private mutating func enqueue(endingWith last: BatchPart, for book: BookRecord, seats: Int, house: inout HousePort) {
     let wait: Timestamp = max(book.terms.spacing, Timestamp(seats) * BookLimits.waitPerSeat)
     var record: BatchQueue = queue[SingletonKey()] ?? BatchQueue()
     invariant(!record.pending.contains { $0.book == book.number }, "a book has one place in the queue")
@@ -74,7 +74,7 @@ extension PrivateBooks {
     house.emit(.batchQueued, in: book, number: batch.sheet)
   }
 
-  mutating func voidBatch(of book: inout BookRecord, house: HousePort) {
+  mutating func voidBatch(of book: inout BookRecord, house: inout HousePort) {
     guard let place = pending.firstIndex(where: { $0.book == book.number && !$0.isVoid }) else { return }
     let sheet: UInt64 = pending[place].sheet
     queue.update(SingletonKey()) { $0.pending[place].isVoid = true }
@@ -83,15 +83,15 @@ extension PrivateBooks {
   }
 
   /// At most one batch leaves the queue in a block, even if several fell due during a halt.
-  mutating func decideDueBatch(in context: InterchainContext, judge: BatchJudge, house: HousePort) {
+  mutating func decideDueBatch(in context: InterchainContext, judge: BatchJudge, house: inout HousePort) {
     guard let due = pending.first, due.due <= house.time else { return }
     let judged: BatchCase? = batchCase(of: due, chain: house.chain)
     queue.update(SingletonKey()) { $0.pending.removeFirst() }
     guard let judged else { return }
     removeParts(of: due.book)
     let marks: TableMarks = mark()
-    let refusal: RejectionCode? = house.attempt { () throws(Rejection) in
-      try commit(judged, queued: due, in: context, judge: judge, house: house)
+    let refusal: RejectionCode? = house.attempt { house throws(Rejection) in
+      try commit(judged, queued: due, in: context, judge: judge, house: &house)
     }
     if refusal != nil { rollback(to: marks) }
     guard var book = book(due.book) else { return }
@@ -104,7 +104,7 @@ extension PrivateBooks {
   }
 
   /// ZK-15: `stalePrice` alone does not tell, because the member's own positions can cause it too.
-  private func isMarketsFault(_ refusal: RejectionCode?, in number: BookID, house: HousePort) -> Bool {
+  private func isMarketsFault(_ refusal: RejectionCode?, in number: BookID, house: borrowing HousePort) -> Bool {
     if refusal == .instrumentNotOpen, let sheet = sheet(of: number) {
       return (try? house.prices(of: sheet.series))?.isSuspended == true
     }

@@ -29,7 +29,7 @@ extension PrivateBooks {
     }
   }
 
-  mutating func admit(_ client: PublicKey, to book: inout BookRecord, house: HousePort) throws(Rejection) {
+  mutating func admit(_ client: PublicKey, to book: inout BookRecord, house: inout HousePort) throws(Rejection) {
     try requireNoPendingBatch(of: book)
     let seat: SeatRecord = SeatRecord(number: book.nextSeat, client: client, series: book.series.count)
     guard house.hasMainAccount(seat.account) else { throw Rejection(.unknownAccount) }
@@ -38,7 +38,7 @@ extension PrivateBooks {
     }
     guard book.seats.count < BookLimits.seats, book.nextSeat < .max else { throw Rejection(.limitReached) }
     // The sheet has no deposit for the new seat.
-    discardSheet(of: &book, house: house)
+    discardSheet(of: &book, house: &house)
     book.seats.append(seat.number)
     book.nextSeat += 1
     store(seat, in: book)
@@ -47,7 +47,7 @@ extension PrivateBooks {
 
   /// A pending batch is not affected: it is proven with the deposits of its sheet.
   mutating func deposit(
-    _ amount: Amount, in number: SeatNumber, of book: inout BookRecord, from sender: PortSender, house: HousePort
+    _ amount: Amount, in number: SeatNumber, of book: inout BookRecord, from sender: PortSender, house: inout HousePort
   ) throws(Rejection) {
     var seat: SeatRecord = try ownSeat(number, of: book, sender)
     guard amount > 0, amount <= Limits.maxTransfer - seat.deposited else { throw Rejection(.badAmount) }
@@ -60,7 +60,7 @@ extension PrivateBooks {
 
   mutating func giveNotice(
     for number: SeatNumber, of book: inout BookRecord, from sender: PortSender, in context: InterchainContext,
-    house: HousePort
+    house: inout HousePort
   ) throws(Rejection) {
     var seat: SeatRecord = try ownSeat(number, of: book, sender)
     guard seat.notice == nil else { throw Rejection(.alreadyExists) }

@@ -6,7 +6,9 @@ import Primitives
 import ZeroKnowledge
 
 extension PrivateBooks {
-  mutating func takeSheet(of book: inout BookRecord, nextSeries: [InstrumentID], house: HousePort) throws(Rejection) {
+  mutating func takeSheet(of book: inout BookRecord, nextSeries: [InstrumentID], house: inout HousePort)
+    throws(Rejection)
+  {
     try requireNoPendingBatch(of: book)
     let beginsTerm: Bool = book.payoffs != nil
     guard beginsTerm ? nextSeries.formsTerm : nextSeries.isEmpty else { throw Rejection(.badTerms) }
@@ -24,26 +26,26 @@ extension PrivateBooks {
   }
 
   /// Removes the sheet with any parts that were proven against it, and voids a pending batch.
-  mutating func discardSheet(of book: inout BookRecord, house: HousePort) {
+  mutating func discardSheet(of book: inout BookRecord, house: inout HousePort) {
     guard sheets.remove(PrivateBookKey(book.number)) != nil else { return }
     removeParts(of: book.number)
-    voidBatch(of: &book, house: house)
+    voidBatch(of: &book, house: &house)
   }
 
   /// The same where an expiry or a resumption is the cause, and not the member.
-  mutating func overtakeSheet(of book: inout BookRecord, house: HousePort) {
+  mutating func overtakeSheet(of book: inout BookRecord, house: inout HousePort) {
     if let batch = pending.first(where: { $0.book == book.number && !$0.isVoid }) {
       book.forgiveWait(of: batch, house: house)
     }
-    discardSheet(of: &book, house: house)
+    discardSheet(of: &book, house: &house)
   }
 
   /// Runs in every block and for closed books too, because the house may forget a settlement price after the block that fixes it.
-  mutating func followExpiry(of book: inout BookRecord, house: HousePort) {
+  mutating func followExpiry(of book: inout BookRecord, house: inout HousePort) {
     if let priced = sheet(of: book.number)?.coefficients.series.first,
       InstrumentID(raw: priced.instrument).expiry <= house.marketTime
     {
-      overtakeSheet(of: &book, house: house)
+      overtakeSheet(of: &book, house: &house)
     }
     guard book.payoffs == nil, let first = book.series.first, first.expiry <= house.marketTime,
       let payoffs = house.payoffs(of: book.series)

@@ -40,7 +40,7 @@ public struct InterchainSystem: StateTables {
   public var inconsistency: String? { swaps.inconsistency ?? links.inconsistency ?? shards.inconsistency }
 
   public mutating func perform(
-    _ step: PortStep, _ house: HousePort, groupKey: PublicKey?, scheme: SignatureScheme, judge: BatchJudge
+    _ step: PortStep, _ house: inout HousePort, groupKey: PublicKey?, scheme: SignatureScheme, judge: BatchJudge
   )
     throws(Rejection)
   {
@@ -53,22 +53,24 @@ public struct InterchainSystem: StateTables {
       links.postponeRaises(house: house)
       if record != clock[SingletonKey()] { clock.put(record, for: SingletonKey()) }
       // Links stop, shards close and pending batches are voided before the new chain's first transaction.
-      if hasResumed { endBlock(in: context(house, groupKey, scheme, hasResumed: true), judge: judge, house: house) }
+      if hasResumed { endBlock(in: context(house, groupKey, scheme, hasResumed: true), judge: judge, house: &house) }
     case .request(let request, let sender):
       let marks: TableMarks = mark()
       do {
-        try run(request, from: sender, in: context(house, groupKey, scheme), house: house)
+        try run(request, from: sender, in: context(house, groupKey, scheme), house: &house)
       } catch {
         rollback(to: marks)
         throw error
       }
       if !isInUse { clock.put(RunningClock(chain: house.chain), for: SingletonKey()) }
     case .end:
-      if isInUse { endBlock(in: context(house, groupKey, scheme), judge: judge, house: house) }
+      if isInUse { endBlock(in: context(house, groupKey, scheme), judge: judge, house: &house) }
     }
   }
 
-  private func context(_ house: HousePort, _ groupKey: PublicKey?, _ scheme: SignatureScheme, hasResumed: Bool = false)
+  private func context(
+    _ house: borrowing HousePort, _ groupKey: PublicKey?, _ scheme: SignatureScheme, hasResumed: Bool = false
+  )
     -> InterchainContext
   {
     InterchainContext(
@@ -76,22 +78,22 @@ public struct InterchainSystem: StateTables {
   }
 
   private mutating func run(
-    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: inout HousePort
   ) throws(Rejection) {
     switch request.system {
-    case .swap: try swaps.run(request, from: sender, in: context, house: house)
-    case .link: try links.run(request, from: sender, in: context, house: house)
-    case .shard where !house.isShard: try shards.run(request, from: sender, in: context, house: house)
-    case .shard, .delivery: try home.run(request, from: sender, in: context, house: house)
-    case .book: try books.run(request, from: sender, in: context, house: house)
+    case .swap: try swaps.run(request, from: sender, in: context, house: &house)
+    case .link: try links.run(request, from: sender, in: context, house: &house)
+    case .shard where !house.isShard: try shards.run(request, from: sender, in: context, house: &house)
+    case .shard, .delivery: try home.run(request, from: sender, in: context, house: &house)
+    case .book: try books.run(request, from: sender, in: context, house: &house)
     }
   }
 
-  private mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: HousePort) {
-    guard !house.isShard else { return home.endBlock(in: context, house: house) }
-    links.endBlock(in: context, house: house)
-    shards.endBlock(in: context, house: house)
-    books.endBlock(in: context, judge: judge, house: house)
+  private mutating func endBlock(in context: InterchainContext, judge: BatchJudge, house: inout HousePort) {
+    guard !house.isShard else { return home.endBlock(in: context, house: &house) }
+    links.endBlock(in: context, house: &house)
+    shards.endBlock(in: context, house: &house)
+    books.endBlock(in: context, judge: judge, house: &house)
   }
 }
 

@@ -23,7 +23,7 @@ struct Inbox: StateTables {
   }
 
   /// LINK-4: answers the link's next packet, given the bytes of its proven record.
-  mutating func receive(_ record: [UInt8], over link: inout Link, id: LinkID, house: HousePort) {
+  mutating func receive(_ record: [UInt8], over link: inout Link, id: LinkID, house: inout HousePort) {
     invariant(answer(link.received, of: id) == nil, "a packet is answered twice")
     var reader: WireReader = WireReader(record)
     let packet: LinkPacket? = try? LinkPacket(from: &reader)
@@ -32,7 +32,7 @@ struct Inbox: StateTables {
       detail: packet == nil ? .zero : LinkPacket.hash(of: Array(record[..<reader.offset])))
     do throws(Rejection) {
       guard let packet else { throw Rejection(.malformed) }
-      event.amount = try execute(packet, over: &link, id: id, house: house)
+      event.amount = try execute(packet, over: &link, id: id, house: &house)
     } catch {
       (event.kind, event.reason) = (.packetRefused, error.code)
       link.refused += 1
@@ -58,7 +58,7 @@ struct Inbox: StateTables {
 
   /// LINK-5, LINK-7 and LINK-9. Returns the charge. Has changed nothing if it throws.
   private mutating func execute(
-    _ packet: LinkPacket, over link: inout Link, id: LinkID, house: HousePort
+    _ packet: LinkPacket, over link: inout Link, id: LinkID, house: inout HousePort
   ) throws(Rejection) -> Amount {
     guard !link.state.isStopped else { throw Rejection(.linkStopped) }
     guard house.time <= packet.deadline || Mutant.has(.packetDeadlineIgnored) else { throw Rejection(.packetExpired) }

@@ -22,36 +22,36 @@ public struct LinkRegistry: StateTables, LinkReader {
 
   /// If this throws, the caller must roll back the house and these tables.
   public mutating func run(
-    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: inout HousePort
   ) throws(Rejection) {
     switch try request.decode(LinkAction.self) {
     case .open(let account, let peer, let terms):
-      try open(account: account, peer: peer, terms: terms, by: sender.account, in: context, house: house)
+      try open(account: account, peer: peer, terms: terms, by: sender.account, in: context, house: &house)
     case .limit(let id, let terms, let peerKey):
-      try limit(id, to: terms, confirming: peerKey, by: sender.account, house: house)
+      try limit(id, to: terms, confirming: peerKey, by: sender.account, house: &house)
     case .send(let transfer):
       var link: Link = try current(transfer.link, house: house)
-      try outbox.send(transfer, over: &link, from: sender, house: house)
+      try outbox.send(transfer, over: &link, from: sender, house: &house)
       store(link, as: transfer.link)
     case .accept(let terms):
       guard link(terms.link) != nil else { throw Rejection(.unknownLink) }
       try inbox.acceptances.record(terms, for: sender.account, at: house.time)
-    case .relay(let id, let proven): try relay(proven, over: id, house: house)
-    case .rekey(let id, let succession): try rekey(id, by: succession, scheme: context.scheme, house: house)
+    case .relay(let id, let proven): try relay(proven, over: id, house: &house)
+    case .rekey(let id, let succession): try rekey(id, by: succession, scheme: context.scheme, house: &house)
     case .catchUp(let id, let succession, let proof):
       guard house.rules.provesMissedCommittees else { throw Rejection(.malformed) }
-      try rekey(id, by: succession, after: proof, scheme: context.scheme, house: house)
-    case .conflict(let id, let first, let second): try stop(id, forConflictOf: first, with: second, house: house)
+      try rekey(id, by: succession, after: proof, scheme: context.scheme, house: &house)
+    case .conflict(let id, let first, let second): try stop(id, forConflictOf: first, with: second, house: &house)
     case .concede(let id, let number):
       var link: Link = try current(id, house: house)
-      try outbox.concede(number, over: &link, id: id, by: sender.account, house: house)
+      try outbox.concede(number, over: &link, id: id, by: sender.account, house: &house)
       store(link, as: id)
-    case .collect(let parcel): try outbox.parcels.collect(parcel, into: sender.account, house: house)
+    case .collect(let parcel): try outbox.parcels.collect(parcel, into: sender.account, house: &house)
     }
   }
 
   /// LINK-10: a resumption stops every link. That call comes before the new chain's first transaction.
-  public mutating func endBlock(in context: InterchainContext, house: HousePort) {
+  public mutating func endBlock(in context: InterchainContext, house: inout HousePort) {
     guard context.hasResumed else { return }
     for id in linkIDs {
       guard var link = link(id), !link.state.isStopped else { continue }
@@ -62,7 +62,7 @@ public struct LinkRegistry: StateTables, LinkReader {
   }
 
   /// PERIOD-3: at the start of a block.
-  public mutating func postponeRaises(house: HousePort) {
+  public mutating func postponeRaises(house: borrowing HousePort) {
     guard house.outage > 0, house.rules.pausesPeriods else { return }
     for id in linkIDs {
       guard var link = link(id), let raise = link.limits.raise, raise.dueAt > house.previousTime else { continue }
@@ -72,7 +72,7 @@ public struct LinkRegistry: StateTables, LinkReader {
   }
 
   /// The link with any raise that is due. The caller stores it.
-  private func current(_ id: LinkID, house: HousePort) throws(Rejection) -> Link {
+  private func current(_ id: LinkID, house: borrowing HousePort) throws(Rejection) -> Link {
     guard var link = link(id) else { throw Rejection(.unknownLink) }
     link.limits.applyRaise(dueBy: house.time)
     return link
@@ -92,7 +92,7 @@ public struct LinkRegistry: StateTables, LinkReader {
   /// LINK-1.
   private mutating func open(
     account: AccountID, peer: LinkEnd, terms: LinkTerms, by payer: AccountID, in context: InterchainContext,
-    house: HousePort
+    house: inout HousePort
   ) throws(Rejection) {
     guard terms.isValid else { throw Rejection(.badTerms) }
     guard peer.chain != house.chain else { throw Rejection(.wrongPeer) }
@@ -115,7 +115,7 @@ public struct LinkRegistry: StateTables, LinkReader {
 
   /// LINK-9.
   private mutating func limit(
-    _ id: LinkID, to terms: LinkTerms, confirming peerKey: PublicKey, by account: AccountID, house: HousePort
+    _ id: LinkID, to terms: LinkTerms, confirming peerKey: PublicKey, by account: AccountID, house: inout HousePort
   ) throws(Rejection) {
     var link: Link = try current(id, house: house)
     guard house.owner(of: account) == house.owner(of: link.local.account) else { throw Rejection(.notAuthorized) }
@@ -131,7 +131,7 @@ public struct LinkRegistry: StateTables, LinkReader {
   // MARK: Relayers
 
   /// LINK-2 and LINK-4.
-  private mutating func relay(_ proven: CertifiedRecords, over id: LinkID, house: HousePort) throws(Rejection) {
+  private mutating func relay(_ proven: CertifiedRecords, over id: LinkID, house: inout HousePort) throws(Rejection) {
     var link: Link = try current(id, house: house)
     let delivery: Delivery = try Delivery(proven, for: link, id: id)
     let connects: Bool = delivery.provesLink && link.state == .opening
@@ -147,15 +147,15 @@ public struct LinkRegistry: StateTables, LinkReader {
     }
     // Answers come first, because they fill the link account from which packets are paid.
     // WORK-1: what the relayer's budget does not reach is left for another request.
-    for answer in delivery.answers where house.hasBudget { outbox.settle(answer, over: &link, id: id, house: house) }
-    for packet in delivery.packets where house.hasBudget { inbox.receive(packet, over: &link, id: id, house: house) }
+    for answer in delivery.answers where house.hasBudget { outbox.settle(answer, over: &link, id: id, house: &house) }
+    for packet in delivery.packets where house.hasBudget { inbox.receive(packet, over: &link, id: id, house: &house) }
     store(link, as: id)
   }
 
   /// LINK-11 and LINK-12.
   private mutating func rekey(
     _ id: LinkID, by succession: KeySuccession, after proof: CommitteeProof? = nil, scheme: SignatureScheme,
-    house: HousePort
+    house: inout HousePort
   ) throws(Rejection) {
     var link: Link = try current(id, house: house)
     house.charge(signatures: succession.endorsements.count + (proof == nil ? 0 : 1))
@@ -171,7 +171,7 @@ public struct LinkRegistry: StateTables, LinkReader {
 
   /// LINK-10.
   private mutating func stop(
-    _ id: LinkID, forConflictOf first: GroupCertificate, with second: GroupCertificate, house: HousePort
+    _ id: LinkID, forConflictOf first: GroupCertificate, with second: GroupCertificate, house: inout HousePort
   ) throws(Rejection) {
     var link: Link = try current(id, house: house)
     guard link.state != .conflicted else { throw Rejection(.linkStopped) }

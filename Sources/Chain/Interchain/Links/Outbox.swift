@@ -40,7 +40,7 @@ struct Outbox: StateTables {
 
   /// LINK-3, LINK-5 and LINK-6.
   mutating func send(
-    _ transfer: LinkTransfer, over link: inout Link, from sender: PortSender, house: HousePort
+    _ transfer: LinkTransfer, over link: inout Link, from sender: PortSender, house: inout HousePort
   ) throws(Rejection) {
     try Self.check(transfer, over: link, now: house.time)
     try beginWait(on: link, id: transfer.link, house: house)
@@ -52,8 +52,8 @@ struct Outbox: StateTables {
     if !transfer.positions.isEmpty {
       let portfolio: NetPortfolio = try house.portfolio(
         transfer.positions, cash: transfer.amount, heldBy: sender.account)
-      (cash, charge) = (0, try Self.charge(forParcel: portfolio, lifetime: transfer.lifetime, house: house))
-      let account: AccountID = try parcels.take(for: Parcel(link: transfer.link, number: link.sent), house: house)
+      (cash, charge) = (0, try Self.charge(forParcel: portfolio, lifetime: transfer.lifetime, house: &house))
+      let account: AccountID = try parcels.take(for: Parcel(link: transfer.link, number: link.sent), house: &house)
       try house.transfer(portfolio, from: sender.account, to: account)
       packet.contents = .positions(portfolio, underlyings: house.terms.underlyings)
       parcel = account
@@ -78,7 +78,7 @@ struct Outbox: StateTables {
   }
 
   /// LINK-13: a further packet does not restart a wait.
-  private mutating func beginWait(on link: Link, id: LinkID, house: HousePort) throws(Rejection) {
+  private mutating func beginWait(on link: Link, id: LinkID, house: borrowing HousePort) throws(Rejection) {
     guard house.rules.provesMissedCommittees else { return }
     guard !isStalled(link, id: id, at: house.time) || Mutant.has(.missedCommitteeRefused) else {
       throw Rejection(.linkNotReady)
@@ -106,7 +106,8 @@ struct Outbox: StateTables {
   }
 
   /// LINK-6: a parcel must be able to stand alone until its packet is answered.
-  private static func charge(forParcel portfolio: NetPortfolio, lifetime: Int64, house: HousePort) throws(Rejection)
+  private static func charge(forParcel portfolio: NetPortfolio, lifetime: Int64, house: inout HousePort)
+    throws(Rejection)
     -> Amount
   {
     let expiryMin: Timestamp = house.marketTime.saturatingAdding(
@@ -124,7 +125,7 @@ struct Outbox: StateTables {
   // MARK: Settling
 
   /// LINK-4: settles the oldest packet by a proven answer. Needs no price and no margin, and so cannot fail.
-  mutating func settle(_ answer: PacketAnswer, over link: inout Link, id: LinkID, house: HousePort) {
+  mutating func settle(_ answer: PacketAnswer, over link: inout Link, id: LinkID, house: inout HousePort) {
     let number: UInt64 = link.settled
     invariant(answer.number == number, "an answer settles another packet than its own")
     guard let record = packets.remove(PacketKey(id, number)) else {
@@ -145,14 +146,14 @@ struct Outbox: StateTables {
       link.limits.outbound.restore(record.charge)
     }
     house.emit(Self.event(.packetSettled, of: record, id: id, number: number, to: winner, reason: reason))
-    release(record, to: winner, over: &link, house: house)
+    release(record, to: winner, over: &link, house: &house)
     // LINK-7: if P2 or P3 forbids this now, the parcel waits for its owner.
-    if let parcel = record.parcel { try? parcels.collect(parcel, into: winner, house: house) }
+    if let parcel = record.parcel { try? parcels.collect(parcel, into: winner, house: &house) }
   }
 
   /// LINK-10. The parcel is not emptied, or either party could force unhedged positions on the other.
   mutating func concede(
-    _ number: UInt64, over link: inout Link, id: LinkID, by account: AccountID, house: HousePort
+    _ number: UInt64, over link: inout Link, id: LinkID, by account: AccountID, house: inout HousePort
   ) throws(Rejection) {
     guard var record = packet(number, of: id) else { throw Rejection(.unknownPacket) }
     let isSender: Bool = house.owner(of: account) == house.owner(of: record.packet.sender)
@@ -162,13 +163,13 @@ struct Outbox: StateTables {
     guard !record.isConceded else { throw Rejection(.alreadyDecided) }
     let winner: AccountID = isSender ? link.local.account : record.packet.sender
     house.emit(Self.event(.packetConceded, of: record, id: id, number: number, to: winner, reason: nil))
-    release(record, to: winner, over: &link, house: house)
+    release(record, to: winner, over: &link, house: &house)
     (record.escrow, record.parcel) = (0, nil)
     packets.put(record, for: PacketKey(id, number))
   }
 
   private mutating func release(
-    _ record: PacketRecord, to winner: AccountID, over link: inout Link, house: HousePort
+    _ record: PacketRecord, to winner: AccountID, over link: inout Link, house: inout HousePort
   ) {
     invariant(record.escrow <= link.escrow, "a packet releases another link's escrow")
     house.release(record.escrow, to: winner)

@@ -33,7 +33,7 @@ struct ParcelPool: StateTables {
   }
 
   /// An account without positions. Cash that somebody has paid into a spare one goes to the parcel's next owner.
-  mutating func take(for parcel: Parcel, house: HousePort) throws(Rejection) -> AccountID {
+  mutating func take(for parcel: Parcel, house: inout HousePort) throws(Rejection) -> AccountID {
     let account: AccountID
     if spares.count > 0, let spare = spares.remove(PlaceKey(spares.count - 1)) {
       account = spare.account
@@ -53,7 +53,7 @@ struct ParcelPool: StateTables {
   }
 
   /// Moves everything out of a parcel. It stays in use while it has claims (LIQ-11). Changes nothing if it throws.
-  mutating func collect(_ account: AccountID, into receiver: AccountID, house: HousePort) throws(Rejection) {
+  mutating func collect(_ account: AccountID, into receiver: AccountID, house: inout HousePort) throws(Rejection) {
     guard let parcel = self[account] else { throw Rejection(.unknownAccount) }
     guard let owner = parcel.owner else { throw Rejection(.tooEarly) }
     guard house.owner(of: owner) == house.owner(of: receiver) else { throw Rejection(.notAuthorized) }

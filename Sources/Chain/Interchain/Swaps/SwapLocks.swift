@@ -35,7 +35,7 @@ public struct SwapLocks: StateTables {
   }
 
   public mutating func run(
-    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: HousePort
+    _ request: PortRequest, from sender: PortSender, in context: InterchainContext, house: inout HousePort
   ) throws(Rejection) {
     switch try request.decode(SwapAction.self) {
     case .lock(let recipient, let hash, let amount, let duration):
@@ -43,7 +43,7 @@ public struct SwapLocks: StateTables {
       let lock: SwapLock = SwapLock(
         hash: hash, payer: sender.account, recipient: recipient, amount: amount,
         earliestRefund: house.time + duration, deadline: context.runningTime + duration)
-      try add(lock, house: house)
+      try add(lock, house: &house)
     case .claim(let owner, let hash, let preimage):
       let lock: SwapLock = try remove(hash, of: owner)
       guard SHA256.hash(preimage.bytes) == hash || Mutant.has(.swapPreimageUnchecked) else {
@@ -61,7 +61,7 @@ public struct SwapLocks: StateTables {
     }
   }
 
-  private mutating func add(_ lock: SwapLock, house: HousePort) throws(Rejection) {
+  private mutating func add(_ lock: SwapLock, house: inout HousePort) throws(Rejection) {
     let owner: AccountID = house.owner(of: lock.payer)
     let open: [SwapLock] = locks(of: owner)
     guard house.hasAccount(lock.recipient) else { throw Rejection(.unknownAccount) }

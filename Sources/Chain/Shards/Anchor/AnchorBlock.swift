@@ -4,9 +4,23 @@ import Clearing
 import Interchain
 import Primitives
 
-struct AnchorBlock {
+struct AnchorBlock: ~Copyable {
   let context: InterchainContext
-  let house: HousePort
+  var house: HousePort
+
+  /// Lends the port to a block for the duration of `body`.
+  static func lend<Failure: Error>(
+    _ house: inout HousePort, in context: InterchainContext, to body: (inout AnchorBlock) throws(Failure) -> Void
+  ) throws(Failure) {
+    var block = AnchorBlock(context: context, house: consume house)
+    do {
+      try body(&block)
+    } catch {
+      house = consume block.house
+      throw error
+    }
+    house = consume block.house
+  }
 
   /// Running time.
   var now: Timestamp { context.runningTime }
@@ -36,7 +50,7 @@ struct AnchorBlock {
     !ballot.votes.isEmpty && ballot.count(for: choice, electorate: electorate) >= house.quorum
   }
 
-  func emit(
+  mutating func emit(
     _ kind: InterchainEvent.Kind, _ shard: ShardRecord, number: UInt64 = 0, account: AccountID = .zero,
     amount: Amount = 0, detail: Digest = .zero
   ) {

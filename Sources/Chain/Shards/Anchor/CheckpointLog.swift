@@ -44,7 +44,7 @@ struct CheckpointLog: StateTables {
 
   mutating func sign(
     _ checkpoint: ShardCheckpoint, by key: PublicKey, for shard: inout ShardRecord, bonds: inout ShardBonds,
-    in block: AnchorBlock
+    in block: inout AnchorBlock
   ) throws(Rejection) {
     let predecessor: ShardCheckpoint = try predecessor(of: checkpoint.number, in: shard)
     guard predecessor.committee.contains(key) else { throw Rejection(.notAuthorized) }
@@ -54,7 +54,7 @@ struct CheckpointLog: StateTables {
     let earlier: Digest? = record.signatures.choice(of: key)
     if let earlier, earlier != hash {
       if Mutant.has(.doubleCheckpointUnpunished) { throw Rejection(.alreadyVoted) }
-      return bonds.slash([key], .everything, number: checkpoint.number, of: &shard, in: block)
+      return bonds.slash([key], .everything, number: checkpoint.number, of: &shard, in: &block)
     }
     try check(checkpoint, after: predecessor, in: shard, time: block.house.time)
     record.signatures.cast(hash, by: key, electorate: Set(predecessor.committee))
@@ -93,7 +93,7 @@ struct CheckpointLog: StateTables {
 
   // MARK: Posting
 
-  mutating func attest(_ id: CheckpointID, by key: PublicKey, for shard: inout ShardRecord, in block: AnchorBlock)
+  mutating func attest(_ id: CheckpointID, by key: PublicKey, for shard: inout ShardRecord, in block: inout AnchorBlock)
     throws(Rejection)
   {
     let electorate: Set<PublicKey> = try block.requireValidator(key)
@@ -103,11 +103,11 @@ struct CheckpointLog: StateTables {
     guard record.attestations.choice(of: key) == nil else { throw Rejection(.alreadyVoted) }
     record.attestations.cast(Ballot.yes, by: key, electorate: electorate)
     records.put(record, for: ShardNumberKey(id.shard, id.number))
-    postAttested(&shard, in: block)
+    postAttested(&shard, in: &block)
   }
 
   /// Posts, in order, the checkpoints that a quorum has attested.
-  mutating func postAttested(_ shard: inout ShardRecord, in block: AnchorBlock) {
+  mutating func postAttested(_ shard: inout ShardRecord, in block: inout AnchorBlock) {
     while var record = record(shard.id, number: shard.posted.number + 1), record.phase == .signed,
       let checkpoint = record.checkpoint,
       block.hasQuorum(record.attestations, for: Ballot.yes) || Mutant.has(.postedWithoutQuorum)
@@ -133,7 +133,7 @@ struct CheckpointLog: StateTables {
   // MARK: Disputes
 
   mutating func challenge(
-    _ id: CheckpointID, by account: AccountID, for shard: inout ShardRecord, in block: AnchorBlock
+    _ id: CheckpointID, by account: AccountID, for shard: inout ShardRecord, in block: inout AnchorBlock
   )
     throws(Rejection)
   {
@@ -156,7 +156,7 @@ struct CheckpointLog: StateTables {
 
   /// Verdicts are counted at the end of the block.
   mutating func judge(
-    _ id: CheckpointID, isValid: Bool, by key: PublicKey, for shard: ShardRecord, in block: AnchorBlock
+    _ id: CheckpointID, isValid: Bool, by key: PublicKey, for shard: ShardRecord, in block: borrowing AnchorBlock
   )
     throws(Rejection)
   {
@@ -179,7 +179,7 @@ struct CheckpointLog: StateTables {
   // MARK: Decisions
 
   /// Nil while the next checkpoint has to wait.
-  func decision(for shard: ShardRecord, in block: AnchorBlock) -> Decision? {
+  func decision(for shard: ShardRecord, in block: borrowing AnchorBlock) -> Decision? {
     guard shard.posted.number > shard.accepted.number, let record = record(shard.id, number: shard.accepted.number + 1)
     else { return nil }
     guard let challenger = record.challenger, !Mutant.has(.acceptedWhileChallenged) else {
@@ -195,7 +195,7 @@ struct CheckpointLog: StateTables {
     return block.now - record.disputedAt >= shard.terms.periods.verdict ? .undecided(signers: record.signers) : nil
   }
 
-  mutating func acceptNext(_ shard: inout ShardRecord, in block: AnchorBlock) {
+  mutating func acceptNext(_ shard: inout ShardRecord, in block: inout AnchorBlock) {
     let number: UInt64 = shard.accepted.number + 1
     guard var record = record(shard.id, number: number), let checkpoint = record.checkpoint else {
       return invariant(false, "a checkpoint was accepted that nobody signed")
@@ -220,7 +220,7 @@ struct CheckpointLog: StateTables {
   }
 
   /// Voids all checkpoints after `last`, and returns the stakes against them.
-  mutating func void(after last: CheckpointMark, of shard: inout ShardRecord, in block: AnchorBlock) {
+  mutating func void(after last: CheckpointMark, of shard: inout ShardRecord, in block: inout AnchorBlock) {
     invariant(last.number >= shard.accepted.number, "an accepted checkpoint is voided")
     var number: UInt64 = last.number + 1
     while var record = record(shard.id, number: number), record.phase != .void {
@@ -239,7 +239,7 @@ struct CheckpointLog: StateTables {
   }
 
   /// Gives watchers and validators their whole periods again.
-  mutating func restartPeriods(of shard: ShardRecord, in block: AnchorBlock) {
+  mutating func restartPeriods(of shard: ShardRecord, in block: borrowing AnchorBlock) {
     for number in shard.accepted.number..<shard.posted.number {
       let start: Timestamp = periodStart(of: number + 1, in: shard, notBefore: block.now)
       records.update(ShardNumberKey(shard.id, number + 1)) {

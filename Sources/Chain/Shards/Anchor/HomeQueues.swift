@@ -24,27 +24,27 @@ struct HomeQueues: StateTables {
   // MARK: Users' messages
 
   mutating func deposit(
-    _ amount: Amount, from sender: PortSender, to shard: inout ShardRecord, in block: AnchorBlock
+    _ amount: Amount, from sender: PortSender, to shard: inout ShardRecord, in block: inout AnchorBlock
   ) throws(Rejection) {
     guard amount > 0, amount <= Limits.maxDeposits - shard.vault.deposited else { throw Rejection(.badAmount) }
-    try chargeFee(to: sender.account, for: shard, in: block)
+    try chargeFee(to: sender.account, for: shard, in: &block)
     try block.house.escrow(amount, from: sender.account)
     shard.vault.deposited += amount
-    send(.deposit(owner: AccountID(sender.key), amount: amount), to: &shard, in: block)
+    send(.deposit(owner: AccountID(sender.key), amount: amount), to: &shard, in: &block)
   }
 
   mutating func force(
     _ action: ForcedAction, subAccount: SubAccountNumber, from sender: PortSender, to shard: inout ShardRecord,
-    in block: AnchorBlock
+    in block: inout AnchorBlock
   ) throws(Rejection) {
     guard action.isWithinLimits, subAccount <= Limits.maxSubAccounts else { throw Rejection(.badTerms) }
-    try chargeFee(to: sender.account, for: shard, in: block)
+    try chargeFee(to: sender.account, for: shard, in: &block)
     let owner: AccountID = AccountID(sender.key)
     let account: AccountID = subAccount == 0 ? owner : AccountID(subAccount: subAccount, of: owner)
-    send(.forced(account: account, action), to: &shard, in: block)
+    send(.forced(account: account, action), to: &shard, in: &block)
   }
 
-  private func chargeFee(to account: AccountID, for shard: ShardRecord, in block: AnchorBlock) throws(Rejection) {
+  private func chargeFee(to account: AccountID, for shard: ShardRecord, in block: inout AnchorBlock) throws(Rejection) {
     try shard.requireOpen()
     guard shard.queue.count < ShardLimits.userMessagesMax else { throw Rejection(.limitReached) }
     let fee: Amount = shard.messageFee
@@ -53,20 +53,20 @@ struct HomeQueues: StateTables {
 
   // MARK: The anchor's own messages
 
-  mutating func announce(_ updates: [MarketUpdate], to shard: inout ShardRecord, in block: AnchorBlock) {
+  mutating func announce(_ updates: [MarketUpdate], to shard: inout ShardRecord, in block: inout AnchorBlock) {
     for first in stride(from: 0, to: updates.count, by: ShardLimits.updatesPerMessageMax) {
-      send(.market(Array(updates[first...].prefix(ShardLimits.updatesPerMessageMax))), to: &shard, in: block)
+      send(.market(Array(updates[first...].prefix(ShardLimits.updatesPerMessageMax))), to: &shard, in: &block)
     }
   }
 
   /// A tick gives an idle shard something to answer, and with it prices that it must take.
-  mutating func tickIfDue(_ shard: inout ShardRecord, in block: AnchorBlock) {
+  mutating func tickIfDue(_ shard: inout ShardRecord, in block: inout AnchorBlock) {
     guard block.now - shard.lastSentAt >= shard.terms.periods.tick, shard.queue.count < ShardLimits.userMessagesMax
     else { return }
-    send(.tick, to: &shard, in: block)
+    send(.tick, to: &shard, in: &block)
   }
 
-  mutating func updateBulletin(isNeeded: Bool, in block: AnchorBlock) {
+  mutating func updateBulletin(isNeeded: Bool, in block: borrowing AnchorBlock) {
     if !isNeeded {
       bulletins.remove(SingletonKey())
     } else if bulletins.count == 0 || block.house.hasNewPrices {
@@ -74,7 +74,7 @@ struct HomeQueues: StateTables {
     }
   }
 
-  private mutating func send(_ body: HomeMessage.Body, to shard: inout ShardRecord, in block: AnchorBlock) {
+  private mutating func send(_ body: HomeMessage.Body, to shard: inout ShardRecord, in block: inout AnchorBlock) {
     invariant(shard.status == .open || shard.status == .closed, "a message for a shard whose queue is fixed")
     invariant(!messages.contains(ShardNumberKey(shard.id, shard.messagesSent)), "a message's number was used twice")
     let message: HomeMessage = HomeMessage(sentAt: block.house.time, body: body)
@@ -87,7 +87,9 @@ struct HomeQueues: StateTables {
   // MARK: Answers
 
   /// SHARD-10: the certificate shows that the message could be delivered, so a lost group key starts no clock.
-  func giveNotice(of number: UInt64, proof: CertifiedRecords, to shard: inout ShardRecord, in block: AnchorBlock)
+  func giveNotice(
+    of number: UInt64, proof: CertifiedRecords, to shard: inout ShardRecord, in block: borrowing AnchorBlock
+  )
     throws(Rejection)
   {
     try shard.requireOpen()

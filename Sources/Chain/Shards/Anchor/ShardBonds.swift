@@ -41,7 +41,7 @@ struct ShardBonds: StateTables {
     countBonded(checkpoint.committee, of: checkpoint.chain) >= checkpoint.quorum
   }
 
-  mutating func post(for shard: ShardRecord, by sender: PortSender, in block: AnchorBlock) throws(Rejection) {
+  mutating func post(for shard: ShardRecord, by sender: PortSender, in block: inout AnchorBlock) throws(Rejection) {
     guard shard.status == .bonding || shard.status == .open else { throw Rejection(.shardClosed) }
     guard bond(shard.id, key: sender.key) == nil else { throw Rejection(.alreadyExists) }
     try block.house.pay(shard.terms.bond, from: sender.account, for: .bond)
@@ -50,7 +50,7 @@ struct ShardBonds: StateTables {
     block.emit(.shardBondPosted, shard, account: AccountID(sender.key), amount: bond.amount)
   }
 
-  mutating func release(_ key: PublicKey, from shard: ShardRecord, in block: AnchorBlock) {
+  mutating func release(_ key: PublicKey, from shard: ShardRecord, in block: inout AnchorBlock) {
     guard let bond = bonds.remove(ShardAccountKey(shard.id, AccountID(key))) else { return }
     block.house.release(bond.amount, to: bond.account)
     block.emit(.shardBondReleased, shard, account: AccountID(key), amount: bond.amount)
@@ -58,7 +58,7 @@ struct ShardBonds: StateTables {
 
   /// Moves the penalty into the vault. `number` is the checkpoint that it is for.
   mutating func slash(
-    _ keys: [PublicKey], _ penalty: Penalty, number: UInt64, of shard: inout ShardRecord, in block: AnchorBlock
+    _ keys: [PublicKey], _ penalty: Penalty, number: UInt64, of shard: inout ShardRecord, in block: inout AnchorBlock
   ) {
     for key in keys {
       let name: ShardAccountKey = ShardAccountKey(shard.id, AccountID(key))

@@ -52,7 +52,7 @@ struct ShardRoster: StateTables {
   // MARK: Admission
 
   /// Returns the shard if this approval admits it.
-  mutating func register(_ terms: ShardTerms, by key: PublicKey, in block: AnchorBlock) throws(Rejection)
+  mutating func register(_ terms: ShardTerms, by key: PublicKey, in block: inout AnchorBlock) throws(Rejection)
     -> ShardRecord?
   {
     let electorate: Set<PublicKey> = try block.requireVoter(key)
@@ -67,11 +67,13 @@ struct ShardRoster: StateTables {
       proposals.put(ShardProposal(terms: terms, proposer: key), for: ShardKey(hash))
       directory.proposals.append(ShardDirectory.Entry(id: hash, name: terms.name))
     }
-    return try approve(hash, by: key, in: block)
+    return try approve(hash, by: key, in: &block)
   }
 
   /// Returns the shard if this approval admits it.
-  mutating func approve(_ terms: Digest, by key: PublicKey, in block: AnchorBlock) throws(Rejection) -> ShardRecord? {
+  mutating func approve(_ terms: Digest, by key: PublicKey, in block: inout AnchorBlock) throws(Rejection)
+    -> ShardRecord?
+  {
     let electorate: Set<PublicKey> = try block.requireVoter(key)
     guard var proposal = proposal(terms) else {
       let isAdmitted: Bool = directory.active.contains { shard($0)?.terms.hash == terms }
@@ -80,14 +82,14 @@ struct ShardRoster: StateTables {
     if let obstacle = obstacle(to: proposal.terms) { throw Rejection(obstacle) }
     let isRepeated: Bool = proposal.approvals.choice(of: key) != nil
     proposal.approvals.cast(Ballot.yes, by: key, electorate: electorate)
-    if block.isApproved(proposal) { return admit(proposal.terms, in: block) }
+    if block.isApproved(proposal) { return admit(proposal.terms, in: &block) }
     guard !isRepeated else { throw Rejection(.alreadyVoted) }
     proposals.put(proposal, for: ShardKey(terms))
     return nil
   }
 
   /// Nil unless the anchor's validators have changed. Then: the shards that the new committee's approvals admit.
-  mutating func followValidators(in block: AnchorBlock) -> [ShardRecord]? {
+  mutating func followValidators(in block: inout AnchorBlock) -> [ShardRecord]? {
     let validators: [PublicKey] = block.house.validators
     guard validators != directory.validators else { return nil }
     directory.validators = validators
@@ -96,7 +98,7 @@ struct ShardRoster: StateTables {
       guard let proposal = proposal(entry.id), block.isApproved(proposal),
         obstacle(to: proposal.terms) == nil
       else { continue }
-      admitted.append(admit(proposal.terms, in: block))
+      admitted.append(admit(proposal.terms, in: &block))
     }
     return admitted
   }
@@ -112,7 +114,7 @@ struct ShardRoster: StateTables {
 
   private var oldestFinished: Int? { directory.shards.firstIndex { shard($0.id)?.status == .finished } }
 
-  private mutating func admit(_ terms: ShardTerms, in block: AnchorBlock) -> ShardRecord {
+  private mutating func admit(_ terms: ShardTerms, in block: inout AnchorBlock) -> ShardRecord {
     dropProposals { $0.terms.chain == terms.chain || $0.terms.name == terms.name }
     if directory.shards.count == ShardLimits.listedShardsMax, let oldest = oldestFinished {
       directory.shards.remove(at: oldest)

@@ -29,7 +29,7 @@ struct VaultPayments: StateTables {
 
   /// Pays as much as the allowance permits; the rest stays claimable.
   mutating func claim(
-    _ claim: HomeClaim, under record: CheckpointRecord?, from shard: inout ShardRecord, in block: AnchorBlock
+    _ claim: HomeClaim, under record: CheckpointRecord?, from shard: inout ShardRecord, in block: inout AnchorBlock
   ) throws(Rejection) {
     // From `valuing` on, what was sent home is part of the payouts.
     if shard.status != .closed { try shard.requireOpen() }
@@ -44,22 +44,24 @@ struct VaultPayments: StateTables {
     let amount: Amount = min(due, shard.allowance.available(at: block.now))
     let charge = Mutant.has(.claimDrainsAllowance) ? shard.allowance.available(at: block.now) : amount
     guard amount > 0, shard.allowance.take(charge, at: block.now) else { throw Rejection(.overAllowance) }
-    try pay(amount, to: claim.owner, from: &shard, in: block)
+    try pay(amount, to: claim.owner, from: &shard, in: &block)
   }
 
-  mutating func exit(_ claim: ExitClaim, from shard: inout ShardRecord, in block: AnchorBlock) throws(Rejection) {
+  mutating func exit(_ claim: ExitClaim, from shard: inout ShardRecord, in block: inout AnchorBlock) throws(Rejection) {
     guard let root = shard.payouts else { throw Rejection(.tooEarly) }
     guard claim.path.verify(claim.payout.leaf, root: root) else { throw Rejection(.badProof) }
     let due: Amount = min(unpaid(of: claim.payout.entitlement, to: claim.payout.owner, shard), shard.vault.balance)
     guard due > 0 else { throw Rejection(.nothingToClaim) }
-    try pay(due, to: claim.payout.owner, from: &shard, in: block)
+    try pay(due, to: claim.payout.owner, from: &shard, in: &block)
   }
 
   private func unpaid(of total: Amount, to owner: AccountID, _ shard: ShardRecord) -> Amount {
     max(0, total) - (Mutant.has(.claimRepeatable) ? 0 : paid(shard.id, owner: owner))
   }
 
-  private mutating func pay(_ amount: Amount, to owner: AccountID, from shard: inout ShardRecord, in block: AnchorBlock)
+  private mutating func pay(
+    _ amount: Amount, to owner: AccountID, from shard: inout ShardRecord, in block: inout AnchorBlock
+  )
     throws(Rejection)
   {
     invariant(amount > 0 && amount <= shard.vault.balance, "a payment reaches beyond its vault")
@@ -73,7 +75,7 @@ struct VaultPayments: StateTables {
   // MARK: Valuation
 
   /// Stores the closing marks when fresh ones come, or those that there are once the verdict period has passed (DOUBT-7).
-  mutating func storeMarksIfDue(for shard: inout ShardRecord, in block: AnchorBlock) {
+  mutating func storeMarksIfDue(for shard: inout ShardRecord, in block: borrowing AnchorBlock) {
     invariant(shard.status == .closed && shard.accepted == shard.signed, "a shard is valued before all is decided")
     let isOverdue: Bool = block.now - shard.since >= shard.terms.periods.verdict
     guard isOverdue && !block.house.arePricesContested || block.house.hasNewPrices && block.house.arePricesFresh else {
@@ -85,7 +87,7 @@ struct VaultPayments: StateTables {
   }
 
   /// A validator may replace its vote, so that a split among faulty programs can be repaired.
-  func vote(for root: SumTree.Node, by key: PublicKey, on shard: inout ShardRecord, in block: AnchorBlock)
+  func vote(for root: SumTree.Node, by key: PublicKey, on shard: inout ShardRecord, in block: inout AnchorBlock)
     throws(Rejection)
   {
     let electorate: Set<PublicKey> = try block.requireValidator(key)
@@ -97,10 +99,10 @@ struct VaultPayments: StateTables {
     let choices: Set<Digest> = Set(shard.payoutVotes.votes.map(\.choice))
     shard.payoutCandidates.removeAll { $0 == root || !choices.contains(ShardRecord.choice(for: $0)) }
     shard.payoutCandidates.append(root)
-    finishIfAgreed(&shard, in: block)
+    finishIfAgreed(&shard, in: &block)
   }
 
-  func finishIfAgreed(_ shard: inout ShardRecord, in block: AnchorBlock) {
+  func finishIfAgreed(_ shard: inout ShardRecord, in block: inout AnchorBlock) {
     let votes: Ballot = shard.payoutVotes
     guard let root = shard.payoutCandidates.first(where: { block.hasQuorum(votes, for: ShardRecord.choice(for: $0)) })
     else { return }

@@ -95,16 +95,16 @@ extension PlainMarket {
     house.apply(input, into: &result) { step, port throws(Rejection) in
       switch step {
       case .request(let request, _) where request.system == .book: break
-      case .begin, .request: try others.perform(step, port, groupKey: groupKey, scheme: scheme, judge: .immediate)
+      case .begin, .request: try others.perform(step, &port, groupKey: groupKey, scheme: scheme, judge: .immediate)
       case .end:
         let context = InterchainContext(
           groupKey: groupKey, scheme: scheme, runningTime: others.runningTime(at: port.time))
         var (links, shards) = (others.links, others.shards)
-        links.endBlock(in: context, house: port)
-        shards.endBlock(in: context, house: port)
+        links.endBlock(in: context, house: &port)
+        shards.endBlock(in: context, house: &port)
         for party in parties {
           let amount = party == sent?.sender ? sent?.request.payment : nil
-          limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: port)
+          limits[party] = PlainLimits(of: party, paying: amount ?? 1, idle: venue.network.authority.account, in: &port)
         }
         guard venue.network.house.curesAtStopLevel else { return }
         for book in venue.model.books { pools[book.pool] = port.state(ofPool: book.pool) }
@@ -160,20 +160,20 @@ extension PlainRequest {
 
 extension PlainLimits {
   /// Tries each step and takes it back. `idle` is an account without positions.
-  fileprivate init(of party: AccountID, paying amount: Amount, idle: AccountID, in port: HousePort) {
-    func refusal(_ step: () throws(Rejection) -> Void) -> RejectionCode? {
+  fileprivate init(of party: AccountID, paying amount: Amount, idle: AccountID, in port: inout HousePort) {
+    func refusal(_ step: (inout HousePort) throws(Rejection) -> Void) -> RejectionCode? {
       var isDone = false
-      let code = port.attempt { () throws(Rejection) in
-        try step()
+      let code = port.attempt { port throws(Rejection) in
+        try step(&port)
         isDone = true
         throw Rejection(.allOrNothing)
       }
       return isDone ? nil : code
     }
     self.init()
-    payment = refusal { () throws(Rejection) in try port.pay(amount, from: party, toPool: .pool(0)) }
-    fee = refusal { () throws(Rejection) in try port.payFee(BookLimits.fee, from: party) }
-    trade = refusal { () throws(Rejection) in
+    payment = refusal { port throws(Rejection) in try port.pay(amount, from: party, toPool: .pool(0)) }
+    fee = refusal { port throws(Rejection) in try port.payFee(BookLimits.fee, from: party) }
+    trade = refusal { port throws(Rejection) in
       try port.transfer(NetPortfolio(positions: [], netCash: 0), from: idle, to: party)
     }
   }

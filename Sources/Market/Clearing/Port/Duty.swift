@@ -26,10 +26,10 @@ public enum Duty: Hashable, Sendable {
 
 extension HousePort {
   /// DUTY-1: moves cash that the payer can spare, whether or not its prices are fresh. The amount must be positive.
-  public func pay(_ amount: Amount, from payer: AccountID, for duty: Duty) throws(Rejection) {
+  public mutating func pay(_ amount: Amount, from payer: AccountID, for duty: Duty) throws(Rejection) {
     let account = try number(of: payer)
     if duty.staysWithHouse {
-      try Duty.requireFee(amount, account, defaults: house.defaults, in: &market)
+      try Duty.requireFee(amount, account, defaults: house.defaults, in: &house.market)
     } else {
       guard !holdsPayouts else { throw Rejection(.tooEarly) }
       try market.payoutDebts.requireNone(of: payer)
@@ -41,7 +41,7 @@ extension HousePort {
     if duty == .congestionFee { forfeit(amount) }
   }
 
-  private func payee(of duty: Duty) throws(Rejection) -> AccountIndex {
+  private mutating func payee(of duty: Duty) throws(Rejection) -> AccountIndex {
     switch duty {
     case .stake, .congestionFee, .bond: return try open(.escrow)
     case .bookFee: return .fees
@@ -52,12 +52,14 @@ extension HousePort {
   }
 
   /// Free cash (rule 3), or cash that would still be free if everything without a usable price went badly.
-  private func requireSpare(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
+  private mutating func requireSpare(_ amount: Amount, _ account: AccountIndex) throws(Rejection) {
+    guard market.era.rules.paysDutiesWithoutPrices, !Mutant.has(.dutyNeedsPrices) else {
+      return try house.defaults.requireFree(amount, account, in: &house.market)
+    }
     do throws(Rejection) {
-      try house.defaults.requireFree(amount, account, in: &market)
+      try house.defaults.requireFree(amount, account, in: &house.market)
     } catch {
-      guard rules.waivesPricesForDuties,
-        (try? Duty.requireFee(amount, account, defaults: house.defaults, in: &market)) != nil
+      guard (try? Duty.requireFee(amount, account, defaults: house.defaults, in: &house.market)) != nil
       else { throw error }
       let reserve: Int128 = unpricedRisk(of: account)
       guard Int128(portfolios.requirement(account).free) - reserve >= Int128(amount) else { throw error }
@@ -66,7 +68,7 @@ extension HousePort {
   }
 
   /// The whole value of long options, and the notional value of all other positions and orders, that have no usable price.
-  private func unpricedRisk(of account: AccountIndex) -> Int128 {
+  private mutating func unpricedRisk(of account: AccountIndex) -> Int128 {
     charge(work: portfolios[account].holdingCount)
     var risk: Int128 = 0
     for number in portfolios.holdings(of: account).map(\.instrument) {
@@ -97,16 +99,14 @@ extension HousePort {
   }
 }
 
-extension ProtocolRules {
-  fileprivate var waivesPricesForDuties: Bool { paysDutiesWithoutPrices && !Mutant.has(.dutyNeedsPrices) }
-}
-
 extension Duty {
   /// A fee or stake must leave the initial margin covered at the last marks, however old they are (DUTY-1).
   static func requireFee(
     _ amount: Amount, _ account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState
   ) throws(Rejection) {
-    guard market.era.rules.waivesPricesForDuties else { return try defaults.requireFree(amount, account, in: &market) }
+    guard market.era.rules.paysDutiesWithoutPrices, !Mutant.has(.dutyNeedsPrices) else {
+      return try defaults.requireFree(amount, account, in: &market)
+    }
     try market.checkFree(account, amount)
     let owes = defaults.owesWaterfall(market.portfolios[account].key)
     guard !owes, market.portfolios.requirement(account).base.excess >= amount else {

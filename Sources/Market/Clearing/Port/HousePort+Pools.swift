@@ -41,31 +41,31 @@ extension ClearingHouse {
 extension HousePort {
   public func isListingAuthority(_ key: PublicKey) -> Bool { key == market.rulebook.terms.listingAuthority }
 
-  public func emit(_ event: PrivateBookEvent) { market.emit(.privateBook(event)) }
+  public mutating func emit(_ event: PrivateBookEvent) { market.emit(.privateBook(event)) }
 
-  public func openPool(_ pool: AccountID) throws(Rejection) {
+  public mutating func openPool(_ pool: AccountID) throws(Rejection) {
     guard pool.isPool else { throw Rejection(.unknownAccount) }
     guard portfolios.find(pool) == nil else { throw Rejection(.alreadyExists) }
     _ = try open(pool)
   }
 
-  public func state(ofPool pool: AccountID) -> PoolState { house.state(ofPool: pool) }
+  public mutating func state(ofPool pool: AccountID) -> PoolState { house.state(ofPool: pool) }
 
   /// Rule 3, with nothing leaving.
-  public func requireMargin(ofPool pool: AccountID) throws(Rejection) {
+  public mutating func requireMargin(ofPool pool: AccountID) throws(Rejection) {
     try requireMargin(try number(ofPool: pool), without: 0, withRaise: false)
   }
 
   // MARK: Cash
 
   /// A top-up under DUTY-1. The amount must be positive.
-  public func pay(_ amount: Amount, from payer: AccountID, toPool pool: AccountID) throws(Rejection) {
+  public mutating func pay(_ amount: Amount, from payer: AccountID, toPool pool: AccountID) throws(Rejection) {
     _ = try number(ofPool: pool)
     try pay(amount, from: payer, for: .topUp(pool: pool))
   }
 
   /// Moves the pool's free cash (rule 3). The amount must be positive. RAISE-3: a book that cannot pay its clients would close.
-  public func pay(_ amount: Amount, fromPool pool: AccountID, to payee: AccountID, withRaise: Bool = false)
+  public mutating func pay(_ amount: Amount, fromPool pool: AccountID, to payee: AccountID, withRaise: Bool = false)
     throws(Rejection)
   {
     let (from, to) = (try number(ofPool: pool), try number(of: payee))
@@ -76,7 +76,7 @@ extension HousePort {
   }
 
   /// Pays the house's fees under DUTY-1. A fee of zero needs no cash.
-  public func payFee(_ amount: Amount, from payer: AccountID) throws(Rejection) {
+  public mutating func payFee(_ amount: Amount, from payer: AccountID) throws(Rejection) {
     _ = try number(of: payer)
     if amount != 0 { try pay(amount, from: payer, for: .bookFee) }
   }
@@ -85,7 +85,7 @@ extension HousePort {
 
   /// POOL-2: the pool buys the signed lots from the member at their marks, without fees, and receives the signed cash. The
   /// member need not hold them. P2 and P3 apply to both.
-  public func transfer(
+  public mutating func transfer(
     _ positions: [MovedPosition], cash: Amount = 0, from member: AccountID, toPool pool: AccountID
   ) throws(Rejection) {
     let (giver, taker) = (try number(of: member), try number(ofPool: pool))
@@ -102,7 +102,7 @@ extension HousePort {
 
   /// POOL-4: begins the forced sale of a pool, or changes what it reserves for the clients. Only equity above that amount pays
   /// for the sale. Does nothing for a pool without positions, or on a network without liquidation.
-  public func sell(pool: AccountID, reserving reserved: Amount) {
+  public mutating func sell(pool: AccountID, reserving reserved: Amount) {
     guard market.rulebook.terms.liquidation.isOn, let account = house.poolAccount(pool),
       !portfolios.isFlat(account)
     else { return }
@@ -114,9 +114,9 @@ extension HousePort {
     return account
   }
 
-  private func requireMargin(_ pool: AccountIndex, without amount: Amount, withRaise: Bool) throws(Rejection) {
+  private mutating func requireMargin(_ pool: AccountIndex, without amount: Amount, withRaise: Bool) throws(Rejection) {
     if !Mutant.has(.bookPoolMarginUnchecked) {
-      try house.defaults.requireMargin(pool, without: amount, withRaise: withRaise, in: &market)
+      try house.defaults.requireMargin(pool, without: amount, withRaise: withRaise, in: &house.market)
     }
   }
 }

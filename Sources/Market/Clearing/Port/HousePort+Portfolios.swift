@@ -48,7 +48,7 @@ extension HousePort {
   }
 
   /// What the portfolio is worth and needs in an account of its own, at this house's marks.
-  public func appraise(_ portfolio: NetPortfolio) throws(Rejection) -> Appraisal {
+  public mutating func appraise(_ portfolio: NetPortfolio) throws(Rejection) -> Appraisal {
     let lines: [Line] = try lines(of: portfolio.positions, for: .irreversible)
     let equity: Amount = try Self.equity(of: portfolio, lines)
     // A house account holds the positions for a moment, so that the margin is exactly the engine's.
@@ -62,7 +62,7 @@ extension HousePort {
   }
 
   /// `to` receives exactly the portfolio and `from` its negative, whether it holds it or not. P2 and P3 apply to both.
-  public func transfer(_ portfolio: NetPortfolio, from: AccountID, to: AccountID) throws(Rejection) {
+  public mutating func transfer(_ portfolio: NetPortfolio, from: AccountID, to: AccountID) throws(Rejection) {
     let (giver, taker) = (try number(of: from), try number(of: to))
     guard giver != taker else { throw Rejection(.sameAccount) }
     let lines: [Line] = try lines(of: portfolio.positions, givenBy: giver)
@@ -73,14 +73,14 @@ extension HousePort {
     let isInGrace = pricesPermit(.trade, for: from) && !pricesPermit(.irreversible, for: from)
     guard isEmptied || !isInGrace else { throw Rejection(.stalePrice) }
     if Mutant.has(.parcelNeedsMainAccount), isEmptied {
-      try house.defaults.requireHealthy(portfolios[taker].owner, in: &market)
+      try house.defaults.requireHealthy(portfolios[taker].owner, in: &house.market)
     }
     try exchange(lines, cash: equity, from: giver, to: taker, mayBeCalled: isEmptied)
   }
 
   /// Trades the lines at their marks and moves the cash, all or nothing, under P2 and P3. `mayBeCalled`: the giver may be in a
   /// margin call.
-  func exchange(
+  mutating func exchange(
     _ lines: [Line], cash: Amount, from giver: AccountIndex, to taker: AccountIndex, mayBeCalled: Bool = false
   )
     throws(Rejection)
@@ -95,20 +95,18 @@ extension HousePort {
     // RAISE-2: here a raise binds as the outage add-on does, so that a pool can always lower its risk.
     var check = SolvencyCheck(withRaise: false)
     for party in [giver, taker] {
-      try house.defaults.requireHealthy(party, mayBeCalled: party == giver && mayBeCalled, in: &market)
+      try house.defaults.requireHealthy(party, mayBeCalled: party == giver && mayBeCalled, in: &house.market)
       market.noteMargin(of: party, in: &margins, always: portfolios.marks.hasRaise)
-      check.include(party, as: party == giver && mayBeCalled ? .forced : .covered, in: &portfolios)
+      check.include(party, as: party == giver && mayBeCalled ? .forced : .covered, in: &house.market.portfolios)
     }
     let before: [Amount] = [portfolios.cash(giver), portfolios.cash(taker)]
-    let refusal: RejectionCode? = attempt { () throws(Rejection) in
-      for line in lines { try move(line, from: giver, to: taker) }
-      guard portfolios.hasRoom(giver), portfolios.hasRoom(taker) else {
-        throw Rejection(.tooLarge)
-      }
-      portfolios.move(cash, from: giver, to: taker)
-      for (party, former) in zip([giver, taker], before) { try requireSound(party, formerCash: former) }
-      try market.require(check)
-      try market.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
+    let refusal = attempt { port throws(Rejection) in
+      for line in lines { try port.move(line, from: giver, to: taker) }
+      guard port.portfolios.hasRoom(giver), port.portfolios.hasRoom(taker) else { throw Rejection(.tooLarge) }
+      port.portfolios.move(cash, from: giver, to: taker)
+      for (party, former) in zip([giver, taker], before) { try port.requireSound(party, formerCash: former) }
+      try port.market.require(check)
+      try port.market.requireOutageAddOn(of: margins, payer: cash == 0 ? nil : cash > 0 ? giver : taker)
     }
     if let refusal { throw Rejection(refusal) }
     hasMoved = true
@@ -123,7 +121,7 @@ extension HousePort {
   }
 
   /// Whether an account has no cash, positions or claims, and is not in liquidation. It may scan all claims (WORK-1).
-  public func isVacant(_ id: AccountID) -> Bool {
+  public mutating func isVacant(_ id: AccountID) -> Bool {
     guard let account = portfolios.find(id) else { return true }
     guard portfolios.cash(account) == 0, portfolios[account].holdingCount == 0,
       !house.defaults.liquidations.contains(AccountKey(id)),
@@ -168,7 +166,7 @@ extension HousePort {
   }
 
   /// A trade at the mark, without fees.
-  private func move(_ line: Line, from giver: AccountIndex, to taker: AccountIndex) throws(Rejection) {
+  private mutating func move(_ line: Line, from giver: AccountIndex, to taker: AccountIndex) throws(Rejection) {
     guard market.houseHasRoom() else { throw Rejection(.tooLarge) }
     for (party, lots) in [(giver, -line.lots), (taker, line.lots)] {
       let held = portfolios.held(party, line.number)
@@ -180,11 +178,11 @@ extension HousePort {
       else { throw Rejection(.limitReached) }
     }
     house.trading.exchange(
-      line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker, in: &market)
+      line.number, signedLots: line.lots, entry: line.worth, from: giver, to: taker, in: &house.market)
   }
 
   /// P2, after everything has moved.
-  private func requireSound(_ party: AccountIndex, formerCash: Amount) throws(Rejection) {
+  private mutating func requireSound(_ party: AccountIndex, formerCash: Amount) throws(Rejection) {
     guard portfolios.cash(party) >= min(0, formerCash) else { throw Rejection(.badAmount) }
     try portfolios.checkItems(party)
     guard portfolios.coversBase(party) else { throw Rejection(.insufficientMargin) }

@@ -24,7 +24,7 @@ extension HousePort {
 
   /// HALT-9: what a new shard must hear after the listings.
   public var restrictions: [Listing] {
-    guard rules.hasRiskControls else { return [] }
+    guard market.era.rules.hasRiskControls else { return [] }
     let states = listings.map(\.instrument).filter { chosenState(of: $0) != .open }.map {
       ControlUpdate.state($0, chosenState(of: $0))
     }
@@ -61,9 +61,9 @@ extension HousePort {
     }
   }
 
-  /// SHARD-12. Nil before version 3.
+  /// What a shard needs of the past rounds to value and settle as its anchor does (SHARD-12).
   public var priceHistory: PriceHistory? {
-    guard rules.shardsTakeAnchorHistory else { return nil }
+    guard market.era.rules.shardsTakeAnchorHistory else { return nil }
     let (expiries, roundsMin) = (market.listedExpiries, market.settlementRounds)
     let roundSpan = market.rulebook.roundSpan
     return market.oracle.priceHistory(expiries: expiries, roundsMin: roundsMin, roundSpan: roundSpan)
@@ -106,31 +106,26 @@ extension HousePort {
 
 extension HousePort {
   /// During a delivery. It takes effect with the block's prices.
-  public func mirror(_ update: MarketUpdate) { house.progress.anchorNews.append(.update(update)) }
+  public mutating func mirror(_ update: MarketUpdate) { house.progress.anchorNews.append(.update(update)) }
 
   /// Likewise. A round that is not newer than the last one is ignored.
-  public func mirror(_ feeds: [FeedPrice], history: PriceHistory? = nil) {
+  public mutating func mirror(_ feeds: [FeedPrice], history: PriceHistory? = nil) {
     house.progress.anchorNews.append(.prices(feeds, history))
   }
 
-  /// SHARD-12
-  public var takesAnchorHistory: Bool {
-    rules.shardsTakeAnchorHistory && !Mutant.has(.shardKeepsOwnHistory)
-  }
-
   /// Money from the anchor. It opens the account if necessary.
-  public func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
+  public mutating func credit(_ amount: Amount, to id: AccountID, reference: Digest) throws(Rejection) {
     guard hasAccount(id) || !ShardLimits.isFull(trading: house.trading, defaults: house.defaults, in: market) else {
       throw Rejection(.shardFull)
     }
-    try house.custody.receive(amount, for: id, reference: reference, in: &market)
+    try house.custody.receive(amount, for: id, reference: reference, in: &house.market)
   }
 
   /// Free cash (rule 3) leaves for the anchor. The age of prices is judged at `pricesAsOf`, if that is given.
-  public func debit(_ amount: Amount, from id: AccountID, pricesAsOf: Timestamp? = nil) throws(Rejection) {
+  public mutating func debit(_ amount: Amount, from id: AccountID, pricesAsOf: Timestamp? = nil) throws(Rejection) {
     let account = try number(of: id)
-    try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.defaults.requireFree(amount, account, in: &market)
+    try judgingPrices(at: pricesAsOf, for: account) { house throws(Rejection) in
+      try house.defaults.requireFree(amount, account, in: &house.market)
     }
     guard Int128(amount) <= -Int128(portfolios.cash(.external)) else { throw Rejection(.notHeld) }
     move(amount, from: account, to: .external)
@@ -138,14 +133,14 @@ extension HousePort {
   }
 
   /// Cancels all orders and triggers of an account, if it exists.
-  public func cancelOrders(of id: AccountID) {
+  public mutating func cancelOrders(of id: AccountID) {
     guard let account = try? number(of: id) else { return }
     market.transaction.renewLooks()
-    try? house.trading.cancel(.all, at: 0, account: account, in: &market)
+    try? house.trading.cancel(.all, at: 0, account: account, in: &house.market)
   }
 
   /// Places a reduce-only, immediate-or-cancel order. `quantity` is negative to sell.
-  public func reduce(
+  public mutating func reduce(
     _ instrument: InstrumentID, quantity: Quantity, price: Price, for id: AccountID, pricesAsOf: Timestamp? = nil
   ) throws(Rejection) {
     let account = try number(of: id)
@@ -154,18 +149,20 @@ extension HousePort {
       instrument: instrument, side: quantity > 0 ? .buy : .sell, quantity: abs(quantity), price: price,
       timeInForce: .ioc,
       reduceOnly: true)
-    try judgingPrices(at: pricesAsOf, for: account) { () throws(Rejection) in
-      try house.trading.place(order, at: 0, account: account, in: &market)
+    try judgingPrices(at: pricesAsOf, for: account) { house throws(Rejection) in
+      try house.trading.place(order, at: 0, account: account, in: &house.market)
     }
   }
 
   /// SHARD-2: a committee must not defeat a forced action by delaying it until its prices are stale.
-  private func judgingPrices(at moment: Timestamp?, for account: AccountIndex, _ body: () throws(Rejection) -> Void)
+  private mutating func judgingPrices(
+    at moment: Timestamp?, for account: AccountIndex, _ body: (inout ClearingHouse) throws(Rejection) -> Void
+  )
     throws(Rejection)
   {
-    guard let moment else { return try body() }
+    guard let moment else { return try body(&house) }
     market.judgePrices(at: min(max(0, moment), time), for: account)
     defer { market.judgePrices(at: nil, for: account) }
-    try body()
+    try body(&house)
   }
 }

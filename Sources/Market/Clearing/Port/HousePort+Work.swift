@@ -8,30 +8,29 @@ extension HousePort {
   private static let refusalWork: Int = 4 * Limits.eventWork
   private static let bytesPerUnitOfWork: Int = 32
 
-  private var chargesWork: Bool { rules.chargesPortWork && !Mutant.has(.portWorkUncharged) }
-
   /// False once the sender's budget for this block is used up. A request with many steps must then end.
   public var hasBudget: Bool {
-    guard chargesWork, let sender else { return true }
+    guard market.era.rules.chargesPortWork, !Mutant.has(.portWorkUncharged) else { return true }
+    guard let sender else { return true }
     return market.mayTakeBack(sender)
   }
 
-  public func charge(signatures: Int) { charge(work: signatures * Self.signatureWork) }
+  public mutating func charge(signatures: Int) { charge(work: signatures * Self.signatureWork) }
 
   /// Outside a request it counts only as the block's work (SHARD-5).
-  func charge(work: Int) {
-    guard chargesWork else { return }
+  mutating func charge(work: Int) {
+    guard market.era.rules.chargesPortWork, !Mutant.has(.portWorkUncharged) else { return }
     guard let sender else { return market.block.charge(work: work) }
     let owner = portfolios[sender].owner
     market.block.chargeRollback(work, to: owner)
   }
 
-  func chargeRefusal(of request: PortRequest) {
+  mutating func chargeRefusal(of request: PortRequest) {
     charge(work: Self.refusalWork + request.body.count / Self.bytesPerUnitOfWork)
   }
 
   /// For a transfer that fails or is rolled back: both parties' margins have to be added up anew.
-  func chargeTransfer(positions: Int, between parties: [AccountIndex]) {
+  mutating func chargeTransfer(positions: Int, between parties: [AccountIndex]) {
     var work: Int = Limits.eventWork * positions
     for party in parties {
       work += portfolios[party].openOrders + portfolios[party].holdingCount
@@ -40,8 +39,8 @@ extension HousePort {
   }
 
   /// What a rollback to `point` wastes, beyond what `takeBack` counts for the sender.
-  func chargeRollback(to point: Savepoint) {
-    guard chargesWork else { return }
+  mutating func chargeRollback(to point: Savepoint) {
+    guard market.era.rules.chargesPortWork, !Mutant.has(.portWorkUncharged) else { return }
     let events = point.eventCount..<market.log.events.count
     if sender == nil { charge(work: Limits.eventWork * events.count) }
     for place in events {

@@ -4,36 +4,31 @@ import Governance
 import Ledger
 public import Primitives
 
-/// Valid only during the `PortStep` that it came with. A method that throws has changed nothing.
-public struct HousePort {
-  private let pointer: UnsafeMutablePointer<ClearingHouse>
-  // A query on a part that is reached through the house would copy that part, so the two busiest have addresses of their own.
-  private let marketPointer: UnsafeMutablePointer<MarketState>
-  private let portfoliosPointer: UnsafeMutablePointer<Portfolios>
+/// The port owns the house for one `PortStep`, and gives it back afterwards. It cannot be copied, so the compiler ensures that
+/// nobody keeps it beyond that step, and that no second copy of the house makes a write duplicate whole tables.
+///
+/// A method that throws has changed nothing.
+public struct HousePort: ~Copyable {
+  var house: ClearingHouse
   /// The account that pays for rolled-back work (rule 5); nil outside a request.
   let sender: AccountIndex?
 
-  init(pointer: UnsafeMutablePointer<ClearingHouse>, sender: AccountIndex?) {
-    self.pointer = pointer
+  init(to house: consuming ClearingHouse, sender: AccountIndex?) {
+    self.house = consume house
     self.sender = sender
-    // Only a computed property has no address, and these two are stored.
-    marketPointer = pointer.pointer(to: \.market).unsafelyUnwrapped
-    portfoliosPointer = marketPointer.pointer(to: \.portfolios).unsafelyUnwrapped
   }
 
+  /// Ends the step, and returns the house as the step has left it.
+  consuming func close() -> ClearingHouse { house }
+
   var market: MarketState {
-    @_transparent unsafeAddress { UnsafePointer(marketPointer) }
-    @_transparent nonmutating unsafeMutableAddress { marketPointer }
+    @_transparent _read { yield house.market }
+    @_transparent _modify { yield &house.market }
   }
 
   var portfolios: Portfolios {
-    @_transparent unsafeAddress { UnsafePointer(portfoliosPointer) }
-    @_transparent nonmutating unsafeMutableAddress { portfoliosPointer }
-  }
-
-  var house: ClearingHouse {
-    @_transparent unsafeAddress { UnsafePointer(pointer) }
-    @_transparent nonmutating unsafeMutableAddress { pointer }
+    @_transparent _read { yield house.market.portfolios }
+    @_transparent _modify { yield &house.market.portfolios }
   }
 
   // MARK: The block
@@ -58,13 +53,13 @@ public struct HousePort {
   public var voters: [PublicKey] { market.rulebook.voters.validators.map(\.key) }
   public var quorum: Int { market.rulebook.quorum }
 
-  public func emit(_ event: InterchainEvent) { market.emit(.interchain(event)) }
+  public mutating func emit(_ event: InterchainEvent) { market.emit(.interchain(event)) }
 
   /// Runs `body` all or nothing in the house, and returns why it failed. The caller's own tables are not rolled back.
-  public func attempt(_ body: () throws(Rejection) -> Void) -> RejectionCode? {
+  public mutating func attempt(_ body: (inout HousePort) throws(Rejection) -> Void) -> RejectionCode? {
     let point = house.savepoint()
     do {
-      try body()
+      try body(&self)
       return nil
     } catch {
       chargeRollback(to: point)
@@ -74,7 +69,7 @@ public struct HousePort {
   }
 
   /// Reports the request as refused although its handler returns, so that its changes stay: the fee for a costly check.
-  public func refuse(_ code: RejectionCode) { house.progress.refusal = code }
+  public mutating func refuse(_ code: RejectionCode) { house.progress.refusal = code }
 
   // MARK: Accounts
 
@@ -87,7 +82,7 @@ public struct HousePort {
   public func cash(of id: AccountID) -> Amount { portfolios.cash(of: id) }
 
   /// Does nothing if the account exists.
-  public func openAccount(_ id: AccountID) throws(Rejection) {
+  public mutating func openAccount(_ id: AccountID) throws(Rejection) {
     guard !id.isReserved else { throw Rejection(.unknownAccount) }
     _ = try open(id)
   }
@@ -95,23 +90,23 @@ public struct HousePort {
   // MARK: Cash
 
   /// Moves free cash (rule 3) between two existing accounts.
-  public func pay(_ amount: Amount, from payer: AccountID, to payee: AccountID) throws(Rejection) {
+  public mutating func pay(_ amount: Amount, from payer: AccountID, to payee: AccountID) throws(Rejection) {
     let account = try number(of: payer)
-    try house.custody.transfer(amount, to: payee, account: account, defaults: house.defaults, in: &market)
+    try house.custody.transfer(amount, to: payee, account: account, defaults: house.defaults, in: &house.market)
   }
 
   /// Moves free cash (rule 3) into escrow. The amount must be positive.
-  public func escrow(_ amount: Amount, from payer: AccountID) throws(Rejection) {
+  public mutating func escrow(_ amount: Amount, from payer: AccountID) throws(Rejection) {
     guard !holdsPayouts else { throw Rejection(.tooEarly) }
     let account = try number(of: payer)
-    try house.defaults.requireFree(amount, account, in: &market)
+    try house.defaults.requireFree(amount, account, in: &house.market)
     let escrow = try open(.escrow)
     guard portfolios.hasRoom(escrow) else { throw Rejection(.tooLarge) }
     move(amount, from: account, to: escrow)
   }
 
   /// Pays an existing account out of escrow, whatever its margin and the prices are.
-  public func release(_ amount: Amount, to payee: AccountID) {
+  public mutating func release(_ amount: Amount, to payee: AccountID) {
     guard amount != 0 else { return }
     guard let escrow = portfolios.find(.escrow), let account = portfolios.find(payee),
       amount > 0, amount <= portfolios.cash(escrow)
@@ -120,7 +115,7 @@ public struct HousePort {
   }
 
   /// Pays the insurance fund out of escrow.
-  public func forfeit(_ amount: Amount) { release(amount, to: SystemAccount.insurance.id) }
+  public mutating func forfeit(_ amount: Amount) { release(amount, to: SystemAccount.insurance.id) }
 
   // MARK: Within the engine
 
@@ -129,9 +124,9 @@ public struct HousePort {
     return number
   }
 
-  func open(_ id: AccountID) throws(Rejection) -> AccountIndex { try market.admitAccount(id) }
+  mutating func open(_ id: AccountID) throws(Rejection) -> AccountIndex { try market.admitAccount(id) }
 
-  func move(_ amount: Amount, from payer: AccountIndex, to payee: AccountIndex) {
+  mutating func move(_ amount: Amount, from payer: AccountIndex, to payee: AccountIndex) {
     let (from, to) = (portfolios[payer].id, portfolios[payee].id)
     portfolios.move(amount, from: payer, to: payee)
     market.emit(.transfer(from: from, to: to, amount: amount))

@@ -16,9 +16,11 @@ extension Action {
 extension ClearingHouse {
   /// `.begin` or `.end`, as an internal transaction.
   mutating func pass(_ step: PortStep, to handler: PortHandler) {
-    guard rules.connectsNetworks else { return }
+    guard market.era.rules.connectsNetworks else { return }
     openTransaction()
-    withUnsafeMutablePointer(to: &self) { _ = try? handler(step, HousePort(pointer: $0, sender: nil)) }
+    var port = HousePort(to: consume self, sender: nil)
+    try? handler(step, &port)
+    self = port.close()
     market.transaction.close()
   }
 
@@ -46,19 +48,17 @@ extension ClearingHouse {
     let news: Int = progress.anchorNews.count
     progress.refusal = nil
     var rule: BindingRule?
-    let code: RejectionCode? = withUnsafeMutablePointer(to: &self) { house in
-      let port = HousePort(pointer: house, sender: account)
-      let code: RejectionCode? = port.attempt { () throws(Rejection) in
-        do throws(Rejection) {
-          try handler(.request(request, from: sender), port)
-        } catch {
-          rule = error.rule
-          throw error
-        }
+    var port = HousePort(to: consume self, sender: account)
+    let code = port.attempt { port throws(Rejection) in
+      do throws(Rejection) {
+        try handler(.request(request, from: sender), &port)
+      } catch {
+        rule = error.rule
+        throw error
       }
-      if code != nil || port.house.progress.refusal != nil { port.chargeRefusal(of: request) }
-      return code
     }
+    if code != nil || port.house.progress.refusal != nil { port.chargeRefusal(of: request) }
+    self = port.close()
     // Prices are applied after the cancels, so only a delivery may bring any.
     if code != nil || request.system != .delivery { progress.anchorNews.removeLast(progress.anchorNews.count - news) }
     return (code ?? progress.refusal).map { Rejection($0, by: rule) }

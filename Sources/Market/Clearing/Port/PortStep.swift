@@ -26,4 +26,4 @@ public enum PortStep: Sendable {
   case end
 }
 
-public typealias PortHandler = (PortStep, HousePort) throws(Rejection) -> Void
+public typealias PortHandler = (PortStep, inout HousePort) throws(Rejection) -> Void

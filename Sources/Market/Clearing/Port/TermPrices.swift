@@ -87,8 +87,9 @@ extension ClearingHouse {
   func record(of number: InstrumentIndex) -> InstrumentRecord { trading.record(of: number, in: market) }
 
   fileprivate func isSuspended(_ number: InstrumentIndex) -> Bool {
+    guard market.era.rules.hasRiskControls else { return false }
     let state = trading.record(of: number, in: market).state
-    return rules.hasRiskControls && terms.controls.suspends(state, in: market.marks[number].id.underlying)
+    return terms.controls.suspends(state, in: market.marks[number].id.underlying)
   }
 
   private func risk(of number: InstrumentIndex, mark: Amount) -> SeriesRisk {
@@ -100,8 +101,14 @@ extension ClearingHouse {
       instrument: market.marks[number].id, mark: mark,
       values: (0..<Marks.scenarios).map { [lots = market.marks.lots] in mark &+ lots.change(of: number, in: $0) },
       longCharge: isOption ? market.marks.lots[number].bought.haircut : charge, shortCharge: charge)
-    if market.era.hasMarginFloor, !market.marks.notices.ofFloor { risk.curve = market.marks.lots.curve(of: number) }
+    risk.curve = valuesBetweenScenarios(of: number)
     return risk
+  }
+
+  /// A private book's sheet covers the prices between the scenarios, once the notice of that margin has ended (MARGIN-6).
+  private func valuesBetweenScenarios(of number: InstrumentIndex) -> ValueCurve? {
+    guard market.era.hasMarginFloor else { return nil }
+    return market.marks.notices.ofFloor ? nil : market.marks.lots.curve(of: number)
   }
 
   /// Of distinct, unexpired series of one underlying and expiry; never empty.
@@ -132,7 +139,7 @@ extension ClearingHouse {
 
 extension HousePort {
   /// DOUBT-1, for all that an account holds or orders. One that does not exist holds nothing.
-  public func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
+  public mutating func pricesPermit(_ use: PriceUse, for id: AccountID) -> Bool {
     guard let account = portfolios.find(id) else { return true }
     return market.pricesPermit(use, account: account)
   }

@@ -12,9 +12,9 @@ extension Market {
   var pool: PoolState { house.state(ofPool: Self.pool) }
 
   /// Runs `body` as a request of Alice's. Returns why it was refused.
-  @discardableResult func request(_ body: (HousePort) throws(Rejection) -> Void) -> RejectionCode? {
+  @discardableResult func request(_ body: (inout HousePort) throws(Rejection) -> Void) -> RejectionCode? {
     portBlock([input(transaction(Self.alice, [.port(PortRequest(.book, body: []))]))]) { step, port throws(Rejection) in
-      if case .request = step { try body(port) }
+      if case .request = step { try body(&port) }
     }
     return result.outcomes.first?.rejection
   }
