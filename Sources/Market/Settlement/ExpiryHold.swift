@@ -46,13 +46,11 @@ extension Settlement {
   /// Holds the expiries that fell between the parent block and this one, if that gap was long. A shard holds none, because
   /// it settles when its anchor does.
   mutating func holdExpiriesInGap(in market: MarketState) {
+    guard market.era.rules.expiriesAwaitGrace, !Mutant.has(.expiryInGapSettlesAtOnce) else { return }
     let gap = market.now - market.block.timeBefore
-    guard gap > Limits.haltAfter, market.era.rules.expiriesAwaitGrace, !market.isShard,
-      !Mutant.has(.expiryInGapSettlesAtOnce)
-    else { return }
+    guard gap > Limits.haltAfter, !market.isShard else { return }
 
-    // Only an outage prolongs the running holds. If an idle chain's longest heartbeat did, they would never end (PERIOD-2).
-    if RunningTime.outage(inGap: gap, wasIdle: market.era.rules.pausesPeriods) > 0 {
+    if Self.prolongsHolds(gap: gap, in: market) {
       for key in tables.expiryHolds.sortedKeys() {
         tables.expiryHolds.update(key) { $0.postpone(by: gap) }
       }
@@ -64,5 +62,12 @@ extension Settlement {
     for key in market.marks.groups.map(\.key) where gapStart < key.expiry && key.expiry <= gapEnd {
       tables.expiryHolds.put(hold, for: key)
     }
+  }
+
+  /// Whether a long gap prolongs the holds that are already running. Only an outage does. If an idle chain's longest
+  /// heartbeat did, they would never end (PERIOD-2).
+  private static func prolongsHolds(gap: Timestamp, in market: MarketState) -> Bool {
+    guard market.era.rules.pausesPeriods else { return EarlierRules.prolongsHolds(gap: gap) }
+    return RunningTime.outage(inGap: gap, wasIdle: true) > 0
   }
 }

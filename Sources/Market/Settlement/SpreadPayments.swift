@@ -16,7 +16,8 @@ extension Settlement {
   static func spreadPayments(
     _ key: FeedKey, _ instruments: [InstrumentIndex], at price: Price, in market: inout MarketState
   ) -> Int? {
-    guard market.era.rules.spreadsSettlement, market.era.checksSolvency, !market.isShard else { return nil }
+    guard market.era.rules.spreadsSettlement, market.era.checksSolvency else { return nil }
+    guard !market.isShard else { return nil }
     var payoffs = Payoffs(repeating: nil, count: market.marks.instruments.count)
     for number in instruments { payoffs[number.offset] = market.payoff(of: number, at: price) }
     let positionsMax = Limits.payoffsPerBlock.upperBound
@@ -67,8 +68,7 @@ extension Settlement {
   /// The payoff of one lot of each settled instrument, from which `Portfolios` finds the unpaid positions after a reload.
   /// Empty if no position can be unpaid.
   public func settledPayoffs(trading: Trading, in market: MarketState) -> Payoffs {
-    let now = market.marketNow
-    let expired = market.era.rules.spreadsSettlement ? market.marks.groups.filter { $0.key.expiry <= now } : []
+    let expired = Self.expiriesThatMayBeUnpaid(in: market)
     guard !expired.isEmpty || market.portfolios.unpaidCount > 0 else { return [] }
     var payoffs = Payoffs(repeating: nil, count: market.marks.instruments.count)
     for number in expired.flatMap(\.instruments) {
@@ -76,5 +76,12 @@ extension Settlement {
       if record.state == .settled { payoffs[number.offset] = market.payoff(of: number, at: record.settlementPrice) }
     }
     return payoffs
+  }
+
+  /// The expiries whose time has come. Any of them may have been settled with payoffs that are not booked yet.
+  private static func expiriesThatMayBeUnpaid(in market: MarketState) -> [ExpiryGroup] {
+    guard market.era.rules.spreadsSettlement else { return [] }
+    let now = market.marketNow
+    return market.marks.groups.filter { $0.key.expiry <= now }
   }
 }
