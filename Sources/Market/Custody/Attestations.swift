@@ -119,11 +119,7 @@ extension Custody {
       case 0: tables.reversals.note(booking, at: market.height)
       default: try receive(amount, for: account, reference: booking.reference, in: &market)
       }
-      // A correction is checked against this record (CORRECT-1).
-      if amount >= 0, market.era.rules.correctsBookings {
-        let booked = DepositRecord(account: account, amount: amount, height: market.height)
-        tables.deposits.put(booked, for: DepositKey(booking.reference))
-      }
+      if amount >= 0 { recordForCorrection(amount, for: account, reference: booking.reference, in: market) }
       record.received &+= amount
       if !record.hasExecuted(number) { record.execute(number) }
       tables.sources.put(record, for: SourceKey(sourceID))
@@ -132,6 +128,15 @@ extension Custody {
       if paid { countPayment(record.amount, by: record.source) }
       close(number, record, paid: paid, in: &market)
     }
+  }
+
+  /// Keeps what a quorum has booked, because a correction is checked against this record (CORRECT-1).
+  private mutating func recordForCorrection(
+    _ amount: Amount, for id: AccountID, reference: Digest, in market: MarketState
+  ) {
+    guard market.era.rules.correctsBookings else { return }
+    let booked = DepositRecord(account: id, amount: amount, height: market.height)
+    tables.deposits.put(booked, for: DepositKey(reference))
   }
 
   /// Adds to what a source has paid out.

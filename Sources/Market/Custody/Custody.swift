@@ -40,8 +40,8 @@ public import Primitives
 
 public struct Custody: StateTables {
   public struct Tables: StateTables {
-    /// What a lone custodian or a reconciliation has booked, so that no reference counts twice. From version 5 it also has the
-    /// attested deposits, so that they can be corrected.
+    /// What a lone custodian or a reconciliation has booked, so that no reference counts twice. It also has the attested
+    /// deposits, so that they can be corrected.
     public internal(set) var deposits: Table<DepositKey, DepositRecord> = Table(id: TableID(7))
     /// The open withdrawals.
     public internal(set) var withdrawals: Table<WithdrawalKey, WithdrawalRecord> = Table(id: ClearingTable.withdrawals)

@@ -11,14 +11,21 @@ extension Custody {
   ) throws(Rejection) {
     let use = Self.priceUse(ofTransferFrom: account, to: id, in: &market)
     try defaults.requireFree(amount, account, for: use, in: &market)
-    let mayReceive = !id.isReserved || (id.isHouseFund && market.era.rules.governsMarket)
-    guard mayReceive, let receiver = market.portfolios.find(id) else { throw Rejection(.unknownAccount) }
+    guard Self.mayReceiveTransfer(id, in: market), let receiver = market.portfolios.find(id) else {
+      throw Rejection(.unknownAccount)
+    }
     guard receiver != account else { throw Rejection(.sameAccount) }
     guard market.portfolios.hasRoom(receiver) else { throw Rejection(.badAmount) }
 
     market.portfolios.move(amount, from: account, to: receiver)
     let sender = market.portfolios[account].id
     market.emit(.transfer(from: sender, to: id, amount: amount))
+  }
+
+  /// Anybody may add to the house's capital or the insurance fund. The house's other accounts take no transfers.
+  private static func mayReceiveTransfer(_ id: AccountID, in market: MarketState) -> Bool {
+    guard market.era.rules.governsMarket else { return !id.isReserved }
+    return !id.isReserved || id.isHouseFund
   }
 
   /// How good the sender's prices have to be. A transfer normally counts as irreversible. But the grace after an outage is there

@@ -40,11 +40,16 @@ extension Custody {
     let account = try market.admitAccount(id)
     market.portfolios.move(amount, from: .external, to: account)
     market.log.countDeposit(amount)
-    if existing == nil, market.era.rules.reversesDeposits, !market.isShard {
-      tables.reversals.noteOpening(of: id, at: market.height)
-    }
+    if existing == nil { markUnclaimed(id, in: market) }
     tables.reversals.note(Deposit(account: id, amount: amount, reference: reference), at: market.height)
     market.emit(.deposit(account: id, amount: amount, reference: reference))
+  }
+
+  /// An account that a deposit has opened may be a mistyped address, so its deposits can be reversed until somebody claims
+  /// it. A shard reverses none (CUSTODY-11).
+  private mutating func markUnclaimed(_ id: AccountID, in market: MarketState) {
+    guard market.era.rules.reversesDeposits else { return }
+    if !market.isShard { tables.reversals.noteOpening(of: id, at: market.height) }
   }
 
   /// Takes a deposit back. The booking has a negative amount, and `DepositReversals` has permitted it (CUSTODY-11).

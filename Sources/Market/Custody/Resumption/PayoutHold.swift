@@ -1,8 +1,8 @@
 // The payout hold: how it begins, what it refuses, and how it ends (RESUME-5 to RESUME-7).
 //
 // A chain that is resumed from an older state has dropped blocks whose withdrawals may have been paid outside. So cash stays where
-// it is until the custodian has booked those payments (Reconciliation.swift). From version 4, the hold goes on for an account
-// until that has paid its debits (DebtCollection.swift).
+// it is until the custodian has booked those payments (Reconciliation.swift). For an account that cannot pay its debits, the
+// hold goes on until it has paid them (DebtCollection.swift).
 //
 // Only a genesis begins a hold. Its state is two records of sources that no genesis can name, so it needs no table of its own
 // and works under every protocol version.

@@ -14,7 +14,7 @@ extension Custody {
     guard let terms = market.terms.custody else { return }
     let now = market.now
     for (number, var record) in takeWaitingWithdrawals(until: now) {
-      // A hold that ended under version 4 can have left a debtor with a waiting withdrawal (RESUME-10).
+      // A debtor's withdrawal is never authorised. It returns to the account, where it can pay the debt (RESUME-10).
       if Self.isWithheld(record, in: market) {
         // It was never authorised, so it must not leave the network's daily total as if it had counted there.
         record.payableFrom = .max
@@ -22,10 +22,7 @@ extension Custody {
         continue
       }
       let networkTotal = outflow(of: Self.networkID).amount(on: Self.day(of: now)) + record.amount
-      // A small amount that had to wait keeps its access to the half that large ones cannot take (OUTFLOW-1).
-      let isSmall = market.era.rules.delaysWithdrawalsAcrossAccounts && record.amount < terms.largeFrom
-      let limit = isSmall ? terms.networkDaily : terms.networkDaily / 2
-      if networkTotal <= limit {
+      if networkTotal <= Self.networkLimit(forWaiting: record.amount, under: terms, in: market) {
         record.schedule(from: now, under: terms)
         countAuthorised(record.amount, at: now)
       } else {
@@ -37,14 +34,21 @@ extension Custody {
     }
   }
 
+  /// How far a withdrawal that has waited may raise the network's total of the day. A small amount keeps its access to the
+  /// half that large ones cannot take (OUTFLOW-1).
+  private static func networkLimit(forWaiting amount: Amount, under terms: CustodyTerms, in market: MarketState)
+    -> Amount
+  {
+    guard market.era.rules.delaysWithdrawalsAcrossAccounts else { return terms.networkDaily / 2 }
+    return amount < terms.largeFrom ? terms.networkDaily : terms.networkDaily / 2
+  }
+
   /// The last step of every block. While a block waits for a sealed batch, the header's time is ahead of the engine's (SEAL-8).
   /// What has fallen due between the two moves just past the header's time, so that the next ordinary block decides on it
   /// before any transaction (CUSTODY-9).
   public mutating func postponeWithdrawals(past headerTime: Timestamp, in market: MarketState) {
-    guard headerTime > market.now, market.era.rules.withdrawalsFollowHeaderTime,
-      !Mutant.has(.withdrawalIgnoresHeaderTime),
-      let terms = market.terms.custody
-    else { return }
+    guard market.era.rules.withdrawalsFollowHeaderTime, !Mutant.has(.withdrawalIgnoresHeaderTime) else { return }
+    guard headerTime > market.now, let terms = market.terms.custody else { return }
     // The cap leaves room for the longest payment period, whatever the header says.
     let reached = min(headerTime, .max - CustodyTerms.maxSpan - 1)
     for (number, var record) in takeWaitingWithdrawals(until: reached) {

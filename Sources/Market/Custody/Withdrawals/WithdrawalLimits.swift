@@ -43,18 +43,39 @@ extension Custody {
     let today = Self.day(of: market.now)
     // Both terms of each sum are at most 1e18, so it cannot overflow.
     let ownerTotal = outflow(of: owner).amount(on: today) + amount
-    var waits = ownerTotal >= terms.largeFrom && terms.delay > 0
-    // A large withdrawal has to fit into the half of a later day that large ones get.
-    let networkTotal = waits ? 2 * amount : outflow(of: Self.networkID).amount(on: today) + amount
-    // What others withdraw can make this one wait, but cannot have it refused (OUTFLOW-1).
-    let sharesAllowance = market.era.rules.delaysWithdrawalsAcrossAccounts && terms.delay > 0 && !waits
-    let mustFitNetwork = sharesAllowance ? amount : networkTotal
-    guard ownerTotal <= terms.accountDaily, mustFitNetwork <= terms.networkDaily else { throw Rejection(.dailyLimit) }
-    if sharesAllowance {
-      waits = networkTotal > terms.networkDaily || !takeInstantOutflow(amount, under: terms, in: market)
+    guard ownerTotal <= terms.accountDaily else { throw Rejection(.dailyLimit) }
+
+    let waits: Bool
+    if ownerTotal >= terms.largeFrom, terms.delay > 0 {
+      // A large withdrawal has to fit into the half of a later day that large ones get.
+      guard 2 * amount <= terms.networkDaily else { throw Rejection(.dailyLimit) }
+      waits = true
+    } else {
+      let networkTotal = outflow(of: Self.networkID).amount(on: today) + amount
+      waits = try waitsForNetwork(amount, networkTotal: networkTotal, under: terms, in: market)
     }
     let from = market.now + (waits ? terms.delay : 0)
     return PaymentPeriod(from: from, until: from + terms.lifetime)
+  }
+
+  /// Applies the network's limits to a withdrawal that its owner's total does not delay, and returns whether they make it
+  /// wait. If it need not wait, it has taken its part of the instant allowance (OUTFLOW-1).
+  ///
+  /// - Parameter networkTotal: The network's total of the day, with this withdrawal.
+  private mutating func waitsForNetwork(
+    _ amount: Amount, networkTotal: Amount, under terms: CustodyTerms, in market: MarketState
+  ) throws(Rejection) -> Bool {
+    guard market.era.rules.delaysWithdrawalsAcrossAccounts else {
+      return try EarlierRules.waitsForNetwork(networkTotal: networkTotal, under: terms)
+    }
+    guard terms.delay > 0 else {
+      // Nothing can wait in a market without a delay, so what does not fit into the day is refused.
+      guard networkTotal <= terms.networkDaily else { throw Rejection(.dailyLimit) }
+      return false
+    }
+    // What others withdraw can make this one wait, but cannot have it refused.
+    guard amount <= terms.networkDaily else { throw Rejection(.dailyLimit) }
+    return networkTotal > terms.networkDaily || !takeInstantOutflow(amount, under: terms, in: market)
   }
 
   /// How often the minimum has doubled when all the network's slots for withdrawals are taken.
