@@ -18,6 +18,26 @@
 // - A *combo* is an instrument made of several others, its *legs*, which trade together or not at all.
 // - A *quote* is a market maker's post-only bid or offer, which the next quote in that instrument replaces.
 //
+// ## The path of an order
+//
+// A limit order passes through these files, from its block to the cash that moves. The first two belong to the module
+// `Clearing`, and the last to `Portfolios`.
+//
+// 1. Clearing/Blocks/Phases.swift: in phase 7, `advance` executes the post-only transactions, and later those that may take.
+// 2. Clearing/Transactions/Apply.swift: `execute` checks the signer and the nonce, and `run` gives the order to
+//    `Trading.place`.
+// 3. Orders/Placing.swift: `place` leads through `placeOrder` and `submit` to `admitAndMatch`, which takes the steps below.
+// 4. Orders/Admission.swift: `checkTerms` checks the price and the quantity, and `admitRisk` the account's margin.
+// 5. Matching/Match.swift: `match` goes through the opposite book, and calls `matchAgainst` for each maker.
+// 6. Matching/FillChecks.swift: `tradableLots` finds how much the maker may give, and `mayFill` puts both parties to the
+//    solvency check. Back in Match.swift, `fill` then takes the lots from the maker's order, and makes a `Deal`.
+// 7. Matching/Novation.swift: `novate` computes the deal's premium and its fees (Fees/Fees.swift), and `movePosition` hands
+//    them to `Portfolios.trade`.
+// 8. Portfolios/Operations.swift: `trade` changes both positions. It pays an option's premium, a future's realised gain
+//    and the fees through `move`, which takes the amount from one account's cash and adds it to the other's.
+//
+// Finally `restOrCancel`, in Placing.swift, puts what is left of the order into the book or cancels it.
+//
 // ## Folders
 //
 // - Orders: admitting, placing, amending and cancelling limit orders. Start reading at Placing.swift.
@@ -33,6 +53,8 @@
 // - Delegation: what a delegated key may do, and which orders it has placed.
 // - State: savepoints, and how the indices follow the tables.
 // - Views and Invariants: read-only queries, and the checks that tests and audits run.
+// - Earlier: the rules of earlier protocol versions, through which old blocks replay. To read today's rules, skip it and
+//   the opening guards that ask `market.era`.
 //
 // ## What it may touch
 //

@@ -14,9 +14,8 @@ extension Trading {
   /// Starts the cooldown, a multiple of the auction's length, if the auction that has just ended was a volatility
   /// auction. Auctions end only in a phase of the block, never in a trader's transaction.
   mutating func beginCooldown(_ id: InstrumentID, after reason: AuctionReason, in market: MarketState) {
-    guard market.era.rules.coolsDownAfterAuctions, reason == .volatility, !Mutant.has(.auctionHeldForFree) else {
-      return
-    }
+    guard market.era.rules.coolsDownAfterAuctions, !Mutant.has(.auctionHeldForFree) else { return }
+    guard reason == .volatility else { return }
     let length = market.terms.trading.volatilityAuction * market.parameter(.auctionCooldownFactor)
     tables.cooldowns.put(CooldownRecord(until: market.now.saturatingAdding(length)), for: id)
   }

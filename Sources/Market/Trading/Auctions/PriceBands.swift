@@ -77,10 +77,19 @@ extension Trading {
       return (mark - width, mark + width)
     }
     let width = volatilityWidth(of: number, band, in: market)
-    guard band.ofIndexPpm > 0, market.era.checksSolvency else { return (mark - width, mark + width) }
+    return optionBounds(of: number, mark: mark, width: width, band, in: market)
+  }
 
-    // Vega alone leaves no room near expiry or far from the money, and elsewhere can exceed the option's whole value.
-    // So the range has a least width, and reaches down by the same ratio as it reaches up (BAND-1).
+  /// The ends of an option's range, given the width that its vega calls for.
+  ///
+  /// Vega alone leaves no room near expiry or far from the money, and elsewhere can exceed the option's whole value. So a
+  /// range that also has a share of the index has a least width, and reaches down by the same ratio as it reaches up (BAND-1).
+  @inline(__always)
+  private func optionBounds(
+    of number: InstrumentIndex, mark: Price, width: Price, _ band: BandParameters, in market: MarketState
+  ) -> (low: Price, high: Price) {
+    guard market.era.checksSolvency else { return (mark - width, mark + width) }
+    guard band.ofIndexPpm > 0 else { return (mark - width, mark + width) }
     let widthMin = optionWidthMin(of: number, mark: mark, band, in: market)
     let sameRatioBelow = Price(Int128(mark) * Int128(width) / Int128(max(1, mark + width)))
     let widthBelow = Mutant.has(.optionBandReachesZero) ? width : sameRatioBelow

@@ -8,7 +8,7 @@ import MarketState
 import Primitives
 
 /// A resting order that takes part in an uncrossing, as the book and the table hold it.
-private struct AuctionOrder {
+struct AuctionOrder {
   let entry: BookOrder
   let record: OrderRecord
 
@@ -50,7 +50,7 @@ extension Trading {
   private mutating func cancelUntradableOrders(_ number: InstrumentIndex, in market: inout MarketState) {
     for order in crossingOrders(number) {
       guard let record = tables.orders[OrderKey(order.id)] else { continue }
-      guard reducibleLots(record, order.account, number, in: market) == 0 else { continue }
+      guard Self.reducibleLots(record, order.account, number, in: market) == 0 else { continue }
       if record.reduceOnly || market.terms.controls.restricts(record.instrument.underlying) {
         cancelOrder(order.id, record, .reduceOnly, in: &market)
       } else if !market.portfolios.isCovered(order.account) {
@@ -122,16 +122,16 @@ extension Trading {
     _ buy: AuctionOrder, _ sell: AuctionOrder, of number: InstrumentIndex, at price: Price,
     in market: inout MarketState
   ) -> Quantity {
+    guard market.era.checksSolvency else {
+      return EarlierRules.agreedLots(buy, sell, of: number, at: price, trading: &self, in: &market)
+    }
     let lotsMax = min(buy.entry.remaining, sell.entry.remaining)
     let buyerLots = tradableLots(buy.entry, buy.record, number, lots: lotsMax, price: price, in: &market)
     guard buyerLots > 0 else { return 0 }
     let lots = tradableLots(sell.entry, sell.record, number, lots: buyerLots, price: price, in: &market)
     guard lots > 0 else { return 0 }
-    if lots != buyerLots {
-      // A buyer without margin may trade only if the fill helps the account, and a smaller fill may not.
-      guard tradableLots(buy.entry, buy.record, number, lots: lots, price: price, in: &market) == lots else { return 0 }
-    }
-    guard market.era.checksSolvency else { return lots }
+
+    // Both parties must pass the solvency check, and the one that fails loses its order (COVER-3).
     let sale = Hypothesis(instrument: number, lots: -lots, price: price, fills: true)
     let seller = market.trader(sell.entry.account)
     guard let failure = market.failure(of: sale, for: seller, from: buy.entry.account) else { return lots }

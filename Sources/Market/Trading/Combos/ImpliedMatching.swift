@@ -57,7 +57,7 @@ extension Trading {
       invariant(wanted == 0, "a leg's book gives fewer lots than were counted in it")
     }
 
-    if market.era.checksSolvency, let failure = solvencyFailure(of: plan, for: taker, lots: lots, in: &market) {
+    if let failure = solvencyFailure(of: plan, for: taker, lots: lots, in: &market) {
       if failure.account == taker.account { taker.stop(failure.rejection) }
       let failedOrders = plan.filter { $0.order.account == failure.account }.map(\.order.id)
       cancelOrders(failedOrders, .margin, in: &market)
@@ -72,6 +72,7 @@ extension Trading {
   private func solvencyFailure(
     of plan: [LegFill], for taker: Taker, lots: Quantity, in market: inout MarketState
   ) -> MarketState.Refusal? {
+    guard market.era.checksSolvency else { return nil }
     var premium: Amount = 0
     for fill in plan { premium -= fill.forMaker.lots * (fill.record.price / Limits.pricePerLot) }
     let signedLots = taker.side.sign * lots

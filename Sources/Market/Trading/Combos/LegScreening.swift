@@ -46,7 +46,7 @@ extension Trading {
   ) -> Quantity? {
     let record = fill.record
     let maker = fill.order.account
-    let reducible = reducibleLots(record, maker, fill.instrument, in: market)
+    let reducible = Self.reducibleLots(record, maker, fill.instrument, in: market)
     var allowed = fill.lots
     if record.reduceOnly {
       guard reducible != 0 else {

@@ -17,7 +17,7 @@ public struct OrderSigners: StateTables {
 
   public var count: Int { table.count }
 
-  /// Nil for an order that the owner signed, and for one from before protocol version 4.
+  /// Nil for an order that the owner signed, and for one that is older than this table.
   public subscript(id: OrderID) -> PublicKey? { table[OrderKey(id)]?.key }
 
   /// Writes only if the key changes. A quote keeps its number, so a maker that requotes causes no write.

@@ -20,7 +20,7 @@ extension Trading {
       throw Rejection(.unknownInstrument)
     }
     guard !current.hasExpired, !state.hasExpired, !id.isCombo else { throw Rejection(.instrumentNotOpen) }
-    if market.era.rules.hasRiskControls { restated.insert(id) }
+    noteForShards(id, in: market)
     guard current != state else { return }
 
     if state == .auction {
@@ -38,6 +38,12 @@ extension Trading {
       tables.instruments.update(id) { $0.state = state }
       market.emit(.stateChanged(id, state))
     }
+  }
+
+  /// Notes that the instrument's state was set in this block, so that the shards are told of it (HALT-9).
+  private mutating func noteForShards(_ id: InstrumentID, in market: MarketState) {
+    guard market.era.rules.hasRiskControls else { return }
+    restated.insert(id)
   }
 
   private func opensThroughAuction(

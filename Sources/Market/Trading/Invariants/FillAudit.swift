@@ -21,8 +21,7 @@ extension Trading {
       if !trade.quantity.isMultiple(of: instrument.lot) {
         fault = "trade \(trade.trade) is not in whole lots"
       } else if event.sequence > max(changes.terms, changes.auctionEnds[trade.instrument] ?? 0) {
-        // A forced sale may give the maker a better price than it asked for (STOP-5).
-        let mayImprove = market.era.checksSolvency && isForced(event.sequence)
+        let mayImprove = Self.mayImprovePrice(at: event.sequence, isForced: isForced, in: market)
         fault = matchingFault(
           of: trade, makerPrice: restingPrices[trade.makerOrder] ?? trade.price, mayImprove: mayImprove,
           isAtCurrentMark: event.sequence > changes.prices, in: market)
@@ -30,6 +29,13 @@ extension Trading {
       if let fault { found.append(Violation(invariant: 7, detail: "event \(event.sequence): \(fault)")) }
     }
     return found
+  }
+
+  /// Whether the trade with this sequence number may give its maker a better price than it asked for. Only a forced sale
+  /// may (STOP-5).
+  private static func mayImprovePrice(at sequence: UInt64, isForced: (UInt64) -> Bool, in market: MarketState) -> Bool {
+    guard market.era.checksSolvency else { return false }
+    return isForced(sequence)
   }
 
   /// Describes the first rule of continuous matching that a trade breaks. Nil if it keeps them all.

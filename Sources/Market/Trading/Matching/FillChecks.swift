@@ -1,5 +1,6 @@
 // The checks before each fill. Prices and positions have changed since a resting order was admitted, so it is checked
-// again.
+// again. First `tradableLots` finds how much the resting order may give. Then `mayFill` puts that fill to the solvency
+// check, which judges the margin of both parties (INV-9).
 
 import Ledger
 import MarketState
@@ -13,7 +14,7 @@ extension Trading {
   ) -> Quantity {
     var lots = wanted
     if record.reduceOnly || market.terms.controls.restricts(record.instrument.underlying) {
-      lots = min(lots, reducibleLots(record, maker.account, instrument, in: market))
+      lots = min(lots, Self.reducibleLots(record, maker.account, instrument, in: market))
       guard lots > 0 else {
         cancelOrder(maker.id, record, .reduceOnly, in: &market)
         return 0
@@ -26,7 +27,7 @@ extension Trading {
         return 0
       }
     }
-    guard hasMargin(maker.account, toFill: record, instrument, lots: lots, at: price, in: &market) else {
+    guard Self.canBookFill(of: record, for: maker.account, instrument, lots: lots, at: price, in: &market) else {
       cancelOrder(maker.id, record, .margin, in: &market)
       return 0
     }
@@ -34,33 +35,26 @@ extension Trading {
   }
 
   /// How many lots the order can trade before it has closed its account's position.
-  func reducibleLots(
+  static func reducibleLots(
     _ record: OrderRecord, _ account: AccountIndex, _ instrument: InstrumentIndex, in market: MarketState
   ) -> Quantity {
     max(0, 0 - record.side.sign * market.portfolios.held(account, instrument))
   }
 
-  /// The maker's margin must hold at the current prices (INV-9). If it does not, the fill must reduce the position or
-  /// restore a hedge (DEFAULT-7), and leave the account no worse off.
-  ///
-  /// It is `mutating` only so that Trading is not copied.
-  private mutating func hasMargin(
-    _ account: AccountIndex, toFill record: OrderRecord, _ instrument: InstrumentIndex, lots: Quantity, at price: Price,
+  /// Whether a fill of the resting order can be booked to its account, which needs room so that no balance overflows.
+  @inline(__always)
+  private static func canBookFill(
+    of record: OrderRecord, for account: AccountIndex, _ instrument: InstrumentIndex, lots: Quantity, at price: Price,
     in market: inout MarketState
   ) -> Bool {
-    guard market.portfolios.hasRoom(account) else { return false }
-    // From protocol version 4, `mayFill` judges the fill itself.
-    if market.era.checksSolvency { return true }
-    if market.portfolios.isCovered(account) { return true }
-    let fill = Hypothesis(
-      instrument: instrument, lots: record.side.sign * lots, price: price, fills: true, wasResting: true)
-    let isReducing = reducibleLots(record, account, instrument, in: market) >= lots
-    guard isReducing || market.restoresHedge(account, fill) else { return false }
-    return market.mayReduce(account, fill)
+    guard market.era.checksSolvency else {
+      return EarlierRules.hasMargin(account, toFill: record, instrument, lots: lots, at: price, in: &market)
+    }
+    return market.portfolios.hasRoom(account)
   }
 
-  /// Whether both parties pass the solvency check with this fill. The party that fails loses the rest of its order.
-  /// Before protocol version 4 every fill passes (COVER-3).
+  /// Whether both parties pass the solvency check with this fill. The party that fails loses the rest of its order
+  /// (COVER-3).
   @inline(__always)
   mutating func mayFill(
     _ taker: inout Taker, _ lots: Quantity, of maker: BookOrder, at price: Price, in market: inout MarketState

@@ -9,7 +9,7 @@ extension Trading {
   /// The largest fill that the best resting order offers for closing a position, or nil if it offers none (STOP-5).
   ///
   /// An order from before a price gap may offer far more than the mark. It then trades at the edge of the band. During
-  /// an auction it trades at the mark or, in version 4, at a price that just pays the taker's fee.
+  /// an auction it trades at the mark.
   ///
   /// - Parameter isUrgent: Whether the sale may also take from a book that is post-only or in an auction.
   public func forcedFill(
@@ -25,11 +25,7 @@ extension Trading {
     // The gain is how much better than the mark the price is for the account. A discount is a negative gain.
     let mark = market.marks[number].price ?? 0
     let width = forcedSaleWidth(number, in: market)
-    var gainMax = width
-    if state == .auction {
-      let fee = market.era.protectsBystanders ? 0 : market.marks.rates[market.marks[number].underlying].takerFee
-      gainMax = fee * Limits.pricePerLot
-    }
+    let gainMax = Self.forcedGainMax(number, state: state, width: width, in: market)
     let roundedWidth = width - width % Limits.pricePerLot
     let gain = min(held.signum() * (price - mark), gainMax, roundedWidth)
     // While a risk control keeps others from bidding freely, no order earns a discount (HALT-8).
@@ -41,7 +37,25 @@ extension Trading {
     return Hypothesis(instrument: number, lots: lots, price: mark + held.signum() * gain, fills: true)
   }
 
-  /// What a fill of `forcedFill` costs the account against the mark. From version 5 it pays no taker fee (STOP-11).
+  /// How much better than the mark a forced sale may trade: by the width of its band, but not at all during an auction
+  /// (STOP-5).
+  private static func forcedGainMax(
+    _ number: InstrumentIndex, state: InstrumentState, width: Price, in market: MarketState
+  ) -> Price {
+    guard market.era.protectsBystanders else {
+      return EarlierRules.forcedGainMax(number, state: state, width: width, in: market)
+    }
+    return state == .auction ? 0 : width
+  }
+
+  /// Whether the order is a forced sale, which pays no taker fee (STOP-11).
+  @inline(__always)
+  static func waivesFee(of taker: borrowing Taker, in market: MarketState) -> Bool {
+    guard market.era.protectsBystanders else { return false }
+    return taker.role == .forced
+  }
+
+  /// What a fill of `forcedFill` costs the account against the mark. It pays no taker fee (STOP-11).
   public static func cost(ofForced fill: Hypothesis, in market: MarketState) -> Amount {
     guard market.era.protectsBystanders else { return market.marks.cost(of: fill) }
     return 0 &- fill.lots &* market.marks.lots[fill.instrument].edge(over: fill.price)
@@ -61,14 +75,5 @@ extension Trading {
       matchAgainst(&taker, maker: maker, record: record, in: &market)
     }
     return order.quantity - taker.remaining
-  }
-
-  /// Matches a liquidation order against the whole book at the makers' prices, as protocol versions 1 to 3 do. Returns
-  /// the lots that did not trade.
-  public mutating func force(_ order: PlaceOrder, at numbers: OrderPlace, in market: inout MarketState) -> Quantity {
-    let id = market.log.takeOrderNumber()
-    var taker = Taker(order, id: id, account: numbers.account, instrument: numbers.instrument, priority: id)
-    match(&taker, in: &market)
-    return taker.remaining
   }
 }

@@ -79,7 +79,7 @@ extension Trading {
     var deal = Deal(
       instrument: taker.instrument, price: price, lots: lots, takerSide: taker.side, taker: taker.account,
       takerOrder: taker.id, maker: maker.account, makerOrder: maker.id, isAuction: false)
-    deal.waivesTakerFee = taker.role == .forced && market.era.protectsBystanders
+    deal.waivesTakerFee = Self.waivesFee(of: taker, in: market)
     let trade = novate(deal, in: &market)
     market.emit(.trade(trade))
     market.transaction.outcome.fills.append(trade.fill)

@@ -9,7 +9,7 @@ public import MarketState
 import Primitives
 
 extension Trading {
-  /// Whether the contract's price is not usable. It is always false under rules that count no steps.
+  /// Whether the contract's price is not usable. It is always false in a market that counts no steps.
   public func isStepOpen(_ number: InstrumentIndex, in market: MarketState) -> Bool {
     guard market.marks.countsGaps else { return false }
     guard mayEndStep(number, in: market) else { return true }

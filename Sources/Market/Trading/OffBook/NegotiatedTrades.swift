@@ -123,14 +123,12 @@ extension Trading {
     return maker
   }
 
-  /// Checks that an account may trade, and that it stays within its limits if every leg opens a new position.
+  /// Checks that an account stays within its limits if every leg opens a new position.
   private func admitParty(
     _ account: AccountIndex, adding lots: Quantity, of package: Package, in market: MarketState
   ) throws(Rejection) {
-    if !market.era.checksSolvency, market.portfolios.record(account).marginCall {
-      // An account that was given time to hedge again may trade, but must restore its initial margin (DEFAULT-7).
-      guard market.reliefs.contains(market.portfolios[account].key) else { throw Rejection(.marginCall) }
-    }
+    // Today's rules have no such step: a margin call bars nobody here, because the solvency check judges the result.
+    try EarlierRules.refuseMarginCall(of: account, in: market)
     let grossLots = market.portfolios[account].grossLots + lots * package.weight
     guard grossLots <= Limits.maxAccountLots, market.portfolios.hasRoom(account), market.houseHasRoom() else {
       throw Rejection(.tooLarge)
@@ -174,10 +172,7 @@ extension Trading {
     of parties: [AccountIndex], after package: Package, _ check: SolvencyCheck, in market: inout MarketState
   ) throws(Rejection) {
     for party in parties { try market.portfolios.checkItems(party) }
-    if !Mutant.has(.negotiationUnchecked) { try market.require(check) }
-    if !market.era.checksSolvency {
-      for party in parties where !market.portfolios.isCovered(party) { throw Rejection(.insufficientMargin) }
-    }
+    try Self.requireSolvency(of: parties, check, in: &market)
     // The marks of a degraded surface are less certain, so trading on it takes a reserve above the margin (Y4).
     guard let degraded = firstDegradedLeg(of: package, in: market) else { return }
     for party in parties {
@@ -186,6 +181,14 @@ extension Trading {
         throw Rejection(.degradedSurface)
       }
     }
+  }
+
+  /// Each party must cover its initial margin, or be no worse off than when `check` noted its state (COVER-3).
+  private static func requireSolvency(
+    of parties: [AccountIndex], _ check: SolvencyCheck, in market: inout MarketState
+  ) throws(Rejection) {
+    guard market.era.checksSolvency else { return try EarlierRules.requireInitialMargin(of: parties, in: &market) }
+    if !Mutant.has(.negotiationUnchecked) { try market.require(check) }
   }
 
   private func carriedLegs(of package: Package, in market: MarketState) -> [InstrumentIndex] {

@@ -42,15 +42,7 @@ extension Trading {
       let fees = try movePositions(of: transfer, from: sender, to: receiver, in: &market)
       let payer = try moveCash(transfer.cash, from: sender, to: receiver, in: &market)
       try market.portfolios.checkItems(receiver)
-      // Both accounts are checked on the result, since positions and cash may offset each other (P2, INV-9).
-      if !Mutant.has(.positionTransferUnchecked) { try market.require(check) }
-      for party in parties {
-        guard market.era.checksSolvency || market.portfolios.isCovered(party) else {
-          throw Rejection(.insufficientMargin)
-        }
-        let requirement = market.portfolios.requirement(party)
-        guard market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
-      }
+      try Self.requireMargin(afterTransferBetween: parties, check, in: &market)
       try carryCheck.require(in: &market)
       try market.requireOutageAddOn(of: margins, payer: payer)
       let event = PositionTransferEvent(
@@ -61,6 +53,21 @@ extension Trading {
     } catch {
       takeBack(to: point, of: sender, with: [receiver], in: &market)
       throw error
+    }
+  }
+
+  /// Checks both accounts on the result, since positions and cash may offset each other (P2, INV-9). On a degraded surface
+  /// each also needs a reserve above its margin.
+  private static func requireMargin(
+    afterTransferBetween parties: [AccountIndex], _ check: SolvencyCheck, in market: inout MarketState
+  ) throws(Rejection) {
+    guard market.era.checksSolvency else {
+      return try EarlierRules.requireMargin(afterTransferBetween: parties, in: &market)
+    }
+    if !Mutant.has(.positionTransferUnchecked) { try market.require(check) }
+    for party in parties {
+      let requirement = market.portfolios.requirement(party)
+      guard market.hasReserve(requirement, party) else { throw Rejection(.degradedSurface) }
     }
   }
 

@@ -138,13 +138,23 @@ extension Trading {
 
     // The equity does not cover the order, so it is admitted only if filling it leaves the account no worse off. While
     // it rests its worst case may exceed the equity, and so each of its fills is checked separately.
-    guard isReducing || market.era.checksSolvency || restoresHedge(order, account, number, in: &market) else {
-      throw Rejection(.insufficientMargin, by: .initialMargin)
-    }
     var filled = resting
     filled.fills = true
-    guard market.mayReduce(account, filled) else { throw Rejection(.insufficientMargin, by: .initialMargin) }
+    guard mayTradeUncovered(account, filled, isReducing: isReducing, in: &market) else {
+      throw Rejection(.insufficientMargin, by: .initialMargin)
+    }
     return .uncovered
+  }
+
+  /// Whether an account without its initial margin may make this fill. It does not matter whether the fill closes a
+  /// position or opens one, as long as the account is no worse off afterwards (COVER-3).
+  private static func mayTradeUncovered(
+    _ account: AccountIndex, _ fill: Hypothesis, isReducing: Bool, in market: inout MarketState
+  ) -> Bool {
+    guard market.era.checksSolvency else {
+      return EarlierRules.mayTradeUncovered(account, fill, isReducing: isReducing, in: &market)
+    }
+    return market.mayReduce(account, fill)
   }
 
   /// Whether the order counts as reducing although it opens a position.

@@ -8,7 +8,7 @@ public import MarketState
 import Primitives
 
 /// One side of a quote on its way into the book.
-private struct QuoteSide {
+struct QuoteSide {
   let instrument: InstrumentID
   let side: Side
   let price: Price
@@ -27,22 +27,32 @@ extension Trading {
     _ quotes: [Quote], at actionIndex: UInt16, account: AccountIndex, in market: inout MarketState
   ) throws(Rejection) {
     guard market.transaction.spendQuotes(quotes.count) else { throw Rejection(.limitReached) }
-    // When both sides leave before either enters, a maker can move its bid to or beyond its previous ask (QUOTE-1).
-    let replacesTogether = market.era.rules.replacesQuotesTogether && !Mutant.has(.quoteMeetsOwnFormerSide)
     market.transaction.outcome.orders.reserveCapacity(2 * quotes.count)
     for quote in quotes {
       var bid = QuoteSide(instrument: quote.instrument, side: .buy, price: quote.bidPrice, quantity: quote.bidQuantity)
       var ask = QuoteSide(instrument: quote.instrument, side: .sell, price: quote.askPrice, quantity: quote.askQuantity)
-      makeWay(for: &bid, account: account, in: &market)
-      if replacesTogether { makeWay(for: &ask, account: account, in: &market) }
-      enter(bid, at: actionIndex, account: account, in: &market)
-      if !replacesTogether { makeWay(for: &ask, account: account, in: &market) }
-      enter(ask, at: actionIndex, account: account, in: &market)
+      replaceSides(&bid, &ask, at: actionIndex, account: account, in: &market)
     }
   }
 
+  /// Replaces both sides of one quote. Both leave before either enters, so that a maker can move its bid to or beyond its
+  /// previous ask (QUOTE-1).
+  @inline(__always)
+  private mutating func replaceSides(
+    _ bid: inout QuoteSide, _ ask: inout QuoteSide, at actionIndex: UInt16, account: AccountIndex,
+    in market: inout MarketState
+  ) {
+    guard market.era.rules.replacesQuotesTogether, !Mutant.has(.quoteMeetsOwnFormerSide) else {
+      return EarlierRules.replaceSides(&bid, &ask, at: actionIndex, account: account, trading: &self, in: &market)
+    }
+    makeWay(for: &bid, account: account, in: &market)
+    makeWay(for: &ask, account: account, in: &market)
+    enter(bid, at: actionIndex, account: account, in: &market)
+    enter(ask, at: actionIndex, account: account, in: &market)
+  }
+
   /// Keeps the previous quote if the new one has its price and is no larger. Otherwise takes it out of the book.
-  private mutating func makeWay(for new: inout QuoteSide, account: AccountIndex, in market: inout MarketState) {
+  mutating func makeWay(for new: inout QuoteSide, account: AccountIndex, in market: inout MarketState) {
     guard let number = market.marks.numbers[new.instrument] else { return }
     let formerID = market.portfolios.orders(account, number).quote(new.side)
     guard formerID != 0, let record = tables.orders[OrderKey(formerID)] else { return }
@@ -54,14 +64,24 @@ extension Trading {
       if quantity < record.remaining { shrinkOrder(formerID, record, to: quantity, in: &market) }
       new.former = (formerID, record)
       new.keepsPriority = true
-    } else if quantity != 0, market.era.rules.replacesQuotesTogether {
-      // The new quote takes over the number and the record, so the state changes one record instead of two (QUOTE-2).
-      let level = unindexOrder(formerID, record, at: (account, number), in: &market)
-      market.emit(.book(BookEvent(formerID, record, shown: 0, level: level)))
-      new.former = (formerID, record)
+    } else if quantity != 0 {
+      passOn(formerID, record, at: (account, number), to: &new, in: &market)
     } else {
       cancelOrder(formerID, record, .requested, in: &market)
     }
+  }
+
+  /// Takes the previous quote out of the book, and leaves its number and its record to the new one. The state then changes
+  /// one record instead of two (QUOTE-2).
+  @inline(__always)
+  private mutating func passOn(
+    _ formerID: OrderID, _ record: OrderRecord, at place: OrderPlace, to new: inout QuoteSide,
+    in market: inout MarketState
+  ) {
+    guard market.era.rules.replacesQuotesTogether else { return cancelOrder(formerID, record, .requested, in: &market) }
+    let level = unindexOrder(formerID, record, at: place, in: &market)
+    market.emit(.book(BookEvent(formerID, record, shown: 0, level: level)))
+    new.former = (formerID, record)
   }
 
   /// A quote that stays is not submitted again, so it has to pass the checks of an amend here.
@@ -71,7 +91,7 @@ extension Trading {
   }
 
   /// Submits the new quote unless the previous one stayed, and reports the outcome in the receipt.
-  private mutating func enter(
+  mutating func enter(
     _ new: QuoteSide, at actionIndex: UInt16, account: AccountIndex, in market: inout MarketState
   ) {
     if new.keepsPriority, let former = new.former {
