@@ -84,10 +84,7 @@ public struct ValidatorGovernance: StateTables {
 
   /// V14: what a program cannot follow that runs `newest` at most, in force or to come.
   public func upgrade(beyond newest: ProtocolVersion) -> Upgrade? {
-    if let record = protocolState.versionRecord, record.version > newest {
-      return Upgrade(version: record.version, from: record.since)
-    }
-    return changes.upgrade.flatMap { $0.version > newest ? $0 : nil }
+    protocolState.upgrade(beyond: newest, in: changes)
   }
 
   /// Of any key, whether a validator's or not.
@@ -104,11 +101,6 @@ public struct ValidatorGovernance: StateTables {
     if committee.place(of: key) != nil { return true }
     if changes.all.contains(where: { $0.record.approvedAt != nil && $0.record.change.newKey == key }) { return true }
     return validatorSet.isAccountable(key, at: height)
-  }
-
-  /// PERIOD-1
-  private var hasMinimumPeriods: Bool {
-    protocolState.rules.safetyPeriodsHaveMinimumTime && !Mutant.has(.periodCountsBlocksOnly)
   }
 
   private var constraints: ChangeConstraints {
@@ -150,8 +142,14 @@ public struct ValidatorGovernance: StateTables {
     health.removeAll()
     keepKeys(of: validators.map(\.key))
     validatorSet.install(validators, number: committee.number &+ 1, at: height)
-    if hasMinimumPeriods { validatorSet.startEvidencePeriod(at: time) }
+    holdFormerCommitteeAccountable(from: time)
     return [.discardObservations] + memberAccounts
+  }
+
+  /// Evidence against the committee that has just ended counts for a minimum of time, however fast blocks come (PERIOD-1).
+  private mutating func holdFormerCommitteeAccountable(from time: Timestamp) {
+    guard protocolState.rules.safetyPeriodsHaveMinimumTime, !Mutant.has(.periodCountsBlocksOnly) else { return }
+    validatorSet.startEvidencePeriod(at: time)
   }
 
   // MARK: Blocks
@@ -166,12 +164,7 @@ public struct ValidatorGovernance: StateTables {
     let isActivation: Bool = protocolState.stepVersion(&changes, at: height)
     changes.beginBlock(at: height, under: protocolState.rules)
     let effects: [GovernanceEffect] = steps.isEmpty ? [] : stepMembership(steps, at: height)
-    if protocolState.rules.changesValidatorsPromptly {
-      if committee.number != orderedBy { health.forgetReports() }
-      if !steps.isEmpty || changes.isAnyScheduled, !Mutant.has(.changeSilencesValidators) {
-        health.excuseSilence(in: committee)
-      }
-    }
+    adjustHealth(to: steps, orderedBy: orderedBy)
     if protocolState.needsMigration {
       // VER-3. A validator change in the same block has ended the committee already.
       if isActivation, committee.number == orderedBy { validatorSet.beginCommittee(at: height) }
@@ -179,14 +172,26 @@ public struct ValidatorGovernance: StateTables {
     }
     protocolState.stepParameters(&changes, at: height)
     validatorSet.noteSeats()
-    if hasMinimumPeriods { stepPeriods(isActivation: isActivation, in: context) }
+    stepPeriods(isActivation: isActivation, in: context)
     if validatorSet.isInstalled(at: height) { offences.forgetOffences(of: validatorSet, at: height) }
     return effects
   }
 
-  /// PERIOD-1
+  /// Keeps a change of the validators from counting against their health. Reports about the committee `orderedBy` end with
+  /// it, and nobody is blamed for silence while a change is under way (CHANGE-7).
+  private mutating func adjustHealth(to steps: [MembershipStep], orderedBy: Epoch) {
+    guard protocolState.rules.changesValidatorsPromptly else { return }
+    if committee.number != orderedBy { health.forgetReports() }
+    if !steps.isEmpty || changes.isAnyScheduled, !Mutant.has(.changeSilencesValidators) {
+      health.excuseSilence(in: committee)
+    }
+  }
+
+  /// Ends the minimum times of evidence windows and jail terms that have passed, and starts those that begin in this block
+  /// (PERIOD-1).
   private mutating func stepPeriods(isActivation: Bool, in context: GovernanceContext) {
-    let reached = protocolState.rules.pausesPeriods ? context.time - context.outage : context.time
+    guard protocolState.rules.safetyPeriodsHaveMinimumTime, !Mutant.has(.periodCountsBlocksOnly) else { return }
+    let reached = timeReachedByPeriods(in: context)
     validatorSet.expireEvidencePeriods(at: reached)
     offences.expireJailPeriods(at: reached)
     if isActivation {
@@ -195,6 +200,12 @@ public struct ValidatorGovernance: StateTables {
     } else if validatorSet.isInstalled(at: context.height) {
       validatorSet.startEvidencePeriod(at: context.time)
     }
+  }
+
+  /// A period does not run during an outage, so none can end in the one before this block (PERIOD-3).
+  private func timeReachedByPeriods(in context: GovernanceContext) -> Timestamp {
+    guard protocolState.rules.pausesPeriods else { return context.time }
+    return context.time - context.outage
   }
 
   /// PERIOD-3: after `beginBlock`, once for each outage.
@@ -217,11 +228,11 @@ public struct ValidatorGovernance: StateTables {
   public mutating func endBlock(conduct: BlockConduct?, in context: inout GovernanceContext) -> [GovernanceEffect] {
     let rules = protocolState.rules
     offences.enforceJail(on: committee, changes: &changes, version: rules.version, in: &context)
-    if rules.changesValidatorsPromptly { changes.dropUnfit(for: committee) }
+    changes.dropUnfit(for: committee, under: rules)
     if health.isWatched, conduct?.endsEpoch == true {
       health.endEpoch(of: committee)
       standbys.rest()
-      if rules.healsWithoutConcentrating { heal(in: &context) } else { replaceWorst(in: &context) }
+      heal(in: &context)
     }
     return changes.endBlock().map(GovernanceEffect.changeOutcome)
   }
@@ -234,7 +245,9 @@ public struct ValidatorGovernance: StateTables {
     for step in steps {
       switch step {
       case .adopt: effects += adopt(at: height)
-      case .schedule: changes.schedule(for: committee, at: height)
+      case .schedule:
+        // Today's key generation never reports this step.
+        EarlierRules.schedule(&changes, for: committee, at: height)
       case .scheduleNext: changes.scheduleNext(for: committee, at: height)
       case .fail: changes.failScheduled(for: committee, because: .resharingFailed)
       case .failAttempt(let failure): changes.failScheduled(for: committee, because: failure)
@@ -264,7 +277,7 @@ public struct ValidatorGovernance: StateTables {
     let isNewCommittee: Bool = validatorSet.adopt(new, at: height)
     operatorKeys.followRotations(in: decided, to: committee)
     changes.dropStale(for: committee, voters: voters)
-    if protocolState.rules.healsWithoutConcentrating { changes.dropWaitingHealing() }
+    changes.dropWaitingHealing(under: protocolState.rules)
     return isNewCommittee ? [.discardObservations] + memberAccounts : []
   }
 
@@ -287,32 +300,14 @@ public struct ValidatorGovernance: StateTables {
 
   /// H8, HEAL-1, HEAL-2: one seat at a time, and what operators have decided comes first.
   private mutating func heal(in context: inout GovernanceContext) {
+    guard protocolState.rules.healsWithoutConcentrating else {
+      return EarlierRules.replaceWorst(by: health, from: standbys, under: constraints, changes: &changes, in: &context)
+    }
     guard changes.decided.isEmpty else { return }
     let constraints = self.constraints
     let healing = Healing(of: committee, ready: standbys.ready)
     for change in healing.changes(vacated: standbys.vacated, faulty: health.faultyValidators(of: committee)) {
       if changes.changeByRule(change, cause: .health, under: constraints, in: &context) { return }
-    }
-  }
-
-  /// H8 before version 5.
-  private mutating func replaceWorst(in context: inout GovernanceContext) {
-    // One at a time, and what operators have decided comes first.
-    guard changes.decided.isEmpty else { return }
-    let isVacant: Bool = standbys.hasVacancy
-    let worst: PublicKey? = isVacant ? nil : health.faultyValidators(of: committee).first?.key
-    guard isVacant || worst != nil else { return }
-    let constraints: ChangeConstraints = self.constraints
-    for standby in standbys.ready where !offences.isJailed(standby.validator.key, at: context.height) {
-      let id: ChangeID = context.nextChange
-      guard changes.changeByRule(.add(standby.validator), cause: .health, under: constraints, in: &context) else {
-        continue
-      }
-      if let worst, !changes.changeByRule(.remove(worst), cause: .health, under: constraints, in: &context) {
-        changes.drop(id)
-      }
-      invariant(changes.decided.count <= 2, "more than one validator is being replaced")
-      return
     }
   }
 
@@ -467,8 +462,14 @@ public struct ValidatorGovernance: StateTables {
     _ offence: OffenceKey, canSlash: Bool, in context: GovernanceContext
   ) throws(GovernanceError) -> [GovernanceEffect] {
     let effects = try offences.punish(offence, bonds: &bonds, canSlash: canSlash, at: context.height)
-    if hasMinimumPeriods { offences.startJailPeriod(for: offence, at: context.time) }
+    startJailPeriod(for: offence, at: context.time)
     return effects
+  }
+
+  /// A jail term lasts for a minimum of time, however fast blocks come (PERIOD-1).
+  private mutating func startJailPeriod(for offence: OffenceKey, at time: Timestamp) {
+    guard protocolState.rules.safetyPeriodsHaveMinimumTime, !Mutant.has(.periodCountsBlocksOnly) else { return }
+    offences.startJailPeriod(for: offence, at: time)
   }
 }
 

@@ -1,4 +1,4 @@
-// Which standby takes which seat from version 5 on (H8, HEAL-1, HEAL-2 of docs/spec/protocol/validators.md).
+// Which standby takes which seat (H8, HEAL-1, HEAL-2 of docs/spec/protocol/validators.md).
 //
 // For example, operators A to D have one seat each, and A and D have a ready standby. If D's node dies, D's standby takes the
 // seat. A's never does, because two seats of four could halt the chain.

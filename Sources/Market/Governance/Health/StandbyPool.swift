@@ -30,10 +30,7 @@ public struct StandbyPool: StateTables {
     }
   }
 
-  /// H8: whether a rule removed a validator that has not been replaced yet.
-  var hasVacancy: Bool { all.contains(where: \.leavesSeat) }
-
-  /// H8: those validators, in the order in which they left.
+  /// H8: the validators that a rule has removed and that are not replaced yet, in the order in which they left.
   var vacated: [Validator] {
     all.filter(\.leavesSeat).sorted { ($0.approvedAt ?? 0, $0.validator.key) < ($1.approvedAt ?? 0, $1.validator.key) }
       .map(\.validator)

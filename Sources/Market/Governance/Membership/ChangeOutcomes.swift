@@ -6,8 +6,10 @@ import Primitives
 /// Keeps a bounded number of outcomes, and hands each block's own to the engine, which emits them as events.
 public struct ChangeOutcomes: StateTables {
   private var records: Table<ChangeKey, ChangeOutcome> = Table(id: GovernanceTable.changeOutcomes, since: 5)
-  /// The height of the open block. Nil if its rules keep no outcomes.
+  /// The height of the open block. Nil before the first one.
   private var openBlock: Height?
+  /// The rules of the open block.
+  private var rules: ProtocolRules = ProtocolRules(version: 1)
   /// Whether the open block may have noted an outcome. Most blocks note none, and need not search the table.
   private var hasNews: Bool = false
 
@@ -23,12 +25,14 @@ public struct ChangeOutcomes: StateTables {
   }
 
   mutating func beginBlock(at height: Height, under rules: ProtocolRules) {
-    openBlock = rules.includes(records.since) ? height : nil
+    openBlock = height
+    self.rules = rules
     hasNews = false
   }
 
   /// Only changes of the committee have outcomes.
   mutating func note(_ state: ChangeOutcome.State, of id: ChangeID, _ record: ChangeRecord) {
+    guard rules.includes(records.since) else { return }
     guard let openBlock, record.change.isOfCommittee else { return }
     let outcome = ChangeOutcome(
       id, record.change, cause: record.cause, wasApproved: record.approvedAt != nil, state: state, at: openBlock)

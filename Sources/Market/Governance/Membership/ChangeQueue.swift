@@ -8,14 +8,12 @@
 // V4  The validators share `GovernanceLimits.maxChanges` undecided changes, each at least one and at most `GovernanceLimits.maxChangesOfOne`.
 // V5  Its proposer may withdraw a change until shares are being made for it. An approved removal of a validator takes the
 //     approved changes about it back; what its proposer left behind undecided lapses when that is no validator any more.
-// V6  What is approved when an epoch begins is scheduled, in the order of proposing and as far as each fits: new shares are
-//     made for the committee with all of it. Where that fails, it is approved as before; its third failure drops it, in larger
-//     committees a later one.
+// V6  One change is scheduled at a time, as soon as it is approved and if it fits (CHANGE-2): new shares are made for the
+//     committee with it. Where that fails, it is approved as before; its third failure drops it, in larger committees a later
+//     one (CHANGE-5).
 // V7  When the new shares sign, the new committee is in force: it is numbered, and remembered for ever. Observations of
 //     prices are made anew.
 // V8  A network without a group key has the committee of its genesis.
-//
-// From version 5, CHANGE-2 and CHANGE-5 take the place of V6's epochs: one change is scheduled at a time, as soon as it is approved.
 
 public import Ledger
 public import Primitives
@@ -24,7 +22,7 @@ public import Primitives
 public enum MembershipStep: Hashable, Sendable {
   /// The scheduled changes are in force.
   case adopt
-  /// Shares are being made for everything that is approved.
+  /// Shares are being made for everything that is approved. Only earlier rules take this step.
   case schedule
   /// They could not be made.
   case fail
@@ -48,7 +46,7 @@ struct ChangeConstraints {
 public struct ChangeQueue: StateTables {
   public typealias Entry = (id: ChangeID, record: ChangeRecord)
 
-  private var records: Table<ChangeKey, ChangeRecord> = Table(id: GovernanceTable.changes)
+  var records: Table<ChangeKey, ChangeRecord> = Table(id: GovernanceTable.changes)
   public private(set) var outcomes: ChangeOutcomes = ChangeOutcomes()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
@@ -220,7 +218,7 @@ public struct ChangeQueue: StateTables {
   ) throws(GovernanceError) {
     // V11
     if let upgrade = change.upgrade {
-      guard upgrade.version == constraints.version &+ 1, upgrade.from > context.height else { throw .badUpgrade }
+      guard upgrade.follows(constraints.version), upgrade.from > context.height else { throw .badUpgrade }
       return
     }
     if case .parameter(let new) = change {
@@ -277,16 +275,6 @@ public struct ChangeQueue: StateTables {
     records.update(ChangeKey(id)) { $0.scheduledAt = height }
   }
 
-  /// V6: key generation begins for the approved changes that fit.
-  mutating func schedule(for committee: Members, at height: Height) {
-    for id in folded(into: committee.validators).waiting {
-      guard var record = self[id] else { continue }
-      invariant(record.isApprovedOnly, "a change was scheduled without approval, or twice")
-      record.scheduledAt = height
-      records.put(record, for: ChangeKey(id))
-    }
-  }
-
   /// V6: key generation failed.
   mutating func failScheduled(for committee: Members, because failure: ChangeFailure) {
     for (id, record) in all where record.scheduledAt != nil {
@@ -333,7 +321,8 @@ public struct ChangeQueue: StateTables {
   }
 
   /// CHANGE-5: drops the approved changes that needed one that is gone. Left waiting, they could take effect by surprise much later.
-  mutating func dropUnfit(for committee: Members) {
+  mutating func dropUnfit(for committee: Members, under rules: ProtocolRules) {
+    guard rules.changesValidatorsPromptly else { return }
     guard !isEmpty, !isAnyScheduled else { return }
     var (validators, unfit) = (committee.validators, decided)
     // One can need a later one, which was under way when it was approved and has failed since.
@@ -342,7 +331,8 @@ public struct ChangeQueue: StateTables {
   }
 
   /// HEAL-2: what healing has chosen for one set may concentrate the next. It chooses again at the end of the epoch.
-  mutating func dropWaitingHealing() {
+  mutating func dropWaitingHealing(under rules: ProtocolRules) {
+    guard rules.healsWithoutConcentrating else { return }
     for (id, record) in all where record.cause == .health && record.scheduledAt == nil {
       drop(id, because: .noLongerFits)
     }

@@ -77,8 +77,8 @@ public enum Parameter: UInt16, CaseIterable, Sendable {
 
   /// SAFE-1: the range that a new value must be in.
   public func range(under rules: ProtocolRules) -> ClosedRange<Int64> {
-    self == .marginNoticeSeconds && rules.requiresSafeTerms && !Mutant.has(.unsafeTermsAccepted)
-      ? 1...604_800 : terms.range
+    guard rules.requiresSafeTerms, !Mutant.has(.unsafeTermsAccepted) else { return terms.range }
+    return self == .marginNoticeSeconds ? 1...604_800 : terms.range
   }
 
   /// As commands, the API and genesis files spell it.

@@ -1,4 +1,6 @@
 // The protocol version in force, the versions before it, and the network parameters (rules V10 to V14, VER-6 to VER-8).
+//
+// Here a version is data that is stored, compared and activated. What a version means is in `ProtocolRules`.
 
 public import Ledger
 public import Primitives
@@ -41,6 +43,14 @@ public struct ProtocolState: StateTables {
     activations.last { $0.record.committee <= number }?.version ?? 1
   }
 
+  /// The version in force, or else the decided upgrade, if it is later than `newest` (V14).
+  func upgrade(beyond newest: ProtocolVersion, in changes: ChangeQueue) -> Upgrade? {
+    if let record = versionRecord, record.version > newest {
+      return Upgrade(version: record.version, from: record.since)
+    }
+    return changes.upgrade.flatMap { $0.version > newest ? $0 : nil }
+  }
+
   /// The present value. Before the migration has stored the parameter, the value that it will store.
   public func value(of parameter: Parameter) -> Int64 {
     tables.parameters[parameter]?.value ?? initialParameters.first { $0.parameter == parameter }?.value
@@ -79,7 +89,8 @@ public struct ProtocolState: StateTables {
 
   /// True in the first block of a version: the activation block, or the first block of a chain that was founded at that version.
   var needsMigration: Bool {
-    rules.includes(tables.activations.since) && !tables.activations.contains(VersionKey(rules.version))
+    guard rules.includes(tables.activations.since) else { return false }
+    return !tables.activations.contains(VersionKey(rules.version))
   }
 
   /// `committee` is the first committee that runs the version.
@@ -101,4 +112,9 @@ public struct ProtocolState: StateTables {
       changes.drop(id)
     }
   }
+}
+
+extension Upgrade {
+  /// Whether it names the version after `present`. An upgrade can skip none (V11).
+  func follows(_ present: ProtocolVersion) -> Bool { version == present &+ 1 }
 }
