@@ -12,7 +12,7 @@ public struct MarketParameter: Sendable {
     /// RAISE-4
     case ranges
 
-    /// Such parameters exist from version 4, and their names end in a symbol.
+    /// Whether each underlying has its own parameter, whose name ends in the underlying's symbol.
     public var isByUnderlying: Bool { self == .gaps || self == .ranges }
   }
 
@@ -102,9 +102,8 @@ public struct MarketParameter: Sendable {
 
   /// SAFE-1: with the range that a new value must be in. Values in force may be outside it.
   public func restricted(by rules: ProtocolRules) -> Self {
-    guard rules.requiresSafeTerms, !Mutant.has(.unsafeTermsAccepted), let safe = Self.safeRanges[name],
-      case .number(let place, _, let unit) = kind
-    else { return self }
+    guard rules.requiresSafeTerms, !Mutant.has(.unsafeTermsAccepted) else { return self }
+    guard let safe = Self.safeRanges[name], case .number(let place, _, let unit) = kind else { return self }
     var narrow = self
     narrow.kind = .number(place, safe, unit)
     return narrow
@@ -112,10 +111,15 @@ public struct MarketParameter: Sendable {
 
   /// What a quorum can set on a network, with the ranges that it must keep to.
   public static func governed(under rules: ProtocolRules, underlyings: [UnderlyingTerms]) -> [Self] {
-    let own = [allowanceCode, rangeCode].flatMap { first in
+    all.map { $0.restricted(by: rules) } + ofEach(underlyings, under: rules)
+  }
+
+  /// The parameters that each underlying has for itself: its gap allowance and its price range (GAP-2, RAISE-4).
+  private static func ofEach(_ underlyings: [UnderlyingTerms], under rules: ProtocolRules) -> [Self] {
+    guard rules.boundsGapLosses else { return [] }
+    return [allowanceCode, rangeCode].flatMap { first in
       underlyings.indices.compactMap { Self(code: first &+ UInt8(clamping: $0), underlyings: underlyings) }
     }
-    return all.map { $0.restricted(by: rules) } + (rules.boundsGapLosses ? own : [])
   }
 
   /// `underlyings` give the value of an underlying its name.
@@ -218,10 +222,8 @@ extension MarketSetting {
 
   /// GAP-2, SAFE-1: why a proposal cannot contain it under these rules, whatever the other terms are.
   public func fault(under rules: ProtocolRules) -> String? {
-    if parameter?.section.isByUnderlying == true {
-      return rules.boundsGapLosses ? nil : "there is no parameter \(code)"
-    }
-    return rules.requiresSafeTerms && parameter?.section != .custody
-      ? parameter?.restricted(by: rules).fault(in: value) : nil
+    guard rules.boundsGapLosses, rules.requiresSafeTerms else { return EarlierRules.fault(in: self, under: rules) }
+    guard let parameter, !parameter.section.isByUnderlying, parameter.section != .custody else { return nil }
+    return parameter.restricted(by: rules).fault(in: value)
   }
 }

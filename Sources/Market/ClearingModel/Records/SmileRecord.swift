@@ -106,7 +106,12 @@ extension SmileRecord {
   /// SHARD-12: the record of medians that passed every check.
   package init?(accepting medians: [Int64], left: Int64) {
     guard let accepted = Smile(medians) else { return nil }
-    smile = accepted
+    self.init(sound: accepted, left: left)
+  }
+
+  /// The record of a smile that has no fault and needed no repair.
+  init(sound smile: Smile, left: Int64) {
+    self.smile = smile
     (self.left, repaired, fault) = (left, .none, .none)
   }
 
@@ -121,20 +126,9 @@ extension SmileRecord {
   }
 }
 
-// MARK: Version 1 slices
+// MARK: As an SVI slice
 
 extension SmileRecord {
-  /// SURF-6: a version 1 slice read at the pillars, for the first round after the upgrade to compare with.
-  package init?(_ record: SurfaceRecord, left: Int64) {
-    guard record.isKnown else { return nil }
-    let deviation: Int128 = Int128(
-      Black76.totalVolatility(volatility: record.volatility(0, left: left), nanoseconds: left))
-    smile = Smile {
-      record.volatility(Int64(clamping: Int128(Smile.pillars[$0]) * deviation / 10_000), left: left) / 1_000
-    }
-    (self.left, repaired, fault) = (left, .none, .none)
-  }
-
   /// SURF-6: the nearest SVI slice, for clients that read one. Nothing in the state depends on it.
   func approximation(round: Round) -> SurfaceRecord {
     let total: Int64 = Black76.totalVolatility(volatility: smile.middle * 1_000, nanoseconds: left)
