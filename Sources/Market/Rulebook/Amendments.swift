@@ -80,11 +80,16 @@ extension Rulebook {
     MarketAmendments.start(of: settings, decidedAt: now, under: terms, isTestNetwork: isTestNetwork, funds: funds)
   }
 
+  /// Why a quorum cannot decide these settings now, or nil if it can. They may add a custody section (CUSTODY-10).
   public func fault(inSettings settings: [MarketSetting], at now: Timestamp, funds: Amount) -> MarketChangeFault? {
-    let addsCustody = terms.custody == nil && settings.contains { $0.parameter?.section == .custody }
-    if addsCustody, !rules.limitsLoneCustodian {
-      return MarketChangeFault(.badTerms, "the genesis has no custody section, and adding one needs protocol version 4")
+    guard era.rules.limitsLoneCustodian else {
+      return EarlierRules.fault(inSettings: settings, at: now, funds: funds, under: self)
     }
+    return fault(inValuesOf: settings, at: now, funds: funds)
+  }
+
+  /// Refuses a value outside its range, and values that contradict each other.
+  func fault(inValuesOf settings: [MarketSetting], at now: Timestamp, funds: Amount) -> MarketChangeFault? {
     if let reason = settings.compactMap({ $0.fault(under: rules) }).first {
       return MarketChangeFault(.badTerms, reason)
     }

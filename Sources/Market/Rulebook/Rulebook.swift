@@ -7,9 +7,10 @@
 // Terms. The *genesis* has the values that the network began with. *Amendments* are what quorums have changed since,
 // or have announced for later. *Risk controls* are the measures against one underlying, such as a halt. The *terms* are
 // the genesis with the amendments and controls applied. The *rules* are the behaviour of the protocol version in force.
-// A *notice* is the time that traders get before a higher margin can cause a margin call.
+// A *notice* is the time that traders get before a higher margin can cause a margin call. The `era` tells today's rules
+// from those that old blocks replay under, and is derived in the folder `Earlier`.
 //
-// What it may touch. Its own four tables, and validator governance, which keeps its own. It knows no account, price or
+// What it may touch. Its own five tables, and validator governance, which keeps its own. It knows no account, price or
 // order, and emits no event. `MarketChanges` in the module `Clearing` brings the other parts into line with new terms.
 //
 // Invariants. In a running engine the terms equal `storedTerms`, except in the middle of a change. They never change
@@ -127,14 +128,11 @@ public struct Rulebook: StateTables {
   /// `lockHeight` is the block that closed a batch of sealed orders, if one waits. That batch executes on the marks of
   /// its close, also on a node that restarts after a new version has changed the number (SEAL-9).
   public func settlementRounds(lockedAt lockHeight: Height?) -> Int {
-    guard rules.settlesWithinWindow, !Mutant.has(.settlementReachesBack) else { return Limits.settlementRounds }
-    if let lockHeight {
-      let activation = governance.protocolState.activations.first {
-        ProtocolRules(version: $0.version).settlesWithinWindow
-      }
-      if let activation, activation.record.height > lockHeight { return Limits.settlementRounds }
-    }
-    return (Limits.settlementRounds - 1) / Int(genesis.clockRate) + 1
+    guard era.rules.settlesWithinWindow, !Mutant.has(.settlementReachesBack) else { return Limits.settlementRounds }
+    var rounds = (Limits.settlementRounds - 1) / Int(genesis.clockRate) + 1
+    // This step only serves a batch that was closed before the upgrade which brought this rule.
+    EarlierRules.keepSettlementRounds(&rounds, ofBatchLockedAt: lockHeight, under: self)
+    return rounds
   }
 }
 
