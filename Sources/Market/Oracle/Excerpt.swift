@@ -90,15 +90,23 @@ extension Oracle {
   ) -> Round {
     let roundSpan = rulebook.roundSpan
     let roundsPassed = min(Limits.settlementGap, Round((time + roundSpan - 1) / roundSpan))
+    repeatForForecast(index, of: underlying, for: time, roundsPassed: roundsPassed, under: rulebook)
+    return index.round + roundsPassed
+  }
+
+  /// Keeps the index as a trusted round in the last rounds before the move, from which the marks forecast a settlement price.
+  private mutating func repeatForForecast(
+    _ index: FeedRecord, of underlying: UnderlyingID, for time: Int64, roundsPassed: Round, under rulebook: Rulebook
+  ) {
+    guard rulebook.era.rules.marksFollowSettlementMean else { return }
+    guard roundsPassed > 1 else { return }
     let roundOfMove = index.round + roundsPassed
-    guard rulebook.rules.marksFollowSettlementMean, roundsPassed > 1 else { return roundOfMove }
     let roundsAdded = min(roundsPassed - 1, Round(Limits.settlementRounds))
     for roundsBefore in (1...roundsAdded).reversed() {
-      let marketTime = index.marketTime + time - Int64(roundsBefore) * roundSpan
+      let marketTime = index.marketTime + time - Int64(roundsBefore) * rulebook.roundSpan
       let record = HistoryRecord(marketTime: marketTime, price: index.price)
       appendTrustedRound(roundOfMove - roundsBefore, record, of: underlying)
     }
-    return roundOfMove
   }
 }
 

@@ -7,8 +7,7 @@
 // - A round of a feed is *complete* once a quorum of validators has reported that round or a later one. Its prices are the
 //   medians of the recent observations, so a dishonest minority cannot move them outside the honest ones' range (rule 17).
 // - A round's *confidence* is the fraction of validators that took part, reduced for their disagreement. Below 0.55 the round is
-//   *in doubt* (Y5). The other index rounds are *trusted*, and are kept for the settlement price. Before version 3, rounds in
-//   doubt are kept as well.
+//   *in doubt* (Y5). The other index rounds are *trusted*, and are kept for the settlement price.
 // - The *grace* is the time after an outage of an index in which traders can repair their accounts before liquidation resumes.
 // - An expiry for which the validators report nothing is *carried*: its last trusted surface moves with the index (CARRY-2).
 // - A shard has no observations of its own. It adopts the rounds that its *anchor*, the network above it, has completed.
@@ -50,9 +49,9 @@ public struct Oracle: StateTables {
     public internal(set) var graces: Table<FeedKey, GraceRecord> = Table(id: TableID(16))
     /// On a shard, by underlying: what the anchor has derived from its index rounds.
     public internal(set) var anchorHistories: Table<FeedKey, IndexHistory> = Table(id: TableID(39), since: 3)
-    /// By expiry: the SVI slice of protocol version 1.
+    /// By expiry: an SVI slice that earlier rules have left. Today's rules write none.
     public internal(set) var surfaces: Table<FeedKey, SurfaceRecord> = Table(id: TableID(43))
-    /// By expiry: the checked smile, which replaces the slice from version 2.
+    /// By expiry: the checked smile.
     public internal(set) var smiles: Table<FeedKey, SmileRecord> = Table(id: TableID(44), since: 2)
     /// By underlying: the adaptive price range of the margin scenarios.
     public internal(set) var ranges: Table<FeedKey, RangeRecord> = Table(id: TableID(54))

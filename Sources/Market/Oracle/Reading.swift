@@ -18,8 +18,7 @@ extension Oracle {
   /// can do with the index, but an option also needs the feed of its expiry.
   public func standing(ofContract id: InstrumentID, under rules: ProtocolRules) -> PriceStanding? {
     guard let indexSlot = tables.feeds.slot(of: FeedKey(id.underlying)) else { return nil }
-    // An index from after the expiry says nothing about the settlement price, so it counts as in doubt (DOUBT-1).
-    let doubtedFrom = rules.refusesDoubt ? id.expiry : .max
+    let doubtedFrom = Self.startOfDoubt(for: id, under: rules)
     var standing = tables.feeds.read(slot: indexSlot) {
       PriceStanding(time: $0.time, isInDoubt: $0.isInDoubt || $0.marketTime >= doubtedFrom)
     }
@@ -28,6 +27,13 @@ extension Oracle {
     }
     standing.join(tables.feeds.read(slot: expirySlot) { PriceStanding(time: $0.time, isInDoubt: $0.isInDoubt) })
     return standing
+  }
+
+  /// The market time from which an index counts as in doubt for a contract. An index from after the expiry says nothing about
+  /// the settlement price (DOUBT-1).
+  @inline(__always) private static func startOfDoubt(for id: InstrumentID, under rules: ProtocolRules) -> Timestamp {
+    guard rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge) else { return .max }
+    return id.expiry
   }
 
   /// Whether any index was still young enough for orders at the time of the parent block (rule 19).

@@ -5,8 +5,9 @@ import ClearingModel
 import Ledger
 import Pricing
 import Primitives
+import Rulebook
 
-extension Oracle {
+extension EarlierRules {
   /// How far a slice may lie from the medians at the five inner pillars: one point of volatility (Y2).
   private static let fitErrorMaxPpb: Int64 = Black76.volatilityUnit / 100
   /// The least total volatility of a slice, as a share of the earlier expiry's. Validators may differ by the remaining per cent.
@@ -15,15 +16,18 @@ extension Oracle {
   private static let pillarUnitsPerDeviation: Int128 = 10_000
 
   /// Fits a slice to a round with `timeLeft` nanoseconds to its expiry, and stores it or the reason for rejecting it.
-  mutating func updateSlice(
-    of key: FeedKey, to feed: FeedRecord, timeLeft: Int64, jumpLimitPpm: Int64, expiries: [FeedKey]
+  @inline(never) static func updateSlice(
+    of key: FeedKey, to feed: FeedRecord, timeLeft: Int64, expiries: [FeedKey], under rulebook: Rulebook,
+    in oracle: inout Oracle
   ) {
-    var record = tables.surfaces[key] ?? SurfaceRecord()
+    let jumpLimitPpm = rulebook.terms.risk.surfaceMove
+    var record = oracle.tables.surfaces[key] ?? SurfaceRecord()
     let atTheMoneyPpm = feed.volatilities[SurfaceQuote.pillars.count / 2]
     let deviation = Black76.totalVolatility(volatility: atTheMoneyPpm * Units.ppbPerPpm, nanoseconds: timeLeft)
     let slice = SliceFit.slice(feed.volatilities, middle: deviation)
     if let slice {
-      record.fault = fault(of: slice, for: key, feed, deviation: deviation, timeLeft: timeLeft, expiries: expiries)
+      record.fault = fault(
+        of: slice, for: key, feed, deviation: deviation, timeLeft: timeLeft, expiries: expiries, in: oracle)
     } else {
       record.fault = .shape
     }
@@ -37,12 +41,19 @@ extension Oracle {
       record.reference = timeLeft
       record.round = feed.round
     }
-    tables.surfaces.put(record, for: key)
+    oracle.tables.surfaces.put(record, for: key)
+  }
+
+  /// The first round after the upgrade from version 1 has no `previous` smile, and is compared with the slice (SURF-6).
+  static func fallBackOnSlice(_ previous: inout SmileRecord?, of key: FeedKey, timeLeft: Int64, in oracle: Oracle) {
+    guard previous == nil, let slice = oracle.tables.surfaces[key] else { return }
+    previous = SmileRecord(slice, left: timeLeft)
   }
 
   /// The first check that a slice fails (Y2). `deviation` is the total volatility at the forward.
-  private func fault(
-    of slice: SVISlice, for key: FeedKey, _ feed: FeedRecord, deviation: Int64, timeLeft: Int64, expiries: [FeedKey]
+  private static func fault(
+    of slice: SVISlice, for key: FeedKey, _ feed: FeedRecord, deviation: Int64, timeLeft: Int64, expiries: [FeedKey],
+    in oracle: Oracle
   ) -> SurfaceFault {
     switch slice.rejection() {
     case nil: break
@@ -60,7 +71,7 @@ extension Oracle {
       guard abs(fittedPpb - medianPpb) <= Self.fitErrorMaxPpb else { return .shape }
     }
 
-    guard let earlier = acceptedSlice(before: key, expiries: expiries) else { return .none }
+    guard let earlier = acceptedSlice(before: key, expiries: expiries, in: oracle) else { return .none }
     let earlierTimeLeft = earlier.expiry - feed.marketTime
     // Only from -2 to 2 standard deviations: further out, a slice extrapolates and reflects nobody's quotes.
     for point in logMoneyness.dropFirst().dropLast() {
@@ -73,9 +84,11 @@ extension Oracle {
   }
 
   /// The nearest earlier expiry that has an accepted slice.
-  private func acceptedSlice(before key: FeedKey, expiries: [FeedKey]) -> (expiry: Timestamp, record: SurfaceRecord)? {
+  private static func acceptedSlice(
+    before key: FeedKey, expiries: [FeedKey], in oracle: Oracle
+  ) -> (expiry: Timestamp, record: SurfaceRecord)? {
     for earlier in expiries.reversed() where earlier.underlying == key.underlying && earlier.expiry < key.expiry {
-      if let record = tables.surfaces[earlier], record.isKnown { return (earlier.expiry, record) }
+      if let record = oracle.tables.surfaces[earlier], record.isKnown { return (earlier.expiry, record) }
     }
     return nil
   }

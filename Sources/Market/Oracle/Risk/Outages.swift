@@ -9,7 +9,7 @@ public import Primitives
 public import Rulebook
 
 extension Oracle {
-  /// How reliable an underlying's index has been up to the round `now`. Nil under version 1, and before its first round.
+  /// How reliable an underlying's index has been up to the round `now`. Nil until one of its rounds has been counted.
   public func outageReport(of underlying: UnderlyingID, now: Round) -> OutageReport? {
     guard let index = tables.feeds[FeedKey(underlying)] else { return nil }
     return tables.outages.report(of: underlying, lastRound: index.round, now: now)
@@ -20,7 +20,8 @@ extension Oracle {
   public mutating func beginOutageBlock(
     of underlying: UnderlyingID, ledBy leader: PublicKey?, under rulebook: Rulebook, at now: Timestamp
   ) -> AddOnSchedule? {
-    guard rulebook.rules.chargesForOutages, let lastRound = tables.feeds[FeedKey(underlying)]?.round else { return nil }
+    guard rulebook.era.rules.chargesForOutages else { return nil }
+    guard let lastRound = tables.feeds[FeedKey(underlying)]?.round else { return nil }
     let context = Self.outageContext(under: rulebook, at: now)
     let committee = rulebook.committee
     return tables.outages.beginBlock(
@@ -33,7 +34,8 @@ extension Oracle {
   public mutating func countOutage(
     endedBy completed: CompletedRound, under rulebook: Rulebook, at now: Timestamp
   ) -> AddOnSchedule? {
-    guard completed.key.isIndex, rulebook.rules.chargesForOutages else { return nil }
+    guard rulebook.era.rules.chargesForOutages else { return nil }
+    guard completed.key.isIndex else { return nil }
     let underlying = completed.key.underlying
     let context = Self.outageContext(under: rulebook, at: now)
     let rangePpm = priceRange(underlying, under: rulebook.terms)

@@ -62,18 +62,26 @@ extension Oracle {
 
     let median = Self.median(observations.map(\.price))
     let record = Self.record(ofRound: round, key, from: observations, median: median, under: rulebook, at: context.now)
-    // A validator that returns can complete a round from long ago. The carried prices are better than that (CARRY-2).
-    let overtakenAfter = Int64(Self.carriedAfterRounds) * Limits.roundLength
-    if rulebook.rules.carriesSurfaces, let last = tables.feeds[key], last.time - record.time >= overtakenAfter {
-      return nil
-    }
+    if isOvertaken(record, of: key, under: rulebook) { return nil }
     var completed = adopt(record, of: key, unroundedPrice: median, history: nil, context, under: rulebook)
     if key.isIndex {
-      // A validator's distance from the index is measured before the index is rounded (COIN-1).
-      let reference = rulebook.rules.pricesCheapCoins ? median : record.price
+      let reference = Self.referenceForOutliers(of: record, median: median, under: rulebook)
       completed.observed = indexRound(round, of: key, median: reference, seats: seats)
     }
     return completed
+  }
+
+  /// A validator that returns can complete a round from long ago. The carried prices are better than that (CARRY-2).
+  private func isOvertaken(_ record: FeedRecord, of key: FeedKey, under rulebook: Rulebook) -> Bool {
+    guard rulebook.era.rules.carriesSurfaces else { return false }
+    guard let last = tables.feeds[key] else { return false }
+    return last.time - record.time >= Int64(Self.carriedAfterRounds) * Limits.roundLength
+  }
+
+  /// The price from which a validator's distance is measured. It is the index before it is rounded (COIN-1).
+  private static func referenceForOutliers(of record: FeedRecord, median: Price, under rulebook: Rulebook) -> Price {
+    guard rulebook.era.rules.pricesCheapCoins else { return record.price }
+    return median
   }
 
   /// The times, prices and confidence of a round. `median` is that of the observations' prices.
@@ -92,11 +100,21 @@ extension Oracle {
         record.volatilities.append(Self.median(observations.map { $0.volatilities[pillar] }))
       }
     }
-    // Rounding moves a cheap coin's index far from every observation, and that is no disagreement among validators (COIN-1).
-    var medians = record
-    if rulebook.rules.pricesCheapCoins, !Mutant.has(.confidenceAfterRounding) { medians.price = median }
-    record.confidence = Confidence.of(observations, seats: rulebook.validators.count, medians)
+    record.confidence = confidence(in: record, from: observations, median: median, under: rulebook)
     return record
+  }
+
+  /// Measures the observations against their unrounded median. Rounding moves a cheap coin's index far from every observation,
+  /// and that is no disagreement among validators (COIN-1).
+  private static func confidence(
+    in record: FeedRecord, from observations: [ObservationRecord], median: Price, under rulebook: Rulebook
+  ) -> Int64 {
+    guard rulebook.era.rules.pricesCheapCoins, !Mutant.has(.confidenceAfterRounding) else {
+      return Confidence.of(observations, seats: rulebook.validators.count, record)
+    }
+    var medians = record
+    medians.price = median
+    return Confidence.of(observations, seats: rulebook.validators.count, medians)
   }
 
   /// The middle value, or the lower of the two in the middle.
@@ -125,15 +143,12 @@ extension Oracle {
   ) -> CompletedRound {
     let previous = tables.feeds[key]
     if let previous {
-      let carriesOn = rulebook.rules.carriesSurfaces && !key.isIndex && previous.round == record.round
-      invariant(previous.round < record.round || carriesOn, "the rounds of a feed went backwards")
+      let isInOrder = record.mayFollow(previous, of: key, under: rulebook)
+      invariant(isInOrder, "the rounds of a feed went backwards")
     }
     let anchorHistory = history?.index(of: key.underlying)
     if key.isIndex {
-      // A round in doubt is no part of a settlement price (DOUBT-5).
-      if !record.isInDoubt || !rulebook.rules.refusesDoubt || Mutant.has(.doubtEntersSettlement) {
-        keepForSettlement(record, of: key.underlying, after: previous)
-      }
+      if record.countsForSettlement(under: rulebook) { keepForSettlement(record, of: key.underlying, after: previous) }
       if let previous { beginGraceAfterOutage(of: key, from: previous.time, to: record.time, context, under: rulebook) }
       if rulebook.isShard { adoptAnchorHistory(anchorHistory, of: key, under: rulebook, at: context.now) }
       // A round in doubt is not sampled, or a few liars could widen the price range for weeks (Y5).
@@ -145,5 +160,19 @@ extension Oracle {
     judgeAge(of: record, of: key, under: rulebook)
     fitSurface(of: key, to: record, following: history, expiries: context.expiries, under: rulebook)
     return CompletedRound(key: key, record: record, previous: previous, anchorAddOn: anchorHistory?.addOn)
+  }
+}
+
+extension FeedRecord {
+  /// The rounds of a feed ascend, except that a carried record of an expiry repeats the round before it (CARRY-2).
+  fileprivate func mayFollow(_ previous: FeedRecord, of key: FeedKey, under rulebook: Rulebook) -> Bool {
+    guard rulebook.era.rules.carriesSurfaces else { return previous.round < round }
+    return previous.round < round || !key.isIndex && previous.round == round
+  }
+
+  /// An index round in doubt is no part of a settlement price (DOUBT-5).
+  fileprivate func countsForSettlement(under rulebook: Rulebook) -> Bool {
+    guard rulebook.era.rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge) else { return true }
+    return !isInDoubt || Mutant.has(.doubtEntersSettlement)
   }
 }

@@ -69,8 +69,10 @@ extension Oracle {
   /// For an expiry that is older than every kept round: the present index is the nearest price there is. If that is in doubt, the
   /// last trusted one takes its place (DOUBT-5).
   private func priceAfterExpiry(of underlying: UnderlyingID, under rules: ProtocolRules) -> Price? {
+    guard rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge) else {
+      return tables.feeds[FeedKey(underlying)]?.price
+    }
     guard let index = tables.feeds[FeedKey(underlying)] else { return nil }
-    if index.isInDoubt, rules.refusesDoubt { return lastTrustedIndex(of: underlying) }
-    return index.price
+    return index.isInDoubt ? lastTrustedIndex(of: underlying) : index.price
   }
 }

@@ -21,8 +21,8 @@ extension Oracle {
   public mutating func carrySurface(
     of key: FeedKey, _ context: RoundContext, under rulebook: Rulebook
   ) -> CompletedRound? {
-    guard rulebook.rules.carriesSurfaces, let index = tables.feeds[FeedKey(key.underlying)],
-      let last = tables.feeds[key], index.marketTime < key.expiry
+    guard rulebook.era.rules.carriesSurfaces else { return nil }
+    guard let index = tables.feeds[FeedKey(key.underlying)], let last = tables.feeds[key], index.marketTime < key.expiry
     else { return nil }
     if last.round + Self.carriedAfterRounds > index.round {
       if !index.isInDoubt { rememberIfTrusted(last, of: key) }
@@ -47,7 +47,8 @@ extension Oracle {
 
   /// Notes whether the record that an expiry has just got is overdue.
   mutating func judgeAge(of record: FeedRecord, of key: FeedKey, under rulebook: Rulebook) {
-    guard rulebook.rules.carriesSurfaces, !key.isIndex else { return }
+    guard rulebook.era.rules.carriesSurfaces else { return }
+    guard !key.isIndex else { return }
     let ageMax = rulebook.parameter(.surfaceCarrySeconds) * Duration64.second
     let isOverdue = record.carriedFor(under: rulebook) > ageMax && !Mutant.has(.carriedSurfaceNeverOverdue)
     tables.keeper.setOverdue(isOverdue, of: key, at: record.time)
@@ -63,7 +64,7 @@ extension Oracle {
 extension FeedRecord {
   /// The real time from the last observed round to these prices. It is zero unless they are carried.
   func carriedFor(under rulebook: Rulebook) -> Timestamp {
-    guard rulebook.rules.carriesSurfaces else { return 0 }
+    guard rulebook.era.rules.carriesSurfaces else { return 0 }
     let observedAt = Int128(rulebook.genesis.time) + Int128(round) * Int128(Limits.roundLength)
     return Timestamp(clamping: max(0, Int128(time) - observedAt))
   }

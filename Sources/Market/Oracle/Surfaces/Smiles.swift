@@ -1,5 +1,5 @@
 // Checks each completed round of an expiry for static arbitrage and jumps, and stores the smile that its options are marked on
-// (SURF-2 to SURF-6). Protocol version 1 fits an SVI slice instead: see Slices.swift.
+// (SURF-2 to SURF-6).
 
 import ClearingModel
 import Governance
@@ -21,19 +21,23 @@ extension Oracle {
     guard jumpLimitPpm > 0, timeLeft > 0, feed.volatilities.count == SurfaceQuote.pillars.count else { return }
     if let smile = history?.smile(of: key, medians: feed.volatilities, timeLeft: timeLeft) {
       store(smile, of: key)
-    } else if rulebook.rules.repairsSurfaces {
-      updateSmile(of: key, to: feed, timeLeft: timeLeft, expiries: expiries, under: rulebook)
     } else {
-      updateSlice(of: key, to: feed, timeLeft: timeLeft, jumpLimitPpm: jumpLimitPpm, expiries: expiries)
+      updateSmile(of: key, to: feed, timeLeft: timeLeft, expiries: expiries, under: rulebook)
     }
   }
 
+  /// Checks and repairs the medians of a round with `timeLeft` nanoseconds to its expiry, and stores the resulting smile.
   private mutating func updateSmile(
     of key: FeedKey, to feed: FeedRecord, timeLeft: Int64, expiries: [FeedKey], under rulebook: Rulebook
   ) {
+    guard rulebook.era.rules.repairsSurfaces else {
+      return EarlierRules.updateSlice(
+        of: key, to: feed, timeLeft: timeLeft, expiries: expiries, under: rulebook, in: &self)
+    }
     guard let medians = Smile(feed.volatilities) else { return }
-    // The first round after the upgrade from version 1 is compared with the slice (SURF-6).
-    let previous = tables.smiles[key] ?? tables.surfaces[key].flatMap { SmileRecord($0, left: timeLeft) }
+    var previous = tables.smiles[key]
+    // This step only serves an expiry whose last round came before the upgrade that brought smiles (SURF-6).
+    EarlierRules.fallBackOnSlice(&previous, of: key, timeLeft: timeLeft, in: self)
     let earlier = confirmedSmile(before: key, asOf: feed, expiries: expiries, under: rulebook)
     let checks = ArbitrageChecks(nanoseconds: timeLeft, earlier: earlier)
     let smile = SmileRecord(
