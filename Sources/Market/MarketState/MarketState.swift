@@ -42,7 +42,7 @@ public struct MarketState: StateTables {
   public var commands: CommandMemory = CommandMemory()
   /// The keys that may act for other accounts.
   public var delegations: Delegations = Delegations()
-  /// The accounts that another's default has hit. Default management grants relief, and trading honours it.
+  /// The relief that earlier rules granted to accounts that another's default had hit. Today's rules grant none.
   public var reliefs: Reliefs = Reliefs()
   /// What accounts owe after a chain was resumed. Custody books it, and it stops every payment out of the account.
   public var payoutDebts: PayoutDebts = PayoutDebts()

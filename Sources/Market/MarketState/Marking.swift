@@ -11,9 +11,9 @@ import SealQueue
 struct PriceStamp: Equatable, Sendable {
   let rounds: UInt64
   let settledInstruments: UInt64
-  let rules: ProtocolRules
+  /// The part of the era that marks depend on. Only an upgrade changes it.
+  let era: MarkingEra
   let settlementRounds: Int
-  let checksSolvency: Bool
 }
 
 extension MarketState {
@@ -28,25 +28,12 @@ extension MarketState {
 
   private var priceStamp: PriceStamp {
     PriceStamp(
-      rounds: totals.rounds, settledInstruments: totals.settledInstruments, rules: era.rules,
-      settlementRounds: settlementRounds, checksSolvency: era.checksSolvency)
+      rounds: totals.rounds, settledInstruments: totals.settledInstruments, era: MarkingEra(era),
+      settlementRounds: settlementRounds)
   }
 
   /// Whether a round, a settlement, a listing or a new version has come since the marks were derived.
   public var areMarksOutdated: Bool { markedAt != priceStamp || !marks.groups.allSatisfy(\.isMarked) }
-
-  /// False from the activation of a version until that block's prices: so long the marks follow the version before.
-  public var areMarksUnderPresentRules: Bool {
-    guard let markedAt else { return false }
-    return markedAt.rules == era.rules && markedAt.settlementRounds == settlementRounds
-      && markedAt.checksSolvency == era.checksSolvency
-  }
-
-  /// Whether this block activates a version that moves marks without a new round (MARK-1, SURF-6).
-  public var isRemarkedByUpgrade: Bool {
-    guard rulebook.governance.protocolState.versionRecord?.since == height else { return false }
-    return marks.groups.contains { $0.source?.forecast != nil || era.rules.repairsSurfaces && feed($0.key) != nil }
-  }
 
   /// Brings every mark up to the oracle's prices. Where `other` was derived from the same prices, its results are taken.
   public mutating func refreshMarks(reusing other: Marks? = nil) {
@@ -59,8 +46,9 @@ extension MarketState {
   /// Brings the margin rates up to the terms, the index prices and the outage add-ons.
   public mutating func refreshRates() {
     let indexes = indexRounds
+    // The marks' copy of the era is about to be replaced, so the rates must not read it.
     let era = rulebook.era
-    let rates = marginRates(at: indexes, mayRaise: era.checksSolvency)
+    let rates = marginRates(at: indexes, in: era)
     marks.follow(rates, indexes: indexes, era: era, notices: rulebook.runningNotices)
   }
 
@@ -88,19 +76,20 @@ extension MarketState {
 
   private var indexRounds: [FeedRecord?] { terms.underlyings.indices.map { feed(FeedKey(UnderlyingID($0))) } }
 
-  private func marginRates(at indexes: [FeedRecord?], mayRaise: Bool) -> [MarginRates] {
+  private func marginRates(at indexes: [FeedRecord?], in era: Era) -> [MarginRates] {
     let announced = rulebook.announcedTerms
     return indexes.enumerated().map { number, index in
       let underlying = UnderlyingID(number)
       let addOnPpm = oracle.tables.outages.addOn(of: underlying)?.schedule.addOnPpm ?? 0
       var rates = MarginRates(of: underlying, index: index?.price ?? 0, terms: terms, outageRate: addOnPpm)
-      if mayRaise { rates.raise = marginRaise(of: underlying, towards: announced) }
+      rates.raise = marginRaise(of: underlying, towards: announced, in: era)
       return rates
     }
   }
 
   /// An announced or imposed raise binds new risk at once, although it causes no margin call yet (RAISE-1).
-  private func marginRaise(of underlying: UnderlyingID, towards announced: MarketTerms) -> MarginRaise? {
+  private func marginRaise(of underlying: UnderlyingID, towards announced: MarketTerms, in era: Era) -> MarginRaise? {
+    guard era.checksSolvency else { return nil }
     var present = terms.risk
     present.priceRange = priceRange(underlying)
     var next = announced.risk
@@ -117,8 +106,9 @@ extension MarketState {
 
   /// In the last half hour before an expiry, marks follow the expected settlement price (MARK-1).
   private func markSource(of group: ExpiryGroup, reusing other: Marks?) -> MarkSource? {
+    guard era.rules.marksFollowSettlementMean else { return oracle.markSource(of: group.key, under: rulebook) }
     guard var source = oracle.markSource(of: group.key, under: rulebook) else { return nil }
-    guard era.rules.marksFollowSettlementMean, let index = feed(FeedKey(group.key.underlying)) else { return source }
+    guard let index = feed(FeedKey(group.key.underlying)) else { return source }
 
     // A forecast reads up to 1,800 rounds, so it is derived once for each round of the index. An excerpt of another
     // engine may lack the rounds to derive it at all.
@@ -131,14 +121,18 @@ extension MarketState {
         group.key, index: index, roundsMin: roundsMin, roundSpan: rulebook.roundSpan)
     }
 
-    if era.checksSolvency {
-      let hasExpired = index.marketTime >= group.key.expiry
-      source.movingShare = hasExpired ? 0 : source.forecast?.exactShare
-    }
+    setMovingShare(of: &source, hasExpired: index.marketTime >= group.key.expiry)
     if source.forecast != nil {
       source.forecastIndex = index
       source.forecastRounds = roundsMin
     }
     return source
+  }
+
+  /// Notes the share of the settlement price that the index can still move. It shrinks as the mean becomes fixed, and is zero
+  /// after the expiry (COVER-4).
+  private func setMovingShare(of source: inout MarkSource, hasExpired: Bool) {
+    guard era.checksSolvency else { return }
+    source.movingShare = hasExpired ? 0 : source.forecast?.exactShare
   }
 }

@@ -78,16 +78,18 @@ extension MarketState {
 
   /// The use for which a price must be good before it ends a step, and before an account is cured on it (CHARGE-1).
   ///
-  /// From version 5 the grace does not hold that up, because an account below its stop level is about to spend other people's
-  /// money. A resumed chain that holds payouts still waits, since its balances are not final (STOP-10).
+  /// The grace does not hold that up, because an account below its stop level is about to spend other people's money. A
+  /// resumed chain that holds payouts still waits, since its balances are not final (STOP-10).
   public var cureUse: PriceUse {
-    era.protectsBystanders && !block.isHeld && !Mutant.has(.graceDelaysCure) ? .trade : .liquidation
+    guard era.protectsBystanders, !Mutant.has(.graceDelaysCure) else { return .liquidation }
+    return block.isHeld ? .liquidation : .trade
   }
 
-  /// Whether it is an option whose mark ignores a jump of its smile, because only one round has reported that. From version 5
-  /// the house forces no trade at such a mark (STOP-12).
+  /// Whether it is an option whose mark ignores a jump of its smile, because only one round has reported that. The house
+  /// forces no trade at such a mark (STOP-12).
   public func awaitsSmile(_ number: InstrumentIndex) -> Bool {
-    guard marks[number].isDegraded, era.protectsBystanders, !Mutant.has(.pendingSmileTraded) else { return false }
+    guard era.protectsBystanders, !Mutant.has(.pendingSmileTraded) else { return false }
+    guard marks[number].isDegraded else { return false }
     let id = marks[number].id
     return oracle.tables.smiles[FeedKey(id.underlying, id.expiry)]?.fault == .jump
   }

@@ -1,7 +1,7 @@
 // What a block has found out about all the prices of an account, which can have thousands of holdings (INV-17, Y4).
 //
-// It is more than a cache: before version 4 a finding outlasts the block's own round, so results depend on it. It
-// follows from the block alone, so all nodes have the same findings.
+// It is more than a cache: a finding stands until it is forgotten, even if a new round has come, so results can depend on
+// it. It follows from the block alone, so all nodes have the same findings.
 
 struct PriceFindings: Sendable {
   struct Finding: Sendable {

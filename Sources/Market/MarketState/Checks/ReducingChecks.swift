@@ -3,32 +3,17 @@
 import Primitives
 
 extension MarketState {
-  /// Whether such an account may make a fill that reduces a position (rule 24).
-  ///
-  /// From version 4 the solvency check decides. Before, its excess at the marks must get no worse, and a price worse
-  /// than the mark must leave the maintenance margin covered, or as well covered in proportion as it was. Otherwise the
-  /// margin that closing frees could be given away to an accomplice, down to a debt.
+  /// Whether such an account may make a fill that reduces a position (rule 24). The solvency check must find it no worse off.
+  /// Otherwise the margin that closing frees could be given away to an accomplice, down to a debt.
   public mutating func mayReduce(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
-    guard !era.checksSolvency else { return isNoWorse(account, after: fill) }
-    let before = portfolios.requirement(account)
-    let after = portfolios.requirement(account, with: fill)
-    // Only the budget of a close-out may create a debt or add to one (DEFAULT-3).
-    let addsDebt = after.debt > before.debt && era.rules.boundsDefaultCosts && terms.liquidation.isOn
-    guard after.excessAtMarks >= before.excessAtMarks, !addsDebt else { return false }
-
-    let isAtMarkOrBetter = fill.lots.signum() * marks.lots[fill.instrument].edge(over: fill.price) >= 0
-    if isAtMarkOrBetter || after.equity >= after.maintenance { return true }
-    guard before.equity >= 0 else { return false }
-    // This compares equity / maintenance, after and before, without dividing.
-    return Int128(after.equity) * Int128(before.maintenance) >= Int128(before.equity) * Int128(after.maintenance)
+    guard era.checksSolvency else { return EarlierRules.mayReduce(account, fill, in: &self) }
+    return isNoWorse(account, after: fill)
   }
 
-  /// Whether a fill counts as reducing although it opens a position, because it hedges the others (COVER-3). Before
-  /// version 4 only an account that has lost a hedge to another's default may do that (DEFAULT-7).
+  /// Whether a fill counts as reducing although it opens a position, because it hedges the others (COVER-3).
   public mutating func restoresHedge(_ account: AccountIndex, _ fill: Hypothesis) -> Bool {
-    guard !era.checksSolvency else { return isNoWorse(account, after: fill) }
-    guard reliefs.contains(portfolios[account].key), !marks[fill.instrument].id.isCombo else { return false }
-    return portfolios.requirement(account, with: fill).maintenance < portfolios.requirement(account).maintenance
+    guard era.checksSolvency else { return EarlierRules.restoresHedge(account, fill, in: &self) }
+    return isNoWorse(account, after: fill)
   }
 
   /// Whether a combo's order closes a spread and frees at least the margin that it costs (RAISE-2). The solvency check

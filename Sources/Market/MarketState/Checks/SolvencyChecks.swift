@@ -1,4 +1,4 @@
-// How orders, fills and payments come to the `SolvencyCheck` (COVER-3). Before version 4 everything passes here.
+// How orders, fills and payments come to the `SolvencyCheck` (COVER-3).
 //
 // The check lets an account act if it is covered afterwards, or at least no worse off than before, and if the debts
 // that a large price gap would leave stay within the underlying's allowance.

@@ -29,9 +29,10 @@ public struct PayoutDebts: StateTables {
     guard isEmpty || self[id] == 0 else { throw Rejection(.tooEarly) }
   }
 
-  /// Before version 4 there is no such table, and what an account cannot pay is forgiven.
+  /// Adds what an account could not pay to its debt.
   public mutating func add(_ amount: Amount, for id: AccountID, under rules: ProtocolRules) {
-    guard amount > 0, rules.includes(table.since), !Mutant.has(.unpaidDebitForgiven) else { return }
+    guard rules.includes(table.since), !Mutant.has(.unpaidDebitForgiven) else { return }
+    guard amount > 0 else { return }
     table.put(DebtRecord(amount: self[id].saturatingAdding(amount)), for: AccountKey(id))
   }
 
