@@ -28,25 +28,22 @@ extension DefaultManagement {
   public func requireHealthy(_ account: AccountIndex, mayBeCalled: Bool = false, in market: inout MarketState)
     throws(Rejection)
   {
-    if market.era.checksSolvency, mayBeCalled {
-      try requireSolventParcel(account, in: &market)
-      return
+    guard market.era.checksSolvency else {
+      return try EarlierRules.requireHealthy(account, mayBeCalled: mayBeCalled, defaults: self, in: &market)
     }
-    // A relief can keep a parcel warned and below its margin for long, so such a parcel need only be solvent (LINK-7).
+    if mayBeCalled { return try requireSolventParcel(account, in: &market) }
     let key = market.portfolios[account].key
-    let hasRelief = mayBeCalled && market.reliefs.contains(key)
-    guard mayBeCalled || !market.portfolios.record(account).marginCall else { throw Rejection(.marginCall) }
-    let isInTrouble = hasRelief ? isInLiquidation(key) : liquidations.contains(key)
-    guard !isInTrouble else { throw Rejection(.marginCall) }
+    guard !market.portfolios.record(account).marginCall, !liquidations.contains(key) else {
+      throw Rejection(.marginCall)
+    }
     guard market.pricesPermit(.trade, account: account) else { throw Rejection(.stalePrice) }
 
     // Margin calls come only with new prices, so the account may have fallen below its margin without one.
     let state = market.portfolios.statement(account)
-    let equityMin = hasRelief ? 0 : state.maintenance
-    guard state.equity >= equityMin else { throw Rejection(.marginCall) }
+    guard state.equity >= state.maintenance else { throw Rejection(.marginCall) }
   }
 
-  /// From version 4 a liquidation has no deadline, so a parcel cannot wait for its end. It may be emptied if it owes nothing and
+  /// A liquidation has no deadline, so a parcel cannot wait for its end. It may be emptied if it owes nothing and
   /// has no open gain that a charge could still reach (LINK-7).
   private func requireSolventParcel(_ account: AccountIndex, in market: inout MarketState) throws(Rejection) {
     let owes = owesWaterfall(market.portfolios[account].key) || market.portfolios.equity(account) < 0

@@ -11,17 +11,17 @@ struct DefaultBudget: StateTables {
   static let workPerTurn: Int = 8
   static let cureWorkMax: Int = 16_384
   static let sliceWorkMax: Int = 2_304
-  /// From version 5, the pools have at least this much work for their turns above the stop level, whatever the traders have used.
+  /// The pools have at least this much work for their turns above the stop level, whatever the traders have used.
   static let poolSliceWorkMin: Int = 144
-  /// From version 5, turns above the stop level get this much work in every block, and a unit more for each `timePerSliceWork`.
+  /// Turns above the stop level get this much work in every block, and a unit more for each `timePerSliceWork`.
   private static let sliceWorkMin: Int = 576
   private static let timePerSliceWork: Timestamp = 50 * Duration64.microsecond
 
   var limits: WorkLimits = WorkLimits()
   /// While a block without prices works off a backlog of reviews: the round of the last block that had some (WATCH-4).
   var earlierPrices: Round?
-  var earlierBreaches: EarlierBreaches = EarlierBreaches()
-  /// What the insurance fund has paid to bidders and backstop providers.
+  var priorBreaches: PriorBreaches = PriorBreaches()
+  /// What the insurance fund has paid to bidders and backstop providers. Only the rules in `Earlier` let it pay them.
   var drawn: Amount = 0
   /// Whether withdrawals from the default fund are suspended (LIQ-13).
   var isFundHeld: Bool = false
@@ -51,7 +51,9 @@ struct DefaultBudget: StateTables {
   var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
 
   /// Where blocks follow each other quickly, each takes fewer turns, so that orders do not queue behind them (STOP-15).
-  mutating func limitSlices(after elapsed: Timestamp) {
+  mutating func limitSlices(in market: borrowing MarketState) {
+    guard market.era.protectsBystanders else { return }
+    let elapsed = market.block.time - market.block.timeBefore
     slices = min(Self.sliceWorkMax, Self.sliceWorkMin + Int(elapsed / Self.timePerSliceWork))
   }
 

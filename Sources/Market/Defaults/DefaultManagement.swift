@@ -13,15 +13,15 @@
 // - Backstop provider: an account that has offered in advance to take over positions.
 // - Takeover: a bidder or a backstop provider takes a share of the positions at the mark, and is paid a reward.
 // - Tear-up: positions that nobody buys are closed at the mark against the holders of the opposite side.
-// - Relief: what a tear-up took from the margin cover of an account that lost its hedge. It is excused that much for ten
-//   minutes, its time to hedge.
 // - Waterfall: the fixed order of those who pay a debt. They are the house's own capital, the insurance fund, the default fund,
 //   which belongs to the members who paid into it, and at last those who gained from the same prices.
 // - Step: the move of an expiry's marks from one usable price to the next, which tells who gained from the move that caused a
 //   debt. It is open while the price is not usable.
 // - Refund: what a debtor recovers later goes back through the waterfall, beginning with those who paid last.
 // - Unwinding: after a tear-up has taken a holder's hedge, the house also closes the positions that it hedged.
-// - Claim: what the house owes an account whose gain it cut before version 4.
+// - Grace: the time after an outage in which traders can act first. The house then only cures, and sells nothing above the stop level.
+// - Relief: ten minutes in which an account is excused a stated part of its margin, so that it can replace a lost hedge.
+//   Today's rules grant none, but they honour one that is running when a chain upgrades.
 //
 // An example
 //
@@ -38,29 +38,64 @@
 //    only at the mark or better, and the rest is torn up against Bob and Carol. Had a seller offered the calls for 400 less
 //    than their mark, Bob would get 300 back and Carol 100.
 //
+// The path of a margin call
+//
+// Both paths begin in Clearing/Blocks/Phases.swift. Files without a module's name are in this part.
+//
+// 1. In phase 6, `applyPrices` (Clearing/Blocks/PricesPhase.swift) hands the new prices to `endSteps` (Waterfall/StepEnding.swift),
+//    which calls `checkMargins` (Reviews/MarginCalls.swift).
+// 2. `SpreadReviews` (Reviews/SpreadReviews.swift) chooses the accounts of this block. For each, `checkMargin`
+//    (Reviews/MarginCalls.swift) makes the margin call, and `StopRules.review` (Reviews/StopRules.swift) records a warning or
+//    begins the liquidation. Where the breach is plain, `callAndWarn` does both. No cash has moved yet.
+// 3. In phase 7, `takeLiquidationTurns` calls `takeTurns` (Turns/StopRules+Turns.swift). `TurnQueue` (Turns/TurnQueue.swift) says
+//    whose turn it is, and `takeTurn` cancels that account's orders and calls `sellSlice`.
+// 4. `ForcedSale.sellOnBook` (ForcedSales/ForcedSale.swift) chooses fills within a `CostLimit` (ForcedSales/CostLimit.swift), and
+//    `take` executes each through `Trading.force` (Trading/Matching/ForcedFills.swift).
+// 5. The cash moves. `Trading.novate` (Trading/Matching/Novation.swift) has `Portfolios.trade` pay the premium, and
+//    `moveInLiquidation` (Valuation/LiquidationPrices.swift) pays the liquidation fee to the insurance fund.
+//
+// The path of a default
+//
+// 1. It begins like a margin call, but the review finds the account below its stop level and makes a cure due.
+// 2. Still in phase 6, `endSteps` calls `StopRules.payDebts` (Waterfall/StopRules+Debts.swift), which finds what each account owes.
+// 3. `LossSharing` (Waterfall/LossSharing.swift) goes through the waterfall with `drawOnFunds` and then `chargeWinners`. The cash
+//    moves in `LossSharing.pay`, from each payer to the debtor.
+// 4. In phase 7, the debtor's turn is a `cure` (Turns/StopRules+Cure.swift). It sells to the book as above, and then to the backstop
+//    providers (ForcedSales/ForcedSale+Takeovers.swift). `HolderQueues.tearUp` (TearUps/HolderQueues.swift) closes the rest.
+//    A takeover and a tear-up both move the positions, and their price, through `Trading.exchange` (Trading/Matching/Novation.swift).
+// 5. If the sale leaves the debtor any equity, `releaseIfCovered` (Reviews/StopRules.swift) moves it to the insurance fund, and
+//    `Refunds.pay` (Waterfall/Refunds.swift) passes it on to those who paid.
+//
+// Every one of these payments ends in `Portfolios.move`, the only function that takes cash from one account to another.
+//
 // What it may touch
 //
-// It owns the tables of liquidations, fund shares, backstop offers, claims, refunds, lost hedges and the backlog of reviews, and
+// It owns the tables of liquidations, fund shares, backstop offers, pool sales, refunds, lost hedges and the backlog of reviews, and
 // the `DefaultBudget`, which bounds its work in one block. Through `Trading` it cancels orders, forces fills and moves positions.
-// In `MarketState` it reads prices, terms, positions and margins, moves cash, sets margin calls, ends steps, grants and ends reliefs,
-// and emits events. Both arrive as parameters, and neither knows of this part. It never changes an oracle price or a term, and
+// In `MarketState` it reads prices, terms, positions and margins, moves cash, sets margin calls, ends steps and emits events.
+// Both arrive as parameters, and neither knows of this part. It never changes an oracle price or a term, and
 // cannot see custody or settlement.
 //
 // Invariants
 //
-// - An account below its stop level at usable prices is waiting for a cure, unless it has time to hedge. Before version 4,
-//   an account with negative equity is in liquidation (INV-4).
+// - An account below its stop level at usable prices is waiting for a cure, unless it has a relief (INV-4).
 // - The members' shares add up to the default fund's cash, and no fund is ever negative (INV-15).
-// - The open claims add up to the total that is booked (INV-5).
 // - A position changes hands only at a fresh price (LIQ-2), and the work of a block is bounded by its budget (STOP-8).
 //
 // Layout
 //
-// Stored blocks replay under the rules of their own protocol version, so each set of rules has a folder: `ReleasedRules` for
-// versions 1 to 3, and `StopRules` from version 4. RuleSelection.swift chooses between them. Both build on the folder
-// AllVersions, whose behaviour is therefore fixed too. Version 5 keeps the stop rules. What it adds has types of its own in the
-// folder Version5, and where it changes a clause, the stop rules ask `MarketState.protectsBystanders`. The folder Indices
-// has what is derived from the tables so that a block need not read all accounts. No result depends on it.
+//   Reviews       Margin calls and warnings, and who enters and leaves liquidation.
+//   Turns         Whose turn it is, and what a turn and a cure do.
+//   ForcedSales   Sales to the book, to bidders and to backstop providers, and what they may cost.
+//   TearUps       Whose positions are closed when nobody buys, and the unwinding of what those hedged.
+//   Waterfall     Who pays a debt, and who gets a refund.
+//   Fund          Paying into the default fund, and leaving it.
+//   Valuation     The prices on which the house may act, and what an account is worth at them.
+//   Indices       What is derived from the tables so that a block need not read all accounts. No result depends on it.
+//   Earlier       The rules under which old blocks replay. Today's rules need none of it.
+//
+// `StopRules` is the namespace of the decisions about an account, which the specification numbers STOP-1 and so on. Its
+// extensions lie in the folders of their subjects.
 
 public import Ledger
 @_exported public import MarketState
@@ -73,9 +108,9 @@ public struct DefaultManagement: StateTables {
   public internal(set) var fundShares: Table<AccountKey, FundShareRecord> = Table(id: TableID(13))
   /// The standing offers to take over positions.
   public internal(set) var backstops: Table<AccountKey, BackstopRecord> = Table(id: TableID(14))
-  /// What the house owes for gains that it cut before version 4.
+  /// What the house still owes to accounts that paid for an old default. Only the rules in `Earlier` write it.
   public internal(set) var claims: Table<ClaimKey, ClaimRecord> = Table(id: TableID(15))
-  /// What closing each debtor has cost so far. Only version 3 writes it.
+  /// What closing each debtor has cost so far. Only the rules in `Earlier` write it.
   public internal(set) var closeOuts: Table<AccountKey, CloseOutRecord> = Table(id: TableID(36), since: 3)
   /// The pools of closed private books whose positions are being sold.
   public internal(set) var poolSales: Table<AccountKey, PoolSaleRecord> = Table(
@@ -107,7 +142,7 @@ extension DefaultManagement {
   /// Gives the new block a full budget. It only reads `market`, which the caller would have to copy if it were not `inout`.
   public mutating func beginBlock(limits: WorkLimits, in market: inout MarketState) {
     budget = DefaultBudget(limits: limits)
-    if market.era.protectsBystanders { budget.limitSlices(after: market.block.time - market.block.timeBefore) }
+    budget.limitSlices(in: market)
   }
 
   /// Whether the last block that could review accounts has reached its limit, so that more may be waiting (WATCH-3).
@@ -116,7 +151,8 @@ extension DefaultManagement {
   /// Whether the last block that this node has executed used up its work for turns, so that more may be due (STOP-8).
   public var hasUsedUpTurns: Bool { !budget.allowsAnotherTurn || budget.slices <= 0 }
 
-  /// Whether `liquidate`, `prepareForPrices` and `takeTurns` have nothing to do.
+  /// Whether no account is warned, in liquidation, on sale or waiting to be unwound, and
+  /// nothing that an upgrade has left remains to be wound up.
   public func isIdle(in market: MarketState) -> Bool {
     liquidations.count + poolSales.count + claims.count + market.reliefs.count + lostHedges.count == 0
   }
@@ -149,6 +185,7 @@ extension DefaultManagement {
   /// Removes the records of a liquidation that has ended.
   mutating func forgetLiquidation(_ key: AccountKey) {
     liquidations.remove(key)
-    if closeOuts.contains(key) { closeOuts.remove(key) }
+    // Today's rules keep no other record, but a liquidation can be older than they are.
+    EarlierRules.forgetCloseOut(of: key, defaults: &self)
   }
 }

@@ -5,7 +5,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// What taking all of a debtor's positions pays now (LIQ-6).
   ///
   /// While there is equity, that is a share of the maintenance margin which grows with the turns, and never more than the
@@ -47,7 +47,7 @@ extension ReleasedRules {
   // MARK: Bids
 
   /// A bid takes its share at once, if the bidder's margin carries it (LIQ-7).
-  static func bid(
+  @inline(never) static func bid(
     _ bid: LiquidationBid, account bidder: AccountIndex, defaults: inout DefaultManagement, trading: inout Trading,
     in market: inout MarketState
   ) throws(Rejection) {

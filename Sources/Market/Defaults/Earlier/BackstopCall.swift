@@ -6,7 +6,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// The providers are asked three times, in this order.
   private enum BackstopPass: CaseIterable {
     /// Each takes its part, in proportion to its capacity.

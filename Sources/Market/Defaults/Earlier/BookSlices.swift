@@ -5,7 +5,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// An immediate order that closes part of one position.
   private struct Slice {
     let instrument: InstrumentIndex

@@ -13,9 +13,14 @@ struct CloseOutTerms {
   var limit: Amount = 0
 }
 
-extension ReleasedRules {
+extension EarlierRules {
   /// Waiting behind others defers a tear-up for at most this many times the turns of the last stage.
   private static let queuedStagesMax: Int64 = 10
+
+  /// A close-out ends with its liquidation.
+  static func forgetCloseOut(of key: AccountKey, defaults: inout DefaultManagement) {
+    if defaults.closeOuts.contains(key) { defaults.closeOuts.remove(key) }
+  }
 
   /// The turns without equity, or those after the auction if they are more.
   private static func closeOutTurns(of key: AccountKey, defaults: DefaultManagement, in market: MarketState) -> Int64 {

@@ -5,7 +5,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// A holder that a tear-up has closed against.
   private struct Counterparty {
     /// Its requirement before the tear-up.

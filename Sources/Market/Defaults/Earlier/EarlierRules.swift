@@ -1,5 +1,10 @@
-// The default rules of protocol versions 1 to 3. Stored blocks replay under them, so nothing in this folder may change its
-// behaviour. They are specified in docs/spec/market/clearing/liquidation.md.
+// The default rules that have been replaced. Stored blocks replay under them, so nothing in this folder may change its behaviour.
+//
+// Versions 1 to 3
+//
+// They had procedures of their own, which docs/spec/market/clearing/liquidation.md specifies. They apply for as long as
+// `era.checksSolvency` is false, which can be longer than their version (Activation.swift). BlockPhases.swift starts their turns,
+// and after an upgrade winds up their claims (Claims.swift), close-outs and reliefs.
 //
 // After new prices, a review warns an account that is below its maintenance margin, or puts it into liquidation (Review.swift).
 // It then has one turn in each price round (Liquidation.swift), and passes through stages that are ever more forceful:
@@ -14,14 +19,21 @@
 // Version 2 adds the sale of pools (PoolSale.swift). Version 3 is recognised by `rules.boundsDefaultCosts`. It gives a close-out
 // a budget (CloseOut.swift), shares losses by position (Deleveraging.swift), and protects those whom a default has hit
 // (Relief.swift).
+//
+// Version 4
+//
+// It had today's procedures, without what `era.protectsBystanders` adds: refunds, unwindings, the recall of a debtor's money, cures
+// during a grace, and some limits on a block's work. Those are opening guards that return at once. Like the versions before it, it
+// reviewed every account in the block with the prices (ReviewLoop.swift). It alone lowered the offer of a forced sale after a
+// margin raise (UnconfirmedRaises.swift).
 
 import Ledger
 import Primitives
 import Trading
 
-enum ReleasedRules {
+enum EarlierRules {
   /// Returns nil unless the account is warned, in liquidation or a pool on sale.
-  static func view(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState)
+  @inline(never) static func view(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState)
     -> LiquidationView?
   {
     guard let record = progress(of: account, defaults: defaults, in: &market) else { return nil }
@@ -34,7 +46,7 @@ enum ReleasedRules {
 
   /// Whether the house would act on the account. Being in liquidation is not enough, because rounds in doubt or in the grace
   /// also put an account there (DOUBT-6).
-  static func isShortfallCertain(
+  @inline(never) static func isShortfallCertain(
     _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
   ) -> Bool {
     let key = market.portfolios[account].key

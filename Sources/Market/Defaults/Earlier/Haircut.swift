@@ -4,7 +4,7 @@
 import Ledger
 import Primitives
 
-extension ReleasedRules {
+extension EarlierRules {
   /// The most that a haircut may take from one account.
   typealias HaircutLimit = (account: AccountIndex, limit: Amount)
 

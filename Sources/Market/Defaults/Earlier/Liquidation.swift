@@ -19,9 +19,11 @@ struct LiquidationWork {
   mutating func countTurn(holdings: Int) { turns -= min(Limits.maxSliceCandidates, 1 + holdings) }
 }
 
-extension ReleasedRules {
+extension EarlierRules {
   /// Gives one turn to each account in liquidation whose prices are fresh, those that have waited longest first.
-  static func liquidate(defaults: inout DefaultManagement, trading: inout Trading, in market: inout MarketState) {
+  @inline(never) static func liquidate(
+    defaults: inout DefaultManagement, trading: inout Trading, in market: inout MarketState
+  ) {
     guard market.terms.liquidation.isOn else { return }
     defaults.payClaims(in: &market)
     guard defaults.liquidations.count > 0 || defaults.poolSales.count > 0 else { return }

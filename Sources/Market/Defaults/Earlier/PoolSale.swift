@@ -7,7 +7,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// The sale that governs an account, if any. A pool that owes the house is an ordinary debtor instead (POOL-7).
   private static func governingSale(of account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState)
     -> PoolSaleRecord?

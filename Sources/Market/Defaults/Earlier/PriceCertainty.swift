@@ -4,7 +4,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// The standing of each underlying's index.
   private static func indexStandings(in market: MarketState) -> [PriceStanding?] {
     market.marks.rates.indices.map { market.priceStanding(of: FeedKey(UnderlyingID($0))) }

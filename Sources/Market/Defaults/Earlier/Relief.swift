@@ -6,7 +6,7 @@
 import Ledger
 import Primitives
 
-extension ReleasedRules {
+extension EarlierRules {
   private static func relief(of account: AccountIndex, in market: MarketState) -> ReliefRecord? {
     let key = market.portfolios[account].key
     return market.reliefs[key]

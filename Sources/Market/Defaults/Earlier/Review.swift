@@ -3,7 +3,7 @@
 import Ledger
 import Primitives
 
-extension ReleasedRules {
+extension EarlierRules {
   /// Judges an account after new prices. It is liquidated if it is below its maintenance margin in two rounds, or far below it
   /// in one. The first round alone gives a warning.
   static func review(

@@ -6,7 +6,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// One order that a slice may be tried as.
   struct SliceAttempt {
     /// Positive for a purchase, and negative for a sale.

@@ -6,7 +6,7 @@ import Ledger
 import Primitives
 import Trading
 
-extension ReleasedRules {
+extension EarlierRules {
   /// A holder of the opposite of one of the debtor's positions.
   struct OtherSide {
     let account: AccountIndex

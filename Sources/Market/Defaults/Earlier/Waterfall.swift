@@ -3,7 +3,7 @@
 import Ledger
 import Primitives
 
-extension ReleasedRules {
+extension EarlierRules {
   /// The layers, with the numbers that events give them. Layer 1 is the defaulter's own equity, which is spent by now.
   enum Layer: UInt8 {
     /// The defaulter's share of the default fund.

@@ -50,7 +50,7 @@ struct CostLimit {
   private static let solventCostMaxPpm: Int64 = 300_000
   private static let victimCostMaxPpm: Int64 = 10_000
   private static let debtorCostMaxPpm: Int64 = 100_000
-  /// From version 5, a debtor's sale may cost this share however small its debt is, so that a cheap bid is not passed over.
+  /// A debtor's sale may cost this share however small its debt is, so that a cheap bid is not passed over.
   private static let debtorCostMinPpm: Int64 = 10_000
 
   /// The maintenance margin when the sale began.
@@ -78,16 +78,14 @@ struct CostLimit {
     ceiling = shareOfMargin(cause == .victim ? Self.victimCostMaxPpm : solventPpm)
     limit = min(firm.sureEquity(in: &market), ceiling)
     if case .debt(let debt) = cause {
-      // A debtor has nothing, so the house's own funds pay: the debt again, or from version 5 at least 1 % of the margin (STOP-11).
+      // A debtor has nothing, so the house's own funds pay: the debt again, or at least 1 % of the margin (STOP-11).
       let funds = market.portfolios.cash(.houseCapital).saturatingAdding(market.portfolios.cash(.insurance))
-      let floor = market.era.protectsBystanders ? Self.leastForDebtor(withMargin: margin) : 0
+      let floor = Self.leastForDebtor(withMargin: margin, in: market)
       limit = min(max(debt, floor), shareOfMargin(Self.debtorCostMaxPpm), max(0, funds - refundsDue))
     }
     if Mutant.has(.salePriceUnlimited) { limit = margin }
 
-    offer = limit
-    // Whoever can empty a book by raising margins must not be able to buy at a discount there (HALT-8).
-    if firm.isUnderUnconfirmedRaise(in: market) { offer = min(offer, shareOfMargin(terms.discountStart)) }
+    offer = Self.highestOffer(within: limit, for: firm, margin: margin, in: market)
     if case .gradual(let turns) = cause {
       // The house can wait here. The discount stays at its start for the book turns, and then rises in a straight line.
       let auctionTurn = min(max(0, Int64(turns) - terms.bookTurns), terms.auctionTurns)
@@ -97,12 +95,26 @@ struct CostLimit {
     invariant(offer <= limit, "buyers are offered more than the limit")
   }
 
-  /// What closing a debtor may cost from version 5, however small its debt is (STOP-11).
-  static func leastForDebtor(withMargin margin: Amount) -> Amount { share(debtorCostMinPpm, of: margin) }
+  /// Buyers may get the whole limit, even under a margin raise. A raise is meant for a fast market, in which a lower offer would
+  /// pass over honest bids and tear up holders instead (HALT-11).
+  private static func highestOffer(
+    within limit: Amount, for firm: FirmAccount, margin: Amount, in market: borrowing MarketState
+  ) -> Amount {
+    guard market.era.protectsBystanders, !Mutant.has(.raiseLimitsOffer) else {
+      return EarlierRules.highestOffer(within: limit, for: firm, margin: margin, in: market)
+    }
+    return limit
+  }
+
+  /// What closing a debtor may cost, however small its debt is (STOP-11).
+  static func leastForDebtor(withMargin margin: Amount, in market: borrowing MarketState) -> Amount {
+    guard market.era.protectsBystanders else { return 0 }
+    return share(debtorCostMinPpm, of: margin)
+  }
 
   private func shareOfMargin(_ sharePpm: Int64) -> Amount { Self.share(sharePpm, of: margin) }
 
-  private static func share(_ sharePpm: Int64, of margin: Amount) -> Amount {
+  static func share(_ sharePpm: Int64, of margin: Amount) -> Amount {
     Amount(Int128(margin) * Int128(sharePpm) / Ppm.million)
   }
 

@@ -2,10 +2,22 @@
 
 import Ledger
 import Primitives
-import Trading
+public import Trading
+
+extension DefaultManagement {
+  /// Executes a bid to take over a share of the positions of an account in liquidation (LIQ-7).
+  public mutating func bid(
+    _ bid: LiquidationBid, by bidder: AccountIndex, trading: inout Trading, in market: inout MarketState
+  ) throws(Rejection) {
+    guard market.era.checksSolvency else {
+      return try EarlierRules.bid(bid, account: bidder, defaults: &self, trading: &trading, in: &market)
+    }
+    try StopRules.bid(bid, by: bidder, defaults: &self, trading: &trading, in: &market)
+  }
+}
 
 extension StopRules {
-  static func bid(
+  fileprivate static func bid(
     _ bid: LiquidationBid, by bidder: AccountIndex, defaults: inout DefaultManagement, trading: inout Trading,
     in market: inout MarketState
   ) throws(Rejection) {

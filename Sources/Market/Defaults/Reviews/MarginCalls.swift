@@ -2,7 +2,7 @@
 //
 // Below its maintenance margin an account may only reduce its risk (STAGE-1), and liquidation begins to watch it. The call ends
 // when it covers its initial margin again. Exact margins are costly, so cheap bounds decide wherever they can (WATCH-1).
-// From version 5, `SpreadReviews` chooses which accounts each block checks.
+// `SpreadReviews` chooses which accounts each block checks.
 
 import Ledger
 import Primitives
@@ -13,10 +13,10 @@ extension DefaultManagement {
   @discardableResult public mutating func checkMargins(
     _ scope: ReviewScope, trading: inout Trading, in market: inout MarketState
   ) -> [AccountIndex] {
-    indexLiquidations(in: &market)
     guard market.era.protectsBystanders else {
-      return checkAllAtOnce(everyAccount: scope.everyAccount, trading: &trading, in: &market)
+      return EarlierRules.checkAllAtOnce(scope, defaults: &self, trading: &trading, in: &market)
     }
+    indexLiquidations(in: &market)
     return SpreadReviews.followPrices(scope, defaults: &self, trading: &trading, in: &market)
   }
 
@@ -32,26 +32,8 @@ extension DefaultManagement {
     return market.portfolios.mayBeInBreach(held: held, watched: market.reliefs.keys, withDebtors: withDebtors)
   }
 
-  /// Before version 5, the block with the prices reviews every account.
-  private mutating func checkAllAtOnce(everyAccount: Bool, trading: inout Trading, in market: inout MarketState)
-    -> [AccountIndex]
-  {
-    var isUnusable = [Bool](repeating: true, count: market.marks.instruments.count)
-    for number in trading.heldContracts(in: market) {
-      isUnusable[number.offset] = trading.isStepOpen(number, in: market)
-    }
-
-    var uncovered: [AccountIndex] = []
-    for account in accountsDueForCheck(trading: trading, in: &market) {
-      let isDecided = !everyAccount && checkBounds(account, isUnusable: isUnusable, in: &market)
-      if !isDecided, !checkMargin(account, trading: &trading, in: &market) { uncovered.append(account) }
-      market.portfolios.leaveCells(of: account)
-    }
-    return uncovered
-  }
-
   /// Whether new prices may change an account's liquidation or relief, however well it is covered.
-  private func watches(_ key: AccountKey, in market: MarketState) -> Bool {
+  func watches(_ key: AccountKey, in market: MarketState) -> Bool {
     liquidations.contains(key) || market.reliefs.contains(key)
   }
 
@@ -74,41 +56,37 @@ extension DefaultManagement {
   )
     -> Bool
   {
+    guard market.era.checksSolvency else { return EarlierRules.checkMargin(account, defaults: &self, in: &market) }
     let key = market.portfolios[account].key
     let isCalled = market.portfolios.record(account).marginCall
     let isWatched = watches(key, in: market) || Mutant.has(.liquidationSpreadsToPools)
-    let checksSolvency = market.era.checksSolvency
 
     // The bounded margins are upper bounds (MARGIN-2), and neither the maintenance margin nor the stop level exceeds the
     // initial margin. So an account that covers them needs no closer look.
     var state = market.portfolios.requirement(account, .bounded).base
-    let isClear: Bool
-    if checksSolvency {
-      isClear = state.excess >= max(0, market.portfolios.openGain(account))
-    } else {
-      isClear = state.equity >= state.maintenance
-    }
-    if isCalled || isWatched || !isClear {
-      let precision: Precision = checksSolvency ? .maintenance : .exact
-      state = market.portfolios.statement(account, precision).base
-    }
-
-    if Self.changesMarginCall(of: account, state, in: &market) {
-      if isCalled {
-        market.endMarginCall(of: account)
-      } else {
-        Self.callMargin(of: account, equity: state.equity, maintenance: state.maintenance, in: &market)
-      }
-    }
+    let isClear = state.excess >= max(0, market.portfolios.openGain(account))
+    if isCalled || isWatched || !isClear { state = market.portfolios.statement(account, .maintenance).base }
+    Self.updateMarginCall(of: account, state, isCalled: isCalled, in: &market)
 
     // Missing collateral (W2) and open gains can put an account in breach that its statement shows as covered (STOP-1, STOP-2).
     let mayHideBreach =
-      checksSolvency && !isClear
-      && (market.portfolios.isCollateralised(account) || market.portfolios.openGain(account) > 0)
+      !isClear && (market.portfolios.isCollateralised(account) || market.portfolios.openGain(account) > 0)
     if isWatched || state.equity < state.maintenance || mayHideBreach {
-      review(account, state, trading: trading, in: &market)
+      StopRules.review(account, defaults: &self, trading: trading, in: &market)
     }
     return isClear
+  }
+
+  /// Makes or ends the account's margin call, if its statement asks for that.
+  static func updateMarginCall(
+    of account: AccountIndex, _ state: Requirement, isCalled: Bool, in market: inout MarketState
+  ) {
+    guard changesMarginCall(of: account, state, in: &market) else { return }
+    if isCalled {
+      market.endMarginCall(of: account)
+    } else {
+      callMargin(of: account, equity: state.equity, maintenance: state.maintenance, in: &market)
+    }
   }
 
   /// Whether an account with this statement gets a margin call, or has one that ends.
@@ -129,26 +107,6 @@ extension DefaultManagement {
   }
 
   // MARK: The check by bounds (WATCH-1)
-
-  /// Does what `checkMargin` would, where bounds show that no debt arises and no cure falls due. Returns false if the account
-  /// needs the exact check after all.
-  private mutating func checkBounds(_ account: AccountIndex, isUnusable: [Bool], in market: inout MarketState) -> Bool {
-    let key = market.portfolios[account].key
-    let isCalled = market.portfolios.record(account).marginCall
-    let record = worklists.liquidations[account]
-    guard !Mutant.has(.marginCallTooEarly), !market.reliefs.contains(key),
-      let bounds = market.portfolios.bounds(of: account, isClose: isCalled)
-    else { return false }
-    if let headroom = bounds.headroomToChange(isCalled: isCalled, record, buffer: market.terms.liquidation.buffer) {
-      market.portfolios.excuse(account, headroom: headroom)
-      return true
-    }
-
-    guard bounds.headroom < 0, bounds.sureEquity >= bounds.stopMax, !isInLiquidation(key),
-      market.terms.liquidation.isOn, !market.portfolios.holdsAny(account, of: isUnusable)
-    else { return false }
-    return callAndWarn(account, in: &market)
-  }
 
   /// Calls and warns an account, or confirms its warning. It must be above its stop level at usable prices, and neither in
   /// liquidation nor in a grace. Returns false if it needs a full review instead (STOP-3).

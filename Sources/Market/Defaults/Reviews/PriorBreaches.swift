@@ -7,7 +7,7 @@
 import Ledger
 import Primitives
 
-struct EarlierBreaches {
+struct PriorBreaches {
   /// Whether the open block has left a backlog. Without one, nothing is noted.
   var hasBacklog: Bool = false
   private var accounts: Set<AccountIndex> = []

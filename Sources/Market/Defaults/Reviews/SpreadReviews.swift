@@ -153,7 +153,7 @@ struct SpreadReviews {
     }
     if left == 0 {
       chooseByAge(besides: limit, defaults: &defaults, trading: trading, in: &market)
-      defaults.budget.earlierBreaches.hasBacklog = true
+      defaults.budget.priorBreaches.hasBacklog = true
     } else {
       defaults.reviewBacklog.remove(SingletonKey())
     }

@@ -1,8 +1,8 @@
-// Default management from protocol version 4: who enters liquidation, and who leaves it (STOP-3).
+// Who enters liquidation, and who leaves it (STOP-3).
 //
-// After a block's prices, every doubtful account is reviewed (this file) and the debts are paid (StopRules+Debts.swift).
-// Later in the block the accounts take their turns (TurnQueue.swift, StopRules+Turns.swift and StopRules+Cure.swift), and anybody may bid for
-// their positions (StopRules+Bids.swift).
+// After a block's prices, every doubtful account is reviewed (this file) and the debts are paid (Waterfall/StopRules+Debts.swift).
+// Later in the block the accounts take their turns (Turns/StopRules+Turns.swift), and anybody may bid for their positions
+// (ForcedSales/StopRules+Bids.swift).
 //
 // Between those moments, the stage in an account's `LiquidationRecord` says what is due:
 //
@@ -17,17 +17,6 @@ import Primitives
 import Trading
 
 enum StopRules {
-  /// The protocol version alone does not decide this. A block that waits for a sealed batch can activate the version, and
-  /// still leaves the market under the earlier rules.
-  static func areInForce(in market: MarketState) -> Bool { market.era.checksSolvency }
-
-  /// Pays the claims of earlier versions, drops their close-outs, and ends each relief when its time is over (STOP-9).
-  static func windUpEarlierVersions(defaults: inout DefaultManagement, in market: inout MarketState) {
-    defaults.payClaims(in: &market)
-    for key in defaults.closeOuts.sortedKeys() { defaults.closeOuts.remove(key) }
-    for key in market.reliefs.keys where (market.reliefs[key]?.until ?? 0) <= market.now { market.reliefs.end(key) }
-  }
-
   // MARK: Entry
 
   /// Judges an account at new prices: ends its liquidation, warns it, confirms its warning, or makes a cure due.
@@ -69,7 +58,7 @@ enum StopRules {
     return record
   }
 
-  /// Whether a relief that version 3 granted accounts for all that the account lacks (STOP-9).
+  /// Whether a relief is running, and accounts for all that the account lacks (STOP-9).
   private static func isExcusedByRelief(_ firm: FirmAccount, in market: inout MarketState) -> Bool {
     guard let relief = market.reliefs[firm.key] else { return false }
     return relief.excuses(market.portfolios.statement(firm.account))
@@ -88,7 +77,7 @@ enum StopRules {
     // An account that is in liquidation already lacks maintenance margin anyway, so only the stop level tells. The same holds
     // where only a backlog of reviews or a grace may have kept it out of liquidation (WATCH-4, STOP-10).
     let cover = firm.cover(in: &market)
-    let isBystander = record.stage == .warned && !defaults.budget.earlierBreaches.contains(account)
+    let isBystander = record.stage == .warned && !defaults.budget.priorBreaches.contains(account)
     var needsCure = isBystander ? cover.isBelowMaintenance : firm.mustStop(cover)
     if needsCure, firm.isInGrace, !firm.mustStop(cover) {
       needsCure = firm.outsideGraces(in: market).cover(in: &market).isBelowMaintenance
@@ -124,15 +113,15 @@ enum StopRules {
     return true
   }
 
-  /// Moves a debtor's equity to the insurance fund, up to what others paid for it, and returns the amount (CHARGE-5). From
-  /// version 5, `Refunds` passes it on.
+  /// Moves a debtor's equity to the insurance fund, up to what others paid for it, and returns the amount (CHARGE-5).
+  /// `Refunds` passes it on.
   private static func recover(
     upTo owed: Amount, from firm: FirmAccount, defaults: inout DefaultManagement, in market: inout MarketState
   ) -> Amount {
     let repaid = min(owed, firm.sureEquity(in: &market))
     invariant(repaid >= 0, "a recovery pays the debtor")
     market.moveInLiquidation(repaid, from: firm.account, to: .insurance)
-    if market.era.protectsBystanders { defaults.budget.recovered = defaults.budget.recovered.saturatingAdding(repaid) }
+    Refunds.noteRecovery(of: repaid, defaults: &defaults, in: market)
     if repaid > 0 { defaults.liquidations.update(firm.key) { $0.covered -= repaid } }
     return repaid
   }
@@ -163,30 +152,6 @@ enum StopRules {
       account: firm.key.id, stage: stage, equity: cover.equity, maintenance: cover.maintenance, reward: reward,
       height: market.height, prices: prices)
     market.emit(.liquidation(event))
-  }
-
-  static func view(
-    of account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
-  ) -> LiquidationView? {
-    let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
-    guard let record = defaults.liquidations[firm.key] else { return nil }
-    // While a step is open, a reader sees the account at the present marks. A pool on sale shows its member's share.
-    let cover = firm.isComplete || firm.isOnSale ? firm.cover(in: &market) : market.portfolios.cover(account)
-    let costs = CostLimit(of: firm, .gradual(turns: record.turns), in: &market)
-    return LiquidationView(
-      account: firm.key.id, stage: record.stage, found: record.found, equity: cover.equity,
-      maintenance: cover.maintenance, reward: costs.offer)
-  }
-
-  /// Whether an account is in liquidation, and the house has prices on which to act (DOUBT-6).
-  static func isShortfallCertain(
-    _ account: AccountIndex, defaults: DefaultManagement, trading: Trading, in market: inout MarketState
-  ) -> Bool {
-    let key = market.portfolios[account].key
-    guard defaults.isInLiquidation(key) else { return false }
-    let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
-    if firm.isInGrace { return firm.mustStop(firm.cover(in: &market)) || defaults.owesWaterfall(key) }
-    return !firm.usable.isEmpty || market.hasFreshPrices(account)
   }
 }
 

@@ -79,7 +79,7 @@ struct HolderQueues {
       let given = Self.lotsSpared(
         upTo: isAsked ? wanted : 0, of: number, by: holder, pass, trading: trading, in: &market)
       invariant(given <= left, "a tear-up closes more than it was asked to")
-      if given > 0, !closed.contains(holder) { budget.earlierBreaches.note(holder, in: &market) }
+      if given > 0, !closed.contains(holder) { budget.priorBreaches.note(holder, in: &market) }
       if given > 0, exchange(given, of: number, from: debtor, to: holder, trading: &trading, in: &market) {
         left -= given
       }
@@ -95,13 +95,20 @@ struct HolderQueues {
     _ lots: Quantity, of number: InstrumentIndex, from debtor: AccountIndex, to holder: AccountIndex,
     trading: inout Trading, in market: inout MarketState
   ) -> Bool {
-    // A pool's positions answer to those of its book's clients, so only its member can decide which to close (STOP-13).
-    if market.era.protectsBystanders, !market.portfolios[holder].id.isPool, !Mutant.has(.matchingLegsLeftOpen) {
-      hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)
-    }
+    noteHedges(of: holder, losing: number, in: &market)
     guard trading.exchange(number, lots: lots, from: debtor, to: holder, in: &market) else { return false }
     closed.insert(holder)
     return true
+  }
+
+  /// Remembers how a holder is hedged before it loses lots, so that its turn can close what they hedged (STOP-13).
+  private mutating func noteHedges(
+    of holder: AccountIndex, losing number: InstrumentIndex, in market: inout MarketState
+  ) {
+    guard market.era.protectsBystanders, !Mutant.has(.matchingLegsLeftOpen) else { return }
+    // A pool's positions answer to those of its book's clients, so only its member can decide which to close.
+    guard !market.portfolios[holder].id.isPool else { return }
+    hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)
   }
 
   /// How many of the wanted lots a holder gives up in a pass. A result that is not positive means none.

@@ -132,7 +132,7 @@ struct Unwinding {
   ) {
     if !isAnnounced {
       StopRules.announce(.tearUp, of: firm, reward: 0, in: &market)
-      budget.earlierBreaches.note(firm.account, in: &market)
+      budget.priorBreaches.note(firm.account, in: &market)
     }
     isAnnounced = true
     let unsold = sale.sellBeforeTearUp(leg.lots, of: leg.of, budget: &budget, trading: &trading, in: &market)

@@ -5,11 +5,20 @@
 
 import Ledger
 import Primitives
-import Trading
+public import Trading
+
+extension DefaultManagement {
+  /// Acts on the accounts in liquidation: on traders before a block's takers, and on pools at the end of the block, after their
+  /// books could close.
+  public mutating func takeTurns(ofPools: Bool, trading: inout Trading, in market: inout MarketState) {
+    guard market.era.checksSolvency else { return }
+    StopRules.takeTurns(ofPools: ofPools, defaults: &self, trading: &trading, in: &market)
+  }
+}
 
 extension StopRules {
   /// Gives a turn to every trader, or every pool, that is due one, as long as the block's budget lasts.
-  static func takeTurns(
+  fileprivate static func takeTurns(
     ofPools: Bool, defaults: inout DefaultManagement, trading: inout Trading, in market: inout MarketState
   ) {
     // A pool on sale is in liquidation whatever its margin (POOL-4).
@@ -29,7 +38,7 @@ extension StopRules {
       let workBefore = defaults.budget.cures + defaults.budget.slices
       let recordBefore = defaults.liquidations[firm.key]
       takeTurn(of: firm, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
-      if market.era.protectsBystanders, defaults.budget.cures + defaults.budget.slices == workBefore {
+      if defaults.budget.cures + defaults.budget.slices == workBefore {
         countTurnWithoutSale(of: firm.key, isCure: isCure, recordBefore: recordBefore, defaults: &defaults, in: market)
       }
       market.portfolios.leaveCells(of: account)
@@ -51,7 +60,7 @@ extension StopRules {
     of key: AccountKey, isCure: Bool, recordBefore: LiquidationRecord?, defaults: inout DefaultManagement,
     in market: MarketState
   ) {
-    guard !Mutant.has(.turnWithoutSaleIsFree) else { return }
+    guard market.era.protectsBystanders, !Mutant.has(.turnWithoutSaleIsFree) else { return }
     if defaults.liquidations[key] == recordBefore {
       guard !isCure else { return }
       defaults.budget.idleTurns -= 1
@@ -95,11 +104,8 @@ extension StopRules {
     defaults.budget.cancels -= cancelled ?? 0
     if !record.hasBegun, !firm.isOnSale { market.log.countLiquidation() }
 
-    // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then. From
-    // version 5 so is one whose first cure had to leave positions, but for a single unit: that cure has had the debt as its
-    // limit, so the later ones get only the least limit (STOP-11).
-    let remainingDebt: Amount = market.era.protectsBystanders ? min(1, record.covered) : 0
-    let earlierDebt = record.insolventTurns == 0 ? record.covered : remainingDebt
+    // A debtor whose first cure could not run in the block of its debt is still a debtor, for what was paid then.
+    let earlierDebt = record.insolventTurns == 0 ? record.covered : debtAfterFirstCure(record, in: market)
     let debt = defaults.budget.debts.removeValue(forKey: firm.account) ?? earlierDebt
     let earlierTurns = record.turns
     countTurn(in: &record, of: firm, cover, isDebtor: debt > 0, isVictim: isVictim, in: &market)
@@ -123,6 +129,13 @@ extension StopRules {
     }
   }
 
+  /// A debtor whose first cure had to leave positions is still a debtor, but for a single unit. That cure has had the debt as its
+  /// limit, so the later ones get only the least limit (STOP-11).
+  private static func debtAfterFirstCure(_ record: LiquidationRecord, in market: borrowing MarketState) -> Amount {
+    guard market.era.protectsBystanders else { return 0 }
+    return min(1, record.covered)
+  }
+
   /// Whether the account has had no turn in this round, and still has a shortfall.
   private static func isSliceDue(
     _ firm: FirmAccount, _ record: LiquidationRecord, _ cover: Cover, defaults: DefaultManagement,
@@ -143,14 +156,23 @@ extension StopRules {
     record.stage = acceptsBids ? .auction : .book
     record.acted = market.currentRound
 
-    // The offer does not rise while a risk control, and not the price, may be what keeps buyers away (HALT-8).
-    let isHeldDown =
-      firm.isMostlyRestricted(in: &market) || (areBookTurnsOver && firm.isUnderUnconfirmedRaise(in: market))
+    let isHeldDown = isOfferHeldDown(of: firm, areBookTurnsOver: areBookTurnsOver, in: &market)
     if isDebtor {
       record.insolventTurns &+= 1
     } else if !isVictim, record.turns == 0 || !isHeldDown {
       record.turns &+= 1
     }
+  }
+
+  /// The offer does not rise while a risk control, and not the price, may be what keeps buyers away (HALT-8). A margin raise does
+  /// not count as one (HALT-11).
+  private static func isOfferHeldDown(of firm: FirmAccount, areBookTurnsOver: Bool, in market: inout MarketState)
+    -> Bool
+  {
+    guard market.era.protectsBystanders, !Mutant.has(.raiseLimitsOffer) else {
+      return EarlierRules.isOfferHeldDown(of: firm, areBookTurnsOver: areBookTurnsOver, in: &market)
+    }
+    return firm.isMostlyRestricted(in: &market)
   }
 
   /// A turn above the stop level: offers a slice to the book and, once the offer has reached its limit, calls the backstop.

@@ -1,9 +1,8 @@
 // Whose turn it is (STOP-8, STOP-15).
 //
-// Cures come first, beginning with the account that is furthest below its stop level. The turns above the stop level follow,
-// beginning with the account that has waited longest. The older account wins a tie. Last come the victims of this block's tear-ups.
-//
-// From version 5 the debtors are the first of the cures, and unwindings that an earlier block has left come after the cures.
+// Cures come first: those of debtors, and then the others, each beginning with the account that is furthest below its stop level.
+// Next are the unwindings that an earlier block has left. The turns above the stop level follow, beginning with the account that
+// has waited longest. The older account wins a tie. Last come the victims of this block's tear-ups.
 
 import Ledger
 import Primitives
@@ -12,7 +11,7 @@ import Trading
 struct TurnQueue {
   private typealias Cure = (rank: Int, aboveStop: Int128, account: AccountIndex)
 
-  /// From version 5, so many turns above the stop level are listed at a time.
+  /// So many turns above the stop level are listed at a time.
   private static let slicesListedMax: Int = 64
 
   private var cures: ArraySlice<AccountIndex> = []
@@ -39,10 +38,7 @@ struct TurnQueue {
     self.contracts = contracts
 
     if ofPools {
-      // The pools come last, and would get nothing for as long as the traders use up every block's work (STOP-15).
-      if market.era.protectsBystanders, !Mutant.has(.tradersStarvePools) {
-        sliceWorkFloor = min(0, defaults.budget.slices - DefaultBudget.poolSliceWorkMin)
-      }
+      sliceWorkFloor = Self.sliceWorkFloorOfPools(workLeft: defaults.budget.slices, in: market)
       listPools(candidates, among: contracts, defaults: defaults, trading: trading, in: &market)
       return
     }
@@ -66,6 +62,13 @@ struct TurnQueue {
   }
 
   mutating func append(victim: AccountIndex) { victims.append(victim) }
+
+  /// The pools come last, and would get nothing for as long as the traders use up every block's work. So they may overdraw it by
+  /// what they lack of their least share (STOP-15).
+  private static func sliceWorkFloorOfPools(workLeft: Int, in market: borrowing MarketState) -> Int {
+    guard market.era.protectsBystanders, !Mutant.has(.tradersStarvePools) else { return 0 }
+    return min(0, workLeft - DefaultBudget.poolSliceWorkMin)
+  }
 
   // MARK: Listing
 
@@ -117,7 +120,7 @@ struct TurnQueue {
   /// Lists the next traders that have had no turn in this round, and hold something that such a turn may sell.
   private mutating func listSlices(defaults: DefaultManagement, in market: MarketState) {
     guard let contracts else { return }
-    let countMax = market.era.protectsBystanders ? Self.slicesListedMax : .max
+    let countMax = Self.slicesListedAtOnce(in: market)
     let now = market.currentRound
     while slices.count < countMax, let bound = unlisted {
       guard let next = defaults.worklists.liquidations.slices.first(from: bound), next.rank < now else {
@@ -127,6 +130,12 @@ struct TurnQueue {
       unlisted = next.successor
       if contracts.canSellSlice(of: next.account, in: market) { slices.append(next.account) }
     }
+  }
+
+  /// A block has work for only a few of the accounts that wait in a crash, so it lists them in portions.
+  private static func slicesListedAtOnce(in market: borrowing MarketState) -> Int {
+    guard market.era.protectsBystanders else { return .max }
+    return slicesListedMax
   }
 
   /// Returns the place behind the accounts at the head of the queue that have nothing to sell. If they are many, it is remembered,
@@ -150,18 +159,27 @@ struct TurnQueue {
     return bound
   }
 
+  /// The lower rank is cured first. Debtors lead, so that a winner has its refund before it is judged (CHARGE-8).
   private static func rank(of record: LiquidationRecord, in market: MarketState) -> Int {
-    market.era.protectsBystanders && record.covered > 0 ? 0 : 1
+    guard market.era.protectsBystanders else { return 1 }
+    return record.covered > 0 ? 0 : 1
   }
 
   private static func mayAct(
     on account: AccountIndex, _ record: LiquidationRecord, among contracts: ClosableContracts, in market: MarketState
   ) -> Bool {
     guard contracts.canClosePosition(of: account, in: market) else { return false }
-    // A cure that has done what it can in this round would only use up the work of those that can do more (STOP-12).
+    return !isCureExhausted(of: account, record, among: contracts, in: market)
+  }
+
+  /// Whether a cure has done what it can in this round, and the rest waits for a smile. Another turn would only use up the work of
+  /// those that can do more (STOP-12).
+  private static func isCureExhausted(
+    of account: AccountIndex, _ record: LiquidationRecord, among contracts: ClosableContracts, in market: MarketState
+  ) -> Bool {
+    guard market.era.protectsBystanders else { return false }
     // A victim's turns are not counted, so only `acted` shows them, and only after the round in which it was found.
     let hasHadTurn = (record.hasBegun || record.acted > record.found) && record.acted >= market.currentRound
-    return
-      !(market.era.protectsBystanders && record.isUrgent && hasHadTurn && contracts.awaitsSmile(account, in: market))
+    return record.isUrgent && hasHadTurn && contracts.awaitsSmile(account, in: market)
   }
 }

@@ -1,7 +1,7 @@
 // An account as far as the house may act on it, which is at the last usable prices (STOP-2).
 //
-// A price is usable if it is fresh, not in doubt and, in version 4, past the grace after an outage. A position without one cannot be closed,
-// and what it has gained or lost since its last usable price, its firm mark, is not certain. So the account is judged by
+// A price is usable if it is fresh and not in doubt. A position without one cannot be closed, and what it has gained or lost since
+// its last usable price, its firm mark, is not certain. So the account is judged by
 //
 //   firm equity = equity at the marks - gain in open steps + credit for the other positions - what a pool reserves for clients
 //
@@ -29,7 +29,7 @@ struct FirmAccount {
   /// Whether it is the pool of a closed private book, and still has positions (POOL-4).
   let isOnSale: Bool
   /// A bit for each underlying in which it has a usable position.
-  private var underlyings: UInt64
+  private(set) var underlyings: UInt64
   /// Those of these bits for which the grace after an outage is running (STOP-10).
   private var inGrace: UInt64
   /// The firm equity less the equity at the marks.
@@ -70,9 +70,7 @@ struct FirmAccount {
     let deferred = market.portfolios.tables.steps.deferred(of: key)
     let deferredGain = max(0, deferred)
     var openGain = market.portfolios.openGain(account) &- deferredGain
-    // From version 5 even that sure gain repays no debt before its step has ended. It would be refunded to others at once, and
-    // then be missing for the debts of those who lost it (CHARGE-5).
-    let lockedGain = isFlat && market.era.protectsBystanders ? max(0, openGain) : 0
+    let lockedGain = isFlat ? Self.lockedPart(ofOpenGain: openGain, in: market) : 0
     if isFlat { openGain = min(0, openGain) }
     isComplete = unpriced.isEmpty && openGain == 0 && deferred == 0
     mayRecover = !isComplete || lockedGain > 0
@@ -95,6 +93,13 @@ struct FirmAccount {
     // Taking this off again leaves the equity at the marks, without any gain that is still open or deferred.
     unsure = Amount(clamping: correction + max(0, Int128(openGain) + Int128(deferredGain)) + Int128(lockedGain))
     invariant(usable.isEmpty == (underlyings == 0), "usable positions and their underlyings disagree")
+  }
+
+  /// Even a flat account's sure gain repays no debt before its step has ended. It would be refunded to others at once, and then
+  /// be missing for the debts of those who lost it (CHARGE-5).
+  private static func lockedPart(ofOpenGain openGain: Amount, in market: borrowing MarketState) -> Amount {
+    guard market.era.protectsBystanders else { return 0 }
+    return max(0, openGain)
   }
 
   private static func withConfirmedSmiles(_ contracts: [InstrumentIndex], in market: MarketState) -> [InstrumentIndex] {
@@ -174,24 +179,6 @@ struct FirmAccount {
     }
     let restrictedMargin = market.portfolios.cover(account, in: restricted, .maintenance, findsStop: false).maintenance
     return restricted != 0 && restrictedMargin > cover(findsStop: false, in: &market).maintenance / 2
-  }
-
-  /// Whether a margin raise by the risk manager alone may have kept makers out of a book in which the account has to close.
-  ///
-  /// Version 5 does not ask, because a lower offer turned every honest raise in a fast market into tear-ups (HALT-11).
-  func isUnderUnconfirmedRaise(in market: MarketState) -> Bool {
-    guard !market.era.protectsBystanders || Mutant.has(.raiseLimitsOffer) else { return false }
-    let controls = market.terms.controls
-    // A second is enough to empty a book, so every raise counts for its longest lifetime, and a minute for makers to return.
-    // A raise is that recent exactly if its cooldown ends after this horizon.
-    let horizon = market.now.saturatingAdding(RiskControls.cooldown - RiskControls.lifetime - Duration64.minute)
-    for number in usable {
-      let cooldownEnd = controls.cooldownEnd(of: .margin, in: market.marks[number].id.underlying)
-      if let cooldownEnd, cooldownEnd > horizon { return true }
-    }
-    return controls.measures.contains {
-      $0.source == .riskManager && $0.measure.kind == .margin && (underlyings >> $0.measure.underlying) & 1 != 0
-    }
   }
 }
 

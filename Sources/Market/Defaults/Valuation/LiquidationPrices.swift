@@ -10,8 +10,8 @@ extension MarketState {
     return true
   }
 
-  /// Whether a contract's price is at most 3 s old, not in doubt, and before version 5 past the grace after an outage. The
-  /// house lets no position change hands at any other price (LIQ-2, STOP-10).
+  /// Whether a contract's price is at most 3 s old and not in doubt. While a resumed chain holds payouts, the grace after the outage
+  /// has to be over too. The house lets no position change hands at any other price (LIQ-2, STOP-10).
   func hasFreshPrice(_ number: InstrumentIndex) -> Bool { mayLiquidate(on: priceStanding(of: number)) }
 
   func mayLiquidate(on standing: PriceStanding?) -> Bool {
@@ -20,7 +20,8 @@ extension MarketState {
 
   /// Whether a contract's price is usable during the grace, but only for a cure (STOP-10).
   func waitsForGrace(_ number: InstrumentIndex) -> Bool {
-    era.protectsBystanders && isInGrace(marks[number].id.underlying)
+    guard era.protectsBystanders else { return false }
+    return isInGrace(marks[number].id.underlying)
   }
 
   /// Whether it is an option on carried volatilities. Its mark may miss a spike, so the house tears it up only for an account that

@@ -105,7 +105,7 @@ struct LossSharing {
     var payers: Set<AccountIndex> = []
     for charge in winners.share(chargeable, of: steps, in: market) {
       let payer = charge.payment.payer
-      if payers.insert(payer).inserted { defaults.budget.earlierBreaches.note(payer, in: &market) }
+      if payers.insert(payer).inserted { defaults.budget.priorBreaches.note(payer, in: &market) }
       Self.pay(charge.payment, on: .winners, defaults: &defaults, in: &market)
     }
 
@@ -130,9 +130,7 @@ struct LossSharing {
     // The debtor has to repay only what came from others (CHARGE-5).
     if layer != .ownFundShare {
       defaults.liquidations.update(debtorKey) { $0.covered = $0.covered.saturatingAdding(amount) }
-      if market.era.protectsBystanders {
-        defaults.payments.add(amount, by: market.portfolios[payment.payer].id, on: layer)
-      }
+      Refunds.notePayment(payment, on: layer, defaults: &defaults, in: market)
     }
     market.emit(.waterfall(debtor: debtorKey.id, layer: layer.rawValue, payer: sourceID, amount: amount))
     if source == .defaultFund {

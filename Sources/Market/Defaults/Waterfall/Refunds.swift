@@ -77,8 +77,22 @@ struct WaterfallPayments: StateTables {
 enum Refunds {
   private static let order: [WaterfallLayer] = [.winners, .assessment, .defaultFund, .insuranceFund, .houseCapital]
 
-  /// Passes on what the insurance fund has recovered since the last call. It keeps what nobody is recorded as having paid, as
-  /// for a debt from before version 5.
+  /// Records who has paid for a debtor, so that a recovery can go back to that payer.
+  static func notePayment(
+    _ payment: Allocation.Payment, on layer: WaterfallLayer, defaults: inout DefaultManagement,
+    in market: borrowing MarketState
+  ) {
+    guard market.era.protectsBystanders else { return }
+    defaults.payments.add(payment.amount, by: market.portfolios[payment.payer].id, on: layer)
+  }
+
+  /// Sets aside for refunds what a debtor has just repaid to the insurance fund.
+  static func noteRecovery(of amount: Amount, defaults: inout DefaultManagement, in market: borrowing MarketState) {
+    guard market.era.protectsBystanders else { return }
+    defaults.budget.recovered = defaults.budget.recovered.saturatingAdding(amount)
+  }
+
+  /// Passes on what the insurance fund has recovered since the last call. It keeps what nobody is recorded as having paid.
   static func pay(defaults: inout DefaultManagement, in market: inout MarketState) {
     var left = min(defaults.budget.recovered, market.portfolios.cash(.insurance))
     defaults.budget.recovered = 0

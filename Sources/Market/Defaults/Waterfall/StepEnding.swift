@@ -1,4 +1,4 @@
-// What follows new prices from version 4: their steps end, the margins are checked, and the debts are paid (CHARGE-1).
+// What follows new prices: their steps end, the margins are checked, and the debts are paid (CHARGE-1).
 
 import Ledger
 import Primitives
@@ -20,9 +20,7 @@ extension DefaultManagement {
     let scope = Self.stepScope(trading: trading, in: market)
     market.portfolios.endSteps(but: scope.open, held: scope.held, into: &gains)
     let uncovered = checkMargins(reviews, trading: &trading, in: &market)
-    if StopRules.areInForce(in: market) {
-      StopRules.payDebts(among: uncovered, from: gains, defaults: &self, trading: trading, in: &market, recall: recall)
-    }
+    StopRules.payDebts(among: uncovered, from: gains, defaults: &self, trading: trading, in: &market, recall: recall)
     market.portfolios.revalueGapDebts()
   }
 

@@ -12,18 +12,10 @@ extension StopRules {
     among uncovered: [AccountIndex], from steps: StepGains, defaults: inout DefaultManagement, trading: Trading,
     in market: inout MarketState, recall: DefaultManagement.Recall
   ) {
+    guard market.era.checksSolvency else { return }
     var gains = steps
     Deferrals.release(into: &gains, in: &market)
-    if market.era.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) {
-      var missing: [AccountAmount] = []
-      for account in market.portfolios.debtors(among: uncovered, after: gains) {
-        // An account that is left with nothing could not pay even the smallest spread to be closed.
-        let margin = market.portfolios.cover(account, .maintenance, findsStop: false).maintenance
-        let debt = 0 &- market.portfolios.stepEquity(account)
-        missing.append((account, debt.saturatingAdding(CostLimit.leastForDebtor(withMargin: margin))))
-      }
-      if !missing.isEmpty { recall(missing, &market) }
-    }
+    recallOwnMoney(ofDebtorsAmong: uncovered, after: gains, in: &market, recall: recall)
 
     var debts: [AccountAmount] = []
     var hiddenDebts: [AccountAmount] = []
@@ -54,12 +46,28 @@ extension StopRules {
     Refunds.finish(defaults: &defaults, in: &market)
   }
 
+  /// Before anybody else pays for a debtor, its own waiting withdrawals and bonds return to its account (CHARGE-7).
+  private static func recallOwnMoney(
+    ofDebtorsAmong uncovered: [AccountIndex], after gains: StepGains, in market: inout MarketState,
+    recall: DefaultManagement.Recall
+  ) {
+    guard market.era.protectsBystanders, !Mutant.has(.waitingWithdrawalEscapes) else { return }
+    var missing: [AccountAmount] = []
+    for account in market.portfolios.debtors(among: uncovered, after: gains) {
+      // An account that is left with nothing could not pay even the smallest spread to be closed.
+      let margin = market.portfolios.cover(account, .maintenance, findsStop: false).maintenance
+      let debt = 0 &- market.portfolios.stepEquity(account)
+      missing.append((account, debt.saturatingAdding(CostLimit.leastForDebtor(withMargin: margin, in: market))))
+    }
+    if !missing.isEmpty { recall(missing, &market) }
+  }
+
   /// Divides an account's negative equity into the debt that is paid now, and the hidden debt that an open step may yet make
   /// good (CHARGE-3, CHARGE-6). A part that is not positive means none.
   private static func deficit(
     of firm: FirmAccount, after gains: StepGains, defaults: DefaultManagement, in market: inout MarketState
   ) -> (debt: Amount, hidden: Amount) {
-    // Marks that were in doubt at the activation count as firm, so beside an open step only a new loss is certain.
+    // A firm mark that an upgrade has set may have been in doubt, so beside an open step only a new loss is certain.
     let certainMax = firm.isComplete ? Amount.max : market.portfolios.loss(of: firm.account, in: gains)
     let missing = min(certainMax, 0 &- market.portfolios.stepEquity(firm.account))
     let isCureDue = defaults.liquidations[firm.key]?.isUrgent == true
