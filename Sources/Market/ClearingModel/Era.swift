@@ -4,7 +4,7 @@
 // is the one value that tells them apart. A function whose rule has changed asks it in an opening guard, and hands an
 // older era over to its part's folder `Earlier`:
 //
-//     guard era.checksSolvency else { return EarlierRules.mayReduce(account, after: fill, in: &self) }
+//     guard era.checksSolvency else { return EarlierRules.mayReduce(account, fill, in: &self) }
 //     return isNoWorse(account, after: fill)
 //
 // To read today's rules, skip those guards and those folders. In today's era every question is answered with yes.

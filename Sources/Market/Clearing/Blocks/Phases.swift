@@ -95,7 +95,7 @@ extension ClearingHouse {
 
   private mutating func closeBlock(_ input: BlockInput, into result: inout BlockResult) {
     invariant(!market.transaction.isOpen, "a transaction is still open at the end of the block")
-    invariant(market.era == market.rulebook.era, "the engine has missed a change of its rules")
+    invariant(market.era.rules == market.rulebook.rules, "the engine has missed a change of its rules")
     invariant(
       !market.oracle.hasObservedFeeds && progress.anchorNews.isEmpty,
       "observations arrived after the rounds were completed")

@@ -5,7 +5,7 @@ import Ledger
 public import Primitives
 
 /// The port owns the house for one `PortStep`, and gives it back afterwards. It cannot be copied, so the compiler ensures that
-/// nobody keeps it beyond that step, and that no second copy of the house makes a write duplicate whole tables.
+/// nobody keeps it beyond that step. The house is moved into it, because a second copy would make each write duplicate a table.
 ///
 /// A method that throws has changed nothing.
 public struct HousePort: ~Copyable {

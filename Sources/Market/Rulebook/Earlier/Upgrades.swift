@@ -19,7 +19,7 @@ extension Rulebook {
     return Era(
       rules: rules, hasMarginFloor: hasBegun(tables.marginNotice[key], isInRules: rules.marginsBetweenScenarios),
       checksSolvency: hasBegun(tables.stopNotice[key], isInRules: rules.curesAtStopLevel && rules.hasOneSolvencyCheck),
-      protectsBystanders: hasBegun(tables.bystanderRules[key], isInRules: rules.protectsBystanders))
+      protectsBystanders: tables.bystanderRules[key]?.isOver ?? isFounded(with: rules.protectsBystanders))
   }
 
   /// Whether the rules have a floor whose notice has yet to begin or to end.
@@ -63,9 +63,11 @@ extension Rulebook {
   }
 
   private func hasBegun(_ notice: MarginNoticeRecord?, isInRules: Bool) -> Bool {
-    if notice != nil { return true }
-    // A chain that is founded with a rule needs no notice. It gets its record in block 1 (VER-7).
-    let isFounding = governance.protocolState.versionRecord?.since == 0
-    return isInRules && isFounding
+    notice != nil || isFounded(with: isInRules)
+  }
+
+  /// A chain that is founded with a rule needs no notice. It gets its record in block 1 (VER-7).
+  private func isFounded(with isInRules: Bool) -> Bool {
+    isInRules && governance.protocolState.versionRecord?.since == 0
   }
 }
