@@ -130,7 +130,7 @@ extension FuzzTarget {
       var result: BlockResult = BlockResult()
       house.apply(BlockInput(height: house.height + 1, timestamp: time, transactions: inputs), into: &result) {
         step, port throws(Rejection) in
-        try system.perform(step, port, groupKey: state.groupKey, scheme: .standIn, judge: .immediate)
+        try system.perform(step, &port, groupKey: state.groupKey, scheme: .standIn, judge: .immediate)
       }
       precondition(house.checkEvents(result.events).isEmpty, "the events do not explain the block")
       outcomes += result.outcomes

@@ -89,7 +89,7 @@ private struct BookStep: Sendable {
       var result: BlockResult = BlockResult()
       house.apply(BlockInput(height: house.height + 1, timestamp: time, transactions: inputs), into: &result) {
         step, port throws(Rejection) in
-        try system.perform(step, port, groupKey: nil, scheme: .standIn, judge: .credulous)
+        try system.perform(step, &port, groupKey: nil, scheme: .standIn, judge: .credulous)
       }
       precondition(house.checkEvents(result.events).isEmpty, "the events do not explain the block")
     }

@@ -10,23 +10,29 @@ extern void *__libc_calloc(size_t, size_t);
 extern void *__libc_realloc(void *, size_t);
 
 static __thread uint64_t count;
+static __thread uint64_t bytes;
 
 void *malloc(size_t size) {
   count++;
+  bytes += size;
   return __libc_malloc(size);
 }
 
 void *calloc(size_t number, size_t size) {
   count++;
+  bytes += number * size;
   return __libc_calloc(number, size);
 }
 
 void *realloc(void *block, size_t size) {
   count++;
+  bytes += size;
   return __libc_realloc(block, size);
 }
 
 uint64_t allocation_count(void) { return count; }
+
+uint64_t allocated_bytes(void) { return bytes; }
 
 uint64_t resident_memory(void) {
   unsigned long long size, resident = 0;
