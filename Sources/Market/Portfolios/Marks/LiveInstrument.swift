@@ -1,58 +1,67 @@
-// Listed instruments as `Marks` shows them.
+// Listed instruments as `Marks` shows them to the rest of the engine.
+//
+// "Live" values are those that the engine derives and keeps in memory, as opposed to the records in its tables.
 
 public import Primitives
 
+/// A contract or a combo, with its present mark.
 public struct LiveInstrument: Sendable {
   public let id: InstrumentID
-  /// Of its record.
+  /// Where its record lies in the table of instruments.
   public var slot: Int32
-  /// Nil for what can be held.
+  /// The legs of a combo. It is nil for a contract, which is the only kind of instrument that an account can hold.
   public let combo: LiveCombo?
-  /// Mark price per lot; nil before the first.
+  /// The mark of one lot, or nil while it has none.
   public var mark: Amount?
-  /// Change of a contract's value for a change of the underlying, in 1e-6.
+  /// The change of a contract's value, as a share of the change of the underlying that causes it, in 1e-6.
   public var delta: Int64 = 0
-  /// Change of value per lot with one more point of volatility.
+  /// The change of a lot's value with one more point of volatility.
   public var vega: Amount = 0
-  /// MARK-1: what its mark stands on; nil for a combo, and outside the settlement window.
+  /// The expected settlement price that its mark stands on (MARK-1). It is nil outside the settlement window, and for a
+  /// combo.
   public var forecast: SettlementForecast?
-  /// Y4, of an option or of a leg.
+  /// Whether the volatilities of an option, or of any leg, are suspect, so that new risk needs a reserve (Y4).
   public var isDegraded: Bool = false
-  /// Where the volatilities of an option, or of a combo's oldest leg, come from. A future needs none, and counts as observed.
+  /// Where the volatilities of an option, or of a combo's oldest leg, come from. A future needs none, and counts as
+  /// observed.
   public var origin: SurfaceOrigin = .observed
-  /// Of the round that it is marked on.
+  /// The age and doubt of the round that it is marked on. `Marks.standing` joins it with that of the index.
   var standing: PriceStanding?
 
+  /// The kind of a contract. A combo has none, and counts as a future here.
   @inlinable public var kind: InstrumentKind { id.kind ?? .future }
   @inlinable public var underlying: Int { Int(id.underlying) }
   /// Whether a private book can be valued on its surface. A carried one will do until it is overdue (CARRY-3).
   public var hasSurfaceForBooks: Bool { !isDegraded || origin == .carried }
-  /// Contracts in one of it: more than one for a combo.
+  /// The number of contracts in one unit of it, which is 1 unless it is a combo.
   @inlinable public var weight: Int64 { combo?.weight ?? 1 }
-  /// Per contract.
+  /// The mark of a whole contract.
   @inlinable public var price: Price? { mark.map { $0 * Limits.pricePerLot } }
 }
 
+/// What a combo is made of.
 public struct LiveCombo: Sendable {
+  /// Buying one lot of the combo buys `ratio` lots of a contract, or sells them if the ratio is negative.
   public typealias Leg = (number: InstrumentIndex, ratio: Int64)
+
   public var legs: [Leg] = []
-  /// Contracts in one contract of it.
+  /// The number of contracts in one unit of the combo, which is the sum of the ratios without their signs.
   public var weight: Int64 = 0
 }
 
-/// All series of one expiry of one underlying.
+/// All contracts of one expiry of one underlying. They are marked together, from one source.
 public struct ExpiryGroup: Sendable {
   public let key: FeedKey
-  /// Their order differs between nodes.
+  /// The contracts, in an order that differs between nodes.
   public var instruments: [InstrumentIndex]
-  /// Nil before the underlying's first price.
+  /// What they were last marked on. It is nil before the underlying's first price.
   public var source: MarkSource?
-  /// False from a listing until the next marks.
+  /// Whether all of them are marked on `source`. It is false from a listing until the next marks.
   public var isMarked: Bool = false
 }
 
 extension InstrumentKind {
-  /// What one lot pays at expiry; a future against its entry value.
+  /// What one lot pays at a settlement price. For a future, the caller subtracts the value at which it was entered.
   public func payoff(strike: Price, price: Price) -> Amount {
     switch self {
     case .future: price / Limits.pricePerLot

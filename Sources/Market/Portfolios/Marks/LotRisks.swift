@@ -1,110 +1,58 @@
-// What margin knows of one lot of each instrument, by instrument number. It is replaced whenever the instrument is marked.
+// The risk of one lot of every instrument, in flat arrays by instrument number.
+//
+// These are the figures that the margin multiplies by an account's lots and sums. An instrument's figures are replaced
+// whenever it is marked. Its gains in the scenarios are computed then, because every margin needs them. Its bands,
+// which bound its gains between the scenarios (PriceInterval.swift), are costly and seldom needed, so each is computed
+// when it is first asked for.
+//
+// Invariants. Every array has one entry, or one run of entries of a fixed length, for each instrument number. A stored
+// band belongs to the instrument's present mark.
 
 public import Primitives
 
-/// What lots cost beside the scenarios.
-public struct LotCharge: Equatable, Sendable {
-  /// Short lots of options.
-  var short: Quantity = 0
-  /// Z3 and MARGIN-2, of long options.
-  public var haircut: Amount = 0
-  var sag: Amount = 0
-  /// Lots of futures, and of options that expire within a day, on either side.
-  var futures: Quantity = 0
-  private var expiring: Quantity = 0
-  /// Sums of those options' hours of expiry and their squares. The variance is zero exactly if all expire together.
-  private var hours: Int64 = 0
-  private var squaredHours: Int64 = 0
-
-  /// 0, 1, or 2 for more.
-  var expiriesWithinDay: Int {
-    expiring == 0 ? 0 : Int128(expiring) * Int128(squaredHours) == Int128(hours) * Int128(hours) ? 1 : 2
-  }
-
-  /// For one lot.
-  mutating func noteExpiry(at expiry: Timestamp) {
-    let hour = expiry / Duration64.hour % 1_024
-    (expiring, hours, squaredHours) = (1, hour, hour * hour)
-  }
-
-  @inline(__always)
-  mutating func add(_ other: LotCharge, times lots: Quantity) {
-    short &+= lots &* other.short
-    haircut &+= lots &* other.haircut
-    sag &+= lots &* other.sag
-    futures &+= lots &* other.futures
-    guard other.expiring != 0 else { return }
-    expiring &+= lots &* other.expiring
-    hours &+= lots &* other.hours
-    squaredHours &+= lots &* other.squaredHours
-  }
-}
-
-public struct LotRisk: Sendable {
-  let underlying: Int
-  let isOption: Bool
-  let isCombo: Bool
-  /// Contracts in one of it: more than one for a combo.
-  var weight: Int64 = 1
-  /// Zero while it has no mark.
-  var mark: Amount = 0
-  /// In 1e-6.
-  var delta: Int64 = 0
-  /// Of a contract; a combo has parts.
-  var term: TermPart
-  public var bought: LotCharge = LotCharge()
-  var sold: LotCharge = LotCharge()
-  /// The most that a lot of either side changes by in a gap.
-  var swing: Amount = 0
-
-  init(_ id: InstrumentID) {
-    (underlying, isOption, isCombo) = (Int(id.underlying), id.kind?.isOption == true, id.isCombo)
-    term = TermPart(expiry: id.expiry)
-    if isOption { sold.short = 1 } else if !isCombo { (bought.futures, sold.futures) = (1, 1) }
-  }
-
-  func charge(_ side: Side) -> LotCharge { side == .buy ? bought : sold }
-
-  /// What a lot is worth above an order's price.
-  public func edge(over price: Price) -> Amount { mark &- price / Limits.pricePerLot }
-
-  /// What signed lots are worth at the mark: futures less their entry value.
-  func value(of lots: Quantity, paid: Amount) -> Amount { isOption ? lots &* mark : lots &* mark &- paid }
-}
-
 public struct LotRisks: Sendable {
-  /// What few margin checks read.
+  /// The figures of an instrument that few margin checks read.
   private struct Details: Sendable {
+    /// What prices a contract between the scenarios.
     var curve: ValueCurve = ValueCurve()
-    /// Of a long lot of a contract.
+    /// What a long lot of a contract loses in each gap.
     var gap: GapLosses = GapLosses()
+    /// The legs of a combo.
     var legs: [LiveCombo.Leg] = []
     /// What a lot of a combo does in each expiry of its legs.
     var parts: [TermPart] = []
-
   }
 
   private var risks: [LotRisk] = []
   private var details: [Details] = []
-  /// Changes from the mark, in the intervals that were needed since it was made.
-  private var bands: [[Amount]] = []
-  /// For each of an instrument's intervals, the end of its long and short nodes in `bands`; 0 if it has none.
-  private var bandEnds: [UInt16] = []
-  /// Weighted changes of value, `Marks.scenarios` values for each instrument.
+  /// The weighted gain of a long lot in each scenario, as a run of `Marks.scenarios` values for each instrument.
   private var changes: [Amount] = []
+  /// For each instrument, the bands that were needed since it was marked, in the order in which they were needed. Each
+  /// is a run of `ValueBand.count` gains for a long lot, and then as many for a short one.
+  private var bands: [[Amount]] = []
+  /// For each instrument and interval, where its band ends in `bands`, or 0 if it has not been computed.
+  private var bandEnds: [UInt16] = []
 
   public subscript(instrument: InstrumentIndex) -> LotRisk { risks[instrument.offset] }
+
+  /// What prices a contract at any forward in the range.
   public func curve(of instrument: InstrumentIndex) -> ValueCurve { details[instrument.offset].curve }
+
+  /// What a lot of a combo does in each expiry of its legs. No expiry occurs twice.
   func parts(ofCombo instrument: InstrumentIndex) -> [TermPart] { details[instrument.offset].parts }
+
+  /// The weighted gain of a long lot in one scenario.
   @inline(__always) public func change(of instrument: InstrumentIndex, in slot: Int) -> Amount {
     changes[instrument.offset * Marks.scenarios + slot]
   }
 
+  /// Lends the gains of all instruments to the vector loops of `CScenarios`.
   @inline(__always)
   func withChanges<Result>(_ body: (UnsafeBufferPointer<Amount>) -> Result) -> Result {
     changes.withUnsafeBufferPointer(body)
   }
 
+  /// Adds what signed lots lose in the gaps. A combo counts as its legs, each in its own expiry.
   func add(_ lots: Quantity, of instrument: InstrumentIndex, to ladder: inout GapLadder) {
     guard risks[instrument.offset].isCombo else {
       return ladder.add(details[instrument.offset].gap, times: lots, expiry: risks[instrument.offset].term.expiry)
@@ -114,7 +62,7 @@ public struct LotRisks: Sendable {
 
   // MARK: Marking
 
-  /// Gives a known number, or the next one, to an instrument without prices.
+  /// Gives a number, which is a known one or the next, to an instrument that has no prices yet.
   mutating func reset(_ instrument: InstrumentIndex, to id: InstrumentID) {
     if instrument.offset == risks.count {
       risks.append(LotRisk(id))
@@ -123,13 +71,16 @@ public struct LotRisks: Sendable {
       bandEnds.append(contentsOf: repeatElement(0, count: PriceInterval.total))
       changes.append(contentsOf: repeatElement(0, count: Marks.scenarios))
     } else {
-      (risks[instrument.offset], details[instrument.offset]) = (LotRisk(id), Details())
+      risks[instrument.offset] = LotRisk(id)
+      details[instrument.offset] = Details()
       for slot in Self.slots(of: instrument) { changes[slot] = 0 }
       forgetBands(of: instrument)
     }
+    invariant(changes.count == risks.count * Marks.scenarios, "an instrument lacks its scenarios")
+    invariant(bandEnds.count == risks.count * PriceInterval.total, "an instrument lacks its intervals")
   }
 
-  /// `prices` are at the instrument's strike, and nil for a future.
+  /// Marks a contract. `prices` are those of its strike, or nil for a future.
   mutating func mark(_ instrument: InstrumentIndex, _ id: InstrumentID, _ prices: StrikePrices?, market: ExpiryMarket)
     -> Valuation
   {
@@ -137,66 +88,89 @@ public struct LotRisks: Sendable {
       Valuation(id, prices, market: market, changes: .init(rebasing: $0[Self.slots(of: instrument)]))
     }
     let curve = ValueCurve(id, prices, market: market)
+
     var risk = LotRisk(id)
-    (risk.mark, risk.delta, risk.term) = (valuation.mark, valuation.delta, valuation.term)
-    (risk.swing, details[instrument.offset].gap) = (valuation.gap.swing, valuation.gap)
-    if risk.isOption { (risk.bought.haircut, risk.bought.sag) = (market.haircut(of: valuation.mark), curve.sag) }
+    risk.mark = valuation.mark
+    risk.delta = valuation.delta
+    risk.term = valuation.term
+    risk.swing = valuation.gap.swing
+    if risk.isOption {
+      risk.bought.haircut = market.haircut(of: valuation.mark)
+      risk.bought.sag = curve.sag
+    }
     if curve.expiresWithinDay {
       risk.bought.noteExpiry(at: id.expiry)
       risk.sold.noteExpiry(at: id.expiry)
     }
+
     risks[instrument.offset] = risk
+    details[instrument.offset].gap = valuation.gap
     details[instrument.offset].curve = curve
     forgetBands(of: instrument)
     return valuation
   }
 
-  /// SPREAD-3: every scenario and charge of a combo is the sum of its legs'.
+  /// Marks a combo, whose legs must be marked already. Each of its scenarios and charges is the sum of theirs
+  /// (SPREAD-3).
   mutating func mark(combo instrument: InstrumentIndex, _ id: InstrumentID, _ combo: LiveCombo, at mark: Amount) {
     reset(instrument, to: id)
-    var (risk, parts) = (LotRisk(id), [TermPart]())
-    (risk.mark, risk.weight) = (mark, combo.weight)
+    var risk = LotRisk(id)
+    risk.mark = mark
+    risk.weight = combo.weight
+    var parts: [TermPart] = []
     for leg in combo.legs {
-      let (own, side) = (risks[leg.number.offset], leg.ratio > 0 ? Side.buy : .sell)
-      risk.bought.add(own.charge(side), times: abs(leg.ratio))
-      risk.sold.add(own.charge(side.opposite), times: abs(leg.ratio))
-      risk.delta += leg.ratio * own.delta
-      risk.swing += abs(leg.ratio) * own.swing
-      // One of each expiry: the margin is asked with each by itself, and legs are in the order of their kinds first.
-      let part = parts.firstIndex { $0.expiry == own.term.expiry } ?? parts.count
-      if part == parts.count { parts.append(TermPart(expiry: own.term.expiry)) }
-      parts[part].add(own.term, times: leg.ratio)
-      for (to, from) in zip(Self.slots(of: instrument), Self.slots(of: leg.number)) {
-        changes[to] += leg.ratio * changes[from]
+      let legRisk = risks[leg.number.offset]
+      let sideOfBuyer: Side = leg.ratio > 0 ? .buy : .sell
+      risk.bought.add(legRisk.charge(sideOfBuyer), times: abs(leg.ratio))
+      risk.sold.add(legRisk.charge(sideOfBuyer.opposite), times: abs(leg.ratio))
+      risk.delta += leg.ratio * legRisk.delta
+      risk.swing += abs(leg.ratio) * legRisk.swing
+
+      // The margin tries each part by itself, so an expiry must have only one. Legs are ordered by their kind first, so
+      // those of one expiry need not be neighbours.
+      let part = parts.firstIndex { $0.expiry == legRisk.term.expiry } ?? parts.count
+      if part == parts.count { parts.append(TermPart(expiry: legRisk.term.expiry)) }
+      parts[part].add(legRisk.term, times: leg.ratio)
+
+      for (comboSlot, legSlot) in zip(Self.slots(of: instrument), Self.slots(of: leg.number)) {
+        changes[comboSlot] += leg.ratio * changes[legSlot]
       }
     }
-    (risks[instrument.offset], details[instrument.offset]) = (risk, Details(legs: combo.legs, parts: parts))
+    risks[instrument.offset] = risk
+    details[instrument.offset] = Details(legs: combo.legs, parts: parts)
   }
 
-  /// Takes a contract's prices from another engine.
-  mutating func copy(_ from: InstrumentIndex, of other: LotRisks, to instrument: InstrumentIndex) {
-    (risks[instrument.offset], details[instrument.offset]) = (other.risks[from.offset], other.details[from.offset])
-    changes.replaceSubrange(Self.slots(of: instrument), with: other.changes[Self.slots(of: from)])
-    bands[instrument.offset] = other.bands[from.offset]
+  /// Takes a contract's figures from another engine, in which it has the number `original`.
+  mutating func copy(_ original: InstrumentIndex, of other: LotRisks, to instrument: InstrumentIndex) {
+    risks[instrument.offset] = other.risks[original.offset]
+    details[instrument.offset] = other.details[original.offset]
+    changes.replaceSubrange(Self.slots(of: instrument), with: other.changes[Self.slots(of: original)])
+    bands[instrument.offset] = other.bands[original.offset]
     for interval in 0..<PriceInterval.total {
-      bandEnds[instrument.offset * PriceInterval.total + interval] =
-        other.bandEnds[from.offset * PriceInterval.total + interval]
+      bandEnds[Self.bandIndex(instrument, interval)] = other.bandEnds[Self.bandIndex(original, interval)]
     }
   }
 
   private mutating func forgetBands(of instrument: InstrumentIndex) {
     guard !bands[instrument.offset].isEmpty else { return }
     bands[instrument.offset].removeAll(keepingCapacity: true)
-    for interval in 0..<PriceInterval.total { bandEnds[instrument.offset * PriceInterval.total + interval] = 0 }
+    for interval in 0..<PriceInterval.total { bandEnds[Self.bandIndex(instrument, interval)] = 0 }
   }
 
+  /// Where an instrument's scenarios lie in `changes`.
   private static func slots(of instrument: InstrumentIndex) -> Range<Int> {
     instrument.offset * Marks.scenarios..<(instrument.offset + 1) * Marks.scenarios
   }
 
+  /// Where the entry for an instrument and the index of an interval lies in `bandEnds`.
+  @inline(__always) private static func bandIndex(_ instrument: InstrumentIndex, _ interval: Int) -> Int {
+    instrument.offset * PriceInterval.total + interval
+  }
+
   // MARK: Between scenarios
 
-  /// MARGIN-1: adds the least that signed lots gain at each node. With an expiry, only the legs in it count, weighted by Z1.
+  /// Adds to `sum` the least that signed lots gain at each node of an interval (MARGIN-1). If an expiry is given, its
+  /// forward moves by itself: only the contracts in it count, with their basis weight (Z1, MARGIN-3).
   mutating func addGains(
     of lots: Quantity, _ instrument: InstrumentIndex, in interval: PriceInterval, expiry: Timestamp?,
     to sum: inout ValueBand.Nodes
@@ -208,22 +182,29 @@ public struct LotRisks: Sendable {
       return
     }
     guard expiry == nil || expiry == risks[instrument.offset].term.expiry else { return }
-    if bandEnds[instrument.offset * PriceInterval.total + interval.index] == 0 { price(instrument, in: interval) }
-    let first =
-      Int(bandEnds[instrument.offset * PriceInterval.total + interval.index]) - ValueBand.count * (lots > 0 ? 2 : 1)
+
+    let bandIndex = Self.bandIndex(instrument, interval.index)
+    if bandEnds[bandIndex] == 0 { computeBand(of: instrument, in: interval) }
+    // The run for a long lot is the second from the band's end, and the run for a short lot is the last.
+    let firstNode = Int(bandEnds[bandIndex]) - ValueBand.count * (lots > 0 ? 2 : 1)
     let weight = details[instrument.offset].curve.basisWeight
-    bands[instrument.offset].withUnsafeBufferPointer { changes in
+    bands[instrument.offset].withUnsafeBufferPointer { gains in
       for node in 0..<ValueBand.count {
-        sum[node] &+= lots &* (expiry == nil ? changes[first &+ node] : Valuation.weigh(changes[first &+ node], weight))
+        let gain = gains[firstNode &+ node]
+        sum[node] &+= lots &* (expiry == nil ? gain : Valuation.weigh(gain, weight))
       }
     }
   }
 
+  /// Prices a contract at the nodes of an interval, and stores the gains over its mark.
   @inline(never)
-  private mutating func price(_ instrument: InstrumentIndex, in interval: PriceInterval) {
-    let (band, mark) = (details[instrument.offset].curve.band(in: interval), risks[instrument.offset].mark)
+  private mutating func computeBand(of instrument: InstrumentIndex, in interval: PriceInterval) {
+    let band = details[instrument.offset].curve.band(in: interval)
+    let mark = risks[instrument.offset].mark
     bands[instrument.offset] += (0..<ValueBand.count).lazy.map { band.long[$0] &- mark }
     bands[instrument.offset] += (0..<ValueBand.count).lazy.map { band.short[$0] &- mark }
-    bandEnds[instrument.offset * PriceInterval.total + interval.index] = UInt16(bands[instrument.offset].count)
+    let end = bands[instrument.offset].count
+    invariant(end <= PriceInterval.total * 2 * ValueBand.count, "a contract has more bands than there are intervals")
+    bandEnds[Self.bandIndex(instrument, interval.index)] = UInt16(end)
   }
 }

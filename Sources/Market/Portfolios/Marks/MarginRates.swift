@@ -1,130 +1,149 @@
-// The formulas of initial and maintenance margin (rules 22 and 23, MARGIN-1, MARGIN-4), over the sums of one cell.
+// The formulas of the initial and the maintenance margin (rules 22 and 23).
+//
+// Purpose. The *initial margin* is the equity that an account needs to add risk or to withdraw, and the lower
+// *maintenance margin* is what it needs to avoid a margin call. Each is the worst scenario loss, or a share of it, plus
+// *charges* for what the scenarios miss. This file turns the sums over one cell into both. It sums nothing itself.
+//
+// Example. An account is long one future at 100,000. Its worst scenario loses 18,000, and its delta charge is 1,000
+// with a slope of 50, so its initial margin is 19,050. Its maintenance margin is 80 % of the loss and half of the
+// charge, which is 14,925.
+//
+// Changing a charge. `margin` is the rule, but other code bounds it or repeats it. A bound that falls below the rule
+// lets an order pass or an account go unchecked, on some nodes and not on others. A change of the short-option charge
+// touches these places:
+//
+//     MarginRates.margin                  levies it, in both margins
+//     MarginRates.need                    bounds what one lot adds to it, so that most orders need no scenario
+//     Marks/MarginRaise.swift             levies an announced increase of its rate
+//     Marks/LotRisk.swift                 says which lots count as short, in `LotCharge.short`
+//     Watch/LotProfile.swift              bounds how far new prices move it, so that most accounts need no check
+//     Clearing/Port/TermPrices.swift      repeats it for each lot on the sheets of private books
+//     Lab/Reference                       repeats it independently, in Model+Margin.swift and Books/PlainMarket.swift
+//
+// Its rate is the parameter `RiskParameters.shortOption`, and a new rate needs no change of code. The bounds in
+// Watch/ScenarioSums.swift call `margin`, so they follow by themselves unless the charge needs a new sum in `CellSums`.
 
 public import Primitives
 
-/// What an account's holdings in one underlying are worth and need.
-public struct CellMargin {
-  public var value: Int128
-  /// The initial margin without `haircut`, `fees` and `raise`.
-  var risk: Int128
-  var haircut: Int128
-  /// Of open orders.
-  var fees: Int128
-  public var maintenance: Int128
-  var outageAddOn: Int128
-  /// MARGIN-1: what losses between scenarios have added to `risk` and `raise`.
-  var floorAddition: Int128 = 0
-  /// If false, the margins are upper bounds (MARGIN-2).
-  var isExact: Bool = true
-  /// RAISE-1, and its part for announced parameters.
-  var raise: Int128 = 0
-  var announcedRaise: Int128 = 0
-
-  var initial: Int128 { risk + raise + haircut + fees }
-
-  /// RAISE-1: again whenever `risk` has changed.
-  mutating func apply(_ rates: MarginRaise, to sums: CellSums) {
-    raise = rates.total(on: risk + Int128(sums.orderGain), announced: announcedRaise)
-  }
-
-  /// MARGIN-4
-  mutating func limitToPremiums(of sums: CellSums) {
-    guard sums.charges.short | sums.charges.futures == 0, !Mutant.has(.longOptionsUncapped) else { return }
-    let most = Int128(sums.optionValue) + Int128(sums.orderPremium)
-    risk = min(risk, most)
-    raise = min(raise, most - risk)
-    outageAddOn = min(outageAddOn, most - risk - raise)
-    maintenance = min(maintenance, Int128(sums.optionValue))
-  }
-}
-
-/// The rates in force for one underlying.
+/// The index and the margin rates in force for one underlying.
 public struct MarginRates: Equatable, Sendable {
+  /// The value of a net delta, 20 million USD, at which the concentration slope reaches its full rate of a tenth.
+  private static var fullSlopeExposure: Int128 { 20_000_000_000_000 }
+  /// No lot needs more than this. Real prices stay far below it, and it leaves room to add an order's edge in 64 bits.
+  private static var needMax: Int128 { 1 << 62 }
+
   let risk: RiskParameters
-  /// The index, and per lot the index and the taker fee; 0 before the first round.
+  /// The index price, or 0 before the first round.
   public let price: Price
+  /// The value of one lot at the index.
   public let index: Amount
+  /// The fee that an open order reserves for each lot. It is that of a taker without a tier, rounded up (F3).
   public let takerFee: Amount
-  /// DSR-7, in ppm.
+  /// The rate of the outage add-on, in 1e-6 (DSR-7).
   public let outageRate: Int64
+  /// The largest share of an option's premium that its fee may take, in 1e-6 (rule 16).
   let premiumCap: Int64
+  /// Whether the network liquidates accounts that lack margin.
   let hasLiquidation: Bool
-  /// STOP-3: the share of the maintenance margin at which a liquidation ends. No margin depends on it, but the watch does.
+  /// The share of the maintenance margin at which a liquidation ends (STOP-3). No margin depends on it, but the watch
+  /// does.
   let exitLevelPpm: Int64
-  /// GAP-2: nil for the funds.
+  /// The most that a gap may leave unpaid in this underlying, or nil if the size of the funds decides that (GAP-2).
   let gapAllowance: Amount?
+  /// What a crisis adds to the initial margin, or nil in ordinary times.
   public var raise: MarginRaise?
 
   public init(of underlying: UnderlyingID, index price: Price, terms: MarketTerms, outageRate: Int64) {
-    (premiumCap, hasLiquidation) = (terms.fees.premiumCap, terms.liquidation.isOn)
+    risk = terms.risk
+    self.price = price
+    index = price / Limits.pricePerLot
+    // The divisor is a million for the rate, times a thousand lots in a contract.
+    takerFee = Int64((Int128(price) * Int128(terms.fees.taker) + 999_999_999) / 1_000_000_000)
+    self.outageRate = outageRate
+    premiumCap = terms.fees.premiumCap
+    hasLiquidation = terms.liquidation.isOn
     exitLevelPpm = terms.liquidation.buffer
     gapAllowance = terms.gapAllowance(of: underlying)
-    (risk, self.price, index, self.outageRate) = (terms.risk, price, price / Limits.pricePerLot, outageRate)
-    // F3: what open orders reserve is the fee of those without a tier, rounded up.
-    takerFee = Int64((Int128(price) * Int128(terms.fees.taker) + 999_999_999) / 1_000_000_000)
   }
 
-  /// Rules 22 and 23. Cushions rely on this: an order never adds more than `need` says.
+  /// The margins of a cell with these sums and this worst loss, before the floor and the limit for long options (rules
+  /// 22 and 23). No order or position may add more to the initial margin than `need` says.
   func margin(of sums: CellSums, losing worst: WorstLoss) -> CellMargin {
-    let short = Int128(max(0, sums.charges.short)) * Int128(index)
-    let shortCharge = Self.share(short, risk.shortOption)
-    // The value of the largest net delta that the open orders can bring about.
-    let delta = max((sums.delta &+ sums.deltaUp).magnitude, (sums.delta &+ sums.deltaDown).magnitude)
-    let exposure = Self.share(Int128(delta), index)
-    let deltaCharge = deltaCharge(exposure)
+    // The short-option charge is a share of the index for each option that would be short if all sell orders filled.
+    let shortValue = Int128(max(0, sums.charges.short)) * Int128(index)
+    let shortCharge = Self.share(shortValue, risk.shortOption)
+    // The *exposure* is the value of the largest net delta that the open orders can bring about.
+    let largestDelta = max((sums.delta &+ sums.deltaUp).magnitude, (sums.delta &+ sums.deltaDown).magnitude)
+    let exposure = Self.share(Int128(largestDelta), index)
+    let deltaCharge = deltaCharge(on: exposure)
+    // The vega charge is a share of the vega that one expiry offsets in another (Z2).
     let vegaCharge = Self.share(Int128(sums.term.offsetVega), risk.vega)
+
+    let initialRisk = Int128(worst.withOrders) + shortCharge + deltaCharge + vegaCharge
+    let maintenanceRisk =
+      maintenance(for: worst) + Self.share(shortCharge, risk.maintenanceShortOption) + Self.half(deltaCharge)
+      + Self.half(vegaCharge)
     var margin = CellMargin(
-      value: Int128(sums.value), risk: Int128(worst.withOrders) + shortCharge + deltaCharge + vegaCharge,
-      haircut: Int128(sums.charges.haircut), fees: Int128(sums.orderLots) * Int128(takerFee),
-      maintenance: maintenance(for: worst) + Self.share(shortCharge, risk.maintenanceShortOption)
-        + (deltaCharge + 1) >> 1 + (vegaCharge + 1) >> 1,
+      value: Int128(sums.value), risk: initialRisk, haircut: Int128(sums.charges.haircut),
+      fees: Int128(sums.orderLots) * Int128(takerFee), maintenance: maintenanceRisk,
       outageAddOn: outageAddOn(on: exposure))
+
     guard let raise else { return margin }
     margin.announcedRaise = raise.announced(
-      loss: Int128(max(0, worst.withOrders)) + Int128(sums.orderGain), short: short, exposure: exposure,
+      loss: Int128(max(0, worst.withOrders)) + Int128(sums.orderGain), short: shortValue, exposure: exposure,
       offsetVega: Int128(sums.term.offsetVega))
     margin.apply(raise, to: sums)
     return margin
   }
 
+  /// The share of the positions' worst loss that the maintenance margin covers.
   func maintenance(for loss: WorstLoss) -> Int128 { Self.share(Int128(max(0, loss.positions)), risk.maintenance) }
 
-  /// The most that a lot at the mark adds to the initial margin and the add-on, given its largest loss and its gross vega.
+  /// The most that one lot at the mark can add to the initial margin and the outage add-on of any cell. `loss` is its
+  /// largest loss, and `vega` the sum of its vegas without their signs.
+  ///
+  /// Orders are accepted on this bound alone (INV-12), so each charge in `margin` needs a term here that is never
+  /// smaller than what the lot can add to it.
   func need(of lot: LotRisk, _ side: Side, loss: Int128, vega: Int128) -> Int64 {
-    // The delta charge grows by its share, and at most a fifth of a dollar for each dollar more.
-    let dollars = Self.share(Int128(lot.delta.magnitude), index)
-    let delta = Self.share(dollars, risk.delta) + dollars / 5 + 2 + outageAddOn(on: dollars)
+    // The concentration slope is steepest just below its full rate, at a fifth of each further dollar. Two more units
+    // cover the rounding.
+    let exposure = Self.share(Int128(lot.delta.magnitude), index)
+    let deltaCharge = Self.share(exposure, risk.delta) + exposure / 5 + 2 + outageAddOn(on: exposure)
     let charge = lot.charge(side)
-    let options = Int128(charge.haircut) + Self.share(Int128(charge.short) * Int128(index), risk.shortOption)
+    let shortValue = Int128(charge.short) * Int128(index)
+    let optionCharges = Int128(charge.haircut) + Self.share(shortValue, risk.shortOption)
     let fee = Int128(lot.weight) * Int128(takerFee)
-    var need = loss + delta + options + fee + Self.share(vega, risk.vega)
+
+    var need = loss + deltaCharge + optionCharges + fee + Self.share(vega, risk.vega)
     if let raise {
-      let short = Int128(charge.short) * Int128(index)
-      need += raise.total(
-        on: need, announced: raise.announced(loss: loss, short: short, exposure: dollars, offsetVega: vega))
+      let announced = raise.announced(loss: loss, short: shortValue, exposure: exposure, offsetVega: vega)
+      need += raise.total(on: need, announced: announced)
     }
-    // Prices are far below this limit, which leaves room for a sum.
-    return Int64(clamping: min(1 << 62, need))
+    return Int64(clamping: min(Self.needMax, need))
   }
 
-  /// One per cent of the largest net delta that the open orders can bring about, and up to ten per cent more for its
-  /// size: 10 % at 20 million USD. Monotone, so that a fill never raises it.
-  private func deltaCharge(_ dollars: Int128) -> Int128 {
-    let base = Self.share(dollars, risk.delta)
-    let limit: Int128 = 20_000_000_000_000
-    let slope = dollars >= limit ? dollars / 10 : (dollars * dollars + limit * 10 - 1) / (limit * 10)
+  /// The delta charge is a fixed share of the exposure, 1 % by default, plus the *concentration slope*. The slope's
+  /// rate grows in proportion to the exposure, up to a tenth. The charge never falls as the exposure grows, so the fill
+  /// of an open order never raises it.
+  private func deltaCharge(on exposure: Int128) -> Int128 {
+    let base = Self.share(exposure, risk.delta)
+    let full = Self.fullSlopeExposure
+    let slope = exposure >= full ? exposure / 10 : (exposure * exposure + full * 10 - 1) / (full * 10)
     return base + slope
   }
 
-  /// DSR-7: the charge on a net delta of this value.
+  /// The outage add-on is levied on the same exposure as the delta charge (DSR-7).
   @inline(__always)
-  private func outageAddOn(on dollars: Int128) -> Int128 { outageRate > 0 ? Self.share(dollars, outageRate) : 0 }
+  private func outageAddOn(on exposure: Int128) -> Int128 { outageRate > 0 ? Self.share(exposure, outageRate) : 0 }
 
-  /// So many millionths of a value that is not negative, rounded up. Nearly always 64 bits are enough, and divided ten times as
-  /// fast.
+  /// Half of a charge, rounded up.
+  @inline(__always) private static func half(_ charge: Int128) -> Int128 { (charge + 1) >> 1 }
+
+  /// So many millionths of a value that is not negative, rounded up.
   @inline(__always)
   public static func share(_ value: Int128, _ parts: Int64) -> Int128 {
     let product = value * Int128(parts) + 999_999
+    // The product nearly always fits in 64 bits, where a division is ten times as fast.
     return product >> 64 == 0 ? Int128(UInt64(truncatingIfNeeded: product) / 1_000_000) : product / 1_000_000
   }
 }

@@ -1,5 +1,12 @@
-// DOUBT-1: the one answer to "may the house act on this price now?". Nothing else compares a price's age, confidence or grace
-// with a limit in order to admit an action.
+// The one answer to "may the house act on this price now?" (DOUBT-1).
+//
+// The harder an action is to undo, the better its price must be. A price can be unfit in three ways. It can be too
+// old. It can be *in doubt*, which means that too few validators reported it or that they disagreed (Confidence.swift).
+// Or it can be *in the grace*, the minute after an outage in which traders may repair their accounts.
+//
+// For example, an index is missing for 30 s and then returns. A holder of its future can trade again at once, but can
+// withdraw only after the grace. Nothing else compares a price's age, confidence or grace with a limit in order to
+// admit an action.
 
 public import Primitives
 
@@ -7,25 +14,26 @@ public import Primitives
 public enum PriceUse: Sendable {
   /// A trader's own order that only reduces a position.
   case reduce
-  /// What its parties have chosen, and may need in the grace after an outage: orders, auctions and position transfers.
+  /// Something that its parties have chosen, and may need in the grace: an order, an auction or a position transfer.
   case trade
-  /// LIST-4: as `trade`, except that it ignored doubt before version 3.
+  /// The automatic listing of new contracts (LIST-4). It needs the same price as a trade.
   case listing
-  /// Money leaves an account, or a value is fixed for somebody who has no say. As `trade` before version 3.
+  /// Money leaves an account, or a value is fixed for somebody who has no say.
   case irreversible
-  /// The house closes a position or fires a trigger: as `irreversible`, in every version.
+  /// The house closes a position or fires a trigger. It needs the same price as any irreversible step.
   case liquidation
 }
 
-/// The age, doubt and grace of the rounds that a mark stands on. All times are real.
+/// The age, doubt and grace of the rounds that a mark stands on. All times are real, and not market time.
 public struct PriceStanding: Equatable, Sendable {
-  /// Of the oldest round.
+  /// The time of the oldest round.
   public private(set) var time: Timestamp
   /// The end of the grace after the latest outage (LIQ-2).
   public private(set) var graceUntil: Timestamp = .min
-  /// The time of the oldest round that is in doubt (Y5).
+  /// The time of the oldest round that is in doubt (Y5), or nil if none is.
   private var doubtedAt: Timestamp?
 
+  /// The standing of a single round.
   public init(time: Timestamp, isInDoubt: Bool = false) {
     self.time = time
     doubtedAt = isInDoubt ? time : nil
@@ -33,35 +41,45 @@ public struct PriceStanding: Equatable, Sendable {
 
   public var isInDoubt: Bool { doubtedAt != nil }
 
-  /// For views, which have one figure for age and doubt: a round in doubt shows as just too old for more risk.
-  public var apparentTime: Timestamp { doubtedAt.map { min(time, $0 - Limits.freshFor - 1) } ?? time }
+  /// One figure for both age and doubt, which views show and by which reducing orders are judged. A round in doubt
+  /// counts as just too old for more risk from the start, and goes on ageing from there.
+  public var apparentTime: Timestamp {
+    guard let doubtedAt else { return time }
+    return min(time, doubtedAt - Limits.freshFor - 1)
+  }
 
-  /// Of a mark that stands on both.
+  /// Makes this the standing of a mark that also stands on `other`. In each respect the worse of the two counts.
   public mutating func join(_ other: PriceStanding) {
     time = min(time, other.time)
     graceUntil = max(graceUntil, other.graceUntil)
     if let theirs = other.doubtedAt { doubtedAt = min(doubtedAt ?? theirs, theirs) }
   }
 
+  /// Makes the grace last at least until `end`.
   public mutating func extendGrace(until end: Timestamp) { graceUntil = max(graceUntil, end) }
 
-  /// `moment` precedes `time` if a forced action was sent before its prices came (SHARD-2).
+  /// Whether the price is good enough for a use at `moment`. That moment precedes `time` if a forced action was sent
+  /// before its prices came (SHARD-2).
   public func permits(_ use: PriceUse, at moment: Timestamp, under rules: ProtocolRules) -> Bool {
-    let isFresh = moment - time <= Limits.freshFor
-    let isTrusted = rules.refusesDoubt ? !isInDoubt : moment - apparentTime <= Limits.freshFor
+    guard rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge) else {
+      return EarlierRules.permits(use, on: self, at: moment, under: rules)
+    }
+    let isSound = moment - time <= Limits.freshFor && !isInDoubt
+    // The grace is for repairs, so traders may trade in it, but nothing happens that cannot be undone (DOUBT-2).
     let isPastGrace = graceUntil <= max(moment, time)
     return switch use {
     case .reduce: moment - apparentTime <= Limits.cancelOnlyAfter
-    case .trade: isFresh && isTrusted
-    case .listing: isFresh && (isTrusted || !rules.refusesDoubt)
-    case .irreversible: isFresh && isTrusted && (isPastGrace || !rules.awaitsOutageGrace)
-    case .liquidation: isFresh && isTrusted && isPastGrace
+    case .trade, .listing: isSound
+    case .irreversible: isSound && (isPastGrace || Mutant.has(.outageGraceIgnored))
+    case .liquidation: isSound && isPastGrace
     }
   }
 
-  /// Whether doubt or grace would forbid an irreversible step however young the price were. Never before version 3.
+  /// Whether doubt or grace would forbid an irreversible step, however young the price were.
   public func isContested(at moment: Timestamp, under rules: ProtocolRules) -> Bool {
-    rules.refusesDoubt && isInDoubt || rules.awaitsOutageGrace && graceUntil > moment
+    guard rules.separatesDoubtFromAge else { return false }
+    if isInDoubt, !Mutant.has(.doubtCountsAsAge) { return true }
+    return graceUntil > moment && !Mutant.has(.outageGraceIgnored)
   }
 }
 

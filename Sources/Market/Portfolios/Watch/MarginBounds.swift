@@ -1,131 +1,72 @@
-// WATCH-1: bounds on an account's margins that need no prices between the scenarios.
+// Cheap bounds on an account's margins, which decide most checks without the exact figures (WATCH-1).
 //
-// A crash asks for the bounds of very many accounts in one block. So they come from one pass over an account's positions, which
-// builds no risk cell and writes to no cache.
+// A crash asks about very many accounts in one block. So the bounds come from one pass over an account's positions,
+// which builds no cell and prices no node between the scenarios. They come in two grades. The rough one adds up what
+// each position needs by itself, and will do for an account with ample equity. The close one sums the scenarios
+// (ScenarioSums.swift), and is uncertain only by the sag of long options.
 
-import CScenarios
 import Ledger
 import Primitives
 
-/// Of the positions alone (COVER-1).
+/// An account's equity, and bounds on the margins of its positions. Open orders do not count (COVER-1).
 public struct MarginBounds: Sendable {
-  /// At the marks, and without a net open gain.
-  public fileprivate(set) var equity: Int128 = 0
-  public fileprivate(set) var sureEquity: Int128 = 0
-  public fileprivate(set) var maintenanceMin: Int128 = 0
-  public fileprivate(set) var maintenanceMax: Int128 = 0
-  public fileprivate(set) var stopMax: Int128 = 0
-  /// At most the initial margin without its raise, whatever orders the account has.
-  public fileprivate(set) var initialMin: Int128 = 0
-  /// The maintenance margin of rule 23 alone. It is exact, and zero in bounds that ignore hedges or rest on collateral.
-  public fileprivate(set) var scenarioMaintenance: Int128 = 0
+  /// The equity at the marks.
+  public internal(set) var equity: Int128 = 0
+  /// The equity without a net open gain, which is a gain that no usable price has confirmed yet (CHARGE-1).
+  public internal(set) var sureEquity: Int128 = 0
+  /// The maintenance margin lies between these two.
+  public internal(set) var maintenanceMin: Int128 = 0
+  public internal(set) var maintenanceMax: Int128 = 0
+  /// An upper bound on the stop level, below which an account is cured at once (STOP-1).
+  public internal(set) var stopMax: Int128 = 0
+  /// A lower bound on the initial margin without its raise, whatever orders the account has.
+  public internal(set) var initialMin: Int128 = 0
+  /// The maintenance margin of rule 23 alone, without the floor and the limit for long options. It is exact in close
+  /// bounds, and zero in rough ones and in those of a fully collateralised account.
+  public internal(set) var scenarioMaintenance: Int128 = 0
 
-  /// Unless it is negative, the account is neither in breach nor in debt.
+  /// Unless this is negative, the account is neither in breach nor in debt.
   public var headroom: Int128 { sureEquity - maintenanceMax }
 }
 
-/// Sums the scenarios of one account after another. It keeps only its memory between them.
-struct ScenarioSums: Sendable {
-  private var positions: [scenario_position] = []
-  private var expiries: [TermPart] = []
-
-  /// Adds the margins of the positions in one underlying. Between the scenarios they lose at most their sag more (MARGIN-2).
-  fileprivate mutating func add(
-    _ places: HoldingPlaces, in underlying: Int, of store: HoldingStore, _ marks: Marks,
-    to bounds: inout MarginBounds
-  ) {
-    let sums = collect(places, in: underlying, of: store, marks)
-    let (loss, nearbyLoss) = losses(marks)
-    let worst = WorstLoss(positions: loss, withOrders: loss).raised(to: sums.term.worst)
-    let rates = marks.rates[underlying]
-    var low = rates.margin(of: sums, losing: worst)
-    bounds.scenarioMaintenance += low.maintenance
-
-    var high = low
-    let nearby = Int128(nearbyLoss) + Int128(sums.charges.sag)
-    high.maintenance = max(low.maintenance, max(nearby, rates.maintenance(for: worst.adding(sums.charges.sag))))
-    low.limitToPremiums(of: sums)
-    high.limitToPremiums(of: sums)
-    bounds.initialMin += low.risk + low.haircut
-    bounds.maintenanceMin += low.maintenance
-    bounds.maintenanceMax += high.maintenance
-    bounds.stopMax += min(high.maintenance, max(nearby, Int128((Amount(clamping: high.maintenance) / 3) + 1)))
-  }
-
-  /// Lists the positions, and returns the sums that do not depend on the scenario.
-  private mutating func collect(
-    _ places: HoldingPlaces, in underlying: Int, of store: HoldingStore, _ marks: Marks
-  ) -> CellSums {
-    positions.removeAll(keepingCapacity: true)
-    expiries.removeAll(keepingCapacity: true)
-    var sums = CellSums()
-    for place in places {
-      let held = store[place]
-      let lot = marks.lots[held.instrument]
-      guard held.quantity != 0, lot.underlying == underlying else { continue }
-      sums.hold(held.quantity, paid: held.entry, lot)
-      sums.charges.add(held.quantity > 0 ? lot.bought : lot.sold, times: abs(held.quantity))
-      positions.append(scenario_position(lots: held.quantity, first: held.instrument.offset * Marks.scenarios))
-      // Neighbours are mostly of one expiry, so the search begins with the latest.
-      let index = expiries.lastIndex { $0.expiry == lot.term.expiry } ?? expiries.count
-      if index == expiries.count { expiries.append(TermPart(expiry: lot.term.expiry)) }
-      expiries[index].add(lot.term, times: held.quantity)
-    }
-    for part in expiries {
-      var risk = ExpiryRisk(expiry: part.expiry)
-      risk.hold(1, part)
-      sums.term.replace(ExpiryRisk(expiry: part.expiry), by: risk)
-    }
-    return sums
-  }
-
-  /// What the listed positions lose in their worst scenario, and at the ends of the `PriceInterval.nearby`.
-  private func losses(_ marks: Marks) -> (worst: Amount, nearby: Amount) {
-    withUnsafeTemporaryAllocation(of: Amount.self, capacity: Marks.scenarios) { gains in
-      guard let first = gains.baseAddress else { return (0, 0) }
-      marks.lots.withChanges {
-        scenario_backend_fastest().pointee.sum(first, $0.baseAddress, positions, positions.count)
-      }
-      var least: Amount = 0
-      for gain in gains { least = min(least, gain) }
-      let nearby = min(0, gains[StrikePrices.now - 3], gains[StrikePrices.now + 3])
-      return (0 &- least, 0 &- nearby)
-    }
-  }
-}
-
 extension Portfolios {
-  /// Before version 4, open orders count in the maintenance margin.
-  var hasBounds: Bool { marks.era.checksSolvency && marks.era.hasMarginFloor }
-
-  /// Nil for an account whose standing depends on more than its cash and positions. Unless `isClose`, hedges are ignored where
-  /// that leaves ample headroom.
+  /// The bounds of an account, or nil if its standing depends on more than its cash and positions, so that only an
+  /// exact check will do. Unless `isClose` is true, the bounds are rough where that leaves ample headroom.
   public mutating func bounds(of account: AccountIndex, isClose: Bool) -> MarginBounds? {
-    guard hasBounds, !self[account].id.isPool, tables.steps.isEmpty || !tables.steps.trades.contains(self[account].key)
-    else { return nil }
-    var (bounds, underlyings) = equityBounds(of: account)
+    guard marks.era.checksSolvency, marks.era.hasMarginFloor else { return nil }
+    // The bounds know neither a pool's private book nor the open gains that an account has from trades.
+    guard !self[account].id.isPool else { return nil }
+    guard tables.steps.isEmpty || !tables.steps.trades.contains(self[account].key) else { return nil }
+
+    var (bounds, heldUnderlyings) = equityBounds(of: account)
     if isCollateralised(account) {
+      // Such an account has no maintenance margin as long as its cash covers the worst case.
       let (spare, naked) = collateral(of: account, after: nil)
       return spare >= 0 && naked == 0 ? bounds : nil
     }
-    if !isClose, case let most = Self.grossMargin(of: accounts[account.offset].holdings, in: store, &marks),
-      most + most >> 1 <= bounds.sureEquity
-    {
-      (bounds.maintenanceMax, bounds.stopMax) = (most, most)
-      return bounds
+    if !isClose {
+      let gross = Self.grossMargin(of: accounts[account.offset].holdings, in: store, &marks)
+      // With less than one and a half times that, close bounds are worth their cost, because they excuse for longer.
+      if gross + (gross >> 1) <= bounds.sureEquity {
+        bounds.maintenanceMax = gross
+        bounds.stopMax = gross
+        return bounds
+      }
     }
-    addMargins(of: account, in: underlyings, to: &bounds)
+    addMargins(of: account, in: heldUnderlyings, to: &bounds)
     return bounds
   }
 
-  /// The figures of any account as if it had portfolio margin. They tell how well it is covered, and prove nothing.
+  /// The close figures of any account, as if it had portfolio margin. They tell how well it is covered, but they prove
+  /// nothing about an account for which `bounds` returns nil.
   public mutating func scenarioFigures(of account: AccountIndex) -> MarginBounds {
-    var (bounds, underlyings) = equityBounds(of: account)
-    addMargins(of: account, in: underlyings, to: &bounds)
+    var (bounds, heldUnderlyings) = equityBounds(of: account)
+    addMargins(of: account, in: heldUnderlyings, to: &bounds)
     return bounds
   }
 
-  /// Bounds without any margin yet, and a bit for each underlying in which the account has a position.
+  /// Returns bounds that have only the equity so far, and a bit for each underlying in which the account has a
+  /// position.
   private mutating func equityBounds(of account: AccountIndex) -> (bounds: MarginBounds, underlyings: UInt64) {
     var equity = cash(account)
     var underlyings: UInt64 = 0
@@ -141,12 +82,13 @@ extension Portfolios {
   }
 
   private mutating func addMargins(of account: AccountIndex, in underlyings: UInt64, to bounds: inout MarginBounds) {
-    for underlying in marks.rates.indices where underlyings & 1 << underlying != 0 {
+    for underlying in marks.rates.indices where underlyings & (1 << underlying) != 0 {
       scenarioSums.add(accounts[account.offset].holdings, in: underlying, of: store, marks, to: &bounds)
     }
   }
 
-  /// The initial margin if no position hedged another.
+  /// The *gross margin* is the sum of what the positions need by themselves, as if none hedged another. It is never
+  /// less than their initial margin.
   static func grossMargin(of places: HoldingPlaces, in store: HoldingStore, _ marks: inout Marks) -> Int128 {
     var sum: Int128 = 0
     for place in places where store[place].quantity != 0 {

@@ -1,83 +1,90 @@
-// WATCH-1: a bound on what new marks can take from the headroom of one lot, whichever contract of an underlying it is.
+// How far the prices of each underlying have moved, as one number that serves for all accounts (WATCH-1).
+//
+// Terms. The *drift* between two rounds bounds the headroom that one lot can have lost, whichever held contract of the
+// underlying it is. It is measured as the distance between the contract's profiles (LotProfile.swift), so it covers
+// prices, volatilities, time and the price range at once.
+//
+// Adding up the distance of every round would make prices that go back and forth look like a long way. So distances are
+// taken from an *anchor*, which is the set of profiles of a recent round, and only the moves of the anchor are added
+// up.
+//
+// Example. The anchor has travelled 100 so far, and the marks are 3 away from it, so an account that is excused now
+// starts at 97. Later the anchor has travelled 110, and the marks are 2 away, so the reading is 112. No lot has lost
+// more than 15 in between.
 
 import Primitives
 
-/// All that a lot brings to equity and to the maintenance margin, scaled so that a unit of change moves them by at most a unit.
-/// It moves equity against the initial margin by at most two units. It relies on the shares in `RiskParameters` being at most 100 %.
-struct LotProfile: Sendable {
-  /// What their rounding can hide.
-  static var rounding: Amount { 4 }
-
-  /// These add up.
-  private var terms: InlineArray<7, Amount> = InlineArray(repeating: 0)
-  /// Of these only the worst counts.
-  private var outcomes: InlineArray<42, Amount> = InlineArray(repeating: 0)
-
-  init(paying payoff: Amount) { terms[0] = payoff }
-
-  init(of number: InstrumentIndex, firmMark: Amount, _ marks: borrowing Marks) {
-    let lot = marks.lots[number]
-    let rates = marks.rates[lot.underlying]
-    // Half of the delta charge is maintenance margin, and size adds at most a fifth to its rate.
-    let delta = lot.delta &* rates.index / 1_000_000 &* (rates.risk.delta + 200_000) / 2_000_000
-    let short = rates.index &* rates.risk.shortOption / 1_000_000
-    terms = [lot.mark, lot.mark &- firmMark, lot.bought.sag, delta, short, lot.term.vega / 2, lot.bought.haircut]
-    for slot in 0..<Marks.scenarios { outcomes[slot] = marks.lots.change(of: number, in: slot) }
-    (outcomes[40], outcomes[41]) = (lot.term.down, lot.term.up)
-  }
-
-  fileprivate func distance(to other: LotProfile) -> Amount {
-    var sum: Amount = 0
-    for index in 0..<42 { sum = max(sum, abs(outcomes[index] &- other.outcomes[index])) }
-    for index in 0..<7 { sum &+= abs(terms[index] &- other.terms[index]) }
-    return sum
-  }
-}
-
-/// Distances are taken from an anchor that moves every few rounds, so that prices that go back and forth add little.
 struct PriceDrift: Sendable {
+  /// The drift of one underlying. Neither figure is ever negative, and `travelled` never falls.
   private struct Gauge: Sendable {
-    /// From the first anchor to the present one, and from there to the marks.
+    /// The sum of the distances from each anchor to the next.
     var travelled: Amount = 0
+    /// The distance from the present anchor to the present marks.
     var offset: Amount = 0
   }
 
+  /// The anchor moves to the present marks after this many rounds.
   private static let roundsPerAnchor: Int = 8
+  /// It moves at once when the marks are further away than the index divided by this, which is half a per cent.
+  private static let offsetMaxDivisor: Amount = 200
 
-  /// By instrument, with the last round in which somebody held it.
+  /// For each instrument, its profile at the anchor, and the last round in which somebody held it.
   private var anchors: [(profile: LotProfile, round: Int)] = []
+  /// The gauge of each underlying.
   private var gauges: [Gauge] = []
+  /// Counts the calls of `follow`. It is not the oracle's round number.
   private var round: Int = 1
 
-  /// No lot has moved further than from an earlier `start` to a later `reading`.
+  /// The point from which later drift is counted. No lot loses more than a later `reading` less an earlier `start`.
   func start(_ underlying: Int) -> Amount { gauges[underlying].travelled - gauges[underlying].offset }
+
+  /// The point that the drift may have reached by now.
   func reading(_ underlying: Int) -> Amount { gauges[underlying].travelled.saturatingAdding(gauges[underlying].offset) }
 
-  /// Whoever holds a contract that nobody held a round ago has traded since, so its earlier marks do not matter.
+  /// Measures the drift after new marks. `held` has the present profile of each contract with open interest.
   mutating func follow(_ held: [(number: InstrumentIndex, profile: LotProfile)], _ marks: borrowing Marks) {
     round += 1
     while gauges.count < marks.rates.count { gauges.append(Gauge()) }
     while anchors.count < marks.instruments.count { anchors.append((LotProfile(paying: 0), 0)) }
+    measureOffsets(held, marks)
+    moveAnchors(held, marks)
+  }
+
+  /// Sets each underlying's offset to the furthest that any of its held contracts is from the anchor.
+  private mutating func measureOffsets(
+    _ held: [(number: InstrumentIndex, profile: LotProfile)], _ marks: borrowing Marks
+  ) {
     for underlying in gauges.indices { gauges[underlying].offset = 0 }
     for (number, profile) in held {
+      // Whoever holds a contract that nobody held a round ago has traded since, and is due for a check anyway. So its
+      // earlier marks do not matter.
       if anchors[number.offset].round != round - 1 { anchors[number.offset].profile = profile }
       anchors[number.offset].round = round
       if Mutant.has(.watchIgnoresOptions), marks[number].kind.isOption { continue }
       let underlying = marks[number].underlying
       gauges[underlying].offset = max(gauges[underlying].offset, anchors[number.offset].profile.distance(to: profile))
     }
-    var moved: UInt64 = 0
+  }
+
+  /// Makes the present marks the anchor of each underlying whose anchor is old or far away.
+  private mutating func moveAnchors(_ held: [(number: InstrumentIndex, profile: LotProfile)], _ marks: borrowing Marks)
+  {
+    let isOld = round.isMultiple(of: Self.roundsPerAnchor)
+    var movedUnderlyings: UInt64 = 0
     for (underlying, rates) in marks.rates.enumerated()
-    where round.isMultiple(of: Self.roundsPerAnchor) || gauges[underlying].offset > rates.index / 200 {
-      gauges[underlying] = Gauge(travelled: reading(underlying))
-      moved |= 1 << underlying
+    where isOld || gauges[underlying].offset > rates.index / Self.offsetMaxDivisor {
+      let travelled = reading(underlying)
+      invariant(travelled >= gauges[underlying].travelled, "the drift runs backwards")
+      gauges[underlying] = Gauge(travelled: travelled)
+      movedUnderlyings |= 1 << underlying
     }
-    for (number, profile) in held where moved & 1 << marks[number].underlying != 0 {
+    for (number, profile) in held where movedUnderlyings & (1 << marks[number].underlying) != 0 {
       anchors[number.offset].profile = profile
     }
   }
 
-  /// SETTLE-2 turns these contracts into cash without telling their holders.
+  /// A large expiry turns its contracts into cash without making their holders due (SETTLE-2). The step from each
+  /// contract to its payoff therefore counts as drift.
   mutating func settle(_ payoffs: Payoffs, in underlying: Int) {
     guard underlying < gauges.count else { return }
     var distance: Amount = 0
