@@ -1,7 +1,10 @@
-// One set of loops, compiled for each instruction set. Unsigned arithmetic makes the wrapping defined.
+// The loops that cscenarios.h describes. They are written once, and compiled for each instruction set.
+//
+// The overflow of a signed integer is undefined in C, so the loops compute with unsigned ones, which wrap.
 
 #include "cscenarios.h"
 
+// Defines the three loops with the given function attributes, and a backend `name` that points to them.
 #define BACKEND(name, attributes)                                                                                      \
   attributes static void sum_##name(int64_t *restrict sums, const int64_t *changes,                                    \
                                     const scenario_position *positions, size_t count) {                                \
@@ -33,6 +36,7 @@ BACKEND(avx2, __attribute__((target("avx2"))))
 BACKEND(avx512, __attribute__((target("avx512f,avx512vl,avx512dq"))))
 #endif
 
+// Each backend that the processor supports uses up one index, and the portable one comes last.
 const scenario_backend *scenario_backend_at(size_t index) {
 #ifdef __x86_64__
   if (__builtin_cpu_supports("avx512vl") && __builtin_cpu_supports("avx512dq") && index-- == 0) return &avx512;
