@@ -51,7 +51,9 @@ enum EarlierRules {
   ) -> Bool {
     let key = market.portfolios[account].key
     guard let record = defaults.liquidations[key], record.stage != .warned else { return false }
-    guard market.era.rules.refusesDoubt, awaitsFirstTurn(record) else { return true }
+    guard market.era.rules.separatesDoubtFromAge, !Mutant.has(.doubtCountsAsAge), awaitsFirstTurn(record) else {
+      return true
+    }
     let state = market.portfolios.requirement(account)
     if isSpared(account, record, state, in: market) { return false }
     return mayAct(on: account, trading: trading, in: &market)

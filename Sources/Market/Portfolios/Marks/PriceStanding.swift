@@ -82,10 +82,3 @@ public struct PriceStanding: Equatable, Sendable {
     return graceUntil > moment && !Mutant.has(.outageGraceIgnored)
   }
 }
-
-extension ProtocolRules {
-  /// DOUBT-1
-  public var refusesDoubt: Bool { separatesDoubtFromAge && !Mutant.has(.doubtCountsAsAge) }
-  /// DOUBT-2
-  public var awaitsOutageGrace: Bool { separatesDoubtFromAge && !Mutant.has(.outageGraceIgnored) }
-}
