@@ -1,4 +1,5 @@
-// The memory of all holdings.
+// The memory of all holdings. One store has those of every account, and each account has a sorted list of the places
+// of its own. A holding's open orders are kept apart from it, because most holdings have none.
 
 import Ledger
 public import Primitives
@@ -7,23 +8,26 @@ public import Primitives
 public struct Holding: Sendable {
   public let account: AccountIndex
   public let instrument: InstrumentIndex
+  /// The lots of the position, which are negative if it is short.
   public var quantity: Quantity = 0
+  /// What the open lots were traded for, with the sign of the position. A future is worth its mark less this.
   public var entry: Amount = 0
-  /// Of its position record; -1: none.
+  /// The slot of its record in the table of positions, or -1 if it has no position.
   var slot: Int32 = -1
-  /// Its list of orders in the store; 0: none.
+  /// The number of its list of orders in the store, or 0 if it has no open order.
   var list: Int32 = 0
 
   public var hasOrders: Bool { list != 0 }
 }
 
+/// The place of a holding in the `HoldingStore`. It differs between nodes, and is used again once the holding is gone.
 struct HoldingIndex: Sendable { fileprivate let raw: Int32 }
 
 struct HoldingStore: Sendable {
-  /// With free slots, which hold nothing.
+  /// All holdings, and between them the free places, which have no lots.
   private(set) var all: PagedArray<Holding> = PagedArray()
   private var free: [HoldingIndex] = []
-  /// The first stays empty.
+  /// The lists of open orders. The first stays empty, and stands for every holding without orders.
   private var lists: [OpenOrders] = [OpenOrders()]
   private var freeLists: [Int32] = []
 
@@ -51,10 +55,11 @@ struct HoldingStore: Sendable {
 
   mutating func reserveRoomToRemove(_ count: Int) { free.reserveCapacity(free.count + count) }
 
-  /// It must be empty.
+  /// Frees a place. Its holding must have neither a position nor an open order.
   mutating func remove(_ place: HoldingIndex) { free.append(place) }
 
-  /// See `OpenOrders.set`.
+  /// Records that an order has so many lots open, and returns how many it had. A holding gets a list with its first
+  /// order, and gives it back with its last.
   mutating func set(_ id: OrderID, _ order: OrderRecord, to lots: Quantity, at place: HoldingIndex) -> Quantity {
     let list = self[place].hasOrders ? self[place].list : freeLists.popLast() ?? Int32(truncatingIfNeeded: lists.count)
     if list == lists.count { lists.append(OpenOrders()) }
@@ -66,7 +71,7 @@ struct HoldingStore: Sendable {
   }
 }
 
-/// Places of an account's holdings in `HoldingStore`, ascending by instrument number.
+/// The places of one account's holdings in the `HoldingStore`, ascending by instrument number.
 struct HoldingPlaces: RandomAccessCollection, Sendable {
   private struct Entry: Sendable {
     var instrument: InstrumentIndex
@@ -83,7 +88,7 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
   /// Starts to load the list itself, without waiting for it.
   func prefetch() { entries.withUnsafeBytes { Prefetch.line(at: $0.baseAddress) } }
 
-  /// The first entry whose instrument is not lower.
+  /// The index of the first entry whose instrument is not lower than this one.
   private func position(of instrument: InstrumentIndex) -> Int {
     entries.partitionPoint { $0.instrument.offset < instrument.offset }
   }
@@ -93,13 +98,14 @@ struct HoldingPlaces: RandomAccessCollection, Sendable {
     return index < entries.count && entries[index].instrument == instrument ? entries[index].place : nil
   }
 
-  /// The account must have no holding in the instrument.
+  /// Adds a holding. The account must have none in the instrument yet.
   mutating func insert(_ place: HoldingIndex, in instrument: InstrumentIndex) {
-    let (entry, index) = (Entry(instrument: instrument, place: place), position(of: instrument))
+    let entry = Entry(instrument: instrument, place: place)
+    let index = position(of: instrument)
     if index == entries.count { entries.append(entry) } else { entries.insert(entry, at: index) }
   }
 
-  /// Asks about each holding once, in their order.
+  /// Removes the holdings that are gone. It asks about each one once, in their order.
   @inline(__always) mutating func removeAll(where isGone: (InstrumentIndex, HoldingIndex) -> Bool) {
     var kept = 0
     for index in entries.indices where !isGone(entries[index].instrument, entries[index].place) {

@@ -15,6 +15,7 @@ extension Portfolios {
   mutating func prepareHoldings(forPositionsAt slots: [Int32]) -> [Int32] {
     guard slots.count >= Self.orderedPositionsMin else { return slots }
     let live = slots.filter { tables.positions.isLive(slot: $0) }
+    // A run is a stretch of neighbouring slots that belong to one account.
     var runs: [(account: AccountIndex, places: Range<Int>)] = []
     var start = 0
     while start < live.count {

@@ -1,7 +1,10 @@
-// The records of portfolios, and how their memory follows them through a start-up, a rollback and the end of a block.
+// The stored records of portfolios, and how memory follows them through a start-up, a rollback and a new block.
+//
+// A rollback has three steps. `unload` takes the affected records out of memory, the ledger restores the tables, and
+// `load` puts back whatever is in the same slots afterwards. A start-up does the same for all records.
 
 public import Ledger
-public import Primitives
+import Primitives
 
 extension Portfolios: StateTables {
   public struct Tables: StateTables {
@@ -11,7 +14,8 @@ extension Portfolios: StateTables {
     public var steps: OpenSteps = OpenSteps()
     var gaps: GapDebts = GapDebts()
 
-    /// SHARD-5: the records of steps and gaps that traders can multiply.
+    /// The number of records of open gains and gap debts. Traders can multiply them, so they count towards the size of
+    /// a shard (SHARD-5).
     public var riskRecords: Int { steps.traders + gaps.count }
 
     public mutating func list(_ visitor: inout some TableVisitor) {
@@ -23,40 +27,57 @@ extension Portfolios: StateTables {
     }
   }
 
-  /// The slots of records that are not in memory, between `unload` and `load`.
+  /// The slots of the records that are out of memory between `unload` and `load`.
   public struct Unloaded {
-    fileprivate let accounts: [Int32], positions: [Int32], subAccounts: [Int32]
-    /// Marks and rates stay as they are, so margins follow the rollback as they follow a trade.
+    fileprivate let accounts: [Int32]
+    fileprivate let positions: [Int32]
+    fileprivate let subAccounts: [Int32]
+    /// Whether the rollback stays within the open block. The marks and rates then stay as they are, so the cells can
+    /// follow the rollback as they follow a trade.
     public let isWithinBlock: Bool
   }
 
+  /// A list of touches that has grown this long gives its memory back when the next block begins.
+  private static var keptTouchesLimit: Int { 1 << 16 }
+
   public mutating func list(_ visitor: inout some TableVisitor) { tables.list(&visitor) }
 
-  /// Drops the records in a scope from memory, before they are rolled back. With `everything`, the marks and orders go too.
+  /// Drops the records in a scope from memory, before they are rolled back. With `everything`, the marks and the orders
+  /// go too.
   public mutating func unload(_ scope: TableScope) -> Unloaded {
     let isWithinBlock = if case .since = scope { true } else { false }
     let slots = Unloaded(
       accounts: tables.accounts.slots(in: scope), positions: tables.positions.slots(in: scope),
       subAccounts: tables.subAccounts.slots(in: scope), isWithinBlock: isWithinBlock)
     if case .everything = scope {
-      (self, tables, touched, gapOutdated) = (Portfolios(), tables, touched, gapOutdated)
+      var empty = Portfolios()
+      empty.tables = tables
+      empty.touched = touched
+      empty.gapOutdated = gapOutdated
+      self = empty
       store = HoldingStore(capacity: tables.positions.count)
       return slots
     }
     if case .newestBlock = scope { rolledBack += tables.accounts.records(at: slots.accounts).map { Int($1.number) } }
     while let account = gapOutdated.popLast() { accounts[account.offset].isGapOutdated = false }
+    // The cached open gains depend on the firm marks.
     if tables.steps.changesMarks(in: scope) { marks.beginEpoch() }
     follow(slots, areLoaded: false)
     return slots
   }
 
-  /// After the instruments are in `marks`. `count`: the number of accounts. `settled` is empty where no position can be unpaid.
+  /// Puts the records that are now in the unloaded slots into memory. The instruments must be in `marks` already.
+  ///
+  /// - Parameters:
+  ///   - count: The number of accounts in the state.
+  ///   - settled: The payoffs of the expiries that are still being paid. It is empty where no position can be unpaid.
   public mutating func load(_ slots: Unloaded, accounts count: Int, settled: Payoffs) {
     accounts.removeLast(max(0, accounts.count - count))
     accounts += (accounts.count..<count).lazy.map { LiveAccount(id: .zero, slot: -1, owner: AccountIndex($0)) }
     for slot in slots.accounts where tables.accounts.isLive(slot: slot) {
-      let (id, number) = (tables.accounts.key(at: slot).id, Int(tables.accounts[slot: slot].number))
-      // In range in every state that this engine wrote; a stored one may be damaged, and is found out by its root.
+      let id = tables.accounts.key(at: slot).id
+      let number = Int(tables.accounts[slot: slot].number)
+      // The number is in range in every state that this engine wrote. A damaged state is found out later, by its root.
       guard number < count else { continue }
       if accounts[number].slot < 0 { accounts[number] = LiveAccount(id: id, slot: slot, owner: AccountIndex(number)) }
       accounts[number].coveredEpoch = 0
@@ -66,6 +87,7 @@ extension Portfolios: StateTables {
     follow(slots, areLoaded: true, settled: settled)
   }
 
+  /// Puts the sub-accounts and positions in some slots into memory if `areLoaded`, and otherwise takes them out.
   private mutating func follow(_ slots: Unloaded, areLoaded: Bool, settled: Payoffs = []) {
     for (key, record) in tables.subAccounts.records(at: slots.subAccounts) {
       guard let account = find(key.id), let owner = find(record.owner) else { continue }
@@ -77,6 +99,7 @@ extension Portfolios: StateTables {
       let key = tables.positions.key(at: slot)
       guard let account = find(key.account), let instrument = marks.numbers[key.instrument] else { continue }
       let record = areLoaded ? tables.positions[slot: slot] : PositionRecord(quantity: 0, entry: 0)
+      // A position in a settled expiry is no holding any more. Memory has it as a payoff that is still owed.
       if !areLoaded, isUnpaid(instrument) {
         _ = takeUnpaid(of: account) { $0.slot == slot }
         continue
@@ -98,54 +121,13 @@ extension Portfolios: StateTables {
     }
   }
 
-  public mutating func beginBlock() { touched.removeAll(keepingCapacity: touched.count < 1 << 16) }
-  /// A step is a transaction, a block's auctions, or its sweep of combos.
+  // MARK: Blocks and steps
+
+  public mutating func beginBlock() { touched.removeAll(keepingCapacity: touched.count < Self.keptTouchesLimit) }
+
+  /// Begins a transaction, a block's auctions, or its sweep of combos. No account is remembered as covered beyond one.
   public mutating func beginStep() { step += 1 }
 
+  /// Keeps only the first `count` touches, because what caused the later ones has been rolled back.
   public mutating func forgetTouches(after count: Int) { touched.removeSubrange(count...) }
-
-  /// The records of the house's accounts and one other, which becomes its own owner. Nothing is loaded yet.
-  public func excerpt(of account: AccountIndex) -> Portfolios {
-    var part = Portfolios()
-    for (number, account) in (SystemAccount.allCases.map { AccountIndex($0) } + [account]).enumerated() {
-      var (copy, owner) = (record(account), record(self[account].owner))
-      (copy.tradingDay, copy.turnover, copy.feeTier) = (owner.tradingDay, owner.turnover, owner.feeTier)
-      (copy.number, copy.cash) = (UInt32(number), cash(account))
-      part.tables.accounts.load(copy, for: self[account].key)
-    }
-    for held in positions(of: account) {
-      part.tables.positions.load(tables.positions[slot: held.slot], for: tables.positions.key(at: held.slot))
-    }
-    return part
-  }
-
-  /// Gives an excerpt that is not in memory yet the house's open steps, from which its account's open gain follows
-  /// (CHARGE-1). The two share the tables until one of them writes.
-  public mutating func shareOpenSteps(of house: borrowing Portfolios) { tables.steps = house.tables.steps }
-
-  /// Adds an account's records to tables that are not in memory yet.
-  public mutating func load(_ record: AccountRecord, of id: AccountID, positions: [(InstrumentID, PositionRecord)]) {
-    tables.accounts.load(record, for: AccountKey(id))
-    for (instrument, position) in positions { tables.positions.load(position, for: PositionKey(id, instrument)) }
-  }
-
-  // MARK: Proof of solvency
-
-  /// INV-20: the tree of all balances. Call it before each block is sealed, because it follows the open block's changes.
-  public mutating func sumBalances() -> SumTree {
-    var (tree, numbers) = (SumTree(), rolledBack.filter { $0 < accounts.count })
-    swap(&tree, &balances)
-    tables.accounts.forEachChange { numbers.append(Int($0.number)) }
-    tree.truncate(to: accounts.count)
-    update(&tree, changed: numbers)
-    (balances, rolledBack) = (tree, [])
-    return tree
-  }
-
-  /// An empty tree gets all balances.
-  public func update(_ tree: inout SumTree, changed: [Int] = []) {
-    tree.update(tree.isEmpty ? Array(accounts.indices) : changed) {
-      SumTree.Node(name: Digest(words: accounts[$0].id.words), sum: max(0, record(AccountIndex($0)).cash))
-    }
-  }
 }

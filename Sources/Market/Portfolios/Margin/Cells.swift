@@ -1,103 +1,33 @@
-// Risk arrays of accounts: built from holdings and orders when prices changed, kept up to date by every fill and order
-// in between (INV-12 says both ways agree). Most accounts can do without between two prices, see
-// `PortfolioMargin`: the arrays of a cell that is left are those of the next one that is needed.
+// The cells: for one account in one underlying, what its positions and its open orders gain in each scenario.
 //
-// All of it is exact in 64 bits because of `Limits`: lots of an account x value of a lot stays below 4e18. Wrapping
-// operators are used so that even a defect elsewhere could not stop the network, and for the places in the arrays, which
-// are far below 2^63, because the checks would cost as much as the sums.
+// A cell is built from the holdings when it is first needed in an epoch. After that, each order and fill changes it by
+// the scenario values of one instrument, and the result is the same as building it again (INV-12). This file only sums.
+// `PortfolioMargin` decides which accounts have a cell, and `MarginRates` turns the sums into margins.
+//
+// All sums are exact in 64 bits, because `Limits` keeps an account's lots times the value of a lot below 4e18. The
+// operators wrap, so that even a defect elsewhere could not stop the network. Those for indices wrap too, because
+// checking them would cost as much as the sums.
 
 import CScenarios
-public import Primitives
+import Primitives
 
-/// An account's position and open orders in one instrument.
-public struct HeldLots: Sendable {
-  public var quantity: Quantity = 0
-  public var buys: Quantity = 0
-  public var sells: Quantity = 0
-
-  /// Lots long if every buy order fills, and short if every sell order does.
-  var worstLong: Quantity { max(0, buys &+ quantity) }
-  var worstShort: Quantity { max(0, sells &- quantity) }
-
-  public func open(_ side: Side) -> Quantity { side == .buy ? buys : sells }
-  /// Lots of the position that orders of this side could still close, beside those that rest; negative if these are more.
-  public func closable(_ side: Side) -> Quantity { side == .buy ? -quantity - buys : quantity - sells }
-}
-
-/// An order that opens or closes, a position that changes, or both at once.
-struct CellChange: Sendable {
-  let instrument: InstrumentIndex
-  /// Before the change.
-  let held: HeldLots
-  /// Signed lots that the position gains, and the change of its entry value.
-  var filled: Quantity = 0
-  var paid: Amount = 0
-  /// Signed lots of an order at `price` that open (`sign` 1) or close (-1).
-  var ordered: Quantity = 0
-  var price: Price = 0
-  var sign: Int64 = 1
-}
-
-/// The sums of one account in one underlying that do not depend on the scenario.
-struct CellSums: Equatable, Sendable {
-  /// Marked value of the positions, futures less their entry values; and of the options alone.
-  var value: Amount = 0
-  var optionValue: Amount = 0
-  /// At worst: with every order filled that adds to it.
-  var charges: LotCharge = LotCharge()
-  /// Delta of the positions and, by sign, of the open orders: lots times 1e-6.
-  var delta: Int64 = 0
-  var deltaUp: Int64 = 0
-  var deltaDown: Int64 = 0
-  /// Lots in open orders, and what those that pay would pay.
-  var orderLots: Quantity = 0
-  var orderPremium: Amount = 0
-  /// RAISE-1: what the orders at better prices than the mark would gain. A fill pays that once, so it must not lower a raise.
-  var orderGain: Amount = 0
-  var term: TermRisk = TermRisk()
-
-  @inline(__always)
-  mutating func hold(_ lots: Quantity, paid: Amount, _ lot: LotRisk) {
-    value &+= lot.value(of: lots, paid: paid)
-    if lot.isOption || lot.isCombo { optionValue &+= lots &* lot.mark }
-    delta &+= lots &* lot.delta
-  }
-
-  @inline(__always)
-  mutating func order(_ lots: Quantity, at price: Price, sign: Int64, _ lot: LotRisk) {
-    let change = lots &* lot.delta
-    if change > 0 { deltaUp &+= sign &* change } else { deltaDown &+= sign &* change }
-    orderLots &+= sign &* abs(lots) &* lot.weight
-    orderPremium &+= sign &* max(0, lots &* (price / Limits.pricePerLot))
-    if !Mutant.has(.raiseCreditsOrderPrice) { orderGain &+= sign &* max(0, lots &* lot.edge(over: price)) }
-  }
-
-  /// All but `term`.
-  mutating func apply(_ change: CellChange, _ lot: LotRisk) {
-    hold(change.filled, paid: change.paid, lot)
-    order(change.ordered, at: change.price, sign: change.sign, lot)
-    var after = change.held
-    after.quantity &+= change.filled
-    let opened = change.sign &* abs(change.ordered)
-    if change.ordered > 0 { after.buys &+= opened } else { after.sells &+= opened }
-    charges.add(lot.bought, times: after.worstLong &- change.held.worstLong)
-    charges.add(lot.sold, times: after.worstShort &- change.held.worstShort)
-  }
-}
-
-/// A pool of cells. `Marks` is passed `inout` throughout, which spares counting references to its arrays.
+/// A pool of cells, each known by its number. A cell that is released gives its memory to the next one that is taken.
+///
+/// `Marks` is passed `inout` throughout, which spares counting references to its arrays.
 struct RiskCells: Sendable {
   private var sums: [CellSums] = []
   private var free: [Int] = []
-  /// `Marks.scenarios` values for each cell: change of value of the positions, and worst case of the open orders.
+  /// What the positions gain in each scenario. Each cell has `Marks.scenarios` values in a row.
   private var positionRisk: [Amount] = []
+  /// The same for the open orders that lose in that scenario, so no value is positive.
   private var orderRisk: [Amount] = []
   private var expiries: ExpirySums = ExpirySums()
   private var nodes: [NodeSums] = []
-  /// Memory for the positions of the cell that is built, with the place of each instrument's first scenario.
-  private var held: [scenario_position] = []
+  /// The positions of the cell that is being built, each with the index of its instrument's first scenario. The array
+  /// is kept only for its memory.
+  private var positions: [scenario_position] = []
 
-  /// A cell to `build`.
+  /// Takes a cell from the pool. Its contents mean nothing until `build` has run.
   mutating func take() -> Int {
     if let cell = free.popLast() { return cell }
     sums.append(CellSums())
@@ -112,16 +42,16 @@ struct RiskCells: Sendable {
 
   // MARK: Summing
 
-  /// Sums the positions and the charges, all at once. The caller then passes each open order to `addOrder`.
+  /// Sums an account's positions and charges in one underlying. The caller then passes each open order to `addOrder`.
   mutating func build(
     _ cell: Int, underlying: Int, _ places: HoldingPlaces, of holdings: HoldingStore, withOrders: Bool = true,
     _ marks: inout Marks
   ) {
-    held.removeAll(keepingCapacity: true)
+    positions.removeAll(keepingCapacity: true)
     if !nodes[cell].isEmpty { nodes[cell].removeAll() }
     expiries.clear(cell)
     var total = CellSums()
-    // Neighbours are mostly of one expiry.
+    // Neighbouring holdings are mostly of one expiry, so each such run is summed before its expiry is looked up.
     var run = TermPart()
     for place in places {
       let instrument = holdings[place].instrument
@@ -137,7 +67,7 @@ struct RiskCells: Sendable {
         run = TermPart(expiry: lot.term.expiry)
       }
       run.add(lot.term, times: own.quantity)
-      held.append(scenario_position(lots: own.quantity, first: instrument.offset * Marks.scenarios))
+      positions.append(scenario_position(lots: own.quantity, first: instrument.offset * Marks.scenarios))
     }
     if run.expiry != 0 { expiries.hold(run, in: cell) }
     total.term = expiries.total(of: cell)
@@ -145,32 +75,38 @@ struct RiskCells: Sendable {
     sumScenarios(cell, &marks)
   }
 
+  /// Sums the scenarios of `positions` into a cell with the processor's vector instructions, and clears its orders.
   private mutating func sumScenarios(_ cell: Int, _ marks: inout Marks) {
     let start = cell * Marks.scenarios
     orderRisk.withUnsafeMutableBufferPointer { for slot in 0..<Marks.scenarios { $0[start &+ slot] = 0 } }
-    Self.withSlots(of: cell, in: &positionRisk) { [held] risk in
-      marks.lots.withChanges { scenario_backend_fastest().pointee.sum(risk, $0.baseAddress, held, held.count) }
+    Self.withSlots(of: cell, in: &positionRisk) { [positions] risk in
+      marks.lots.withChanges {
+        scenario_backend_fastest().pointee.sum(risk, $0.baseAddress, positions, positions.count)
+      }
     }
   }
 
+  /// Gives `body` the address of a cell's first value, for the loops that are written in C.
   @inline(__always)
   private static func withSlots(of cell: Int, in risk: inout [Amount], _ body: (UnsafeMutablePointer<Amount>) -> Void) {
     precondition(Marks.scenarios == SCENARIO_COUNT && cell < risk.count / Marks.scenarios)
     risk.withUnsafeMutableBufferPointer { if let first = $0.baseAddress { body(first + cell * Marks.scenarios) } }
   }
 
-  /// An open order of a cell that is being built.
+  /// Adds an open order to a cell that is being built. `build` has already counted it in the charges.
   mutating func addOrder(_ order: CellChange, to cell: Int, _ marks: inout Marks) {
     sums[cell].order(order.ordered, at: order.price, sign: 1, marks.lots[order.instrument])
     addToArrays(order, of: cell, &marks)
   }
 
+  /// Keeps a built cell up to date with an order or a fill.
   mutating func apply(_ change: CellChange, to cell: Int, _ marks: inout Marks) {
     sums[cell].apply(change, marks.lots[change.instrument])
     addToArrays(change, of: cell, &marks)
     if !nodes[cell].isEmpty { addToNodes(change, of: cell, times: 1, &marks) }
   }
 
+  /// Applies a change to the cell's scenarios and expiries.
   private mutating func addToArrays(_ change: CellChange, of cell: Int, _ marks: inout Marks) {
     expiries.apply(change, to: cell, total: &sums[cell].term, keeping: true, &marks)
     let edge = marks.lots[change.instrument].edge(over: change.price)
@@ -181,14 +117,15 @@ struct RiskCells: Sendable {
         Self.withSlots(of: cell, in: &positionRisk) { backend.add_position($0, changes, change.filled) }
       }
       guard change.ordered != 0 else { return }
-      // The worst case of an order is linear in its lots.
+      // The worst case of an order is linear in its lots, so a part of it can be added or taken away by itself.
       Self.withSlots(of: cell, in: &orderRisk) { backend.add_order($0, changes, change.ordered, edge, change.sign) }
     }
   }
 
-  /// `times` -1 takes the change back.
+  /// Applies a change to the cell's node sums if `times` is 1, and undoes it if it is -1.
   private mutating func addToNodes(_ change: CellChange, of cell: Int, times: Int64, _ marks: inout Marks) {
-    let (instrument, before) = (change.instrument, change.held.quantity)
+    let instrument = change.instrument
+    let before = change.held.quantity
     let order = MarginLine(instrument: instrument, lots: change.ordered, price: change.price)
     nodes[cell].add(order, sign: times * change.sign, &marks)
     guard change.filled != 0 else { return }
@@ -196,7 +133,7 @@ struct RiskCells: Sendable {
     nodes[cell].add(MarginLine(instrument: instrument, lots: before &+ change.filled), sign: times, &marks)
   }
 
-  // MARK: Reading, as it is or as it would be after a change
+  // MARK: Reading a cell, as it is or as it would be after a change
 
   mutating func sums(of cell: Int, after change: CellChange?, _ marks: inout Marks) -> CellSums {
     var total = sums[cell]
@@ -206,14 +143,17 @@ struct RiskCells: Sendable {
     return total
   }
 
-  /// Rules 21 and 22. Exact over every subset of the open orders, because the maxima over subsets and scenarios commute.
+  /// The loss in the worst scenario (rules 21 and 22).
+  ///
+  /// It is exact over every subset of the open orders. In any one scenario the worst subset is that of the orders which
+  /// lose there, and `orderRisk` has their sum.
   mutating func worstLoss(of cell: Int, after change: CellChange?, _ marks: inout Marks) -> WorstLoss {
     var worst = WorstLoss.least
     forEachOutcome(of: cell, slots: Marks.scenarios, after: change, &marks) { worst.include($1, orders: $2) }
     return worst
   }
 
-  /// Passes on what the positions gain in each of the first scenarios, and what the orders that lose there do.
+  /// Calls `body` for each of the first `slots` scenarios, with the gain of the positions and of the losing orders.
   @inline(__always)
   private mutating func forEachOutcome(
     of cell: Int, slots: Int, after change: CellChange?, _ marks: inout Marks,
@@ -238,40 +178,59 @@ struct RiskCells: Sendable {
     return (0..<Marks.scenarios).min { positionRisk[start + $0] < positionRisk[start + $1] } ?? 0
   }
 
-  /// MARGIN-1 to MARGIN-3: the worst loss between scenarios, leaving out the intervals whose bound `matters` rejects. `sums` are
-  /// those after the change. Nil if an interval has to be summed first, which needs the cell's `lines`.
+  /// The worst loss between the scenarios (MARGIN-1 to MARGIN-3).
+  ///
+  /// The candidates are the price intervals, and after them the moves of single expiries. Each has a cheap upper bound:
+  /// the worse of the scenarios at its ends, plus the sag. Its nodes are summed only if that bound could matter.
+  ///
+  /// - Parameters:
+  ///   - sums: The cell's sums after the change.
+  ///   - wanted: A bit for each candidate that counts.
+  ///   - matters: Whether a loss as large as this bound would change the caller's result.
+  /// - Returns: Nil if a candidate has to be summed first and `lines` is nil. The caller then lists them and asks again.
   mutating func floor(
     of cell: Int, _ sums: CellSums, after change: CellChange?, lines: [MarginLine]?, _ marks: inout Marks,
     among wanted: UInt64 = .max, where matters: (_ bound: WorstLoss) -> Bool
   ) -> WorstLoss? {
     let intervals = PriceInterval.all(expiring: sums.charges.expiriesWithinDay)
-    func scope(_ place: Int) -> NodeSums.Scope { place < intervals.count ? .interval(intervals[place]) : .basis }
+    func scope(_ candidate: Int) -> NodeSums.Scope {
+      candidate < intervals.count ? .interval(intervals[candidate]) : .basis
+    }
+    // The grid has the scenarios before the tails: nine price moves, each at three volatilities.
     var grid = InlineArray<27, WorstLoss>(repeating: .least)
     forEachOutcome(of: cell, slots: ExpiryMarket.firstTail, after: change, &marks) { grid[$0].include($1, orders: $2) }
-    func bound(_ place: Int) -> WorstLoss {
-      guard place < intervals.count else { return sums.term.worst.adding(sums.charges.sag) }
-      return grid[intervals[place].slots.low].raised(to: grid[intervals[place].slots.high]).adding(sums.charges.sag)
+    func bound(_ candidate: Int) -> WorstLoss {
+      guard candidate < intervals.count else { return sums.term.worst.adding(sums.charges.sag) }
+      let ends = intervals[candidate].slots
+      return grid[ends.low].raised(to: grid[ends.high]).adding(sums.charges.sag)
     }
+
+    // Find the candidates that matter, and sum those that the cell does not keep yet.
     var needed: UInt64 = 0
-    for place in 0..<intervals.count + 1 where wanted & 1 << place != 0 && matters(bound(place)) {
-      if Mutant.has(.floorIgnoresDecay), place / PriceInterval.count == 3 { continue }
-      if Mutant.has(.floorIgnoresBasis), scope(place) == .basis { continue }
-      needed |= 1 << place
-      guard !nodes[cell].contains(scope(place)) else { continue }
+    for candidate in 0..<intervals.count + 1 where wanted & 1 << candidate != 0 && matters(bound(candidate)) {
+      if Mutant.has(.floorIgnoresDecay), candidate / PriceInterval.count == Self.decayLevel { continue }
+      if Mutant.has(.floorIgnoresBasis), scope(candidate) == .basis { continue }
+      needed |= 1 << candidate
+      guard !nodes[cell].contains(scope(candidate)) else { continue }
       guard let lines else { return nil }
-      nodes[cell].insert(scope(place), of: lines, &marks)
+      nodes[cell].insert(scope(candidate), of: lines, &marks)
     }
+
+    // Read their losses. A supposed change is applied for that, and undone afterwards.
     var worst = WorstLoss()
     guard needed != 0 else { return worst }
     if let change { addToNodes(change, of: cell, times: 1, &marks) }
-    for place in 0..<intervals.count + 1 where needed & 1 << place != 0 {
-      worst = worst.raised(to: nodes[cell].loss(in: scope(place)).limited(to: bound(place)))
+    for candidate in 0..<intervals.count + 1 where needed & 1 << candidate != 0 {
+      worst = worst.raised(to: nodes[cell].loss(in: scope(candidate)).limited(to: bound(candidate)))
     }
     if let change { addToNodes(change, of: cell, times: -1, &marks) }
     return worst
   }
 
-  /// INV-12: whether a cell that was kept up equals one that was just built from the same `lines`.
+  /// `PriceInterval.all` lists the intervals of three volatilities, and then as this level those of one day later.
+  private static var decayLevel: Int { 3 }
+
+  /// Whether a cell that was kept up to date equals one that was just built from the same `lines` (INV-12).
   mutating func isEqual(_ cell: Int, toBuilt other: Int, lines: [MarginLine], _ marks: inout Marks) -> Bool {
     func slots(_ cell: Int) -> Range<Int> { cell * Marks.scenarios..<(cell + 1) * Marks.scenarios }
     var fresh = NodeSums()

@@ -1,21 +1,28 @@
-// COVER-1, STOP-1: how well an account's positions are covered, whatever orders it has.
+// How well an account's positions are covered, whatever orders it has (COVER-1).
+//
+// The cover compares equity with three levels: the initial margin, the maintenance margin and the stop level (STOP-1).
+// Default management acts on the lower two. The solvency check compares two covers, so that an account which lacks its
+// initial margin can still close or hedge.
 
 public import Primitives
 
 public struct Cover: Sendable {
-  /// W2: the cash beyond the greatest loss at any strike, and the lots whose loss has no limit.
+  /// How a fully collateralised account stands (W2). `spare` is its cash beyond the greatest loss at any strike, and
+  /// `naked` the number of its lots whose loss has no limit.
   typealias Collateral = (spare: Amount, naked: Quantity)
 
-  /// At the marks and by the scenarios, in either margin mode.
+  /// The equity at the marks. Like the three levels, it is that of portfolio margin in either margin mode.
   public var equity: Amount
   public fileprivate(set) var initial: Amount = 0
   public fileprivate(set) var maintenance: Amount = 0
   public fileprivate(set) var stop: Amount = 0
-  /// Z3: a part of `initial`. A sale frees it without lowering any risk.
+  /// The haircut of long options, which is included in `initial` (Z3). A sale frees it without lowering any risk.
   fileprivate var haircut: Amount = 0
-  /// RAISE-1: no part of `initial` here.
+  /// The raise of the initial margin (RAISE-1). Unlike in a `Requirement`, it is not included in `initial`.
   fileprivate var raise: Amount = 0
+  /// This is nil unless the account is fully collateralised.
   fileprivate var collateral: Collateral?
+  /// Whether the notice of the stop level is running (STOP-9).
   fileprivate let isInNotice: Bool
 
   /// What a fully collateralised account lacks. A naked lot counts at the highest price that there can be.
@@ -24,19 +31,24 @@ public struct Cover: Sendable {
     return Amount(clamping: max(0, -Int128(spare)) + Int128(naked) * Int128(Limits.maxPrice / Limits.pricePerLot))
   }
 
-  /// STOP-9: during the notice, the scenarios judge an account whose collateral falls short.
+  /// Whether the account is judged by its collateral and not by the levels. During the notice, the levels judge a fully
+  /// collateralised account whose collateral falls short (STOP-9).
   private var standsOnCollateral: Bool { collateral != nil && (!isInNotice || uncovered == 0) }
   public var isBelowStop: Bool { standsOnCollateral ? uncovered > 0 : equity < stop }
-  public var isBelowMaintenance: Bool { shortfall(to: 1_000_000) > 0 }
+  public var isBelowMaintenance: Bool { shortfall(to: Self.wholePpm) > 0 }
   public var coversInitial: Bool { collateral == nil ? equity >= initial : uncovered == 0 }
+  /// The negative equity of an account that is below its stop level, and otherwise zero.
   public var debt: Amount { isBelowStop ? Amount(clamping: max(0, -Int128(equity))) : 0 }
 
-  /// What is missing to a share of the maintenance margin, in ppm.
+  private static var wholePpm: Int64 { 1_000_000 }
+
+  /// What the account lacks to reach a share of its maintenance margin. The share is in ppm.
   public func shortfall(to share: Int64) -> Amount {
     if standsOnCollateral { return uncovered }
     return Amount(clamping: max(0, MarginRates.share(Int128(maintenance), share) - Int128(equity)))
   }
 
+  /// The cover after the account has paid an amount in cash.
   public func paying(_ amount: Amount) -> Cover {
     var after = self
     after.equity = equity.saturatingAdding(0 &- amount)
@@ -44,7 +56,8 @@ public struct Cover: Sendable {
     return after
   }
 
-  /// RAISE-2: COVER-2 for both initial margins. By the raised one alone, closing would free more that could be given away.
+  /// Whether the account is no worse covered both with and without the raise (RAISE-2). By the raised margin alone,
+  /// closing a position would free more equity, which could then be given away.
   func isNoWorse(than before: Cover, withRaise: Bool) -> Bool {
     isNoWorse(than: before) && (!withRaise || collateral != nil || raised.isNoWorse(than: before.raised))
   }
@@ -55,17 +68,26 @@ public struct Cover: Sendable {
     return raised
   }
 
-  /// COVER-2
+  /// Whether a change leaves the account no worse covered, so that it may pass without the initial margin (COVER-2).
+  ///
+  /// The maintenance margin and the uncovered amount must not rise. Nor may what the equity lacks of the initial margin,
+  /// with or without the haircut. And the two lower levels must be covered in full, or at least as well as before.
   public func isNoWorse(than before: Cover) -> Bool {
-    let (old, new) = (Int128(before.equity), Int128(equity))
-    func keeps(_ level: Amount, _ former: Amount) -> Bool {
-      equity >= level || new >= old && level <= former
-        || new > 0 && former > 0 && new * Int128(former) >= old * Int128(level)
+    let oldEquity = Int128(before.equity)
+    let newEquity = Int128(equity)
+    func lacksNoMore(of margin: Amount, formerly former: Amount) -> Bool {
+      Int128(margin) - newEquity <= max(0, Int128(former) - oldEquity)
+    }
+    func coversAsWell(_ level: Amount, formerly former: Amount) -> Bool {
+      if equity >= level { return true }
+      if newEquity >= oldEquity && level <= former { return true }
+      // The ratio of equity to the level has not fallen.
+      return newEquity > 0 && former > 0 && newEquity * Int128(former) >= oldEquity * Int128(level)
     }
     return maintenance <= before.maintenance && uncovered <= before.uncovered
-      && Int128(initial) - new <= max(0, Int128(before.initial) - old)
-      && Int128(initial - haircut) - new <= max(0, Int128(before.initial - before.haircut) - old)
-      && keeps(maintenance, before.maintenance) && keeps(stop, before.stop)
+      && lacksNoMore(of: initial, formerly: before.initial)
+      && lacksNoMore(of: initial - haircut, formerly: before.initial - before.haircut)
+      && coversAsWell(maintenance, formerly: before.maintenance) && coversAsWell(stop, formerly: before.stop)
   }
 }
 
@@ -73,15 +95,17 @@ extension Portfolios {
   /// Signed lots of a contract, which change hands at the mark and without a fee.
   public typealias Lots = (lots: Quantity, of: InstrumentIndex)
 
-  /// `underlyings` has a bit for each underlying whose margin counts. Unless `findsStop`, the stop level is taken to be the
-  /// maintenance margin, which seldom needs prices between the scenarios.
+  /// An account's cover, as it is or as it would be after a trade at the mark.
+  ///
+  /// - Parameters:
+  ///   - underlyings: A bit for each underlying whose margin counts. The equity is always that of the whole account.
+  ///   - findsStop: If this is false, the search for the stop level begins at the maintenance margin. The result is then
+  ///     an upper bound that seldom needs the prices between the scenarios.
   public mutating func cover(
     _ account: AccountIndex, after trade: Lots? = nil, in underlyings: UInt64 = .max, _ precision: Precision = .exact,
     findsStop: Bool = true
   ) -> Cover {
-    var cover = Cover(
-      equity: equity(account),
-      isInNotice: (!marks.era.checksSolvency || marks.notices.ofStopLevel) && precision != .announced)
+    var cover = Cover(equity: equity(account), isInNotice: isInStopNotice(precision))
     for underlying in marks.rates.indices where underlyings & 1 << underlying != 0 {
       var change: CellChange?
       if let trade, marks[trade.of].underlying == underlying {
@@ -90,21 +114,33 @@ extension Portfolios {
       guard change != nil || cache.entry(account, underlying) != nil else { continue }
       let entry = builtPositions(account, underlying)
       var lines: [MarginLine]?
-      while !add(entry, after: change, precision, findsStop, lines: lines, to: &cover) {
+      while !addLevels(of: entry, after: change, precision, findsStop: findsStop, lines: lines, to: &cover) {
+        let hadLines = lines != nil
+        invariant(!hadLines, "the cover asks for lines that it was given")
         lines = marginLines(account, in: underlying, withOrders: false)
       }
     }
+    let areLevelsOrdered = cover.stop <= cover.maintenance
+    invariant(areLevelsOrdered, "the stop level is above the maintenance margin")
     guard isCollateralised(account) else { return cover }
     let fill = trade.map { Hypothesis(instrument: $0.of, lots: $0.lots, price: marks[$0.of].price ?? 0, fills: true) }
     cover.collateral = collateral(of: account, after: fill)
     return cover
   }
 
-  /// After a fill at its own price, with the taker's fee. A good price for a future adds to equity, but brings in no cash.
+  /// Whether accounts are still spared the stop level, because its notice is running (STOP-9). A query for the announced
+  /// margins looks past the notice.
+  @inline(__always) private func isInStopNotice(_ precision: Precision) -> Bool {
+    guard marks.era.checksSolvency else { return EarlierRules.isInStopNotice(precision) }
+    return marks.notices.ofStopLevel && precision != .announced
+  }
+
+  /// The cover after a fill at its own price, with the taker's fee.
   mutating func cover(_ account: AccountIndex, filling fill: Hypothesis, findsStop: Bool) -> Cover {
     let cost = marks.cost(of: fill)
     var cover = cover(account, after: (fill.lots, fill.instrument), findsStop: findsStop).paying(cost)
     guard cover.collateral != nil else { return cover }
+    // A good price for a future adds to the equity but brings in no cash, so the collateral is computed at that price.
     let (spare, naked) = collateral(
       of: account, after: Hypothesis(instrument: fill.instrument, lots: fill.lots, price: fill.price, fills: true))
     let fee = cost &+ fill.lots &* marks.lots[fill.instrument].edge(over: fill.price)
@@ -112,16 +148,19 @@ extension Portfolios {
     return cover
   }
 
-  /// The requirement as margin calls and readers see it: from version 4, orders are no part of the maintenance margin.
+  /// The requirement as margin calls and queries see it. Open orders count in its initial margin, but its maintenance
+  /// margin and stop level are those of the positions alone (COVER-1).
   public mutating func statement(_ account: AccountIndex, _ precision: Precision = .exact) -> Requirement {
+    guard marks.era.checksSolvency else { return requirement(account, precision) }
     var state = requirement(account, precision)
-    guard marks.era.checksSolvency else { return state }
     let cover = cover(account, precision)
-    let isCovered = cover.collateral != nil && cover.uncovered == 0
-    (state.maintenance, state.stop) = isCovered ? (0, 0) : (cover.maintenance, cover.stop)
+    let hasFullCollateral = cover.collateral != nil && cover.uncovered == 0
+    state.maintenance = hasFullCollateral ? 0 : cover.maintenance
+    state.stop = hasFullCollateral ? 0 : cover.stop
     return state
   }
 
+  /// An entry whose cell is up to date and has only the account's positions. That is the twin if it has open orders.
   mutating func builtPositions(_ account: AccountIndex, _ underlying: Int) -> Int {
     guard self[account].openOrders > 0 else { return builtEntry(account, underlying) }
     let twin = cache.makeTwin(of: cache.makeEntry(account, underlying))
@@ -131,13 +170,15 @@ extension Portfolios {
     return twin
   }
 
-  /// False if it needs the lines and was given none.
-  private mutating func add(
-    _ entry: Int, after change: CellChange?, _ precision: Precision, _ findsStop: Bool, lines: [MarginLine]?,
+  /// Adds the levels of one underlying to a cover. If it needs `lines` and was given none, it adds nothing and returns
+  /// false.
+  private mutating func addLevels(
+    of entry: Int, after change: CellChange?, _ precision: Precision, findsStop: Bool, lines: [MarginLine]?,
     to cover: inout Cover
   ) -> Bool {
     guard let margin = cache.margin(of: entry, after: change, precision, lines: lines, &marks) else { return false }
     let maintenance = Amount(clamping: margin.maintenance)
+    // The stop level is at least a third of the maintenance margin, rounded up. During its notice it is no more than that.
     var stop = findsStop ? Amount(clamping: (margin.maintenance + 2) / 3) : maintenance
     if !cover.isInNotice {
       guard let loss = cache.nearbyLoss(of: entry, after: change, least: stop, lines: lines, &marks) else {

@@ -1,4 +1,11 @@
-// GAP-1: what each account would owe after a move of up to a third, and the sums of that by underlying.
+// The recorded gap debts: what each account would owe after a move of up to a third, and their sums by underlying, which
+// are the exposures (GAP-1).
+//
+// For example, Alice has an equity of 200,000 and is long 10 futures at 100,000. A fall by a third would cost her
+// 333,333, so her gap debt for a fall is 133,333.
+//
+// The records are replicated state, because they lag prices and the solvency check depends on them. An account is
+// revalued when its cash or positions have changed, and otherwise in its turn, at least once in 100 rounds.
 
 public import Ledger
 public import Primitives
@@ -23,19 +30,25 @@ struct GapAmounts: TableRecord {
 }
 
 extension GapAmounts {
-  init(from reader: inout WireReader) throws(WireError) { (fall, rise) = (try reader.read(), try reader.read()) }
+  init(from reader: inout WireReader) throws(WireError) {
+    fall = try reader.read()
+    rise = try reader.read()
+  }
 }
 
+/// A yes or no for each direction of a gap.
 typealias GapDirections = (fall: Bool, rise: Bool)
 
+/// The exposures of one underlying: the sums of all accounts' gap debts in each direction.
 struct GapSums: TableRecord {
   private(set) var fall: Int128 = 0
   private(set) var rise: Int128 = 0
-  /// In the record of the first underlying: the account that is revalued next.
+  /// The number of the account that is revalued next. Only the record of the first underlying uses it.
   fileprivate var next: UInt32 = 0
 
   init() {}
 
+  /// Follows the change of one account's debts.
   mutating func replace(_ old: GapAmounts, by new: GapAmounts) {
     fall &+= Int128(new.fall) - Int128(old.fall)
     rise &+= Int128(new.rise) - Int128(old.rise)
@@ -63,7 +76,12 @@ struct GapSums: TableRecord {
 }
 
 public struct GapDebts: StateTables {
-  /// Only of accounts that would owe something.
+  /// Each round revalues at least this many accounts.
+  private static var turnLengthMin: Int { 512 }
+  /// Every account has its turn within this many rounds.
+  private static var lagRoundsMax: Int { 100 }
+
+  /// The debts by account and underlying. An account that would owe nothing has no record.
   private var debts: Table<ProtectionKey, GapAmounts> = Table(id: TableID(82), since: 4)
   private var sums: Table<FeedKey, GapSums> = Table(id: TableID(83), limit: Limits.maxUnderlyings, since: 4)
 
@@ -79,8 +97,10 @@ public struct GapDebts: StateTables {
     debts.count == 0 ? GapAmounts() : debts[ProtectionKey(id, UnderlyingID(underlying))] ?? GapAmounts()
   }
 
+  /// Stores an account's debts in one underlying, and changes the exposures by the difference.
   fileprivate mutating func record(_ new: GapAmounts, of id: AccountID, in underlying: Int) {
-    let (old, key) = (self[id, underlying], ProtectionKey(id, UnderlyingID(underlying)))
+    let old = self[id, underlying]
+    let key = ProtectionKey(id, UnderlyingID(underlying))
     guard new != old else { return }
     if new == GapAmounts() { debts.remove(key) } else { debts.put(new, for: key) }
     var sum = self[underlying]
@@ -95,9 +115,9 @@ public struct GapDebts: StateTables {
     if let sum = other.sums[FeedKey(key.underlying)] { sums.load(sum, for: FeedKey(key.underlying)) }
   }
 
-  /// A hundredth of the accounts and at least 512, each in its turn.
+  /// Returns the numbers of the accounts that this round revalues, and records where the next round goes on.
   fileprivate mutating func takeTurn(among count: Int) -> Range<Int> {
-    let length = max(512, count / 100 + 1)
+    let length = max(Self.turnLengthMin, count / Self.lagRoundsMax + 1)
     guard count > length else { return 0..<count }
     var sum = self[0]
     let turn = min(count, Int(sum.next))..<min(count, Int(sum.next) + length)
@@ -108,7 +128,7 @@ public struct GapDebts: StateTables {
 }
 
 extension Portfolios {
-  /// By underlying. Empty unless gaps are counted.
+  /// The allowance and the exposures of each underlying. The list is empty unless gaps are counted.
   public var gapExposures: [GapView] {
     guard marks.countsGaps else { return [] }
     return marks.rates.indices.map {
@@ -124,35 +144,39 @@ extension Portfolios {
     for underlying in house.marks.rates.indices { tables.gaps.load(underlying, of: id, from: house.tables.gaps) }
   }
 
-  /// GAP-2
+  /// The most that all accounts together may owe after a gap. Unless a quorum has set it, it is what the house's capital
+  /// and the insurance fund could pay (GAP-2).
   func gapAllowance(of underlying: Int) -> Amount {
     if let governed = marks.rates[underlying].gapAllowance { return governed }
     return cash(.houseCapital).saturatingAdding(cash(.insurance))
   }
 
-  /// Its cash or a position has changed.
+  /// Notes that a trader's gap debts must be recorded again, because its cash or a position has changed.
   @inline(__always) mutating func outdateGapDebts(of account: AccountIndex) {
     guard marks.countsGaps, account.offset >= SystemAccount.count, !self[account].isGapOutdated else { return }
     accounts[account.offset].isGapOutdated = true
     gapOutdated.append(account)
   }
 
-  /// Before the sums are read, and before a savepoint or the end of a block.
+  /// Records the gap debts of the accounts that have changed. Call it before the exposures are read, and before a
+  /// savepoint or the end of a block.
   public mutating func recordGapDebts() {
     while let account = gapOutdated.popLast() {
       accounts[account.offset].isGapOutdated = false
       let id = self[account].id
       let equity = equity(account)
+      // Most accounts have more equity than any gap could cost them, and the bound shows that without their exact losses.
       let mayOwe = gapLossBound(account) > equity
-      let cover = GapCover(equity: equity, jointLoss: mayOwe && joinsGaps ? Int128(worstGapLoss(account)) : nil)
+      let cover = mayOwe ? divide(equity, amongLossesOf: account) : nil
       for underlying in marks.rates.indices {
-        let debts = mayOwe ? cover.debts(after: gapLosses(account, underlying)) : GapAmounts()
+        var debts = GapAmounts()
+        if let cover { debts = cover.debts(after: gapLosses(account, underlying)) }
         tables.gaps.record(debts, of: id, in: underlying)
       }
     }
   }
 
-  /// The most that an account loses in any gap: of all underlyings together (GAP-4), or in version 4 of a single one.
+  /// The most that an account loses if all its underlyings gap together (GAP-4).
   mutating func worstGapLoss(_ account: AccountIndex) -> Amount {
     var loss: Amount = 0
     for underlying in marks.rates.indices {
@@ -162,7 +186,7 @@ extension Portfolios {
     return loss
   }
 
-  /// At least `worstGapLoss`, and much cheaper. It differs between nodes.
+  /// An upper bound on `worstGapLoss` that is much cheaper. It differs between nodes, so no outcome may depend on it.
   private mutating func gapLossBound(_ account: AccountIndex) -> Amount {
     var bound: Amount = 0
     for underlying in marks.rates.indices {
@@ -172,14 +196,16 @@ extension Portfolios {
     return bound
   }
 
-  /// What an account can lose at once, given its worst losses in two different underlyings.
+  /// What an account can lose at once, given its worst losses in two different underlyings. Coins fall together,
+  /// so the losses add up (GAP-4).
   ///
   /// Do not call a mutating method in its arguments. The compiler would first copy `self`, and with it the caches of all accounts.
   @inline(__always) func joining(_ first: Amount, _ second: Amount) -> Amount {
-    joinsGaps ? first.saturatingAdding(second) : max(first, second)
+    guard marks.era.protectsBystanders, !Mutant.has(.equityCountsForEachCoin) else { return max(first, second) }
+    return first.saturatingAdding(second)
   }
 
-  /// After new marks.
+  /// Revalues the accounts whose turn it is. Call it after new marks.
   public mutating func revalueGapDebts() {
     guard marks.countsGaps else { return }
     for number in tables.gaps.takeTurn(among: accounts.count) { outdateGapDebts(of: AccountIndex(number)) }

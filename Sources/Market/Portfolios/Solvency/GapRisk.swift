@@ -2,51 +2,49 @@
 //
 // Coins fall together, so the same equity cannot stand behind each of them. For example, an account has an equity of 300, and
 // would lose 400 in a fall of BTC and 200 in a fall of ETH. Two thirds of its equity count for BTC and one third for ETH, which
-// leaves gap debts of 200 and 100. Their sum is what it owes if both fall. Version 4 counts the whole equity twice, and sees
-// only 100 and 0.
+// leaves gap debts of 200 and 100. Their sum is what it owes if both fall.
 
 public import Primitives
 
 /// How an account's equity is divided among the underlyings in which it can lose.
 struct GapCover {
   private let equity: Amount
-  /// The sum of its worst losses in all underlyings. Nil in version 4, where each underlying has the whole equity.
-  private let jointLoss: Int128?
+  /// The sum of its worst losses in all underlyings.
+  private let jointLoss: Int128
 
-  init(equity: Amount, jointLoss: Int128?) {
+  /// Negative equity counts as none.
+  init(equity: Amount, jointLoss: Int128) {
     self.equity = max(0, equity)
     self.jointLoss = jointLoss
   }
 
-  /// The debts that the losses in one underlying would leave.
+  /// The debts that the losses in one underlying would leave. Its share of the equity is its share of the joint loss.
   func debts(after losses: GapAmounts) -> GapAmounts {
-    guard let jointLoss, jointLoss > losses.worst else { return losses.beyond(equity) }
+    guard jointLoss > losses.worst else { return losses.beyond(equity) }
     let share = Int128(equity) * Int128(losses.worst) / jointLoss
+    invariant(share >= 0 && share <= Int128(equity), "an underlying's share is no part of the equity")
     return losses.beyond(Amount(clamping: share))
   }
 }
 
+/// One account's gap losses and gap debts in all underlyings, before or after a change.
 struct GapRisk {
   /// A change may cost this percentage of the gap loss that it removes, so that closing and hedging can pay a spread.
   private static let closingCostPercent: Int128 = 3
 
-  /// By underlying: the worst losses, now or once earlier expiries are gone.
+  /// The worst losses in each underlying, now or once earlier expiries are gone.
   let losses: [GapAmounts]
   /// What the worst gap of all underlyings would cost now, with every hedge still in place.
   private let presentLoss: Int128
   private let cover: GapCover
 
-  init(equity: Amount, losses: [GapAmounts], presentLoss: Int128, isJoint: Bool) {
+  init(losses: [GapAmounts], presentLoss: Int128, cover: GapCover) {
     self.losses = losses
     self.presentLoss = presentLoss
-    let jointLoss = losses.reduce(Int128(0)) { $0 + Int128($1.worst) }
-    cover = GapCover(equity: equity, jointLoss: isJoint ? jointLoss : nil)
+    self.cover = cover
   }
 
   func debts(_ underlying: Int) -> GapAmounts { cover.debts(after: losses[underlying]) }
-
-  /// What closing all positions may cost beyond the allowance in version 4 (GAP-3).
-  var closingCost: Int128 { losses.reduce(0) { $0 + Int128($1.worst) } * Self.closingCostPercent / 100 }
 
   /// Whether the account is at least as safe as `before`, so that no allowance stands in its way (GAP-5).
   ///
@@ -77,9 +75,6 @@ struct GapRisk {
 }
 
 extension Portfolios {
-  /// Whether an account's equity is divided among its underlyings (GAP-4).
-  @inline(__always) var joinsGaps: Bool { marks.era.protectsBystanders && !Mutant.has(.equityCountsForEachCoin) }
-
   /// An account's risk with the given equity, as its positions are or after the fills.
   mutating func gapRisk(of account: AccountIndex, equity: Amount, after fills: [Hypothesis] = []) -> GapRisk {
     var losses: [GapAmounts] = []
@@ -88,9 +83,25 @@ extension Portfolios {
     for underlying in marks.rates.indices {
       let ladder = gapLadder(account, underlying, after: fills)
       losses.append(ladder.worst)
-      if marks.era.protectsBystanders { presentLoss += Int128(ladder.present.worst) }
+      presentLoss += Int128(ladder.present.worst)
     }
-    return GapRisk(equity: equity, losses: losses, presentLoss: presentLoss, isJoint: joinsGaps)
+    return GapRisk(losses: losses, presentLoss: presentLoss, cover: divide(equity, among: losses))
+  }
+
+  /// Divides an equity among the underlyings, given the losses in each (GAP-4).
+  private func divide(_ equity: Amount, among losses: [GapAmounts]) -> GapCover {
+    guard marks.era.protectsBystanders, !Mutant.has(.equityCountsForEachCoin) else {
+      return EarlierRules.undividedGapCover(equity: equity)
+    }
+    return GapCover(equity: equity, jointLoss: losses.reduce(Int128(0)) { $0 + Int128($1.worst) })
+  }
+
+  /// The same for an account's positions as they are. It reads their cached losses, and allocates no list of them.
+  mutating func divide(_ equity: Amount, amongLossesOf account: AccountIndex) -> GapCover {
+    guard marks.era.protectsBystanders, !Mutant.has(.equityCountsForEachCoin) else {
+      return EarlierRules.undividedGapCover(equity: equity)
+    }
+    return GapCover(equity: equity, jointLoss: Int128(worstGapLoss(account)))
   }
 
   /// An account's gap debts at the present marks, by underlying. It is empty unless gaps are counted, and stores nothing.

@@ -1,11 +1,18 @@
-// CHARGE-1: a step runs from one usable price of an expiry to the next.
+// Steps, and what each account gains in them (CHARGE-1).
 //
-// Nearly every step ends in the block in which its marks move, and stores nothing. These tables hold what a longer one needs.
+// If the funds cannot pay a debt, those who gained from the same move of prices do. So the house must know who gained
+// what in each move. An expiry's step runs from one usable price to the next, and the marks at its end are the firm
+// marks. An account's gain in a step is the change in value of its positions, plus what its trades at unusable prices
+// gained against the firm marks.
+//
+// Nearly every step ends in the block in which its marks move, and stores nothing. The tables here hold what a longer
+// one needs: the firm marks that it began with, and the gains that positions do not show.
 
 public import Ledger
 public import Primitives
 import Wire
 
+/// The last usable mark of one lot of a contract.
 private struct FirmMark: TableRecord {
   let perLot: Amount
 
@@ -18,13 +25,17 @@ private struct FirmMark: TableRecord {
 struct StepGain: Equatable, Sendable {
   /// The expiry with whose step it ends.
   let step: FeedKey
-  /// CHARGE-6: the underlying in which an earlier step made it. Nil for what trades have gained against the firm marks.
+  /// For a deferred gain, the underlying in which an earlier step made it (CHARGE-6). It is nil for what trades have
+  /// gained against the firm marks.
   var deferredFrom: UnderlyingID?
   var amount: Amount
 }
 
-/// In the order in which they began.
+/// One account's gains in open steps, in the order in which they began.
 struct OpenGains: TableRecord {
+  /// The stored `deferredFrom` of a gain that is not deferred.
+  private static var notDeferred: UnderlyingID { .max }
+
   var gains: [StepGain] = []
 
   init() {}
@@ -33,15 +44,17 @@ struct OpenGains: TableRecord {
     writer.write(UInt16(truncatingIfNeeded: gains.count))
     for gain in gains {
       writer.write(gain.step)
-      writer.write(gain.deferredFrom ?? .max)
+      writer.write(gain.deferredFrom ?? Self.notDeferred)
       writer.write(gain.amount)
     }
   }
 
   init(from reader: inout WireReader) throws(WireError) {
     for _ in 0..<(try reader.read(UInt16.self)) {
-      let (step, origin) = (try FeedKey(from: &reader), try reader.read(UnderlyingID.self))
-      gains.append(StepGain(step: step, deferredFrom: origin == .max ? nil : origin, amount: try reader.read()))
+      let step = try FeedKey(from: &reader)
+      let origin = try reader.read(UnderlyingID.self)
+      let amount: Amount = try reader.read()
+      gains.append(StepGain(step: step, deferredFrom: origin == Self.notDeferred ? nil : origin, amount: amount))
     }
   }
 }
@@ -49,6 +62,7 @@ struct OpenGains: TableRecord {
 public struct OpenSteps: StateTables {
   /// The last usable mark of each held contract whose mark has moved since.
   fileprivate var marks: Table<InstrumentID, FirmMark> = Table(id: TableID(78), since: 4)
+  /// What accounts have gained in open steps by trades and deferrals.
   fileprivate(set) var trades: Table<AccountKey, OpenGains> = Table(id: TableID(79), since: 4)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
@@ -57,20 +71,25 @@ public struct OpenSteps: StateTables {
   }
 
   @inline(__always) public var isEmpty: Bool { marks.count | trades.count == 0 }
+  /// Whether a contract's mark has moved in a step that is still open.
   @inline(__always) public func hasMoved(_ id: InstrumentID) -> Bool { marks.count > 0 && marks.contains(id) }
 
+  /// The number of accounts that have a record of open gains.
   var traders: Int { trades.count }
   func changesMarks(in scope: TableScope) -> Bool { !marks.slots(in: scope).isEmpty }
 
-  /// With a deferred gain, but without a deferred loss.
+  /// An account's recorded gain in open steps, or nil if it has no record. It includes a deferred gain, but not a
+  /// deferred loss.
   public func tradingGain(of key: AccountKey) -> Amount? {
     trades[key]?.gains.reduce(0 &- min(0, deferred(of: key))) { $0.saturatingAdding($1.amount) }
   }
 
+  /// The sum of an account's deferred gains and losses.
   public func deferred(of key: AccountKey) -> Amount {
     trades[key]?.gains.reduce(0) { $1.deferredFrom == nil ? $0 : $0.saturatingAdding($1.amount) } ?? 0
   }
 
+  /// Adds to an account's gain of the same step and origin. Gains of zero and empty records are not stored.
   mutating func add(_ gain: StepGain, to key: AccountKey) {
     var record = trades[key] ?? OpenGains()
     if let index = record.gains.firstIndex(where: { $0.step == gain.step && $0.deferredFrom == gain.deferredFrom }) {
@@ -85,20 +104,27 @@ public struct OpenSteps: StateTables {
 
 /// What everybody gained in the steps that a block's prices ended.
 public struct StepGains: Sendable {
+  /// The instruments with their marks, as they were before the block's prices.
   private let numbers: [InstrumentID: InstrumentIndex]
   private let instruments: [LiveInstrument]
+  /// The expiries whose steps go on.
   fileprivate(set) var open: Set<FeedKey> = []
+  /// What one long lot of each contract gained in its step.
   fileprivate var perLot: [InstrumentID: Amount] = [:]
-  /// By trades, settlements and deferrals.
+  /// What each account gained by trades, settlements and deferrals, which its positions do not show.
   var realised: [AccountID: [StepGain]] = [:]
 
-  /// Before the block's prices.
-  public init(since marks: inout Marks) { (numbers, instruments) = (marks.numbers, marks.instruments) }
+  /// Remembers the marks. Call it before the block's prices are applied.
+  public init(since marks: inout Marks) {
+    numbers = marks.numbers
+    instruments = marks.instruments
+  }
 
   fileprivate func earlierMark(of id: InstrumentID) -> Amount? { numbers[id].flatMap { instruments[$0.offset].mark } }
 }
 
 extension InstrumentID {
+  /// The underlying and the expiry, which identify the contract's step.
   var series: FeedKey { FeedKey(underlying, expiry) }
 }
 
@@ -108,22 +134,26 @@ extension Portfolios {
     tables.steps.marks[marks[number].id]?.perLot ?? marks.lots[number].mark
   }
 
-  /// `buyer` got the signed lots from `seller` for `perLot` each, while their price was not usable.
+  /// Records what a trade gained against the firm mark. `buyer` got the signed lots from `seller` for `perLot` each,
+  /// while their price was not usable.
   public mutating func countInOpenStep(_ trade: Lots, at perLot: Amount, buyer: AccountIndex, seller: AccountIndex) {
-    let (gain, expiry) = (trade.lots &* (firmMark(of: trade.of) &- perLot), marks[trade.of].id.series)
+    let gain = trade.lots &* (firmMark(of: trade.of) &- perLot)
+    let expiry = marks[trade.of].id.series
     guard gain != 0, !Mutant.has(.stepForgetsTrades) else { return }
     tables.steps.add(StepGain(step: expiry, amount: gain), to: self[buyer].key)
     tables.steps.add(StepGain(step: expiry, amount: 0 &- gain), to: self[seller].key)
   }
 
-  /// Before `endSteps`, for each position that the block has settled.
+  /// Counts what a position gained from its firm mark to its payoff. Call it before `endSteps`, for each position that
+  /// the block has settled.
   public func count(settled lots: Quantity, of key: PositionKey, at payoff: Amount, in gains: inout StepGains) {
     guard let firm = tables.steps.marks[key.instrument]?.perLot ?? gains.earlierMark(of: key.instrument) else { return }
     let gain = StepGain(step: key.instrument.series, amount: lots &* (payoff &- firm))
     gains.realised[key.account, default: []].append(gain)
   }
 
-  /// The same for an expiry whose positions are all unpaid (SETTLE-2).
+  /// Counts the same for a whole expiry whose payment is spread over several blocks, while all of its positions are
+  /// still unpaid (SETTLE-2).
   public func count(spread key: FeedKey, at price: Price, in gains: inout StepGains) {
     for number in marks.group(key)?.instruments ?? [] {
       let id = marks[number].id
@@ -132,11 +162,13 @@ extension Portfolios {
     }
   }
 
-  /// After the block's prices: ends the steps of all expiries but the `open` ones. `held`: the contracts with open interest.
+  /// Ends the steps of all expiries except the `open` ones, and puts what was gained in them into `gains`. Call it after
+  /// the block's prices. `held` lists the contracts with open interest.
   public mutating func endSteps(but open: Set<FeedKey>, held: [InstrumentIndex], into gains: inout StepGains) {
     gains.open = open
     for number in held {
-      let (id, mark) = (marks[number].id, marks.lots[number].mark)
+      let id = marks[number].id
+      let mark = marks.lots[number].mark
       guard let firm = tables.steps.marks[id]?.perLot ?? gains.earlierMark(of: id), firm != mark else { continue }
       if !open.contains(id.series) {
         gains.perLot[id] = mark &- firm
@@ -145,6 +177,7 @@ extension Portfolios {
       }
     }
     guard !tables.steps.isEmpty else { return }
+    // The cached open gains depend on the firm marks.
     marks.beginEpoch()
     for id in tables.steps.marks.sortedKeys() where !open.contains(id.series) { tables.steps.marks.remove(id) }
     var ended: [(key: AccountKey, record: OpenGains)] = []
@@ -158,12 +191,12 @@ extension Portfolios {
     }
   }
 
-  /// Over all underlyings. Negative for a winner.
+  /// What an account lost in the steps that ended, over all underlyings. It is negative for a winner.
   public func loss(of account: AccountIndex, in steps: StepGains) -> Amount {
     gains(of: account, in: steps).reduce(0) { $0.saturatingAdding(0 &- $1) }
   }
 
-  /// By underlying. The positions must still be those that the steps ended with.
+  /// What an account gained in each underlying. Its positions must still be those that the steps ended with.
   public func gains(of account: AccountIndex, in steps: StepGains) -> [Amount] {
     var gains = [Int128](repeating: 0, count: marks.rates.count)
     for held in positions(of: account) + unpaidPositions(of: account) {

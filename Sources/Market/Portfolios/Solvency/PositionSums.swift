@@ -1,35 +1,39 @@
-// Sums over an account's positions that need no scenarios. Each is built at most once between two prices.
+// The cached sums over an account's positions that need no scenario: their value, their open gain and their gap losses.
+// Each is built at most once in an epoch, and every fill keeps it up to date from then on.
 
 public import Primitives
 
-/// Of one account in one underlying. As in Cells.swift, 64 bits are enough.
+/// The sums of one account in one underlying. As in Cells.swift, 64 bits are enough.
 struct PositionSums: Sendable {
+  /// The epoch in which the sums are valid.
   fileprivate var epoch: UInt64 = 0
+  /// The value of the positions at their marks. Futures count less their entry values.
   fileprivate(set) var value: Amount = 0
-  /// CHARGE-1: the part of `value` that marks have added since they were last usable.
+  /// The part of `value` that the marks have added since they were last usable (CHARGE-1).
   fileprivate(set) var openGain: Amount = 0
-  /// At least the worst gap loss. It differs between nodes.
+  /// An upper bound on the worst gap loss. It depends on when the sums were built, so it differs between nodes.
   fileprivate(set) var gapBound: Amount = 0
-  /// In `ladders`; -1 until the bound was not enough.
+  /// The index of the exact gap losses in `ladders`. It is -1 as long as the bound has been enough.
   fileprivate var ladder: Int = -1
 }
 
 struct PositionCache: Sendable {
-  /// By entry of `PortfolioMargin`.
+  /// The sums, by the number of the account's entry in `PortfolioMargin`.
   fileprivate var sums: [PositionSums] = []
   fileprivate var ladders: [GapLadder] = []
+  /// The epoch of all `ladders`. The first one that is built in a later epoch replaces them.
   fileprivate var laddersEpoch: UInt64 = 0
 }
 
 extension Portfolios {
-  /// Rule 20, in either margin mode.
+  /// An account's cash plus the value of its positions at their marks, in either margin mode (rule 20).
   public mutating func equity(_ account: AccountIndex) -> Amount {
     var equity = cash(account)
     for underlying in marks.rates.indices { equity &+= sums(account, underlying).value }
     return equity
   }
 
-  /// CHARGE-1: what an account has gained, or lost if negative, in the steps that have not ended.
+  /// What an account has gained, or lost if negative, in the steps that have not ended (CHARGE-1).
   @inline(__always) public mutating func openGain(_ account: AccountIndex) -> Amount {
     tables.steps.isEmpty || !marks.countsGaps ? 0 : sumOpenGain(account)
   }
@@ -40,6 +44,7 @@ extension Portfolios {
     return gain
   }
 
+  /// An account's sums in one underlying, which are built if they are outdated.
   @inline(__always) mutating func sums(_ account: AccountIndex, _ underlying: Int) -> PositionSums {
     guard let entry = cache.entry(account, underlying) else { return PositionSums() }
     if !hasSums(entry) { buildSums(entry, account, underlying) }
@@ -55,7 +60,7 @@ extension Portfolios {
     return losses
   }
 
-  /// Its losses by expiry, after those of the fills that are in this underlying.
+  /// An account's gap losses by expiry, as they would be after those of the `fills` that are in this underlying.
   mutating func gapLadder(_ account: AccountIndex, _ underlying: Int, after fills: [Hypothesis]) -> GapLadder {
     var ladder = GapLadder()
     if let entry = cache.entry(account, underlying) {
@@ -68,9 +73,11 @@ extension Portfolios {
     return ladder
   }
 
+  /// Follows the change of a position, if its account's sums are valid. `held` is the holding before the change.
   @inline(__always) mutating func changeSums(of held: Holding, to record: PositionRecord) {
     guard let entry = cache.entry(held.account, marks.lots[held.instrument].underlying), hasSums(entry) else { return }
-    let (lots, ladder) = (record.quantity &- held.quantity, positionCache.sums[entry].ladder)
+    let lots = record.quantity &- held.quantity
+    let ladder = positionCache.sums[entry].ladder
     add(lots, of: held.instrument, paid: record.entry &- held.entry, to: entry)
     if ladder >= 0 { marks.lots.add(lots, of: held.instrument, to: &positionCache.ladders[ladder]) }
   }
@@ -91,7 +98,8 @@ extension Portfolios {
 
   private mutating func buildLadder(_ entry: Int, _ account: AccountIndex, _ underlying: Int) {
     if positionCache.laddersEpoch != marks.epoch {
-      (positionCache.ladders, positionCache.laddersEpoch) = ([], marks.epoch)
+      positionCache.ladders = []
+      positionCache.laddersEpoch = marks.epoch
     }
     var ladder = GapLadder()
     for held in positions(of: account) where marks.lots[held.instrument].underlying == underlying {
@@ -101,6 +109,7 @@ extension Portfolios {
     positionCache.ladders.append(ladder)
   }
 
+  /// Adds signed lots to an entry's sums. The gap bound grows whichever side they are on.
   @inline(__always) private mutating func add(_ lots: Quantity, of number: InstrumentIndex, paid: Amount, to entry: Int)
   {
     var sums = positionCache.sums[entry]

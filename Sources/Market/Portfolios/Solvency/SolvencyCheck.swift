@@ -1,16 +1,25 @@
-// COVER-2, GAP-3, GAP-5: the one check that every change to an account's cash or positions has to pass, from version 4.
+// The one check that every change to an account's cash or positions has to pass (COVER-2).
+//
+// Each party must pass two tests. The first is its margin: afterwards it covers its initial margin or, where its role
+// allows that, is no worse covered than before. The second is the gap allowance: it may not add to its gap debt where
+// the allowance is full, unless the change makes it safer (GAP-3, GAP-5).
 
 public import Primitives
 
-/// Include each party before the change. Then make the change, or leave that to the `fills` and `payment` that came with the
-/// party, and ask for the `failure`.
+/// The check of one change, such as a fill, a transfer or a payment.
+///
+/// First `include` each party. Then either make the change, or leave it supposed in the `fills` and `payment` that came
+/// with the party. Finally ask for the `failure`, and roll back a change that was made and has failed.
 public struct SolvencyCheck {
+  /// What a party must show of its margin.
   public enum Role {
-    /// It covers its initial margin afterwards. With fills: that margin has allowed for their orders.
+    /// It must cover its initial margin afterwards. If it comes with fills, the caller knows that its margin has allowed
+    /// for their orders.
     case covered
-    /// The same, or its positions are no worse covered. With fills: only the latter.
+    /// It must cover its initial margin afterwards, or be no worse covered. If it comes with fills, only the latter counts.
     case uncovered
-    /// DUTY-1: like `covered`, but the money stays with the house, so that GAP-3 does not apply.
+    /// It is like `covered`, but pays for a timed duty. That money stays with the house, so the gap allowance does not
+    /// apply (DUTY-1).
     case onDuty
     /// The house closes or empties it. It is not judged, and others may take over its part of the allowance.
     case forced
@@ -21,29 +30,34 @@ public struct SolvencyCheck {
   private struct Party {
     let account: AccountIndex
     let role: Role
+    /// The fills and the payment that are only supposed.
     let fills: [Hypothesis]
     let payment: Amount
     let countsPrice: Bool
-    /// Nil where the change is only supposed, so that the account still shows it.
+    /// Its gap risk before the change. It is nil for supposed fills, since the account itself then still shows that risk.
     var risk: GapRisk?
-    /// Nil there too, and where only the initial margin will do.
+    /// How it stood before the change. It is nil for supposed fills too, and where only the initial margin will do.
     var before: (cover: Cover, stepEquity: Amount)?
   }
 
   private var parties: [Party] = []
   private var isForced: Bool { parties.contains { $0.role == .forced } }
   private let allowsRaise: Bool
-  /// RAISE-3
+  /// Whether the initial margin includes its raise. A raise must not hinder a forced sale (RAISE-3).
   private var countsRaise: Bool { allowsRaise && !isForced }
 
   public init(withRaise: Bool = true) { allowsRaise = withRaise }
 
-  /// `countsPrice`: what is filled has no trusted mark, so the fill's price is part of the step (CHARGE-1).
+  /// Adds a party before the change is made. An account that is included twice keeps its first role.
+  ///
+  /// - Parameter countsPrice: Whether what is filled has no trusted mark, so that the fill's gain against the mark belongs
+  ///   to an open step (CHARGE-1).
   public mutating func include(
     _ account: AccountIndex, as role: Role, fills: [Hypothesis] = [], countsPrice: Bool = false, payment: Amount = 0,
     in all: inout Portfolios
   ) {
-    guard all.marks.era.checksSolvency, !parties.contains(where: { $0.account == account }) else { return }
+    guard all.marks.era.checksSolvency else { return }
+    guard !parties.contains(where: { $0.account == account }) else { return }
     var party = Party(account: account, role: role, fills: fills, payment: payment, countsPrice: countsPrice)
     if fills.isEmpty, all.marks.countsGaps { party.risk = risk(of: account, &all) }
     if fills.isEmpty, role == .uncovered {
@@ -55,6 +69,9 @@ public struct SolvencyCheck {
   /// The first party that lacks margin, or else the first that goes beyond an allowance.
   public func failure(in all: inout Portfolios) -> Failure? { marginFailure(in: &all) ?? gapFailure(in: &all) }
 
+  // MARK: Margin
+
+  /// The first party that lacks margin. The code is `stalePrice` if it fails only because its open gain is no collateral.
   public func marginFailure(in all: inout Portfolios) -> Failure? {
     for party in parties where party.role != .forced {
       let gain = all.openGain(party.account)
@@ -64,28 +81,32 @@ public struct SolvencyCheck {
     return nil
   }
 
-  /// CHARGE-2: a good price in an open step cannot pay the fee.
+  /// Whether a party is no worse covered after the change, if its open `gain` is no collateral (CHARGE-2).
   private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
     if let (cover, stepEquity) = party.before {
       return all.cover(party.account).reserving(gain).isNoWorse(than: cover, withRaise: countsRaise)
         && all.stepEquity(party.account) >= min(0, stepEquity)
     }
+    // Among supposed changes, only a single fill of a contract can pass in this way.
     guard party.fills.count == 1, let fill = party.fills.first, !all.marks.lots[fill.instrument].isCombo else {
       return false
     }
+    // Without a trusted mark, a good price is an open gain, so it cannot pay the fee.
     let edge = party.countsPrice ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0
     guard !party.countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
       return false
     }
-    func outcome(findsStop: Bool) -> Cover? {
+    func coverIfNoWorse(findsStop: Bool) -> Cover? {
       let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
       let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(gain.saturatingAdding(edge))
       return after.isNoWorse(than: before, withRaise: countsRaise) ? after : nil
     }
-    guard let after = outcome(findsStop: false) else { return false }
-    return after.equity >= after.maintenance || outcome(findsStop: true) != nil
+    // The stop level is costly to find, and matters only to an account below its maintenance margin.
+    guard let after = coverIfNoWorse(findsStop: false) else { return false }
+    return after.equity >= after.maintenance || coverIfNoWorse(findsStop: true) != nil
   }
 
+  /// Whether a party covers its initial margin after the change, with `gain` to spare.
   private func coversInitial(_ party: Party, and gain: Amount, _ all: inout Portfolios) -> Bool {
     func excess(_ state: Requirement) -> Amount { countsRaise ? state.excess : state.base.excess }
     guard !party.fills.isEmpty else {
@@ -94,6 +115,7 @@ public struct SolvencyCheck {
       return countsRaise ? all.isCovered(party.account) : all.coversBase(party.account)
     }
     guard party.role == .covered else { return false }
+    // The margin has allowed for the fills as resting orders, but not for setting an open gain aside.
     for var order in party.fills where gain > 0 {
       order.fills = false
       if excess(all.requirement(party.account, with: order)) < gain { return false }
@@ -101,6 +123,9 @@ public struct SolvencyCheck {
     return true
   }
 
+  // MARK: The gap allowance
+
+  /// The first party that adds to its gap debt in a direction in which the allowance has no room (GAP-3).
   public func gapFailure(in all: inout Portfolios) -> Failure? {
     guard all.marks.countsGaps, !Mutant.has(.gapAllowanceIgnored) else { return nil }
     all.recordGapDebts()
@@ -108,8 +133,9 @@ public struct SolvencyCheck {
       (party: $0, before: $0.risk ?? risk(of: $0.account, &all), after: risk(of: $0.account, after: $0, &all))
     }
     for (party, before, after) in results where party.role == .covered || party.role == .uncovered {
-      if all.marks.era.protectsBystanders, after.isSafer(than: before) { continue }
+      if Self.passesAsSafer(from: before, to: after, in: all.marks.era) { continue }
       for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
+        // These are the exposures after the change, and what all its parties together add to them.
         var exposure = all.tables.gaps[underlying]
         var change = GapSums()
         for (other, former, result) in results {
@@ -117,14 +143,8 @@ public struct SolvencyCheck {
           change.replace(former.debts(underlying), by: result.debts(underlying))
         }
         let allowance = Int128(all.gapAllowance(of: underlying))
-        let isBarred: GapDirections
-        if all.marks.era.protectsBystanders {
-          let isFull = exposure.directionsBeyond(allowance)
-          let needsRoom = after.directionsNeedingRoom(underlying, since: before)
-          isBarred = (fall: isFull.fall && needsRoom.fall, rise: isFull.rise && needsRoom.rise)
-        } else {
-          isBarred = Self.barredInVersion4(underlying, from: before, to: after, exposure, allowance: allowance)
-        }
+        let isBarred = Self.barredDirections(
+          underlying, from: before, to: after, exposure, allowance: allowance, in: all.marks.era)
 
         // A buyer in a forced sale may take over the seller's part of the exposure.
         let debts = after.debts(underlying)
@@ -136,20 +156,26 @@ public struct SolvencyCheck {
     return nil
   }
 
-  /// The directions that are above the allowance, and in which the party's debt has risen by more than closing may cost (GAP-3).
-  private static func barredInVersion4(
-    _ underlying: Int, from before: GapRisk, to after: GapRisk, _ exposure: GapSums, allowance: Int128
-  ) -> GapDirections {
-    var slack = before.closingCost - after.closingCost
-    if after.losses[underlying].worst > before.losses[underlying].worst { slack = min(0, slack) }
-    let old = before.debts(underlying)
-    let new = after.debts(underlying)
-    return (
-      fall: exposure.fall > allowance && Int128(new.fall - old.fall) > slack,
-      rise: exposure.rise > allowance && Int128(new.rise - old.rise) > slack
-    )
+  /// Whether a party passes however full the allowance is, because the change makes it safer. Others may have filled the
+  /// allowance, and that must not stop a trader from closing or hedging (GAP-5).
+  private static func passesAsSafer(from before: GapRisk, to after: GapRisk, in era: Era) -> Bool {
+    guard era.protectsBystanders else { return false }
+    return after.isSafer(than: before)
   }
 
+  /// The directions in which a party needs room in an underlying's allowance, and there is none (GAP-3, GAP-5).
+  private static func barredDirections(
+    _ underlying: Int, from before: GapRisk, to after: GapRisk, _ exposure: GapSums, allowance: Int128, in era: Era
+  ) -> GapDirections {
+    guard era.protectsBystanders else {
+      return EarlierRules.barredDirections(underlying, from: before, to: after, exposure, allowance: allowance)
+    }
+    let isFull = exposure.directionsBeyond(allowance)
+    let needsRoom = after.directionsNeedingRoom(underlying, since: before)
+    return (fall: isFull.fall && needsRoom.fall, rise: isFull.rise && needsRoom.rise)
+  }
+
+  /// An account's gap risk as it is, or after a party's supposed fills and payment. A forced sale is judged before fees.
   private func risk(of account: AccountIndex, after change: Party? = nil, _ all: inout Portfolios) -> GapRisk {
     var equity = all.equity(account) &- (change?.payment ?? 0)
     let fills = change?.fills ?? []
@@ -162,7 +188,7 @@ public struct SolvencyCheck {
 }
 
 extension Cover {
-  /// CHARGE-2: the gain of an open step is no collateral.
+  /// The cover without an open gain, which is no collateral (CHARGE-2). An open loss still counts.
   fileprivate func reserving(_ gain: Amount) -> Cover {
     var firm = self
     firm.equity = equity.saturatingAdding(-max(0, gain))
@@ -171,21 +197,25 @@ extension Cover {
 }
 
 extension Portfolios {
-  /// A shortcut without allocations: `SolvencyCheck` passes if this holds for the one fill of each of so many covered parties.
+  /// A shortcut for the usual fill, which allocates nothing. If each of so many covered `parties` has one fill, and this
+  /// holds for all of them, then a `SolvencyCheck` would pass. Otherwise that check has to decide.
   public mutating func isClearlySolvent(_ account: AccountIndex, after fill: Hypothesis, parties: Int) -> Bool {
     guard marks.countsGaps else { return true }
     guard openGain(account) <= 0 else { return false }
-    var (left, bound) = (
-      cash(account) &- marks.cost(of: fill) &- abs(fill.lots) &* marks.lots[fill.instrument].swing, Amount(0)
-    )
+    // The equity after the fill, less the most that the filled lots can lose in a gap.
+    var equity = cash(account) &- marks.cost(of: fill) &- abs(fill.lots) &* marks.lots[fill.instrument].swing
+    var lossBound: Amount = 0
     for underlying in marks.rates.indices {
       let sums = sums(account, underlying)
-      (left, bound) = (left &+ sums.value, joining(bound, sums.gapBound))
+      equity &+= sums.value
+      lossBound = joining(lossBound, sums.gapBound)
     }
-    return bound <= left || hasGapRoom(account, equity: left, parties: parties)
+    return lossBound <= equity || hasGapRoom(account, equity: equity, parties: parties)
   }
 
-  /// The exact losses decide, so that every node records gap debts at the same moments.
+  /// Whether every allowance would have room if each party added as much gap debt as this account can have.
+  ///
+  /// The bound differs between nodes, so the exact losses decide here. Every node then records gap debts at the same moments.
   @inline(never) private mutating func hasGapRoom(_ account: AccountIndex, equity: Amount, parties: Int) -> Bool {
     let debt = Int128(worstGapLoss(account)) - Int128(equity)
     guard debt > 0 else { return true }
