@@ -104,13 +104,13 @@
 // It touches these files, which are in this module unless another is named:
 //
 // - The formula: `margin(of:losing:)` in Marks/MarginRates.swift, for the initial and the maintenance margin.
-// - What it is levied on: `LotCharge.short` in Marks/LotRisks.swift. Margin/CellSums.swift, Margin/Cells.swift and
-//   Watch/MarginBounds.swift add up whole `LotCharge`s, and follow by themselves while the charge is linear in the lots.
-//   The limit for long options takes a `short` of zero to mean that no option can be short, in `limitToPremiums`
-//   (Marks/MarginRates.swift) and `nearbyLoss` (Margin/PortfolioMargin.swift).
+// - What it is levied on: `LotCharge.short` in Marks/LotRisk.swift. Marks/LotRisks.swift (for combos),
+//   Margin/CellSums.swift, Margin/Cells.swift and Watch/ScenarioSums.swift add up whole `LotCharge`s, and follow by
+//   themselves while the charge is linear in the lots. The limit for long options takes a `short` of zero to mean that no
+//   option can be short, in `limitToPremiums` (Marks/CellMargin.swift) and `nearbyLoss` (Margin/PortfolioMargin.swift).
 // - The bound behind the cushions: `need` in Marks/MarginRates.swift must never be less than what a lot adds.
 // - An announced increase: Marks/MarginRaise.swift.
-// - The watch: `LotProfile` in Watch/PriceDrift.swift must move at least as far as a lot's charge does.
+// - The watch: Watch/LotProfile.swift computes a lot's charge again, and must move at least as far as it does.
 // - Private books: Clearing/Port/TermPrices.swift computes the charge again for their sheets, and SheetRows.swift beside
 //   it may raise it. The proofs take it from the sheet as one amount for each short lot.
 // - The parameters, if they change: ClearingModel/MarketGenesis.swift has their defaults, limits and encoding, and
