@@ -1,8 +1,8 @@
 // An account as far as the house may act on it, which is at the last usable prices (STOP-2).
 //
 // A price is usable if it is fresh and not in doubt. While a resumed chain holds payouts, the grace after its outage must be over
-// too. A position without a usable price cannot be closed, and what it has gained or lost since
-// its last usable price, its firm mark, is not certain. So the account is judged by
+// too. A position without a usable price cannot be closed, and what it has gained or lost since its last usable price, its firm
+// mark, is not certain. So the account is judged by
 //
 //   firm equity = equity at the marks - gain in open steps + credit for the other positions - what a pool reserves for clients
 //
