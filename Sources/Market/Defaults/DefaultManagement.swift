@@ -4,6 +4,9 @@
 // Terms
 //
 // - Margin call: equity is below the maintenance margin. The account is warned, and liquidated if the next prices confirm it.
+//   A deep breach needs no confirmation.
+// - Usable price: one that is fresh and not in doubt. The house acts on no other.
+// - Pool: the account that holds the net positions of a private book, which is a venue that trades off the chain.
 // - Review: the check of one account after new prices. It begins or ends a margin call, a warning or a liquidation.
 // - Stop level: a lower threshold, at least a third of the maintenance margin. Below it the house does not wait for buyers.
 //   It has nothing to do with a trader's stop orders.
@@ -13,8 +16,9 @@
 // - Backstop provider: an account that has offered in advance to take over positions.
 // - Takeover: a bidder or a backstop provider takes a share of the positions at the mark, and is paid a reward.
 // - Tear-up: positions that nobody buys are closed at the mark against the holders of the opposite side.
-// - Waterfall: the fixed order of those who pay a debt. They are the house's own capital, the insurance fund, the default fund,
-//   which belongs to the members who paid into it, and at last those who gained from the same prices.
+// - Waterfall: the fixed order of those who pay a debt. They are the debtor's own share of the default fund, the house's
+//   capital, the insurance fund, the default fund, which belongs to the members who paid into it, a further call on those
+//   members' cash, and at last those who gained from the same prices.
 // - Step: the move of an expiry's marks from one usable price to the next, which tells who gained from the move that caused a
 //   debt. It is open while the price is not usable.
 // - Refund: what a debtor recovers later goes back through the waterfall, beginning with those who paid last.
@@ -50,7 +54,8 @@
 // 3. In phase 7, `takeLiquidationTurns` calls `takeTurns` (Turns/StopRules+Turns.swift). `TurnQueue` (Turns/TurnQueue.swift) says
 //    whose turn it is, and `takeTurn` cancels that account's orders and calls `sellSlice`.
 // 4. `ForcedSale.sellOnBook` (ForcedSales/ForcedSale.swift) chooses fills within a `CostLimit` (ForcedSales/CostLimit.swift), and
-//    `take` executes each through `Trading.force` (Trading/Matching/ForcedFills.swift).
+//    `take` executes each through `Trading.force` (Trading/Matching/ForcedFills.swift). If the book does not buy enough, later
+//    turns also accept bids (ForcedSales/StopRules+Bids.swift) and call the backstop providers.
 // 5. The cash moves. `Trading.novate` (Trading/Matching/Novation.swift) has `Portfolios.trade` pay the premium, and
 //    `moveInLiquidation` (Valuation/LiquidationPrices.swift) pays the liquidation fee to the insurance fund.
 //
@@ -58,11 +63,13 @@
 //
 // 1. It begins like a margin call, but the review finds the account below its stop level and makes a cure due.
 // 2. Still in phase 6, `endSteps` calls `StopRules.payDebts` (Waterfall/StopRules+Debts.swift), which finds what each account owes.
+//    A debtor's waiting withdrawals and its free bond return to its account first.
 // 3. `LossSharing` (Waterfall/LossSharing.swift) goes through the waterfall with `drawOnFunds` and then `chargeWinners`. The cash
 //    moves in `LossSharing.pay`, from each payer to the debtor.
 // 4. In phase 7, the debtor's turn is a `cure` (Turns/StopRules+Cure.swift). It sells to the book as above, and then to the backstop
 //    providers (ForcedSales/ForcedSale+Takeovers.swift). `HolderQueues.tearUp` (TearUps/HolderQueues.swift) closes the rest.
 //    A takeover and a tear-up both move the positions, and their price, through `Trading.exchange` (Trading/Matching/Novation.swift).
+//    What the sale adds to the debt goes through `drawOnFunds` as well.
 // 5. If the sale leaves the debtor any equity, `releaseIfCovered` (Reviews/StopRules.swift) moves it to the insurance fund, and
 //    `Refunds.pay` (Waterfall/Refunds.swift) passes it on to those who paid.
 //

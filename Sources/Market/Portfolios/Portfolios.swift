@@ -33,7 +33,7 @@
 // - A *cell* has the sums of one account in one underlying: its gain in each scenario, and what the charges are levied
 //   on. The margin follows from the cell alone, so an order costs the same however much the account holds.
 // - A *twin* is a second cell for the same positions without the open orders. The maintenance margin and the stop
-//   level are read from it.
+//   level are read from it. Only an account with open orders needs one.
 // - The *need* of some lots is the most that they can add to any cell's initial margin, as if nothing hedged them.
 // - A *cushion* is a lower bound on a cell's value less its initial margin. Each order lowers it by its need. While
 //   cash and cushions together are not negative, the account is covered and no scenario has to be summed.
@@ -100,8 +100,8 @@
 //
 // A rule is stated once, but several bounds and copies must agree with it. The short-option charge, for example, is a
 // share of the index for each option that could be short. Another rate needs no code, because a quorum sets
-// `risk.shortOptionPpm`. Another formula belongs to a new protocol version, so the released one moves to Earlier first.
-// It touches these files, which are in this module unless another is named:
+// `risk.shortOptionPpm` and `risk.maintenanceShortOptionPpm`. Another formula belongs to a new protocol version, so the
+// released one moves to Earlier first. It touches these files, which are in this module unless another is named:
 //
 // - The formula: `margin(of:losing:)` in Marks/MarginRates.swift, for the initial and the maintenance margin.
 // - What it is levied on: `LotCharge.short` in Marks/LotRisk.swift. Marks/LotRisks.swift (for combos),
@@ -111,13 +111,16 @@
 // - The bound behind the cushions: `need` in Marks/MarginRates.swift must never be less than what a lot adds.
 // - An announced increase: Marks/MarginRaise.swift.
 // - The watch: Watch/LotProfile.swift computes a lot's charge again, and must move at least as far as it does.
+//   Watch/Headroom.swift allows for the number of times that the formula rounds.
 // - Private books: Clearing/Port/TermPrices.swift computes the charge again for their sheets, and SheetRows.swift beside
-//   it may raise it. The proofs take it from the sheet as one amount for each short lot.
+//   it may raise it. The sheet has it as one amount for each short lot, `shortCharge`. If that is no longer enough, its
+//   readers change too: Sheets.swift and MemberShare.swift in Chain/Books/Rules, SheetCoefficients.swift in
+//   Crypto/ZeroKnowledge/BookProofs, and PrivateBookSummaries.swift in SDK/APIModel/Books.
 // - The parameters, if they change: ClearingModel/MarketGenesis.swift has their defaults, limits and encoding, and
 //   ClearingModel/Amendments/MarketParameter.swift their names. GenesisFile.swift and GenesisFile+Terms.swift in
 //   SDK/APIModel/Genesis have their JSON, which docs/openapi.yaml describes.
-// - The reference model, which repeats the rule independently: Model+Margin.swift and Books/PlainMarket.swift in
-//   Lab/Reference.
+// - The reference model, which repeats the rule independently: Model+Margin.swift, Books/PlainMarket.swift and
+//   Books/PlainBook.swift in Lab/Reference.
 // - The specification in docs/spec/market/clearing: rules 22 and 23 and RAISE-1 in margin.md, the table in
 //   parameters.md, a line each in orders.md (combos) and expiry.md, and every example that has a short option.
 //

@@ -1,4 +1,12 @@
 // The phases of a block, in their order (rule 8).
+//
+// ClearingHouse.swift introduces the parts that these phases call. To follow the money from here, read "The path of an order"
+// in Trading/Trading.swift, and the paths of a margin call and a default in Defaults/DefaultManagement.swift.
+//
+// Three things in the engine's code can be skipped. `Mutant.has` switches on a deliberate bug for the tests, and is always
+// false in the executable. An opening guard that asks the `era` serves old blocks. A call of `EarlierRules` does nothing to a
+// market that has always had today's rules. Tags such as "rule 8", D6 and STOP-3 are numbered rules in docs/spec, where a
+// search finds each.
 
 import Ledger
 import Primitives
@@ -35,19 +43,19 @@ extension ClearingHouse {
     applyNewTerms(input)
     // 3. What time alone brings about.
     applyDeadlines()
-    // 4. What earlier versions' defaults have left to do, and the other systems' deadlines.
-    EarlierRules.liquidate(in: &self)
+    // 4. What defaults under earlier versions have left to do, and the deadlines of swaps, links, shards and private books.
+    EarlierRules.actOnDefaults(in: &self)
     pass(.begin, to: interchain)
     if progress.holdsAnyAccount { custody.collectDebts(defaults: defaults, in: &market) }
     progress.firstOfCommands = market.totals.nextEvent
-    // 5. Observations, money and cancels.
+    // 5. Observations, deposits and cancels.
     execute(.cancels, of: input.transactions, classes, interchain, into: &outcomes)
     // 6. New prices, with their settlements, margin calls and debts.
     applyPrices(before: input.transactions)
     bookPayoffs(before: input.transactions)
     judgeFund(before: input.transactions)
     if Mutant.has(.pricesBeforeBatch), let lock { endBatch(lock, input.sealing.verdict, into: &outcomes) }
-    // 7. Makers first, then forced sales, then triggers, then everything that may take.
+    // 7. Makers first, then forced sales, then triggers, then all other transactions, such as takers and withdrawals.
     execute(.postOnly, of: input.transactions, classes, interchain, into: &outcomes)
     takeLiquidationTurns(ofPools: false)
     fireTriggers()
@@ -129,7 +137,7 @@ extension ClearingHouse {
   }
 
   /// Runs a step of default management as an internal transaction, unless nobody is in default.
-  mutating func liquidate(_ step: (inout DefaultManagement, inout Trading, inout MarketState) -> Void) {
+  mutating func manageDefaults(_ step: (inout DefaultManagement, inout Trading, inout MarketState) -> Void) {
     guard !defaults.isIdle(in: market) else { return }
     openTransaction()
     let first = market.totals.nextEvent
@@ -142,7 +150,7 @@ extension ClearingHouse {
 
   private mutating func takeLiquidationTurns(ofPools: Bool) {
     guard market.era.checksSolvency else { return }
-    liquidate { defaults, trading, market in defaults.takeTurns(ofPools: ofPools, trading: &trading, in: &market) }
+    manageDefaults { defaults, trading, market in defaults.takeTurns(ofPools: ofPools, trading: &trading, in: &market) }
   }
 
   /// If a member wants to leave the default fund in this block, finds out whether a loss may reach the fund (LIQ-13).

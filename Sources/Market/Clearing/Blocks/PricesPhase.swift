@@ -12,6 +12,7 @@ extension ClearingHouse {
     let roundsBefore = market.totals.rounds
     let settledBefore = market.totals.settledInstruments
     let firstEvent = market.log.events.count
+    // A market with liquidation notes who gains from these prices, because they pay last for a debt that the prices cause.
     let steps = market.marks.countsGaps ? StepGains(since: &market.marks) : nil
 
     // An expiry that a minute without prices has made final is not settled on later ones (rule 27).
@@ -27,6 +28,7 @@ extension ClearingHouse {
 
     let hasNewRounds = market.totals.rounds != roundsBefore
     let hasSettled = market.totals.settledInstruments != settledBefore
+    // Only the block that activates a version can be remarked by an upgrade, which moves marks without a new round.
     if hasNewRounds || hasSettled || market.isRemarkedByUpgrade || market.block.hasNewMargins {
       let scope = reviewScope(before: inputs)
       if let steps {
@@ -36,6 +38,7 @@ extension ClearingHouse {
           ValidatorActions.recallBonds(for: left, in: &market)
         }
       } else {
+        // A market without liquidation makes margin calls, and nothing more.
         defaults.checkMargins(scope, trading: &trading, in: &market)
       }
     } else if defaults.hasReviewBacklog {

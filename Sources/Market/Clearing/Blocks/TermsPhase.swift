@@ -12,12 +12,13 @@ extension ClearingHouse {
   mutating func applyNewTerms(_ input: BlockInput) {
     ValidatorActions.beginBlock(input, in: &market)
     prolongPeriods()
-    // This step and the next of `EarlierRules` begin the risk rules that an upgrade has brought.
+    // After an upgrade, this begins and ends the notices of higher margins (`RunningNotices`).
     EarlierRules.advanceMarginNotices(defaults: defaults, in: &market)
     Measures.lapse(trading: &trading, in: &market)
     MarketChanges.enactDecided(trading: &trading, custody: &custody, in: &market)
     let now = market.now
     if market.block.isHeld { market.oracle.renewGraces(under: market.rulebook, at: now) }
+    // After an upgrade, this begins the risk rules that had to wait for the end of a grace.
     EarlierRules.beginBystanderRules(in: &market)
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
     advanceOutageAddOns(ledBy: input.leader)

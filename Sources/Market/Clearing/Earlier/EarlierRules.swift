@@ -10,8 +10,8 @@ import Primitives
 
 enum EarlierRules {
   /// Phase 4. Versions 1 to 3 take their turns of liquidation here. Later versions only wind up what those have left behind.
-  static func liquidate(in house: inout ClearingHouse) {
-    house.liquidate { defaults, trading, market in defaults.liquidate(trading: &trading, in: &market) }
+  static func actOnDefaults(in house: inout ClearingHouse) {
+    house.manageDefaults { defaults, trading, market in defaults.liquidate(trading: &trading, in: &market) }
   }
 
   /// The start of phase 6. Version 3 ends the relief of accounts that have restored their margin.

@@ -291,7 +291,8 @@ public enum Action: Hashable, Sendable {
   /// For swaps, links or shards; alone in its transaction.
   case port(PortRequest)
 
-  /// D6.
+  /// When the action runs within its block. `cancels` go first, with deposits and prices, then `postOnly` orders, and last
+  /// `rest`, which means all others (D6).
   public var orderClass: OrderClass {
     switch self {
     case .place(let order): order.postOnly ? .postOnly : .rest

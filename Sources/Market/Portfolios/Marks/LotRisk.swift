@@ -10,7 +10,7 @@ public struct LotCharge: Equatable, Sendable {
   private static var hourCycle: Int64 { 1_024 }
 
   /// The number of short lots of options, on which the short-option charge is levied. `LotRisk.init` decides which lots
-  /// count, and MarginRates.swift lists what else a change of that charge touches.
+  /// count, and Portfolios.swift lists what else a change of that charge touches.
   var short: Quantity = 0
   /// The part of the value of long options that is no collateral (Z3).
   public var haircut: Amount = 0

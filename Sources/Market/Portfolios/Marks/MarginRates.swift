@@ -9,19 +9,8 @@
 // charge, which is 14,925.
 //
 // Changing a charge. `margin` is the rule, but other code bounds it or repeats it. A bound that falls below the rule
-// lets an order pass or an account go unchecked, on some nodes and not on others. A change of the short-option charge
-// touches these places:
-//
-//     MarginRates.margin                  levies it, in both margins
-//     MarginRates.need                    bounds what one lot adds to it, so that most orders need no scenario
-//     Marks/MarginRaise.swift             levies an announced increase of its rate
-//     Marks/LotRisk.swift                 says which lots count as short, in `LotCharge.short`
-//     Watch/LotProfile.swift              bounds how far new prices move it, so that most accounts need no check
-//     Clearing/Port/TermPrices.swift      repeats it for each lot on the sheets of private books
-//     Lab/Reference                       repeats it independently, in Model+Margin.swift and Books/PlainMarket.swift
-//
-// Its rate is the parameter `RiskParameters.shortOption`, and a new rate needs no change of code. The bounds in
-// Watch/ScenarioSums.swift call `margin`, so they follow by themselves unless the charge needs a new sum in `CellSums`.
+// lets an order pass or an account go unchecked, on some nodes and not on others. The overview in Portfolios.swift
+// lists those places, for the example of the short-option charge.
 
 public import Primitives
 
