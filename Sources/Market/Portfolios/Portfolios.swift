@@ -25,7 +25,7 @@
 //   all accounts is the *exposure*, which the *gap allowance* limits.
 // - An expiry's *step* runs from one usable price to the next, and ends at the *firm marks*. What an account has gained
 //   in a step that has not ended is its *open gain*, and is no collateral. (The counter `step` is something else: it
-//   counts transactions and the phases of a block.)
+//   counts transactions, and the auctions and the sweep of combos in a block.)
 //
 // These terms belong to the caches:
 //
@@ -141,7 +141,7 @@ public struct Portfolios: Sendable {
   public internal(set) var touched: [Touch] = []
   /// All accounts by number. The house's own come first.
   public internal(set) var accounts: [LiveAccount] = []
-  /// Counts the transactions and the phases of blocks. An account is remembered as covered only within one of them.
+  /// Counts transactions, and the auctions and sweeps of combos in blocks. An account is remembered as covered only within one.
   var step: UInt64 = 0
   var store: HoldingStore
   /// The holding that changed last. The next question is usually about it, and then needs no search.

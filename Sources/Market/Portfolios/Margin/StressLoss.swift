@@ -69,7 +69,7 @@ extension Portfolios {
   /// An account's equity after its worst loss in the scenarios or between them (MARGIN-7).
   ///
   /// It is nil for a fully collateralised account, and for one whose `present` equity would be enough even if none of its
-  /// positions hedged another. Neither can owe anything in this case.
+  /// positions hedged another. Neither counts in this case.
   fileprivate func equityAfterWorstLoss(
     _ account: AccountIndex, from present: Int128, _ margin: inout PortfolioMargin, _ marks: inout Marks
   ) -> Int128? {
