@@ -58,7 +58,7 @@ public struct Marks: Sendable {
   public private(set) var lots: LotRisks = LotRisks()
   /// The index and the margin rates of each underlying.
   public private(set) var rates: [MarginRates] = []
-  /// The rules that apply now. Every part of the engine reads them from here.
+  /// The rules that apply now. Every part that has the marks reads them from here.
   public private(set) var era: Era = .first
   /// The margin rules that are announced, and cannot cause a margin call yet.
   public private(set) var notices: RunningNotices = RunningNotices()

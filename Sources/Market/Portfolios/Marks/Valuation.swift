@@ -1,7 +1,7 @@
 // One contract's mark, its Greeks and its gain in each scenario, all for one long lot.
 //
 // This is where prices of whole contracts become the rounded amounts that margins are summed from. The limits on prices
-// keep every figure within 64 bits. The products wrap rather than trap, so that a damaged record cannot stop a node.
+// keep every figure within 64 bits. The products wrap rather than trap.
 
 import Pricing
 public import Primitives
