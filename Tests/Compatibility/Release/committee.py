@@ -1,13 +1,16 @@
-"""What happens on `upgraded`, `migrated`, `jailed` and `committee`: upgrades, elections, lost shares, sealed orders."""
+"""What happens on `upgraded`, `migrated`, `replaced`, `jailed` and `committee`.
+
+They have upgrades, validator changes, elections, lost shares and sealed orders.
+"""
 
 import re
 import struct
 import time
 
 from network import Node, digest, require, say, sized, wait
-from recording import Recording
+from recording import PROTOCOL_VERSION, Recording
 from relay import kind_of
-from scenarios import FOUNDERS, FUTURE, NEAR, decide, listing, sync_state
+from scenarios import FOUNDERS, FUTURE, NEAR, decide, last_change, listing, sync_state
 
 JAIL_PERIODS, CEREMONY_MESSAGES, BUNDLES, HELD = 49, 72, 75, 76
 COIN = b"\x02"
@@ -41,11 +44,11 @@ def upgrade(net: Recording) -> None:
 
 
 def migrate(net: Recording) -> None:
-    """The ledgers have single blocks and then runs, and the margin notices of both upgrades have not ended."""
-    say("two upgrades from version 2")
+    """The ledgers have single blocks and then runs, and the margin notices of the upgrades have not ended."""
+    say("every upgrade from version 2")
     create(net, protocolVersion=2)
     node = net.nodes["node0"]
-    for version in [3, 4]:
+    for version in range(3, PROTOCOL_VERSION + 1):
         net.trade("alice", "maker", NEAR, "1", 12_000)
         activation = node.height() + 100
         decide(net, "upgrade", version, "--from", activation)
@@ -53,6 +56,33 @@ def migrate(net: Recording) -> None:
         require(node.status()["protocolVersion"] == version, f"version {version} did not begin in block {activation}")
     require(node.status().get("marginNoticeEnd"), "no margin notice is running")
     node.root(net.trade("alice", "maker", NEAR, "1", 12_000)["height"] + 70)
+    net.stop(*net.processes)
+
+
+def replace_validators(net: Recording) -> None:
+    """node4 takes the seat of the stopped node3, and node2 moves to the key and the address of node5 (CHANGE-1)."""
+    say("a replacement, and a rotation that moves an address")
+    create(net)
+    node = net.nodes["node0"]
+    for name in ["node4", "node5"]:
+        net.add_node(name)
+        net.start(name)
+
+    def wait_for_seat(name: str) -> None:
+        def is_seated() -> bool:
+            return any(one["key"] == net.account(name) for one in node.get("/v1/validators")["validators"])
+
+        wait(f"the seat of {name}", is_seated, 120, 0.2)
+
+    net.stop("node3")
+    decide(net, "replace", "node3", "node4", net.account("node4"), net.addresses["node4"])
+    wait_for_seat("node4")
+    net.command("node2", "validator", "rotate-key", net.account("node5"), "--address", net.addresses["node5"])
+    number = last_change(net)
+    for name in ["node0", "node1"]:
+        net.command(name, "validator", "approve", number)
+    wait_for_seat("node5")
+    node.root(net.trade("alice", "maker", NEAR, "1", 12_000)["height"])
     net.stop(*net.processes)
 
 

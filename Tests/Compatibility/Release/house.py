@@ -1,7 +1,9 @@
-"""What happens on the networks `governed` and `legacy`, which have one validator each.
+"""What happens on the networks `governed`, `unwound`, `deferred` and `legacy`, which have one validator each.
 
-`governed` has every kind of market change, an open price step, and an expiry inside a gap. `legacy` stays at protocol
-version 3, because only the default rules of that version write claims, close-outs and reliefs.
+`governed` has every kind of market change, an open price step, an overdue surface, and an expiry inside a gap.
+`unwound` ends in the middle of a default. `deferred` stays at protocol version 4, which does not carry surfaces, so
+that a single validator can leave one expiry without a price. `legacy` stays at version 3, because only the default
+rules of that version write claims, close-outs and reliefs.
 """
 
 import time
@@ -10,8 +12,8 @@ from network import require, say, wait
 from recording import PROTOCOL_VERSION, Recording
 from scenarios import ETHER, EXPIRING, FEES, FUTURE, listing, stage_of
 
-CLOSE_OUTS, RELIEFS, OPEN_GAINS = 36, 37, 79
-LEGACY_VERSION = 3
+CLOSE_OUTS, RELIEFS, OPEN_GAINS, LOST_HEDGES = 36, 37, 79, 109
+LEGACY_VERSION, UNCARRIED_VERSION = 3, 4
 # More than the 10 s without an index that make an outage (LIQ-2).
 OUTAGE_SECONDS = 13
 LATER_ETHER = "ETH-25SEP26"
@@ -21,7 +23,7 @@ LISTING_RULE = {
 }
 
 
-def open_network(net: Recording, version: int = PROTOCOL_VERSION) -> None:
+def open_network(net: Recording, version: int = PROTOCOL_VERSION, **terms: object) -> None:
     """One validator, two hours before an expiry."""
     net.add_node("node0")
     net.prices = {"BTC": 100_000, "ETH": 3_500}
@@ -39,6 +41,7 @@ def open_network(net: Recording, version: int = PROTOCOL_VERSION) -> None:
         liquidation={"graceSeconds": 1, "bookTurns": 1, "auctionTurns": 2, "lastTurns": 2},
         custody={"sources": ["bank"]},
         parameters={"marginNoticeSeconds": 3_600},
+        **terms,
     )
     net.start("node0")
     net.move(BTC=100_000, ETH=3_500)
@@ -73,6 +76,64 @@ def confirm_a_measure(net: Recording) -> None:
     enact(net, "risk-manager", net.account("bob"))
     net.command("bob", "risk", "margin", "BTC", "10%", "--reason", "a fast market")
     enact(net, "confirm", "BTC", "margin")
+
+
+def correct_a_deposit(net: Recording) -> None:
+    """Carol's key attests a mistyped deposit. Frank has given most of it away, so he owes the house (CORRECT-4)."""
+    say("an attestation key and a correction")
+    net.command("node0", "validator", "attestation-key", "set", net.account("carol"))
+    deposit = ["--source", "bank", "--number", 1, "--account", net.account("frank"), "--amount", 500]
+    net.command("carol", "attest", "deposit", *deposit)
+    net.command("frank", "transfer", "--to", net.account("alice"), "--amount", 460)
+    enact(net, "correction", *deposit, "--new-amount", 50)
+
+
+def carry_a_surface(net: Recording) -> None:
+    """The last expiry gets no more surfaces, and its carried one is soon overdue (CARRY-4)."""
+    say("an overdue surface")
+    net.command("node0", "validator", "propose", "parameter", "surfaceCarrySeconds", 2)
+    net.expiries.pop()
+    wait("an overdue surface", lambda: b'"overdue"' in net.nodes["node0"].request("/v1/oracle")[1])
+
+
+def list_option(net: Recording, name: str) -> None:
+    net.act("authority", {"type": "list", "instruments": [{"instrument": name, "tick": "1", "lot": "0.01"}]})
+
+
+def postpone_an_unwinding(net: Recording) -> None:
+    """Erin's tear-up takes Bob's hedge. Both hold an option whose smile keeps jumping, which the house cannot close.
+
+    So Bob's repair waits (STOP-13), and Erin stays a debtor whose payers may still get a refund (CHARGE-8).
+    """
+    say("a lost hedge, and payments that await a refund")
+    option = LATER_ETHER + "-5000-C"
+    list_option(net, option)
+    for name in ["bob", "erin"]:
+        net.trade(name, "alice", option, "0.01", 200)
+    net.trade("bob", "erin", ETHER, "10", 3_500)
+    net.trade("maker", "bob", LATER_ETHER, "10", 3_500)
+    # Each round reports 25 points more than the one before, so a jump always awaits confirmation (SURF-4).
+    began = time.monotonic()
+    net.volatility = lambda: 0.8 + 0.25 * (time.monotonic() - began)
+    time.sleep(1)
+    net.prices["ETH"] = 10_000
+    wait("Bob's lost hedge", lambda: net.has_record(LOST_HEDGES, net.keys["bob"].public), 10)
+    net.stop("node0")
+
+
+def defer_a_gain(net: Recording) -> None:
+    """Dave's future loses more than he has while his call has no price, so Alice's gain is locked (CHARGE-6)."""
+    say("a hidden debt")
+    call = "BTC-25SEP26-100000-C"
+    list_option(net, call)
+    net.trade("dave", "maker", call, "1", 16_800)
+    net.trade("alice", "dave", FUTURE, "1", 100_000)
+    net.expiries.pop()
+    time.sleep(OUTAGE_SECONDS)
+    net.move(BTC=130_000)
+    wait("Alice's deferred gain", lambda: net.has_record(OPEN_GAINS, net.keys["alice"].public))
+    net.nodes["node0"].root(net.nodes["node0"].height())
+    net.stop("node0")
 
 
 def open_a_step(net: Recording) -> None:

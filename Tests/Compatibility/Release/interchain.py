@@ -6,8 +6,9 @@ from typing import Any
 
 from network import free_port, require, say, wait
 from recording import Recording
-from scenarios import FAR, FUTURE, NEAR, listing
+from scenarios import FAR, FUTURE, NEAR, last_change, listing
 
+CONTROLS = 95
 SEGMENT_MILLISECONDS = 500
 DEPOSIT_NUMBERS = itertools.count(1)
 
@@ -127,8 +128,16 @@ def close_a_shard(anchor: Recording, shard: Recording) -> None:
     anchor.program.run("shard", "bond", "release", *name, *signing)
 
 
+def deliver_a_measure(anchor: Recording, shard: Recording) -> None:
+    """Dave becomes the anchor's risk manager, and his raise of a margin reaches the shard (HALT-9)."""
+    anchor.command("node0", "validator", "propose", "risk-manager", anchor.account("dave"))
+    anchor.command("node1", "validator", "approve", last_change(anchor), "--wait")
+    anchor.command("dave", "risk", "margin", "BTC", "10%", "--reason", "a fast market")
+    wait("the measure on the shard", lambda: shard.has_record(CONTROLS, b"\0"))
+
+
 def use_a_shard(anchor: Recording, shard: Recording) -> None:
-    """A claim and a false challenge. One archive is kept from the genesis on, and the others until they compact."""
+    """A claim, a measure and a false challenge. One archive is kept from the genesis, the others until they compact."""
     say("an open shard")
     archive, name = open_shard(anchor, shard, halt="10m"), ["--shard", shard.folder.name]
     shutil.copytree(
@@ -136,6 +145,7 @@ def use_a_shard(anchor: Recording, shard: Recording) -> None:
     )
     anchor.command("alice", "shard", "exit", *name, "--from", archive)
     anchor.command("bob", "shard", "force", "withdraw", *name, "--amount", 2_000)
+    deliver_a_measure(anchor, shard)
 
     def challenged() -> bool:
         posted = [one for one in anchor.ask("shard", "status", *name)["checkpoints"] if one["state"] == "posted"]

@@ -69,12 +69,12 @@ class Key:
     def sign(self, message: bytes) -> bytes:
         return self.secret.sign(message).signature
 
-    def transaction(self, chain: bytes, action: bytes) -> bytes:
-        """A signed transaction of one action that is valid for two minutes."""
+    def transaction(self, chain: bytes, *actions: bytes) -> bytes:
+        """A signed transaction that is valid for two minutes."""
         now = time.time_ns()
         nonce = now // 10**6 << 20 | secrets.randbits(20)
-        terms = struct.pack("<Qq?BI", nonce, now + 120 * 10**9, False, 0, 1)
-        body = b"\x01" + chain + self.public + self.public + terms + action
+        terms = struct.pack("<Qq?BI", nonce, now + 120 * 10**9, False, 0, len(actions))
+        body = b"\x01" + chain + self.public + self.public + terms + b"".join(actions)
         return body + self.sign(b"novation/transaction/v1" + body)
 
     def transfer(self, chain: bytes, to: "Key") -> bytes:

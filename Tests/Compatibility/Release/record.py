@@ -21,6 +21,7 @@ from typing import Any
 
 import books
 import committee
+import crowd
 import house
 import interchain
 import laggard
@@ -199,6 +200,12 @@ def record_migration(executable: Path, scratch: Path, census: Census) -> None:
         record_heads(net, census)
 
 
+def record_replacements(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "replaced") as net:
+        committee.replace_validators(net)
+        record_heads(net, census)
+
+
 def record_jail(executable: Path, scratch: Path, census: Census) -> None:
     with Recording(executable, scratch / "jailed") as net:
         committee.jail_for_outliers(net)
@@ -210,9 +217,35 @@ def record_governance(executable: Path, scratch: Path, census: Census) -> None:
         house.open_network(net)
         house.change_the_market(net)
         house.confirm_a_measure(net)
+        house.correct_a_deposit(net)
+        house.carry_a_surface(net)
         house.open_a_step(net)
         house.skip_an_expiry(net)
         record_heads(net, census)
+
+
+def record_unwinding(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "unwound") as net:
+        house.open_network(net, risk={"surfaceMovePpm": 150_000})
+        house.postpone_an_unwinding(net)
+        record_heads(net, census)
+    require(house.LOST_HEDGES in census.tables, "the unwinding was over before the node stopped")
+
+
+def record_deferral(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "deferred") as net:
+        house.open_network(net, house.UNCARRIED_VERSION)
+        house.defer_a_gain(net)
+        record_heads(net, census)
+
+
+def record_crowd(executable: Path, scratch: Path, census: Census) -> None:
+    with Recording(executable, scratch / "crowded") as net:
+        crowd.open_accounts(net)
+        crowd.settle(net)
+        crowd.end_with_a_backlog(net)
+        record_heads(net, census)
+    require(crowd.REVIEW_BACKLOG in census.tables, "the reviews were over before the node stopped")
 
 
 def record_legacy_defaults(executable: Path, scratch: Path, census: Census) -> None:
@@ -293,7 +326,11 @@ PARTS = {
     "custody": record_custody,
     "upgrade": record_upgrade,
     "migration": record_migration,
+    "replacements": record_replacements,
     "governance": record_governance,
+    "unwinding": record_unwinding,
+    "deferral": record_deferral,
+    "crowd": record_crowd,
     "legacy-defaults": record_legacy_defaults,
     "recent-roots": record_recent_roots,
     "committee": record_committee,

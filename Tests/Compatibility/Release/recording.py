@@ -17,7 +17,7 @@ from typing import Any
 from network import Key, Node, Program, free_port, require, sized, wait
 from relay import Filter, Relays
 
-PROTOCOL_VERSION = 4
+PROTOCOL_VERSION = 5
 TRADERS = ["alice", "bob", "carol", "dave", "erin", "frank", "maker", "custodian", "authority"]
 
 
@@ -38,6 +38,8 @@ class Recording:
         # Of validators that disagree with `prices`.
         self.outliers: dict[str, dict[str, int]] = {}
         self.expiries: list[str] = []
+        # Of every surface, at the moment when it is reported.
+        self.volatility: Callable[[], float] = lambda: 0.6
         self.chain = b""
         self.began = 0
         self.clock = (0.0, 1)
@@ -127,10 +129,11 @@ class Recording:
                 self.nodes[name].request("/v1/test/observations", json.dumps(observation).encode())
 
     def observation(self, prices: dict[str, int]) -> dict[str, object]:
+        smile = [f"{self.volatility():.4f}"] * 9
         return {
             "prices": [{"underlying": name, "price": str(price)} for name, price in prices.items()],
             "surfaces": [
-                {"underlying": name, "expiry": expiry, "forward": str(price), "volatilities": ["0.6"] * 9}
+                {"underlying": name, "expiry": expiry, "forward": str(price), "volatilities": smile}
                 for name, price in prices.items()
                 for expiry in self.expiries
                 if expiry > self.market_time()
