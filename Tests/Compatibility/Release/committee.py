@@ -70,7 +70,7 @@ def replace_validators(net: Recording) -> None:
 
     def wait_for_seat(name: str) -> None:
         def is_seated() -> bool:
-            return any(one["key"] == net.account(name) for one in node.get("/v1/validators")["validators"])
+            return any(one["publicKey"] == net.account(name) for one in node.get("/v1/validators")["validators"])
 
         wait(f"the seat of {name}", is_seated, 120, 0.2)
 

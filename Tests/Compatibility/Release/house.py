@@ -1,9 +1,9 @@
 """What happens on the networks `governed`, `unwound`, `deferred` and `legacy`, which have one validator each.
 
-`governed` has every kind of market change, an open price step, an overdue surface, and an expiry inside a gap.
-`unwound` ends in the middle of a default. `deferred` stays at protocol version 4, which does not carry surfaces, so
-that a single validator can leave one expiry without a price. `legacy` stays at version 3, because only the default
-rules of that version write claims, close-outs and reliefs.
+`governed` has every kind of market change, an overdue surface, and an expiry inside a gap. `unwound` ends in the middle
+of a default. `deferred` has open price steps. It stays at protocol version 4, because under later rules a single
+validator cannot move an unusable mark. `legacy` stays at version 3, because only the default rules of that version
+write claims, close-outs and reliefs.
 """
 
 import time
@@ -132,23 +132,24 @@ def defer_a_gain(net: Recording) -> None:
     time.sleep(OUTAGE_SECONDS)
     net.move(BTC=130_000)
     wait("Alice's deferred gain", lambda: net.has_record(OPEN_GAINS, net.keys["alice"].public))
-    net.nodes["node0"].root(net.nodes["node0"].height())
-    net.stop("node0")
 
 
 def open_a_step(net: Recording) -> None:
-    """A price that returns after an outage is not usable during the grace, so its step stays open (CHARGE-1).
+    """Under version 4, a price that returns after an outage is not usable during the grace, so its step stays open.
 
-    The house then keeps the firm mark from before the outage, and what a later trade gains against that mark.
+    The house then keeps the firm mark from before the outage, and what a later trade gains against it (CHARGE-1).
     """
     say("an open price step")
-    net.trade("alice", "maker", ETHER, "10", 3_500)
+    net.trade("bob", "maker", ETHER, "5", 3_500)
     enact(net, "parameter", "liquidation.graceSeconds", 600)
     del net.prices["ETH"]
     time.sleep(OUTAGE_SECONDS)
     net.move(ETH=3_600)
-    net.trade("alice", "maker", ETHER, "1", 3_600)
-    wait("Alice's open gain", lambda: net.has_record(OPEN_GAINS, net.keys["alice"].public))
+    net.trade("bob", "maker", ETHER, "1", 3_600)
+    wait("Bob's open gain", lambda: net.has_record(OPEN_GAINS, net.keys["bob"].public))
+    require(net.has_record(OPEN_GAINS, net.keys["alice"].public), "Alice's gain is no longer deferred")
+    net.nodes["node0"].root(net.nodes["node0"].height())
+    net.stop("node0")
 
 
 def default(net: Recording) -> None:

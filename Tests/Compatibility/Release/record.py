@@ -219,7 +219,6 @@ def record_governance(executable: Path, scratch: Path, census: Census) -> None:
         house.confirm_a_measure(net)
         house.correct_a_deposit(net)
         house.carry_a_surface(net)
-        house.open_a_step(net)
         house.skip_an_expiry(net)
         record_heads(net, census)
 
@@ -236,6 +235,7 @@ def record_deferral(executable: Path, scratch: Path, census: Census) -> None:
     with Recording(executable, scratch / "deferred") as net:
         house.open_network(net, house.UNCARRIED_VERSION)
         house.defer_a_gain(net)
+        house.open_a_step(net)
         record_heads(net, census)
 
 
