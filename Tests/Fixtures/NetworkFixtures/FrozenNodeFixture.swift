@@ -31,9 +31,8 @@ extension FrozenNodeFixture {
       let today: JSON =
         command.isEmpty
         ? api.get(answer["path"].text).json : try network.frozen.ask(command + ["--socket", api.socket])
-      // A node has these only after minutes of probes, and while it has been given prices.
       let missing: Set<String> = keyPaths(answer["document"]).subtracting(keyPaths(today)).filter {
-        name != "live" || !($0.hasPrefix(".predictionError.") || $0.hasPrefix(".underlyings[].expiries[]"))
+        name != "live" || !isAbsentAfterRevival($0)
       }
       #expect(missing.sorted() == [], "\(answer["path"].text) \(command)")
     }
@@ -44,6 +43,12 @@ extension FrozenNodeFixture {
     let today: Exposition = try Exposition(network.api("node0").get("/metrics").body)
     #expect(!released.families.isEmpty)
     #expect(released.families.filter { today.families[$0.key]?.kind != $0.value.kind }.keys.sorted() == [])
+  }
+
+  /// A node has these keys only after minutes of probes, while it is given prices, or while an expiry is still open.
+  private func isAbsentAfterRevival(_ path: String) -> Bool {
+    let prefixes: [String] = [".predictionError.", ".underlyings[].expiries[]", ".underlyings[].surface."]
+    return path == ".underlyings[].surface" || prefixes.contains { path.hasPrefix($0) }
   }
 
   /// Such as ".orders[].price", of every member at any depth.

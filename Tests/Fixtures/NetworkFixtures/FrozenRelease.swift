@@ -48,7 +48,7 @@ final class FrozenRelease: Sendable {
   /// Four validators that began at version 2, during the margin notice of their release's version.
   var migrated: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("migrated")) }
   /// One validator, with every kind of market change and an expiry that waits after a gap. In release 3 it also has a
-  /// relief and a close-out, from release 4 an open price step, and from release 5 an overdue surface and a
+  /// relief and a close-out, in release 4 an open price step, and from release 5 an overdue surface and a
   /// correction's debt.
   var governed: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("governed")) }
   /// From release 4: one validator that stays at version 3, with claims, a relief and a close-out.
@@ -61,9 +61,9 @@ final class FrozenRelease: Sendable {
   var replaced: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("replaced")) }
   /// From release 5: one validator in the middle of a default, with a lost hedge and payments that await a refund.
   var unwound: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("unwound")) }
-  /// From release 5: one validator that stays at version 4, with a hidden debt and a deferred gain.
+  /// From release 5: one validator that stays at version 4, with an open price step, a hidden debt and a deferred gain.
   var deferred: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("deferred")) }
-  /// From release 5: one validator with 600 accounts, an expiry that took several blocks, and a backlog of reviews.
+  /// From release 5: two validators with 600 accounts, an expiry that took several blocks, and a backlog of reviews.
   var crowded: FrozenNetwork { FrozenNetwork(release: self, directory: folder.path("crowded")) }
 }
 

@@ -37,8 +37,8 @@ extension NetworkTests {
       }
       if version >= 4 { small.append(release.legacy) }
       if version >= 5 {
-        small += [release.unwound, release.deferred, release.crowded]
-        large.append(release.replaced)
+        small += [release.unwound, release.deferred]
+        large += [release.replaced, release.crowded]
       }
       for frozen in TestVolume.isFull ? small + large : small {
         let network: RevivedNetwork = try RevivedNetwork(frozen)
