@@ -104,7 +104,7 @@ def network_parameters(path: Path) -> Iterator[Row]:
     for _, name, _ in cases(source):
         terms = rf"case \.{name}:\s+Terms\(\s*summary:\s+{STRING},\s+range: (\S+),\s+initial: (\w+),\s+since: (\d+)"
         summary, bounds, initial, since = find(terms, source, f"the terms of {name}").groups()
-        safe = re.search(rf"self == \.{name} && rules[^?]*\? (\S+)", source)
+        safe = re.search(rf"return self == \.{name} \? (\S+)", source)
         bounds = " to ".join(f"{int(bound):,}" for bound in (safe[1] if safe else bounds).split("..."))
         yield {"Name": f"`{name}`", "Default": f"{int(initial):,}", "Range": bounds, "Since": since, "Meaning": summary}
 
