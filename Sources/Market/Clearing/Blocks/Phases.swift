@@ -4,8 +4,8 @@
 // in Trading/Trading.swift, and the paths of a margin call and a default in Defaults/DefaultManagement.swift.
 //
 // Three things in the engine's code can be skipped. `Mutant.has` switches on a deliberate bug for the tests, and is always
-// false in the executable. An opening guard that asks the `era` serves old blocks. A call of `EarlierRules` does nothing to a
-// market that has always had today's rules. Tags such as "rule 8", D6 and STOP-3 are numbered rules in docs/spec, where a
+// false in the executable. An opening guard that asks the `era` serves old blocks. A call of `EarlierRules` changes no account
+// of a market that has always had today's rules. Tags such as "rule 8", D6 and STOP-3 are numbered rules in docs/spec, where a
 // search finds each.
 
 import Ledger

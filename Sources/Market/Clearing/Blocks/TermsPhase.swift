@@ -64,7 +64,7 @@ extension ClearingHouse {
     progress.wasMarketStopped = (wasIdle || market.block.isHeld) && market.portfolios.tables.positions.count > 0
   }
 
-  /// A network without prices makes blocks only as a slow heartbeat, so a gap between two of them is no outage (PERIOD-4).
+  /// A network without prices makes blocks only as a slow heartbeat, so only a longer gap than that is an outage (PERIOD-4).
   private func wasWithoutPrices(at time: Timestamp) -> Bool {
     guard market.era.rules.pausesPeriods else { return false }
     return !market.oracle.hadPrices(at: time, underlyings: market.terms.underlyings.count)
