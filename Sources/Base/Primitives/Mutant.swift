@@ -37,6 +37,11 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // The promises to bystanders.
   case equityCountsForEachCoin, allowanceBlocksHedges, matchingLegsLeftOpen, fundsKeepRecoveries
   case waitingWithdrawalEscapes, graceDelaysCure, raiseLimitsOffer, pendingSmileTraded, withdrawableIgnoresAllowance
+  // The outcomes of whole runs.
+  case smileShapesIgnored, smileNoticeSkipped, gapSlackWithoutFee, feeCountsAsGapDebt, noRoomToCloseOneSide
+  case lostHedgeUnrepaired, repairTradesDoubtedOptions, basisUnbounded
+  // Exits and amendments.
+  case restingOrdersBlockExit, unfilledStopVanishes, amendedTotalIgnoresFills
   // Carried surfaces.
   case surfaceNotCarried, doubtedSurfaceCarried, carriedSurfaceNeedsNoReserve, carriedSurfaceNeverOverdue
   case carriedOptionTornUpEarly
@@ -128,7 +133,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Repair.
   case repairTrustsOnePeer
   // Risk controls.
-  case measureRenewed, auctionEndsInHalt, takeoverInHalt, shardIgnoresHalt
+  case measureRenewed, auctionEndsInHalt, takeoverInHalt, shardIgnoresHalt, doubtMeasureIgnored, doubtOutlastsLimit
   // Market governance.
   case noticeSkipped, formerRoleKeyAccepted, payoutIgnoresCover, shardKeepsOwnTerms, keyOutlivesExpiry
   case identityKeyKeepsVote, identityKeyReplacesOperator

@@ -7,7 +7,7 @@
 public typealias ProtocolVersion = UInt32
 
 /// The newest version that this program runs. It runs all earlier ones as well.
-public let newestProtocolVersion: ProtocolVersion = 5
+public let newestProtocolVersion: ProtocolVersion = 6
 
 /// The behaviour of one protocol version.
 @frozen public struct ProtocolRules: Hashable, Sendable {
@@ -165,6 +165,27 @@ public let newestProtocolVersion: ProtocolVersion = 5
   @inlinable public var collectsFromHeldWithdrawals: Bool { includes(5) }
   /// CARRY-1 to CARRY-6: an expiry that gets no new surface keeps its last one, on the live index.
   @inlinable public var carriesSurfaces: Bool { includes(5) }
+
+  // After an upgrade the next five groups of rules begin together, and perhaps a little later than the version. So the engine
+  // asks its era for them (MARGIN-9).
+
+  /// MARGIN-8: each expiry's smile also bends and tilts by itself.
+  @inlinable public var marginsSmileShapes: Bool { includes(6) }
+  /// GAP-6: only the fees that a change pays let it add to a gap debt where the allowance is full.
+  @inlinable public var boundsExposureByFees: Bool { includes(6) }
+  /// STOP-16: whoever loses a hedge in a tear-up gets its former risk back, and no doubted option is traded for that.
+  @inlinable public var restoresFormerRisk: Bool { includes(6) }
+  /// REDUCE-1: a reduce-only order that can trade now wins over the account's resting orders.
+  @inlinable public var prefersExits: Bool { includes(6) }
+  /// REDUCE-2: a stop without a limit of the trader's own lasts until its position is closed.
+  @inlinable public var retriesStops: Bool { includes(6) }
+
+  /// BASIS-1: an expiry's basis moves by a bounded amount in a round.
+  @inlinable public var boundsBasisMoves: Bool { includes(6) }
+  /// HALT-12: a measure can put an underlying's price in doubt.
+  @inlinable public var doubtsPricesOnRequest: Bool { includes(6) }
+  /// AMEND-1: an amendment can give an order's new total.
+  @inlinable public var amendsToTotal: Bool { includes(6) }
 
   /// SETTLE-1: a settlement price averages no round from long before the settlement window.
   @inlinable public var settlesWithinWindow: Bool { includes(3) }

@@ -96,13 +96,24 @@ extension Model {
   }
 
   mutating func advanceNotice() {
-    func next(_ stage: FloorStage, _ applies: Bool) -> FloorStage {
-      if case .announced(let time) = stage, state.timestamp - time >= parameter(.marginNoticeSeconds) * Self.second {
-        return .inForce
-      }
-      return stage == .absent && applies ? .announced(at: state.timestamp) : stage
-    }
     state.floor = next(state.floor, protocolRules.marginsBetweenScenarios)
     state.stop = next(state.stop, protocolRules.curesAtStopLevel && !checksSolvency && !isSharingLoss)
+  }
+
+  /// MARGIN-9: whether the risk and order rules of version 6 have begun.
+  package var keepsOutcomes: Bool { state.smileShapes != .absent }
+
+  /// MARGIN-9. Returns whether the notice has begun or ended.
+  mutating func advanceSmileNotice() -> Bool {
+    let before = state.smileShapes
+    state.smileShapes = next(before, protocolRules.marginsSmileShapes && protectsBystanders)
+    return state.smileShapes != before
+  }
+
+  private func next(_ stage: FloorStage, _ applies: Bool) -> FloorStage {
+    if case .announced(let time) = stage, state.timestamp - time >= parameter(.marginNoticeSeconds) * Self.second {
+      return .inForce
+    }
+    return stage == .absent && applies ? .announced(at: state.timestamp) : stage
   }
 }

@@ -19,6 +19,7 @@ extension Model {
     for place in notices.indices { notices[place].from += outage }
     if case .announced(let time) = state.floor { state.floor = .announced(at: time + outage) }
     if case .announced(let time) = state.stop { state.stop = .announced(at: time + outage) }
+    if case .announced(let time) = state.smileShapes { state.smileShapes = .announced(at: time + outage) }
     for (id, log) in state.outages where log.announced > log.rate { state.outages[id]?.nextAt += outage }
     let skipped = marketTime(state.timestamp) - marketTime(state.timestamp - outage)
     for (id, range) in state.ranges where range.next > range.now { state.ranges[id]?.time += skipped }

@@ -57,6 +57,7 @@ public struct Model: Sendable {
     if protocolRules.marginsBetweenScenarios { state.floor = .inForce }
     if protocolRules.curesAtStopLevel { state.stop = .inForce }
     state.protectsBystanders = protocolRules.protectsBystanders
+    if protocolRules.marginsSmileShapes { state.smileShapes = .inForce }
     for entry in parameters { state.parameters[entry.parameter] = entry.value }
     for account in SystemAccount.allCases { state.open(account.id) }
     for key in [genesis.custodian, genesis.listingAuthority] + genesis.validators {
@@ -115,8 +116,9 @@ public struct Model: Sendable {
     let stop = state.stop
     advanceNotice()
     lapseMeasures(after: lost.periods)
-    let hasNewMargins = amendMarket() || state.stop != stop
+    var hasNewMargins = amendMarket() || state.stop != stop
     beginBystanderRules()
+    if advanceSmileNotice() { hasNewMargins = true }
     watchOutages(leader: block.leader)
     correctDeposits()
     authoriseWithdrawals()

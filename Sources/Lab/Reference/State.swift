@@ -174,6 +174,8 @@ package struct State: Sendable {
   var floor: FloorStage = .absent
   /// STOP-9
   var stop: FloorStage = .absent
+  /// MARGIN-9: the risk and order rules of version 6, and the notice of their margin.
+  var smileShapes: FloorStage = .absent
   /// STOP-14: whether the risk rules of version 5 apply, and the time of the first block under them.
   var protectsBystanders: Bool = false
   var bystanderRulesBegan: Timestamp?

@@ -10,9 +10,10 @@
 // To read today's rules, skip those guards and those folders. In today's era every question is answered with yes.
 //
 // Why it is not a version number. Most rules begin with the block that activates their version, and `rules` has a flag
-// for each of them. Three groups of risk rules can begin later. A batch of sealed orders executes under the rules of its
-// close, the solvency check waits until an earlier loss has been shared, and the protection of bystanders waits for the
-// end of a grace. The rulebook records when each group began, and the era has a flag for each.
+// for each of them. The risk rules of versions 3 to 6 can begin later. A batch of sealed orders executes under the
+// rules of its close, the solvency check waits until an earlier loss has been shared, the protection of bystanders waits
+// for the end of a grace, and each group waits for the one before it. The rulebook records when each group began, and the
+// era has flags for each.
 
 public import Primitives
 
@@ -26,16 +27,34 @@ public struct Era: Hashable, Sendable {
   public let checksSolvency: Bool
   /// Whether the risk rules of version 5 apply, under which a default spares those who did not cause it (STOP-14).
   public let protectsBystanders: Bool
+  /// Whether the risk and order rules of version 6 have begun (MARGIN-9). The flags below name them one by one.
+  public let keepsOutcomes: Bool
 
-  public init(rules: ProtocolRules, hasMarginFloor: Bool, checksSolvency: Bool, protectsBystanders: Bool) {
+  public init(
+    rules: ProtocolRules, hasMarginFloor: Bool, checksSolvency: Bool, protectsBystanders: Bool, keepsOutcomes: Bool
+  ) {
     self.rules = rules
     self.hasMarginFloor = hasMarginFloor
     self.checksSolvency = checksSolvency
     self.protectsBystanders = protectsBystanders
+    self.keepsOutcomes = keepsOutcomes
   }
+
+  /// Whether each expiry's smile also bends and tilts by itself in the margin (MARGIN-8).
+  public var marginsSmileShapes: Bool { keepsOutcomes && rules.marginsSmileShapes }
+  /// Whether only its fees let a change add to a gap debt where the allowance is full (GAP-6).
+  public var boundsExposureByFees: Bool { keepsOutcomes && rules.boundsExposureByFees }
+  /// Whether a holder that loses a hedge in a tear-up gets its former risk back (STOP-16).
+  public var restoresFormerRisk: Bool { keepsOutcomes && rules.restoresFormerRisk }
+  /// Whether a reduce-only order that can trade now wins over the account's resting orders (REDUCE-1).
+  public var prefersExits: Bool { keepsOutcomes && rules.prefersExits }
+  /// Whether a stop without a limit of the trader's own lasts until its position is closed (REDUCE-2).
+  public var retriesStops: Bool { keepsOutcomes && rules.retriesStops }
 
   /// The era of an engine that has not loaded its state yet.
   public static var first: Era {
-    Era(rules: ProtocolRules(version: 1), hasMarginFloor: false, checksSolvency: false, protectsBystanders: false)
+    Era(
+      rules: ProtocolRules(version: 1), hasMarginFloor: false, checksSolvency: false, protectsBystanders: false,
+      keepsOutcomes: false)
   }
 }

@@ -1,8 +1,9 @@
 // The notices that traders get before a higher margin can cause a margin call.
 //
 // A quorum's setting that changes margins is announced, and applies when its notice ends (GOV-2). An upgrade can raise
-// margins too, as the margin floor (MARGIN-5) and the stop level (STOP-9) did. Such a rule applies to the initial margin
-// at once, and its notice has a record here. No notice runs while nobody can act.
+// margins too, as the margin floor (MARGIN-5), the stop level (STOP-9) and the shapes of smiles (MARGIN-9) did. Such a
+// rule applies to the initial margin at once, and its notice has a record here. No notice runs while nobody can
+// act.
 
 import ClearingModel
 import Governance
@@ -39,9 +40,10 @@ extension Rulebook {
   /// The real time at which the first running notice of new margins ends.
   public var marginNoticeEnd: Timestamp? { [floorNoticeEnd, riskNoticeEnd].compactMap { $0 }.min() }
 
-  /// The end of the notice of the floor or, after that, of the stop level.
+  /// The end of the notice of the floor or, after that, of the stop level and then of the shapes of smiles.
   public var floorNoticeEnd: Timestamp? {
     end(of: tables.marginNotice[SingletonKey()]) ?? end(of: tables.stopNotice[SingletonKey()])
+      ?? end(of: tables.smileNotice[SingletonKey()])
   }
 
   /// When the first announced setting that changes margins applies (GOV-2).
@@ -53,7 +55,8 @@ extension Rulebook {
   public var runningNotices: RunningNotices {
     RunningNotices(
       ofFloor: tables.marginNotice[SingletonKey()]?.isOver == false,
-      ofStopLevel: tables.stopNotice[SingletonKey()]?.isOver == false)
+      ofStopLevel: tables.stopNotice[SingletonKey()]?.isOver == false,
+      ofSmileShapes: tables.smileNotice[SingletonKey()]?.isOver == false)
   }
 
   /// Moves the end of every running notice, because nobody could act during `span` (PERIOD-3).
@@ -62,6 +65,7 @@ extension Rulebook {
     if tables.amendments[key]?.announced.isEmpty == false { tables.amendments.update(key) { $0.postpone(by: span) } }
     if tables.marginNotice[key]?.isOver == false { tables.marginNotice.update(key) { $0.pause(for: span) } }
     if tables.stopNotice[key]?.isOver == false { tables.stopNotice.update(key) { $0.pause(for: span) } }
+    if tables.smileNotice[key]?.isOver == false { tables.smileNotice.update(key) { $0.pause(for: span) } }
   }
 
   /// The real time at which a notice ends. Nil unless it is running.

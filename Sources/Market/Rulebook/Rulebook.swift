@@ -38,11 +38,14 @@ public struct Rulebook: StateTables {
     /// When the risk rules of version 5 began. They raise no margin, so their notice is over at once.
     public internal(set) var bystanderRules: Table<SingletonKey, MarginNoticeRecord> = Table(
       id: TableID(107), limit: 1, since: 5)
+    /// When the risk rules of version 6 began, and the notice of the margin for smile shapes.
+    public internal(set) var smileNotice: Table<SingletonKey, MarginNoticeRecord> = Table(
+      id: TableID(128), limit: 1, since: 6)
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(&amendments), visitor.list(&marginNotice), visitor.list(&controls), visitor.list(&stopNotice),
-        visitor.list(&bystanderRules)
+        visitor.list(&bystanderRules), visitor.list(&smileNotice)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }
@@ -89,6 +92,7 @@ public struct Rulebook: StateTables {
     if let record = tables.marginNotice[key] { excerpt.tables.marginNotice.load(record, for: key) }
     if let record = tables.stopNotice[key] { excerpt.tables.stopNotice.load(record, for: key) }
     if let record = tables.bystanderRules[key] { excerpt.tables.bystanderRules.load(record, for: key) }
+    if let record = tables.smileNotice[key] { excerpt.tables.smileNotice.load(record, for: key) }
     return excerpt
   }
 

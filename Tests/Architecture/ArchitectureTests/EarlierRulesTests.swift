@@ -29,9 +29,13 @@ import Testing
 
   /// `ProtocolRules` has these flags as well, but there they are true before the rules have begun.
   @Test func rulesThatBeginLateAreAskedOfTheEra() {
-    let early = ["marginsBetweenScenarios", "hasOneSolvencyCheck", "curesAtStopLevel", "protectsBystanders"]
+    let early = [
+      "marginsBetweenScenarios", "hasOneSolvencyCheck", "curesAtStopLevel", "protectsBystanders", "marginsSmileShapes",
+      "boundsExposureByFees", "restoresFormerRisk", "prefersExits", "retriesStops",
+    ]
     #expect(VersionQuestions.flags.isSuperset(of: early))
     for (path, source) in Self.market.flatMap(\.files) where !path.contains("/Earlier/") {
+      guard !path.hasSuffix("/Era.swift") else { continue }
       let code = source.lines.filter { $0.contains("rules.") }.joined()
       #expect(early.filter { code.contains("rules.\($0)") } == [], "\(path)")
     }

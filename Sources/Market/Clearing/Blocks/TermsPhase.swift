@@ -18,8 +18,9 @@ extension ClearingHouse {
     MarketChanges.enactDecided(trading: &trading, custody: &custody, in: &market)
     let now = market.now
     if market.block.isHeld { market.oracle.renewGraces(under: market.rulebook, at: now) }
-    // After an upgrade, this begins the risk rules that had to wait for the end of a grace.
+    // After an upgrade, this begins the risk rules that had to wait for the end of a grace, and those that build on them.
     EarlierRules.beginBystanderRules(in: &market)
+    EarlierRules.advanceSmileNotice(in: &market)
     if market.block.hasNewMargins { market.portfolios.revalueGapDebts() }
     advanceOutageAddOns(ledBy: input.leader)
     correctBookings()

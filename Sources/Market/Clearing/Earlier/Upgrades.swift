@@ -40,4 +40,15 @@ extension EarlierRules {
     market.refreshRates()
     if !isFounded { market.portfolios.revalueGapDebts() }
   }
+
+  /// Begins the risk and order rules of version 6, which build on those of version 5, and ends their notice (MARGIN-9).
+  static func advanceSmileNotice(in market: inout MarketState) {
+    guard market.rulebook.awaitsSmileNotice, market.era.protectsBystanders else { return }
+    let isFounded = market.era.keepsOutcomes && !market.marks.notices.ofSmileShapes
+    let isNeedless = isFounded || Mutant.has(.smileNoticeSkipped)
+    let now = market.now
+    guard market.rulebook.advanceSmileNotice(at: now, isNeedless: isNeedless) else { return }
+    market.refreshRates()
+    if !isFounded { market.block.hasNewMargins = true }
+  }
 }

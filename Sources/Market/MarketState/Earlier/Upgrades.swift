@@ -7,10 +7,12 @@ import Primitives
 struct MarkingEra: Equatable, Sendable {
   private let rules: ProtocolRules
   private let checksSolvency: Bool
+  private let keepsOutcomes: Bool
 
   init(_ era: Era) {
     rules = era.rules
     checksSolvency = era.checksSolvency
+    keepsOutcomes = era.keepsOutcomes
   }
 }
 

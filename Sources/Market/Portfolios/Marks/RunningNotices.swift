@@ -8,9 +8,12 @@ public struct RunningNotices: Hashable, Sendable {
   public let ofFloor: Bool
   /// Whether accounts are still spared the stop level (STOP-9).
   public let ofStopLevel: Bool
+  /// Whether the maintenance margin still leaves out the bends and tilts of single smiles (MARGIN-9).
+  public let ofSmileShapes: Bool
 
-  public init(ofFloor: Bool = false, ofStopLevel: Bool = false) {
+  public init(ofFloor: Bool = false, ofStopLevel: Bool = false, ofSmileShapes: Bool = false) {
     self.ofFloor = ofFloor
     self.ofStopLevel = ofStopLevel
+    self.ofSmileShapes = ofSmileShapes
   }
 }

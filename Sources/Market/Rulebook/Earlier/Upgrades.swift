@@ -1,8 +1,8 @@
 // The records with which the risk rules of a newer version begin, and the era that follows from them.
 //
-// Version 3 brought a margin floor (MARGIN-5), and version 4 the stop level (STOP-9). On a chain that upgrades, each
-// applies to the initial margin at once, and can cause a margin call only after a notice. Version 5 raises no margin,
-// and records only when its rules begin (STOP-14).
+// Version 3 brought a margin floor (MARGIN-5), version 4 the stop level (STOP-9), and version 6 a margin for the shapes of
+// smiles (MARGIN-9). On a chain that upgrades, each applies to the initial margin at once, and can cause a margin call
+// only after a notice. Version 5 raises no margin, and records only when its rules begin (STOP-14).
 //
 // The era follows a record and not the version, because the activating block may be waiting for a batch of sealed
 // orders, and that batch must execute under the rules of its close.
@@ -13,13 +13,14 @@ import Ledger
 public import Primitives
 
 extension Rulebook {
-  /// The era that the records give. It takes three look-ups, so the parts that have the marks read the copy there.
+  /// The era that the records give. It takes four look-ups, so the parts that have the marks read the copy there.
   public var era: Era {
     let key = SingletonKey()
     return Era(
       rules: rules, hasMarginFloor: hasBegun(tables.marginNotice[key], isInRules: rules.marginsBetweenScenarios),
       checksSolvency: hasBegun(tables.stopNotice[key], isInRules: rules.curesAtStopLevel && rules.hasOneSolvencyCheck),
-      protectsBystanders: tables.bystanderRules[key]?.isOver ?? isFounded(with: rules.protectsBystanders))
+      protectsBystanders: tables.bystanderRules[key]?.isOver ?? isFounded(with: rules.protectsBystanders),
+      keepsOutcomes: hasBegun(tables.smileNotice[key], isInRules: rules.includes(tables.smileNotice.since)))
   }
 
   /// Whether the rules have a floor whose notice has yet to begin or to end.
@@ -53,6 +54,20 @@ extension Rulebook {
 
   public mutating func beginBystanderRules(at now: Timestamp) {
     tables.bystanderRules.put(MarginNoticeRecord(began: now, isOver: true), for: SingletonKey())
+  }
+
+  /// Whether the protocol version has the risk rules of version 6, and their notice has yet to begin or to end.
+  public var awaitsSmileNotice: Bool {
+    rules.includes(tables.smileNotice.since) && tables.smileNotice[SingletonKey()]?.isOver != true
+  }
+
+  /// Begins or ends that notice if this is due, and returns whether it did.
+  public mutating func advanceSmileNotice(at now: Timestamp, isNeedless: Bool) -> Bool {
+    guard let record = notice(after: tables.smileNotice[SingletonKey()], at: now, isNeedless: isNeedless) else {
+      return false
+    }
+    tables.smileNotice.put(record, for: SingletonKey())
+    return true
   }
 
   /// The record that replaces `known`, or nil while that notice is still running.

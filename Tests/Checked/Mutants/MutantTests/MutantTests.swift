@@ -170,15 +170,18 @@ extension Mutant {
     case .noticeSkipped, .formerRoleKeyAccepted, .payoutIgnoresCover, .keyOutlivesExpiry: .governedMarket
     case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
     case .shardIgnoresHalt: .script { PriceScenario.haltedAnchor.violation() }
+    case .doubtMeasureIgnored, .doubtOutlastsLimit: .market
     case .measureRenewed: .script(renewedHalt)
     case .auctionEndsInHalt: .script(auctionInHalt)
     case .takeoverInHalt: .script(rewardInHalt)
     case .confidenceAfterRounding: .script(doubtFromRounding)
     case .doubtedSurfaceCarried: .script(carriedJump)
+    case .basisUnbounded: .market
     case .carriedSurfaceNeverOverdue: .script(riskOnOverdueSurface)
     case .periodsRunInOutage: .script(noticeInOutage)
     case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)
     case .unsafeTermsAccepted: .script(unsafeMaintenance)
+    case .smileShapesIgnored, .smileNoticeSkipped: .market
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)
     case .stopNoticeSkipped: .script(stopLevelWithoutNotice)
@@ -189,22 +192,26 @@ extension Mutant {
     case .raiseCreditsOrderPrice: .script { CrisisScenario.bargainOrder.violation() }
     case .raiseHindersLiquidation: .script { CrisisScenario.liquidation.violation() }
     case .optionBandReachesZero: .script { CrisisScenario.optionBands.violation() }
+    case .restingOrdersBlockExit, .unfilledStopVanishes: .market
     case .bandNarrowerThanTick: .scripted(.narrowBand)
     case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)
     case .auctionPricedOnceMore: .scripted(.repricedAuction)
     case .firmQuoteReserveUnchecked: .scripted(.firmQuoteOnDegradedSurface)
     case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
+    case .amendedTotalIgnoresFills: .market
     case .quoteMeetsOwnFormerSide: .scripted(.movedQuote)
     case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
     case .budgetIgnoresDebt: .defaults(.ownerBids)
     case .wholeBudgetOfferedAtOnce: .defaults(.cheapestBuyer)
+    case .gapSlackWithoutFee, .feeCountsAsGapDebt, .noRoomToCloseOneSide: .market
     case .feeDrainsEquity: .defaults(.barelySolvent)
     case .tearUpInterruptsSale: .defaults(.thinBook)
     case .tearUpIgnoresHedges: .defaults(.unhedgedHolder)
     case .lossSharedByEntryPrice: .defaults(.resetBeforeTearUp)
     case .noTimeToHedge: .defaults(.hedgeAgain)
+    case .lostHedgeUnrepaired, .repairTradesDoubtedOptions: .market
     case .excusedAccountCharged: .defaults(.absentHolder)
     case .repairedSurfaceUnchecked, .surfaceFrozenInCrash: .surfaces
     case .backdatedRoundSplitsGap: .outage(.splitOutage(validators: 4))
