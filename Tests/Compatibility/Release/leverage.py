@@ -2,7 +2,7 @@
 
 import json
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
@@ -13,7 +13,9 @@ from network import Node, Program, require, say, wait
 MARGIN_FLOOR_VERSION = 3
 # The market clock runs in real time, and starts two hours before the first expiry.
 CLOCK_START = "2026-03-27T06:00:00Z"
-EXPIRIES = ["2026-03-27T08:00:00Z", "2026-04-24T08:00:00Z"]
+EXPIRIES = ["2026-03-27T08:00:00Z", "2026-04-24T08:00:00Z", "2026-12-25T08:00:00Z"]
+# The volatility of each expiry, at every strike.
+VOLATILITIES = dict(zip(EXPIRIES, ["0.4", "0.4", "0.7"], strict=True))
 FUTURE = "BTC-27MAR26"
 # Contracts by sub-account of Alice. The first two have their largest loss between two scenarios.
 PORTFOLIOS = {
@@ -45,9 +47,9 @@ class LeveragedAccounts:
             observation = {
                 "prices": [{"underlying": name, "price": price} for name, price in prices.items()],
                 "surfaces": [
-                    {"underlying": name, "forward": price, "volatilities": ["0.4"] * 9, "expiry": expiry}
+                    {"underlying": name, "forward": price, "volatilities": [VOLATILITIES[expiry]] * 9, "expiry": expiry}
                     for name, price in prices.items()
-                    for expiry in (EXPIRIES if name == "BTC" else EXPIRIES[1:])
+                    for expiry in (EXPIRIES if name == "BTC" else EXPIRIES[1:2])
                 ],
             }
             for node in self.validators:
@@ -88,7 +90,7 @@ class LeveragedAccounts:
             self.build(number, held)
         self.send("alice", *self.withdrawal())
 
-    def build(self, number: int, held: dict[str, int]) -> None:
+    def build(self, number: int, held: Mapping[str, float]) -> None:
         """Builds a portfolio, and takes out all but 25 USD of what the rules allow."""
         self.send("alice", "account", "sub", "open", number)
         self.send("alice", "transfer", "--to", f"alice/{number}", "--amount", 400_000)

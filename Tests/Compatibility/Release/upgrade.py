@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from allowance import ALLOWANCE_VERSION, FullAllowance
+from butterfly import SMILE_SHAPES_VERSION, Butterfly
 from clients import Clients
 from governance import Quorum
 from journal import append_to_lane
@@ -414,6 +415,9 @@ class Upgrade:
         clients = self.start_clients()
         try:
             accounts.open()
+            butterfly = Butterfly(accounts, self.check) if self.released < SMILE_SHAPES_VERSION else None
+            if butterfly:
+                butterfly.open()
             liquidation = OpenLiquidation(accounts, self.check) if self.released >= GOVERNANCE_VERSION else None
             if liquidation:
                 liquidation.begin()
@@ -428,6 +432,8 @@ class Upgrade:
             accounts.check_kept(self.check, earlier_calls=1 if liquidation else 0)
             if allowance:
                 allowance.check_full("after the upgrade")
+            if butterfly:
+                butterfly.check_notice()
             if liquidation:
                 liquidation.finish()
             if allowance:

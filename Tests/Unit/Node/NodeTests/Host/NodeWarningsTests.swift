@@ -96,8 +96,11 @@ import Wire
   @Test(arguments: 1...newestProtocolVersion) func aMainNetworkIsToldWhyToUpgrade(version: ProtocolVersion) {
     let rules = ProtocolRules(version: version)
     let warning = NodeWarnings.unsafeRules(rules, network: "main")
-    let reason = version < 3 ? "margin misses" : version < 4 ? "a trader can evade margin" : "a trader with several"
-    #expect(warning?.contains("under version \(version), \(reason)") == (version < 5 ? true : nil))
+    let reasons: [ProtocolVersion: String] = [
+      3: "a trader can evade margin", 4: "a trader with several", 5: "a trader can exceed",
+    ]
+    let reason = reasons[version] ?? "margin misses"
+    #expect(warning?.contains("under version \(version), \(reason)") == (version < 6 ? true : nil))
     #expect(NodeWarnings.unsafeRules(rules, network: "test") == nil)
   }
 }
