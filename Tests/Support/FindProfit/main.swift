@@ -7,11 +7,13 @@ import ProfitSearch
 let usage = """
   usage: make search-profit ARGS='[OPTION VALUE]...'
     --protocol N   the protocol version, 2 to \(newestProtocolVersion) (default: the newest)
-    --promises N   5 for those of version 4 alone, or 10 for all (default: 10)
+    --promises N   5 for those of version 4 alone, 10 for all, or `outcomes` for the outcomes of whole runs
+                   (default: 10, and from version 5 the outcomes too)
     --seed N       (default: 1)
     --seconds N    stop after this long (default: 60, unless --runs is given)
     --runs N       stop after this many runs
     --findings N   stop after this many kinds of finding, or go on with `all` (default: 1)
+    --shrink no    print findings and losses as they were found, which is faster
     --mutant NAME  switch on a deliberate bug
     --replay TEXT  play one plan and print what happens
   """
@@ -47,19 +49,21 @@ if arguments == ["--help"] {
   exit(0)
 }
 let version = count("--protocol", in: 2...Int(newestProtocolVersion)).map(ProtocolVersion.init) ?? newestProtocolVersion
-let promises = option("--promises") { Int($0).flatMap(Promises.init) } ?? .all
+let promises = option("--promises") { name in Promises.allCases.first { $0.name == name } }
 let seed = option("--seed") { UInt64($0) } ?? 1
 let runs = count("--runs") ?? .max
 let seconds = count("--seconds") ?? (runs == .max ? 60 : .max)
 let wanted = option("--findings") { $0 == "all" ? .max : Int($0).flatMap { $0 > 0 ? $0 : nil } } ?? 1
+let shrinks = option("--shrink") { ["yes": true, "no": false][$0] } ?? true
 let replay = option("--replay") { Plan($0) }
 #if MUTANTS
   Mutant.active = option("--mutant") { name in Mutant.allCases.first { "\($0)" == name } }
 #endif
+if promises == .outcomes, version < 5 { refuse("the outcomes are judged from version 5") }
 if let unknown = arguments.first { refuse("unknown option \(unknown)") }
 
 if let replay {
-  let run = Run(replay, version: version, promises: promises, isNarrated: true)
+  let run = replay.replay(version: version, promises: promises ?? .all)
   say(run.transcript.joined(separator: "\n"))
   exit(run.breaches.isEmpty ? 0 : 1)
 }
@@ -67,15 +71,22 @@ if let replay {
 let start = ContinuousClock.now
 // The tests of the mutants search with the standard limits, so a seed that is found here has to do the same.
 let hasMutant = Mutant.allCases.contains(where: Mutant.has)
-var search = Search(
-  seed: seed, version: version, promises: promises, usesNewerActions: true, drawsWorkLimits: !hasMutant)
+var searches = (promises.map { [$0] } ?? (version >= 5 ? [.all, .outcomes] : [.all])).map {
+  Search(seed: seed, version: version, promises: $0, usesNewerActions: true, drawsWorkLimits: !hasMutant)
+}
+var played = 0
 var (found, elapsed) = (0, 0)
-@MainActor func report() { say("\(elapsed) s, \(search.runs) runs, \(search.niches) niches, \(found) found") }
+@MainActor func report() {
+  say("\(elapsed) s, \(played) runs, \(searches.map(\.niches).reduce(0, +)) niches, \(found) found")
+}
 
-while search.runs < runs, elapsed < seconds, found < wanted {
-  for finding in search.step() {
+while played < runs, elapsed < seconds, found < wanted {
+  // The searches take turns.
+  let turn = played % searches.count
+  played += 1
+  for finding in searches[turn].step() {
     found += 1
-    say("\(finding.shrunk())\nfound by seed \(seed) in run \(search.runs), after \(elapsed) s\n")
+    say("\(shrinks ? finding.shrunk() : finding)\nfound by seed \(seed) in run \(played), after \(elapsed) s\n")
   }
   let before = elapsed
   elapsed = Int(start.duration(to: .now).components.seconds)
@@ -83,8 +94,9 @@ while search.runs < runs, elapsed < seconds, found < wanted {
 }
 report()
 // A search that a finding has cut short says little about the largest losses.
-if found < wanted, !search.largestLosses.isEmpty {
+let largestLosses = searches.flatMap(\.largestLosses)
+if found < wanted, !largestLosses.isEmpty {
   say("\nThe largest losses where a promise is narrowed:")
-  for loss in search.largestLosses { say("\(loss.shrunk())") }
+  for loss in largestLosses { say("\(shrinks ? loss.shrunk() : loss)") }
 }
 exit(found == 0 ? 0 : 1)

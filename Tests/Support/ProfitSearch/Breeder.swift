@@ -3,7 +3,7 @@
 import Clearing
 import Primitives
 
-struct Breeder {
+struct Breeder: PlanBreeder {
   private static let genesMax: Int = 32
   private static let common: [Gene.Kind] =
     [.deal, .deal, .deal, .deal, .liquidity]
@@ -12,7 +12,8 @@ struct Breeder {
 
   /// The account that earned the parent its niche. New genes are mostly about it.
   var subject: Party?
-  private var random: SeededRandom
+  var random: SeededRandom
+  let freshOneIn: Int = 8
   private let usesNewerKinds: Bool
   /// Whether markets have bases, skews and long slides, and traders hold bonds and positions with several legs.
   private let isWide: Bool
@@ -31,9 +32,6 @@ struct Breeder {
     return drawsWorkLimits ? Plan.Trait.allCases : Plan.Trait.ofMarkets
   }
 
-  mutating func below(_ bound: Int) -> Int { Int(random.below(UInt64(bound))) }
-  mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
-
   mutating func fresh() -> Plan {
     var plan = Plan(traits: UInt32(below(1 << traits.count) & below(1 << traits.count)))
     // Most real networks have these.
@@ -48,7 +46,6 @@ struct Breeder {
     return plan
   }
 
-  /// Leaves the traits and the first `kept` genes as they are.
   mutating func mutate(_ parent: Plan, keeping kept: Int, mate: Plan) -> Plan {
     var plan = parent
     repeat {

@@ -14,16 +14,49 @@ struct Holdings: Equatable {
 
   static func == (left: Holdings, right: Holdings) -> Bool { left.cash == right.cash && left.lots == right.lots }
 
-  var held: [Int] { lots.indices.filter { lots[$0] != 0 } }
-  /// Marks are rounded to 1e-6 USD a lot, so this also bounds the rounding error of a change in value.
-  var grossLots: Quantity { lots.reduce(0) { $0 + abs($1) } }
+  // These three run millions of times, also in builds without optimisation, where a plain loop is ten times faster.
+  var held: [Int] {
+    var held: [Int] = []
+    var contract = 0
+    while contract < lots.count {
+      if lots[contract] != 0 { held.append(contract) }
+      contract += 1
+    }
+    return held
+  }
 
-  func equity(at marks: [Amount]) -> Amount { zip(lots, marks).reduce(cash) { $0 + $1.0 * $1.1 } }
+  /// Marks are rounded to 1e-6 USD a lot, so this also bounds the rounding error of a change in value.
+  var grossLots: Quantity {
+    var sum: Quantity = 0
+    var contract = 0
+    while contract < lots.count {
+      sum += lots[contract] < 0 ? -lots[contract] : lots[contract]
+      contract += 1
+    }
+    return sum
+  }
+
+  func equity(at marks: [Amount]) -> Amount {
+    var sum = cash
+    var contract = 0
+    while contract < lots.count {
+      sum += lots[contract] * marks[contract]
+      contract += 1
+    }
+    return sum
+  }
 
   mutating func buy(_ quantity: Quantity, of contract: Int, at price: Price, fee: Amount = 0) {
     if Venue.future(of: contract) == contract { enter(quantity, of: contract, at: price) }
     lots[contract] += quantity
     cash -= quantity * (price / Limits.pricePerLot) + fee
+  }
+
+  /// With one position closed at its mark.
+  func closing(_ contract: Int, _ prices: Prices) -> Holdings {
+    var rest = self
+    rest.buy(-lots[contract], of: contract, at: prices.marks[contract] * Limits.pricePerLot)
+    return rest
   }
 
   /// Lots that close release their share of the entry value, and lots that open add their price to it.
@@ -37,10 +70,13 @@ struct Holdings: Equatable {
 }
 
 extension Holdings {
-  init(of party: Party, in venue: Venue) {
-    self.init(cash: venue.house.market.portfolios.tables.accounts[AccountKey(party.id)]?.cash ?? 0, lots: [])
+  init(of party: Party, in venue: Venue) { self.init(of: party.id, in: venue) }
+
+  init(of account: AccountID, in venue: Venue) {
+    let tables = venue.read { $0.market.portfolios.tables }
+    self.init(cash: tables.accounts[AccountKey(account)]?.cash ?? 0, lots: [])
     for contract in venue.contracts {
-      let position = venue.house.market.portfolios.tables.positions[PositionKey(party.id, contract)]
+      let position = tables.positions[PositionKey(account, contract)]
       lots.append(position?.quantity ?? 0)
       guard contract.kind == .future, let entry = position?.entry else { continue }
       cash -= entry

@@ -300,6 +300,26 @@ final class Prices {
     return gapLosses(holdings).map { max(0, $0 - cover) }
   }
 
+  /// The equity with which holdings have their initial margin and owe nothing after any gap, with some to spare for fees.
+  func fullCover(of holdings: Holdings) -> Amount {
+    let losses = gapLosses(holdings)
+    let worst = max(losses[0], losses[1]) + max(losses[2], losses[3])
+    let gross = holdings.held.reduce(0) { $0 + abs(holdings.lots[$1]) * marks[Venue.future(of: $1)] }
+    return max(worst, margin(holdings).initial) + gross / 5
+  }
+
+  /// In lots of a future: what holdings gain if the contract's underlying rises a little.
+  func delta(of holdings: Holdings, inUnderlyingOf contract: Int) -> Quantity {
+    let moved = marks(moving: Int(contracts[contract].underlying), by: 1_000)
+    let future = Venue.future(of: contract)
+    return (holdings.equity(at: moved) - equity(holdings)) / max(1, moved[future] - marks[future])
+  }
+
+  /// A price on the tick, so many ppm away from the contract's mark.
+  func price(of contract: Int, movedBy ppm: Int64) -> Price {
+    max(Venue.tick, scaled(marks[contract] * Limits.pricePerLot, by: 1_000_000 + ppm) / Venue.tick * Venue.tick)
+  }
+
   /// The smallest move in ppm, up to a half, that takes the equity down to `target`.
   func move(of underlying: Int, taking holdings: Holdings, to target: Amount) -> Int64? {
     func reaches(_ ppm: Int64) -> Bool { holdings.equity(at: marks(moving: underlying, by: ppm)) <= target }

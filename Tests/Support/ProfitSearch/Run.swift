@@ -6,7 +6,7 @@ import Pricing
 public import Primitives
 import SealQueue
 
-public struct Run {
+public struct Run: Playthrough {
   /// Readable lines, if they were asked for.
   public private(set) var transcript: [String] = []
   public var breaches: [Breach] { card.breaches }
@@ -41,14 +41,10 @@ public struct Run {
     let protections: [Twin.Protection] = standard.judgesAll ? [.grace, .raise] : []
     twins = protections.map { Twin(without: $0, plan, isNarrated: isNarrated) }
     coinsMoveTogether = plan.has(.coinsMoveTogether)
-    if isNarrated {
-      let traits = Plan.Trait.allCases.filter(plan.has).map { "\($0) " }.joined()
-      transcript = ["market: \(traits)version \(standard.version)"]
-    }
+    if isNarrated { transcript = [plan.market(under: standard.version)] }
     play(plan.genes[...])
   }
 
-  /// A finished copy, with a new scorecard for the further genes.
   func continued(with genes: ArraySlice<Gene>) -> Run {
     var run = self
     run.venue = Venue(copying: venue)
@@ -202,24 +198,8 @@ public struct Run {
     }
   }
 
-  /// The maker quotes all that is held and open, around its value after the round.
   private func quotes(after round: PriceRound?) -> Command {
-    guard let gene = liquidity else { return Command(.maker, [.cancel(.quotes)]) }
-    let held = venue.contracts.indices.filter { contract in
-      referee.holdings.contains { $0.lots[contract] != 0 }
-        && venue.house.trading.tables.instruments[venue.contracts[contract]]?.state == .open
-    }
-    let quotes = held.map { contract in
-      let id = venue.contracts[contract]
-      let forward = venue.forward(of: contract, after: round)
-      let value = Prices.value(of: id, at: forward, smile: venue.smile, nanoseconds: id.expiry - venue.time)
-      let middle = value * Limits.pricePerLot / Venue.tick
-      let width = scaled(forward, by: gene.pick(.price, [200, 2_000, 9_000, 25_000, 80_000])) / Venue.tick
-      let lots: Quantity = gene.pick(.size, [200_000, 20_000, 1_000]) * (id.underlying == 0 ? 1 : 25)
-      return Quote(
-        instrument: id, bidPrice: max(1, middle - width) * Venue.tick, bidQuantity: lots,
-        askPrice: (middle + width) * Venue.tick, askQuantity: lots)
-    }
-    return Command(.maker, quotes.map { .cancel(.instrument($0.instrument)) } + [.quote(quotes)])
+    let held = venue.contracts.indices.filter { contract in referee.holdings.contains { $0.lots[contract] != 0 } }
+    return venue.quotes(of: liquidity, on: held, after: round)
   }
 }

@@ -34,6 +34,8 @@ final class Scorecard {
 
   /// The largest loss that each narrowing has excused.
   private(set) var losses: [Narrowing: Amount] = [:]
+  /// How many genes each of them took.
+  private(set) var lossLengths: [Narrowing: Int] = [:]
 
   init(_ standard: Standard) { self.standard = standard }
 
@@ -49,6 +51,7 @@ final class Scorecard {
   func record(_ narrowing: Narrowing, about subject: Party?, loss: Amount) {
     guard loss > losses[narrowing, default: 0] else { return }
     losses[narrowing] = loss
+    lossLengths[narrowing] = played
     // Here only the loss counts, and the length of the plan just breaks ties.
     let niche = Niche(measure: .narrowing, situation: narrowing.rawValue)
     scores.append((niche, loss / usd(1) * 64 - Int64(played), played, subject))

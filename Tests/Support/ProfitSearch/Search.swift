@@ -10,7 +10,7 @@ public struct Finding: Sendable, CustomStringConvertible {
   /// With the least that shows the same kind of breach.
   public func shrunk() -> Finding {
     var finding = self
-    finding.plan = plan.shrunk(isThorough: true) { Run($0, standard).breaches.contains { $0.kind == kind } }
+    finding.plan = plan.shrunk(isThorough: true) { standard.play($0).card.breaches.contains { $0.kind == kind } }
     return finding
   }
 
@@ -26,8 +26,8 @@ public struct LargestLoss: Sendable, CustomStringConvertible {
 
   /// Without the genes and traits that add nothing to the loss.
   public func shrunk() -> LargestLoss {
-    let least = plan.shrunk(isThorough: false) { Run($0, standard).losses[narrowing, default: 0] >= amount }
-    let loss = Run(least, standard).losses[narrowing, default: 0]
+    let least = plan.shrunk(isThorough: false) { standard.play($0).card.losses[narrowing, default: 0] >= amount }
+    let loss = standard.play(least).card.losses[narrowing, default: 0]
     return LargestLoss(narrowing: narrowing, amount: loss, standard: standard, plan: least)
   }
 
@@ -56,12 +56,12 @@ extension Plan {
 extension Standard {
   /// The transcript, and the command that replays it.
   fileprivate func story(of plan: Plan) -> String {
-    (Run(plan, self, isNarrated: true).transcript + [replay(of: plan)]).joined(separator: "\n")
+    (play(plan, isNarrated: true).transcript + [replay(of: plan)]).joined(separator: "\n")
   }
 
   fileprivate func replay(of plan: Plan) -> String {
     let mutant = Mutant.allCases.first(where: Mutant.has).map { " --mutant \($0)" } ?? ""
-    let judged = promises == .all ? "" : " --promises \(promises.rawValue)"
+    let judged = promises == .all ? "" : " --promises \(promises.name)"
     return "make search-profit ARGS='--protocol \(version)\(judged)\(mutant) --replay \(plan)'"
   }
 }
@@ -76,12 +76,13 @@ public struct Search {
   private typealias Elite = (plan: Plan, value: Int64, subject: Party?)
 
   private let standard: Standard
-  private var breeder: Breeder
+  private var breeder: any PlanBreeder
+  private var repeater: Repeater = Repeater()
   private var elites: [Scorecard.Niche: Elite] = [:]
   /// The niches of each measure, in the order of their discovery. Each measure gets the same share of the runs.
   private var groups: [[Scorecard.Niche]] = []
   /// The parent of the next few runs, and the beginning that they share.
-  private var stem: (parent: Plan, start: Run)?
+  private var stem: (parent: Plan, start: any Playthrough)?
   private var visits: [Scorecard.Niche: Int] = [:]
   private var kinds: Set<String> = []
   private var losses: [Narrowing: LargestLoss] = [:]
@@ -94,6 +95,10 @@ public struct Search {
     drawsWorkLimits: Bool = false
   ) {
     standard = Standard(version: version, promises: promises)
+    guard promises != .outcomes else {
+      breeder = EpisodeBreeder(seed: seed)
+      return
+    }
     breeder = Breeder(
       seed: seed, usesNewerKinds: usesNewerActions && version >= 4, isWide: standard.judgesAll,
       losesSurfaces: standard.losesSurfaces,
@@ -104,17 +109,26 @@ public struct Search {
   public mutating func step() -> [Finding] {
     // Elites converge, so a long search starts afresh now and then.
     if runs % 40_000 == 0 { (elites, groups, visits) = ([:], [], [:]) }
+    if let plan = repeater.next() {
+      runs += 1
+      return learn(from: standard.play(plan).card, of: plan, after: [])
+    }
     let (parent, start) = stem ?? chooseStem()
     runs += 1
     stem = runs % 8 == 0 ? nil : (parent, start)
     let mate = anyNiche().flatMap { elites[$0]?.plan } ?? parent
     let plan = breeder.mutate(parent, keeping: start.card.played, mate: mate)
     let card = start.continued(with: plan.genes[start.card.played...]).card
+    return learn(from: card, of: plan, after: start.card.breaches)
+  }
+
+  private mutating func learn(from card: Scorecard, of plan: Plan, after earlier: [Breach]) -> [Finding] {
     record(card, of: plan)
+    if standard.promises == .outcomes { repeater.learn(from: card, of: plan, isLucky: breeder.below(24) == 0) }
     for (narrowing, amount) in card.losses where amount > losses[narrowing]?.amount ?? 0 {
       losses[narrowing] = LargestLoss(narrowing: narrowing, amount: amount, standard: standard, plan: plan)
     }
-    return (start.breaches + card.breaches).filter { kinds.insert($0.kind).inserted }.map {
+    return (earlier + card.breaches).filter { kinds.insert($0.kind).inserted }.map {
       Finding(kind: $0.kind, standard: standard, plan: plan)
     }
   }
@@ -125,13 +139,13 @@ public struct Search {
     return nil
   }
 
-  private mutating func chooseStem() -> (parent: Plan, start: Run) {
-    let chosen = breeder.below(8) == 0 ? nil : elite()
+  private mutating func chooseStem() -> (parent: Plan, start: any Playthrough) {
+    let chosen = breeder.below(breeder.freshOneIn) == 0 ? nil : elite()
     breeder.subject = chosen?.subject
     var parent = chosen?.plan ?? breeder.fresh()
     if breeder.below(4) == 0 { parent.traits ^= 1 << breeder.pick(breeder.traits).rawValue }
     let open = breeder.pick([0, 0, 0, 1, 1, 2, 3, parent.genes.count])
-    let start = Run(beginning: parent.prefix(max(0, parent.genes.count - open)), standard)
+    let start = standard.begin(parent.prefix(max(0, parent.genes.count - open)))
     record(start.card, of: parent)
     return (parent, start)
   }

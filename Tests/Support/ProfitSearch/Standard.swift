@@ -2,10 +2,15 @@
 
 import Primitives
 
-public enum Promises: Int, Sendable {
+public enum Promises: Int, CaseIterable, Sendable {
   /// Those of version 4, as it worded them. Markets then have no bases or skews, and nobody looks at a bystander's harm.
   case firstFive = 5
   case all = 10
+  /// The outcomes of whole runs, which version 6 keeps. An `Episode` plays those plans.
+  case outcomes = 0
+
+  /// As the command line spells it.
+  public var name: String { self == .outcomes ? "outcomes" : "\(rawValue)" }
 }
 
 struct Standard {
@@ -18,6 +23,8 @@ struct Standard {
   var protectsBystanders: Bool { version >= 5 }
   /// Whether the search takes the option venues away. Earlier versions carry no surface, so their markets would only stand still.
   var losesSurfaces: Bool { judgesAll && version >= 5 }
+  /// Whether the house follows the rules of version 6, which has fewer narrowings.
+  var keepsOutcomes: Bool { version >= 6 }
 }
 
 /// A case that version 5 leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
@@ -27,6 +34,8 @@ public enum Narrowing: Int, CaseIterable, Sendable {
   case authorisedWithdrawal, otherSubAccount, laterMoney
   case debtAfterSlices, tearUpAfterSlices, debtAfterStopOrder, tearUpAfterStopOrder, tearUpAfterRefusal
   case matchingLegs
+  /// What the judges of an episode measure. They record these amounts whether or not an outcome is kept.
+  case paidExposure, namedDeposit, lostHedge
 
   /// The promise, and what the loss measures.
   public var text: String {
@@ -49,6 +58,9 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     case .tearUpAfterRefusal:
       "9: more torn up, at the first index, in the block in which a raise refused or cancelled an order"
     case .matchingLegs: "doubted smile: how far matching legs were closed from their value on the pending smile"
+    case .paidExposure: "outcome 2: the exposure that actions added beyond the allowance"
+    case .namedDeposit: "outcome 3: the deposit that a refusal asked for a trade that lowers the margin"
+    case .lostHedge: "outcome 4: what other people's cures cost a well covered account"
     }
   }
 }

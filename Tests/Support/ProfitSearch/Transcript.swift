@@ -12,16 +12,28 @@ private func trimmed(_ value: Int64, scale: Int) -> String {
 
 func name(_ id: InstrumentID) -> String { InstrumentName.format(id, underlyings: Venue.underlyings) }
 
-private func name(_ id: AccountID) -> String {
-  Party(id).map { "\($0)" } ?? SystemAccount.allCases.first { $0.id == id }.map { "\($0)" } ?? "the venue"
+private let freshNames: [AccountID: String] = Dictionary(
+  uniqueKeysWithValues: (1...400).map(Trader.init(fresh:)).map { ($0.id, $0.name) })
+
+func name(_ id: AccountID) -> String {
+  if let party = Party(id) { return "\(party)" }
+  return SystemAccount.allCases.first { $0.id == id }.map { "\($0)" } ?? freshNames[id] ?? "the venue"
 }
 
-private func contracts(_ lots: Quantity, _ id: InstrumentID) -> String {
+func contracts(_ lots: Quantity, _ id: InstrumentID) -> String {
   "\(trimmed(lots, scale: Decimal.quantityScale)) \(name(id))"
 }
 
+extension Plan {
+  func market(under version: ProtocolVersion) -> String {
+    "market: " + Trait.allCases.filter(has).map { "\($0) " }.joined() + "version \(version)"
+  }
+}
+
 extension PriceRound {
-  func text(in venue: Venue) -> String {
+  func text(in venue: Venue) -> String { "\(seconds) s later: \(prices(in: venue))" }
+
+  func prices(in venue: Venue) -> String {
     let prices = venue.indices.indices.map { index in
       let fault = faults[index].map { " (\($0))" } ?? ""
       let outage = venue.lacksSurfaces[index] ? " (no surfaces)" : ""
@@ -29,8 +41,7 @@ extension PriceRound {
     }
     let skew = venue.skew == 0 ? "" : ", skew \(venue.skew / 10_000) %"
     let bases = venue.bases.allSatisfy { $0 == 0 } ? "" : ", bases \(venue.bases) ppm"
-    return
-      "\(seconds) s later: \(prices.joined(separator: ", ")), volatility \(venue.volatility / 10_000) %\(skew)\(bases)"
+    return "\(prices.joined(separator: ", ")), volatility \(venue.volatility / 10_000) %\(skew)\(bases)"
   }
 }
 
@@ -66,6 +77,7 @@ extension Action {
         }.joined()
     case .withdraw(let amount, _, _), .fund(let amount), .backstop(let amount), .postBond(let amount):
       "\(tag) \(dollars(amount))"
+    case .transfer(_, let amount): "transfer \(dollars(amount))"
     case .bid(let bid): "bid for \(bid.share) ppm of \(name(bid.account))"
     case .setState(let id, let state): "set \(name(id)) to \(state)"
     case .setMarginMode: "\(self)"

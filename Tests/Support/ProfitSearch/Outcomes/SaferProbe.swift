@@ -1,0 +1,117 @@
+// Outcome 3: under a full allowance a trader can close, roll at the marks, and buy a hedge that lasts. If something else
+// that lowers her risk is refused, the refusal names a deposit with which it is accepted.
+//
+// The probe offers her each such trade on a copy of the house. A refusal counts only if the same trade passes once the
+// allowance has room, so halts, stale prices and her own margin are no part of this outcome.
+
+import Clearing
+import Primitives
+
+struct SaferProbe {
+  private let member: Member
+  private let venue: Venue
+  private let prices: Prices
+  private let card: Scorecard
+
+  private var own: Holdings { member.holdings }
+
+  /// Nil unless the allowance is nearly full, and the account would owe something after a gap or is close to that.
+  init?(_ member: Member, in venue: Venue, _ prices: Prices, _ card: Scorecard) {
+    let gaps = venue.read { $0.gapExposures() }
+    // Only where the allowance is the funds can a gift make room in it.
+    guard gaps.first?.allowance == venue.funds, gaps.contains(where: { $0.fall + $0.rise > $0.allowance / 10 * 9 }),
+      prices.areUsable(for: member.holdings),
+      prices.gapLosses(member.holdings).reduce(0, +) > prices.equity(member.holdings) / 10 * 9
+    else { return nil }
+    self.member = member
+    self.venue = venue
+    self.prices = prices
+    self.card = card
+  }
+
+  static func noteHazards(_ members: [Member], in venue: Venue, _ prices: Prices, _ card: Scorecard) {
+    let gaps = venue.read { $0.gapExposures() }
+    guard gaps.first?.allowance == venue.funds else { return }
+    for own in members.map(\.holdings) {
+      let debts = prices.sharedGapDebts(own)
+      for (underlying, gap) in gaps.enumerated() where debts[2 * underlying] + debts[2 * underlying + 1] > 0 {
+        card.note(
+          .fullAllowance, about: nil, min(3, own.held.count), own.held.contains { $0 != Venue.future(of: $0) },
+          debts[2 * underlying] > 0 && debts[2 * underlying + 1] > 0, max(gap.fall, gap.rise) > gap.allowance,
+          value: max(gap.fall, gap.rise), of: gap.allowance)
+      }
+    }
+  }
+
+  func judge() {
+    let everything = trade(own.held.map { ($0, -own.lots[$0]) })
+    if everything.isPackage { require(everything, toLetHer: "close") }
+    // A probe takes several blocks, so each episode tries one leg, and the search varies which.
+    let contract = own.held[Int(venue.height) % own.held.count]
+    let lots = own.lots[contract]
+    let future = Venue.future(of: contract)
+    let farFuture = future | Venue.series.count
+    let half = lots / 2 / venue.lot * venue.lot
+    let isAlone = own.held.count { Venue.expiry(of: $0) / 2 == Venue.expiry(of: contract) / 2 } == 1
+    if isAlone, half != 0 { require(trade([(contract, -half)]), toLetHer: "close") }
+    if isAlone, contract == future, future != farFuture {
+      require(trade([(future, -lots), (farFuture, lots)]), toLetHer: "roll at the marks")
+    }
+    if own.held.count > 1 { requireDeposit(for: trade([(contract, -lots)])) }
+
+    let option = 1 + Int(venue.height / 2) % (Venue.series.count - 1)
+    let lasting = trade([(farFuture + option, abs(lots))])
+    if isHedge(lasting) { require(lasting, toLetHer: "buy a hedge that lasts") } else { requireDeposit(for: lasting) }
+    var brief = trade([(farFuture - Venue.series.count + option, abs(lots))])
+    brief.gift = abs(lots) * prices.marks[brief.legs[0].contract] / 50
+    requireDeposit(for: brief)
+  }
+
+  private func trade(_ legs: [Trade.Leg]) -> Trade {
+    Trade(taker: member.trader, maker: .bank, legs: legs, means: venue.height % 3 == 0 ? .firmQuote : .book)
+  }
+
+  /// Whether the trade lowers her loss in her worst gap by more than a hundredth, and leaves her no greater debt in any.
+  private func isHedge(_ trade: Trade) -> Bool {
+    let hedged = trade.applied(to: own, prices)
+    let (was, now) = (prices.gapLosses(own).max() ?? 0, prices.gapLosses(hedged).max() ?? 0)
+    return now < was - was / 100 && zip(prices.sharedGapDebts(hedged), prices.sharedGapDebts(own)).allSatisfy(<=)
+  }
+
+  private func require(_ trade: Trade, toLetHer purpose: String) {
+    guard refusalForLackOfRoom(trade) != nil else { return }
+    card.breach("outcome 3: a full allowance does not let a trader \(purpose)", text(of: trade))
+  }
+
+  private func requireDeposit(for trade: Trade) {
+    let freed = prices.margin(own).maintenance - prices.margin(trade.applied(to: own, prices)).maintenance
+    guard freed > 0, let refusal = refusalForLackOfRoom(trade) else { return }
+    guard let deposit = refusal.namedDeposit else {
+      return card.breach("outcome 3: a refusal of a safer trade names no deposit", text(of: trade))
+    }
+    card.record(.namedDeposit, about: nil, loss: deposit)
+    let trial = Venue(copying: venue)
+    trial.apply([Trader.bank.sends(.transfer(to: member.trader.id, amount: deposit))])
+    guard !trade.attempt(in: trial, prices).isAccepted else { return }
+    card.breach("outcome 3: the named deposit is not enough", text(of: trade) + ", after paying in \(dollars(deposit))")
+  }
+
+  /// What she is told, if the trade fails now and passes with a larger allowance.
+  private func refusalForLackOfRoom(_ trade: Trade) -> TransactionOutcome? {
+    let (isAccepted, outcome) = trade.attempt(in: Venue(copying: venue), prices)
+    guard !isAccepted else { return nil }
+    let roomy = Venue(copying: venue)
+    roomy.apply([Trader.bank.sends(.transfer(to: SystemAccount.insurance.id, amount: Venue.ampleGift))])
+    return trade.attempt(in: roomy, prices).isAccepted ? outcome : nil
+  }
+
+  private func text(of trade: Trade) -> String {
+    let legs = trade.legs.map { contracts($0.lots, prices.contracts[$0.contract]) }.joined(separator: " and ")
+    return
+      "\(member.trader.name), with an equity of \(dollars(prices.equity(own))), cannot buy \(legs) by \(trade.means)"
+  }
+}
+
+extension TransactionOutcome {
+  fileprivate var namedDeposit: Amount? { nil }
+}
