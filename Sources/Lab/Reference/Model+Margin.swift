@@ -161,7 +161,8 @@ extension Model {
     }
     let held = scenarios
     let between = betweenExpiries(netted, orders, underlying)
-    let worstHeld = max(-min(0, scenarios.min() ?? 0), between.loss)
+    let shapesHeld = state.smileShapes == .inForce ? shapeLoss(netted, [], underlying) : 0
+    let worstHeld = max(-min(0, scenarios.min() ?? 0), between.loss, shapesHeld)
     for order in orders {
       let value = value(of: order.instrument) ?? Valuation()
       let lots = Int128(order.lots)
@@ -171,7 +172,7 @@ extension Model {
       let edge = value.mark - order.price / 1_000
       for slot in 0..<40 { scenarios[slot] += min(0, lots * Int128(value.changes[slot] + edge)) }
     }
-    let worst = max(-min(0, scenarios.min() ?? 0), between.lossWithOrders)
+    let worst = max(-min(0, scenarios.min() ?? 0), between.lossWithOrders, shapeLoss(netted, orders, underlying))
     let options = options(portfolio, orders + combos, underlying)
     let index = Int128(index(underlying) / 1_000)
     let shortCharge = up6(options.short * index * Int128(risk.shortOption))
@@ -229,7 +230,7 @@ extension Model {
     let held = portfolio.positions.filter { $0.key.underlying == underlying }
     let scenarios = scenarios(held)
     let (basis, options) = (betweenExpiries(portfolio, [], underlying).loss, options(portfolio, [], underlying))
-    let worst = max(0, basis, -(scenarios.min() ?? 0))
+    let worst = max(0, basis, shapeLoss(portfolio, [], underlying), -(scenarios.min() ?? 0))
     let floor = Floor(lines: held.map { floorLine($0, $1.quantity) }, sag: options.sag, expiring: options.expiring)
     return options.sag > 0 ? max(worst, floor.loss(scenarios: scenarios, basis: basis) { $0 > worst }) : worst
   }

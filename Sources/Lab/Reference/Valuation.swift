@@ -65,6 +65,8 @@ package struct Valuation: Sendable {
   var down: Int64 = 0
   var up: Int64 = 0
   var vega: Int64 = 0
+  /// MARGIN-8: the part of its shock that each of the five knots has.
+  var knots: [Int128] = [0, 0, 0, 0, 0]
   /// Z3.
   var haircut: Int64 = 0
   /// With a point of volatility more, as it is.
@@ -262,9 +264,28 @@ struct Outlook {
     if terms.kind != .future {
       result.point = valueOfMore(terms) - mark
       result.vega = Int64((Int128(result.point) * term) >> 32)
+      result.knots = knots(of: terms.strike)
       result.haircut = (mark * haircut + 999_999) / 1_000_000
     }
     return result
+  }
+
+  /// MARGIN-8, from the vega of a whole call.
+  private func knots(of strike: Price) -> [Int128] {
+    let volatility = volatility(at: strike)
+    let prices = [volatility, volatility + 10_000_000].map {
+      Self.black(.call, forwards[13], strike, lnStrike: nodes.ln(strike), total: Self.total($0, root))
+    }
+    let vega = Int128(max(0, prices[1] - prices[0])) * term / (1 << 32)
+    let shock = vega * Int128(volatility) * 16 / 100 / 10_000_000 / 1_000
+    let places: [Int128] = [-20_000, -6_745, 0, 6_745, 20_000]
+    let place = place(of: strike) ?? 0
+    // What lies with each knot or a higher one. A knot's own part is the step to the next.
+    var fromHere = [shock]
+    for (low, high) in zip(places, places.dropFirst()) {
+      fromHere.append(place <= low ? 0 : place >= high ? shock : shock * (place - low) / (high - low))
+    }
+    return zip(fromHere, fromHere.dropFirst() + [0]).map { $0 - $1 }
   }
 
   /// The mark with one more point of volatility.

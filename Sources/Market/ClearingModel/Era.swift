@@ -40,7 +40,7 @@ public struct Era: Hashable, Sendable {
     self.keepsOutcomes = keepsOutcomes
   }
 
-  /// Whether each expiry's smile also bends and tilts by itself in the margin (MARGIN-8).
+  /// Whether each expiry's smile also changes its shape by itself in the margin (MARGIN-8).
   public var marginsSmileShapes: Bool { keepsOutcomes && rules.marginsSmileShapes }
   /// Whether only its fees let a change add to a gap debt where the allowance is full (GAP-6).
   public var boundsExposureByFees: Bool { keepsOutcomes && rules.boundsExposureByFees }

@@ -11,6 +11,8 @@
 // - A *holding* is an account's position in one instrument, together with its open orders there.
 // - *Equity* is cash plus the value of the positions at their *marks*, the prices at which the house values them.
 // - A *scenario* is one of 40 moves of price and volatility. Its place in an array of results is its *slot*.
+// - A smile changes its *shape* when the volatilities at its five *knots* move apart. The loss when every knot of every
+//   expiry moves against an account counts as one more scenario. So does the loss when every forward does.
 // - The *initial margin* is the equity that an account needs to add risk or to withdraw. It is the worst loss in any
 //   scenario, whichever open orders fill, plus some charges. An account that has it is *covered*. Below the lower
 //   *maintenance margin* it is in a margin call, and below the *stop level* the house closes positions at once.

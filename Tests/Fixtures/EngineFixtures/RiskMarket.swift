@@ -30,6 +30,8 @@ final class RiskMarket: RiskSuite {
   var (dead, disputed): ([FeedKey], [FeedKey]) = ([], [])
   /// The volatility of every smile, in ppm.
   var volatility: Int64 = 400_000
+  /// What each pillar has beyond that, or nil for a flat smile.
+  var smile: [Int64]?
   /// By how many USD an expiry's forward lies above its index.
   var bases: [FeedKey: Int64] = [:]
   /// Whether each block is also rolled back once, and compared with a restarted engine's.
@@ -89,9 +91,9 @@ final class RiskMarket: RiskSuite {
           if feed.expiry == 0 {
             said.prices.append(IndexQuote(underlying: feed.underlying, price: price))
           } else {
-            let flat = SurfaceQuote.pillars.map { _ in volatility }
+            let pillars = SurfaceQuote.pillars.indices.map { volatility + (smile?[$0] ?? 0) }
             said.surfaces.append(
-              SurfaceQuote(underlying: feed.underlying, expiry: feed.expiry, forward: price, volatilities: flat))
+              SurfaceQuote(underlying: feed.underlying, expiry: feed.expiry, forward: price, volatilities: pillars))
           }
         }
         return market.transaction(validator, [.observe(said)])

@@ -59,6 +59,9 @@ extension PlainMarket {
       prices[expiry] = try? house.prices(of: series)
       if expiry - house.marketTime(at: time) > Limits.settlementWindow { forwards[expiry] = prices[expiry]?.forward }
     }
+    if house.market.rulebook.tables.smileNotice[SingletonKey()]?.isOver == true {
+      for id in listed { knotGains[id] = house.market.marks.numbers[id].map(house.market.marks.lots.knotGains) }
+    }
     hasFreshTerm = prices.values.contains(where: \.isUsable) || Self.isAnyUsable(in: house)
     accounts = Self.accounts(of: house)
     for (pool, account) in accounts where pool.isPool && account.isInLiquidation {

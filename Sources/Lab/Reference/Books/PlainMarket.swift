@@ -52,6 +52,8 @@ public struct PlainMarket: Sendable {
   public var comingRisk: RiskParameters?
   /// By expiry: every listed series that has not expired.
   public var prices: [Timestamp: TermPrices] = [:]
+  /// MARGIN-8: what a lot of each series gains at the knots of its smile. It is empty until they count for pools (MARGIN-9).
+  public var knotGains: [InstrumentID: [Amount]] = [:]
   /// By expiry.
   public var settlementPrices: [Timestamp: Price] = [:]
   public var accounts: [AccountID: PlainAccount] = [:]
@@ -107,7 +109,7 @@ public struct PlainMarket: Sendable {
       shortLots += max(0, -lots)
       haircut += max(0, lots) * Int128(risk.longCharge)
     }
-    let worst: Int128 = -changes.reduce(0, min)
+    let worst: Int128 = max(-changes.reduce(0, min), shapeLoss(of: account.lots))
     let short: Int128 = up(shortLots * Int128(index / 1_000) * Int128(risk.shortOption))
     let (dollars, full): (Int128, Int128) = (up(abs(delta) * Int128(index / 1_000)), 200_000_000_000_000)
     let charge: Int128 =
@@ -141,6 +143,17 @@ public struct PlainMarket: Sendable {
       stop = min(stop, equity - account.netCash)
     }
     return (equity, initial + haircut, max(maintenance, stop), max((maintenance + 2) / 3, stop), raised(initial))
+  }
+
+  /// MARGIN-8, for positions in one expiry.
+  private func shapeLoss(of held: [InstrumentID: Quantity]) -> Int128 {
+    var sums: [Int: Int128] = [:]
+    for (id, lots) in held {
+      for (knot, gain) in knotGains[id, default: []].enumerated() {
+        sums[knot, default: 0] += Int128(lots) * Int128(gain)
+      }
+    }
+    return sums.values.reduce(0) { $0 + abs($1) }
   }
 
   /// MARGIN-1, on the engine's bounds. Exact only above `least`.

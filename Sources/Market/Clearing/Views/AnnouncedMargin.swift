@@ -1,5 +1,5 @@
 // Warns an account of the maintenance margin that it will need once the running notices of new margins have ended: those of the
-// floor (MARGIN-5), the stop level (STOP-9) and risk parameters (GOV-2).
+// floor (MARGIN-5), the stop level (STOP-9), the shapes of smiles (MARGIN-9) and risk parameters (GOV-2).
 
 import Governance
 import MarketState
@@ -15,7 +15,7 @@ extension ClearingHouse {
     }
     var excerpt = AccountExcerpt(of: account, for: WhatIf(), from: self)
     let highest = excerpt.highestMaintenance(of: id, through: market.rulebook.amendments)
-    // If the floor's notice ends first, the floor applies under the present risk parameters for a while.
+    // If an upgrade's notice ends first, its margin applies under the present risk parameters for a while.
     guard let floorNoticeEnd = market.rulebook.floorNoticeEnd, floorNoticeEnd < riskNoticeEnd else { return highest }
     return max(highest ?? 0, market.portfolios.statement(account, .announced).maintenance)
   }

@@ -67,10 +67,11 @@ extension Portfolios {
     let entry = builtEntry(account, underlying)
     var change: CellChange?
     if let hypothesis { change = self.change(for: hypothesis, of: account) }
+    let shapes = smileShapeScope(of: account, precision)
     // The first attempt does without the list of positions and orders, and nearly always succeeds.
     var lines: [MarginLine]?
     while true {
-      if var margin = cache.margin(of: entry, after: change, precision, lines: lines, &marks) {
+      if var margin = cache.margin(of: entry, after: change, precision, shapes: shapes, lines: lines, &marks) {
         guard let fill = hypothesis, fill.fills else { return margin }
         margin.value -= Int128(fill.lots) * Int128(fill.price / Limits.pricePerLot)
         margin.value -= Int128(fill.lots.magnitude) * Int128(marks.rates[underlying].takerFee)
@@ -80,6 +81,11 @@ extension Portfolios {
       invariant(!hadLines, "the margin asks for lines that it was given")
       lines = marginLines(account, in: underlying)
     }
+  }
+
+  /// The margins of an account in which the shapes of smiles count (MARGIN-8, MARGIN-9).
+  @inline(__always) func smileShapeScope(of account: AccountIndex, _ precision: Precision) -> SmileShapeScope {
+    marks.smileShapeScope(precision, isPool: self[account].id.isPool)
   }
 
   /// What a supposed order or fill would do to the account's cell.

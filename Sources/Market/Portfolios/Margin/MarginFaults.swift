@@ -15,7 +15,8 @@ extension Portfolios {
           cache.isBuilt(entry, marks) || cache.cushion(of: entry, marks) != nil
         else { continue }
         let lines = marginLines(account, in: underlying)
-        let fault = cache.fault(of: entry, self[account].holdings, of: store, lines: lines, &marks)
+        let shapes = smileShapeScope(of: account, .bounded)
+        let fault = cache.fault(of: entry, self[account].holdings, of: store, shapes: shapes, lines: lines, &marks)
         if let fault { found.append((12, "risk of account \(account.offset) \(fault)")) }
       }
       let excess = self[account].coveredEpoch == marks.epoch ? sufficientRequirement(account).excess : 0

@@ -179,7 +179,8 @@ struct PortfolioMargin: Sendable {
   /// It is nil only if the floor needs the cell's `lines` and was given none. Listing them is costly and seldom needed, so
   /// a caller first asks without them.
   mutating func margin(
-    of entry: Int, after change: CellChange?, _ precision: Precision, lines: [MarginLine]?, _ marks: inout Marks
+    of entry: Int, after change: CellChange?, _ precision: Precision, shapes: SmileShapeScope, lines: [MarginLine]?,
+    _ marks: inout Marks
   ) -> CellMargin? {
     let isCurrent = isBuilt(entry, marks)
     invariant(isCurrent, "the margin of an outdated cell is read")
@@ -187,7 +188,8 @@ struct PortfolioMargin: Sendable {
     let rates = marks.rates[Int(entries[entry].underlying)]
     let sums = cells.sums(of: cell, after: change, &marks)
     let worst = cells.worstLoss(of: cell, after: change, &marks).raised(to: sums.term.worst)
-    let margin = rates.margin(of: sums, losing: worst)
+    // The shapes of the smiles count as one more scenario. It moves no price, so the floor has no use for it (MARGIN-8).
+    let margin = rates.margin(of: sums, losing: worst.raised(to: sums.term.shapeLoss(in: shapes)))
     if change == nil, entries[entry].epoch != marks.epoch {
       entries[entry].epoch = marks.epoch
       let reserve = Self.reserveForFloor(sag: sums.charges.sag, rates, &marks)
@@ -266,7 +268,10 @@ struct PortfolioMargin: Sendable {
     defer { cells.release(cell) }
     cells.build(cell, underlying: underlying, places, of: holdings, &marks)
     let sums = cells.sums(of: cell, after: nil, &marks)
-    let worst = max(cells.worstLoss(of: cell, after: nil, &marks).positions, sums.term.loss)
+    // The fund calls nobody's margin, so its size does not wait for a notice.
+    let shapeLoss = sums.term.shapeLoss(in: marks.smileShapeScope(.announced, isPool: false))
+    let worst = cells.worstLoss(of: cell, after: nil, &marks).raised(to: sums.term.worst).raised(to: shapeLoss)
+      .positions
     let floor = cells.floor(of: cell, sums, after: nil, lines: lines, &marks) { $0.positions > worst }
     return max(worst, floor?.positions ?? 0)
   }
@@ -274,7 +279,8 @@ struct PortfolioMargin: Sendable {
   /// Compares an entry's cell and cushion with a cell that is built from nothing, and says what is wrong with them, if
   /// anything (INV-12). The entry is the same afterwards.
   mutating func fault(
-    of entry: Int, _ places: HoldingPlaces, of holdings: HoldingStore, lines: [MarginLine], _ marks: inout Marks
+    of entry: Int, _ places: HoldingPlaces, of holdings: HoldingStore, shapes: SmileShapeScope, lines: [MarginLine],
+    _ marks: inout Marks
   ) -> String? {
     let before = entries[entry]
     let wasBuilt = isBuilt(entry, marks)
@@ -287,7 +293,9 @@ struct PortfolioMargin: Sendable {
     if wasBuilt, !cells.isEqual(Int(before.cell), toBuilt: Int(entries[entry].cell), lines: lines, &marks) {
       return "differs from its rebuild"
     }
-    guard before.epoch == marks.epoch, let margin = margin(of: entry, after: nil, .bounded, lines: nil, &marks) else {
+    guard before.epoch == marks.epoch,
+      let margin = margin(of: entry, after: nil, .bounded, shapes: shapes, lines: nil, &marks)
+    else {
       return nil
     }
     return before.cushion > margin.value - margin.initial - margin.outageAddOn ? "is more than its cushion allows" : nil

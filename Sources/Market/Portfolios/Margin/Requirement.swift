@@ -73,6 +73,6 @@ public enum Precision {
   case exact
   /// The maintenance margin is exact, but the initial margin may lack the losses between the scenarios.
   case maintenance
-  /// The margins are exact, and as they will be when the running notices have ended (MARGIN-5, STOP-9).
+  /// The margins are exact, and as they will be when the running notices have ended (MARGIN-5, STOP-9, MARGIN-9).
   case announced
 }

@@ -46,6 +46,11 @@ public struct LotRisks: Sendable {
     changes[instrument.offset * Marks.scenarios + slot]
   }
 
+  /// What a long lot of a contract gains when the volatility at each knot of its smile rises (MARGIN-8).
+  public func knotGains(of instrument: InstrumentIndex) -> [Amount] {
+    (0..<SmileShapes.Gains.count).map { risks[instrument.offset].term.knots[$0] }
+  }
+
   /// Lends the gains of all instruments to the vector loops of `CScenarios`.
   @inline(__always)
   func withChanges<Result>(_ body: (UnsafeBufferPointer<Amount>) -> Result) -> Result {

@@ -18,6 +18,7 @@
 //     Scenarios       the moves under which everything is revalued
 //     ExpiryMarket    the group's forward in each scenario, and its volatilities
 //     StrikePrices    a call's price in each scenario, for one strike
+//     SmileShapes     a lot's gain when the smile of its expiry changes its shape
 //     Valuation       one contract's mark, its delta and its gain in each scenario
 //     LotRisks        those results for all instruments, which the margin sums over an account's holdings
 //     ValueCurve      bounds on a lot's value between the scenarios
@@ -333,15 +334,19 @@ public struct Marks: Sendable {
     let lot = lots[instrument]
     var longLoss: Int128 = 0
     var shortLoss: Int128 = 0
+    var shapeLoss: Int128 = 0
     var grossVega: Int128 = 0
 
-    // Each expiry's forward can move by itself, so the losses in a combo's expiries add up (Z1).
+    // Each expiry's forward and smile can move by themselves, so the losses in a combo's expiries add up (Z1, MARGIN-8).
     func add(_ part: TermPart) {
       longLoss += max(0, -Int128(min(part.down, part.up)))
       shortLoss += max(0, Int128(max(part.down, part.up)))
+      shapeLoss += Int128(part.shapeLoss)
       grossVega += Int128(part.vega.magnitude)
     }
     if lot.isCombo { lots.parts(ofCombo: instrument).forEach(add) } else { add(lot.term) }
+    longLoss = max(longLoss, shapeLoss)
+    shortLoss = max(shortLoss, shapeLoss)
 
     for slot in 0..<Marks.scenarios {
       let change = Int128(lots.change(of: instrument, in: slot))

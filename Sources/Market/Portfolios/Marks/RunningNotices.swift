@@ -8,7 +8,7 @@ public struct RunningNotices: Hashable, Sendable {
   public let ofFloor: Bool
   /// Whether accounts are still spared the stop level (STOP-9).
   public let ofStopLevel: Bool
-  /// Whether the maintenance margin still leaves out the bends and tilts of single smiles (MARGIN-9).
+  /// Whether the maintenance margin still leaves out the shapes of single smiles (MARGIN-9).
   public let ofSmileShapes: Bool
 
   public init(ofFloor: Bool = false, ofStopLevel: Bool = false, ofSmileShapes: Bool = false) {

@@ -13,6 +13,8 @@ struct StrikePrices {
   private(set) var strike: Price = 0
   /// The present price with one more point of volatility, from which vega follows.
   private(set) var moreVolatile: Price = 0
+  /// What a lot gains at each knot of the smile, which is the same for a call and its put (MARGIN-8).
+  private(set) var knotGains: SmileShapes.Gains = SmileShapes.Gains(repeating: 0)
   /// The total volatilities that were used, with which the contract can later be priced between the scenarios.
   private(set) var volatilities: ValueCurve.Volatilities = ValueCurve.Volatilities()
 
@@ -49,6 +51,8 @@ struct StrikePrices {
       down: lowered.total, unchanged: unchanged.total, up: raised.total, tomorrow: tomorrow)
     let onePointMore = market.root.totalVolatility(volatility + Black76.volatilityUnit / 100)
     moreVolatile = market.call(ScenarioSlot.now, strike, lnStrike: lnStrike, VolatilityState(total: onePointMore))
+    let vega = moreVolatile - calls[ScenarioSlot.now]
+    knotGains = SmileShapes.gains(vega: vega, volatility: volatility, factor: market.shock.factor, at: place)
   }
 
   /// Prices a slot that has a total volatility of its own.

@@ -12,7 +12,7 @@ public struct Valuation {
   let delta: Int64
   /// The gain with one more point of volatility.
   private(set) var vega: Amount = 0
-  /// What counts when the contract's expiry moves apart from the others (Z1, Z2).
+  /// What counts when the contract's expiry moves apart from the others (Z1, Z2, MARGIN-8).
   private(set) var term: TermPart
   /// The loss in each gap (GAP-1).
   let gap: GapLosses
@@ -50,6 +50,7 @@ public struct Valuation {
     vega = Self.perLot(moreVolatile) - mark
     // The volatilities of short expiries move more, by a factor that is in units of 2^-32.
     term.vega = Int64(clamping: (Int128(vega) * Int128(market.shock.factor)) >> 32)
+    term.knots = prices.knotGains
   }
 
   /// The value of one lot at a contract's price, rounded to the nearest 1e-6 USD.

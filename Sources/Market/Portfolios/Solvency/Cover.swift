@@ -114,7 +114,7 @@ extension Portfolios {
       guard change != nil || cache.entry(account, underlying) != nil else { continue }
       let entry = builtPositions(account, underlying)
       var lines: [MarginLine]?
-      while !addLevels(of: entry, after: change, precision, findsStop: findsStop, lines: lines, to: &cover) {
+      while !addLevels(of: entry, account, after: change, precision, findsStop: findsStop, lines: lines, to: &cover) {
         let hadLines = lines != nil
         invariant(!hadLines, "the cover asks for lines that it was given")
         lines = marginLines(account, in: underlying, withOrders: false)
@@ -173,10 +173,14 @@ extension Portfolios {
   /// Adds the levels of one underlying to a cover. If it needs `lines` and was given none, it adds nothing and returns
   /// false.
   private mutating func addLevels(
-    of entry: Int, after change: CellChange?, _ precision: Precision, findsStop: Bool, lines: [MarginLine]?,
+    of entry: Int, _ account: AccountIndex, after change: CellChange?, _ precision: Precision, findsStop: Bool,
+    lines: [MarginLine]?,
     to cover: inout Cover
   ) -> Bool {
-    guard let margin = cache.margin(of: entry, after: change, precision, lines: lines, &marks) else { return false }
+    let shapes = smileShapeScope(of: account, precision)
+    guard let margin = cache.margin(of: entry, after: change, precision, shapes: shapes, lines: lines, &marks) else {
+      return false
+    }
     let maintenance = Amount(clamping: margin.maintenance)
     // The stop level is at least a third of the maintenance margin, rounded up. During its notice it is no more than that.
     var stop = findsStop ? Amount(clamping: (margin.maintenance + 2) / 3) : maintenance

@@ -19,6 +19,8 @@ struct LotProfile: Sendable {
   private var addends: InlineArray<7, Amount> = InlineArray(repeating: 0)
   /// The gains of which only the worst counts: one for each scenario, and two for the forward moving by itself (Z1).
   private var outcomes: InlineArray<42, Amount> = InlineArray(repeating: 0)
+  /// The gains at the knots of the smile, which together are one more outcome (MARGIN-8).
+  private var knots: SmileShapes.Gains = SmileShapes.Gains(repeating: 0)
 
   /// The profile of a lot that has settled. It is cash, and has no risk.
   init(paying payoff: Amount) { addends[0] = payoff }
@@ -40,11 +42,13 @@ struct LotProfile: Sendable {
     for slot in 0..<Marks.scenarios { outcomes[slot] = marks.lots.change(of: number, in: slot) }
     outcomes[Marks.scenarios] = lot.term.down
     outcomes[Marks.scenarios + 1] = lot.term.up
+    knots = lot.term.knots
   }
 
   /// The most headroom that one lot, long or short, can lose when its profile changes to `other`.
   func distance(to other: LotProfile) -> Amount {
     var distance: Amount = 0
+    for index in 0..<knots.count { distance &+= abs(knots[index] &- other.knots[index]) }
     for index in 0..<outcomes.count { distance = max(distance, abs(outcomes[index] &- other.outcomes[index])) }
     for index in 0..<addends.count { distance &+= abs(addends[index] &- other.addends[index]) }
     return distance

@@ -82,8 +82,9 @@ extension Portfolios {
   }
 
   private mutating func addMargins(of account: AccountIndex, in underlyings: UInt64, to bounds: inout MarginBounds) {
+    let shapes = smileShapeScope(of: account, .maintenance)
     for underlying in marks.rates.indices where underlyings & (1 << underlying) != 0 {
-      scenarioSums.add(accounts[account.offset].holdings, in: underlying, of: store, marks, to: &bounds)
+      scenarioSums.add(accounts[account.offset].holdings, in: underlying, of: store, shapes: shapes, marks, to: &bounds)
     }
   }
 

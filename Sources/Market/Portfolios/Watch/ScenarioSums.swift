@@ -17,14 +17,14 @@ struct ScenarioSums: Sendable {
 
   /// Adds to `bounds` the margins of those holdings at `places` that are positions in one underlying.
   mutating func add(
-    _ places: HoldingPlaces, in underlying: Int, of store: HoldingStore, _ marks: Marks,
+    _ places: HoldingPlaces, in underlying: Int, of store: HoldingStore, shapes: SmileShapeScope, _ marks: Marks,
     to bounds: inout MarginBounds
   ) {
     let sums = collect(places, in: underlying, of: store, marks)
     let losses = losses(marks)
     let worst = WorstLoss(positions: losses.worst, withOrders: losses.worst).raised(to: sums.term.worst)
     let rates = marks.rates[underlying]
-    var lower = rates.margin(of: sums, losing: worst)
+    var lower = rates.margin(of: sums, losing: worst.raised(to: sums.term.shapeLoss(in: shapes)))
     bounds.scenarioMaintenance += lower.maintenance
 
     // The maintenance margin can be raised by its floor (MARGIN-1), and to the loss close to the present price
@@ -64,11 +64,10 @@ struct ScenarioSums: Sendable {
       if index == expiries.count { expiries.append(TermPart(expiry: lot.term.expiry)) }
       expiries[index].add(lot.term, times: held.quantity)
     }
-    // Each expiry enters the sums in place of an empty one.
     for part in expiries {
       var risk = ExpiryRisk(expiry: part.expiry)
       risk.hold(1, part)
-      sums.term.replace(ExpiryRisk(expiry: part.expiry), by: risk)
+      sums.term.add(risk)
     }
     return sums
   }

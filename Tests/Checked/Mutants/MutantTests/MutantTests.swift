@@ -181,7 +181,8 @@ extension Mutant {
     case .periodsRunInOutage: .script(noticeInOutage)
     case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)
     case .unsafeTermsAccepted: .script(unsafeMaintenance)
-    case .smileShapesIgnored, .smileNoticeSkipped: .market
+    case .smileShapesIgnored: .script(butterflyWithoutMargin)
+    case .smileNoticeSkipped: .script(smileShapesWithoutNotice)
     case .floorIgnoresBasis: .scripted(.hiddenBasis)
     case .marginNoticeSkipped: .scripted(.marginNotice)
     case .stopNoticeSkipped: .script(stopLevelWithoutNotice)

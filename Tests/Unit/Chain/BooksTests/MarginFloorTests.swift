@@ -1,4 +1,4 @@
-// Losses between scenarios in a private book, before and after the upgrade to version 3.
+// Losses between scenarios in a private book, before and after the upgrade to version 3, and the shapes of smiles in its pool.
 
 import BlockSimulator
 import Books
@@ -53,6 +53,34 @@ struct MarginFloorTests {
     network.advance(by: book.record.terms.silence + 10 * Duration64.second)
     #expect(book.record.closure == nil)
     #expect(book.send(.fund(0, amount: dollars(10_000))) == nil)
+    #expect(book.commit() == nil)
+  }
+
+  @Test func `MARGIN-9: a book commits as before during the notice, and afterwards its member covers the shapes`()
+    throws
+  {
+    let network = SimulatedNetwork("books", clock: VirtualClock(), judge: .clearText) { $0.version = 5 }
+    let market = network.market
+    let butterfly: [InstrumentID: Quantity] = [
+      market.put: 7_000, market.call: -10_000, market.higherCall: 5_000, market.future: 5_300,
+    ]
+    let book = TestBook(on: network, series: { _ in Array(butterfly.keys) })
+    let positions = butterfly.sorted { $0.key < $1.key }.map { MovedPosition(instrument: $0.key, quantity: $0.value) }
+    #expect(book.commit(transfer: PoolTransfer(positions: positions, cash: 0)) == nil)
+    let risks = try network.house.prices(of: book.record.series).series
+    let spare = Amount(book.share.spare(at: risks, poolMargin: book.pool.initialMargin)) - book.record.terms.reserve
+    #expect(book.commit(transfer: PoolTransfer(positions: [], cash: dollars(100) - spare)) == nil)
+
+    #expect(network.upgrade())
+    network.restart()
+    #expect(book.commit() == nil)
+    var house = network.house
+    #expect(house.announcedMaintenance(of: book.record.pool) ?? 0 > book.pool.maintenanceMargin + dollars(1_000))
+
+    network.approve(.parameter(ParameterValue(.marginNoticeSeconds, 0)))
+    network.advance(by: 3 * Duration64.second)
+    #expect(book.commit() == .shareUncovered)
+    #expect(book.send(.fund(0, amount: dollars(20_000))) == nil)
     #expect(book.commit() == nil)
   }
 }
