@@ -1,4 +1,4 @@
-// What a run has reached of version 5's rules, so that a test can tell that its commands were not too tame.
+// What a run has reached of the rules that spare bystanders, so that a test can tell that its commands were not too tame.
 
 public enum BystanderCase: CaseIterable, Sendable {
   /// GAP-4, GAP-5: a change was refused for a debt that the whole equity would cover, and one passed only as safer.
@@ -17,6 +17,10 @@ public enum BystanderCase: CaseIterable, Sendable {
   case conversionUnwound, boxUnwound, marginRestored, unwindingSold, unwindingPassedOn, wholeExpiryClosed
   /// STOP-13: an unwinding was put off until a smile was confirmed.
   case unwindingAwaitsSmile
+  /// STOP-16: an excess needed no repair. A repair closed legs, and did so on the book.
+  case excessTolerated, riskRestored, repairSold
+  /// STOP-16: a repair had to wait, reopened futures meanwhile, and went on later. A holder was passed over to avoid that.
+  case repairWaits, futuresPutBack, repairResumed, holderAskedLast
   /// STOP-14
   case activationAwaitsGrace, activationDuringLiquidation
 }

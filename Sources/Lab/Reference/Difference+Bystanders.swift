@@ -10,6 +10,7 @@ extension Model {
   private static let paymentsTable: TableID = TableID(108)
   private static let lostHedgesTable: TableID = TableID(109)
   private static let backlogTable: TableID = TableID(119)
+  private static let repairsTable: TableID = TableID(131)
 
   func bystanderDifference(_ engine: ClearingHouse) -> String? {
     let began = engine.market.rulebook.tables.bystanderRules[SingletonKey()]?.began
@@ -24,7 +25,7 @@ extension Model {
     }
 
     // Default management keeps these tables to itself, so they are compared as they are stored.
-    var stored = StoredRecords(of: [Self.paymentsTable, Self.lostHedgesTable, Self.backlogTable])
+    var stored = StoredRecords(of: [Self.paymentsTable, Self.lostHedgesTable, Self.backlogTable, Self.repairsTable])
     var defaults = engine.defaults
     defaults.visit(&stored)
     var payments: [[UInt8]: [UInt8]] = [:]
@@ -33,12 +34,17 @@ extension Model {
     }
     var lostHedges: [[UInt8]: [UInt8]] = [:]
     for (id, lost) in state.lostHedges { lostHedges[AccountKey(id).wireBytes] = StoredHedges(lost: lost).wireBytes }
+    var repairs: [[UInt8]: [UInt8]] = [:]
+    for (id, records) in state.tearUps {
+      for (underlying, record) in records { repairs[AccountKey(id).wireBytes + [underlying]] = record.wireBytes }
+    }
     var backlog: [[UInt8]: [UInt8]] = [:]
     backlog[SingletonKey().wireBytes] = state.backlog?.wireBytes
     return compare("bond", bonds, state.bonds) ?? compare(
       "pending smile", isPending, state.smiles.mapValues { $0.pending != nil })
       ?? compare("waterfall payment", stored.found[Self.paymentsTable] ?? [:], payments)
       ?? compare("lost hedge", stored.found[Self.lostHedgesTable] ?? [:], lostHedges)
+      ?? compare("repair", stored.found[Self.repairsTable] ?? [:], repairs)
       ?? compare("backlog of reviews", stored.found[Self.backlogTable] ?? [:], backlog)
   }
 }
@@ -47,6 +53,26 @@ extension Backlog: WireEncodable {
   func encode(to writer: inout WireWriter) {
     writer.write(priced)
     writer.write(next)
+  }
+}
+
+extension TearUps: WireEncodable {
+  func encode(to writer: inout WireWriter) {
+    for lots in [taken, left] {
+      writer.write(UInt32(lots.count))
+      for id in lots.keys.sorted() {
+        writer.write(id)
+        writer.write(lots[id] ?? 0)
+      }
+    }
+    writer.write(UInt32(earlierExcess.count))
+    for (expiry, slot, amount) in earlierExcess.map({ ($0.key.expiry ?? 0, $0.key.slot, $0.value) }).sorted(by: <) {
+      writer.write(expiry)
+      writer.write(UInt8(slot))
+      writer.write(Amount(amount))
+    }
+    writer.write(time)
+    writer.write(triedAt)
   }
 }
 

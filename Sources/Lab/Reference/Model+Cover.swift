@@ -54,7 +54,7 @@ struct Firm {
   /// No open step can change its equity.
   let isComplete: Bool
   var credit: Int128 = 0
-  /// CHARGE-5: from version 5, the open gain of an account without positions repays nothing before its step has ended.
+  /// CHARGE-5: from version 5, an open gain that has been realised repays nothing before its step has ended.
   var lockedGain: Int128 = 0
 }
 
@@ -120,14 +120,16 @@ extension Model {
   // MARK: STOP-2
 
   func firm(_ id: AccountID) -> Firm {
-    let (positions, gain) = (
-      state.positions[id] ?? [:], min(isFlat(id) ? 0 : .max, openGain(id) - max(0, deferred(id)))
-    )
+    let (positions, open) = (state.positions[id] ?? [:], openGain(id) - max(0, deferred(id)))
+    // Before version 6, only an account without positions has realised anything.
+    let traded = keepsOutcomes || isFlat(id) ? state.tradingGains[id]?.values.reduce(0, +) ?? 0 : 0
+    let realised = max(0, min(open, traded))
+    let gain = open - realised
     let usable = positions.keys.filter { !isStepOpen($0) }.sorted()
     var firm = Firm(
       id: id, usable: usable, openGain: gain,
       isComplete: usable.count == positions.count && gain == 0 && deferred(id) == 0)
-    if protectsBystanders, isFlat(id) { firm.lockedGain = max(0, openGain(id) - max(0, deferred(id))) }
+    if protectsBystanders { firm.lockedGain = realised }
     func excess(_ held: [InstrumentID: Position], _ price: Price) -> Int128 {
       held.reduce(0) { $0 + Int128($1.value.quantity) * (Int128(payoff($1.key, price)) - firmMark($1.key)) }
     }

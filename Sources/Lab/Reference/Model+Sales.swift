@@ -102,7 +102,7 @@ extension Model {
   }
 
   /// The end if it holds there, and otherwise by bisection.
-  private static func last(from start: Int64, to end: Int64, where holds: (Int64) -> Bool) -> Int64 {
+  static func last(from start: Int64, to end: Int64, where holds: (Int64) -> Bool) -> Int64 {
     var (low, high) = (holds(end) ? end : start, end)
     while case let middle = (low + high) / 2, middle > low {
       if holds(middle) { low = middle } else { high = middle }
@@ -125,9 +125,14 @@ extension Model {
 
   /// What the best order would close, within the band and in an auction at no more than the mark and any fee.
   private func bestFill(_ id: InstrumentID, _ sale: Sale) -> Order? {
-    let order = closing(size(id, sale), of: id, sale.firm.id)
+    bestFill(for: closing(size(id, sale), of: id, sale.firm.id), isUrgent: sale.cause != .gradual)
+  }
+
+  /// The same for any order at the mark.
+  func bestFill(for order: Order, isUrgent: Bool) -> Order? {
+    let id = order.instrument
     guard order.remaining > 0, let phase = state.instruments[id]?.state, hasRoom(order.account), houseHasRoom,
-      sale.cause == .gradual ? phase == .open || phase == .reduceOnly : phase.isTrading, !isHalted(id.underlying),
+      isUrgent ? phase.isTrading : phase == .open || phase == .reduceOnly, !isHalted(id.underlying),
       let best = state.best(id, against: order.side)
     else { return nil }
     let (sign, width) = (best.lots.signum(), bandWidth(id) ?? Self.maxPrice)
@@ -138,7 +143,7 @@ extension Model {
   }
 
   /// Returns the lots that traded. If none did, the best order has left the book.
-  private mutating func force(_ fill: Order, _ sale: inout Sale) -> Quantity {
+  mutating func force(_ fill: Order, _ sale: inout Sale) -> Quantity {
     guard let maker = state.best(fill.instrument, against: fill.side) else { return 0 }
     var taker = fill
     taker.id = state.nextOrder

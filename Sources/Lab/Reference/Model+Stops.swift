@@ -16,6 +16,8 @@ struct Queues {
   var asked: [InstrumentID: [Int64: Int]] = [:]
   /// The holders that have lost lots in this turn.
   var closed: Set<AccountID> = []
+  /// STOP-16: the signed lots that they have lost in it.
+  var lost: [AccountID: Lots] = [:]
   /// WATCH-4: whether each account lacked margin before its latest loss of lots.
   var wasInBreach: [AccountID: Bool] = [:]
   /// STOP-13: what each holder had before it first lost lots in this block, and how often it has been unwound.
@@ -90,7 +92,7 @@ extension Model {
 
   // MARK: STOP-5
 
-  /// Cures first, by what is missing to the stop level; then unwindings from earlier blocks; then whoever has waited longest.
+  /// Cures first, by what is missing to the stop level; then unwindings and repairs from earlier blocks; then whoever has waited longest.
   /// From version 5 the debtors are the first of the cures, and everybody else has its refund before its turn (CHARGE-8).
   mutating func takeTurns() {
     var due: [(rank: (Int, Int128, Int), id: AccountID)] = []
@@ -112,12 +114,14 @@ extension Model {
     for (age, id) in inOrder(state.lostHedges.keys).enumerated() where !awaitsSmile(firm(id)) {
       due.append(((1, 0, age), id))
     }
+    for (place, id) in waitingRepairs().enumerated() { due.append(((1, 1, place), id)) }
     var (waiting, queues) = (due.sorted { $0.rank < $1.rank }.map(\.id), Queues())
     while !waiting.isEmpty {
       let id = waiting.removeFirst()
       if !owesWaterfall(id) { payRefunds() }
-      queues.closed = []
+      (queues.closed, queues.lost) = ([], [:])
       unwind(id, &queues)
+      repair(id, &queues)
       takeTurn(firm(id), &queues)
       for holder in inOrder(queues.closed) {
         let hedges = lost(of: queues.hedges[holder] ?? Hedges(), by: holder)
@@ -125,7 +129,8 @@ extension Model {
           forgetMarginsIfGrown(holder)
           state.lostHedges[holder, default: Hedges()].add(hedges)
         }
-        if isHit(holder, wasInBreach: queues.wasInBreach[holder] == true) || !hedges.isEmpty { waiting.append(holder) }
+        let needsRepair = noteTearUps(of: queues.lost[holder] ?? [:], from: holder) || !hedges.isEmpty
+        if isHit(holder, wasInBreach: queues.wasInBreach[holder] == true) || needsRepair { waiting.append(holder) }
       }
     }
     finishRefunds()
@@ -219,15 +224,21 @@ extension Model {
     let sizes = queues.positions.mapValues { -sign * ($0[id]?.quantity ?? 0) }.filter { $0.value > 0 }
     let holders = inOrder(sizes.keys).sorted { sizes[$0, default: 0] > sizes[$1, default: 0] }
     var left = lots
-    while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < 3 * holders.count {
-      let (holder, pass) = (holders[index % holders.count], index / holders.count)
+    while left > 0, case let index = queues.asked[id]?[sign] ?? 0, index < (keepsOutcomes ? 6 : 3) * holders.count {
+      let (holder, pass) = (holders[index % holders.count], index / holders.count % 3)
       let most = min(left, -sign * state.position(holder, id).quantity)
       var given = pass == 2 ? most : spare(most, of: id, holder, mayRaiseMargin: pass == 1)
       // STOP-13: a holder that has been unwound in this block gives nothing in the second pass.
       if pass == 1, queues.unwindings[holder] != nil { given = 0 }
+      // STOP-16: whoever could not be repaired now gives nothing in the first three passes.
+      if given > 0, index < 3 * holders.count, wouldWait(holder, losing: -sign * given, of: id) {
+        given = 0
+        reach(.holderAskedLast)
+      }
       if given > 0, !queues.closed.contains(holder) { queues.wasInBreach[holder] = isInBreachDuringBacklog(holder) }
       if given > 0, case let before = hedges(of: holder, in: id), handOver(id, sign * given, from: debtor, to: holder) {
         queues.closed.insert(holder)
+        queues.lost[holder, default: [:]][id, default: 0] -= sign * given
         queues.hedges[holder, default: Hedges()].add(before)
         left -= given
       }

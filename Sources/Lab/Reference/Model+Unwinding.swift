@@ -1,4 +1,4 @@
-// What the house closes for a holder after a tear-up has taken its hedge: STOP-13.
+// What version 5 closes for a holder after a tear-up has taken its hedge: STOP-13.
 //
 // The model has no work limits, so only a pending smile takes an unwinding beyond the block of its tear-up.
 
@@ -53,7 +53,7 @@ extension Model {
 
   /// What a holder has now that a tear-up in this contract may take.
   func hedges(of holder: AccountID, in id: InstrumentID) -> Hedges {
-    guard protectsBystanders else { return Hedges() }
+    guard protectsBystanders, !keepsOutcomes else { return Hedges() }
     return Hedges(
       known: [id.series], riskless: isRiskless(holder, in: id.series) ? [id.series] : [],
       margins: [(id.underlying, maintenance(of: holder, in: id.underlying))])

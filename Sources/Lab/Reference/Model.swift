@@ -22,6 +22,8 @@ public struct Model: Sendable {
   var newDebts: [AccountID: Int128] = [:]
   /// No share leaves the default fund in this block (LIQ-13).
   var isFundHeld = false
+  /// STOP-16: whether this block has completed a round of prices.
+  var hasNewRounds: Bool = false
   /// How often each case of DSR-5 to DSR-8 has come up. It is no part of the state, so a refusal does not undo it.
   package var outageCases: [OutageCase: Int] = [:]
   /// Likewise, how many arriving orders GAP-3 has refused.
@@ -203,7 +205,8 @@ public struct Model: Sendable {
     } else if state.backlog != nil {
       reviewAccounts(in: block, after: elapsed, hasNewPrices: false)
     }
-    if state.rounds != rounds { followVolatilities() }
+    hasNewRounds = state.rounds != rounds
+    if hasNewRounds { followVolatilities() }
   }
 
   // MARK: Transactions

@@ -184,6 +184,8 @@ package struct State: Sendable {
   var recovered: Int128 = 0
   /// STOP-13: the holders that wait for their unwinding.
   var lostHedges: [AccountID: Hedges] = [:]
+  /// STOP-16
+  var tearUps: [AccountID: [UnderlyingID: TearUps]] = [:]
   var backlog: Backlog?
   package var bonds: [AccountID: Amount] = [:]
   /// CHARGE-1: the last usable mark of what has moved since, and what trades have gained against it.

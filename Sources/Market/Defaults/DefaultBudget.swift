@@ -35,6 +35,8 @@ struct DefaultBudget: StateTables {
   var cures: Int = DefaultBudget.cureWorkMax
   /// The work that is left for turns above the stop level.
   var slices: Int = DefaultBudget.sliceWorkMax
+  /// The work that is left for waiting repairs that find nothing to trade (STOP-16).
+  var retries: Int = 4_096
   /// The turns above the stop level that may still change nothing and count no work (STOP-15).
   var idleTurns: Int = 256
   /// The forced fills that are left.
@@ -45,8 +47,10 @@ struct DefaultBudget: StateTables {
   var debts: [AccountIndex: Amount] = [:]
   /// What debtors have repaid to the insurance fund, and it has yet to pass on (CHARGE-8).
   var recovered: Amount = 0
-  /// How often each holder has been unwound (STOP-13).
+  /// How often each holder has been repaired (STOP-6).
   var unwindings: [AccountIndex: Int] = [:]
+  /// The futures that a repair has offered to reopen. No other forced trade may enlarge a position (INV-11).
+  var reopened: Set<PositionKey> = []
 
   var allowsAnotherTurn: Bool { cures > 0 && fills > 0 && cancels > 0 }
 

@@ -22,7 +22,7 @@
 // - Step: the move of an expiry's marks from one usable price to the next, which tells who gained from the move that caused a
 //   debt. It is open while the price is not usable.
 // - Refund: what a debtor recovers later goes back through the waterfall, beginning with those who paid last.
-// - Unwinding: after a tear-up has taken a holder's hedge, the house also closes the positions that it hedged.
+// - Repair: after a tear-up has taken a holder's hedge, the house closes other positions until the holder has its former risk.
 // - Grace: the time after an outage in which traders can act first. The house then only cures, and sells nothing above the stop level.
 // - Relief: ten minutes in which an account is excused a stated part of its margin, so that it can replace a lost hedge.
 //   Today's rules grant none, but they honour one that is running when a chain upgrades.
@@ -77,7 +77,7 @@
 //
 // What it may touch
 //
-// It owns the tables of liquidations, fund shares, backstop offers, pool sales, refunds, lost hedges and the backlog of reviews, and
+// It owns the tables of liquidations, fund shares, backstop offers, pool sales, refunds, repairs and the backlog of reviews, and
 // the `DefaultBudget`, which bounds its work in one block. Through `Trading` it cancels orders, forces fills and moves positions.
 // In `MarketState` it reads prices, terms, positions and margins, moves cash, sets margin calls, ends steps and emits events.
 // Both arrive as parameters, and neither knows of this part. It never changes an oracle price or a term, and
@@ -94,7 +94,7 @@
 //   Reviews       Margin calls and warnings, and who enters and leaves liquidation.
 //   Turns         Whose turn it is, and what a turn and a cure do.
 //   ForcedSales   Sales to the book, to bidders and to backstop providers, and what they may cost.
-//   TearUps       Whose positions are closed when nobody buys, and the unwinding of what those hedged.
+//   TearUps       Whose positions are closed when nobody buys, and the repair of the hedges that this breaks.
 //   Waterfall     Who pays a debt, and who gets a refund.
 //   Fund          Paying into the default fund, and leaving it.
 //   Valuation     The prices on which the house may act, and what an account is worth at them.
@@ -124,7 +124,9 @@ public struct DefaultManagement: StateTables {
     id: TableID(45), limit: AccountID.poolsMax, since: 2)
   /// Who is owed a refund if a debtor recovers anything.
   var payments: WaterfallPayments = WaterfallPayments()
-  /// The holders that a tear-up has left with an uncovered leg.
+  /// What tear-ups have taken from their holders.
+  var repairs: RepairRecords = RepairRecords()
+  /// The holders that a tear-up has left with an uncovered leg. Only the rules in `Earlier` write it.
   var lostHedges: Table<AccountKey, LostHedges> = Table(id: TableID(109), since: 5)
   /// Whether accounts may be waiting for a review that an earlier block had no room for.
   var reviewBacklog: Table<SingletonKey, ReviewBacklog> = Table(id: TableID(119), limit: 1, since: 5)
@@ -136,7 +138,8 @@ public struct DefaultManagement: StateTables {
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &liquidations), visitor.list(&fundShares), visitor.list(&backstops), visitor.list(&claims),
-      visitor.list(&closeOuts), visitor.list(&poolSales), visitor.list(&payments), visitor.list(&lostHedges),
+      visitor.list(&closeOuts), visitor.list(&poolSales), visitor.list(&payments), visitor.list(&repairs),
+      visitor.list(&lostHedges),
       visitor.list(&reviewBacklog), visitor.list(&worklists), visitor.list(&budget)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
@@ -158,14 +161,17 @@ extension DefaultManagement {
   /// Whether the last block that this node has executed used up its work for turns, so that more may be due (STOP-8).
   public var hasUsedUpTurns: Bool { !budget.allowsAnotherTurn || budget.slices <= 0 }
 
-  /// Whether no account is warned, in liquidation, on sale or waiting to be unwound, and
+  /// Whether no account is warned, in liquidation, on sale or has a record of tear-ups, and
   /// nothing that an upgrade has left remains to be wound up.
   public func isIdle(in market: MarketState) -> Bool {
-    liquidations.count + poolSales.count + claims.count + market.reliefs.count + lostHedges.count == 0
+    liquidations.count + poolSales.count + claims.count + market.reliefs.count + lostHedges.count + repairs.count == 0
   }
 
+  /// Whether a repair has offered to reopen this position in the last block that this node has executed (STOP-16).
+  public func hasReopened(_ position: PositionKey) -> Bool { budget.reopened.contains(position) }
+
   /// The records that a default can leave for accounts other than the debtor. They count towards a shard's size (SHARD-5).
-  public var bystanderRecords: Int { payments.count + lostHedges.count }
+  public var bystanderRecords: Int { payments.count + lostHedges.count + repairs.count }
 
   /// The number of accounts that are warned, in liquidation or on sale.
   public var count: Int { liquidations.count + poolSales.sortedKeys().count { !liquidations.contains($0) } }

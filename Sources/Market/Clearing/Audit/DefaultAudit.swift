@@ -34,7 +34,10 @@ extension BlockAudit {
     for event in events where progress.isForced(event.sequence) {
       switch event.kind {
       case .liquidation(let decision): (debtor, isTorn) = (decision.account, decision.stage == .tearUp)
-      case .trade(let trade) where trade.taker == debtor: moves[event.sequence] = [trade.taker: 11]
+      case .trade(let trade) where trade.taker == debtor:
+        // A repair may reopen the futures that a tear-up has taken (STOP-16).
+        guard !defaults.hasReopened(PositionKey(trade.taker, trade.instrument)) else { continue }
+        moves[event.sequence] = [trade.taker: 11]
       case .positionMoved(let from, let to, _, _, _, _) where from == debtor:
         moves[event.sequence] = isTorn ? [from: 11, to: 13] : [from: 11]
       default: break

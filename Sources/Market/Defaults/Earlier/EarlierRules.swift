@@ -26,6 +26,11 @@
 // during a grace, and some limits on a block's work. Those are opening guards that return at once. Like the versions before it, it
 // reviewed every account in the block with the prices (ReviewLoop.swift). It alone lowered the offer of a forced sale after a
 // margin raise (UnconfirmedRaises.swift).
+//
+// Version 5
+//
+// In place of today's repair it had the unwinding of STOP-13 (Unwinding.swift), which made exactly riskless positions riskless again
+// (ExpiryPositions.swift), and otherwise restored a margin that had doubled within a block (LostHedges.swift).
 
 import Ledger
 import Primitives

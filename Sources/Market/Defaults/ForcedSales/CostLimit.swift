@@ -15,7 +15,7 @@ enum SaleCause: Equatable {
   case stop
   /// Another's default has taken its hedge or its gain.
   case victim
-  /// A tear-up has taken one leg of a riskless position, and the matching legs follow (STOP-13).
+  /// A tear-up has taken one leg of a riskless position, and the matching legs follow. Only the rules in `Earlier` sell so.
   case matching
   /// The prices left it owing this amount.
   case debt(Amount)

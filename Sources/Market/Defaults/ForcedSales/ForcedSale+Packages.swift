@@ -109,7 +109,7 @@ extension ForcedSale {
   }
 
   /// The risk of a lot is the largest change of its value in any margin scenario, and at least one unit.
-  private static func risksPerLot(of legs: [Portfolios.Lots], in market: MarketState) -> [Int128] {
+  static func risksPerLot(of legs: [Portfolios.Lots], in market: MarketState) -> [Int128] {
     legs.map { leg in
       var risk: Amount = 1
       for scenario in 0..<Marks.scenarios { risk = max(risk, abs(market.marks.lots.change(of: leg.of, in: scenario))) }
@@ -155,7 +155,7 @@ extension ForcedSale {
   }
 
   /// What each lot of a fill costs against the mark, with any taker fee.
-  private static func costPerLot(of fill: Hypothesis, in market: MarketState) -> Amount {
+  static func costPerLot(of fill: Hypothesis, in market: MarketState) -> Amount {
     Trading.cost(ofForced: fill, in: market) / max(1, abs(fill.lots))
   }
 }

@@ -99,6 +99,7 @@ extension DefaultManagement {
 
   /// Call it after the portfolios are loaded.
   public mutating func load(_ unloaded: Unloaded, in market: inout MarketState) {
+    repairs.reload()
     worklists.forgetFigures(in: &market)
     worklists.liquidations.follow(unloaded.liquidations, of: liquidations, in: &market.portfolios)
   }

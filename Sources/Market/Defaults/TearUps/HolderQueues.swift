@@ -1,7 +1,8 @@
 // The tear-up: whose positions are closed against those of a defaulter that nobody has bought (STOP-6).
 //
 // The holders of the opposite side stand in a queue, the largest first. Unlike pro-rata shares, a queue touches few of them.
-// It is gone through up to three times, and each pass asks for lots that hurt more. Listing the holders reads all positions,
+// It is gone through up to three times, and each pass asks for lots that hurt more. Holders whose repair would have to
+// wait are left out of those passes, and three more follow for them (STOP-16). Listing the holders reads all positions,
 // so the queues serve all of a block's tear-ups, and each tear-up goes on where the one before it stopped.
 
 import Ledger
@@ -9,8 +10,17 @@ import Primitives
 import Trading
 
 struct HolderQueues {
+  /// What one holder has lost in a turn.
+  struct Loss {
+    let holder: AccountIndex
+    /// Signed as the holder had them.
+    let lots: [Portfolios.Lots]
+    /// Only the rules in `Earlier` note and read this.
+    let hedges: HedgesBefore?
+  }
+
   /// What a holder gives up the first, second and third time that it is asked.
-  private enum Pass: Int {
+  private enum Pass: CaseIterable {
     /// Lots whose loss raises no margin, because they hedge nothing.
     case unhedged
     /// Also lots whose loss leaves the initial margin covered.
@@ -28,14 +38,13 @@ struct HolderQueues {
   private var queues: [[(lots: Quantity, account: AccountIndex)]] = []
   /// For each queue that has been sorted: how many holders it has moved past, over all passes.
   private var cursors: [Int: Int] = [:]
-  private var closed: Set<AccountIndex> = []
-  /// What each holder had before its first loss in the block. Many small tear-ups then count like one large one (STOP-13).
+  private var closed: [AccountIndex: [Portfolios.Lots]] = [:]
   private var hedges: [AccountIndex: HedgesBefore] = [:]
 
-  /// Returns the holders that have lost lots since the last call, oldest first, each with what it had before.
-  mutating func takeClosed() -> [(holder: AccountIndex, before: HedgesBefore?)] {
-    defer { closed = [] }
-    return closed.sorted().map { ($0, hedges[$0]) }
+  /// Returns what holders have lost since the last call, oldest account first.
+  mutating func takeLosses() -> [Loss] {
+    defer { closed = [:] }
+    return closed.sorted { $0.key < $1.key }.map { Loss(holder: $0.key, lots: $0.value, hedges: hedges[$0.key]) }
   }
 
   /// Closes so many lots of the debtor's position at the mark.
@@ -70,16 +79,23 @@ struct HolderQueues {
     let queue = queues[side]
     var cursor = cursors[side] ?? 0
     var left = lots
-    while left > 0, let pass = Pass(rawValue: cursor / queue.count) {
+    let passes = Pass.allCases
+    while left > 0, cursor / queue.count < Self.passCount(in: market) {
+      let pass = passes[cursor / queue.count % passes.count]
       let holder = queue[cursor % queue.count].account
       // The holder may have sold, or even changed sides, since it was listed.
       let wanted = min(left, holderSign * market.portfolios.held(holder, number))
-      // Lots that go back to a holder that has just been unwound may only go round in a circle, so it is asked last.
+      // Lots that go back to a holder that has just been repaired may only go round in a circle, so it is asked last.
       let isAsked = pass != .affordable || budget.unwindings[holder] == nil
-      let given = Self.lotsSpared(
+      var given = Self.lotsSpared(
         upTo: isAsked ? wanted : 0, of: number, by: holder, pass, trading: trading, in: &market)
+      if given > 0, cursor / queue.count < passes.count,
+        Self.isAskedLast(holder, for: (holderSign * given, number), trading: trading, in: market)
+      {
+        given = 0
+      }
       invariant(given <= left, "a tear-up closes more than it was asked to")
-      if given > 0, !closed.contains(holder) { budget.priorBreaches.note(holder, in: &market) }
+      if given > 0, closed[holder] == nil { budget.priorBreaches.note(holder, in: &market) }
       if given > 0, exchange(given, of: number, from: debtor, to: holder, trading: &trading, in: &market) {
         left -= given
       }
@@ -95,20 +111,25 @@ struct HolderQueues {
     _ lots: Quantity, of number: InstrumentIndex, from debtor: AccountIndex, to holder: AccountIndex,
     trading: inout Trading, in market: inout MarketState
   ) -> Bool {
-    noteHedges(of: holder, losing: number, in: &market)
+    EarlierRules.noteHedges(of: holder, losing: number, into: &hedges, in: &market)
+    let sign = market.portfolios.held(holder, number).signum()
     guard trading.exchange(number, lots: lots, from: debtor, to: holder, in: &market) else { return false }
-    closed.insert(holder)
+    closed[holder, default: []].append((sign * lots, number))
     return true
   }
 
-  /// Remembers how a holder is hedged before it loses lots, so that its turn can close what they hedged (STOP-13).
-  private mutating func noteHedges(
-    of holder: AccountIndex, losing number: InstrumentIndex, in market: inout MarketState
-  ) {
-    guard market.era.protectsBystanders, !Mutant.has(.matchingLegsLeftOpen) else { return }
-    // A pool's positions answer to those of its book's clients, so only its member can decide which to close.
-    guard !market.portfolios[holder].id.isPool else { return }
-    hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)
+  /// Every pass is made once without the holders that are asked last, and once with them.
+  private static func passCount(in market: borrowing MarketState) -> Int {
+    guard market.era.restoresFormerRisk else { return EarlierRules.tearUpPasses }
+    return 2 * Pass.allCases.count
+  }
+
+  /// A holder that could not be repaired now loses its hedge only if nobody else has the lots (STOP-16).
+  private static func isAskedLast(
+    _ holder: AccountIndex, for lots: Portfolios.Lots, trading: Trading, in market: MarketState
+  ) -> Bool {
+    guard market.era.restoresFormerRisk else { return false }
+    return TornHolder.wouldWait(holder, losing: lots, trading: trading, in: market)
   }
 
   /// How many of the wanted lots a holder gives up in a pass. A result that is not positive means none.

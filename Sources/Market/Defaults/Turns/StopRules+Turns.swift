@@ -33,7 +33,8 @@ extension StopRules {
       if defaults.budget.recovered > 0, !defaults.owesWaterfall(market.portfolios[account].key) {
         Refunds.pay(defaults: &defaults, in: &market)
       }
-      Unwinding.takeTurn(of: account, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+      EarlierRules.unwind(account, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+      Repair.takeTurn(of: account, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
       let firm = FirmAccount(account, trading: trading, defaults: defaults, in: &market)
       let workBefore = defaults.budget.cures + defaults.budget.slices
       let recordBefore = defaults.liquidations[firm.key]
@@ -43,11 +44,12 @@ extension StopRules {
       }
       market.portfolios.leaveCells(of: account)
 
-      // A tear-up can take a holder's hedge, and that holder is cured in this block too. A pool waits for the pools' turns.
-      for (holder, before) in holders.takeClosed() {
-        let needsUnwinding = Unwinding.review(holder, which: before, defaults: &defaults, in: &market)
+      // A tear-up can take a holder's hedge, and that holder is repaired and cured in this block too. A pool waits for the pools' turns.
+      for loss in holders.takeLosses() {
+        let holder = loss.holder
+        let needsRepair = Repair.review(loss, defaults: &defaults, trading: trading, in: &market)
         let needsCure = reviewVictim(holder, defaults: &defaults, trading: trading, in: &market)
-        guard needsCure || needsUnwinding, ofPools || !market.portfolios[holder].id.isPool else { continue }
+        guard needsCure || needsRepair, ofPools || !market.portfolios[holder].id.isPool else { continue }
         queue.append(victim: holder)
       }
     }

@@ -1,8 +1,9 @@
 // Whose turn it is (STOP-8, STOP-15).
 //
 // Cures come first: those of debtors, and then the others, each beginning with the account that is furthest below its stop level.
-// Next are the unwindings that an earlier block has left. The turns above the stop level follow, beginning with the account that
-// has waited longest. The older account wins a tie. Last come the victims of this block's tear-ups.
+// Next are the repairs that an earlier block had no work left for. The repairs that wait for a price follow, and then the turns above
+// the stop level, each beginning with the account that has waited longest.
+// The older account wins a tie. Last come the victims of this block's tear-ups.
 
 import Ledger
 import Primitives
@@ -15,11 +16,12 @@ struct TurnQueue {
   private static let slicesListedMax: Int = 64
 
   private var cures: ArraySlice<AccountIndex> = []
+  private var retries: ArraySlice<AccountIndex> = []
   private var slices: ArraySlice<AccountIndex> = []
   private var victims: ArraySlice<AccountIndex> = []
   /// Where the listing of the traders' slices goes on. Nil once it has reached the end.
   private var unlisted: RankedAccount?
-  /// Nil if nobody can have a turn.
+  /// Nil if nobody can have a cure or a turn above the stop level.
   private var contracts: ClosableContracts?
   /// Turns above the stop level end when the budget's work for them has fallen to this.
   private var sliceWorkFloor: Int = 0
@@ -33,7 +35,9 @@ struct TurnQueue {
     let candidates = ofPools ? defaults.worklists.liquidations.pools : defaults.worklists.liquidations.cures
     let longestWaiting = defaults.worklists.liquidations.slices.first()
     let hasSlices = !ofPools && longestWaiting?.rank ?? .max < market.currentRound
-    guard !candidates.isEmpty || hasSlices || defaults.lostHedges.count > 0 else { return }
+    let repairs = ofPools ? (untried: [], waiting: []) : defaults.repairs.listDue(in: market)
+    retries = repairs.waiting[...]
+    guard !candidates.isEmpty || hasSlices || !repairs.untried.isEmpty || defaults.lostHedges.count > 0 else { return }
     let contracts = ClosableContracts(trading: trading, in: market)
     self.contracts = contracts
 
@@ -43,7 +47,8 @@ struct TurnQueue {
       return
     }
     listCures(candidates, among: contracts, defaults: &defaults, trading: trading, in: &market)
-    cures += Unwinding.waiting(among: contracts, defaults: defaults, in: market)
+    EarlierRules.listUnwindings(into: &cures, among: contracts, defaults: defaults, in: market)
+    cures += repairs.untried
     guard hasSlices, contracts.allowSlices else { return }
     unlisted = Self.passOver(among: contracts, defaults: &defaults, trading: trading, in: &market)
     listSlices(defaults: defaults, in: market)
@@ -54,6 +59,7 @@ struct TurnQueue {
     -> (isCure: Bool, account: AccountIndex)?
   {
     if let account = cures.popFirst() { return (true, account) }
+    if defaults.budget.retries > 0, let account = retries.popFirst() { return (true, account) }
     if defaults.budget.slices > sliceWorkFloor {
       if slices.isEmpty { listSlices(defaults: defaults, in: market) }
       if let account = slices.popFirst() { return (false, account) }

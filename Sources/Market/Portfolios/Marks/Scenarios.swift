@@ -48,6 +48,13 @@ enum ScenarioSlot {
   }
 }
 
+extension Marks {
+  /// The slots in which only the price moves, by a quarter of the range, and those in which only volatility does.
+  public static let singleMoveSlots: [Int] = [
+    ScenarioSlot.quarterDown, ScenarioSlot.quarterUp, ScenarioSlot.now - 1, ScenarioSlot.now + 1,
+  ]
+}
+
 extension ExpiryMarket {
   /// The slot of the first tail. All slots before it belong to the grid.
   public static let firstTail: Int = 27

@@ -15,11 +15,19 @@ extension Trading {
   public func forcedFill(
     closing number: InstrumentIndex, of account: AccountIndex, isUrgent: Bool, in market: MarketState
   ) -> Hypothesis? {
-    let held = market.portfolios.held(account, number)
+    forcedFill(of: (-market.portfolios.held(account, number), number), for: account, isUrgent: isUrgent, in: market)
+  }
+
+  /// The same for up to so many signed lots, which may also reopen a position (STOP-16).
+  public func forcedFill(of wanted: Portfolios.Lots, for account: AccountIndex, isUrgent: Bool, in market: MarketState)
+    -> Hypothesis?
+  {
+    let number = wanted.of
+    let sold = -wanted.lots
     let state = record(of: number, in: market).state
     let mayTrade = state == .open || state == .reduceOnly || (isUrgent && state.takesOrders)
-    guard held != 0, mayTrade, market.portfolios.hasRoom(account), market.houseHasRoom() else { return nil }
-    let makerSide: Side = held > 0 ? .buy : .sell
+    guard sold != 0, mayTrade, market.portfolios.hasRoom(account), market.houseHasRoom() else { return nil }
+    let makerSide: Side = sold > 0 ? .buy : .sell
     guard let (price, maker) = orderBooks[number, makerSide].head else { return nil }
 
     // The gain is how much better than the mark the price is for the account. A discount is a negative gain.
@@ -27,14 +35,14 @@ extension Trading {
     let width = forcedSaleWidth(number, in: market)
     let gainMax = Self.forcedGainMax(number, state: state, width: width, in: market)
     let roundedWidth = width - width % Limits.pricePerLot
-    let gain = min(held.signum() * (price - mark), gainMax, roundedWidth)
+    let gain = min(sold.signum() * (price - mark), gainMax, roundedWidth)
     // While a risk control keeps others from bidding freely, no order earns a discount (HALT-8).
     let isRestricted = market.terms.controls.restricts(market.marks[number].id.underlying)
     let gainMin = isRestricted ? 0 : -width
     guard gain >= gainMin else { return nil }
 
-    let lots = -held.signum() * min(abs(held), maker.shown)
-    return Hypothesis(instrument: number, lots: lots, price: mark + held.signum() * gain, fills: true)
+    let lots = -sold.signum() * min(abs(sold), maker.shown)
+    return Hypothesis(instrument: number, lots: lots, price: mark + sold.signum() * gain, fills: true)
   }
 
   /// How much better than the mark a forced sale may trade: by the width of its band, but not at all during an auction

@@ -212,7 +212,8 @@ extension Mutant {
     case .tearUpIgnoresHedges: .defaults(.unhedgedHolder)
     case .lossSharedByEntryPrice: .defaults(.resetBeforeTearUp)
     case .noTimeToHedge: .defaults(.hedgeAgain)
-    case .lostHedgeUnrepaired, .repairTradesDoubtedOptions: .market
+    case .lostHedgeUnrepaired: .script(unrepairedSpread)
+    case .repairTradesDoubtedOptions: .script(repairOnCarriedSurface)
     case .excusedAccountCharged: .defaults(.absentHolder)
     case .repairedSurfaceUnchecked, .surfaceFrozenInCrash: .surfaces
     case .backdatedRoundSplitsGap: .outage(.splitOutage(validators: 4))

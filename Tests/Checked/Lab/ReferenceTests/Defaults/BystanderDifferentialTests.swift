@@ -11,15 +11,31 @@ import Testing
   private static let commandsPerSeed: Int = 2_000
   /// These can take dozens of markets, so only the full volume waits for them.
   private static let rare: Set<BystanderCase> = [
-    .smallDebtLimit, .unwindingSold, .wholeExpiryClosed, .activationAwaitsGrace,
+    .smallDebtLimit, .unwindingSold, .wholeExpiryClosed, .activationAwaitsGrace, .repairSold, .futuresPutBack,
+  ]
+  private static let ofVersion5: [BystanderCase] = [
+    .conversionUnwound, .boxUnwound, .marginRestored, .unwindingSold, .unwindingPassedOn, .wholeExpiryClosed,
+    .unwindingAwaitsSmile,
   ]
 
-  @Test func `GAP-4, GAP-5, CHARGE-7, CHARGE-8, STOP-10 to STOP-14: both spare the same bystanders`() throws {
+  @Test func `GAP-4, GAP-5, CHARGE-7, CHARGE-8, STOP-10 to STOP-16: both spare the same bystanders`() throws {
+    try compare(until: BystanderCase.allCases.filter { !Self.ofVersion5.contains($0) }, seeds: (quick: 5, full: 60))
+  }
+
+  @Test func `STOP-13: both unwind the same holders in version 5`() throws {
+    try compare(until: Self.ofVersion5, seeds: (quick: 1, full: 20), lastVersion: 5)
+  }
+
+  private func compare(
+    until cases: [BystanderCase], seeds: (quick: UInt64, full: UInt64),
+    lastVersion: ProtocolVersion = newestProtocolVersion
+  ) throws {
     var report = Differential.Report()
-    var missing = BystanderCase.allCases.filter { TestVolume.isFull || !Self.rare.contains($0) }
+    var missing = cases.filter { TestVolume.isFull || !Self.rare.contains($0) }
     // Some cases are rare, so the run goes on for a while if one is missing.
-    for seed in 1...200 as ClosedRange<UInt64> where seed <= TestVolume.choose(quick: 5, full: 60) || !missing.isEmpty {
-      var run = Differential(seed: seed, regime: .defaults)
+    for seed in 1...200 as ClosedRange<UInt64>
+    where seed <= TestVolume.choose(quick: seeds.quick, full: seeds.full) || !missing.isEmpty {
+      var run = Differential(seed: seed, regime: .defaults, lastVersion: lastVersion)
       let difference = run.run(commands: Self.commandsPerSeed)
       try #require(difference == nil, "seed \(seed)")
       report.add(run.report)

@@ -110,8 +110,8 @@ struct CarriedDefaultTests: RiskSuite {
     }
   }
 
-  @Test func `CARRY-5: the matching legs of a conversion are closed although they are carried`() {
-    let venue = RiskMarket(insurance: 50_000, listing: [call, put])
+  @Test func `STOP-13: version 5 closes the matching legs of a conversion although they are carried`() {
+    let venue = RiskMarket(insurance: 50_000, listing: [call, put], version: 5)
     venue.trade(alice, 1_000, btc, with: bob)
     venue.tradeSynthetic(bob, 1_000)
     venue.carry(until: .carried)

@@ -1,4 +1,4 @@
-// Somebody else's default does not ruin a hedged account. Alice is long ten futures of Bob's, and nobody bids for them.
+// How version 5 unwinds a hedged holder. RepairTests has today's rule. Alice is long ten futures of Bob's, and nobody bids for them.
 
 import Clearing
 import Ledger
@@ -15,7 +15,7 @@ struct MatchingLegTests: RiskSuite {
   private func long(configure: (inout MarketGenesis) -> Void = { _ in }) -> RiskMarket {
     let venue = RiskMarket(
       funds: [200_000, 1_000_000, 1_000_000, 1_000_000], insurance: 100_000,
-      listing: [call, put, highCall, highPut, laterBTC], configure: configure)
+      listing: [call, put, highCall, highPut, laterBTC], version: 5, configure: configure)
     venue.trade(alice, 10_000, btc, with: bob)
     return venue
   }

@@ -101,8 +101,12 @@ struct RefundTests: RiskSuite {
 
   /// The same moves, but Alice and Carol close their ETH while its price is disputed. Alice is flat once her BTC is torn up, and
   /// her gain of 8,000 is certain. Carol's debt shows only when the dispute ends, and nobody else has gained from her loss.
-  @Test func `CHARGE-5: a debtor without positions repays its open gain only when the step has ended`() {
-    let venue = RiskMarket(funds: [24_000, 30_000, 4_000])
+  /// Since version 6 her realised gain counts while she still has the BTC, so that much of the charge is only deferred (STOP-2).
+  @Test(arguments: [5, 6] as [ProtocolVersion])
+  func `CHARGE-5: a debtor without positions repays its open gain only when the step has ended`(
+    version: ProtocolVersion
+  ) {
+    let venue = RiskMarket(funds: [24_000, 30_000, 4_000], version: version)
     venue.trade(alice, 1_000, btc, with: bob)
     venue.trade(alice, 5_000, eth, with: carol)
     (venue.isReplayed, venue.disputed) = (true, [FeedKey(1), FeedKey(1, eth.expiry)])
@@ -112,7 +116,8 @@ struct RefundTests: RiskSuite {
     #expect(gain >= usd(8_000) && venue.equity(carol) == usd(4_000) - gain)
 
     venue.price(60_000, eth: 5_600)
-    #expect(venue.staysCharged(bob) == usd(16_000) && venue.positions(alice).isEmpty)
+    #expect(venue.staysCharged(bob) == usd(16_000) - (version == 5 ? 0 : gain))
+    #expect(venue.positions(alice).isEmpty)
     #expect(venue.withdraw(alice, 1) != nil)
     venue.market.house = restarted(&venue.market.house)
     venue.disputed = []

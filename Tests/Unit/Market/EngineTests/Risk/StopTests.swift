@@ -140,16 +140,19 @@ struct StopTests: RiskSuite {
     #expect(venue.held(bob, btc) == -1_000 && venue.held(carol, btc) == 0 && venue.equity(carol) == usd(1_021_000))
   }
 
-  @Test(arguments: [110, 125] as [Int64])
-  func `STOP-4, STOP-6: who loses a hedge is cured in that block, for one percent of the margin`(discount: Int64) throws
-  {
-    let venue = RiskMarket(insurance: 50_000, listing: [laterBTC])
+  /// In version 5 a lot may cost 1 % of its margin. A repair shares 1 % of Bob's equity between his two legs (STOP-16).
+  @Test(
+    arguments: [(5, 110, true), (5, 125, false), (6, 25, true), (6, 35, false)] as [(ProtocolVersion, Int64, Bool)])
+  func `STOP-4, STOP-6: who loses a hedge is cured in that block, for at most one percent of the margin`(
+    version: ProtocolVersion, discount: Int64, fills: Bool
+  ) throws {
+    let venue = RiskMarket(insurance: 50_000, listing: [laterBTC], version: version)
     venue.hedgeBobAgainstAlice()
     venue.order(carol, 1_000, laterBTC, at: 79_000 - discount)
     venue.isReplayed = true
     venue.price(79_000)
     let (margin, sold) = (try venue.margin(bob), venue.held(carol, laterBTC))
-    #expect(venue.held(bob, btc) == 0 && (sold > 0) == (discount == 110))
+    #expect(venue.held(bob, btc) == 0 && (sold > 0) == fills)
     #expect(margin.equity >= margin.maintenance && margin.equity == usd(6_000) - sold * discount * 1_000)
   }
 

@@ -132,10 +132,10 @@ private struct AlicesDefault: RiskSuite {
     let tornUp = zip([bob, carol], shortBefore).map { contracts($0, btc) - $1 }
     #expect(try page("The house tears up") == tornUp)
     let closed = zip([call, put], optionsBefore).map { abs(contracts(carol, $0) - $1) }
-    #expect(try page("So the house also closes") == closed)
-    let left = try page("She is left with")[0]
-    #expect([btc, call, put].map { contracts(carol, $0) } == [-left, left, -left])
-    #expect([call, put].map { contracts(dave, $0) } == [-left, left])
+    #expect(try [0] + page("So the house also closes") == closed)
+    let left = try page("She is left with")
+    #expect([btc, call, put].map { contracts(carol, $0) } == [-left[0], left[1], -left[2]])
+    #expect([call, put].map { contracts(dave, $0) } == [-left[1], left[2]])
     #expect(dollars(venue.equity(carol) - equityBefore[carol, default: 0]) == 0 && venue.paid(by: carol) == 0)
 
     let refunds = winners.map { dollars(refund(to: $0)) }
@@ -196,7 +196,7 @@ extension RiskMarket {
 }
 
 struct WorkedExampleTests: RiskSuite {
-  @Test func `STOP-5, STOP-13, CHARGE-3, CHARGE-4, CHARGE-8: the manual's default has the engine's figures`() throws {
+  @Test func `STOP-5, STOP-16, CHARGE-3, CHARGE-4, CHARGE-8: the manual's default has the engine's figures`() throws {
     let story = try AlicesDefault()
     try story.openPositions()
     try story.liquidate()

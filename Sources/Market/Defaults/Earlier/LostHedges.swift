@@ -2,6 +2,7 @@
 
 import Ledger
 import Primitives
+import Trading
 import Wire
 
 /// What a holder's turn has to repair. It is stored until that turn, which is in the same block unless that block's work has
@@ -99,4 +100,48 @@ struct HedgesBefore {
     }
     return lost
   }
+}
+
+extension EarlierRules {
+  /// The passes through a queue of holders, which asked nobody last.
+  static var tearUpPasses: Int { 3 }
+
+  /// Remembers how a holder is hedged before it loses lots, so that its turn can close what they hedged (STOP-13).
+  static func noteHedges(
+    of holder: AccountIndex, losing number: InstrumentIndex, into hedges: inout [AccountIndex: HedgesBefore],
+    in market: inout MarketState
+  ) {
+    guard market.era.protectsBystanders, !market.era.restoresFormerRisk, !Mutant.has(.matchingLegsLeftOpen) else {
+      return
+    }
+    // A pool's positions answer to those of its book's clients, so only its member can decide which to close.
+    guard !market.portfolios[holder].id.isPool else { return }
+    hedges[holder, default: HedgesBefore()].note(losing: number, of: holder, in: &market)
+  }
+
+  static func reviewHedges(
+    after loss: HolderQueues.Loss, defaults: inout DefaultManagement, in market: inout MarketState
+  )
+    -> Bool
+  {
+    Unwinding.review(loss.holder, which: loss.hedges, defaults: &defaults, in: &market)
+  }
+
+  /// The records of version 5 that wait when version 6 begins are still unwound under its rule.
+  static func unwind(
+    _ holder: AccountIndex, holders: inout HolderQueues, defaults: inout DefaultManagement, trading: inout Trading,
+    in market: inout MarketState
+  ) {
+    Unwinding.takeTurn(of: holder, holders: &holders, defaults: &defaults, trading: &trading, in: &market)
+  }
+
+  static func listUnwindings(
+    into turns: inout ArraySlice<AccountIndex>, among contracts: ClosableContracts, defaults: DefaultManagement,
+    in market: MarketState
+  ) {
+    turns += Unwinding.waiting(among: contracts, defaults: defaults, in: market)
+  }
+
+  /// Only an account without any position was sure of an open gain (STOP-2).
+  static func realisedPart(ofOpenGain openGain: Amount, isFlat: Bool) -> Amount { isFlat ? max(0, openGain) : 0 }
 }

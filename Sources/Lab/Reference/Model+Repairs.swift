@@ -1,0 +1,269 @@
+// How a holder gets its former risk back after a tear-up: STOP-16.
+//
+// Every loss is summed anew from whole portfolios. The model has no work limits, so only a doubted price makes a repair wait.
+
+import Clearing
+import Primitives
+
+typealias Lots = [InstrumentID: Quantity]
+
+/// One holder's tear-ups in one underlying.
+struct TearUps {
+  var taken: Lots = [:]
+  var left: Lots = [:]
+  var earlierExcess: [RepairScenario: Int128] = [:]
+  var time: Timestamp = 0
+  var triedAt: Height = 0
+}
+
+/// A scenario in which either everything moves or only one expiry.
+struct RepairScenario: Hashable {
+  let slot: Int
+  var expiry: Timestamp?
+}
+
+extension Model {
+  private typealias Scenario = RepairScenario
+  private typealias Excesses = [Scenario: Int128]
+  /// Who is repaired, in which underlying.
+  private typealias Place = (holder: AccountID, underlying: UnderlyingID)
+
+  private subscript(place: Place) -> TearUps {
+    get { state.tearUps[place.holder]?[place.underlying] ?? TearUps() }
+    set {
+      let isKept = !newValue.taken.isEmpty || !newValue.earlierExcess.isEmpty
+      state.tearUps[place.holder, default: [:]][place.underlying] = isKept ? newValue : nil
+    }
+  }
+
+  private func unexpired(_ lots: Lots) -> Lots { lots.filter { state.instruments[$0.key]?.state.isOver == false } }
+
+  private func lots(_ place: Place) -> Lots {
+    unexpired((state.positions[place.holder] ?? [:]).mapValues(\.quantity)).filter {
+      $0.key.underlying == place.underlying
+    }
+  }
+
+  private func plus(_ lots: Lots, _ more: Lots) -> Lots {
+    lots.merging(more, uniquingKeysWith: +).filter { $0.value != 0 }
+  }
+
+  private func isTrusted(_ id: InstrumentID) -> Bool { !isStepOpen(id) && !hasPendingSmile(id) && !isCarriedOption(id) }
+
+  private func tolerance(_ holder: AccountID) -> Int128 { max(0, equity(held(by: holder))) / 100 }
+
+  // MARK: The excess
+
+  private func losses(_ lots: Lots) -> [Scenario: Int128] {
+    var losses: [Scenario: Int128] = [:]
+    for (id, quantity) in lots {
+      for (slot, change) in (state.values[id]?.changes ?? []).enumerated() {
+        losses[Scenario(slot: slot), default: 0] -= Int128(quantity) * Int128(change)
+        guard [10, 12, 14, 16].contains(slot) else { continue }
+        losses[Scenario(slot: slot, expiry: id.series.expiry), default: 0] -= Int128(quantity) * Int128(change)
+      }
+    }
+    return losses
+  }
+
+  /// For any portfolio, by how much it loses more in each scenario than `former` does.
+  private func excesses(over former: Lots, less earlier: Excesses) -> (Lots) -> Excesses {
+    let allowed = losses(former)
+    return { lots in
+      var excesses: Excesses = [:]
+      for (scenario, loss) in losses(lots) {
+        let limit = max(0, allowed[scenario, default: 0] - earlier[scenario, default: 0])
+        if loss > limit { excesses[scenario] = loss - limit }
+      }
+      return excesses
+    }
+  }
+
+  private func excesses(of lots: Lots, _ record: TearUps, _ holder: AccountID) -> (Lots) -> Excesses {
+    let earlier = record.earlierExcess.mapValues { min($0, tolerance(holder)) }
+    return excesses(over: plus(lots, unexpired(record.taken)), less: earlier)
+  }
+
+  /// The record, without its lots if the excess is tolerable for all positions or for those that the tear-up left.
+  private func settled(_ record: TearUps, _ place: Place) -> TearUps {
+    var inherited: Lots = [:]
+    for (id, quantity) in lots(place) { inherited[id] = [0, quantity, record.left[id] ?? 0].sorted()[1] }
+    let both = [lots(place), inherited].map { excesses(of: $0, record, place.holder)($0) }
+    let worst = both.map { $0.values.max() ?? 0 }
+    guard min(worst[0], worst[1]) <= tolerance(place.holder) else { return record }
+    let least = worst[1] < worst[0] ? both[1] : both[0]
+    return TearUps(earlierExcess: least, time: record.time)
+  }
+
+  /// STOP-6: whether a holder is asked last for these signed lots of its own.
+  func wouldWait(_ holder: AccountID, losing quantity: Quantity, of id: InstrumentID) -> Bool {
+    let now = lots((holder, id.underlying))
+    guard keepsOutcomes, !now.keys.allSatisfy(isTrusted) else { return false }
+    return excesses(over: now, less: [:])(plus(now, [id: -quantity])).count > 0
+  }
+
+  // MARK: The record
+
+  /// Records what a holder has lost in a turn, and returns whether it needs a repair.
+  mutating func noteTearUps(of lost: Lots, from holder: AccountID) -> Bool {
+    guard keepsOutcomes else { return false }
+    var needsRepair = false
+    for underlying in Set(lost.keys.map(\.underlying)) {
+      let place = (holder, underlying)
+      let taken = plus(self[place].taken, lost.filter { $0.key.underlying == underlying })
+      let record = TearUps(
+        taken: taken, left: lots(place), earlierExcess: self[place].earlierExcess, time: state.timestamp)
+      self[place] = settled(record, place)
+      if !self[place].taken.isEmpty {
+        needsRepair = true
+      } else if !self[place].earlierExcess.isEmpty {
+        reach(.excessTolerated)
+      }
+    }
+    return needsRepair
+  }
+
+  /// With new prices: forgets the excesses of a day ago, and returns the holders that wait, the longest waiting first.
+  mutating func waitingRepairs() -> [AccountID] {
+    guard hasNewRounds else { return [] }
+    let dayAgo = state.timestamp - 86_400 * Self.second
+    state.tearUps = state.tearUps.mapValues { $0.filter { !$0.value.taken.isEmpty || $0.value.time > dayAgo } }
+    let open = inOrder(state.tearUps.keys).flatMap { holder in
+      (state.tearUps[holder] ?? [:]).values.filter { !$0.taken.isEmpty }.map { (holder, $0.triedAt) }
+    }
+    return open.sorted { $0.1 < $1.1 }.map(\.0)
+  }
+
+  // MARK: The turn
+
+  mutating func repair(_ holder: AccountID, _ queues: inout Queues) {
+    for underlying in (state.tearUps[holder] ?? [:]).keys.sorted() {
+      let place = (holder, underlying)
+      let record = self[place]
+      guard !record.taken.isEmpty, record.triedAt == 0 || hasNewRounds && record.triedAt < state.height else {
+        continue
+      }
+      self[place].triedAt = state.height
+      self[place] = owesWaterfall(holder) ? TearUps() : settled(self[place], place)
+      guard !self[place].taken.isEmpty else { continue }
+
+      let (firm, firstEvent, wasInBreach) = (firm(holder), state.nextEvent, isInBreachDuringBacklog(holder))
+      let isCheap = priceLimit(firm, taken: unexpired(record.taken))
+      var latest = self[place]
+      putBackFutures(place, firm, &latest, isCheap, since: firstEvent)
+      for (id, quantity) in closings(place, latest).sorted(by: { $0.key < $1.key }) {
+        let before = state.position(holder, id).quantity
+        let unsold = offer(quantity, of: id, firm, isCheap, since: firstEvent)
+        if unsold != quantity { reach(.repairSold) }
+        if unsold != 0 { tearUp(abs(unsold), of: id, holder, &queues) }
+        latest.taken = plus(latest.taken, [id: before - state.position(holder, id).quantity])
+        reach(record.triedAt == 0 ? .riskRestored : .repairResumed)
+      }
+      self[place] = settled(latest, place)
+      if !self[place].taken.isEmpty { reach(.repairWaits) }
+      if !self[place].taken.isEmpty, lots(place).keys.contains(where: isCarriedOption) { reach(carry: .hedgeLeftOpen) }
+      guard state.nextEvent > firstEvent else { continue }
+      queues.unwindings[holder, default: 0] += 1
+      _ = isHit(holder, wasInBreach: wasInBreach)
+      if state.liquidations[holder]?.stage ?? .warned == .warned { state.emit(.liquidationEnded(account: holder)) }
+    }
+  }
+
+  /// Whether a fill is within the limit: 1 % of each lot's risk, and for all lots together 1 % of the equity.
+  private func priceLimit(_ firm: Firm, taken: Lots) -> (Order) -> Bool {
+    func risk(_ id: InstrumentID) -> Int128 { Int128((state.values[id]?.changes ?? []).map(abs).reduce(1, max)) }
+    let all = (state.positions[firm.id] ?? [:]).map { ($0.key, $0.value.quantity) } + taken.map { ($0.key, $0.value) }
+    let total = all.reduce(0) { $0 + Int128(abs($1.1)) * risk($1.0) }
+    let allowance = min(total, means(firm)) / 100
+    return { -edge($0.part(1)) * total <= allowance * risk($0.instrument) }
+  }
+
+  private mutating func putBackFutures(
+    _ place: Place, _ firm: Firm, _ record: inout TearUps, _ isCheap: (Order) -> Bool, since firstEvent: UInt64
+  ) {
+    guard !lots(place).keys.allSatisfy(isTrusted) else { return }
+    for (id, taken) in unexpired(record.taken).sorted(by: { $0.key < $1.key }) where id.kind == .future {
+      guard isTrusted(id), tradesFreely(id), gross(portfolio(firm.id)) + abs(taken) <= 1_000_000_000,
+        bestFill(for: order(taken, of: id, firm.id), isUrgent: true).map(isCheap) == true
+      else { continue }
+      let now = lots(place)
+      let best = bestTrade(upTo: taken, of: id, beside: now, excesses(of: now, record, firm.id))
+      guard isWorthwhile(squares(excesses(of: now, record, firm.id)(now)) - best.squares, firm.id) else { continue }
+      let (old, new) = (cover(firm), cover(firm, after: order(best.lots, of: id, firm.id)))
+      guard new.maintenance <= old.maintenance, new.uncovered <= old.uncovered else { continue }
+      let unfilled = offer(best.lots, of: id, firm, isCheap, since: firstEvent)
+      record.taken = plus(record.taken, [id: unfilled - best.lots])
+      reach(.futuresPutBack)
+    }
+  }
+
+  private func order(_ quantity: Quantity, of id: InstrumentID, _ holder: AccountID) -> Order {
+    var order = closing(abs(quantity), of: id, holder)
+    order.side = quantity > 0 ? .buy : .sell
+    return order
+  }
+
+  /// Returns the signed lots that the book has not taken. The first offer of a repair is announced.
+  private mutating func offer(
+    _ quantity: Quantity, of id: InstrumentID, _ firm: Firm, _ isCheap: (Order) -> Bool, since firstEvent: UInt64
+  ) -> Quantity {
+    if state.nextEvent == firstEvent { announce(.tearUp, firm) }
+    var (left, sale) = (quantity, sale(firm, .victim))
+    while let best = bestFill(for: order(left, of: id, firm.id), isUrgent: true), isCheap(best) {
+      left -= quantity.signum() * force(best, &sale)
+    }
+    return left
+  }
+
+  // MARK: The plan
+
+  private func squares(_ excesses: Excesses) -> Int128 {
+    excesses.values.reduce(0) { $0 + min($1, 1 << 56) * min($1, 1 << 56) }
+  }
+
+  private func isWorthwhile(_ improvement: Int128, _ holder: AccountID) -> Bool {
+    improvement > (tolerance(holder) / 4) * (tolerance(holder) / 4)
+  }
+
+  /// The most of these signed lots of which the last still lowers the sum of squares, and that sum.
+  private func bestTrade(upTo most: Quantity, of id: InstrumentID, beside others: Lots, _ excesses: (Lots) -> Excesses)
+    -> (lots: Quantity, squares: Int128)
+  {
+    func quantity(_ steps: Int64) -> Quantity { most.signum() * min(abs(most), steps * lot(id)) }
+    func sum(_ steps: Int64) -> Int128 { squares(excesses(plus(others, [id: quantity(steps)]))) }
+    let end = (abs(most) + lot(id) - 1) / lot(id)
+    let steps = sum(1) < sum(0) ? Self.last(from: 1, to: end) { sum($0) < sum($0 - 1) } : 0
+    return (quantity(steps), sum(steps))
+  }
+
+  /// The signed lots that the repair closes: single legs in up to sixteen steps, and then the least share that suffices.
+  private func closings(_ place: Place, _ record: TearUps) -> Lots {
+    let now = lots(place)
+    let excesses = excesses(of: now, record, place.holder)
+    func isTolerable(_ plan: Lots) -> Bool {
+      excesses(plus(now, plan)).values.allSatisfy { $0 <= tolerance(place.holder) }
+    }
+    guard !isTolerable([:]) else { return [:] }
+    let closable = now.filter { isTrusted($0.key) }
+    var plan: Lots = [:]
+    for _ in 0..<16 {
+      let choices = closable.map { id, quantity in
+        (id: id, trade: bestTrade(upTo: -quantity, of: id, beside: plus(now, plan.filter { $0.key != id }), excesses))
+      }
+      let best = choices.min {
+        ($0.trade.squares, abs($0.trade.lots), $0.id) < ($1.trade.squares, abs($1.trade.lots), $1.id)
+      }
+      guard let best, isWorthwhile(squares(excesses(plus(now, plan))) - best.trade.squares, place.holder) else { break }
+      plan[best.id] = best.trade.lots
+    }
+    func withShare(_ share: Int64) -> Lots {
+      var more: Lots = [:]
+      for (id, quantity) in plus(closable, plan) {
+        more[id] = -quantity.signum() * wholeLots(up6(Int128(abs(quantity)) * Int128(share)), id, quantity)
+      }
+      return plus(plan, more)
+    }
+    guard !isTolerable(plan), isTolerable(withShare(1_000_000)) else { return withShare(0) }
+    return withShare(Self.last(from: 0, to: 1_000_000) { !isTolerable(withShare($0)) } + 1)
+  }
+}

@@ -1,0 +1,161 @@
+// How much more a holder can lose than it could before a tear-up, in one underlying. It is arithmetic only (STOP-16).
+//
+// Comparing margins would not do. A long position and a short one can need the same margin, and closing short options frees a
+// charge that real risk could then fill. So the losses are compared scenario by scenario.
+//
+// The margin scenarios move all expiries together, so a future of one would seem to replace that of another. Each expiry therefore
+// has four more scenarios, in which only its own forward or its own volatility moves.
+
+import Ledger
+import Primitives
+
+struct ExcessLoss {
+  struct Scenario: Hashable {
+    /// The expiry that moves alone, or zero if all move.
+    let expiry: Timestamp
+    let slot: UInt8
+  }
+
+  /// Lots that a repair may trade, all in one direction.
+  struct Leg {
+    let number: InstrumentIndex
+    /// Negative if they would be sold.
+    let lotsMax: Quantity
+    let lotSize: Quantity
+  }
+
+  /// What one long lot gains, in each scenario that moves it.
+  private typealias Gains = [(scenario: Int, gain: Int128)]
+
+  /// Closing one leg can make another worth closing, or an earlier one less so. A plan changes one leg up to so many times.
+  private static let stepsMax: Int = 16
+  /// No excess counts for more than this, which is 72 billion USD, so that a sum of squares cannot overflow.
+  private static let excessMax: Int128 = 1 << 56
+
+  private var scenarios: [Scenario] = (0..<Marks.scenarios).map { Scenario(expiry: 0, slot: UInt8($0)) }
+  private var losses: [Int128] = Array(repeating: 0, count: Marks.scenarios)
+  /// What the holder may lose in each scenario without any excess.
+  private var limits: [Int128] = []
+  /// For each expiry, the first of the scenarios in which it moves alone.
+  private var firstScenarios: [Timestamp: Int] = [:]
+  /// The legs that have been valued so far, for the block's budget (STOP-8).
+  private(set) var work: Int = 0
+
+  /// - Parameters:
+  ///   - taken: The signed lots that the former portfolio had beyond `held`.
+  ///   - earlier: The excesses that earlier tear-ups had left in the former portfolio.
+  init(
+    of held: [Portfolios.Lots], without taken: [Portfolios.Lots], earlier: [Scenario: Amount], in market: MarketState
+  ) {
+    for leg in held + taken {
+      let expiry = market.marks[leg.of].id.expiry
+      guard firstScenarios[expiry] == nil else { continue }
+      firstScenarios[expiry] = losses.count
+      scenarios += Marks.singleMoveSlots.map { Scenario(expiry: expiry, slot: UInt8($0)) }
+      losses += Marks.singleMoveSlots.map { _ in 0 }
+    }
+    for leg in held { trade(leg.lots, gains(of: leg.of, in: market)) }
+    var former = self
+    for leg in taken { former.trade(leg.lots, gains(of: leg.of, in: market)) }
+    limits = zip(former.losses, scenarios).map { max(0, $0 - Int128(earlier[$1] ?? 0)) }
+  }
+
+  /// The greatest excess in any scenario, or zero.
+  var worst: Amount { Amount(clamping: zip(losses, limits).reduce(0) { max($0, $1.0 - $1.1) }) }
+
+  /// The excess in each scenario that has one.
+  var byScenario: [Scenario: Amount] {
+    var excesses: [Scenario: Amount] = [:]
+    for index in scenarios.indices where losses[index] > limits[index] {
+      excesses[scenarios[index]] = Amount(clamping: losses[index] - limits[index])
+    }
+    return excesses
+  }
+
+  // MARK: Planning
+
+  /// The signed lots of one leg that lower the excess most, or zero if they would hardly help.
+  mutating func usefulLots(of leg: Leg, tolerance: Amount, in market: MarketState) -> Quantity {
+    let best = bestTrade(in: leg, gains(of: leg.number, in: market), insteadOf: 0)
+    work += 1
+    return Self.isWorthwhile(best.improvement, tolerance: tolerance) ? best.lots : 0
+  }
+
+  /// The signed lots to close of each leg. Single legs go first, because they disturb the fewest holders. If they leave more than
+  /// the tolerance, an equal share of all legs follows, provided that it can end that.
+  mutating func plan(closing legs: [Leg], tolerance: Amount, in market: MarketState) -> [Quantity] {
+    let gains = legs.map { self.gains(of: $0.number, in: market) }
+    var planned = [Quantity](repeating: 0, count: legs.count)
+    for _ in 0..<Self.stepsMax {
+      work += legs.count
+      let trades = legs.indices.map { bestTrade(in: legs[$0], gains[$0], insteadOf: planned[$0]) }
+      // Of two legs that help equally, the one that needs fewer lots is better, and then the earlier one.
+      let best = trades.indices.min {
+        (-trades[$0].improvement, abs(trades[$0].lots)) < (-trades[$1].improvement, abs(trades[$1].lots))
+      }
+      guard let best, Self.isWorthwhile(trades[best].improvement, tolerance: tolerance) else { break }
+      trade(trades[best].lots - planned[best], gains[best])
+      planned[best] = trades[best].lots
+    }
+    guard worst > tolerance else { return planned }
+
+    work += legs.count
+    func share(_ sharePpm: Int64) -> [Quantity] {
+      zip(legs, planned).map { leg, closed in
+        let left = abs(leg.lotsMax - closed)
+        let units = (left * sharePpm + Ppm.whole * leg.lotSize - 1) / (Ppm.whole * leg.lotSize)
+        return leg.lotsMax.signum() * min(left, units * leg.lotSize)
+      }
+    }
+    func isTooSmall(_ sharePpm: Int64) -> Bool {
+      var after = self
+      for (lots, gains) in zip(share(sharePpm), gains) { after.trade(lots, gains) }
+      return after.worst > tolerance
+    }
+    let tooSmallPpm = ForcedSale.greatest(in: 0...Ppm.whole, where: isTooSmall)
+    guard tooSmallPpm < Ppm.whole else { return planned }
+    return zip(planned, share(tooSmallPpm + 1)).map(+)
+  }
+
+  /// A step has to help as much as ending an excess of a quarter of the tolerance in one scenario would.
+  private static func isWorthwhile(_ improvement: Int128, tolerance: Amount) -> Bool {
+    improvement > Int128(tolerance / 4) * Int128(tolerance / 4)
+  }
+
+  /// The lots of a leg with which the sum of the squared excesses is least, and by how much it is less than with `planned`.
+  ///
+  /// The worst excess alone would often stall, because no single leg lowers it where two scenarios share it. The sum of squares
+  /// is smooth and convex, so bisection finds its least value.
+  private func bestTrade(in leg: Leg, _ gains: Gains, insteadOf planned: Quantity)
+    -> (lots: Quantity, improvement: Int128)
+  {
+    func lots(_ units: Int64) -> Quantity { leg.lotsMax.signum() * min(abs(leg.lotsMax), units * leg.lotSize) }
+    func squares(_ lots: Quantity) -> Int128 {
+      let change = Int128(lots - planned)
+      var sum: Int128 = 0
+      for (scenario, gain) in gains {
+        let excess = min(Self.excessMax, losses[scenario] - change * gain - limits[scenario])
+        if excess > 0 { sum += excess * excess }
+      }
+      return sum
+    }
+    func helps(_ units: Int64) -> Bool { squares(lots(units)) < squares(lots(units - 1)) }
+
+    let unitsMax = (abs(leg.lotsMax) + leg.lotSize - 1) / leg.lotSize
+    let best = unitsMax > 0 && helps(1) ? lots(ForcedSale.greatest(in: 1...unitsMax, where: helps)) : 0
+    return (best, best == planned ? 0 : squares(planned) - squares(best))
+  }
+
+  // MARK: Scenarios
+
+  private func gains(of number: InstrumentIndex, in market: MarketState) -> Gains {
+    var gains: Gains = (0..<Marks.scenarios).map { ($0, Int128(market.marks.lots.change(of: number, in: $0))) }
+    guard let first = firstScenarios[market.marks[number].id.expiry] else { return gains }
+    for (place, slot) in Marks.singleMoveSlots.enumerated() { gains.append((first + place, gains[slot].gain)) }
+    return gains
+  }
+
+  private mutating func trade(_ lots: Quantity, _ gains: Gains) {
+    for (scenario, gain) in gains { losses[scenario] -= Int128(lots) * gain }
+  }
+}

@@ -1,0 +1,142 @@
+// What the house remembers of the tear-ups that a holder has suffered, and whose repair is due (STOP-16).
+
+import Ledger
+import Primitives
+import Wire
+
+struct RepairKey: TableKey {
+  let holder: AccountID
+  let underlying: UnderlyingID
+
+  func encode(to writer: inout WireWriter) {
+    writer.write(holder)
+    writer.write(underlying)
+  }
+}
+
+extension RepairKey {
+  init(from reader: inout WireReader) throws(WireError) {
+    holder = try reader.readBytes32()
+    underlying = try reader.read()
+  }
+}
+
+/// One holder's tear-ups in one underlying. While a repair is open it has their lots. Afterwards it has only the small excess that
+/// they have left, so that many small tear-ups count like one large one.
+struct RepairRecord: TableRecord {
+  /// The signed lots that tear-ups and the repair itself have taken. With them the present portfolio is the former one.
+  var taken: [InstrumentID: Quantity] = [:]
+  /// The positions that the latest tear-up has left. Whatever the owner has added since is a risk of its own choice.
+  var left: [InstrumentID: Quantity] = [:]
+  /// The excesses that earlier tear-ups have left, within the tolerance.
+  var earlierExcess: [ExcessLoss.Scenario: Amount] = [:]
+  var tornUpAt: Timestamp = 0
+  /// The block of the last attempt at the repair. It is zero if there has been none since the latest tear-up.
+  var triedAt: Height = 0
+
+  init() {}
+
+  var isOpen: Bool { !taken.isEmpty }
+
+  mutating func take(_ lots: Quantity, of id: InstrumentID) {
+    let total = (taken[id] ?? 0).saturatingAdding(lots)
+    taken[id] = total == 0 ? nil : max(-Limits.maxAccountLots, min(total, Limits.maxAccountLots))
+  }
+
+  func encode(to writer: inout WireWriter) {
+    for positions in [taken, left] {
+      writer.write(UInt32(positions.count))
+      for (id, lots) in positions.sorted(by: { $0.key < $1.key }) {
+        writer.write(id)
+        writer.write(lots)
+      }
+    }
+    writer.write(UInt32(earlierExcess.count))
+    for (scenario, amount) in earlierExcess.sorted(by: { ($0.key.expiry, $0.key.slot) < ($1.key.expiry, $1.key.slot) })
+    {
+      writer.write(scenario.expiry)
+      writer.write(scenario.slot)
+      writer.write(amount)
+    }
+    writer.write(tornUpAt)
+    writer.write(triedAt)
+  }
+
+  init(from reader: inout WireReader) throws(WireError) {
+    taken = try Self.readPositions(from: &reader)
+    left = try Self.readPositions(from: &reader)
+    for _ in 0..<(try reader.readCount(limit: Limits.maxInstruments)) {
+      let scenario = ExcessLoss.Scenario(expiry: try reader.read(), slot: try reader.read())
+      let amount: Amount = try reader.read()
+      earlierExcess[scenario] = amount
+    }
+    tornUpAt = try reader.read()
+    triedAt = try reader.read()
+  }
+
+  private static func readPositions(from reader: inout WireReader) throws(WireError) -> [InstrumentID: Quantity] {
+    var positions: [InstrumentID: Quantity] = [:]
+    for _ in 0..<(try reader.readCount(limit: Limits.maxInstruments)) {
+      let id = try InstrumentID(from: &reader)
+      let lots: Quantity = try reader.read()
+      positions[id] = lots
+    }
+    return positions
+  }
+}
+
+struct RepairRecords: StateTables {
+  /// A small excess is forgotten so long after the holder's latest tear-up.
+  private static let memory: Timestamp = Duration64.day
+
+  private var table: Table<RepairKey, RepairRecord> = Table(id: TableID(131), since: 6)
+  /// False only if every open repair has been tried. It is derived, and spares blocks without prices a pass over the table.
+  private var mayHaveUntried: Bool = true
+
+  init() {}
+
+  mutating func list(_ visitor: inout some TableVisitor) { _ = visitor.list(&table) }
+
+  /// Call it when the table has been rolled back or loaded.
+  mutating func reload() { mayHaveUntried = true }
+
+  var count: Int { table.count }
+
+  subscript(key: RepairKey) -> RepairRecord? { table[key] }
+
+  /// Stores a record, or removes one that says nothing.
+  mutating func put(_ record: RepairRecord, for key: RepairKey) {
+    if record.isOpen, record.triedAt == 0 { mayHaveUntried = true }
+    if record.isOpen || !record.earlierExcess.isEmpty { table.put(record, for: key) } else { table.remove(key) }
+  }
+
+  /// A repair is tried after each tear-up. If it has to wait, it is tried again with new prices, since only they can end the wait.
+  func isDue(_ key: RepairKey, in market: MarketState) -> Bool {
+    guard let record = table[key], record.isOpen else { return false }
+    return record.triedAt == 0 || (Self.hasNewPrices(in: market) && record.triedAt < market.height)
+  }
+
+  /// The holders whose repairs an earlier block had no work left for, oldest account first, and those whose repairs are tried
+  /// again, beginning with the one that has waited longest. It also forgets the excesses that are old enough.
+  mutating func listDue(in market: MarketState) -> (untried: [AccountIndex], waiting: [AccountIndex]) {
+    let hasNewPrices = Self.hasNewPrices(in: market)
+    guard table.count > 0, mayHaveUntried || hasNewPrices else { return ([], []) }
+    var open: [(triedAt: Height, holder: AccountIndex)] = []
+    var outdated: [RepairKey] = []
+    table.forEach { key, _, record in
+      if record.isOpen {
+        if let holder = market.portfolios.find(key.holder) { open.append((record.triedAt, holder)) }
+      } else if hasNewPrices, market.now - Self.memory >= record.tornUpAt {
+        outdated.append(key)
+      }
+    }
+    for key in outdated.sorted(by: { ($0.holder, $0.underlying) < ($1.holder, $1.underlying) }) { table.remove(key) }
+
+    open.sort { $0 < $1 }
+    let untried = open.prefix { $0.triedAt == 0 }.map(\.holder)
+    mayHaveUntried = !untried.isEmpty
+    return (untried, hasNewPrices ? open.dropFirst(untried.count).map(\.holder) : [])
+  }
+
+  private static func hasNewPrices(in market: MarketState) -> Bool { market.totals.rounds != market.block.roundsBefore }
+}
