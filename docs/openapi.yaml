@@ -4691,6 +4691,9 @@ components:
         observedAt:
           description: "The real time of the round in which a quorum last reported this expiry. Absent in the answers of releases before 0.5.0."
           $ref: "#/components/schemas/Time"
+        reportedForward:
+          description: "The forward that the validators have reported. Present only while forward, which the marks use, trails it (BASIS-1). A shard never has it."
+          $ref: "#/components/schemas/Decimal"
     OracleSurface:
       type: object
       required: [slice, fault]

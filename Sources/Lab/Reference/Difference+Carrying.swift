@@ -1,4 +1,5 @@
-// Where the engine and the model disagree about the remembered and the overdue surfaces (CARRY-1, CARRY-4).
+// Where the engine and the model disagree about the remembered and the overdue surfaces, or the bases (CARRY-1, CARRY-4,
+// BASIS-1).
 
 import Clearing
 import Ledger
@@ -8,15 +9,18 @@ import Wire
 extension Model {
   private static let trustedSurfacesTable: TableID = TableID(110)
   private static let overdueTable: TableID = TableID(111)
+  private static let basesTable: TableID = TableID(132)
 
   func carryDifference(_ engine: ClearingHouse) -> String? {
-    var stored = StoredRecords(of: [Self.trustedSurfacesTable, Self.overdueTable])
+    var stored = StoredRecords(of: [Self.trustedSurfacesTable, Self.overdueTable, Self.basesTable])
     var oracle = engine.market.oracle
     oracle.visit(&stored)
     let trusted = state.trustedSurfaces.mapValues { [$0.marketTime, $0.index, $0.forward] + $0.volatilities }
     let overdue = state.overdueSince.mapValues { [$0] }
+    let bases = state.bases.mapValues { [$0.marketTime, $0.index, $0.forward, $0.reported] }
     return compare("trusted surface", stored.found[Self.trustedSurfacesTable] ?? [:], Self.encoded(trusted))
       ?? compare("overdue surface", stored.found[Self.overdueTable] ?? [:], Self.encoded(overdue))
+      ?? compare("basis", stored.found[Self.basesTable] ?? [:], Self.encoded(bases))
   }
 
   private static func encoded(_ records: [Series: [Int64]]) -> [[UInt8]: [UInt8]] {

@@ -67,7 +67,7 @@ extension Model {
     let carried = Feed(
       round: round, time: index.time, marketTime: index.marketTime, price: forward, volatilities: trusted.volatilities,
       confidence: index.confidence)
-    publish(carried, of: series)
+    publish(bounded(carried, of: series), of: series)
     reach(carry: .carried)
     if series.expiry - index.marketTime < 1_800 * Self.second { reach(carry: .carriedInWindow) }
   }

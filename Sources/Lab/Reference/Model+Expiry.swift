@@ -149,6 +149,7 @@ extension Model {
     state.feeds[series] = nil
     state.spoken[series] = nil
     forgetTrustedSurface(of: series)
+    state.bases[series] = nil
     (state.holds[series], state.heldMeans[series]) = (nil, nil)
     state.emit(
       .expirySettled(

@@ -58,7 +58,7 @@ extension Model {
     let spoken = genesis.validators.compactMap { state.spoken[series]?[$0] }
     // The newest round of which, or of a later one, a quorum has spoken.
     let candidates = spoken.map(\.round).filter { round in spoken.count { $0.round >= round } >= quorum }
-    guard let round = candidates.max() else { return }
+    guard let newest = candidates.max(), let round = roundBesideIndex(newest, of: series) else { return }
     if let last = state.feeds[series], last.round >= round { return }
     let fresh = spoken.filter { $0.round + 2 >= round }
     let time = min(state.timestamp, genesis.time + Int64(round) * Self.second)
@@ -77,7 +77,7 @@ extension Model {
     }
     if series.expiry == 0, feed.confidence >= 550_000 { followRange(series.underlying, middle, feed.marketTime) }
     let wasCarried = isCarried(series)
-    publish(feed, of: series)
+    publish(bounded(feed, of: series), of: series)
     if wasCarried { reach(carry: state.smiles[series]?.pending == nil ? .surfaceReturned : .returnedWithJump) }
   }
 

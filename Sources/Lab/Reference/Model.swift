@@ -32,6 +32,7 @@ public struct Model: Sendable {
   package var bystanderCases: [BystanderCase: Int] = [:]
   /// Likewise, the cases of carried surfaces.
   package var carryCases: [CarryCase: Int] = [:]
+  package var basisCases: [BasisCase: Int] = [:]
   /// Likewise, how many accounts blocks have left waiting for a review, added up over the blocks.
   package var accountsLeftWaiting: Int = 0
   /// WATCH-3. Tests give the engine and the model the same small numbers.

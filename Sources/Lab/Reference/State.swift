@@ -265,6 +265,8 @@ package struct State: Sendable {
   var trustedSurfaces: [Series: TrustedSurface] = [:]
   /// CARRY-4: the time of the first record that was overdue.
   var overdueSince: [Series: Timestamp] = [:]
+  /// BASIS-1
+  var bases: [Series: KeptBasis] = [:]
   var spoken: [Series: [PublicKey: Spoken]] = [:]
   var history: [UnderlyingID: [PastIndex]] = [:]
   var ranges: [UnderlyingID: PriceRange] = [:]

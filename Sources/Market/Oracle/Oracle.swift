@@ -9,6 +9,8 @@
 // - A round's *confidence* is the fraction of validators that took part, reduced for their disagreement. Below 0.55 the round is
 //   *in doubt* (Y5). The other index rounds are *trusted*, and are kept for the settlement price.
 // - The *grace* is the time after an outage of an index in which traders can repair their accounts before liquidation resumes.
+// - An expiry's *basis* is its forward less the index. It moves only a little in a round, so the stored forward can trail the
+//   reported one (BASIS-1).
 // - An expiry for which the validators report nothing is *carried*: its last trusted surface moves with the index (CARRY-2).
 // - A shard has no observations of its own. It adopts the rounds that its *anchor*, the network above it, has completed.
 //
@@ -59,12 +61,14 @@ public struct Oracle: StateTables {
     public internal(set) var outages: OutageMonitor = OutageMonitor()
     /// The surfaces that are carried when the validators report none. Tables 110 and 111.
     var keeper: SurfaceKeeper = SurfaceKeeper()
+    /// The basis of each expiry, which moves only a little in a round. Table 132.
+    var bases: BasisKeeper = BasisKeeper()
 
     public mutating func list(_ visitor: inout some TableVisitor) {
       let listed = (
         visitor.list(&feeds), visitor.list(&observations), visitor.list(&history), visitor.list(&graces),
         visitor.list(&anchorHistories), visitor.list(&surfaces), visitor.list(&smiles), visitor.list(&ranges),
-        visitor.list(&outages), visitor.list(&keeper)
+        visitor.list(&outages), visitor.list(&keeper), visitor.list(&bases)
       )
       _ = { Self.requireEveryTable(of: Self.init, in: listed) }
     }

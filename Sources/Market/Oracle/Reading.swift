@@ -74,6 +74,9 @@ extension Oracle {
           nextPriceRange: nextPriceRange(key.underlying, under: rulebook.terms))
       view.origin = origin(of: record, of: key, under: rulebook)
       view.observedAt -= record.carriedFor(under: rulebook)
+      if view.origin == .observed, let reported = tables.bases.reportedForward(of: key), reported != record.price {
+        view.reportedForward = reported
+      }
       feeds.append(view)
     }
     return OracleView(round: rulebook.round(at: now), marketTime: rulebook.marketTime(at: now), feeds: feeds)

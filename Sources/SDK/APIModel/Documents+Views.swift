@@ -238,7 +238,8 @@ extension OracleDocument {
             expiry: ISO8601.format(feed.expiry), forward: money(feed.price), round: feed.round,
             confidence: money(feed.confidence),
             volatilities: feed.volatilities.map(money), surface: feed.surface.map { Surface($0, smile: feed.smile) },
-            origin: feed.origin.rawValue, observedAt: ISO8601.format(feed.observedAt)))
+            origin: feed.origin.rawValue, observedAt: ISO8601.format(feed.observedAt),
+            reportedForward: feed.reportedForward.map(money)))
       }
     }
     self.init(

@@ -618,6 +618,8 @@ public struct OracleDocument: Codable, Sendable {
     public var origin: String?
     /// The real time of `round`, in which a quorum last reported this expiry.
     public var observedAt: String?
+    /// The forward that the validators have reported. Present only while `forward` trails it (BASIS-1).
+    public var reportedForward: String?
   }
 
   /// w(k) = a + b (rho (k - m) + sqrt((k - m)^2 + sigma^2)), total variance at k = ln(strike / forward).

@@ -55,6 +55,7 @@ public struct Differential {
     public var solvency: [SolvencyCase: Int] = [:]
     public var bystanders: [BystanderCase: Int] = [:]
     public var carries: [CarryCase: Int] = [:]
+    public var bases: [BasisCase: Int] = [:]
     public var sealing: [SealingCase: Int] = [:]
     /// By kind and state, such as "payment refused".
     public var marketChanges: [String: Int] = [:]
@@ -90,6 +91,7 @@ public struct Differential {
       solvency.merge(other.solvency) { $0 + $1 }
       bystanders.merge(other.bystanders) { $0 + $1 }
       carries.merge(other.carries) { $0 + $1 }
+      bases.merge(other.bases) { $0 + $1 }
       sealing.merge(other.sealing) { $0 + $1 }
       marketChanges.merge(other.marketChanges) { $0 + $1 }
     }
@@ -149,6 +151,7 @@ public struct Differential {
     report.outages = model.outageCases
     report.bystanders = model.bystanderCases
     report.carries = model.carryCases
+    report.bases = model.basisCases
     countVersionRules(isActivation: model.state.version != before.state.version)
     for found in SealingCase.all(in: block, outcomes, before: before.state, model: model) {
       report.sealing[found, default: 0] += 1

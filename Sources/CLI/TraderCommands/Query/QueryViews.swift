@@ -351,7 +351,15 @@ enum MarketView {
       ])
     }
     let notes = expiries.compactMap(carryNote).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
-    return table.render(style: style) + notes.map { style(.yellow, $0) + "\n" }.joined()
+    let trailing = expiries.compactMap { trailingNote($0, style) }
+    return table.render(style: style) + (notes + trailing).map { style(.yellow, $0) + "\n" }.joined()
+  }
+
+  /// What the validators report for an expiry whose marks use another forward (BASIS-1). Nil for any other.
+  private static func trailingNote(_ expiry: JSONValue, _ style: Style) -> String? {
+    guard let reported = expiry["reportedForward"]?.string else { return nil }
+    let time = HumanText.time(expiry.text("expiry"))
+    return printable("the forward of \(time) trails the reported \(style.money(HumanText.decimal(reported)))")
   }
 
   private static func surface(of expiry: JSONValue) -> String {

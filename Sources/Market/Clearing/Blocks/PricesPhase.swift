@@ -79,9 +79,12 @@ extension ClearingHouse {
 
   private mutating func completeRounds() {
     guard market.oracle.hasObservedFeeds else { return }
-    let context = roundContext
+    var context = roundContext
+    context.heldNewExpiries = context.expiries.filter {
+      !market.oracle.tables.feeds.contains($0) && trading.isHeld($0, in: market)
+    }
     var underlyings: Set<UnderlyingID> = []
-    for feed in market.oracle.takeObservedFeeds() {
+    for feed in market.oracle.takeObservedFeeds(context, under: market.rulebook) {
       guard let round = market.oracle.completeRound(of: feed, context, under: market.rulebook) else { continue }
       publish(round)
       underlyings.insert(feed.underlying)

@@ -431,6 +431,8 @@ public struct FeedView: Hashable, Sendable {
   public package(set) var origin: SurfaceOrigin = .observed
   /// The real time at which the validators last reported this feed. It is earlier than `time` only while a surface is carried.
   public package(set) var observedAt: Timestamp
+  /// The forward that the validators have reported, while `price` trails it (BASIS-1). Otherwise nil, and always nil on a shard.
+  public package(set) var reportedForward: Price?
 
   /// The version 1 slice, or the one nearest to `smile`, which is fitted on each call. Nil where surfaces are not checked.
   public var surface: SurfaceRecord? { smile?.approximation(round: round) ?? slice }

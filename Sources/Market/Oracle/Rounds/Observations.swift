@@ -66,8 +66,9 @@ extension Oracle {
   /// Whether some observation has not yet been examined for a completed round.
   public var hasObservedFeeds: Bool { !observedFeeds.isEmpty }
 
-  /// The feeds that were observed since the last call, in the order in which to pass them to `completeRound`.
-  public mutating func takeObservedFeeds() -> [FeedKey] {
+  /// The feeds that may have completed a round since the last call, in the order in which to pass them to `completeRound`.
+  public mutating func takeObservedFeeds(_ context: RoundContext, under rulebook: Rulebook) -> [FeedKey] {
+    observeWaitingExpiries(context, under: rulebook)
     var feeds: [FeedKey] = []
     swap(&feeds, &observedFeeds)
     feeds.sort { $0.precedes($1) }
@@ -93,6 +94,7 @@ extension Oracle {
     tables.surfaces.remove(key)
     tables.smiles.remove(key)
     tables.keeper.drop(key)
+    tables.bases.drop(key)
     for index in 0..<validators {
       tables.observations.remove(ObservationKey(key, ValidatorIndex(truncatingIfNeeded: index)))
     }

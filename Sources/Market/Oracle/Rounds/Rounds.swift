@@ -16,6 +16,8 @@ public struct RoundContext: Sendable {
   public let isHeld: Bool
   /// The listed expiries, in the order of the marks' groups.
   public let expiries: [FeedKey]
+  /// Those of them that have had no round yet, and in which somebody already has a position (BASIS-1).
+  public var heldNewExpiries: [FeedKey] = []
 
   public init(now: Timestamp, isHeld: Bool, expiries: [FeedKey]) {
     self.now = now
@@ -55,14 +57,16 @@ extension Oracle {
       if let record = observation(of: key, byValidator: index) { observations.append(record) }
     }
     guard observations.count >= quorum else { return nil }
-    let round = observations.map(\.round).sorted(by: >)[quorum - 1]
+    let reached = observations.map(\.round).sorted(by: >)[quorum - 1]
+    guard let round = completableRound(of: key, reached: reached, under: rulebook) else { return nil }
     if let last = tables.feeds[key], last.round >= round { return nil }
     observations.removeAll { $0.round + Self.observationAgeMaxRounds < round }
     invariant(observations.count >= quorum, "a round completed with less than a quorum")
 
     let median = Self.median(observations.map(\.price))
-    let record = Self.record(ofRound: round, key, from: observations, median: median, under: rulebook, at: context.now)
+    var record = Self.record(ofRound: round, key, from: observations, median: median, under: rulebook, at: context.now)
     if isOvertaken(record, of: key, under: rulebook) { return nil }
+    boundForward(of: &record, of: key, context, under: rulebook)
     var completed = adopt(record, of: key, unroundedPrice: median, history: nil, context, under: rulebook)
     if key.isIndex {
       let reference = Self.referenceForOutliers(of: record, median: median, under: rulebook)

@@ -29,8 +29,9 @@ extension Oracle {
       return nil
     }
     guard last.time < index.time, !Mutant.has(.surfaceNotCarried),
-      let record = tables.keeper.carried(last, of: key, on: index)
+      var record = tables.keeper.carried(last, of: key, on: index)
     else { return nil }
+    boundForward(of: &record, of: key, context, under: rulebook)
     return adopt(record, of: key, unroundedPrice: record.price, history: nil, context, under: rulebook)
   }
 

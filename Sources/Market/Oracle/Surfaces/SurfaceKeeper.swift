@@ -33,9 +33,9 @@ struct SurfaceKeeper: StateTables {
   /// Notes a trusted round of an expiry, beside the index of the same round.
   mutating func remember(_ feed: FeedRecord, of key: FeedKey, index: Price) {
     var surface = LastSurface(
-      marketTime: feed.marketTime, index: index, forward: feed.price, volatilities: feed.volatilities)
+      basis: Basis(marketTime: feed.marketTime, index: index, forward: feed.price), volatilities: feed.volatilities)
     // A validator repeats its feeder's last forward for up to 3 s. What the index does meanwhile is no change of the basis.
-    if let last = tables.lastSurfaces[key], last.forward == feed.price { surface.index = last.index }
+    if let last = tables.lastSurfaces[key], last.basis.forward == feed.price { surface.basis.index = last.basis.index }
     tables.lastSurfaces.put(surface, for: key)
   }
 
@@ -46,7 +46,7 @@ struct SurfaceKeeper: StateTables {
     guard let surface = tables.lastSurfaces[key] else { return nil }
     var record = index
     record.round = last.round
-    record.price = surface.forward(on: index, expiry: key.expiry)
+    record.price = surface.basis.forward(atIndex: index.price, marketTime: index.marketTime, expiry: key.expiry)
     record.volatilities = surface.volatilities
     return record
   }
@@ -73,32 +73,18 @@ struct SurfaceKeeper: StateTables {
 
 /// An expiry's latest trusted round, and the index that belongs to its forward.
 private struct LastSurface: TableRecord {
-  let marketTime: Timestamp
-  var index: Price
-  let forward: Price
+  var basis: Basis
   let volatilities: [Int64]
 
-  /// The forward at a later index. The basis is the same share of the index, and runs down to zero at expiry in a straight line.
-  func forward(on live: FeedRecord, expiry: Timestamp) -> Price {
-    let basisMax = Int128(Limits.maxPrice)
-    let wholeBasis = Int128(live.price) * (Int128(forward) - Int128(index)) / Int128(max(1, index))
-    let timeLeftThen = max(1, Int128(expiry) - Int128(marketTime))
-    let timeLeft = min(timeLeftThen, max(0, Int128(expiry) - Int128(live.marketTime)))
-    let basis = min(basisMax, max(-basisMax, wholeBasis)) * timeLeft / timeLeftThen
-    return min(Limits.observedPrices.upperBound, max(Limits.observedPrices.lowerBound, live.price + Price(basis)))
-  }
-
   func encode(to writer: inout WireWriter) {
-    for value in [marketTime, index, forward] { writer.write(value) }
+    for value in [basis.marketTime, basis.index, basis.forward] { writer.write(value) }
     for value in volatilities { writer.write(value) }
   }
 }
 
 extension LastSurface {
   init(from reader: inout WireReader) throws(WireError) {
-    marketTime = try reader.read()
-    index = try reader.read()
-    forward = try reader.read()
+    basis = Basis(marketTime: try reader.read(), index: try reader.read(), forward: try reader.read())
     var volatilities: [Int64] = []
     for _ in SurfaceQuote.pillars { volatilities.append(try reader.read()) }
     self.volatilities = volatilities

@@ -30,4 +30,9 @@ extension Trading {
     }
     return held
   }
+
+  /// Whether any contract of an expiry has open interest.
+  public func isHeld(_ expiry: FeedKey, in market: MarketState) -> Bool {
+    market.marks.group(expiry)?.instruments.contains { record(of: $0, in: market).openInterest > 0 } ?? false
+  }
 }

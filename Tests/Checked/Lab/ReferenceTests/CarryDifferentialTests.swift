@@ -22,6 +22,8 @@ import Testing
   @Test func `CARRY-1 to CARRY-5: both carry the same surfaces, and refuse and spare the same traders`() throws {
     var report = Differential.Report()
     var missing = CarryCase.allCases.filter { TestVolume.isFull || !Self.rare.contains($0) }
+    // A repeated forward now follows its index (BASIS-1), so the next test looks for that case under version 5.
+    missing.removeAll { $0 == .forwardRepeated }
     // Some cases are rare, so the run goes on for a while if one is missing. Odd seeds begin at the newest version.
     for seed in stride(from: 1 as UInt64, to: 300, by: 2)
     where seed <= TestVolume.choose(quick: 10, full: 100) || !missing.isEmpty {
@@ -33,6 +35,17 @@ import Testing
     }
     print(CarryCase.allCases.map { "\($0): \(report.carries[$0] ?? 0)" }.joined(separator: ", "))
     #expect(missing == [])
+  }
+
+  @Test func `CARRY-1: under version 5, both keep the earlier index beside a repeated forward`() throws {
+    var report = Differential.Report()
+    for seed in stride(from: 1 as UInt64, to: 300, by: 2) where report.carries[.forwardRepeated] == nil {
+      var run = market(seed: seed, lastVersion: 5)
+      let difference = run.run(commands: Self.commandsPerSeed)
+      try #require(difference == nil, "seed \(seed)")
+      report.add(run.report)
+    }
+    #expect(report.carries[.forwardRepeated] != nil)
   }
 
   @Test func `CARRY-1: both begin to carry with the upgrade to version 5`() throws {

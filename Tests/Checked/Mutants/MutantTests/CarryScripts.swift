@@ -22,6 +22,14 @@ func riskOnOverdueSurface() -> String? {
   return order?.error == .degradedSurface ? nil : "new option risk was accepted on an overdue surface"
 }
 
+/// The violation, if a mark follows a forward that jumps while its index stands still.
+func forwardJumpsAlone() -> String? {
+  let market = ScriptedMarket()
+  let before = market.markOfCall
+  market.publishPrices(volatility: 600_000, basis: -10_000)
+  return before - market.markOfCall < usd(100) ? nil : "a mark follows a jump of the basis"
+}
+
 extension ScriptedMarket {
   fileprivate var markOfCall: Price { house.instrument(Self.call)?.markPrice ?? 0 }
 

@@ -176,7 +176,7 @@ extension Mutant {
     case .takeoverInHalt: .script(rewardInHalt)
     case .confidenceAfterRounding: .script(doubtFromRounding)
     case .doubtedSurfaceCarried: .script(carriedJump)
-    case .basisUnbounded: .market
+    case .basisUnbounded: .script(forwardJumpsAlone)
     case .carriedSurfaceNeverOverdue: .script(riskOnOverdueSurface)
     case .periodsRunInOutage: .script(noticeInOutage)
     case .identityKeyKeepsVote, .identityKeyReplacesOperator: .script(stolenIdentityKey)

@@ -64,12 +64,13 @@ final class ScriptedMarket {
   }
 
   /// Completes a price round one second later. `volatility` is at the money, in parts per million.
-  func publishPrices(volatility: Int64, index: Int64 = 100_000, isFlat: Bool = false) {
+  func publishPrices(volatility: Int64, index: Int64 = 100_000, basis: Int64 = 0, isFlat: Bool = false) {
     time += Duration64.second
     let smile: [Int64] = [300_000, 180_000, 90_000, 30_000, 0, 20_000, 60_000, 120_000, 200_000]
     let surfaces = Set(house.genesis.listings.map(\.instrument.expiry)).sorted().map {
       SurfaceQuote(
-        underlying: 0, expiry: $0, forward: usd(index), volatilities: smile.map { volatility + (isFlat ? 0 : $0) })
+        underlying: 0, expiry: $0, forward: usd(index + basis),
+        volatilities: smile.map { volatility + (isFlat ? 0 : $0) })
     }
     let observation: Observation = Observation(
       round: house.round(at: time), prices: [IndexQuote(underlying: 0, price: usd(index))], surfaces: surfaces)

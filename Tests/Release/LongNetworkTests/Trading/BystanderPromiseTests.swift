@@ -189,17 +189,17 @@ extension NetworkTests {
       }
     }
 
-    /// No promise covers a larger step of one forward alone, because the stop level of a basis trade is small.
-    @Test func `STOP-1 A basis trade leaves no debt while one forward falls by 1 percent a step`() throws {
+    /// The mark trails by 100 a round, so each wait takes ten seconds.
+    @Test func `BASIS-1 A basis trade leaves no debt while one forward falls by 7 percent`() throws {
       try run(listing: [tomorrow, april]) { net in
         try net.open("alice/1", with: 100_000)
         try net.trade("alice/1", 3, april, at: 100_000)
         try net.trade("alice/1", -3, tomorrow, at: 100_000)
         let excess = net.account("alice/1")["margin"]["excess"].amount
         try net.must("transfer --to alice --amount \(Int(excess) - 10)", by: "alice/1")
-        for basis in stride(from: -1_000, through: -7_000, by: -1_000) {
-          try net.publish(aprilBasis: basis)
-          try net.wait { (try? net.mark(april)) == 100_000 + basis }
+        try net.publish(aprilBasis: -7_000)
+        for mark in stride(from: 99_000, through: 93_000, by: -1_000) {
+          try net.wait { (try? net.mark(april)) ?? .max <= mark }
         }
         #expect(net.positions("alice/1")[april] ?? 0 < 3 && net.equity("alice/1") >= 0 && net.cost == 0)
       }

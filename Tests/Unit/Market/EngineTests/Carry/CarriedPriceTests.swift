@@ -29,7 +29,9 @@ struct CarriedPriceTests: RiskSuite {
     let future = Market.future(expiry: start + 21 * Duration64.hour)
     let venue = RiskMarket(listing: [future])
     venue.bases = [FeedKey(0, future.expiry): basis]
-    venue.price(100_000, every: 3_599)
+    // The basis takes two rounds to get there (BASIS-1).
+    venue.price(100_000, rounds: 2)
+    venue.price(100_000, every: 3_597)
     let observed = try venue.feed(of: future)
     venue.loseSurfaces()
     venue.price(90_000, every: 5 * 3_600)
@@ -129,8 +131,11 @@ struct CarriedPriceTests: RiskSuite {
     #expect(smile.fault == .none && smile.smile.volatilities.allSatisfy { $0 == 1_000_000 })
   }
 
-  @Test func `CARRY-1: a forward that is repeated while the index falls is no change of the basis`() throws {
-    let venue = RiskMarket()
+  @Test(arguments: [5, 6] as [ProtocolVersion])
+  func `CARRY-1: a forward that is repeated while the index falls is no change of the basis`(version: ProtocolVersion)
+    throws
+  {
+    let venue = RiskMarket(version: version)
     for fall in [1_000, 2_000, 3_000] as [Int64] {
       venue.bases = [expiry: fall]
       venue.price(100_000 - fall)

@@ -109,7 +109,7 @@ struct ProtectionTests: RiskSuite {
   // MARK: A basis that moves
 
   /// Alice is long forty futures of one expiry and short forty of the next day's, or the reverse, at her initial margin.
-  private func basisTrade(isLong: Bool, version: ProtocolVersion = newestProtocolVersion) -> RiskMarket {
+  private func basisTrade(isLong: Bool, version: ProtocolVersion) -> RiskMarket {
     let venue = RiskMarket.protected(funds: [1_000_000], listing: [laterBTC], version: version)
     venue.trade(alice, isLong ? 40_000 : -40_000, btc)
     venue.trade(alice, isLong ? -40_000 : 40_000, laterBTC)
@@ -134,7 +134,7 @@ struct ProtectionTests: RiskSuite {
 
   @Test(arguments: [true, false], [true, false])
   func `STOP-1: steps of one percent in one forward alone leave no debt`(isLong: Bool, movesLater: Bool) {
-    let venue = basisTrade(isLong: isLong)
+    let venue = basisTrade(isLong: isLong, version: 5)
     var forward: Int64 = 100_000
     for _ in 0..<20 {
       forward = forward * (isLong == movesLater ? 101 : 99) / 100
