@@ -2333,6 +2333,9 @@ components:
     BindingRule:
       type: string
       description: "The rule that refuses: cash, initialMargin, outageAddOn, reserve, openGain, stalePrice, debt or gapAllowance. Others may be added. In a receipt it stands beside a code that several rules have; it is not proven, and only the answer to the submission has it."
+    GapDeposit:
+      type: string
+      description: "Only beside the rule gapAllowance, from protocol version 6: a deposit in USD with which the same request, or the rest of the order, has room. Absent if it is a counterparty that lacks room."
     ErrorDetail:
       type: object
       required: [code, message, hint]
@@ -2345,6 +2348,8 @@ components:
           description: "A stable identifier for the error."
         rule:
           $ref: "#/components/schemas/BindingRule"
+        deposit:
+          $ref: "#/components/schemas/GapDeposit"
         message:
           type: string
         hint:
@@ -6594,6 +6599,8 @@ components:
           description: "Why the order was rejected, or why its remainder was cancelled, unless its time in force explains that. selfTrade also marks the account's resting orders that self-trade prevention cancelled."
         rule:
           $ref: "#/components/schemas/BindingRule"
+        deposit:
+          $ref: "#/components/schemas/GapDeposit"
         side:
           description: "buy or sell. Absent for a cancel, an amendment that did not trade, and a sealed order that neither traded nor rests. The proof does not cover the side of a sealed order without fills."
           type: string

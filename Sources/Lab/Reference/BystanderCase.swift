@@ -2,6 +2,7 @@
 
 public enum BystanderCase: CaseIterable, Sendable {
   /// GAP-4, GAP-5: a change was refused for a debt that the whole equity would cover, and one passed only as safer.
+  /// From version 6, the latter is one that added to a gap debt beyond the allowance (GAP-6).
   case jointGapRefused, saferBeyondAllowance
   /// CHARGE-7
   case withdrawalRecalled, bondRecalled

@@ -61,7 +61,8 @@ extension Model {
       guard state.cash(transfer.cash > 0 ? giver : receiver) >= 0 else { throw Rejection(.badAmount) }
     }
     try checkItems(receiver)
-    try require(parties)
+    try require(
+      parties, fees: [Fees(taker: giver, takerFee: Int128(giversFee), maker: receiver, makerFee: Int128(receiversFee))])
     let overdue = transfer.positions.map(\.instrument).filter(isOverdueOption)
     for (party, old) in zip([giver, receiver], formerPortfolios) {
       try requireReserve(of: portfolio(party))

@@ -235,7 +235,7 @@ extension Model {
       let most = tradable(bid, min(bid.remaining, ask.remaining), at: price)
       let lots = most > 0 ? tradable(ask, most, at: price) : 0
       guard lots > 0, lots == most || tradable(bid, lots, at: price) == lots else { continue }
-      guard mayFill([bid.part(lots, at: price)], by: ask.part(lots, at: price), as: nil) else {
+      guard mayFill([bid.part(lots, at: price)], by: ask.part(lots, at: price), as: nil, isAuction: true) else {
         if state.takerFailure != nil { remove(ask, .margin) }
         continue
       }

@@ -1,4 +1,4 @@
-// The gap allowance from version 5, under which an account can always get safer: GAP-5. `GapRisk.debt` has GAP-4.
+// The gap allowance of version 5, under which an account could always get safer: GAP-5. `GapRisk.debt` has GAP-4.
 
 import Clearing
 import Primitives

@@ -27,7 +27,10 @@ extension Model {
     }
     for party in parties { try checkItems(party) }
     // RFQ-4.
-    try require(judged)
+    let fees = parts.flatMap(\.trades).map {
+      Fees(taker: $0.taker, takerFee: Int128($0.takerFee), maker: $0.maker, makerFee: Int128($0.makerFee))
+    }
+    try require(judged, fees: fees)
     for (party, old) in zip(parties, formerPortfolios) {
       try requireReserve(of: party, trading: first.legs.map(\.instrument), since: old)
     }

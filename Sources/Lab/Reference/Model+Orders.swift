@@ -62,7 +62,8 @@ extension Model {
     try requireReserve(for: entry)
     try requireAddOn(for: entry, path)
     let atMark = entry.part(entry.quantity, at: Int64(mark(order.instrument)) * 1_000)
-    guard beyondAllowance([party(account, role, fills: [atMark])]) == nil else {
+    let highestFee = Fees(taker: account, takerFee: cost(atMark) + edge(atMark))
+    guard beyondAllowance([party(account, role, fills: [atMark])], fees: [highestFee]) == nil else {
       gapRefusals += 1
       throw Rejection(.insufficientMargin)
     }

@@ -181,6 +181,7 @@ extension Model {
       if let smile = state.smiles[terms.series] { source.feed.volatilities = smile.volatilities }
       let isPast = state.feeds[Series(underlying: terms.underlying)]?.marketTime ?? .min >= terms.expiry
       if checksSolvency { source.movingShare = isPast ? 0 : source.expectation?.exact }
+      if keepsOutcomes { source.gapIndex = state.feeds[Series(underlying: terms.underlying)]?.price }
       if state.sources[id] == source { continue }
       let outlook = outlooks[terms.series] ?? Outlook(source, expiry: terms.expiry, risk: inForce.risk)
       outlooks[terms.series] = outlook

@@ -26,11 +26,13 @@ struct GapRisk {
   var presentLosses: [Int128]
   /// GAP-4: the underlyings share the equity in proportion to their worst losses.
   let isJoint: Bool
+  /// From version 6, by underlying: the most that a fall and the opposite rise cost together.
+  var twoWayLosses: [Int: Int128] = [:]
 
   func debt(_ gap: Int) -> Int128 {
     var share = max(0, equity)
-    if isJoint, losses[gap] > 0 { share = share * worst(gap / 2) / (0..<losses.count / 2).map(worst).reduce(0, +) }
-    return max(0, losses[gap] - share)
+    if isJoint, worst(gap / 2) > 0 { share = share * worst(gap / 2) / (0..<losses.count / 2).map(worst).reduce(0, +) }
+    return max(0, losses[gap] - share, twoWayLosses[gap / 2, default: 0] - 2 * share)
   }
 
   func worst(_ underlying: Int) -> Int128 { max(losses[2 * underlying], losses[2 * underlying + 1]) }
@@ -60,22 +62,22 @@ extension Model {
   }
 
   /// The first party that lacks margin, or else the first that goes beyond an allowance.
-  mutating func failure(_ parties: [Party]) -> Failure? {
+  mutating func failure(_ parties: [Party], fees: [Fees] = []) -> Failure? {
     let isForced = parties.contains { $0.role == .forced }
     for party in parties where party.role != .forced {
       if let code = marginFailure(party, withRaise: !isForced) { return (party.id, code) }
     }
-    return beyondAllowance(parties).map { ($0, .insufficientMargin) }
+    return beyondAllowance(parties, fees: fees).map { ($0, .insufficientMargin) }
   }
 
   /// Before version 4 this asks for the initial margin alone.
-  mutating func require(_ parties: [Party]) throws(Rejection) {
-    if let failure = failure(parties) { throw Rejection(failure.code) }
+  mutating func require(_ parties: [Party], fees: [Fees] = []) throws(Rejection) {
+    if let failure = failure(parties, fees: fees) { throw Rejection(failure.code) }
   }
 
   /// Judges the fills of resting orders and of the one that takes them. Makers who fail lose those orders, and a taker's
   /// failure is left in `state.takerFailure`.
-  mutating func mayFill(_ makers: [Order], by taker: Order, as role: Party.Role?) -> Bool {
+  mutating func mayFill(_ makers: [Order], by taker: Order, as role: Party.Role?, isAuction: Bool = false) -> Bool {
     state.takerFailure = nil
     guard checksSolvency else { return true }
     var parties: [Party] = []
@@ -83,7 +85,9 @@ extension Model {
       let coversBase = role == .forced && requirement(portfolio(id)).baseExcess >= 0
       parties.append(party(id, coversBase ? .covered : nil, fills: makers.filter { $0.account == id }))
     }
-    guard let (id, code) = failure(parties + [party(taker.account, role, fills: [taker])]) else { return true }
+    parties.append(party(taker.account, role, fills: [taker]))
+    let fees = makers.flatMap { feesOfFill($0, by: taker.account, isAuction: isAuction, isForced: role == .forced) }
+    guard let (id, code) = failure(parties, fees: fees) else { return true }
     if id == taker.account { state.takerFailure = code }
     for order in state.ordersOf(id) where makers.contains(where: { $0.id == order.id }) { remove(order, .margin) }
     return false
@@ -155,6 +159,10 @@ extension Model {
         guard let value = state.values[id], let after = value.curve?.afterGaps else { continue }
         for move in 0..<8 { losses[move] += Int128(lots) * Int128(value.mark - after[move]) }
       }
+      for move in 0..<4 where keepsOutcomes {
+        let underlying = Int(first.underlying)
+        risk.twoWayLosses[underlying] = max(risk.twoWayLosses[underlying] ?? 0, losses[move] + losses[move + 4])
+      }
       let isNearest = !lines.contains { $0.id.underlying == first.underlying && $0.id.expiry < first.expiry }
       for move in 0..<8 {
         let gap = 2 * Int(first.underlying) + move / 4
@@ -177,9 +185,10 @@ extension Model {
   /// GAP-2
   func gapAllowance(_ underlying: Int) -> Amount { inForce.gapAllowance(of: UInt8(underlying)) ?? funds }
 
-  /// GAP-3, and from version 5 GAP-5.
-  mutating func beyondAllowance(_ parties: [Party]) -> AccountID? {
+  /// GAP-3, with GAP-5 in version 5 and GAP-6 after it.
+  mutating func beyondAllowance(_ parties: [Party], fees: [Fees] = []) -> AccountID? {
     guard countsGaps else { return nil }
+    if keepsOutcomes { return firstBeyondItsFees(of: parties, fees: fees) }
     let isForced = parties.contains { $0.role == .forced }
     let after = parties.map { party in
       var held = held(by: party.id)

@@ -108,6 +108,8 @@ package struct Source: Equatable {
   var isSmooth: Bool
   /// COVER-4, in parts per million.
   var movingShare: Int128?
+  /// GAP-1: from version 6, the index by whose shares all forwards gap.
+  var gapIndex: Price?
 }
 
 package struct DepositDone: Equatable {

@@ -128,8 +128,13 @@ struct Outlook {
       let change = Int128(expectation.index) * Int128(move) * (source.movingShare ?? expectation.open)
       return max(1_000, expectation.price + Int64(change / 1_000_000_000_000))
     }
+    func gapped(_ move: Int64) -> Price {
+      guard let index = source.gapIndex, expectation == nil, source.movingShare != 0 else { return moved(move) }
+      let perLot = Int64((Int128(index) * Int128(move.magnitude) + 500_000_000) / 1_000_000_000)
+      return max(1_000, feed.price + (move < 0 ? -perLot : perLot) * 1_000)
+    }
     let gaps: [Int64] = [-5, -6, -7, -8, 5, 6, 7, 8]
-    nodes = Nodes(low: moved(-range), high: moved(range), gaps: gaps.map { moved($0 * 1_000_000 / 24) })
+    nodes = Nodes(low: moved(-range), high: moved(range), gaps: gaps.map { gapped($0 * 1_000_000 / 24) })
     for slot in 0..<40 {
       let (move, weight) = Self.scenario(slot, range: range)
       spots.append(spot(move))

@@ -1,6 +1,8 @@
 // Several rules share the code `insufficientMargin`, and the bytes of a receipt never change. So the name of the rule
 // that refused travels beside the code, in memory only.
 
+public import Primitives
+
 /// A rule that limits what an account may pay out or trade.
 public enum BindingRule: String, Sendable, CaseIterable {
   /// Only cash can leave an account, and not the value of its positions.
@@ -28,8 +30,16 @@ public enum BindingRule: String, Sendable, CaseIterable {
 public struct RuleNote: Hashable, Sendable {
   /// Nil where the code says it all, and in an outcome that was decoded.
   public let rule: BindingRule?
+  /// Zero stands for none, which keeps every refusal and outcome a word smaller.
+  @usableFromInline let depositOrZero: Amount
 
-  @inlinable public init(_ rule: BindingRule? = nil) { self.rule = rule }
+  /// If a gap allowance has refused the sender: a deposit with which the same request has room (GAP-6).
+  public var deposit: Amount? { depositOrZero > 0 ? depositOrZero : nil }
+
+  @inlinable public init(_ rule: BindingRule? = nil, deposit: Amount? = nil) {
+    self.rule = rule
+    depositOrZero = deposit ?? 0
+  }
 
   public static func == (_: RuleNote, _: RuleNote) -> Bool { true }
   public func hash(into _: inout Hasher) {}

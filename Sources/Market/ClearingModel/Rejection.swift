@@ -1,5 +1,6 @@
 // Rule 9: why a command was refused, by a stable code for programs and a sentence for people.
 
+public import Primitives
 public import Wire
 
 public enum RejectionCode: UInt8, Sendable, CaseIterable, WireByte {
@@ -272,10 +273,11 @@ public struct Rejection: Error, Hashable, Sendable {
   public let note: RuleNote
 
   /// Name the rule where several rules have the code.
-  @inlinable public init(_ code: RejectionCode, by rule: BindingRule? = nil) {
+  @inlinable public init(_ code: RejectionCode, by rule: BindingRule? = nil, deposit: Amount? = nil) {
     self.code = code
-    note = RuleNote(rule)
+    note = RuleNote(rule, deposit: deposit)
   }
 
   public var rule: BindingRule? { note.rule }
+  public var deposit: Amount? { note.deposit }
 }

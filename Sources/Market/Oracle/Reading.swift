@@ -55,8 +55,15 @@ extension Oracle {
     var source = MarkSource(feed, risk: rulebook.terms.risk, range: range, rules: rulebook.rules)
     source.smile = tables.smiles[key]
     source.slice = tables.surfaces[key]
+    source.gapBase = gapBase(of: key.underlying, in: rulebook.era)
     source.origin = origin(of: feed, of: key, under: rulebook)
     return source
+  }
+
+  /// A gap moves all forwards of an underlying by a share of its index (GAP-1).
+  private func gapBase(of underlying: UnderlyingID, in era: Era) -> Price? {
+    guard era.boundsExposureByFees else { return nil }
+    return tables.feeds[FeedKey(underlying)]?.price
   }
 
   /// Every feed's latest round, by underlying and expiry.

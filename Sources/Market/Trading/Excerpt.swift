@@ -53,17 +53,19 @@ extension Trading {
   }
 
   /// Checks an order's risk as its arrival would. If it `fills`, also checks the taker of one fill of all of it.
-  public static func judgeRisk(
+  public func judgeRisk(
     of order: PlaceOrder, _ account: AccountIndex, state: InstrumentState, fills: Bool, in market: inout MarketState
   ) throws(Rejection) {
     guard let number = market.marks.numbers[order.instrument] else { throw Rejection(.unknownInstrument) }
     market.portfolios.beginStep()
-    let role = try admitRisk(of: order, at: (account, number), state: state, in: &market)
+    let role = try Self.admitRisk(of: order, at: (account, number), state: state, in: &market)
     guard fills else { return }
     let fill = Hypothesis(instrument: number, lots: order.side.sign * order.quantity, price: order.price, fills: true)
     var check = SolvencyCheck()
     market.include((account, role), filling: [fill], in: &check)
-    try market.require(check)
+    check.count(fees(of: fill, taker: account, maker: .external, in: market), taker: account)
+    guard let failure = market.failure(of: check, askedBy: account) else { return }
+    throw market.namingDeposit(forOrder: fill, of: account, in: failure.rejection)
   }
 }
 

@@ -269,7 +269,7 @@ extension TransactionOutcome {
   /// The `error` of its receipt.
   var reportedError: RejectionCode? { rejection ?? (status == .rejected ? errors.first?.code : nil) }
   /// The rule behind that error.
-  var reportedRule: BindingRule? { errors.first { $0.code == reportedError }?.note.rule }
+  var reportedNote: RuleNote { errors.first { $0.code == reportedError }?.note ?? RuleNote() }
   var tradingFee: Amount { fills.reduce(0) { $0.saturatingAdding($1.fee) } }
 }
 
@@ -296,7 +296,8 @@ extension ReceiptDocument {
           instrument: InstrumentName.format($0.instrument, underlyings: underlyings),
           side: (requests.side(of: $0, fills: outcome.fills) ?? $0.side(among: restingSides))?.name,
           price: $0.price.map(money), filled: lots($0.filled), remaining: lots($0.remaining),
-          state: String(describing: $0.state), error: $0.error?.name, rule: $0.note.rule?.rawValue)
+          state: String(describing: $0.state), error: $0.error?.name, rule: $0.note.rule?.rawValue,
+          deposit: $0.note.deposit.map(money))
       },
       fills: outcome.fills.map {
         FillDocument(
@@ -311,10 +312,10 @@ extension ReceiptDocument {
       refused: outcome.status != .executed || outcome.errors.isEmpty
         ? nil
         : outcome.errors.map {
-          RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code, by: $0.note.rule))
+          RefusedActionDocument(action: $0.action, error: ErrorDocument.Detail($0.code, noting: $0.note))
         },
       duplicateOf: outcome.duplicateOf?.hex, sealed: outcome.sealed.map { SealedReceiptDocument($0) },
-      proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0, by: outcome.reportedRule) })
+      proof: nil, error: outcome.reportedError.map { ErrorDocument.Detail($0, noting: outcome.reportedNote) })
   }
 }
 

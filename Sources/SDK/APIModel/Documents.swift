@@ -42,6 +42,8 @@ public struct ErrorDocument: Codable, Sendable {
     public var neverExecutes: String?
     /// The `BindingRule` that refused, where the code has several. No proof covers it, and a stored receipt lacks it.
     public var rule: String?
+    /// Beside the rule `gapAllowance`: a deposit in USD with which the same request has room (GAP-6).
+    public var deposit: String?
     /// Only beside a proof, which fixes `message` and `hint`: the words that they have without one, if those differ.
     public var advice: RefusalAdvice?
 
@@ -876,6 +878,8 @@ public struct ReceiptOrderDocument: Codable, Sendable {
   @Nullable public var error: String?
   /// As in `ErrorDocument.Detail`. An order that was stopped after some fills has it too.
   public var rule: String?
+  /// As in `ErrorDocument.Detail`, for the contracts that have not traded.
+  public var deposit: String?
 }
 
 /// Where a transaction stands and what it did.

@@ -25,7 +25,7 @@ extension MarginDocument {
 
 extension MarginAnswerDocument.Refusal {
   fileprivate init(_ item: WhatIf.Item, _ rejection: Rejection) {
-    let error = ErrorDocument.Detail(rejection.code, by: rejection.rule)
+    let error = ErrorDocument.Detail(rejection.code, noting: rejection.note)
     switch item {
     case .cash: self.init(part: "cash", index: nil, error: error)
     case .trade(let index): self.init(part: "positions", index: index, error: error)

@@ -4,6 +4,7 @@
 // replace them wherever nothing is to be verified.
 
 public import ClearingModel
+public import Primitives
 
 extension BindingRule {
   /// Why the rule refused, and what a trader can do about it. Nil where the code's own words say that.
@@ -50,7 +51,12 @@ extension BindingRule {
 
 extension RejectionCode {
   /// Why a request was refused under `rule`, and what a trader can do about it. Nil where the code's own words say that.
-  public func wording(under rule: BindingRule?) -> (message: String, hint: String)? {
+  ///
+  /// - Parameter deposit: The deposit that the refusal names, if any (GAP-6).
+  public func wording(under rule: BindingRule?, deposit: Amount? = nil) -> (message: String, hint: String)? {
+    if let deposit, let (message, hint) = rule?.wording {
+      return ("\(message) A deposit of \(AllowanceWarnings.usd(deposit)) would make room.", hint)
+    }
     guard self == .degradedSurface else { return rule?.wording }
     // Its own words promise a new price soon, but a surface can be carried for hours (CARRY-3, CARRY-4).
     return (
@@ -61,10 +67,11 @@ extension RejectionCode {
 }
 
 extension ErrorDocument.Detail {
-  init(_ code: RejectionCode, by rule: BindingRule?) {
-    let wording = code.wording(under: rule)
+  init(_ code: RejectionCode, noting note: RuleNote) {
+    let wording = code.wording(under: note.rule, deposit: note.deposit)
     self.init(code: code.name, message: wording?.message ?? code.message, hint: wording?.hint ?? code.generalHint)
-    self.rule = rule?.rawValue
+    rule = note.rule?.rawValue
+    deposit = note.deposit.map(money)
   }
 
   fileprivate mutating func useWordsOfCode(keepingAdvice: Bool) {

@@ -4,10 +4,14 @@
 import APIModel
 public import ClearingModel
 public import Platform
+public import Primitives
 
 extension JSONValue {
   /// Of an error, or of an order in a receipt. Nil if it names no rule, or one that this release does not know.
   public var bindingRule: BindingRule? { self["rule"]?.string.flatMap { BindingRule(rawValue: $0) } }
+
+  /// Of the same: the deposit with which the gap allowance would have had room.
+  public var namedDeposit: Amount? { self["deposit"]?.string.flatMap { Decimal.parse($0, scale: Decimal.moneyScale) } }
 
   /// Of an error.
   public var refusalMessage: String? {
@@ -23,20 +27,20 @@ extension JSONValue {
   private var rejectionCode: RejectionCode? { RejectionCode.allCases.first { $0.name == self["code"]?.string } }
 
   private var wording: (message: String, hint: String)? {
-    rejectionCode?.wording(under: bindingRule) ?? bindingRule?.wording
+    rejectionCode?.wording(under: bindingRule, deposit: namedDeposit) ?? bindingRule?.wording
   }
 
   /// This proven receipt with the rules, advice, figures and warnings that the node has given in its own form of it. No proof
   /// covers them, and they only explain an outcome that is proven.
   func withRules(of claimed: JSONValue) -> JSONValue {
     guard var members = object else { return self }
-    if var error = members["error"]?.naming(claimed["error"]?.bindingRule).object {
+    if var error = members["error"]?.namingRule(of: claimed["error"]).object {
       error["advice"] = claimed["error"]?["advice"]
       members["error"] = .object(error)
     }
     for key in ["figures", "stopWarnings"] { members[key] = claimed[key] }
     if let orders = members["orders"]?.array, let named = claimed["orders"]?.array, named.count == orders.count {
-      members["orders"] = .array(zip(orders, named).map { $0["error"]?.string == nil ? $0 : $0.naming($1.bindingRule) })
+      members["orders"] = .array(zip(orders, named).map { $0["error"]?.string == nil ? $0 : $0.namingRule(of: $1) })
     }
     if let refused = members["refused"]?.array, let named = claimed["refused"]?.array, named.count == refused.count {
       members["refused"] = .array(zip(refused, named).map { $0.withRules(of: $1) })
@@ -44,8 +48,9 @@ extension JSONValue {
     return .object(members)
   }
 
-  private func naming(_ rule: BindingRule?) -> JSONValue {
-    guard let rule, var members = object else { return self }
+  private func namingRule(of claimed: JSONValue?) -> JSONValue {
+    guard let rule = claimed?.bindingRule, var members = object else { return self }
+    if claimed?.namedDeposit != nil { members["deposit"] = claimed?["deposit"] }
     members["rule"] = .string(rule.rawValue)
     return .object(members)
   }

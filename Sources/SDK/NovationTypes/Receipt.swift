@@ -63,6 +63,8 @@ public struct Receipt: Sendable, Hashable {
     public let reason: String?
     /// The rule behind `reason`, as in `Receipt.rule`.
     public let rule: String?
+    /// A deposit with which the remaining contracts have room, as in `Receipt.deposit`.
+    public let deposit: FixedDecimal?
 
     init(_ fields: DocumentFields) throws(MalformedField) {
       id = try fields.number("id")
@@ -72,6 +74,7 @@ public struct Receipt: Sendable, Hashable {
       state = try fields.name("state")
       reason = fields.has("error") ? try fields.text("error") : nil
       rule = fields.has("rule") ? try fields.text("rule") : nil
+      deposit = fields.has("deposit") ? try fields.decimal("deposit") : nil
     }
   }
 
@@ -83,6 +86,8 @@ public struct Receipt: Sendable, Hashable {
   public let rejection: String?
   /// The rule behind `rejection`, such as `gapAllowance`. It is not proven, and only the answer to a submission has it.
   public let rule: String?
+  /// Beside the rule `gapAllowance`: a deposit in USD with which the same request has room. It is not proven either.
+  public let deposit: FixedDecimal?
   /// With the rejection `duplicateClientId`: the earlier transaction with that client id, which may have executed.
   public let duplicateOf: String?
   /// In the order of the actions.
@@ -110,6 +115,7 @@ public struct Receipt: Sendable, Hashable {
     height = try fields.number("height")
     rejection = try fields.text("status") == "final" ? nil : try fields.object("error").text("code")
     rule = fields.object("error").has("rule") ? try fields.object("error").text("rule") : nil
+    deposit = fields.object("error").has("deposit") ? try fields.object("error").decimal("deposit") : nil
     duplicateOf = fields.has("duplicateOf") ? try fields.text("duplicateOf") : nil
     orders = try fields.list("orders", OrderResult.init)
     fills = try fields.list("fills", Fill.init)

@@ -58,7 +58,9 @@ package enum ReceiptView {
     guard receipt.text("status") == "final" else { return nil }
     let named = (receipt["orders"]?.array ?? []).compactMap(\.bindingRule)
     let phrases = BindingRule.allCases.filter { named.contains($0) && $0.wording != nil }.map(\.phrase)
-    return phrases.isEmpty ? nil : phrases.joined(separator: ", ")
+    let deposits = (receipt["orders"]?.array ?? []).compactMap { $0["deposit"]?.string }
+    let remedy = deposits.first.map { "; a deposit of \(printable(HumanText.decimal($0))) USD would make room" } ?? ""
+    return phrases.isEmpty ? nil : phrases.joined(separator: ", ") + remedy
   }
 
   private static func warn(of receipt: JSONValue, in facts: inout Facts) {
@@ -185,7 +187,7 @@ extension ReceiptView {
     guard let first = orders.first, orders.allSatisfy(isRefused),
       let code = RejectionCode.allCases.first(where: { $0.name == first.text("error") })
     else { return nil }
-    let wording = code.wording(under: first.bindingRule)
+    let wording = code.wording(under: first.bindingRule, deposit: first.namedDeposit)
     let hint = wording?.hint ?? code.generalHint
     return CommandFailure(
       .failed, "order in \(printable(first.text("instrument"))) rejected: \(wording?.message ?? code.message)",

@@ -30,6 +30,8 @@ extension HousePort {
     let account = try number(of: payer)
     if duty.staysWithHouse {
       try Duty.requireFee(amount, account, defaults: house.defaults, in: &house.market)
+      // A stake is no fee. It can be of any size, and returns to a payer who may have defaulted meanwhile (GAP-6).
+      if duty == .stake { try market.requireGapRoom(account, paying: amount) }
     } else {
       guard !holdsPayouts else { throw Rejection(.tooEarly) }
       try market.payoutDebts.requireNone(of: payer)

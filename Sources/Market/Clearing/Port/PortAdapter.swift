@@ -31,7 +31,8 @@ extension ClearingHouse {
     market.log.countAction()
     let sender: PortSender = PortSender(account: sent.account, key: sent.signer, transaction: hash)
     guard let rejection = refusal(of: request, from: sender, account: account, by: handler) else { return }
-    market.transaction.outcome.errors.append(ActionError(action: 0, code: rejection.code, rule: rejection.rule))
+    market.transaction.outcome.errors.append(
+      ActionError(action: 0, code: rejection.code, rule: rejection.rule, deposit: rejection.deposit))
     market.transaction.outcome.reject(rejection.code)
   }
 
@@ -47,13 +48,13 @@ extension ClearingHouse {
     }
     let news: Int = progress.anchorNews.count
     progress.refusal = nil
-    var rule: BindingRule?
+    var note = RuleNote()
     var port = HousePort(to: consume self, sender: account)
     let code = port.attempt { port throws(Rejection) in
       do throws(Rejection) {
         try handler(.request(request, from: sender), &port)
       } catch {
-        rule = error.rule
+        note = error.note
         throw error
       }
     }
@@ -61,6 +62,6 @@ extension ClearingHouse {
     self = port.close()
     // Prices are applied after the cancels, so only a delivery may bring any.
     if code != nil || request.system != .delivery { progress.anchorNews.removeLast(progress.anchorNews.count - news) }
-    return (code ?? progress.refusal).map { Rejection($0, by: rule) }
+    return (code ?? progress.refusal).map { Rejection($0, by: note.rule, deposit: note.deposit) }
   }
 }

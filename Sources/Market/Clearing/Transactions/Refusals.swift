@@ -6,7 +6,8 @@ extension MarketState {
   /// Reports one refused action. A refused order also gets a line among the receipt's orders.
   mutating func refuse(_ action: Action, at place: UInt16, _ rejection: Rejection, account: AccountIndex) {
     let code = rejection.code
-    transaction.outcome.errors.append(ActionError(action: place, code: code, rule: rejection.rule))
+    transaction.outcome.errors.append(
+      ActionError(action: place, code: code, rule: rejection.rule, deposit: rejection.deposit))
     guard let order = action.singleOrder else { return }
     // A client that retries learns the number of the order that has its client id.
     let first = order.clientID.flatMap { commands.orders[AccountWord(account, $0)] } ?? 0
@@ -14,7 +15,7 @@ extension MarketState {
       OrderOutcome(
         action: place, id: code == .duplicateClientId ? first : 0, clientID: order.clientID,
         instrument: order.instrument, filled: 0, remaining: order.quantity, state: .rejected, error: code,
-        rule: rejection.rule))
+        rule: rejection.rule, deposit: rejection.deposit))
   }
 
   /// Reports every action of an all-or-nothing transaction as refused, for the sake of the one at `culprit`.

@@ -22,15 +22,7 @@ extension AccountLimits {
 extension GapView {
   /// What each exposure can still grow by before the allowance is exceeded.
   fileprivate func room(in era: Era) -> (fall: Amount, rise: Amount) {
-    let belowFall = Int128(allowance) - Int128(fall)
-    let belowRise = Int128(allowance) - Int128(rise)
-    let belowSum = roomOfBothExposures(in: era)
-    return (Amount(clamping: max(0, min(belowFall, belowSum))), Amount(clamping: max(0, min(belowRise, belowSum))))
-  }
-
-  /// The two exposures together must also stay within twice the allowance (GAP-5).
-  private func roomOfBothExposures(in era: Era) -> Int128 {
-    guard era.protectsBystanders else { return .max }
-    return 2 * Int128(allowance) - Int128(fall) - Int128(rise)
+    guard era.boundsExposureByFees else { return EarlierRules.room(in: self, era: era) }
+    return (max(0, allowance - fall), max(0, allowance - rise))
   }
 }

@@ -59,7 +59,7 @@ struct WhatIfJudge {
         try source.custody.admitDuringHold(.place(terms), of: original, in: source.market)
       }
       let state = try source.trading.judgeTerms(of: terms, original, in: source.market)
-      try Trading.judgeRisk(of: order, copy, state: state, fills: fills, in: &excerpt.market)
+      try excerpt.trading.judgeRisk(of: order, copy, state: state, fills: fills, in: &excerpt.market)
     } catch {
       verdict = .refused(item, error)
     }

@@ -40,7 +40,8 @@ public struct OrderOutcome: Hashable, Sendable {
 
   public init(
     action: UInt16, id: OrderID, clientID: UInt64?, instrument: InstrumentID, price: Price? = nil, filled: Quantity,
-    remaining: Quantity, state: OrderOutcomeState, error: RejectionCode?, rule: BindingRule? = nil
+    remaining: Quantity, state: OrderOutcomeState, error: RejectionCode?, rule: BindingRule? = nil,
+    deposit: Amount? = nil
   ) {
     self.action = action
     self.id = id
@@ -51,7 +52,7 @@ public struct OrderOutcome: Hashable, Sendable {
     self.remaining = remaining
     self.state = state
     self.error = error
-    note = RuleNote(rule)
+    note = RuleNote(rule, deposit: deposit)
   }
 }
 
@@ -91,10 +92,10 @@ public struct ActionError: Hashable, Sendable {
   /// The rule behind `code`.
   public var note: RuleNote = RuleNote()
 
-  public init(action: UInt16, code: RejectionCode, rule: BindingRule? = nil) {
+  public init(action: UInt16, code: RejectionCode, rule: BindingRule? = nil, deposit: Amount? = nil) {
     self.action = action
     self.code = code
-    note = RuleNote(rule)
+    note = RuleNote(rule, deposit: deposit)
   }
 }
 

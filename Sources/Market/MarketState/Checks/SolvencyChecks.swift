@@ -17,7 +17,11 @@ extension MarketState {
   }
 
   /// Why `taker` may not get the signed lots of `fill` from the owner of a resting order, or nil if it may.
-  public mutating func failure(of fill: Hypothesis, for taker: Party, from maker: AccountIndex) -> Refusal? {
+  ///
+  /// - Parameter fees: What the two would pay. Few fills come near enough to a limit to ask for that.
+  public mutating func failure(
+    of fill: Hypothesis, for taker: Party, from maker: AccountIndex, fees: (borrowing MarketState) -> TradeFees
+  ) -> Refusal? {
     var makerRole = Mutant.has(.makerFillUnchecked) ? .covered : trader(maker).role
     // A margin raise must not keep a maker from buying in a forced sale.
     if taker.role == .forced, portfolios.coversBase(maker) { makerRole = .covered }
@@ -33,7 +37,8 @@ extension MarketState {
     var check = SolvencyCheck()
     include((maker, makerRole), filling: [makerFill], in: &check)
     include(taker, filling: [fill], in: &check)
-    return failure(of: check)
+    check.count(fees(self), taker: taker.account, maker: maker)
+    return failure(of: check, askedBy: taker.account)
   }
 
   /// Whether an account that does not cover its initial margin would be no worse off after the fill.
@@ -44,13 +49,37 @@ extension MarketState {
   }
 
   /// Refuses an order that the gap allowance would not let fill at the mark, so that its sender learns why (GAP-3).
-  public mutating func requireGapRoom(for lots: Quantity, at place: OrderPlace) throws(Rejection) {
+  public mutating func requireGapRoom(for lots: Quantity, limit: Price, at place: OrderPlace) throws(Rejection) {
     let mark = marks[place.instrument].price ?? 0
-    let fill = Hypothesis(instrument: place.instrument, lots: lots, price: mark, fills: true)
+    var fill = Hypothesis(instrument: place.instrument, lots: lots, price: mark, fills: true)
     guard !portfolios.isClearlySolvent(place.account, after: fill, parties: 1) else { return }
+    let check = check(of: fill, by: place.account)
+    guard let failure = check.gapFailure(in: &portfolios) else { return }
+    fill.price = limit
+    throw namingDeposit(forOrder: fill, of: place.account, in: Rejection(failure.code, by: .gapAllowance))
+  }
+
+  /// If a gap allowance has refused an order or one of its fills, names a deposit with which all of `order` can trade, at
+  /// any price up to its limit (GAP-6).
+  public mutating func namingDeposit(forOrder order: Hypothesis, of account: AccountIndex, in rejection: Rejection)
+    -> Rejection
+  {
+    guard era.boundsExposureByFees else { return rejection }
+    guard rejection.rule == .gapAllowance else { return rejection }
+    // An order whose limit is better than the mark is still judged at the mark when it arrives.
+    let mark = marks[order.instrument].price ?? 0
+    var worstFill = order
+    worstFill.price = order.lots > 0 ? max(mark, order.price) : min(mark, order.price)
+    let deposit = check(of: worstFill, by: account).gapDeposit(for: account, in: &portfolios) ?? 0
+    return Rejection(rejection.code, by: .gapAllowance, deposit: max(deposit, rejection.deposit ?? 0))
+  }
+
+  /// The check of a fill whose counterparty is not known yet, at the highest fee.
+  private mutating func check(of fill: Hypothesis, by account: AccountIndex) -> SolvencyCheck {
     var check = SolvencyCheck()
-    check.include(place.account, as: .covered, fills: [fill], in: &portfolios)
-    if let failure = check.gapFailure(in: &portfolios) { throw Rejection(failure.code, by: .gapAllowance) }
+    check.include(account, as: .covered, fills: [fill], in: &portfolios)
+    check.count((taker: marks.highestFee(of: fill), maker: 0), taker: account)
+    return check
   }
 
   /// Checks an account before cash leaves it.
@@ -69,6 +98,15 @@ extension MarketState {
     return check.gapFailure(in: &portfolios) == nil
   }
 
+  /// Refuses a payment that is no fee if the gap allowance has no room for it, whatever the other rules say (GAP-6).
+  public mutating func requireGapRoom(_ account: AccountIndex, paying amount: Amount) throws(Rejection) {
+    guard era.boundsExposureByFees else { return }
+    var check = SolvencyCheck()
+    check.include(account, as: .covered, payment: amount, in: &portfolios)
+    guard let failure = check.gapFailure(in: &portfolios) else { return }
+    throw Rejection(failure.code, by: .gapAllowance, deposit: check.gapDeposit(for: account, in: &portfolios))
+  }
+
   /// Notes an account's present state, before an action that is judged by its result.
   public mutating func include(_ account: AccountIndex, in check: inout SolvencyCheck) {
     guard era.checksSolvency else { return }
@@ -84,14 +122,19 @@ extension MarketState {
     check.include(party.account, as: party.role, fills: fills, countsPrice: countsOwnPrice, in: &portfolios)
   }
 
+  /// The first party that is judged must be the one that has asked for the change.
   public mutating func require(_ check: SolvencyCheck) throws(Rejection) {
-    if let failure = failure(of: check) { throw failure.rejection }
+    if let failure = failure(of: check, askedBy: check.firstJudged) { throw failure.rejection }
   }
 
-  /// The check's failure, with the name of the rule behind it. Only a failure pays for finding the name.
-  public mutating func failure(of check: SolvencyCheck) -> Refusal? {
+  /// The check's failure, with the name of the rule behind it. If a gap allowance refuses the `sender` itself, the failure
+  /// also names a deposit that would help. Only a failure pays for finding these.
+  public mutating func failure(of check: SolvencyCheck, askedBy sender: AccountIndex?) -> Refusal? {
     guard let (account, code) = check.failure(in: &portfolios) else { return nil }
-    guard check.marginFailure(in: &portfolios) != nil else { return (account, Rejection(code, by: .gapAllowance)) }
+    guard check.marginFailure(in: &portfolios) != nil else {
+      let deposit = account == sender ? check.gapDeposit(for: account, in: &portfolios) : nil
+      return (account, Rejection(code, by: .gapAllowance, deposit: deposit))
+    }
     return (account, Rejection(code, by: code == .stalePrice ? .openGain : .initialMargin))
   }
 }

@@ -16,7 +16,7 @@ extension EarlierRules {
     _ underlying: Int, from before: GapRisk, to after: GapRisk, _ exposure: GapSums, allowance: Int128
   ) -> GapDirections {
     var slack = closingCost(of: before) - closingCost(of: after)
-    if after.losses[underlying].worst > before.losses[underlying].worst { slack = min(0, slack) }
+    if after.parts[underlying].losses.worst > before.parts[underlying].losses.worst { slack = min(0, slack) }
     let old = before.debts(underlying)
     let new = after.debts(underlying)
     return (
@@ -27,6 +27,6 @@ extension EarlierRules {
 
   /// What closing all positions may cost beyond the allowance.
   private static func closingCost(of risk: GapRisk) -> Int128 {
-    risk.losses.reduce(0) { $0 + Int128($1.worst) } * closingCostPercent / 100
+    risk.parts.reduce(0) { $0 + Int128($1.losses.worst) } * closingCostPercent / 100
   }
 }

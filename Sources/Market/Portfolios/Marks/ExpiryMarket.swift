@@ -51,7 +51,7 @@ public struct ExpiryMarket: Sendable {
   /// `MarkSource` describes the arguments.
   init(
     _ feed: FeedRecord, expiry: Timestamp, risk: RiskParameters, range: Int64, curve: VolatilityCurve,
-    origin: SurfaceOrigin, forecast: SettlementForecast?, movingShare: Int64?
+    origin: SurfaceOrigin, forecast: SettlementForecast?, movingShare: Int64?, gapBase: Price?
   ) {
     invariant(ScenarioSlot.isLayoutConsistent, "the scenarios are counted differently in two places")
     self.forecast = forecast
@@ -92,7 +92,10 @@ public struct ExpiryMarket: Sendable {
     for slot in 0..<Self.gapSlots.upperBound {
       let (move, weight) = Self.move(slot, range: range)
       // Once the index has passed the expiry, no move can change the settlement price.
-      let price = forecast?.price(afterMove: move, share: movingShare) ?? moved(movingShare == 0 ? 0 : move)
+      var price = forecast?.price(afterMove: move, share: movingShare) ?? moved(movingShare == 0 ? 0 : move)
+      if let gapBase, Self.gapSlots.contains(slot), forecast == nil, movingShare != 0 {
+        price = Self.forward(forward, afterGap: move, of: gapBase)
+      }
       shocked.append(price)
       lnShocked.append(FixedMath.lnQ56(price))
       weights.append(weight)

@@ -28,6 +28,8 @@ public struct MarkSource: Equatable, Sendable {
   /// The share of the settlement price that the scenarios still move, in 1e-6 (COVER-4). It is 0 once the index has
   /// passed the expiry. If it is nil, they move the forecast by its open share, or else the whole forward.
   public var movingShare: Int64?
+  /// The index, of which a gap is a share (GAP-1). If it is nil, a gap is a share of the forward.
+  public var gapBase: Price?
 
   public init(_ feed: FeedRecord, risk: RiskParameters, range: Int64, rules: ProtocolRules) {
     self.feed = feed
@@ -41,6 +43,6 @@ public struct MarkSource: Equatable, Sendable {
     let curve = VolatilityCurve(medians: feed.volatilities, smile: smile, slice: slice, rules: rules)
     return ExpiryMarket(
       feed, expiry: expiry, risk: risk, range: range, curve: curve, origin: origin, forecast: forecast,
-      movingShare: movingShare)
+      movingShare: movingShare, gapBase: gapBase)
   }
 }

@@ -213,6 +213,11 @@ public struct Marks: Sendable {
 
   /// What a fill costs against the mark, with the highest fee that it can pay. It is negative for a fill that gains.
   public func cost(of fill: Hypothesis) -> Amount {
+    highestFee(of: fill) &- fill.lots &* lots[fill.instrument].edge(over: fill.price)
+  }
+
+  /// The fee of a taker in no tier, rounded up for each lot.
+  @inline(__always) public func highestFee(of fill: Hypothesis) -> Amount {
     let number = fill.instrument
     let underlying = lots[number].underlying
     var feePerLot = lots[number].weight &* rates[underlying].takerFee
@@ -221,7 +226,7 @@ public struct Marks: Sendable {
       let premiumPerLot = fill.price / Limits.pricePerLot
       feePerLot = min(feePerLot, (premiumPerLot &* rates[underlying].premiumCap &+ 999_999) / 1_000_000)
     }
-    return abs(fill.lots) &* feePerLot &- fill.lots &* lots[number].edge(over: fill.price)
+    return abs(fill.lots) &* feePerLot
   }
 
   // MARK: Marking

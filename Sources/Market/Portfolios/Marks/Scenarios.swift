@@ -93,6 +93,13 @@ extension ExpiryMarket {
     return (moveIn24ths * 1_000_000 / 24, fullWeight)
   }
 
+  /// A forward after the index has gapped by `move`, in 1e-6 of itself (GAP-1). Every forward moves by the same amount, and
+  /// that is a whole amount for a lot. So futures of all expiries lose exactly the same, and a roll changes no gap loss.
+  static func forward(_ forward: Price, afterGap move: Int64, of index: Price) -> Price {
+    let distance = Valuation.perLot(Price(Int128(index) * Int128(abs(move)) / 1_000_000)) * Limits.pricePerLot
+    return max(Limits.pricePerLot, forward + move.signum() * distance)
+  }
+
   /// For each tail, the factor in 1e-6 that turns its weighted result into what counts for the size of the default fund
   /// (LIQ-12). There the fall of 33 % counts in full, and the other tails in proportion to their weights.
   static func stressShares(range: Int64) -> [Int64] {

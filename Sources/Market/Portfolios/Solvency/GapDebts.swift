@@ -18,11 +18,6 @@ struct GapAmounts: TableRecord {
 
   var worst: Amount { max(fall, rise) }
 
-  /// The debts that these losses would leave.
-  func beyond(_ equity: Amount) -> GapAmounts {
-    GapAmounts(fall: max(0, fall - max(0, equity)), rise: max(0, rise - max(0, equity)))
-  }
-
   func encode(to writer: inout WireWriter) {
     writer.write(fall)
     writer.write(rise)
@@ -35,9 +30,6 @@ extension GapAmounts {
     rise = try reader.read()
   }
 }
-
-/// A yes or no for each direction of a gap.
-typealias GapDirections = (fall: Bool, rise: Bool)
 
 /// The exposures of one underlying: the sums of all accounts' gap debts in each direction.
 struct GapSums: TableRecord {
@@ -52,15 +44,6 @@ struct GapSums: TableRecord {
   mutating func replace(_ old: GapAmounts, by new: GapAmounts) {
     fall &+= Int128(new.fall) - Int128(old.fall)
     rise &+= Int128(new.rise) - Int128(old.rise)
-  }
-
-  /// The directions in which the allowance has no room (GAP-5).
-  ///
-  /// A trade that makes an account safer can turn its debt from one direction to the other, whatever the allowance. The room
-  /// that this frees must not be filled and turned again, so both directions together have a limit too.
-  func directionsBeyond(_ allowance: Int128) -> GapDirections {
-    let areBothBeyond = fall + rise > 2 * allowance
-    return (fall: fall > allowance || areBothBeyond, rise: rise > allowance || areBothBeyond)
   }
 
   func encode(to writer: inout WireWriter) {
@@ -166,11 +149,17 @@ extension Portfolios {
       let id = self[account].id
       let equity = equity(account)
       // Most accounts have more equity than any gap could cost them, and the bound shows that without their exact losses.
-      let mayOwe = gapLossBound(account) > equity
-      let cover = mayOwe ? divide(equity, amongLossesOf: account) : nil
+      var cover: GapCover?
+      if gapLossBound(account) > equity {
+        let jointLoss = worstGapLoss(account)
+        if jointLoss > equity { cover = divide(equity, amongLossesOf: Int128(jointLoss)) }
+      }
       for underlying in marks.rates.indices {
         var debts = GapAmounts()
-        if let cover { debts = cover.debts(after: gapLosses(account, underlying)) }
+        if let cover {
+          let ladder = gapLadder(account, underlying, after: [])
+          debts = cover.debts(after: ladder.worst, twoWayLoss: twoWayLoss(of: ladder))
+        }
         tables.gaps.record(debts, of: id, in: underlying)
       }
     }

@@ -26,6 +26,15 @@ struct GapLosses: Sendable {
     return worst
   }
 
+  /// The greatest sum of the losses at a fall and at the rise of the same size, or zero.
+  @inline(__always) fileprivate var twoWay: Amount {
+    var worst: Amount = 0
+    for point in 0..<Self.movesPerDirection {
+      worst = max(worst, points[point].saturatingAdding(points[point + Self.movesPerDirection]))
+    }
+    return worst
+  }
+
   @inline(__always) fileprivate mutating func add(_ other: GapLosses, times lots: Quantity) {
     for point in 0..<2 * Self.movesPerDirection { points[point] &+= lots &* other.points[point] }
   }
@@ -56,7 +65,19 @@ struct GapLadder: Sendable {
     return worst
   }
 
-  /// What a gap would cost now, when every expiry still hedges the others (GAP-5).
+  /// The worst two-way loss of the same sets of expiries. It is zero for futures, which gain one way what they lose the
+  /// other way, and large for a sold straddle.
+  var twoWay: Amount {
+    var sum = GapLosses()
+    var worst: Amount = 0
+    for rung in rungs {
+      sum.add(rung.losses, times: 1)
+      worst = max(worst, sum.twoWay)
+    }
+    return worst
+  }
+
+  /// What a gap would cost now, when every expiry still hedges the others. Only version 5 asks for it (GAP-5).
   var present: GapAmounts {
     var sum = GapLosses()
     for rung in rungs { sum.add(rung.losses, times: 1) }

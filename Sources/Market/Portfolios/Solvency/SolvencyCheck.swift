@@ -1,15 +1,18 @@
 // The one check that every change to an account's cash or positions has to pass (COVER-2).
 //
 // Each party must pass two tests. The first is its margin: afterwards it covers its initial margin or, where its role
-// allows that, is no worse covered than before. The second is the gap allowance: it may not add to its gap debt where
-// the allowance is full, unless the change makes it safer (GAP-3, GAP-5).
+// allows that, is no worse covered than before. The second is the gap allowance: where that is full, the change may
+// add to the gap debts no more than twice its fees (GAP-3, GAP-6).
 
 public import Primitives
+
+/// What the two sides of a trade pay. A maker's fee is negative for a rebate.
+public typealias TradeFees = (taker: Amount, maker: Amount)
 
 /// The check of one change, such as a fill, a transfer or a payment.
 ///
 /// First `include` each party. Then either make the change, or leave it supposed in the `fills` and `payment` that came
-/// with the party. Finally ask for the `failure`, and roll back a change that was made and has failed.
+/// with the party, and `count` its fees. Finally ask for the `failure`, and roll back a change that was made and has failed.
 public struct SolvencyCheck {
   /// What a party must show of its margin.
   public enum Role {
@@ -18,16 +21,15 @@ public struct SolvencyCheck {
     case covered
     /// It must cover its initial margin afterwards, or be no worse covered. If it comes with fills, only the latter counts.
     case uncovered
-    /// It is like `covered`, but pays for a timed duty. That money stays with the house, so the gap allowance does not
-    /// apply (DUTY-1).
+    /// It is like `covered`, but pays the fee for a timed duty. A fee always has room in the gap allowance (DUTY-1).
     case onDuty
-    /// The house closes or empties it. It is not judged, and others may take over its part of the allowance.
+    /// The house closes or empties it. It is not judged.
     case forced
   }
 
   public typealias Failure = (account: AccountIndex, code: RejectionCode)
 
-  private struct Party {
+  struct Party {
     let account: AccountIndex
     let role: Role
     /// The fills and the payment that are only supposed.
@@ -38,10 +40,13 @@ public struct SolvencyCheck {
     var risk: GapRisk?
     /// How it stood before the change. It is nil for supposed fills too, and where only the initial margin will do.
     var before: (cover: Cover, stepEquity: Amount)?
+    /// Its fees, which are negative for a rebate, and the part of them that the house does not pass on as a rebate.
+    var feePaid: Amount = 0
+    var feeKept: Amount = 0
   }
 
-  private var parties: [Party] = []
-  private var isForced: Bool { parties.contains { $0.role == .forced } }
+  private(set) var parties: [Party] = []
+  var isForced: Bool { parties.contains { $0.role == .forced } }
   private let allowsRaise: Bool
   /// Whether the initial margin includes its raise. A raise must not hinder a forced sale (RAISE-3).
   private var countsRaise: Bool { allowsRaise && !isForced }
@@ -59,11 +64,23 @@ public struct SolvencyCheck {
     guard all.marks.era.checksSolvency else { return }
     guard !parties.contains(where: { $0.account == account }) else { return }
     var party = Party(account: account, role: role, fills: fills, payment: payment, countsPrice: countsPrice)
-    if fills.isEmpty, all.marks.countsGaps { party.risk = risk(of: account, &all) }
+    if fills.isEmpty, all.marks.countsGaps { party.risk = all.gapRisk(of: account, equity: all.equity(account)) }
     if fills.isEmpty, role == .uncovered {
       party.before = (all.cover(account).reserving(all.openGain(account)), all.stepEquity(account))
     }
     parties.append(party)
+  }
+
+  /// Notes the fees of one trade between included parties. A maker's rebate comes out of the taker's fee, so only the rest
+  /// of that fee makes room in the gap allowance (GAP-6).
+  public mutating func count(_ fees: TradeFees, taker: AccountIndex, maker: AccountIndex? = nil) {
+    for index in parties.indices {
+      let isTaker = parties[index].account == taker
+      guard isTaker || parties[index].account == maker else { continue }
+      let kept = isTaker ? fees.taker.saturatingAdding(min(0, fees.maker)) : max(0, fees.maker)
+      parties[index].feePaid = parties[index].feePaid.saturatingAdding(isTaker ? fees.taker : fees.maker)
+      parties[index].feeKept = parties[index].feeKept.saturatingAdding(kept)
+    }
   }
 
   /// The first party that lacks margin, or else the first that goes beyond an allowance.
@@ -125,65 +142,46 @@ public struct SolvencyCheck {
 
   // MARK: The gap allowance
 
-  /// The first party that adds to its gap debt in a direction in which the allowance has no room (GAP-3).
+  /// The first party for which a gap allowance has no room (GAP-3).
   public func gapFailure(in all: inout Portfolios) -> Failure? {
     guard all.marks.countsGaps, !Mutant.has(.gapAllowanceIgnored) else { return nil }
     all.recordGapDebts()
-    let results = parties.map {
-      (party: $0, before: $0.risk ?? risk(of: $0.account, &all), after: risk(of: $0.account, after: $0, &all))
-    }
-    for (party, before, after) in results where party.role == .covered || party.role == .uncovered {
-      if Self.passesAsSafer(from: before, to: after, in: all.marks.era) { continue }
-      for underlying in after.losses.indices where after.debts(underlying).worst > 0 {
-        // These are the exposures after the change, and what all its parties together add to them.
-        var exposure = all.tables.gaps[underlying]
-        var change = GapSums()
-        for (other, former, result) in results {
-          exposure.replace(all.tables.gaps[all[other.account].id, underlying], by: result.debts(underlying))
-          change.replace(former.debts(underlying), by: result.debts(underlying))
-        }
-        let allowance = Int128(all.gapAllowance(of: underlying))
-        let isBarred = Self.barredDirections(
-          underlying, from: before, to: after, exposure, allowance: allowance, in: all.marks.era)
-
-        // A buyer in a forced sale may take over the seller's part of the exposure.
-        let debts = after.debts(underlying)
-        let failsOnFall = isBarred.fall && debts.fall > 0 && (change.fall > 0 || !isForced)
-        let failsOnRise = isBarred.rise && debts.rise > 0 && (change.rise > 0 || !isForced)
-        if failsOnFall || failsOnRise { return (party.account, .insufficientMargin) }
-      }
-    }
-    return nil
+    return firstWithoutGapRoom(in: &all).map { ($0, .insufficientMargin) }
   }
 
-  /// Whether a party passes however full the allowance is, because the change makes it safer. Others may have filled the
-  /// allowance, and that must not stop a trader from closing or hedging (GAP-5).
-  private static func passesAsSafer(from before: GapRisk, to after: GapRisk, in era: Era) -> Bool {
-    guard era.protectsBystanders else { return false }
-    return after.isSafer(than: before)
+  /// A deposit into a party's account with which the gap allowances would have room for the change (GAP-6). Ask for it
+  /// only after a `gapFailure`.
+  public func gapDeposit(for account: AccountIndex, in all: inout Portfolios) -> Amount? {
+    guard all.marks.era.boundsExposureByFees else { return nil }
+    let check = gapCheck(in: &all)
+    return check.deposit(for: account, in: all)
   }
 
-  /// The directions in which a party needs room in an underlying's allowance, and there is none (GAP-3, GAP-5).
-  private static func barredDirections(
-    _ underlying: Int, from before: GapRisk, to after: GapRisk, _ exposure: GapSums, allowance: Int128, in era: Era
-  ) -> GapDirections {
-    guard era.protectsBystanders else {
-      return EarlierRules.barredDirections(underlying, from: before, to: after, exposure, allowance: allowance)
-    }
-    let isFull = exposure.directionsBeyond(allowance)
-    let needsRoom = after.directionsNeedingRoom(underlying, since: before)
-    return (fall: isFull.fall && needsRoom.fall, rise: isFull.rise && needsRoom.rise)
+  /// The party that has asked for the change, if it was included before its counterparties.
+  public var firstJudged: AccountIndex? { parties.first { $0.role != .forced }?.account }
+
+  private func firstWithoutGapRoom(in all: inout Portfolios) -> AccountIndex? {
+    guard all.marks.era.boundsExposureByFees else { return EarlierRules.firstWithoutGapRoom(of: self, in: &all) }
+    let check = gapCheck(in: &all)
+    return check.firstWithoutRoom(in: all)
   }
 
-  /// An account's gap risk as it is, or after a party's supposed fills and payment. A forced sale is judged before fees.
-  private func risk(of account: AccountIndex, after change: Party? = nil, _ all: inout Portfolios) -> GapRisk {
-    var equity = all.equity(account) &- (change?.payment ?? 0)
-    let fills = change?.fills ?? []
-    for fill in fills {
-      equity &+=
-        isForced ? fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) : 0 &- all.marks.cost(of: fill)
+  private func gapCheck(in all: inout Portfolios) -> GapCheck {
+    var changes: [GapCheck.Party] = []
+    changes.reserveCapacity(parties.count)
+    for party in parties {
+      let equity = all.equity(party.account)
+      // A change that has been made is in the equity already, with its fees.
+      var equityAfter = equity &- party.payment &- (party.fills.isEmpty ? 0 : party.feePaid)
+      for fill in party.fills { equityAfter &+= fill.lots &* all.marks.lots[fill.instrument].edge(over: fill.price) }
+      changes.append(
+        GapCheck.Party(
+          account: party.account, canBeRefused: party.role != .forced,
+          before: party.risk ?? all.gapRisk(of: party.account, equity: equity),
+          after: all.gapRisk(of: party.account, equity: equityAfter, after: party.fills),
+          fee: party.role == .onDuty ? party.payment : party.feeKept))
     }
-    return all.gapRisk(of: account, equity: equity, after: fills)
+    return GapCheck(parties: changes)
   }
 }
 
@@ -217,7 +215,8 @@ extension Portfolios {
   ///
   /// The bound differs between nodes, so the exact losses decide here. Every node then records gap debts at the same moments.
   @inline(never) private mutating func hasGapRoom(_ account: AccountIndex, equity: Amount, parties: Int) -> Bool {
-    let debt = Int128(worstGapLoss(account)) - Int128(equity)
+    let shortfall = Int128(worstGapLoss(account)) - Int128(equity)
+    let debt = gapDebtMax(shortfall: shortfall)
     guard debt > 0 else { return true }
     recordGapDebts()
     for underlying in marks.rates.indices {
@@ -225,5 +224,12 @@ extension Portfolios {
       if max(sum.fall, sum.rise) > Int128(gapAllowance(of: underlying)) - debt * Int128(parties) { return false }
     }
     return true
+  }
+
+  /// The largest gap debt of an account whose equity is this much below its worst gap loss. It may lack that much in each
+  /// direction, and then both count (GAP-1).
+  private func gapDebtMax(shortfall: Int128) -> Int128 {
+    guard marks.era.boundsExposureByFees else { return shortfall }
+    return 2 * shortfall
   }
 }

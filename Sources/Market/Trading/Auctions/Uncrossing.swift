@@ -134,7 +134,10 @@ extension Trading {
     // Both parties must pass the solvency check, and the one that fails loses its order (COVER-3).
     let sale = Hypothesis(instrument: number, lots: -lots, price: price, fills: true)
     let seller = market.trader(sell.entry.account)
-    guard let failure = market.failure(of: sale, for: seller, from: buy.entry.account) else { return lots }
+    let failure = market.failure(of: sale, for: seller, from: buy.entry.account) {
+      fees(of: sale, taker: seller.account, maker: buy.entry.account, isAuction: true, in: $0)
+    }
+    guard let failure else { return lots }
     let failed = failure.account == buy.entry.account ? buy.entry.id : sell.entry.id
     cancelOrders([failed], .margin, in: &market)
     return 0

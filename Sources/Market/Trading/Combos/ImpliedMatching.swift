@@ -58,7 +58,7 @@ extension Trading {
     }
 
     if let failure = solvencyFailure(of: plan, for: taker, lots: lots, in: &market) {
-      if failure.account == taker.account { taker.stop(failure.rejection) }
+      if failure.account == taker.account { taker.stop(failure.rejection, in: &market) }
       let failedOrders = plan.filter { $0.order.account == failure.account }.map(\.order.id)
       cancelOrders(failedOrders, .margin, in: &market)
       return taker.stopped ? .unavailable : .booksChanged
@@ -87,7 +87,12 @@ extension Trading {
       market.include((maker, .covered), filling: makerFills, in: &check)
     }
     check.include(taker.account, as: .covered, fills: [takerFill], in: &market.portfolios)
-    return market.failure(of: check)
+    for fill in plan {
+      let maker = fill.order.account
+      check.count(
+        fees(of: fill.forMaker, taker: taker.account, maker: maker, in: market), taker: taker.account, maker: maker)
+    }
+    return market.failure(of: check, askedBy: taker.account)
   }
 
   /// A cheap, sufficient test that spares most trades the full solvency check.

@@ -11,10 +11,14 @@ extension Trading {
   // MARK: Rates
 
   /// The rates that the parties of a trade pay. Nobody takes liquidity in an auction, so there both pay their maker's
-  /// rate, and neither gets a rebate (F2).
-  func feeRates(taker: AccountIndex, maker: AccountIndex, isAuction: Bool = false, in market: MarketState) -> FeeRates {
+  /// rate, and neither gets a rebate (F2). Nor does a maker whose taker pays nothing (STOP-11).
+  func feeRates(
+    taker: AccountIndex, maker: AccountIndex, isAuction: Bool = false, waivesTakerFee: Bool = false,
+    in market: MarketState
+  ) -> FeeRates {
     let ofTaker = tierRates(of: taker, in: market)
     let ofMaker = tierRates(of: maker, in: market)
+    if waivesTakerFee { return FeeRates(taker: 0, maker: max(0, ofMaker.maker)) }
     if isAuction { return FeeRates(taker: max(0, ofTaker.maker), maker: max(0, ofMaker.maker)) }
     return FeeRates(taker: ofTaker.taker, maker: ofMaker.maker)
   }

@@ -25,6 +25,29 @@ extension Trading {
     )
   }
 
+  /// What each party would pay for a fill, exactly as `novate` will charge it. A combo pays for each of its legs.
+  func fees(
+    of fill: Hypothesis, taker: AccountIndex, maker: AccountIndex, isAuction: Bool = false,
+    waivesTakerFee: Bool = false,
+    in market: MarketState
+  ) -> TradeFees {
+    let rates = feeRates(taker: taker, maker: maker, isAuction: isAuction, waivesTakerFee: waivesTakerFee, in: market)
+    func fees(of number: InstrumentIndex, lots: Quantity, at price: Price) -> TradeFees {
+      let (kind, underlying) = (market.marks[number].kind, market.marks[number].underlying)
+      return self.fees(
+        kind, underlying, lots: lots, premium: price / Limits.pricePerLot * lots, rates: rates, in: market)
+    }
+    guard let legs = market.marks[fill.instrument].combo?.legs else {
+      return fees(of: fill.instrument, lots: abs(fill.lots), at: fill.price)
+    }
+    var sum: TradeFees = (0, 0)
+    for (leg, price) in zip(legs, legPrices(legs, fill.price, in: market) ?? []) {
+      let ofLeg = fees(of: leg.number, lots: abs(fill.lots * leg.ratio), at: price)
+      sum = (sum.taker.saturatingAdding(ofLeg.taker), sum.maker.saturatingAdding(ofLeg.maker))
+    }
+    return sum
+  }
+
   /// Rounding favours the house: a fee is rounded up, and a rebate towards zero. The cap applies to both.
   private static func fee(on notional: Int128, ratePpm: Int64, cap: Int128) -> Amount {
     let roundsUp = ratePpm >= 0 && !Mutant.has(.feeRoundedDown)

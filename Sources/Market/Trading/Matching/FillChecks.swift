@@ -61,13 +61,15 @@ extension Trading {
   ) -> Bool {
     guard market.era.checksSolvency else { return true }
     let fill = Hypothesis(instrument: taker.instrument, lots: taker.side.sign * lots, price: price, fills: true)
-    guard let failure = market.failure(of: fill, for: (taker.account, taker.role), from: maker.account) else {
-      return true
+    let party = (account: taker.account, role: taker.role)
+    let failure = market.failure(of: fill, for: party, from: maker.account) {
+      fees(of: fill, taker: party.account, maker: maker.account, waivesTakerFee: party.role == .forced, in: $0)
     }
+    guard let failure else { return true }
     if failure.account == maker.account {
       cancelOrders([maker.id], .margin, in: &market)
     } else {
-      taker.stop(failure.rejection)
+      taker.stop(failure.rejection, in: &market)
     }
     return false
   }

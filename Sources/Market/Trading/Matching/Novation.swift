@@ -58,8 +58,8 @@ extension Trading {
     let kind = market.marks[number].kind
     let underlying = market.marks[number].underlying
     let premium = deal.premium
-    var rates = feeRates(taker: deal.taker, maker: deal.maker, isAuction: deal.isAuction, in: market)
-    if deal.waivesTakerFee { rates = FeeRates(taker: 0, maker: max(0, rates.maker)) }
+    let rates = feeRates(
+      taker: deal.taker, maker: deal.maker, isAuction: deal.isAuction, waivesTakerFee: deal.waivesTakerFee, in: market)
     let fees = self.fees(kind, underlying, lots: deal.lots, premium: premium, rates: rates, in: market)
     countTurnover(deal, in: &market)
 

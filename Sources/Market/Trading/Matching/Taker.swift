@@ -57,12 +57,13 @@ struct Taker {
     }
   }
 
-  /// The rule that stopped a fill, if the solvency check did.
-  var stoppingRule: BindingRule? { stopReason == .margin ? solvencyFailure?.rule : nil }
+  /// What stopped a fill, if the solvency check did.
+  var stoppingFailure: Rejection? { stopReason == .margin ? solvencyFailure : nil }
 
   /// Ends the order because its account failed the solvency check.
-  mutating func stop(_ failure: Rejection) {
+  mutating func stop(_ failure: Rejection, in market: inout MarketState) {
     stopReason = .margin
-    solvencyFailure = failure
+    let rest = Hypothesis(instrument: instrument, lots: side.sign * remaining, price: price, fills: true)
+    solvencyFailure = market.namingDeposit(forOrder: rest, of: account, in: failure)
   }
 }

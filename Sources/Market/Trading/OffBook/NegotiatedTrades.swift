@@ -46,7 +46,9 @@ extension Trading {
         market.noteMargin(of: maker, in: &margins)
         carryCheck.include(maker, in: &market)
         market.include(maker, in: &check)
-        parts.append(try executeQuote(use, for: package, taker: account, maker: maker, in: &market))
+        let part = try executeQuote(use, for: package, taker: account, maker: maker, in: &market)
+        for trade in part.trades { check.count((trade.takerFee, trade.makerFee), taker: account, maker: maker) }
+        parts.append(part)
       }
       try requireMargin(of: parties, after: package, check, in: &market)
       try carryCheck.require(in: &market)

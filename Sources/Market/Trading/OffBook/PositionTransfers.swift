@@ -40,6 +40,7 @@ extension Trading {
     let point = savepoint(in: &market)
     do throws(Rejection) {
       let fees = try movePositions(of: transfer, from: sender, to: receiver, in: &market)
+      check.count((taker: fees.sender, maker: fees.receiver), taker: sender, maker: receiver)
       let payer = try moveCash(transfer.cash, from: sender, to: receiver, in: &market)
       try market.portfolios.checkItems(receiver)
       try Self.requireMargin(afterTransferBetween: parties, check, in: &market)

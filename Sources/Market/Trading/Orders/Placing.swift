@@ -46,7 +46,7 @@ extension Trading {
     let taker = try admitAndMatch(order, id: id, at: (account, number), placed: placed, in: &market)
     guard taker.remaining > 0 || taker.decremented > 0 else { return taker }
     takeBack(to: point, of: account, in: &market)
-    throw Rejection(.cannotFill, by: taker.stoppingRule)
+    throw Rejection(.cannotFill, by: taker.stoppingFailure?.rule, deposit: taker.stoppingFailure?.deposit)
   }
 
   /// The part of `submit` that is the same for every time in force. It throws only before it has changed anything.

@@ -21,7 +21,7 @@ extension Trading {
     let outcome = OrderOutcome(
       action: actionIndex, id: taker.id, clientID: order.clientID, instrument: order.instrument,
       price: taker.rests ? taker.price : nil, filled: filled, remaining: taker.remaining, state: state, error: error,
-      rule: taker.stoppingRule)
+      rule: taker.stoppingFailure?.rule, deposit: taker.stoppingFailure?.deposit)
     market.transaction.outcome.orders.append(outcome)
     for var cancelled in prevented {
       cancelled.action = actionIndex

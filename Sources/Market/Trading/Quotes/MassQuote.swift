@@ -127,6 +127,6 @@ extension Trading {
     market.transaction.outcome.orders.append(
       OrderOutcome(
         action: actionIndex, id: 0, clientID: nil, instrument: new.instrument, filled: 0, remaining: new.quantity,
-        state: .rejected, error: rejection.code, rule: rejection.rule))
+        state: .rejected, error: rejection.code, rule: rejection.rule, deposit: rejection.deposit))
   }
 }

@@ -53,7 +53,7 @@ public struct DocumentWriter: ~Copyable {
       json.hex(first)
     }
     json.key("error")
-    if let code = outcome.reportedError { detail(code, by: outcome.reportedRule) } else { json.literal("null") }
+    if let code = outcome.reportedError { detail(code, noting: outcome.reportedNote) } else { json.literal("null") }
     json.key("fee")
     json.money(outcome.tradingFee)
     list("fills", outcome.fills) { $0.append($1) }
@@ -103,6 +103,7 @@ public struct DocumentWriter: ~Copyable {
       json.key("clientId")
       json.identifier(client)
     }
+    append(deposit: order.note.deposit)
     json.key("error")
     json.string(order.error?.name)
     json.key("filled")
@@ -153,21 +154,28 @@ public struct DocumentWriter: ~Copyable {
     json.key("action")
     json.number(UInt64(error.action))
     json.key("error")
-    detail(error.code, by: error.note.rule)
+    detail(error.code, noting: error.note)
     json.close("}")
   }
 
-  private mutating func detail(_ code: RejectionCode, by rule: BindingRule?) {
-    let wording = code.wording(under: rule)
+  private mutating func detail(_ code: RejectionCode, noting note: RuleNote) {
+    let wording = code.wording(under: note.rule, deposit: note.deposit)
     json.open("{")
     json.key("code")
     json.string(code.name)
+    append(deposit: note.deposit)
     json.key("hint")
     json.string(wording?.hint ?? code.generalHint)
     json.key("message")
     json.string(wording?.message ?? code.message)
-    append(rule)
+    append(note.rule)
     json.close("}")
+  }
+
+  private mutating func append(deposit: Amount?) {
+    guard let deposit else { return }
+    json.key("deposit")
+    json.money(deposit)
   }
 
   private mutating func append(_ rule: BindingRule?) {

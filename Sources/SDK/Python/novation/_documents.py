@@ -64,12 +64,14 @@ class OrderResult:
     error: str | None
     # The rule behind `error`, as in `Receipt.rule`.
     rule: str | None = field(default=None, compare=False)
+    # A deposit with which the remaining contracts have room, as in `Receipt.deposit`.
+    deposit: Decimal | None = field(default=None, compare=False)
 
     @classmethod
     def read(cls, row: Document) -> Self:
         price, filled, remaining = _optional(decimal, row["price"]), decimal(row["filled"]), decimal(row["remaining"])
-        rule = _optional(str, row.get("rule"))
-        return cls(int(row["id"]), row["instrument"], row["state"], price, filled, remaining, row["error"], rule)
+        error, rule, deposit = row["error"], _optional(str, row.get("rule")), _optional(decimal, row.get("deposit"))
+        return cls(int(row["id"]), row["instrument"], row["state"], price, filled, remaining, error, rule, deposit)
 
 
 @dataclass(frozen=True)
@@ -138,6 +140,12 @@ class Receipt:
         """
         error = self.document.get("error")
         return _optional(str, error.get("rule")) if isinstance(error, dict) else None
+
+    @property
+    def deposit(self) -> Decimal | None:
+        """Beside the rule `gapAllowance`: a deposit in USD with which the same request has room."""
+        error = self.document.get("error")
+        return _optional(decimal, error.get("deposit")) if isinstance(error, dict) else None
 
     @property
     def figures(self) -> RejectionFigures | None:

@@ -14,6 +14,7 @@ class Rejected(NovationError):
     `rule` names the rule that refused, such as `gapAllowance`, where several rules have that code. `message` and `hint`
     are the node's sentences on why, and on what to do. `tick`, `lot`, `mark_price`, `required_margin`, `equity` and
     `shortfall` are from `figures`, and None unless they explain this rejection. The text has all of these.
+    If the gap allowance refused, `deposit` is an amount with which the same request has room.
     """
 
     def __init__(self, receipt: Receipt) -> None:
@@ -26,6 +27,7 @@ class Rejected(NovationError):
         self.receipt: Receipt = receipt
         self.code: str = receipt.rejection or ""
         self.rule: str | None = receipt.rule
+        self.deposit: Decimal | None = receipt.deposit
         self.message: str = message
         self.hint: str = hint
         self.figures: RejectionFigures | None = figures

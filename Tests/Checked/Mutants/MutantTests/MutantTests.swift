@@ -206,7 +206,10 @@ extension Mutant {
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
     case .budgetIgnoresDebt: .defaults(.ownerBids)
     case .wholeBudgetOfferedAtOnce: .defaults(.cheapestBuyer)
-    case .gapSlackWithoutFee, .feeCountsAsGapDebt, .noRoomToCloseOneSide: .market
+    case .gapSlackWithoutFee: .script { GapScript().paysOutInCrumbs() }
+    case .feeCountsAsGapDebt: .script { GapScript().buysEarlierPut() }
+    case .allowanceBlocksHedges: .script { GapScript(version: 5).buysEarlierPut() }
+    case .noRoomToCloseOneSide: .script { GapScript().closesOneSideOfStraddle() }
     case .feeDrainsEquity: .defaults(.barelySolvent)
     case .tearUpInterruptsSale: .defaults(.thinBook)
     case .tearUpIgnoresHedges: .defaults(.unhedgedHolder)

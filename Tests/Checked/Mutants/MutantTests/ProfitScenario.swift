@@ -16,7 +16,7 @@ enum ProfitScenario: Sendable {
     .stopLevelIgnored: .search(.firstFive), .tearUpBeforeBook: .search(.firstFive),
     .salePriceUnlimited: .search(.firstFive), .chargeIgnoresUnderlying: .search(.firstFive),
     .chargeIgnoresGain: .search(.firstFive), .gapAllowanceIgnored: .search(.firstFive),
-    .equityCountsForEachCoin: .search(.all), .allowanceBlocksHedges: .search(.all), .fundsKeepRecoveries: .search(.all),
+    .equityCountsForEachCoin: .search(.all), .fundsKeepRecoveries: .search(.all),
     .waitingWithdrawalEscapes: .search(.all), .graceDelaysCure: .search(.all),
     .pendingSmileTraded: .search(.all), .withdrawableIgnoresAllowance: .search(.all),
     .surfaceNotCarried: .search(.all), .carriedSurfaceNeedsNoReserve: .search(.all),

@@ -49,7 +49,7 @@ extension NetworkTests {
       }
     }
 
-    @Test func `GAP-5 A full allowance stops neither a long from hedging nor a straddle seller from closing`() throws {
+    @Test func `GAP-6 A full allowance stops neither a long from hedging nor a straddle seller from closing`() throws {
       let (call, put, hedge) = (tomorrow + "-100000-C", tomorrow + "-100000-P", tomorrow + "-94000-P")
       try run(listing: [april, call, put, hedge]) { net in
         try net.open("alice/1", with: 78_000)
@@ -64,10 +64,15 @@ extension NetworkTests {
         #expect(net.positions("alice/1") == [april: 4, hedge: 4])
         #expect(net.account("alice/1")["margin"]["maintenance"].amount < before["maintenance"].amount / 2)
 
-        // Bob will owe more after a rise without his puts, and a short now takes most of the room for that.
+        // Bob will owe more after a rise without his puts, and a short now takes all the room that he has not reserved.
         try net.must("transfer --to alice/1 --amount 100000", by: "alice")
-        try net.open("maker2/1", with: 540_000)
+        try net.open("maker2/1", with: 630_000)
         try net.trade("maker2/1", -20, april, at: 94_000)
+        let short = net.account("maker2/1")["margin"]
+        #expect(short["withdrawableLimitedBy"].string == "gapAllowance")
+        try net.must(
+          "transfer --to maker2 --amount \(Int(short["withdrawable"].amount) - 5) --subaccount 1", by: "maker2")
+        #expect(net.account("bob/1")["margin"]["gaps"][0]["riseRoom"].amount < 100)
         try net.trade("bob/1", 4, put, at: net.mark(put))
         #expect(net.positions("bob/1") == [call: -4])
       }

@@ -38,6 +38,18 @@ import Testing
     #expect(!JSONText.render(receipt(.rejected, by: nil)).contains("\"rule\""))
   }
 
+  @Test func `GAP-6: a refusal names its deposit in a key and in words, which a proof moves to the advice`() throws {
+    var outcome = TransactionOutcome(hash: .zero, input: 0, status: .rejected)
+    outcome.errors = [ActionError(action: 0, code: .insufficientMargin, rule: .gapAllowance, deposit: 667 * dollar)]
+    let stored = Receipt(transaction: .zero, height: 1, index: 0, stateRoot: .zero, outcome: outcome)
+    var rejected = ReceiptDocument(stored, of: nil, underlyings: [])
+    let sentence = "A deposit of 667.00 USD would make room."
+    #expect(rejected.error?.deposit == "667.000000" && rejected.error?.message.hasSuffix(sentence) == true)
+    rejected.useWordsOfCodes(keepingAdvice: true)
+    #expect(rejected.error?.deposit == "667.000000" && rejected.error?.advice?.message.hasSuffix(sentence) == true)
+    #expect(!JSONText.render(receipt(.rejected, by: .gapAllowance)).contains("\"deposit\""))
+  }
+
   @Test func `CARRY-4: a refusal promises no new price, but a proven one keeps its released words`() {
     var rejected = receipt(.rejected, by: nil, code: .degradedSurface)
     #expect(rejected.error?.message.contains("overdue") == true && rejected.error?.hint.contains("Wait") == false)

@@ -29,9 +29,13 @@ import Testing
     for rule in BindingRule.allCases {
       receipts[50].outcome.errors.append(ActionError(action: 0, code: .insufficientMargin, rule: rule))
     }
-    for place in receipts[50].outcome.orders.indices { receipts[50].outcome.orders[place].note = RuleNote(.debt) }
+    for place in receipts[50].outcome.orders.indices {
+      receipts[50].outcome.orders[place].note = RuleNote(.debt, deposit: 1)
+    }
     receipts[51].outcome = TransactionOutcome(hash: .zero, input: 0, status: .rejected, rejection: .insufficientMargin)
-    receipts[51].outcome.errors = [ActionError(action: 0, code: .insufficientMargin, rule: .gapAllowance)]
+    receipts[51].outcome.errors = [
+      ActionError(action: 0, code: .insufficientMargin, rule: .gapAllowance, deposit: 5_000_000)
+    ]
     for (place, receipt) in receipts.enumerated() {
       let order = PlaceOrder(
         instrument: InstrumentID(raw: 0), side: place % 2 == 0 ? .buy : .sell, quantity: 1, price: 1)

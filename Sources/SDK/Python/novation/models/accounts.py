@@ -164,6 +164,7 @@ class RefusalReason(Model):
     rule: str | None
     message: str
     hint: str
+    deposit: Decimal | None = None
 
 
 class WhatIfRefusal(Model):

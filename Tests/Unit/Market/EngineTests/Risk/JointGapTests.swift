@@ -11,7 +11,7 @@ struct JointGapTests: RiskSuite {
   private let dave = key(13)
 
   /// Alice buys from her second key, Bob. Carol is an honest short of twice the size.
-  @Test(arguments: [4, 5] as [ProtocolVersion])
+  @Test(arguments: [4, 5, 6] as [ProtocolVersion])
   func `GAP-4: the same equity does not stand behind two coins`(version: ProtocolVersion) {
     let venue = RiskMarket.protected(funds: [2_160_000, 5_000_000, 10_000_000], version: version, limitsGaps: true)
     venue.trade(carol, -100_000, btc)
@@ -57,7 +57,7 @@ struct JointGapTests: RiskSuite {
   }
 
   /// Without her puts she would owe nothing after a fall, but a little more after a rise.
-  @Test(arguments: [4, 5] as [ProtocolVersion])
+  @Test(arguments: [4, 5, 6] as [ProtocolVersion])
   func `GAP-5: a straddle seller can buy back her puts in a full allowance`(version: ProtocolVersion) {
     let (call, put) = (Market.option(100_000), Market.option(100_000, .put))
     let venue = market(funds: 80_000, listing: [call, put], version: version)
@@ -69,7 +69,7 @@ struct JointGapTests: RiskSuite {
     #expect(venue.held(alice, put) == (version == 4 ? -4_000 : 0))
   }
 
-  @Test(arguments: [4, 5] as [ProtocolVersion])
+  @Test(arguments: [4, 5, 6] as [ProtocolVersion])
   func `GAP-5: a long in a margin call can buy tomorrow's put in a full allowance`(version: ProtocolVersion) throws {
     let put = Market.option(94_000, .put, expiry: start + Duration64.day)
     let venue = market(funds: 78_000, listing: [put], version: version)
@@ -101,8 +101,9 @@ struct JointGapTests: RiskSuite {
     #expect(gap.fallDebt > 0 && gap.fallRoom == 0 && gap.riseRoom == 0)
   }
 
-  @Test func `GAP-5: a full allowance still refuses new risk and payouts`() {
-    let venue = market(funds: 100_000, listing: [], version: 5)
+  @Test(arguments: [5, 6] as [ProtocolVersion])
+  func `GAP-5: a full allowance still refuses new risk and payouts`(version: ProtocolVersion) {
+    let venue = market(funds: 100_000, listing: [], version: version)
     venue.trade(alice, 4_000, btc)
     fillAllowance(of: venue, isLong: true)
     venue.price(99_000)
@@ -111,7 +112,9 @@ struct JointGapTests: RiskSuite {
 
   /// Each trader buys futures while a fall has room, and then sells twice as many, which leaves its gap debt as large as it was.
   @Test func `GAP-5: turning debt from one direction to the other stops at twice the allowance`() {
-    let venue = RiskMarket(funds: Array(repeating: 20_000, count: 6), insurance: 14_000) { $0.network = "main" }
+    let venue = RiskMarket(funds: Array(repeating: 20_000, count: 6), insurance: 14_000, version: 5) {
+      $0.network = "main"
+    }
     var turned = 0
     for trader in (10..<16).map({ key($0) }) {
       venue.order(maker, -1_000, btc)

@@ -10,7 +10,7 @@ import Wire
 @testable import EngineFixtures
 
 struct WhatBindsTests: RiskSuite {
-  private static let versions: [ProtocolVersion] = [4, newestProtocolVersion]
+  private static let versions: [ProtocolVersion] = [4, 5, newestProtocolVersion]
 
   /// A fall of a third would leave Alice a debt of 8,333 and Bob one of 13,333, which leaves 333 of the allowance. Carol has
   /// only cash.

@@ -1,0 +1,101 @@
+// Whether one change has room in the gap allowances, and what deposit would make room for it (GAP-6).
+//
+// Where an allowance is exceeded, a change may add to the exposure no more than twice the fees that the house keeps from it.
+// For example, a roll of two futures at the marks costs 120 in fees and changes no gap loss. It adds 120 to the trader's gap
+// debt, and so it passes. A transfer between sub-accounts has no fee, and may add nothing.
+//
+// The rule makes no exception for a purpose, such as hedging, because anybody can feign a purpose and repeat it. Whatever is
+// repeated here pays for at least half of the exposure that it adds.
+
+import Primitives
+
+struct GapCheck {
+  /// What the change does to one of its parties.
+  struct Party {
+    let account: AccountIndex
+    /// False if the house closes or empties the account, which is then never refused.
+    let canBeRefused: Bool
+    let before: GapRisk
+    let after: GapRisk
+    /// The part of its fees that the house keeps.
+    let fee: Amount
+  }
+
+  /// A deposit is named in whole USD.
+  private static var depositStep: Amount { 1_000_000 }
+
+  private let parties: [Party]
+
+  init(parties: [Party]) { self.parties = parties }
+
+  /// The first party that adds too much to an exposure which ends above its allowance. All gap debts must be recorded.
+  ///
+  /// A party may take over what another gives up, as the buyer in a forced sale does. So nobody fails unless all parties
+  /// together add too much.
+  func firstWithoutRoom(in all: borrowing Portfolios) -> AccountIndex? {
+    let slackOfAll = parties.reduce(Int128(0)) { $0 + Self.slack(forFee: $1.fee) }
+    for party in parties where party.canBeRefused {
+      let slack = Self.slack(forFee: party.fee)
+      for underlying in party.after.parts.indices {
+        var own = GapSums()
+        own.replace(party.before.debts(underlying), by: party.after.debts(underlying))
+        guard max(own.fall, own.rise) > slack else { continue }
+
+        var joint = GapSums()
+        for other in parties { joint.replace(other.before.debts(underlying), by: other.after.debts(underlying)) }
+        let exposure = exposure(of: underlying, in: all)
+        let allowance = Int128(all.gapAllowance(of: underlying))
+        if own.fall > slack, joint.fall > slackOfAll, exposure.fall > allowance { return party.account }
+        if own.rise > slack, joint.rise > slackOfAll, exposure.rise > allowance { return party.account }
+      }
+    }
+    return nil
+  }
+
+  /// The least deposit with which a party would be left without a gap debt wherever the allowance is exceeded.
+  ///
+  /// A smaller one can be enough. But with this one every part of the change passes too, and so does any larger deposit.
+  /// The bisection takes at most 44 steps, and none of them prices anything.
+  func deposit(for account: AccountIndex, in all: borrowing Portfolios) -> Amount {
+    guard let risk = parties.first(where: { $0.account == account })?.after else { return 0 }
+    var stepsTooFew: Amount = -1
+    var stepsEnough = min(risk.shortfall / Self.depositStep + 1, Amount.max / Self.depositStep)
+    while stepsEnough - stepsTooFew > 1 {
+      let steps = stepsTooFew + (stepsEnough - stepsTooFew) / 2
+      if hasRoom(risk, afterDeposit: steps * Self.depositStep, in: all) {
+        stepsEnough = steps
+      } else {
+        stepsTooFew = steps
+      }
+    }
+    return stepsEnough * Self.depositStep
+  }
+
+  private func hasRoom(_ risk: GapRisk, afterDeposit deposit: Amount, in all: borrowing Portfolios) -> Bool {
+    for underlying in risk.parts.indices {
+      let debts = risk.debts(underlying, afterDeposit: deposit)
+      guard debts.worst > 0 else { continue }
+      var exposure = exposure(of: underlying, in: all)
+      exposure.replace(risk.debts(underlying), by: debts)
+      let allowance = Int128(all.gapAllowance(of: underlying))
+      if debts.fall > 0 && exposure.fall > allowance || debts.rise > 0 && exposure.rise > allowance { return false }
+    }
+    return true
+  }
+
+  /// The exposures after the change.
+  private func exposure(of underlying: Int, in all: borrowing Portfolios) -> GapSums {
+    var exposure = all.tables.gaps[underlying]
+    for party in parties {
+      exposure.replace(all.tables.gaps[all[party.account].id, underlying], by: party.after.debts(underlying))
+    }
+    return exposure
+  }
+
+  /// What a fee lets a gap debt grow by. The fee itself comes out of the equity, which counts twice against a two-way loss.
+  private static func slack(forFee fee: Amount) -> Int128 {
+    invariant(fee >= 0, "a rebate is larger than the fee that pays for it")
+    if Mutant.has(.feeCountsAsGapDebt) { return 0 }
+    return 2 * Int128(fee) + (Mutant.has(.gapSlackWithoutFee) ? 100_000_000 : 0)
+  }
+}
