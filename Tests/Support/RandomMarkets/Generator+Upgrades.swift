@@ -33,7 +33,10 @@ extension Generator {
       let usual: UInt64 = model.state.version != 3 ? 20 : model.state.liquidations.isEmpty ? 8 : 500
       guard chance(regime == .ordinary && sealer == nil ? usual : 200) else { return [] }
       change = .upgrade(Upgrade(version: model.state.version + 1, from: model.state.height + 2 + random.below(8)))
-    } else if model.isUnderMarginNotice || model.isUnderStopNotice || model.isUnderSmileNotice, chance(30) {
+    } else if model.isUnderSmileNotice, chance(150) {
+      // MARGIN-9: the last upgrade comes late in a run, so its notice must be short to end in it.
+      change = .parameter(ParameterValue(.marginNoticeSeconds, between(1, 10)))
+    } else if model.isUnderMarginNotice || model.isUnderStopNotice, chance(30) {
       change = .parameter(ParameterValue(.marginNoticeSeconds, between(0, 60)))
     } else if model.checksSolvency, regime == .ordinary, chance(15) {
       // GAP-2: allowances that these traders can use up.

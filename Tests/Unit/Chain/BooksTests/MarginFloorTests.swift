@@ -77,7 +77,7 @@ struct MarginFloorTests {
     var house = network.house
     #expect(house.announcedMaintenance(of: book.record.pool) ?? 0 > book.pool.maintenanceMargin + dollars(1_000))
 
-    network.approve(.parameter(ParameterValue(.marginNoticeSeconds, 0)))
+    network.approve(.parameter(ParameterValue(.marginNoticeSeconds, 1)))
     network.advance(by: 3 * Duration64.second)
     #expect(book.commit() == .shareUncovered)
     #expect(book.send(.fund(0, amount: dollars(20_000))) == nil)
