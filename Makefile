@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit bench bench-once package dist docs format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-once package dist docs format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -68,6 +68,10 @@ campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (se
 search-profit: ## let a coalition of keys look for profit at others' expense; ARGS=--help lists options
 	@deploy/dev/compile.sh checked --product FindProfit
 	@.build/builds/checked/release/FindProfit $(ARGS)
+
+search-margin: ## solve for the portfolio that loses most for its margin; ARGS=--help lists options
+	@deploy/dev/compile.sh checked --product MarginProbe
+	@PATH="$$PWD/.build/python/bin:$$PATH" deploy/dev/margin/search_margin.py $(ARGS)
 
 bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 	@deploy/dev/bench/compare.py $(ARGS)

@@ -237,6 +237,7 @@ testFolder("Support") {
   module("RecordedRuns", uses: ["BlockSimulator", "LargeHouses", "RandomMarkets"], .unoptimised)
   module("ProfitSearch", uses: ["Clearing"])
   module("FindProfit", uses: ["ProfitSearch"], .unoptimised, as: .executable)
+  module("MarginProbe", uses: ["Clearing", "OptionChains", "SmileFit"], .unoptimised, as: .executable)
   module("Scenarios", uses: ["Simulator"], .unoptimised)
   module("ProofFixtures", uses: ["Replica", "Verifier"], .unoptimised)
 }

@@ -35,7 +35,7 @@ unpacked=(
   'promtool promtool/prometheus the alert tests skip'
 )
 # Pinned, so that a linter's new rule fails no old commit.
-python_packages=(PyNaCl==1.6.2 httpx==0.29.0 embit==0.8.0 ccxt==4.6.0)
+python_packages=(PyNaCl==1.6.2 httpx==0.29.0 embit==0.8.0 ccxt==4.6.0 numpy==2.4.6 scipy==1.17.1)
 # All that it takes to build and install the Python package, so that its tests need no network.
 wheels=("flit_core==$flit_version" PyNaCl==1.6.2 cffi==2.1.1 pycparser==3.0
   httpx==0.29.0 httpcore==1.0.9 h11==0.16.0 anyio==4.16.0 idna==3.18 certifi==2026.10.19.post1 typing_extensions==4.16.0)
@@ -158,7 +158,7 @@ for row in "${installed[@]}" "${unpacked[@]}"; do
   has "$program" || missing+=("$program (Debian package $package): $effect")
 done
 ! is_root || [ -d .build/nss ] || missing+=("Debian's NSS modules: the name resolution tests check less")
-has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the proof, quoting and swap tests may skip")
+has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the proof, quoting, swap and margin tests may skip")
 has_wheels || missing+=("the Python package's dependencies (pip, python3-venv): its tests skip")
 [ ${#missing[@]} -gt 0 ] || exit 0
 

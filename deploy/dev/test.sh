@@ -10,8 +10,9 @@ python_package=(--network-script Tests/EndToEnd/Python/run.sh)
 released_python=()
 for tested in 0.4.0 0.5.0; do released_python+=(--network-script "Tests/Compatibility/Release/python.sh $tested"); done
 debian_package=(--script Tests/EndToEnd/System/test-package.sh)
+margin_search=(--script "python3 -B Tests/Checked/Margin/test_search_margin.py")
 scripts=()
-for tested in EndToEnd/Soak Scripts/Ansible Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Reference; do
+for tested in EndToEnd/Soak Scripts/Ansible Scripts/Runner Scripts/Bench Scripts/Builds Scripts/Margin Scripts/Reference; do
   scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
 
@@ -19,8 +20,10 @@ done
 compile() {
   say "building the tests ($1 build)"
   NOVATION_TESTS=$2 deploy/dev/compile.sh "$1" --product novationPackageTests
-  # LongStorageTests starts this program.
-  [[ $1 != checked ]] || NOVATION_TESTS=$2 deploy/dev/compile.sh checked --product CrashProbe
+  # LongStorageTests and the margin search start these programs.
+  for product in CrashProbe MarginProbe; do
+    [[ $1 != checked ]] || NOVATION_TESTS=$2 deploy/dev/compile.sh checked --product "$product"
+  done
   program=.build/builds/$1/release/novationPackageTests.xctest
   [[ $1 != debug ]] || program=.build/builds/debug/debug/novationPackageTests.xctest
 }
@@ -54,7 +57,7 @@ compile_checked() { compile checked "$(checked_targets)"; }
 
 checked() {
   compile_checked
-  run --full '^MutantTests\.' "$@"
+  run --full '^MutantTests\.' "${margin_search[@]}" "$@"
 }
 
 # The tests themselves need no optimisation, so they are compiled in the quick build.
@@ -75,7 +78,7 @@ full() {
     export NOVATION_TAKER
   fi
   NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${released_python[@]}" \
-    "${debian_package[@]}" "${scripts[@]}" "$@"
+    "${debian_package[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
 }
 
 case ${1:-} in
