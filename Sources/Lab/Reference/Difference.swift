@@ -164,7 +164,8 @@ extension Model {
     engine.trading.tables.triggers.forEach { key, _, record in
       triggers[key.id] = Trigger(
         account: record.account, order: record.order, source: record.source, condition: record.condition,
-        level: record.level, placed: record.placed, partner: record.partner, parent: record.parent)
+        level: record.level, placed: record.placed, partner: record.partner, parent: record.parent,
+        isMarket: record.isMarket, fired: record.fired)
     }
     engine.trading.tables.links.forEach { _, _, record in
       for id in record.triggers { triggers[id]?.kind = record.kind }

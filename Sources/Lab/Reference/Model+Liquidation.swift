@@ -163,7 +163,8 @@ extension Model {
 
   /// STAGE-2.
   mutating func cancelForLiquidation(_ id: AccountID) {
-    let triggers = state.triggers.filter { $0.value.account == id }.keys.sorted()
+    // REDUCE-2: reduce-only market stops stay.
+    let triggers = state.triggers.filter { $1.account == id && !($1.isMarket && $1.order.reduceOnly) }.keys.sorted()
     for order in state.ordersOf(id) { remove(order, .liquidation) }
     for trigger in triggers { drop(trigger, .liquidation) }
   }

@@ -354,10 +354,10 @@ extension Model {
   }
 
   /// Rules 19 and 24, for an order that is not in the book. Returns how its fills are judged (COVER-3).
-  func checkRisk(_ order: Order) throws(Rejection) -> Party.Role {
+  func checkRisk(_ order: Order, isExit: Bool = false) throws(Rejection) -> Party.Role {
     guard value(of: order.instrument) != nil, let age = priceAge(order.instrument) else { throw Rejection(.noMark) }
     let before = portfolio(order.account)
-    let isReducing = stillClosable(order.side, order.instrument, before) >= order.quantity
+    let isReducing = isExit || stillClosable(order.side, order.instrument, before) >= order.quantity
     guard age <= (isReducing ? 10 : 3) * Self.second else { throw Rejection(.stalePrice) }
     if order.reduceOnly || isRestricted(order.instrument.underlying)
       || state.instruments[order.instrument]?.state == .reduceOnly, !isReducing
@@ -378,6 +378,7 @@ extension Model {
     with.orders.append(order)
     let margin = requirement(with)
     if margin.excess >= 0 || margin.baseExcess >= 0 && closesSpread(order, before) { return .covered }
+    if isExit, !isHedge, isCoveredWithoutOrders(order) { return .covered }
     guard checksSolvency ? isHedge : (isReducing || isHedge) && mayReduce(before, before, order, order.quantity) else {
       throw Rejection(.insufficientMargin)
     }

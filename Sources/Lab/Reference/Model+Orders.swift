@@ -9,6 +9,10 @@ struct Placed {
   var rests = false
   /// Why what is left of it may not rest.
   var stop: CancelReason?
+  /// REDUCE-1: the lots by which it was larger than the position.
+  var cut: Quantity = 0
+  /// REDUCE-1: the resting orders that were cancelled for it, and why.
+  var displaced: [(order: Order, code: RejectionCode)] = []
   /// Lots.
   var filled: Quantity { order.quantity - order.remaining }
 }
@@ -46,10 +50,13 @@ extension Model {
   /// Lets an order trade, and puts what is left of it into the book if it may stay there.
   mutating func submit(
     _ order: PlaceOrder, id: OrderID, _ account: AccountID, placed: Timestamp, _ isQuote: Bool = false,
-    path: AdmissionPath?
+    path: AdmissionPath?, keepsRest: Bool = false
   ) throws(Rejection) -> Placed {
     var order = order
-    try checkTerms(&order, account)
+    let isExit = isExit(order, by: account, isFired: path == .firedTrigger)
+    try checkTerms(&order, account, isExit: isExit)
+    let cut = isExit ? max(0, order.quantity - closable(order, by: account)) : 0
+    order.quantity -= cut
     let entry = Order(
       id: id, account: account, instrument: order.instrument, side: order.side, price: order.price,
       quantity: order.quantity, remaining: order.quantity, priority: state.nextOrder,
@@ -58,9 +65,13 @@ extension Model {
       placed: placed,
       reduceOnly: order.reduceOnly, postOnly: order.postOnly, slides: order.slides, selfTrade: order.selfTrade,
       clientID: order.clientID, label: order.label, isQuote: isQuote)
-    let role = try checkRisk(entry)
-    try requireReserve(for: entry)
-    try requireAddOn(for: entry, path)
+    let role = try checkRisk(entry, isExit: isExit)
+    if !isExit {
+      try requireReserve(for: entry)
+      try requireAddOn(for: entry, path)
+    } else if hasAddOn, isShortOfAddOn(account) {
+      reach(.exemption(.closingOrder))
+    }
     let atMark = entry.part(entry.quantity, at: Int64(mark(order.instrument)) * 1_000)
     let highestFee = Fees(taker: account, takerFee: cost(atMark) + edge(atMark))
     guard beyondAllowance([party(account, role, fills: [atMark])], fees: [highestFee]) == nil else {
@@ -69,14 +80,21 @@ extension Model {
     }
     state.nextOrder += 1
     (state.prevented, state.takerFailure) = ([], nil)
-    var result = Placed(order: entry)
+    var result = Placed(order: entry, cut: cut)
     if state.combos[order.instrument] != nil {
       result.stop = matchCombo(&result.order)
     } else if state.instruments[order.instrument]?.state != .auction {
       result.stop = match(&result.order, as: role)
     }
     if order.timeInForce == .fok, result.filled < order.quantity { throw Rejection(.cannotFill) }
-    guard result.order.remaining > 0 else { return result }
+    if result.order.remaining > 0, !keepsRest { result = restOrCancel(result, order) }
+    if isExit { makeWay(for: &result, as: role) }
+    return result
+  }
+
+  private mutating func restOrCancel(_ placed: Placed, _ order: PlaceOrder) -> Placed {
+    var result = placed
+    let (id, account) = (placed.order.id, placed.order.account)
     let mayStay = order.timeInForce != .ioc && order.timeInForce != .fok
     // B2.
     let isOpen = state.combos[order.instrument] == nil && tradesFreely(order.instrument)
@@ -107,7 +125,7 @@ extension Model {
     let reasons: [CancelReason: RejectionCode] = [
       .selfTrade: .selfTrade, .limit: .limitReached, .bookFull: .bookFull, .band: .outsideBand,
     ]
-    let isFilled = placed.filled == order.quantity
+    let isFilled = placed.filled == order.quantity - placed.cut
     let reason = placed.stop.flatMap { reasons[$0] ?? state.takerFailure } ?? (placed.filled == 0 ? .cannotFill : nil)
     state.outcome.orders.append(
       OrderOutcome(
@@ -116,6 +134,9 @@ extension Model {
         state: isFilled ? .filled : placed.rests ? .open : .cancelled,
         error: isFilled || placed.rests ? nil : reason))
     for other in state.prevented { report(other, other.remaining, .cancelled, place, .selfTrade) }
+    for (other, code) in placed.displaced.prefix(500 - state.prevented.count) {
+      report(other, other.remaining, .cancelled, place, code)
+    }
   }
 
   /// Rule 29: the smallest of the 64 worst orders of a full side makes room for a better price.
@@ -141,7 +162,7 @@ extension Model {
   // MARK: Terms
 
   /// Rule 11, PHASE-1 and B1. An order that slides has its price afterwards.
-  private func checkTerms(_ order: inout PlaceOrder, _ account: AccountID) throws(Rejection) {
+  private func checkTerms(_ order: inout PlaceOrder, _ account: AccountID, isExit: Bool) throws(Rejection) {
     let id = order.instrument
     guard let instrument = state.instruments[id] else { throw Rejection(.unknownInstrument) }
     guard instrument.state.takes(order), !isHalted(id.underlying) else { throw Rejection(.instrumentNotOpen) }
@@ -163,6 +184,7 @@ extension Model {
       throw Rejection(.wouldCross)
     }
     guard isWithinLimit(order) else { throw Rejection(.outsideBand) }
+    if isExit, order.timeInForce == .ioc || order.timeInForce == .fok { return }
     let mine = portfolio(account)
     guard mine.orders.count < 20_000 else { throw Rejection(.limitReached) }
     if mine.isCollateralised, combo != nil { throw Rejection(.noCombos) }

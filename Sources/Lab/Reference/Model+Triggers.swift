@@ -50,6 +50,9 @@ extension Model {
     guard state.combos[order.instrument] == nil, order.timeInForce != .auctionOnly,
       (1...Self.maxPrice).contains(trigger.level)
     else { throw Rejection(.badTrigger) }
+    if trigger.isMarket, order.timeInForce == .fok || order.postOnly || order.display != 0 {
+      throw Rejection(.badTrigger)
+    }
     guard (1...Self.maxPrice).contains(order.price), order.price % instrument.tick == 0 else {
       throw Rejection(.badPrice)
     }
@@ -71,7 +74,8 @@ extension Model {
       let id = first + UInt64(number)
       var entry = Trigger(
         account: account, order: trigger.order, source: trigger.source, condition: trigger.condition,
-        level: trigger.level, placed: placingTime(of: trigger.order), parent: parent, kind: kind)
+        level: trigger.level, placed: placingTime(of: trigger.order), parent: parent, kind: kind,
+        isMarket: trigger.isMarket)
       entry.order.quantity = lots ?? entry.order.quantity
       if triggers.count == 2 { entry.partner = first + UInt64(1 - number) }
       state.triggers[id] = entry
@@ -148,13 +152,13 @@ extension Model {
   // MARK: Fire
 
   /// TRIG-4. (The generator never has a thousand due at once.)
-  mutating func fireTriggers() {
+  mutating func fireTriggers(hasNewRounds: Bool) {
+    let retries = hasNewRounds ? readyStops() : []
     var due: [(id: OrderID, price: Price)] = []
     for (id, trigger) in state.triggers.sorted(by: { $0.key < $1.key }) where canFire(trigger) {
       let instrument = trigger.order.instrument
-      guard let age = priceAge(instrument), age <= 3 * Self.second, let price = watched(instrument, trigger.source),
-        isReached(trigger.condition, trigger.level, price),
-        state.graces[underlying(instrument)] ?? .min <= state.timestamp
+      guard trigger.fired == nil, hasFiringPrice(instrument), let price = watched(instrument, trigger.source),
+        isReached(trigger.condition, trigger.level, price)
       else { continue }
       due.append((id, price))
     }
@@ -163,10 +167,16 @@ extension Model {
       guard let trigger = state.triggers[id], canFire(trigger) else { continue }
       fire(id, trigger, price)
     }
+    for id in retries { retry(id) }
   }
 
-  private func canFire(_ trigger: Trigger) -> Bool {
-    trigger.order.quantity > 0 && state.instruments[trigger.order.instrument]?.state.takes(trigger.order) == true
+  func hasFiringPrice(_ instrument: InstrumentID) -> Bool {
+    guard let age = priceAge(instrument) else { return false }
+    return age <= 3 * Self.second && state.graces[underlying(instrument)] ?? .min <= state.timestamp
+  }
+
+  func canFire(_ trigger: Trigger) -> Bool {
+    trigger.order.quantity > 0 && state.instruments[trigger.order.instrument]?.state.takes(trigger.sent) == true
       && !isHalted(trigger.order.instrument.underlying)
   }
 
@@ -176,10 +186,11 @@ extension Model {
     state.emit(.triggerFired(id, account: account, instrument: instrument, price: price))
     drop(trigger.partner, .linked)
     if let order = state.orders[trigger.parent] { remove(order, .linked) }
+    if keepsOutcomes, trigger.isMarket, closable(trigger.order, by: account) > 0 { return start(id, trigger) }
     let saved = state
     do throws(Rejection) {
-      var order = trigger.order
-      if order.reduceOnly {
+      var order = trigger.sent
+      if order.reduceOnly, !isExit(order, by: account, isFired: true) {
         order.quantity = min(order.quantity, stillClosable(order.side, instrument, portfolio(account)))
         guard order.quantity > 0 else { throw Rejection(.notReducing) }
       }

@@ -109,6 +109,7 @@ public struct Model: Sendable {
   {
     state.height = block.height
     let before = state.timestamp
+    let roundsBefore = state.rounds
     state.timestamp = time(of: block)
     state.delegationsBefore = state.delegations.reduce(into: [:]) { valid, lent in
       valid[lent.key] = lent.value.filter { delegation(lent.key, $0.key) != nil }
@@ -146,7 +147,7 @@ public struct Model: Sendable {
         isFundHeld = state.backlog != nil || mayLossesReachMembers()
       }
       if rank == 1, checksSolvency { takeTurns() }
-      if rank == 1 { fireTriggers() }
+      if rank == 1 { fireTriggers(hasNewRounds: state.rounds != roundsBefore) }
     }
     sweepCombos()
     return outcomes + closeQueue(block.sealing)

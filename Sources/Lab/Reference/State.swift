@@ -81,6 +81,9 @@ struct Trigger: Equatable {
   /// does not (TRIG-6).
   var parent: OrderID = 0
   var kind = LinkKind.oneCancelsOther
+  /// REDUCE-2: it has no limit of its own, and has been trying since `fired`.
+  var isMarket: Bool = false
+  var fired: Timestamp?
 }
 
 /// X2: what an order follows, and the price that it was given last.

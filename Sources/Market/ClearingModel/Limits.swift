@@ -128,6 +128,10 @@ public enum Limits {
   public static let maxTriggersOfAccount = 256
   public static let maxTriggers = 50_000
   public static let maxTriggersFired = 1_024
+  /// Market stops that try again in one block, beside the triggers that fire in it (REDUCE-2).
+  public static let maxStopRetries = 1_024
+  /// Resting orders that are ranked at a time, to find those that give way to an exit (REDUCE-1).
+  public static let rankedOrdersPerExit = 64
   /// Slices that an iceberg shows one after the other.
   public static let maxIcebergSlices: Int64 = 100
 

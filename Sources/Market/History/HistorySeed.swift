@@ -84,6 +84,7 @@ public struct HistorySeed {
     (entry.side, entry.price, entry.timeInForce) = (order.side, order.price, order.timeInForce)
     (entry.state, entry.remaining, entry.isIceberg) = (.waiting, order.quantity, order.display > 0)
     (entry.clientID, entry.height, entry.time) = (order.clientID, height, time)
+    if record.fired != nil { entry.state = .open }
     orders[id] = entry
   }
 }

@@ -61,12 +61,20 @@ struct OrderDraft {
     lotsInBlock &+= lots
     lotsSinceAmendment = (bookEventsSinceFill > 1 ? 0 : lotsSinceAmendment) &+ lots
     bookEventsSinceFill = 0
+    // An open order that trades without a book event is a market stop. It stays open only if an event says so.
+    if shown == nil { isResting = false }
     changes.insert(.filled)
   }
 
   mutating func fire() {
     entry.state = .open
     changes.insert(.triggered)
+  }
+
+  /// REDUCE-2: a market stop that has fired is open like a resting order, although it is in no book.
+  mutating func keepTrying(for remaining: Quantity) {
+    entry.remaining = remaining
+    isResting = true
   }
 
   /// `remaining` is nil for a trigger, whose event does not give it.

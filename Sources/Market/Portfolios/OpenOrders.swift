@@ -33,6 +33,16 @@ public struct OpenOrders: Sendable {
     has(side) ? entries.compactMap { $0.lots.signum() == side.sign ? $0.id : nil } : []
   }
 
+  /// The open orders of one side that have the highest numbers, newest first. It reads no further than it must.
+  public func newest(_ countMax: Int, on side: Side, except spared: OrderID) -> [OrderID] {
+    var found: [OrderID] = []
+    for entry in entries.reversed() where entry.lots.signum() == side.sign && entry.id != spared {
+      found.append(entry.id)
+      if found.count == countMax { break }
+    }
+    return found
+  }
+
   /// Whether the list has this order with the side, lots and price of its stored record.
   public func agrees(with order: OrderRecord, _ id: OrderID) -> Bool {
     let index = entries.partitionPoint { $0.id < id }

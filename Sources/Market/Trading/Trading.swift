@@ -14,7 +14,9 @@
 // - The *trading band* is the range around the mark price in which the book may trade.
 // - A *trigger* is a stop or take-profit order. It waits outside the book, and uses no margin, until the mark or the
 //   index reaches its level. The house has triggers fired once in each block, after the prices and before the takers.
-//   A fired trigger becomes an ordinary order, and its margin is checked then.
+//   A fired trigger becomes an ordinary order, and its margin is checked then. A *market stop* has no limit of its own,
+//   and keeps trying until its position is closed.
+// - An *exit* is a reduce-only order that can trade now. Its account's resting orders give way to it.
 // - A *combo* is an instrument made of several others, its *legs*, which trade together or not at all.
 // - A *quote* is a market maker's post-only bid or offer, which the next quote in that instrument replaces.
 //
@@ -103,7 +105,7 @@ public struct Trading: StateTables {
     /// The call auctions that are running, and the opening auctions that wait for a first mark.
     public internal(set) var auctions: Table<InstrumentID, AuctionRecord> = Table(id: TableID(19))
     public internal(set) var combos: Table<InstrumentID, ComboRecord> = Table(id: TableID(20))
-    /// The triggers that have not fired yet.
+    /// The triggers that have not fired yet, and the market stops that have fired and are still trying.
     public internal(set) var triggers: Table<OrderKey, TriggerRecord> = Table(id: ClearingTable.triggers)
     /// For a resting order, the triggers whose size follows its fills.
     public internal(set) var links: Table<OrderKey, LinkRecord> = Table(id: ClearingTable.links)
@@ -147,7 +149,7 @@ public struct Trading: StateTables {
 
   // MARK: Buffers for the order that is being matched, each cleared before it is filled
 
-  /// The account's own resting orders that self-trade prevention has cancelled, for the receipt. It holds at most
+  /// The account's own resting orders that were cancelled to make way for it, for the receipt. It holds at most
   /// `Limits.maxFillsPerOrder`.
   var prevented: [OrderOutcome] = []
   /// The most that orders in a combo's legs may give to the arriving order. If an order appears twice, the last entry

@@ -13,7 +13,7 @@ public final class DefaultMarket {
   private static let start: Timestamp = 1_767_600_000 * Duration64.second
   static let validators: Range<Int> = 100..<104
   static let custodian: Int = 98
-  private static let authority: Int = 99
+  static let authority: Int = 99
 
   public private(set) var engine: ClearingHouse
   public private(set) var index: Price

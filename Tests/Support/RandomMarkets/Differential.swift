@@ -27,6 +27,7 @@ public struct Differential {
     public var negotiatedTrades = 0
     public var auctions = 0
     public var firedTriggers = 0
+    public var retryingStops: Int = 0
     public var endedLeases = 0
     public var marginCalls = 0
     public var settled = 0
@@ -70,6 +71,7 @@ public struct Differential {
       negotiatedTrades += other.negotiatedTrades
       auctions += other.auctions
       firedTriggers += other.firedTriggers
+      retryingStops += other.retryingStops
       endedLeases += other.endedLeases
       marginCalls += other.marginCalls
       settled += other.settled
@@ -260,6 +262,7 @@ public struct Differential {
       case .negotiatedTrade: report.negotiatedTrades += 1
       case .auctionEnded: report.auctions += 1
       case .triggerFired: report.firedTriggers += 1
+      case .triggerRetrying: report.retryingStops += 1
       case .leaseEnded: report.endedLeases += 1
       case .marginCall: report.marginCalls += 1
       case .settled: report.settled += 1

@@ -201,6 +201,8 @@ extension Generator {
     var price = (model.state.values[id]?.mark ?? 1_000) * 1_000 + tick * between(-20, 20)
     if random.below(2) == 0, let best = model.state.best(id, against: order.side) { price = best.price }
     order.price = max(tick, price / tick * tick)
+    // REDUCE-1: an exit that is larger than its position is cut.
+    if model.protocolRules.prefersExits, order.reduceOnly, chance(200) { order.quantity *= 2 }
     return order
   }
 

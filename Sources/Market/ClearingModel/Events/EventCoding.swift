@@ -217,6 +217,11 @@ extension EventKind: WireCodable {
       writer.write(account)
       writer.write(instrument)
       writer.write(price)
+    case .triggerRetrying(let id, let account, let instrument, let remaining):
+      writer.write(id)
+      writer.write(account)
+      writer.write(instrument)
+      writer.write(remaining)
     case .triggerRejected(let id, let account, let instrument, let code):
       writer.write(id)
       writer.write(account)
@@ -339,6 +344,10 @@ extension EventKind: WireCodable {
       self = .triggerFired(
         try reader.read(), account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader),
         price: try reader.read())
+    case .triggerRetrying:
+      self = .triggerRetrying(
+        try reader.read(), account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader),
+        remaining: try reader.read())
     case .triggerRejected:
       self = .triggerRejected(
         try reader.read(), account: try reader.readBytes32(), instrument: try InstrumentID(from: &reader),

@@ -39,6 +39,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
   case triggerFired = 30
   case triggerRejected = 31
   case triggerCancelled = 32
+  case triggerRetrying = 61
   case subAccountOpened = 37
   case positionsTransferred = 38
   case gainPaid = 39
@@ -71,6 +72,7 @@ public enum EventTag: UInt8, CaseIterable, Sendable {
     case .marketChange: 3
     case .settlementSpread, .measure: 4
     case .validatorChange: 5
+    case .triggerRetrying: 6
     }
   }
 }
@@ -110,6 +112,7 @@ extension EventKind {
     case .triggerFired: .triggerFired
     case .triggerRejected: .triggerRejected
     case .triggerCancelled: .triggerCancelled
+    case .triggerRetrying: .triggerRetrying
     case .subAccountOpened: .subAccountOpened
     case .positionsTransferred: .positionsTransferred
     case .gainPaid: .gainPaid

@@ -91,7 +91,7 @@ public enum CancelReason: UInt8, Sendable, WireByte {
   case margin = 3
   /// The instrument expired.
   case expiry = 4
-  /// The position that a reduce-only order reduced is gone.
+  /// The position that the order was to reduce is gone, or an exit has taken it (REDUCE-1).
   case reduceOnly = 5
   /// A bound was met: on the fills of an order, or on places that others have fewer of (rule 30).
   case limit = 6
@@ -208,8 +208,10 @@ public enum EventKind: Hashable, Sendable {
   case triggerFired(OrderID, account: AccountID, instrument: InstrumentID, price: Price)
   /// The order of a trigger that fired was refused.
   case triggerRejected(OrderID, account: AccountID, instrument: InstrumentID, RejectionCode)
-  /// A trigger went without firing.
+  /// A trigger went without firing, or a market stop went before it had traded all of its lots.
   case triggerCancelled(OrderID, account: AccountID, instrument: InstrumentID, CancelReason)
+  /// A market stop has fired or traded, and goes on trying to trade the lots that remain (REDUCE-2).
+  case triggerRetrying(OrderID, account: AccountID, instrument: InstrumentID, remaining: Quantity)
   /// A bond was posted or released by its owner (`change`), and is now this; what is slashed stands in `offence`.
   case bond(account: AccountID, change: Amount, amount: Amount)
   /// A validator was punished.

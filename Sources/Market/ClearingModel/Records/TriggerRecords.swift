@@ -4,7 +4,7 @@ public import Ledger
 public import Primitives
 public import Wire
 
-/// A trigger that has not fired. Its key is the number that its order will have.
+/// A trigger that has not fired, or a market stop that has fired and is still trying. Its key is the number that its order will have.
 public struct TriggerRecord: TableRecord {
   public var account: AccountID
   /// What it places; the quantity is what it would place now. 0: it waits for the order that it guards (TRIG-7).
@@ -18,6 +18,10 @@ public struct TriggerRecord: TableRecord {
   public var partner: OrderID = 0
   /// The open order that it is linked to; 0 for none.
   public var parent: OrderID = 0
+  /// REDUCE-2: whether it is a market stop. Only such a record stores `fired`.
+  public var isMarket: Bool
+  /// The real time at which a market stop has fired. It is nil while the trigger waits for its level.
+  public var fired: Timestamp?
 
   package init(_ trigger: TriggerOrder, account: AccountID, placed: Timestamp) {
     self.account = account
@@ -25,29 +29,34 @@ public struct TriggerRecord: TableRecord {
     source = trigger.source
     condition = trigger.condition
     level = trigger.level
+    isMarket = trigger.isMarket
     self.placed = placed
   }
 
   public func encode(to writer: inout WireWriter) {
     writer.write(account)
     writer.write(order)
-    writer.write(source)
+    writer.write(source.byte(isMarket: isMarket))
     writer.write(condition)
     writer.write(level)
     writer.write(placed)
     writer.write(partner)
     writer.write(parent)
+    guard isMarket else { return }
+    writer.write(fired != nil)
+    if let fired { writer.write(fired) }
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
     account = try reader.readBytes32()
     order = try PlaceOrder(from: &reader)
-    source = try TriggerSource(from: &reader)
+    (source, isMarket) = try TriggerSource.read(from: &reader)
     condition = try TriggerCondition(from: &reader)
     level = try reader.read()
     placed = try reader.read()
     partner = try reader.read()
     parent = try reader.read()
+    if isMarket, try reader.readBool() { fired = try reader.read(Timestamp.self) }
   }
 }
 

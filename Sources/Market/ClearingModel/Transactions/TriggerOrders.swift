@@ -25,12 +25,18 @@ public struct TriggerOrder: Hashable, Sendable {
   public var condition: TriggerCondition
   /// 1e-6 USD: per contract for the mark, of the underlying for the index.
   public var level: Price
+  /// REDUCE-2: the trader has given no limit. Once it has fired it follows the mark, and keeps trying until the position is
+  /// closed. The order's price then counts only if there is no position to close.
+  public var isMarket: Bool
 
-  public init(order: PlaceOrder, source: TriggerSource, condition: TriggerCondition, level: Price) {
+  public init(
+    order: PlaceOrder, source: TriggerSource, condition: TriggerCondition, level: Price, isMarket: Bool = false
+  ) {
     self.order = order
     self.source = source
     self.condition = condition
     self.level = level
+    self.isMarket = isMarket
   }
 }
 
@@ -73,17 +79,31 @@ public struct LinkedOrders: Hashable, Sendable {
   }
 }
 
+extension TriggerSource {
+  /// A market stop adds this to the byte of its source, so all other triggers keep their bytes.
+  private static var marketFlag: UInt8 { 2 }
+
+  func byte(isMarket: Bool) -> UInt8 { isMarket ? rawValue | Self.marketFlag : rawValue }
+
+  static func read(from reader: inout WireReader) throws(WireError) -> (source: TriggerSource, isMarket: Bool) {
+    let byte: UInt8 = try reader.read()
+    guard let source = TriggerSource(rawValue: byte & ~marketFlag) else { throw reader.invalid("trigger source") }
+    return (source, byte & marketFlag != 0)
+  }
+}
+
 extension TriggerOrder: WireCodable {
   public func encode(to writer: inout WireWriter) {
     writer.write(order)
-    writer.write(source)
+    writer.write(source.byte(isMarket: isMarket))
     writer.write(condition)
     writer.write(level)
   }
 
   public init(from reader: inout WireReader) throws(WireError) {
     order = try PlaceOrder(from: &reader)
-    source = try TriggerSource(from: &reader)
+    (source, isMarket) = try TriggerSource.read(from: &reader)
+    if isMarket { try reader.require(version: 6) }
     condition = try TriggerCondition(from: &reader)
     level = try reader.read()
   }

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// A trigger that has not fired.
+/// A trigger that has not fired, or a market stop that has fired and is still trying.
 public struct TriggerView: Hashable, Sendable {
   public var id: OrderID
   public var account: AccountID
@@ -14,6 +14,9 @@ public struct TriggerView: Hashable, Sendable {
   /// The trigger, and the open order, that it is linked to.
   public var partner: OrderID?
   public var parent: OrderID?
+  /// REDUCE-2: whether it is a market stop, and the real time at which that has fired.
+  public var isMarket: Bool = false
+  public var fired: Timestamp?
 
   package init(
     id: OrderID, account: AccountID, order: PlaceOrder, source: TriggerSource, condition: TriggerCondition,
@@ -36,5 +39,7 @@ extension TriggerView {
       id: id, account: record.account, order: record.order, source: record.source, condition: record.condition,
       level: record.level, partner: record.partner == 0 ? nil : record.partner,
       parent: record.parent == 0 ? nil : record.parent)
+    isMarket = record.isMarket
+    fired = record.fired
   }
 }

@@ -62,7 +62,7 @@ public struct Cover: Sendable {
     isNoWorse(than: before) && (!withRaise || collateral != nil || raised.isNoWorse(than: before.raised))
   }
 
-  private var raised: Cover {
+  fileprivate var raised: Cover {
     var raised = self
     raised.initial = initial.saturatingAdding(raise)
     return raised
@@ -146,6 +146,16 @@ extension Portfolios {
     let fee = cost &+ fill.lots &* marks.lots[fill.instrument].edge(over: fill.price)
     cover.collateral = (spare.saturatingAdding(0 &- fee), naked)
     return cover
+  }
+
+  /// Whether the account would cover its initial margin if it had no open orders, both now and after the fill. A price
+  /// better than the mark counts as the mark, as it does for an order that rests (REDUCE-1).
+  public mutating func positionsCoverInitial(_ account: AccountIndex, beforeAndAfter fill: Hypothesis) -> Bool {
+    guard cover(account, findsStop: false).raised.coversInitial else { return false }
+    let mark = marks[fill.instrument].price ?? 0
+    var cautious = fill
+    cautious.price = fill.lots > 0 ? max(fill.price, mark) : min(fill.price, mark)
+    return cover(account, filling: cautious, findsStop: false).raised.coversInitial
   }
 
   /// The requirement as margin calls and queries see it. Open orders count in its initial margin, but its maintenance

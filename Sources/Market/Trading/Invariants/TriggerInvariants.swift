@@ -48,6 +48,9 @@ extension Trading {
     if hasEnded(record.order.timeInForce, record.order.goodTill, at: tradingHeight, in: market) {
       return "outlived its end"
     }
+    if record.fired != nil, !record.order.reduceOnly || record.partner != 0 || record.parent != 0 {
+      return "has fired, and is still linked or could open a position"
+    }
     if record.partner != 0, tables.triggers[OrderKey(record.partner)]?.partner != id { return "has lost its partner" }
     // Only a trigger that waits for its parent order to fill may be without a quantity.
     guard record.parent != 0 else { return record.order.quantity > 0 ? nil : "would place nothing" }

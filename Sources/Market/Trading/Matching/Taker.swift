@@ -15,6 +15,8 @@ struct Taker {
   /// The time priority that its remainder will have in the book.
   let priority: UInt64
   var placed: Timestamp = 0
+  /// The lots that it has come with. An exit has been cut to its position by then (REDUCE-1).
+  let quantity: Quantity
   /// The lots that have neither traded nor been decremented.
   var remaining: Quantity
   /// How many fills it has had.
@@ -40,8 +42,12 @@ struct Taker {
     side = order.side
     price = order.price
     selfTrade = order.selfTrade
+    quantity = order.quantity
     remaining = order.quantity
   }
+
+  /// The lots that have traded.
+  var filled: Quantity { quantity - remaining - decremented }
 
   var stopped: Bool { stopReason != nil }
 

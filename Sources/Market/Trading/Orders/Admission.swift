@@ -12,7 +12,8 @@ extension Trading {
   /// Checks everything that does not depend on the account's margin, and returns the instrument's state. A post-only
   /// order that slides has its new price afterwards (rule 11).
   func checkTerms(
-    of order: inout PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, in market: MarketState
+    of order: inout PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, isExit: Bool = false,
+    in market: MarketState
   ) throws(Rejection) -> InstrumentState {
     let instrument = record(of: number, in: market)
     guard instrument.state.takes(order) else { throw Rejection(.instrumentNotOpen) }
@@ -29,6 +30,8 @@ extension Trading {
     if hasEnded(order.timeInForce, order.goodTill, in: market) { throw Rejection(.badTime) }
     if order.postOnly, isContinuous, crosses(order, number, in: market) { throw Rejection(.wouldCross) }
     guard isWithinLimit(order, number, in: market) else { throw Rejection(.outsideBand) }
+    // An immediate exit adds neither an order nor a holding, so no limit on their number stands in its way (REDUCE-1).
+    if isExit, order.timeInForce.isImmediate { return instrument.state }
     try Self.checkAccountLimits(for: order, account, number, in: market)
     return instrument.state
   }
@@ -70,12 +73,14 @@ extension Trading {
   /// to be judged.
   @inline(__always)
   static func admitRisk(
-    of order: PlaceOrder, at place: OrderPlace, state: InstrumentState, in market: inout MarketState
+    of order: PlaceOrder, at place: OrderPlace, state: InstrumentState, isExit: Bool = false,
+    in market: inout MarketState
   )
     throws(Rejection) -> SolvencyCheck.Role
   {
     let mustReduce = state == .reduceOnly || market.terms.controls.restricts(order.instrument.underlying)
-    let role = try checkRisk(of: order, place.account, place.instrument, mustReduce: mustReduce, in: &market)
+    let role = try checkRisk(
+      of: order, place.account, place.instrument, mustReduce: mustReduce, isExit: isExit, in: &market)
     if market.marks.countsGaps {
       try market.requireGapRoom(for: order.side.sign * order.quantity, limit: order.price, at: place)
     }
@@ -85,15 +90,18 @@ extension Trading {
   /// Checks the age of the prices, the account's size, its margin call and its margin (rules 19 and 24). Returns how
   /// the order's fills are to be judged.
   ///
-  /// - Parameter mustReduce: Whether the instrument takes only orders that reduce a position.
+  /// - Parameters:
+  ///   - mustReduce: Whether the instrument takes only orders that reduce a position.
+  ///   - isExit: Whether the account's resting orders will give way to this one, which then reduces whatever they are
+  ///     (REDUCE-1).
   static func checkRisk(
-    of order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, mustReduce: Bool,
+    of order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, mustReduce: Bool, isExit: Bool,
     in market: inout MarketState
   ) throws(Rejection) -> SolvencyCheck.Role {
     guard market.marks[number].mark != nil, let standing = market.priceStanding(of: number) else {
       throw Rejection(.noMark)
     }
-    let isReducing = market.portfolios.lots(account, number).closable(order.side) >= order.quantity
+    let isReducing = isExit || market.portfolios.lots(account, number).closable(order.side) >= order.quantity
     let use: PriceUse = isReducing ? .reduce : .trade
     guard market.permits(use, standing) else { throw Rejection(.stalePrice) }
     if !isReducing, order.reduceOnly || mustReduce { throw Rejection(.notReducing) }
@@ -105,12 +113,12 @@ extension Trading {
         throw Rejection(.marginCall)
       }
     }
-    return try checkMargin(for: order, account, number, isReducing: isReducing, in: &market)
+    return try checkMargin(for: order, account, number, isReducing: isReducing, isExit: isExit, in: &market)
   }
 
   /// The margin is computed as if the whole order rested, which covers every fill that it can have (2.6).
   private static func checkMargin(
-    for order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, isReducing: Bool,
+    for order: PlaceOrder, _ account: AccountIndex, _ number: InstrumentIndex, isReducing: Bool, isExit: Bool,
     in market: inout MarketState
   ) throws(Rejection) -> SolvencyCheck.Role {
     let resting = Hypothesis(
@@ -142,10 +150,10 @@ extension Trading {
     // it rests its worst case may exceed the equity, and so each of its fills is checked separately.
     var filled = resting
     filled.fills = true
-    guard mayTradeUncovered(account, filled, isReducing: isReducing, in: &market) else {
-      throw Rejection(.insufficientMargin, by: .initialMargin)
-    }
-    return .uncovered
+    if mayTradeUncovered(account, filled, isReducing: isReducing, in: &market) { return .uncovered }
+    // Closing a hedge needs margin. If only resting orders hold that margin, the exit has them cancelled (REDUCE-1).
+    if isExit, market.portfolios.positionsCoverInitial(account, beforeAndAfter: filled) { return .covered }
+    throw Rejection(.insufficientMargin, by: .initialMargin)
   }
 
   /// Whether an account without its initial margin may make this fill. It does not matter whether the fill closes a

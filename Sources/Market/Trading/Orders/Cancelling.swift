@@ -97,11 +97,13 @@ extension Trading {
     orderBooks.endRemovals()
   }
 
-  /// Cancels all orders and triggers of an account in liquidation, and returns how many they were. If they are more
+  /// Cancels the orders and triggers of an account in liquidation, and returns how many they were. If they are more
   /// than `limit`, it cancels none and returns nil.
+  ///
+  /// Reduce-only market stops stay, because a liquidation may close only a part of their position (REDUCE-2).
   public mutating func cancelAll(of account: AccountIndex, atMost limit: Int, in market: inout MarketState) -> Int? {
     let orderIDs = market.portfolios.orders(of: account).flatMap(\.ids)
-    let triggerIDs = triggers(of: account, .all, in: market)
+    let triggerIDs = triggers(of: account, in: market) { !($0.isMarket && $0.order.reduceOnly) }
     let count = orderIDs.count + triggerIDs.count
     guard count <= limit else { return nil }
     cancelOrders(orderIDs, .liquidation, in: &market)

@@ -5,6 +5,16 @@ import Ledger
 public import MarketState
 import Primitives
 
+/// Where an arriving order comes from.
+enum OrderOrigin {
+  /// A transaction has placed or amended it.
+  case transaction
+  /// A trigger has placed it, and is gone.
+  case trigger
+  /// A market stop has sent it, and keeps whatever it does not trade (REDUCE-2).
+  case marketStop
+}
+
 extension Trading {
   /// Places an order under the next order number, and adds its outcome to the receipt.
   ///
@@ -32,18 +42,19 @@ extension Trading {
   ///
   /// - Parameter placed: When the order was first placed, if that was not now.
   mutating func submit(
-    _ order: PlaceOrder, id: OrderID, account: AccountIndex, placed: Timestamp? = nil, in market: inout MarketState
+    _ order: PlaceOrder, id: OrderID, account: AccountIndex, placed: Timestamp? = nil,
+    origin: OrderOrigin = .transaction, in market: inout MarketState
   ) throws(Rejection) -> Taker {
     // A fill-or-kill order may have to be rolled back, and each owner has a budget for that in a block (rule 5).
     guard order.timeInForce != .fok || market.mayTakeBack(account) else { throw Rejection(.limitReached) }
     guard let number = market.marks.numbers[order.instrument] else { throw Rejection(.unknownInstrument) }
     let placed = placed ?? market.now
     guard order.timeInForce == .fok else {
-      return try admitAndMatch(order, id: id, at: (account, number), placed: placed, in: &market)
+      return try admitAndMatch(order, id: id, at: (account, number), placed: placed, origin: origin, in: &market)
     }
     // Only matching shows whether all of it can fill, because makers may fail their checks on the way.
     let point = savepoint(in: &market)
-    let taker = try admitAndMatch(order, id: id, at: (account, number), placed: placed, in: &market)
+    let taker = try admitAndMatch(order, id: id, at: (account, number), placed: placed, origin: origin, in: &market)
     guard taker.remaining > 0 || taker.decremented > 0 else { return taker }
     takeBack(to: point, of: account, in: &market)
     throw Rejection(.cannotFill, by: taker.stoppingFailure?.rule, deposit: taker.stoppingFailure?.deposit)
@@ -51,15 +62,18 @@ extension Trading {
 
   /// The part of `submit` that is the same for every time in force. It throws only before it has changed anything.
   mutating func admitAndMatch(
-    _ order: PlaceOrder, id: OrderID, at numbers: OrderPlace, placed: Timestamp, in market: inout MarketState
+    _ order: PlaceOrder, id: OrderID, at numbers: OrderPlace, placed: Timestamp, origin: OrderOrigin = .transaction,
+    in market: inout MarketState
   ) throws(Rejection) -> Taker {
     let account = numbers.account
     let number = numbers.instrument
     if !prevented.isEmpty { prevented.removeAll(keepingCapacity: true) }
 
     var order = order
-    let state = try checkTerms(of: &order, account, number, in: market)
-    let role = try Self.admitRisk(of: order, at: numbers, state: state, in: &market)
+    let isExit = order.reduceOnly && isExit(order, at: numbers, origin: origin, in: market)
+    let state = try checkTerms(of: &order, account, number, isExit: isExit, in: market)
+    if isExit { order.quantity = min(order.quantity, exitLots(order.side, at: numbers, in: market)) }
+    let role = try Self.admitRisk(of: order, at: numbers, state: state, isExit: isExit, in: &market)
 
     // A new order's priority equals its number. An amended order keeps its number, but goes to the back of the queue.
     let priority = market.log.takeOrderNumber()
@@ -71,7 +85,8 @@ extension Trading {
     } else if state != .auction {
       match(&taker, in: &market)
     }
-    if taker.remaining > 0 { restOrCancel(&taker, order, state: state, in: &market) }
+    if taker.remaining > 0, origin != .marketStop { restOrCancel(&taker, order, state: state, in: &market) }
+    if isExit { makeWay(forExit: taker, in: &market) }
     return taker
   }
 

@@ -6,7 +6,7 @@ import Primitives
 extension Trading {
   /// Reports an order that has just been matched, followed by the account's own orders that gave way to it.
   mutating func report(_ order: PlaceOrder, _ taker: Taker, at actionIndex: UInt16, in market: inout MarketState) {
-    let filled = order.quantity - taker.remaining - taker.decremented
+    let filled = taker.filled
     let state: OrderOutcomeState
     var error: RejectionCode?
     if taker.remaining == 0, taker.decremented == 0 {
@@ -41,16 +41,19 @@ extension Trading {
     market.transaction.outcome.orders.append(outcome)
   }
 
-  /// Notes, for the taker's receipt, a resting order that self-trade prevention has cancelled. Orders of the owner's
-  /// other accounts are left out, because the key that signed the transaction may be meant to know only one account.
-  mutating func reportPreventedOrder(_ taker: Taker, _ id: OrderID, _ record: OrderRecord, in market: MarketState) {
+  /// Notes, for the taker's receipt, a resting order that was cancelled to make way for it. Orders of the owner's other
+  /// accounts are left out, because the key that signed the transaction may be meant to know only one account.
+  mutating func reportPreventedOrder(
+    _ taker: Taker, _ id: OrderID, _ record: OrderRecord, because code: RejectionCode = .selfTrade,
+    in market: MarketState
+  ) {
     guard prevented.count < Limits.maxFillsPerOrder, record.account == market.portfolios[taker.account].id else {
       return
     }
     prevented.append(
       OrderOutcome(
         action: 0, id: id, clientID: record.clientID, instrument: record.instrument,
-        filled: record.quantity - record.remaining, remaining: record.remaining, state: .cancelled, error: .selfTrade))
+        filled: record.quantity - record.remaining, remaining: record.remaining, state: .cancelled, error: code))
   }
 }
 

@@ -20,13 +20,16 @@ private struct DueTrigger {
 
 extension Trading {
   /// Fires the due triggers in the order of their numbers. Those beyond the block's limit wait for the next block.
+  /// The market stops that fired earlier then try again, under a limit of their own (REDUCE-2).
   ///
   /// The caller has opened an internal transaction.
   public mutating func fireTriggers(in market: inout MarketState) {
     let due = dueTriggers(in: market)
     let selected = Self.shareBlockLimit(among: due, in: market)
     invariant(selected.count <= Limits.maxTriggersFired, "a block fires too many triggers")
+    let retries = stopsToRetry(in: market)
     for trigger in selected { fire(trigger.id, at: trigger.price, in: &market) }
+    for id in retries { retryStop(id, in: &market) }
   }
 
   // MARK: Selection
@@ -66,15 +69,15 @@ extension Trading {
 
   /// The instrument must take orders, and its prices must be good enough for a liquidation: at most 3 seconds old, and
   /// not within the grace period after an outage (TRIG-4, LIQ-2).
-  private func mayFireTriggers(of number: InstrumentIndex, in market: MarketState) -> Bool {
+  func mayFireTriggers(of number: InstrumentIndex, in market: MarketState) -> Bool {
     guard record(of: number, in: market).state.takesOrders else { return false }
     let standing = market.priceStanding(of: number)
     return market.permits(.liquidation, standing)
   }
 
   /// Whether the trigger has a quantity yet, and its instrument's state admits this kind of order.
-  private func canFire(_ record: TriggerRecord) -> Bool {
-    record.order.quantity > 0 && tables.instruments[record.order.instrument]?.state.takes(record.order) == true
+  func canFire(_ record: TriggerRecord) -> Bool {
+    record.order.quantity > 0 && tables.instruments[record.order.instrument]?.state.takes(record.firedOrder) == true
   }
 
   // MARK: Firing
@@ -87,6 +90,10 @@ extension Trading {
     removeTrigger(id, record, in: market)
     market.emit(.triggerFired(id, account: record.account, instrument: record.order.instrument, price: price))
     cancelAlternatives(to: record, in: &market)
+    if keepsTrying(record, at: (account, number), in: market) {
+      startMarketStop(id, record, at: (account, number), in: &market)
+      return
+    }
     do throws(Rejection) {
       try placeFiredOrder(id, record, account, number, in: &market)
     } catch {
@@ -112,9 +119,10 @@ extension Trading {
     _ id: OrderID, _ trigger: TriggerRecord, _ account: AccountIndex, _ number: InstrumentIndex,
     in market: inout MarketState
   ) throws(Rejection) {
-    var order = trigger.order
-    if order.reduceOnly {
-      // The position may have shrunk since the trigger was placed, and the order must not reverse it (INV-10).
+    var order = trigger.firedOrder
+    if order.reduceOnly, !isExit(order, at: (account, number), origin: .trigger, in: market) {
+      // The position may have shrunk since the trigger was placed, and the order must not reverse it (INV-10). An exit is
+      // cut when it is admitted. Any other order gets what the resting orders leave.
       let closable = market.portfolios.lots(account, number).closable(order.side)
       order.quantity = min(order.quantity, closable)
       guard order.quantity > 0 else { throw Rejection(.notReducing) }
@@ -125,10 +133,23 @@ extension Trading {
     // An iceberg that has shrunk to its display size is an ordinary order.
     if order.display >= order.quantity { order.display = 0 }
 
-    let taker = try submit(order, id: id, account: account, placed: trigger.placed, in: &market)
+    let taker = try submit(order, id: id, account: account, placed: trigger.placed, origin: .trigger, in: &market)
     if !taker.rests {
       releaseClientID(trigger.order.clientID, of: id, by: trigger.account, placed: trigger.placed, in: &market)
     }
+  }
+}
+
+extension TriggerRecord {
+  /// The order that it places. A market stop's time in force is that of the stop, and its orders are always immediate. The
+  /// account's own orders give way to them, or one of those could block the stop for ever (REDUCE-2).
+  var firedOrder: PlaceOrder {
+    guard isMarket else { return order }
+    var immediate = order
+    immediate.timeInForce = .ioc
+    immediate.goodTill = 0
+    immediate.selfTrade = .cancelMaker
+    return immediate
   }
 }
 

@@ -31,8 +31,7 @@ extension Trading {
     let taker = try placeOrder(order, at: actionIndex, account: account, in: &market)
 
     // An alternative to the order is as large as what remains of it. A protective trigger covers what it has filled.
-    let filled = order.quantity - taker.remaining - taker.decremented
-    let lots = linked.kind == .oneCancelsOther ? taker.remaining : filled
+    let lots = linked.kind == .oneCancelsOther ? taker.remaining : taker.filled
     // An order that has ended already may leave the triggers nothing to do.
     guard taker.rests || lots > 0 else { return }
 
@@ -82,6 +81,7 @@ extension Trading {
     guard !instrument.state.hasExpired else { throw Rejection(.instrumentNotOpen) }
     guard !order.instrument.isCombo, order.timeInForce != .auctionOnly, (1...Limits.maxPrice).contains(trigger.level)
     else { throw Rejection(.badTrigger) }
+    guard !trigger.isMarket || order.suitsMarketStop else { throw Rejection(.badTrigger) }
     guard order.price > 0, order.price <= Limits.maxPrice, order.price.isMultiple(of: instrument.tick) else {
       throw Rejection(.badPrice)
     }
@@ -155,6 +155,11 @@ extension Trading {
     else { return }
     cancelTrigger(newest, record, .limit, in: &market)
   }
+}
+
+extension PlaceOrder {
+  /// A market stop takes what it can get, in as many parts as it needs, and never rests in the book (REDUCE-2).
+  fileprivate var suitsMarketStop: Bool { timeInForce != .fok && !postOnly && display == 0 }
 }
 
 extension TriggerOrder {

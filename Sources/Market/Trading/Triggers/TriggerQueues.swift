@@ -22,34 +22,54 @@ struct TriggerQueues: Sendable {
 
   /// Each queue ascends by level and then by number. None is empty.
   private(set) var queues: [Key: [Entry]] = [:]
+  /// The market stops that have fired and are still trying, ascending by number. They are in no queue. No list is empty.
+  private(set) var fired: [InstrumentID: [OrderID]] = [:]
   /// The numbers of each account's triggers, in no particular order.
   private(set) var owned: [AccountID: [OrderID]] = [:]
   private(set) var count: Int = 0
 
   mutating func insert(_ id: OrderID, _ record: TriggerRecord) {
-    let entry = Entry(level: record.level, id: id)
-    // Taking the queue out of the dictionary lets it change in place.
-    var queue = queues.removeValue(forKey: record.queueKey) ?? []
-    queue.insert(entry, at: Self.insertionIndex(of: entry, in: queue))
-    queues[record.queueKey] = queue
+    // Taking a list out of its dictionary lets it change in place.
+    if record.fired == nil {
+      let entry = Entry(level: record.level, id: id)
+      var queue = queues.removeValue(forKey: record.queueKey) ?? []
+      queue.insert(entry, at: Self.insertionIndex(of: entry, in: queue))
+      queues[record.queueKey] = queue
+    } else {
+      var ids = fired.removeValue(forKey: record.order.instrument) ?? []
+      ids.insert(id, at: ids.partitionPoint { $0 < id })
+      fired[record.order.instrument] = ids
+    }
     owned[record.account, default: []].append(id)
     count += 1
   }
 
   mutating func remove(_ id: OrderID, _ record: TriggerRecord) {
-    let entry = Entry(level: record.level, id: id)
-    guard var queue = queues.removeValue(forKey: record.queueKey) else { return }
-    let index = Self.insertionIndex(of: entry, in: queue)
-    if index < queue.count, queue[index].id == id {
-      queue.remove(at: index)
-      count -= 1
-      invariant(count >= 0, "more triggers left the queues than entered them")
-    }
-    if !queue.isEmpty { queues[record.queueKey] = queue }
+    let wasKnown = record.fired == nil ? removeWaiting(id, record) : removeFired(id, of: record.order.instrument)
+    if wasKnown { count -= 1 }
+    invariant(count >= 0, "more triggers left the queues than entered them")
 
     guard var ids = owned.removeValue(forKey: record.account) else { return }
     if let position = ids.lastIndex(of: id) { ids.remove(at: position) }
     if !ids.isEmpty { owned[record.account] = ids }
+  }
+
+  private mutating func removeWaiting(_ id: OrderID, _ record: TriggerRecord) -> Bool {
+    guard var queue = queues.removeValue(forKey: record.queueKey) else { return false }
+    let index = Self.insertionIndex(of: Entry(level: record.level, id: id), in: queue)
+    let isFound = index < queue.count && queue[index].id == id
+    if isFound { queue.remove(at: index) }
+    if !queue.isEmpty { queues[record.queueKey] = queue }
+    return isFound
+  }
+
+  private mutating func removeFired(_ id: OrderID, of instrument: InstrumentID) -> Bool {
+    guard var ids = fired.removeValue(forKey: instrument) else { return false }
+    let index = ids.partitionPoint { $0 < id }
+    let isFound = index < ids.count && ids[index] == id
+    if isFound { ids.remove(at: index) }
+    if !ids.isEmpty { fired[instrument] = ids }
+    return isFound
   }
 
   /// The entries of a queue whose levels `price` has reached. Costs one binary search.
@@ -66,7 +86,7 @@ struct TriggerQueues: Sendable {
 
   /// The numbers of all triggers of an instrument, in no particular order.
   func ids(of instrument: InstrumentID) -> [OrderID] {
-    var found: [OrderID] = []
+    var found = fired[instrument, default: []]
     for source in [TriggerSource.mark, .index] {
       for condition in [TriggerCondition.atOrAbove, .atOrBelow] {
         let key = Key(instrument: instrument, source: source, condition: condition)

@@ -193,7 +193,8 @@ extension Mutant {
     case .raiseCreditsOrderPrice: .script { CrisisScenario.bargainOrder.violation() }
     case .raiseHindersLiquidation: .script { CrisisScenario.liquidation.violation() }
     case .optionBandReachesZero: .script { CrisisScenario.optionBands.violation() }
-    case .restingOrdersBlockExit, .unfilledStopVanishes: .market
+    case .restingOrdersBlockExit: .script { ExitScenario.stopBesideOffer.violation() }
+    case .unfilledStopVanishes: .script { ExitScenario.gap.violation() }
     case .bandNarrowerThanTick: .scripted(.narrowBand)
     case .settlementReachesBack: .scripted(.fastSettlement)
     case .auctionOrdersUncounted: .scripted(.largeAuction)

@@ -298,19 +298,20 @@ import Wire
     #expect(setup.market.house.book(future, depth: 1)?.bids.map(\.quantity) == [500])
   }
 
-  @Test func `INV-10: a reduce-only trigger shrinks to what is left and never flips a position`() {
-    let setup = TriggerMarket()
+  @Test(arguments: [5, newestProtocolVersion])
+  func `INV-10: a reduce-only trigger shrinks to what is left and never flips a position`(version: ProtocolVersion) {
+    let setup = TriggerMarket(version: version)
     setup.market.order(Market.carol, .buy, future, 50_000, at: 94_000)
     setup.place(Setup.stop(.sell, 8_000, at: 90_000, level: 95_000, reduceOnly: true))
     setup.place(Setup.stop(.sell, 8_000, at: 90_000, level: 95_000, reduceOnly: true))
     setup.place(Setup.stop(.sell, 8_000, at: 90_000, level: 95_000, reduceOnly: true))
     // Against the position, it would only enlarge.
     setup.place(Setup.stop(.buy, 1_000, at: 99_000, level: 95_000, .atOrBelow, reduceOnly: true))
-    // Orders that rest already have the first claim.
+    // Under version 5, orders that rest already have the first claim (REDUCE-1).
     setup.market.order(Market.alice, .sell, future, 1_000, at: 120_000)
     setup.market.price(95_000)
     #expect(setup.fired.count == 4)
-    #expect(setup.position(Market.alice) == 1_000)
+    #expect(setup.position(Market.alice) == (version == 5 ? 1_000 : 0))
     #expect(setup.rejected == [.notReducing, .notReducing])
   }
 

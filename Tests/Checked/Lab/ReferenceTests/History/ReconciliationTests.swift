@@ -71,7 +71,7 @@ struct Follower {
         let isExcused = shrunk.contains(id) && order.remaining > record.remaining
         try #require(order.remaining == record.remaining || isExcused, "\(order) \(record)")
       } else if let record = engine.trading.tables.triggers[OrderKey(id)] {
-        try #require(order.state == .waiting && order.account == record.account)
+        try #require(order.state == (record.fired == nil ? .waiting : .open) && order.account == record.account)
         try #require(order.remaining == record.order.quantity, "\(order) \(record)")
         try #require(order.origin == .sealed || order.side == record.order.side && order.price == record.order.price)
       }

@@ -1,0 +1,37 @@
+// Exits and market stops, on the engine and the model together.
+
+import RandomMarkets
+import Testing
+
+@Suite struct ExitScenarioTests {
+  @Test(arguments: [
+    ExitScenario.stopBesideOffer, .closeBesideQuote, .ladder, .orderThatDoesNotTrade, .marginHeldByOrders, .marginCall,
+    .auction, .collateralised, .linkedOffer,
+  ])
+  func `REDUCE-1: an exit wins over its account's resting orders`(scenario: ExitScenario) {
+    #expect(scenario.violation() == nil)
+    #expect(scenario.violation(version: 5)?.hasPrefix("expected") == true)
+  }
+
+  @Test(arguments: [
+    ExitScenario.gap, .wideSpread, .loneBid, .haltAndAuction, .closedByHand, .reversal, .refusal, .liquidation, .ownEnd,
+  ])
+  func `REDUCE-2: a market stop lasts until its position is closed`(scenario: ExitScenario) {
+    #expect(scenario.violation() == nil)
+  }
+
+  @Test(arguments: [ExitScenario.gap, .wideSpread])
+  func `REDUCE-2: under version 5 the stop is gone, and the position stays`(scenario: ExitScenario) {
+    #expect(scenario.violation(version: 5)?.hasPrefix("expected: the stop sells") == true)
+  }
+
+  @Test func `REDUCE-2: random markets reach stops that keep trying`() {
+    var retries = 0
+    for seed: UInt64 in [1, 2, 3] {
+      var run = Differential(seed: seed)
+      #expect(run.run(commands: 1_200) == nil, "seed \(seed)")
+      retries += run.report.retryingStops
+    }
+    #expect(retries > 0)
+  }
+}

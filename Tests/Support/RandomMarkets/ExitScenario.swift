@@ -1,0 +1,322 @@
+// Scripts for exits (REDUCE-1) and market stops (REDUCE-2). The engine runs beside the model, and rolls each block back once.
+
+public import Clearing
+import Governance
+public import Primitives
+
+public enum ExitScenario: CaseIterable, Sendable {
+  case stopBesideOffer, closeBesideQuote, ladder, orderThatDoesNotTrade, marginHeldByOrders, marginCall, auction
+  case collateralised, linkedOffer
+  case gap, wideSpread, loneBid, haltAndAuction, closedByHand, reversal, refusal, liquidation, ownEnd
+
+  /// The first expectation that fails. An `observer` sees every block, in place of the model.
+  public func violation(
+    version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
+  ) -> String? {
+    var rules = TradingRules()
+    if self == .loneBid { rules.bandOfMark = 25_000 }
+    let market = DefaultMarket(version: version, traders: 4, hasModel: observer == nil, trading: rules)
+    market.observer = observer
+    let script = ExitScript(market: market, future: market.instrument(.future))
+    switch self {
+    case .stopBesideOffer: script.stopBesideOffer()
+    case .closeBesideQuote: script.closeBesideQuote()
+    case .ladder: script.ladder()
+    case .orderThatDoesNotTrade: script.orderThatDoesNotTrade()
+    case .marginHeldByOrders: script.marginHeldByOrders()
+    case .marginCall: script.marginCall()
+    case .auction: script.auction()
+    case .collateralised: script.collateralised()
+    case .linkedOffer: script.linkedOffer()
+    case .gap: script.gap()
+    case .wideSpread: script.wideSpread()
+    case .loneBid: script.loneBid()
+    case .haltAndAuction: script.haltAndAuction()
+    case .closedByHand: script.closedByHand()
+    case .reversal: script.reversal()
+    case .refusal: script.refusal()
+    case .liquidation: script.liquidation()
+    case .ownEnd: script.ownEnd()
+    }
+    return market.fault
+  }
+}
+
+private func usd(_ dollars: Int64) -> Amount { dollars * DefaultMarket.usd }
+
+/// Alice wants to get out, Bob has the other side of her positions, and Carol makes prices.
+private struct ExitScript {
+  let market: DefaultMarket
+  let future: InstrumentID
+  let alice: Int = 1
+  let bob: Int = 2
+  let carol: Int = 3
+
+  private var held: Quantity { market.lots(alice, future) }
+  private var stops: [TriggerView] { market.engine.triggers(of: DefaultMarket.id(alice)) }
+
+  /// The lots that remain of Alice's resting orders, oldest first.
+  private var resting: [Quantity] {
+    let orders = market.engine.account(DefaultMarket.id(alice))?.orders ?? []
+    return orders.sorted { $0.id < $1.id }.map(\.remaining)
+  }
+
+  private func sale(
+    _ lots: Quantity, of id: InstrumentID? = nil, at price: Int64, _ force: TimeInForce = .gtc, reduceOnly: Bool = true
+  ) -> PlaceOrder {
+    PlaceOrder(
+      instrument: id ?? future, side: .sell, quantity: lots, price: usd(price), timeInForce: force,
+      reduceOnly: reduceOnly)
+  }
+
+  /// A stop with the limit that clients give it, 1 % below its level. It is a market stop where the version has those.
+  private func stop(_ lots: Quantity, of id: InstrumentID? = nil, at level: Int64 = 98_000, reduceOnly: Bool = true)
+    -> TriggerOrder
+  {
+    TriggerOrder(
+      order: sale(lots, of: id, at: level * 99 / 100, .ioc, reduceOnly: reduceOnly), source: .mark,
+      condition: .atOrBelow, level: usd(level), isMarket: market.engine.rules.retriesStops)
+  }
+
+  private func send(_ action: Action, gets code: RejectionCode? = nil) {
+    let found = market.act(alice, action)
+    market.expect(found == code, "\(code?.name ?? "success") of \(action), not \(found?.name ?? "success")")
+  }
+
+  private func bid(_ lots: Quantity, at price: Int64) {
+    let order = PlaceOrder(instrument: future, side: .buy, quantity: lots, price: usd(price))
+    market.expect(market.act(carol, .place(order)) == nil, "a bid")
+  }
+
+  private func setState(_ state: InstrumentState) {
+    market.expect(market.act(DefaultMarket.authority, .setState(future, state)) == nil, "the state \(state)")
+  }
+
+  // MARK: Exits
+
+  func stopBesideOffer() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.place(sale(1_000, at: 110_000, reduceOnly: false)))
+    var limited = stop(1_000)
+    limited.isMarket = false
+    send(.trigger(limited))
+    bid(5_000, at: 97_900)
+    market.run(1, at: usd(97_950))
+    market.expect(held == 0 && resting == [], "the stop sells, and the offer does not stay to open a short")
+  }
+
+  func closeBesideQuote() {
+    market.trade(alice, 1_000, future, with: bob)
+    let quote = Quote(
+      instrument: future, bidPrice: usd(99_950), bidQuantity: 1_000, askPrice: usd(100_050), askQuantity: 3_000)
+    send(.quote([quote]))
+    bid(5_000, at: 99_900)
+    send(.place(sale(4_000, at: 99_000, .fok)))
+    market.expect(held == 0, "the close is cut to the position, and passes her own bid")
+    market.expect(resting == [2_000], "her ask reaches as far beyond the position as before")
+    send(.place(sale(1, at: 99_000, .ioc)), gets: .notReducing)
+  }
+
+  func ladder() {
+    market.trade(alice, 3_000, future, with: bob)
+    for price: Int64 in [110_000, 105_000] { send(.place(sale(1_000, at: price))) }
+    send(.place(sale(1_000, at: 120_000, reduceOnly: false)))
+    bid(5_000, at: 99_900)
+    send(.place(sale(1_500, at: 99_900)))
+    market.expect(held == 1_500 && resting == [500, 1_000], "reduce-only offers go first, from the furthest")
+    for _ in 0..<5 { send(.place(sale(1, at: 99_900, .ioc))) }
+    market.expect(held == 1_495 && resting == [495, 1_000], "dust cuts no more than it sells")
+  }
+
+  func orderThatDoesNotTrade() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.place(sale(1_000, at: 110_000)))
+    send(.place(sale(1_000, at: 105_000)), gets: .notReducing)
+    send(.place(sale(1_000, at: 99_000, .ioc)))
+    bid(400, at: 99_900)
+    send(.place(sale(1_000, at: 99_000, .fok)), gets: .cannotFill)
+    market.expect(held == 1_000 && resting == [1_000], "an exit that does not trade leaves the offer alone")
+  }
+
+  /// Alice holds a calendar spread, and her offer of another future uses most of her margin.
+  func marginHeldByOrders() {
+    let later = market.instrument(.future, day: 7)
+    market.trade(alice, 1_000, future, with: bob)
+    market.trade(alice, -1_000, later, with: bob)
+    market.expect(market.order(alice, -1_000, later, above: usd(500)) == nil, "an offer")
+    market.withdraw(alice, leaving: usd(30_000))
+    bid(1_000, at: 99_900)
+    send(.place(sale(1_000, at: 99_900, .ioc)))
+    market.expect(held == 0 && resting == [], "the hedge is sold, and the offer that held its margin goes")
+  }
+
+  func marginCall() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.place(sale(1_000, at: 110_000, reduceOnly: false)))
+    market.withdraw(alice)
+    bid(1_000, at: 94_900)
+    market.run(1, at: usd(95_000))
+    market.expect(market.engine.statistics.marginCalls == 1 && resting == [1_000], "a margin call")
+    for _ in 0..<4 { market.tick() }
+    send(.place(sale(1_000, at: 94_900, .ioc)))
+    market.expect(held == 0 && resting == [], "she closes under a margin call, on a price that is four seconds old")
+  }
+
+  func auction() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.place(sale(1_000, at: 110_000)))
+    setState(.auction)
+    bid(1_000, at: 99_900)
+    send(.place(sale(2_000, at: 99_000)))
+    market.expect(resting == [1_000], "the exit takes the offer's place")
+    setState(.open)
+    market.run(1)
+    market.expect(held == 0, "and trades when the auction ends")
+  }
+
+  func collateralised() {
+    let call = market.instrument(.call, strike: usd(100_000))
+    send(.setMarginMode(collateralised: true))
+    market.trade(alice, 1_000, call, with: bob)
+    send(.place(sale(1_000, of: call, at: 5_000, reduceOnly: false)))
+    market.order(carol, 1_000, call, above: usd(-10))
+    send(.place(sale(1_000, of: call, at: 1_000, .ioc)))
+    market.expect(market.lots(alice, call) == 0 && resting == [], "the call is sold, and no naked offer stays")
+  }
+
+  func linkedOffer() {
+    market.trade(alice, 2_000, future, with: bob)
+    send(.linked(LinkedOrders(kind: .oneCancelsOther, order: sale(2_000, at: 110_000), triggers: [stop(2_000)])))
+    bid(500, at: 99_900)
+    send(.place(sale(500, at: 99_900, .ioc)))
+    market.expect(resting == [1_500] && stops.map(\.order.quantity) == [1_500], "the bracket follows the position")
+  }
+
+  // MARK: Market stops
+
+  func gap() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.place(sale(1_000, at: 110_000)))
+    send(.trigger(stop(5_000)))
+    bid(400, at: 96_900)
+    market.run(1, at: usd(97_000))
+    market.expect(held == 600 && resting == [600], "the stop sells what the book has after the gap")
+    market.expect(stops.map(\.order.quantity) == [600] && stops.first?.fired != nil, "and shows that it is trying")
+    let before = market.events.count
+    market.run(3, at: usd(99_000))
+    market.expect(market.events[before...].allSatisfy { $0.tag == .price }, "no events while nothing can trade")
+    bid(100, at: 98_950)
+    market.run(1)
+    for price: Int64 in [98_900, 98_800] { bid(300, at: price) }
+    market.run(1)
+    market.expect(held == 0 && stops == [] && resting == [], "it sells the rest, although the price has come back")
+  }
+
+  func wideSpread() {
+    let call = market.instrument(.call, strike: usd(100_000))
+    market.trade(alice, 1_000, call, with: bob)
+    send(.trigger(stop(1_000, of: call, at: 1_500)))
+    market.order(carol, 1_000, call, above: usd(1_180) - market.mark(call))
+    market.run(1, at: usd(99_030))
+    let spread = market.mark(call) - usd(1_180)
+    market.expect(spread > market.mark(call) / 100 && spread < market.mark(call) / 20, "a bid about 2 % below the mark")
+    market.expect(market.lots(alice, call) == 0, "the stop sells the call")
+  }
+
+  /// The band is 2.5 % wide.
+  func loneBid() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(1_000)))
+    bid(500, at: 95_500)
+    bid(500, at: 94_000)
+    market.run(5, at: usd(97_000))
+    market.expect(held == 1_000, "a bid 1.5 % below the mark waits five seconds")
+    market.run(1)
+    market.expect(held == 500, "and then trades")
+    market.run(10, every: 3)
+    market.expect(held == 500 && stops.count == 1, "a bid outside the band never does")
+  }
+
+  func haltAndAuction() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(1_000)))
+    market.run(1, at: usd(97_000))
+    bid(1_000, at: 96_900)
+    for state in [InstrumentState.halted, .auction] {
+      setState(state)
+      market.run(2)
+      market.expect(held == 1_000 && stops.count == 1, "the stop waits while the instrument is \(state)")
+    }
+    setState(.open)
+    market.run(1)
+    market.expect(held == 0 && stops == [], "and sells afterwards")
+  }
+
+  func closedByHand() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(1_000)))
+    bid(1_000, at: 90_000)
+    market.run(12, at: usd(97_000), every: 3)
+    market.expect(held == 1_000, "without a band, a future is never sold more than 5 % below its mark")
+    market.trade(alice, -1_000, future, with: bob)
+    market.run(1)
+    market.expect(stops == [], "the stop ends with its position")
+  }
+
+  func reversal() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(3_000, reduceOnly: false)))
+    bid(400, at: 96_900)
+    market.run(1, at: usd(97_000))
+    bid(5_000, at: 96_900)
+    market.run(1)
+    market.expect(held == 0 && stops == [], "later attempts only close")
+    market.trade(alice, 1_000, future, with: bob)
+    send(.trigger(stop(9_000, at: 96_950, reduceOnly: false)))
+    market.run(1, at: usd(96_940))
+    market.expect(held == -3_400 && stops == [], "the first attempt may reverse the position")
+  }
+
+  /// Alice cannot afford the other leg of her calendar spread alone.
+  func refusal() {
+    let later = market.instrument(.future, day: 7)
+    market.trade(alice, 1_000, future, with: bob)
+    market.trade(alice, -1_000, later, with: bob)
+    market.withdraw(alice, leaving: usd(12_000))
+    send(.trigger(stop(1_000)))
+    bid(1_000, at: 96_900)
+    market.run(3, at: usd(97_000))
+    market.expect(held == 1_000 && stops.count == 1, "a stop that margin refuses stays")
+    market.act(DefaultMarket.bank, .transfer(to: DefaultMarket.id(alice), amount: usd(20_000)))
+    market.run(1)
+    market.expect(held == 0, "and sells after a deposit")
+  }
+
+  func liquidation() {
+    market.trade(alice, 1_000, future, with: bob)
+    market.withdraw(alice)
+    send(.trigger(stop(1_000, at: 90_000)))
+    bid(1_000, at: 92_900)
+    market.run(8, at: usd(93_000))
+    market.expect(held > 0 && held < 1_000, "the house sells a part")
+    market.expect(stops.count == 1, "the stop still guards the rest")
+  }
+
+  func ownEnd() {
+    market.trade(alice, 1_000, future, with: bob)
+    var timed = stop(1_000)
+    timed.order.timeInForce = .fok
+    send(.trigger(timed), gets: .badTrigger)
+    timed.order.timeInForce = .gth
+    timed.order.goodTill = Int64(market.engine.height) + 5
+    var named = stop(1_000)
+    named.order.clientID = 7
+    for trigger in [timed, named] { send(.trigger(trigger)) }
+    market.run(3, at: usd(97_000))
+    market.expect(stops.count { $0.fired != nil } == 2, "both stops are trying")
+    market.run(1)
+    market.expect(stops.count == 1, "one has reached its height")
+    send(.cancel(.client(7)))
+    market.expect(stops == [] && held == 1_000, "and the other is cancelled")
+  }
+}
