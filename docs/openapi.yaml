@@ -3351,6 +3351,12 @@ components:
           description: "atOrAbove or atOrBelow"
         level:
           $ref: "#/components/schemas/Decimal"
+        market:
+          type: boolean
+          description: "Present, and true, for a market stop (REDUCE-2). Its price is a limit only if it has no position to close."
+        firedAt:
+          type: string
+          description: "Present once a market stop has fired: the time of that, in ISO 8601. It is then still trying to trade its quantity."
         partner:
           type: ["string", "null"]
           description: "The OCO trigger that is cancelled when this one fires."

@@ -10,6 +10,7 @@ from hashlib import sha256
 import novation as n
 from novation._actions import encode_actions
 from novation._rfq import _decode, read_quote
+from novation._triggers import with_fixed_limits
 from test_encoding import ACTIONS, CALL, FILE, FUTURE, NAMES, PUT, VECTORS, header
 
 OTHER = VECTORS["revoke"]["actions"][0]["key"]
@@ -114,6 +115,21 @@ class ActionTests(unittest.TestCase):
             n.Stop.market(future, "sell", 1, 90_000, slippage=1)
         with self.assertRaisesRegex(n.InvalidInput, "only for a future"):
             n.Stop.market(replace(future, name=PUT, kind="put"), "sell", 1, 3000, source="index")
+
+    def test_a_stop_without_a_limit_is_a_market_stop_where_the_network_has_those(self) -> None:
+        terms = {"name": FUTURE, "underlying": "BTC", "kind": "future", "expiry": str(TIME), "state": "open"}
+        future = n.Instrument.read({**terms, "tick": "5", "lot": "1", "markPrice": "100200", "index": "100000"})
+        market = n.Stop.market(future, "sell", 1, 90_000)
+        limited = n.Stop.market(future, "sell", 1, 90_000, slippage="0.01")
+        pairs = zip(*encode_actions([market, limited], NAMES), strict=True)
+        self.assertEqual([pair for pair in pairs if pair[0] != pair[1]], [(2, 0)])
+        entry = n.Place(FUTURE, "buy", 1, 100_000)
+        for action, earlier in (
+            (market, limited),
+            (n.OneCancelsOther(entry, market), n.OneCancelsOther(entry, limited)),
+            (n.OneTriggersOther(entry, [market]), n.OneTriggersOther(entry, [limited])),
+        ):
+            self.assertEqual(with_fixed_limits(action), earlier)
 
     def test_bytes_from_others_are_checked_before_they_are_signed(self) -> None:
         self.assertEqual(read_quote(FIRM.text, FILE["chainId"], NAMES), FIRM)

@@ -57,7 +57,8 @@ private struct ExitScript {
 
   /// The lots that remain of Alice's resting orders, oldest first.
   private var resting: [Quantity] {
-    let orders = market.engine.account(DefaultMarket.id(alice))?.orders ?? []
+    var house = market.engine
+    let orders = house.account(DefaultMarket.id(alice))?.orders ?? []
     return orders.sorted { $0.id < $1.id }.map(\.remaining)
   }
 

@@ -211,7 +211,9 @@ class Queries(Session):
 
     @operation
     async def status(self) -> models.Status:
-        return await self._query("/v1/status", models.Status.read)
+        status = await self._query("/v1/status", models.Status.read)
+        self._protocol_version = max(self._protocol_version, status.protocol_version)
+        return status
 
     @operation
     async def genesis(self) -> models.Genesis:

@@ -53,6 +53,8 @@ class Session:
         self._pool: Pool = Pool([make_node(Endpoint(address, trust)) for address in addresses], pinned_chain, timeout)
         self._group_key: str | None = group_key
         self._is_connected: bool = False
+        # The highest that a status has shown, or 0 before the first.
+        self._protocol_version: int = 0
         self._market: MarketMemory = MarketMemory()
         self._signed_ids: SignedClientIDs = SignedClientIDs()
 

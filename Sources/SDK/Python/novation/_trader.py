@@ -24,6 +24,7 @@ from ._queries import Queries
 from ._rfq import FirmQuote, read_quote, sign_quote
 from ._sealing import padded_body, random_scalar, sealed_action
 from ._transaction import Header, Transaction
+from ._triggers import MARKET_STOP_VERSION, with_fixed_limits
 from ._wire import Amount, duration, to_units
 
 T = TypeVar("T")
@@ -73,7 +74,9 @@ class Trading:
         allow_far_price: skips the comparison with the marks. That warns of a mistyped price, or raises
             `InvalidInput` if the trader is `strict`.
         """
-        encoded = encode_actions(await self._with_present_prices(actions, sealed=sealed), self._client._names)
+        await self._look_for_market_stops(actions)
+        completed = await self._with_present_prices(actions, sealed=sealed)
+        encoded = encode_actions(self._with_known_stops(completed), self._client._names)
         if self._needs_check(client_id, allow_far_price):
             guard = self._guard(client_id)
             await (guard.check_sealed(actions) if sealed else guard.check(actions))
@@ -108,11 +111,17 @@ class Trading:
         lifetime: float | None = None,
         allow_far_price: bool = False,
     ) -> Transaction:
-        """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash."""
+        """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash.
+
+        An `AsyncTrader` cannot ask for the protocol version here. So it signs a market stop as such only if its client
+        has read a `status` before, and otherwise gives it a fixed limit.
+        """
         self._require_connection()
         is_blocking = isinstance(self, Blocking)
+        if is_blocking:
+            run_blocking(self._look_for_market_stops(actions))
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
-        encoded = encode_actions(completed, self._client._names)
+        encoded = encode_actions(self._with_known_stops(completed), self._client._names)
         if self._needs_check(client_id, allow_far_price):
             self._guard(client_id).check_from_memory(actions)
         return self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime).sign(encoded)
@@ -203,6 +212,19 @@ class Trading:
                 wanted = f"client ID {action.client_id}" if action.order is None else f"ID {action.order}"
                 raise InvalidInput(f"the account has no open order with {wanted}")
         return completed
+
+    async def _look_for_market_stops(self, actions: Sequence[Action]) -> None:
+        """Reads the protocol version if the actions depend on it. A network that has market stops keeps them."""
+        if self._with_known_stops(actions) != list(actions):
+            try:
+                await finished(self._client.status())
+            except ReadError as error:
+                raise NotSent(str(error), error.code) from None
+
+    def _with_known_stops(self, actions: Sequence[Action]) -> list[Action]:
+        """The actions without market stops, unless the network is known to have them."""
+        has_market_stops = self._client._protocol_version >= MARKET_STOP_VERSION
+        return list(actions) if has_market_stops else [with_fixed_limits(action) for action in actions]
 
     def _require_connection(self) -> None:
         if not self._client._is_connected:

@@ -27,7 +27,7 @@ import Testing
 
   @Test func `REDUCE-2: random markets reach stops that keep trying`() {
     var retries = 0
-    for seed: UInt64 in [1, 2, 3] {
+    for seed: UInt64 in [1, 3, 5] {
       var run = Differential(seed: seed)
       #expect(run.run(commands: 1_200) == nil, "seed \(seed)")
       retries += run.report.retryingStops

@@ -63,7 +63,7 @@ class AccountData(Shared):
         orders = [
             order
             for order in await self._recorded(set(live), name)
-            if period.holds(order.placed) and wants_triggers in (None, order.state == "waiting")
+            if period.holds(order.placed) and wants_triggers in (None, isinstance(live[order.id], WaitingTrigger))
         ]
         return [self._structures.order(row, live[row.id]) for row in (orders if limit is None else period.cut(orders))]
 
@@ -154,6 +154,9 @@ class AccountData(Shared):
             except ReadError as error:
                 if error.code != "notFound":
                     raise
+                # A market stop that has fired is open, but in no book.
+                if order.origin in ("trigger", "sealed"):
+                    live = (await self._live_orders(order.instrument)).get(order.id)
         return self._structures.order(order, live)
 
     async def _recorded(self, ids: set[int], name: str | None) -> list[AccountOrder]:

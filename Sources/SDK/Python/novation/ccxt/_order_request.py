@@ -50,7 +50,10 @@ class OrderRequest:
     def is_retry_of(self, order: AccountOrder, exchange: Any, market: dict[str, Any]) -> bool:
         """Whether it asks for the same as the order that has its client ID. A market order's limit moves meanwhile."""
         amount = rounded_amount(exchange, market["symbol"], self._amount)
-        if (order.instrument, order.side, order.quantity) != (market["id"], self._side, amount):
+        # A reduce-only order is cut to its position, and so is a market stop that has fired.
+        may_be_cut = self._is_reduce_only or (self.kind == "market" and self._level_name is not None)
+        has_amount = order.quantity == amount or (may_be_cut and order.state != "waiting" and order.quantity < amount)
+        if (order.instrument, order.side) != (market["id"], self._side) or not has_amount:
             return False
         if (order.origin == "trigger") != (self._level_name is not None):
             return False
@@ -77,7 +80,10 @@ class OrderRequest:
             reduce_only=self._is_reduce_only,
             client_id=self.client_id,
         )
-        return order if level is None else self._trigger_class(contract, source)(order, level, source=source)
+        if level is None:
+            return order
+        has_own_limit = self._price is not None or "slippage" in self._params or self._time_in_force == "FOK"
+        return self._trigger_class(contract, source)(order, level, source=source, keeps_trying=not has_own_limit)
 
     def _reference_price(self, contract: Instrument) -> Decimal:
         """What a market order's slippage counts from. With an empty book the order is sent too, and trades nothing."""

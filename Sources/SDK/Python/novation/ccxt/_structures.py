@@ -189,7 +189,7 @@ class Structures:
             **self._time(order.placed),
             "clientOrderId": _text(order.client_id),
             "lastUpdateTimestamp": milliseconds(order.time),
-            "type": "limit",
+            "type": "market" if isinstance(live, WaitingTrigger) and live.market else "limit",
             "side": order.side,
             **_time_in_force(order.time_in_force, is_post_only),
             "reduceOnly": live.reduce_only if live else None,
@@ -204,6 +204,8 @@ class Structures:
         """A new order from its receipt, which has the fills but no time."""
         order, result = action.order if isinstance(action, Trigger) else action, receipt.orders[0]
         cost = _sum(fill.price * fill.quantity for fill in receipt.fills)
+        # A reduce-only order may have been cut to its position.
+        amount = result.filled + result.remaining if order.reduce_only else order.quantity
         return {
             **self.changed_order(result, receipt.document["orders"][0]),
             "type": kind,
@@ -211,7 +213,7 @@ class Structures:
             **_time_in_force(order.time_in_force, order.post_only),
             "reduceOnly": order.reduce_only,
             **self._trigger_price(action.level if isinstance(action, Trigger) else None),
-            **self._numbers(price=result.price or order.price, amount=order.quantity, filled=result.filled),
+            **self._numbers(price=result.price or order.price, amount=amount, filled=result.filled),
             **self._numbers(cost=cost, average=_ratio(cost, result.filled)),
             **self._fee(_sum(fill.fee for fill in receipt.fills)),
             "trades": list(map(self._taken, receipt.fills, receipt.document["fills"])),

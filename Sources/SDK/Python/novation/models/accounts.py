@@ -50,6 +50,10 @@ class WaitingTrigger(Model):
     source: str
     when: str
     level: Decimal
+    # True for a market stop, whose `price` is no limit while it has a position to close.
+    market: bool | None
+    # When a market stop has fired. It is then still trying to trade `quantity`.
+    fired_at: datetime | None
     partner: int | None
     parent: int | None
     client_id: int | None
