@@ -130,7 +130,8 @@ extension Model {
       (order.price, order.quantity) = (price, stop.order.quantity - traded)
       let saved = state
       do throws(Rejection) {
-        traded += try submit(order, id: id, stop.account, placed: stop.placed, path: .firedTrigger, keepsRest: true).filled
+        traded += try submit(order, id: id, stop.account, placed: stop.placed, path: .firedTrigger, keepsRest: true)
+          .filled
       } catch {
         state = saved
         break

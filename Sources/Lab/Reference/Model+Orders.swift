@@ -69,7 +69,7 @@ extension Model {
     if !isExit {
       try requireReserve(for: entry)
       try requireAddOn(for: entry, path)
-    } else if hasAddOn, isShortOfAddOn(account) {
+    } else if isShortOfAddOn(account) {
       reach(.exemption(.closingOrder))
     }
     let atMark = entry.part(entry.quantity, at: Int64(mark(order.instrument)) * 1_000)

@@ -23,11 +23,11 @@ public struct TriggerOrder: Hashable, Sendable {
   public var order: PlaceOrder
   public var source: TriggerSource
   public var condition: TriggerCondition
-  /// 1e-6 USD: per contract for the mark, of the underlying for the index.
-  public var level: Price
   /// REDUCE-2: the trader has given no limit. Once it has fired it follows the mark, and keeps trying until the position is
   /// closed. The order's price then counts only if there is no position to close.
   public var isMarket: Bool
+  /// 1e-6 USD: per contract for the mark, of the underlying for the index.
+  public var level: Price
 
   public init(
     order: PlaceOrder, source: TriggerSource, condition: TriggerCondition, level: Price, isMarket: Bool = false

@@ -40,7 +40,9 @@ extension Trading {
     let beyondPosition = 0 - market.portfolios.lots(taker.account, taker.instrument).closable(taker.side)
     cutOrders(by: min(claimed, beyondPosition), for: taker, in: &market)
     // An exit that was admitted as covered must leave the account so, even if it has used its other orders' margin.
-    if taker.role == .covered, !market.portfolios.isCovered(taker.account) { cancelOtherOrders(for: taker, in: &market) }
+    if taker.role == .covered, !market.portfolios.isCovered(taker.account) {
+      cancelOtherOrders(for: taker, in: &market)
+    }
   }
 
   /// Takes lots from the orders on the exit's side. Only a few of the newest are ranked at a time, so that the work does

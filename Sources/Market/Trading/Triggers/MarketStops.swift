@@ -70,7 +70,8 @@ extension Trading {
     }
     if unfilled > 0 {
       market.emit(
-        .orderCancelled(id, account: stop.account, instrument: stop.order.instrument, remaining: unfilled, .timeInForce))
+        .orderCancelled(id, account: stop.account, instrument: stop.order.instrument, remaining: unfilled, .timeInForce)
+      )
     }
     release(id, stop, in: &market)
   }
@@ -147,7 +148,8 @@ extension Trading {
       lastPrice = price
       // An order that is refused, or finds its maker unable to trade, has cost work that no event shows.
       market.block.charge(work: 1)
-      guard let taker = try? admitAndMatch(order, id: id, at: place, placed: stop.placed, origin: .marketStop, in: &market)
+      guard
+        let taker = try? admitAndMatch(order, id: id, at: place, placed: stop.placed, origin: .marketStop, in: &market)
       else { break }
       order.quantity = taker.remaining
       fillsLeft -= max(1, taker.fills)

@@ -51,7 +51,7 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     }
     expect(report.trades > 1_500 && report.marginCalls > 5 && report.settled > 200 && report.rollbacks > 200)
     expect(report.comboTrades > 50 && report.negotiatedTrades > 100 && report.auctions > 5)
-    expect(report.firedTriggers > 200 && report.endedLeases > 50)
+    expect(report.firedTriggers > 200 && report.retryingStops > 0 && report.endedLeases > 50)
     // The rules of version 2, also from the middle of a run.
     expect(report.upgrades > 5 && report.upgradesInWindow > 1)
     expect(report.forecastBlocks > 500 && report.cooldownBlocks > 50 && report.sharedDelays > 2)

@@ -24,14 +24,4 @@ import Testing
   func `REDUCE-2: under version 5 the stop is gone, and the position stays`(scenario: ExitScenario) {
     #expect(scenario.violation(version: 5)?.hasPrefix("expected: the stop sells") == true)
   }
-
-  @Test func `REDUCE-2: random markets reach stops that keep trying`() {
-    var retries = 0
-    for seed: UInt64 in [1, 3, 5] {
-      var run = Differential(seed: seed)
-      #expect(run.run(commands: 1_200) == nil, "seed \(seed)")
-      retries += run.report.retryingStops
-    }
-    #expect(retries > 0)
-  }
 }
