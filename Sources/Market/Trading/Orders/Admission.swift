@@ -81,8 +81,6 @@ extension Trading {
     let mustReduce = state == .reduceOnly || market.terms.controls.restricts(order.instrument.underlying)
     let role = try checkRisk(
       of: order, place.account, place.instrument, mustReduce: mustReduce, isExit: isExit, in: &market)
-    let role = try checkRisk(
-      of: order, place.account, place.instrument, mustReduce: mustReduce, isExit: isExit, in: &market)
     if market.marks.countsGaps {
       try market.requireGapRoom(for: order.side.sign * order.quantity, limit: order.price, at: place)
     }
