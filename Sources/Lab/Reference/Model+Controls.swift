@@ -1,4 +1,4 @@
-// The risk manager and the measures for an underlying: HALT-1 to HALT-8.
+// The risk manager and the measures for an underlying: HALT-1 to HALT-8, and HALT-12.
 
 import Clearing
 import Governance
@@ -18,7 +18,14 @@ extension Model {
     controls.measures.filter { $0.measure.kind == kind && $0.measure.underlying == underlying }
   }
 
-  func isHalted(_ underlying: UnderlyingID) -> Bool { !measures(.halt, underlying).isEmpty }
+  func isHalted(_ underlying: UnderlyingID) -> Bool {
+    !measures(.halt, underlying).isEmpty || !doubters(of: underlying).isEmpty
+  }
+
+  /// HALT-12: whose measures put the index in doubt.
+  func doubters(of underlying: UnderlyingID) -> [ActiveMeasure.Source] {
+    measures(.doubtPrice, underlying).map(\.source)
+  }
 
   func isRestricted(_ underlying: UnderlyingID) -> Bool {
     isHalted(underlying) || !measures(.reduceOnly, underlying).isEmpty
@@ -60,7 +67,7 @@ extension Model {
     let isAuthority = signer == inForce.listingAuthority
     switch change {
     case .lift where isAuthority: try changeMeasure(change, by: .listingAuthority)
-    case .impose(let measure, _) where isAuthority && measure.kind != .margin:
+    case .impose(let measure, _) where isAuthority && [.halt, .reduceOnly].contains(measure.kind):
       try changeMeasure(change, by: .listingAuthority)
     case .impose where signer == controls.manager: try changeMeasure(change, by: .riskManager)
     default: throw Rejection(.notAuthorized)
@@ -87,6 +94,12 @@ extension Model {
     guard measure.fault == nil, source != .riskManager || span <= Self.measureLifetime else {
       throw Rejection(.badTerms)
     }
+    var span = span
+    if measure.kind == .doubtPrice {
+      let longest = (source == .quorum ? 3_600 : 300) * Self.second
+      guard span <= longest else { throw Rejection(.badTerms) }
+      if span == 0 { span = longest }
+    }
     let alike = measures(measure.kind, measure.underlying)
     let managers = alike.first { $0.source == .riskManager }
     var until: Timestamp? = span == 0 ? nil : state.timestamp + span
@@ -104,6 +117,10 @@ extension Model {
     let entry = ActiveMeasure(measure, by: source, until: until)
     controls.measures = controls.measures.filter { !alike.contains($0) || $0.source != source } + [entry]
     state.emit(.measure(MeasureEvent(.imposed, entry)))
+    if measure.kind == .doubtPrice {
+      state.feeds[Series(underlying: measure.underlying)]?.confidence = 0
+      revalue()
+    }
     guard source == .quorum else { return }
     controls.begun[measure.underlying]?[measure.kind] = nil
     if let managers, managers.measure.raisePercent <= measure.raisePercent { endMeasure(managers, .confirmed) }
@@ -121,7 +138,7 @@ extension Model {
     controls.measures.removeAll { $0 == entry }
     state.emit(.measure(MeasureEvent(how, entry)))
     // HALT-7
-    let (underlying, wasHalt) = (entry.measure.underlying, entry.measure.kind == .halt)
+    let (underlying, wasHalt) = (entry.measure.underlying, [.halt, .doubtPrice].contains(entry.measure.kind))
     guard how != .confirmed, !isHalted(underlying) else { return }
     if wasHalt { reopen(underlying) }
     let stale = state.orders.values.filter { order in

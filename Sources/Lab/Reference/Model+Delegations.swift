@@ -77,7 +77,9 @@ extension Model {
       if let order = linked.order { try permitTrade(order, terms) }
     case .amend(let amend):
       let order = try find(amend.order, account)
-      try permitTrade(order.instrument, amend.quantity == 0 ? order.remaining : amend.quantity, terms)
+      var lots = amend.quantity == 0 && !amend.isTotal ? order.remaining : amend.quantity
+      if amend.isTotal, lots > 0 { lots -= min(lots, order.quantity - order.remaining) }
+      try permitTrade(order.instrument, lots, terms)
     case .quote(let quotes):
       for quote in quotes { try permitTrade(quote.instrument, max(quote.bidQuantity, quote.askQuantity), terms) }
     case .createCombo(let legs): for leg in legs { try permitTrade(leg.instrument, 0, terms) }

@@ -232,6 +232,13 @@ extension Model {
     guard let instrument = state.instruments[old.instrument] else { throw Rejection(.unknownInstrument) }
     guard instrument.state.isTrading, !isHalted(old.instrument.underlying) else { throw Rejection(.instrumentNotOpen) }
     var amend = amend
+    let filled = old.quantity - old.remaining
+    if amend.isTotal {
+      // AMEND-1
+      guard amend.quantity >= 0 else { throw Rejection(.badQuantity) }
+      guard amend.quantity > filled else { return try cancel(.order(old.id), place, account) }
+      amend.quantity -= filled
+    }
     if amend.quantity == 0 { amend.quantity = old.remaining }
     guard amend.quantity > 0, amend.quantity <= Self.maxQuantity, amend.quantity % instrument.lot == 0 else {
       throw Rejection(.badQuantity)
@@ -249,6 +256,7 @@ extension Model {
       slides: old.slides, reduceOnly: old.reduceOnly, selfTrade: old.selfTrade, clientID: old.clientID,
       label: old.label, display: min(old.display, amend.quantity))
     let placed = try submit(order, id: old.id, account, placed: old.placed, old.isQuote, path: path)
+    if protocolRules.amendsToTotal { state.orders[old.id]?.quantity += filled }
     report(order, placed, place)
   }
 

@@ -71,10 +71,13 @@ extension Model {
       feed.volatilities = (0..<9).map { pillar in median(fresh.map { $0.volatilities[pillar] }) }
     }
     feed.confidence = confidence(fresh, feed, around: protocolRules.pricesCheapCoins ? middle : feed.price)
-    if series.expiry == 0, !isInDoubt(feed) {
+    // HALT-12: only a quorum's doubt keeps a round out of the settlement price.
+    let doubters = series.expiry == 0 ? doubters(of: series.underlying) : []
+    if series.expiry == 0, !isInDoubt(feed), !doubters.contains(.quorum) {
       state.history[series.underlying, default: []].append(
         PastIndex(round: round, marketTime: feed.marketTime, price: feed.price))
     }
+    if !doubters.isEmpty { feed.confidence = 0 }
     if series.expiry == 0, feed.confidence >= 550_000 { followRange(series.underlying, middle, feed.marketTime) }
     let wasCarried = isCarried(series)
     publish(bounded(feed, of: series), of: series)

@@ -110,7 +110,8 @@ struct OrderDraft {
       (order.state, order.remaining) = (isPrevented ? .cancelled : .filled, 0)
       order.cancelReason = isPrevented ? .selfTrade : nil
     }
-    order.price = lastLimit ?? order.price
+    // An amendment to a total that was filled already is a cancel, and its price never applied (AMEND-1).
+    if order.cancelReason != .requested { order.price = lastLimit ?? order.price }
     if !changes.contains(.placed),
       before.price != nil && order.price != before.price || order.quantity != before.quantity
     {

@@ -1,4 +1,4 @@
-// Halts, reduce-only trading and margin raises as documents, and the one source of the sentences about them.
+// Halts, doubts of a price, reduce-only trading and margin raises as documents, and the one source of the sentences about them.
 
 public import ClearingModel
 import Governance
@@ -7,7 +7,7 @@ public import Primitives
 
 public struct MeasureDocument: Codable, Sendable {
   public let underlying: String
-  /// halt | reduceOnly | margin
+  /// halt | reduceOnly | margin | doubtPrice
   public let kind: String
   /// What is added to the initial margin.
   public let raisePercent: Int
@@ -34,6 +34,7 @@ public struct MeasureDocument: Codable, Sendable {
       case .halt: "\(symbol) is halted"
       case .reduceOnly: "\(symbol) is made reduce-only"
       case .margin: "\(symbol)'s initial margin is raised \(measure.raisePercent) %"
+      case .doubtPrice: "\(symbol) is halted, and its price put in doubt,"
       }
     let end = entry.until.map { ISO8601.format($0 / Duration64.second * Duration64.second) } ?? "further notice"
     let proviso = entry.source == .riskManager ? ", or longer if a quorum confirms it" : ""
@@ -63,8 +64,11 @@ extension MeasureChange {
         case .halt: "halt \(symbol)"
         case .reduceOnly: "make \(symbol) reduce-only"
         case .margin: "raise the initial margin of \(symbol) by \(measure.raisePercent) %"
+        case .doubtPrice: "halt \(symbol) and doubt its price"
         }
-      let span = seconds == 0 ? "until further notice" : "for \(TimeSpan.format(Int64(seconds) * Duration64.second))"
+      var length = Int64(seconds) * Duration64.second
+      if seconds == 0, measure.kind == .doubtPrice { length = RiskControls.quorumsDoubtMax }
+      let span = length == 0 ? "until further notice" : "for \(TimeSpan.format(length))"
       return "\(effect) \(span)\(measure.quotedReason)"
     }
   }
@@ -80,6 +84,7 @@ extension Measure.Kind {
     case .halt: "halt"
     case .reduceOnly: "reduce-only restriction"
     case .margin: "margin raise"
+    case .doubtPrice: "price doubt"
     }
   }
 }

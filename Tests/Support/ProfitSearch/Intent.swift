@@ -95,9 +95,10 @@ struct Intent {
     switch tag {
     case .place: return send(.place(styled(order(size))))
     case .cancel: return send(.cancel(gene.pick(.variant, [.all, .instrument(id), .side(side), .quotes, .triggers])))
-    case .amend:
+    case .amend, .amendToTotal:
       let resting = orders(of: actor)
       let number = (resting.first { $0.instrument == id } ?? resting.first)?.id ?? 0
+      if tag == .amendToTotal { return send(.amend(AmendOrder(order: .order(number), total: size, price: price))) }
       return send(.amend(AmendOrder(order: .order(number), quantity: size, price: price)))
     case .quote:
       let (bid, ask) = side == .buy ? (size, 0) : (0, size)
@@ -208,7 +209,7 @@ struct Intent {
 
   /// Alice becomes the risk manager before her first measure.
   private var measure: Script {
-    let kind = gene.pick(.variant, Measure.Kind.allCases)
+    let kind = gene.pick(.variant, [Measure.Kind.halt, .reduceOnly, .margin])
     let raise: UInt16 = kind == .margin ? gene.pick(.price, [Measure.raisePercentMax, 50, 1]) : 0
     let change = MeasureChange.impose(
       Measure(kind, of: id.underlying, raisePercent: raise, reason: ""), seconds: gene.pick(.side, [0, 0, 2, 6, 30]))

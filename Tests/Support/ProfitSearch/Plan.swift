@@ -16,7 +16,7 @@ struct Gene: Equatable, Sendable {
     static let older: [Kind] = [.deal, .round, .liquidity] + ActionTag.allCases.filter { $0.since <= 3 }.map(action)
     /// Numbered apart from those, so that recorded plans and seeds keep their meaning.
     static let newer: [Kind] =
-      [.action(.measure)] + ActionTag.allCases.filter { $0.since > 3 && $0 != .measure }.map(action)
+      [.action(.measure)] + ActionTag.allCases.filter { $0.since == 4 && $0 != .measure }.map(action)
   }
 
   /// Which contract and side.

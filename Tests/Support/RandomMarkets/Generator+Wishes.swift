@@ -220,6 +220,10 @@ extension Generator {
     )
     let lots = random.below(2) == 0 ? order.remaining / lot / between(1, 3) * lot : quantity(lot, 2 * size)
     let price = random.below(2) == 0 ? order.price : order.price + tick * between(-5, 5)
+    // Against what the order has filled, these totals end it, lower it and raise it (AMEND-1).
+    if model.protocolRules.amendsToTotal, chance(400) {
+      return .amend(AmendOrder(order: target, total: perhaps(lots), price: perhaps(price)))
+    }
     return .amend(AmendOrder(order: target, quantity: perhaps(lots), price: perhaps(price)))
   }
 }

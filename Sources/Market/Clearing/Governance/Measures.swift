@@ -1,6 +1,6 @@
-// Measures against one underlying: a halt, reduce-only trading or a margin raise (HALT-1 to HALT-9).
+// Measures against one underlying: a halt, reduce-only trading, a margin raise or a doubt of its price (HALT-1 to HALT-12).
 //
-// `RiskControls` decides what a request means. This applies the result to the terms and the order books.
+// `RiskControls` decides what a request means. This applies the result to the terms, the order books and the standing price.
 
 import Governance
 import Primitives
@@ -32,7 +32,7 @@ enum Measures {
   static func follow(_ update: ControlUpdate, trading: inout Trading, in market: inout MarketState) {
     guard market.era.rules.hasRiskControls, !Mutant.has(.shardIgnoresHalt) else { return }
     switch update {
-    case .measure(let event): carryOut([event], trading: &trading, in: &market)
+    case .measure(let event): follow(event, trading: &trading, in: &market)
     case .state(let id, let state):
       do {
         try trading.setState(id, state, in: &market)
@@ -41,6 +41,12 @@ enum Measures {
         try? trading.setState(id, .cancelOnly, in: &market)
       }
     }
+  }
+
+  /// An earlier release cannot read a later kind of measure, so a shard on its version passes over that too.
+  private static func follow(_ event: MeasureEvent, trading: inout Trading, in market: inout MarketState) {
+    guard market.era.rules.includes(event.entry.measure.kind.since) else { return }
+    carryOut([event], trading: &trading, in: &market)
   }
 
   static func carryOut(_ events: [MeasureEvent], trading: inout Trading, in market: inout MarketState) {
@@ -52,9 +58,20 @@ enum Measures {
       // Only a margin raise changes what accounts need.
       if measure.kind == .margin { market.adopt(terms) } else { market.rulebook.use(terms) }
       market.emit(.measure(event))
+      if measure.kind == .doubtPrice, event.state == .imposed {
+        doubtStandingPrice(of: measure.underlying, in: &market)
+      }
       if wasHalted, !terms.controls.halts(measure.underlying) { trading.reopen(measure.underlying, in: &market) }
       if event.state == .lifted || event.state == .lapsed { trading.cancelStaleOrders(after: measure, in: &market) }
     }
     market.rulebook.storeControls()
+  }
+
+  /// The round that stands is usable for three more seconds, in which turns and triggers would act on it. So the doubt begins
+  /// with that round, and not with the next (HALT-12).
+  private static func doubtStandingPrice(of underlying: UnderlyingID, in market: inout MarketState) {
+    market.oracle.doubtStandingRound(of: underlying, under: market.rulebook)
+    market.refreshMarks()
+    market.forgetPriceFindings()
   }
 }

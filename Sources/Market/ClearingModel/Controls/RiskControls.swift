@@ -1,4 +1,4 @@
-// The risk manager and the measures in force, as one record (HALT-1 to HALT-4 of docs/spec/market/controls.md).
+// The risk manager and the measures in force, as one record (HALT-1 to HALT-4 and HALT-12 of docs/spec/market/controls.md).
 //
 // It decides who may impose or lift what, and for how long. It knows no instrument and no account.
 
@@ -24,6 +24,10 @@ public struct RiskControls: TableRecord, Hashable {
   /// HALT-3: both in running time, from the start of a risk manager's measure.
   public static let lifetime: Timestamp = Duration64.hour
   public static let cooldown: Timestamp = 6 * Duration64.hour
+  /// HALT-12: the longest doubts of the risk manager and of a quorum. They are short, because a doubt delays cures if the price
+  /// is true.
+  public static let managersDoubtMax: Timestamp = 5 * Duration64.minute
+  public static let quorumsDoubtMax: Timestamp = Duration64.hour
 
   public private(set) var manager: PublicKey?
   /// At most one for each underlying, kind and source, in the order in which they were imposed.
@@ -55,6 +59,13 @@ public struct RiskControls: TableRecord, Hashable {
     restricts(underlying) || state == .halted || state == .cancelOnly
   }
 
+  /// HALT-12: whether a measure puts the underlying's index in doubt. With a `source`, only its measure counts.
+  public func doubtsPrice(of underlying: UnderlyingID, by source: ActiveMeasure.Source? = nil) -> Bool {
+    measures.contains {
+      $0.measure.kind == .doubtPrice && $0.measure.underlying == underlying && $0.source == source ?? $0.source
+    }
+  }
+
   /// The highest raise in force, in parts per million of the initial margin.
   public func marginRaisePpm(of underlying: UnderlyingID) -> Int64 {
     measures.reduce(0) { $1.measure.underlying == underlying ? max($0, Int64($1.measure.raisePercent) * 10_000) : $0 }
@@ -74,7 +85,7 @@ public struct RiskControls: TableRecord, Hashable {
   public func source(of change: MeasureChange, signer: PublicKey, listingAuthority: PublicKey) -> ActiveMeasure.Source?
   {
     guard case .impose(let measure, _) = change else { return signer == listingAuthority ? .listingAuthority : nil }
-    if signer == listingAuthority, measure.kind != .margin { return .listingAuthority }
+    if signer == listingAuthority, measure.kind == .halt || measure.kind == .reduceOnly { return .listingAuthority }
     return signer == manager ? .riskManager : nil
   }
 
@@ -89,6 +100,7 @@ public struct RiskControls: TableRecord, Hashable {
     case .impose(let measure, let seconds):
       if let fault = measure.fault { throw Refusal(code: .badTerms, reason: fault) }
       var until = seconds == 0 ? nil : min(.max - 1, now.saturatingAdding(Timestamp(seconds) * Duration64.second))
+      if measure.kind == .doubtPrice { until = try Self.endOfDoubt(by: source, asked: until, at: now) }
       if source == .riskManager { until = try managersEnd(of: measure, asked: until, at: now) }
       let imposed = MeasureEvent(.imposed, ActiveMeasure(measure, by: source, until: until))
       guard source == .quorum, let first = entry(like: measure, by: .riskManager),
@@ -96,13 +108,26 @@ public struct RiskControls: TableRecord, Hashable {
       else { return [imposed] }
       return [imposed, MeasureEvent(.confirmed, first)]
     case .lift(let underlying, let kind):
-      let kinds: [Measure.Kind] = kind.map { [$0] } ?? [.halt, .reduceOnly]
+      let kinds: [Measure.Kind] = kind.map { [$0] } ?? [.halt, .reduceOnly, .doubtPrice]
       let named = measures.filter { $0.measure.underlying == underlying && kinds.contains($0.measure.kind) }
       guard !named.isEmpty else { throw Refusal(code: .badTerms, reason: "no such measure is in force") }
       let lifted = named.filter { source == .quorum || $0.source == source }
       guard !lifted.isEmpty else { throw Refusal(code: .notAuthorized, reason: "only a quorum can lift this measure") }
       return lifted.map { MeasureEvent(.lifted, $0) }
     }
+  }
+
+  /// HALT-12: every doubt has an end, even a quorum's.
+  private static func endOfDoubt(by source: ActiveMeasure.Source, asked: Timestamp?, at now: Timestamp)
+    throws(Refusal) -> Timestamp?
+  {
+    if Mutant.has(.doubtOutlastsLimit) { return asked }
+    let latest = now.saturatingAdding(source == .quorum ? quorumsDoubtMax : managersDoubtMax)
+    guard asked ?? latest <= latest else {
+      let reason = "a doubt of the price lasts at most five minutes, or an hour if a quorum imposes it"
+      throw Refusal(code: .badTerms, reason: reason)
+    }
+    return asked ?? latest
   }
 
   /// HALT-3: a higher raise keeps the end of the first.
@@ -156,7 +181,7 @@ public struct RiskControls: TableRecord, Hashable {
     (halted, restricted) = (0, 0)
     for measure in measures.map(\.measure) where measure.kind != .margin {
       restricted |= 1 << UInt32(measure.underlying)
-      if measure.kind == .halt { halted |= 1 << UInt32(measure.underlying) }
+      if measure.kind.halts { halted |= 1 << UInt32(measure.underlying) }
     }
   }
 

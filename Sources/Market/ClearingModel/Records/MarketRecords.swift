@@ -74,7 +74,7 @@ public struct OrderRecord: TableRecord {
   /// 0 for none.
   public var label: UInt32
   public var price: Price
-  /// Lots as submitted (or as last amended, plus what was filled before).
+  /// The order's total, which is what remains and what has been filled (AMEND-1).
   public var quantity: Quantity
   public var remaining: Quantity
   /// Time priority among equal prices: smaller goes first.

@@ -108,17 +108,25 @@ public enum OrderReference: Hashable, Sendable {
   case client(UInt64)
 }
 
-/// A new price and total remaining quantity. A smaller quantity at the same price keeps its priority.
+/// A new price and quantity. A smaller quantity at the same price keeps its priority.
 public struct AmendOrder: Hashable, Sendable {
   public var order: OrderReference
-  /// Lots that shall remain open; 0 for as many as do.
+  /// Lots that shall remain open; 0 for as many as do. With `isTotal`, the lots that the order shall trade in all.
   public var quantity: Quantity
   public var price: Price
+  /// Whether `quantity` includes what has been filled (AMEND-1). The action's tag carries this, and not its fields.
+  public private(set) var isTotal: Bool = false
 
   public init(order: OrderReference, quantity: Quantity, price: Price) {
     self.order = order
     self.quantity = quantity
     self.price = price
+  }
+
+  /// An amendment whose result does not depend on how much fills while it is on its way (AMEND-1).
+  public init(order: OrderReference, total: Quantity, price: Price) {
+    self.init(order: order, quantity: total, price: price)
+    isTotal = true
   }
 }
 

@@ -279,6 +279,9 @@ extension Action: WireCodable {
     case .place: self = .place(try PlaceOrder(from: &reader))
     case .cancel: self = .cancel(try CancelSelector(from: &reader))
     case .amend: self = .amend(try AmendOrder(from: &reader))
+    case .amendToTotal:
+      let fields = try AmendOrder(from: &reader)
+      self = .amend(AmendOrder(order: fields.order, total: fields.quantity, price: fields.price))
     case .deposit: self = .deposit(try Deposit(from: &reader))
     case .withdraw:
       self = .withdraw(amount: try reader.read(), destination: try reader.readBytes(limit: Limits.maxDestination))

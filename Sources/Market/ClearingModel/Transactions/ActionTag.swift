@@ -140,6 +140,10 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
   case revokeAndCancel = 225
   /// - Scope: operator
   case measure = 230
+  /// - Fields: As `amend`, but the `quantity` is the order's new total, with what has been filled. A total that is filled
+  ///   already cancels the order (AMEND-1)
+  /// - Scope: trade
+  case amendToTotal = 231
 
   /// Under an earlier version a transaction with this action does not decode. A new case of a nested enum states its own version
   /// in its decoder, with `WireReader.require(version:)`.
@@ -155,6 +159,7 @@ public enum ActionTag: UInt8, CaseIterable, Sendable, WireByte {
     case .delegateUntilTime: 3
     case .revokeAndCancel: 4
     case .measure: 4
+    case .amendToTotal: 6
     }
   }
 }
@@ -164,7 +169,7 @@ extension Action {
     switch self {
     case .place: .place
     case .cancel: .cancel
-    case .amend: .amend
+    case .amend(let amendment): amendment.isTotal ? .amendToTotal : .amend
     case .deposit: .deposit
     case .withdraw(_, _, let source): source == 0 ? .withdraw : .withdrawFromSource
     case .closeWithdrawal: .closeWithdrawal

@@ -1,5 +1,6 @@
 // What the risk manager, the listing authority or a quorum asks for one underlying (HALT-2). The engine checks and applies it.
 
+public import Primitives
 public import Wire
 
 public struct Measure: Hashable, Sendable, WireCodable {
@@ -7,6 +8,14 @@ public struct Measure: Hashable, Sendable, WireCodable {
     case halt = 0
     case reduceOnly = 1
     case margin = 2
+    /// A halt that also puts the underlying's index in doubt, so that the house closes nobody on it (HALT-12).
+    case doubtPrice = 3
+
+    /// The protocol version that introduced it.
+    public var since: ProtocolVersion { self == .doubtPrice ? 6 : 4 }
+
+    /// Whether it stops all trading.
+    public var halts: Bool { self == .halt || self == .doubtPrice }
   }
 
   public static let reasonBytesMax: Int = 120
@@ -51,6 +60,7 @@ public struct Measure: Hashable, Sendable, WireCodable {
   public init(from reader: inout WireReader) throws(WireError) {
     underlying = try reader.read()
     kind = try Kind(from: &reader)
+    try reader.require(version: kind.since)
     raisePercent = try reader.read()
     reason = try reader.readString(limit: Self.reasonBytesMax)
   }
@@ -59,7 +69,7 @@ public struct Measure: Hashable, Sendable, WireCodable {
 public enum MeasureChange: Hashable, Sendable, WireCodable {
   /// For so many seconds of running time. Zero means as long as the sender may. A quorum confirms a measure by imposing it.
   case impose(Measure, seconds: UInt32)
-  /// Nil lifts both a halt and reduce-only trading.
+  /// Nil lifts every kind that restricts trading, which is all but a margin raise.
   case lift(underlying: UInt8, kind: Measure.Kind?)
 
   public var underlying: UInt8 {
@@ -86,7 +96,11 @@ public enum MeasureChange: Hashable, Sendable, WireCodable {
     try reader.require(version: 4)
     switch try reader.read(UInt8.self) {
     case 0: self = .impose(try Measure(from: &reader), seconds: try reader.read())
-    case 1: self = .lift(underlying: try reader.read(), kind: try reader.readOptional(of: Measure.Kind.self))
+    case 1:
+      let underlying: UInt8 = try reader.read()
+      let kind = try reader.readOptional(of: Measure.Kind.self)
+      if let kind { try reader.require(version: kind.since) }
+      self = .lift(underlying: underlying, kind: kind)
     default: throw reader.invalid("change of a measure")
     }
   }

@@ -142,9 +142,10 @@ extension Oracle {
   ///
   /// - Parameter history: What the anchor has derived from its rounds. It replaces what a shard would derive itself (SHARD-12).
   mutating func adopt(
-    _ record: FeedRecord, of key: FeedKey, unroundedPrice: Price, history: PriceHistory?, _ context: RoundContext,
+    _ reported: FeedRecord, of key: FeedKey, unroundedPrice: Price, history: PriceHistory?, _ context: RoundContext,
     under rulebook: Rulebook
   ) -> CompletedRound {
+    let record = Self.withRequestedDoubt(reported, of: key, under: rulebook)
     let previous = tables.feeds[key]
     if let previous {
       let isInOrder = record.mayFollow(previous, of: key, under: rulebook)
@@ -152,7 +153,10 @@ extension Oracle {
     }
     let anchorHistory = history?.index(of: key.underlying)
     if key.isIndex {
-      if record.countsForSettlement(under: rulebook) { keepForSettlement(record, of: key.underlying, after: previous) }
+      if reported.countsForSettlement(under: rulebook), !Self.isWithheldFromSettlement(key.underlying, under: rulebook)
+      {
+        keepForSettlement(record, of: key.underlying, after: previous)
+      }
       if let previous { beginGraceAfterOutage(of: key, from: previous.time, to: record.time, context, under: rulebook) }
       if rulebook.isShard { adoptAnchorHistory(anchorHistory, of: key, under: rulebook, at: context.now) }
       // A round in doubt is not sampled, or a few liars could widen the price range for weeks (Y5).

@@ -70,13 +70,12 @@ extension Trading {
     try market.permitTrade(in: limits.underlying, terms)
   }
 
-  /// An amend counts as an order of the resulting size. A quantity of 0 leaves the size as it is.
+  /// An amend counts as an order of the size that it leaves open.
   private func permitAmend(
     _ amend: AmendOrder, _ terms: Delegation, account: AccountIndex, in market: MarketState
   ) throws(Rejection) {
     let id = try find(amend.order, account, in: market)
     guard let order = tables.orders[OrderKey(id)] else { throw Rejection(.unknownOrder) }
-    let lots = amend.quantity == 0 ? order.remaining : amend.quantity
-    try market.permitTrade(order.instrument, lots, terms)
+    try market.permitTrade(order.instrument, amend.remainder(of: order), terms)
   }
 }

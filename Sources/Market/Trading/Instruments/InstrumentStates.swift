@@ -88,7 +88,7 @@ extension Trading {
           for order in level.queue {
             // Except in a halt, an account could still move orders that only close its position.
             let lots = market.portfolios.lots(order.account, number)
-            if measure.kind == .halt || lots.open(side) > -side.sign * lots.quantity { stale.append(order.id) }
+            if measure.kind.halts || lots.open(side) > -side.sign * lots.quantity { stale.append(order.id) }
           }
         }
       }

@@ -1,4 +1,8 @@
 // Changing the price or the quantity of a resting order.
+//
+// An amendment gives either the lots that shall remain, or the order's new total. They differ if the order trades while the
+// amendment is on its way. Suppose that Alice lowers an order from 1 to 0.9, and 0.5 of it fills first. A remainder of 0.9 lets her
+// trade 1.4 in all, whereas a total of 0.9 leaves 0.4 open (AMEND-1).
 
 import Ledger
 public import MarketState
@@ -6,18 +10,23 @@ import Primitives
 
 extension Trading {
   /// Amends an order. A smaller quantity at the same price keeps its place in the queue. Anything else cancels the
-  /// order and places a new one under the same number, and either both happen or neither (rule 14).
+  /// order and places a new one under the same number, and either both happen or neither (rule 14). A total that is filled
+  /// already cancels the order (AMEND-1).
   public mutating func amend(
     _ amendment: AmendOrder, at actionIndex: UInt16, account: AccountIndex, in market: inout MarketState
   ) throws(Rejection) {
     guard let id = Self.resolve(amendment.order, account, in: market), let resting = tables.orders[OrderKey(id)],
       resting.account == market.portfolios[account].id
     else { throw Rejection(.unknownOrder) }
-    // A quantity of zero asks for a new price only.
-    let quantity = amendment.quantity == 0 ? resting.remaining : amendment.quantity
+    let quantity = amendment.remainder(of: resting)
     guard let number = market.marks.numbers[resting.instrument] else { throw Rejection(.unknownInstrument) }
     let instrument = record(of: number, in: market)
     guard instrument.state.takesOrders else { throw Rejection(.instrumentNotOpen) }
+    if quantity == 0 {
+      cancelOrder(id, resting, .requested, in: &market)
+      report(resting, id, remaining: resting.remaining, .cancelled, at: actionIndex, in: &market)
+      return
+    }
     try Self.checkOrderQuantity(quantity, lot: instrument.lot)
 
     if amendment.price == resting.price, quantity <= resting.remaining {
@@ -44,7 +53,9 @@ extension Trading {
     market.emit(.book(BookEvent(id, old, shown: 0, level: level)))
     do throws(Rejection) {
       let taker = try admitAndMatch(order, id: id, at: numbers, placed: old.placed, in: &market)
-      if !taker.rests {
+      if taker.rests {
+        carryFills(of: old, to: id, in: market)
+      } else {
         removeOrder(id)
         releaseClientID(old.clientID, of: id, by: old.account, placed: old.placed, in: &market)
       }
@@ -55,6 +66,13 @@ extension Trading {
       market.log.discardEvents(after: logPosition)
       throw error
     }
+  }
+
+  /// Adds what a replaced order had filled to the total of its successor, so that a later amendment counts it (AMEND-1).
+  private mutating func carryFills(of old: OrderRecord, to id: OrderID, in market: borrowing MarketState) {
+    guard market.era.rules.amendsToTotal else { return }
+    let filled = old.quantity - old.remaining
+    if filled > 0 { tables.orders.update(OrderKey(id)) { $0.quantity = $0.quantity.saturatingAdding(filled) } }
   }
 
   /// Takes lots from a resting order to prevent a self-trade, and cancels the order if it has no more than that.
@@ -78,6 +96,17 @@ extension Trading {
     let shown = shownLots(id, of: quantity)
     market.emit(.book(BookEvent(id, record, shown: shown, level: level)))
     resizeLinkedTriggers(afterShrinking: id, to: quantity)
+  }
+}
+
+extension AmendOrder {
+  /// The lots that the amendment leaves open. The result is zero only for a total that is filled already, and negative for a
+  /// negative quantity, which is refused later.
+  func remainder(of resting: OrderRecord) -> Quantity {
+    // A remainder of zero asks for a new price only.
+    guard isTotal else { return quantity == 0 ? resting.remaining : quantity }
+    if quantity < 0 || Mutant.has(.amendedTotalIgnoresFills) { return quantity }
+    return max(0, quantity - (resting.quantity - resting.remaining))
   }
 }
 

@@ -38,7 +38,7 @@ import Testing
     }
   }
 
-  @Test func `HALT-1 to HALT-8: engine and model agree while traders hold the risk manager's key`() {
+  @Test func `HALT-1 to HALT-8, HALT-12: engine and model agree while traders hold the risk manager's key`() {
     var report = Differential.Report()
     for seed in TestVolume.first(4, of: Array(UInt64(1)...40)) {
       var run = Differential(seed: seed, isSealing: seed % 3 == 2, hasRogueManager: true)

@@ -8,8 +8,8 @@ import Primitives
 extension ScriptedMarket {
   fileprivate func appointCarol() { decide(.market(.role(.riskManager, Self.carol))) }
 
-  @discardableResult fileprivate func imposeHalt(seconds: UInt32 = 0) -> RejectionCode? {
-    submit(Self.carol, [.measure(.impose(Measure(.halt, of: 0, reason: ""), seconds: seconds))]).rejection
+  @discardableResult fileprivate func imposeHalt(_ kind: Measure.Kind = .halt, seconds: UInt32 = 0) -> RejectionCode? {
+    submit(Self.carol, [.measure(.impose(Measure(kind, of: 0, reason: ""), seconds: seconds))]).rejection
   }
 }
 
@@ -33,9 +33,10 @@ func auctionInHalt() -> String? {
   return market.house.trading.tables.orders.count == 2 ? nil : "HALT-5: an auction ended in a halt"
 }
 
-func rewardInHalt() -> String? {
+/// Alice holds ten futures on 250,000 USD, and Carol is the risk manager.
+private func marketWithLong() -> ScriptedMarket? {
   guard let future = InstrumentID(underlying: 0, kind: .future, expiry: ScriptedMarket.call.expiry, strike: 0) else {
-    return "the future is invalid"
+    return nil
   }
   let market = ScriptedMarket(funds: 250_000) {
     $0.liquidation = LiquidationParameters()
@@ -45,6 +46,25 @@ func rewardInHalt() -> String? {
   for (trader, side) in [(ScriptedMarket.bob, Side.sell), (ScriptedMarket.alice, .buy)] {
     market.submit(trader, [.place(PlaceOrder(instrument: future, side: side, quantity: 10_000, price: usd(100_000)))])
   }
+  return market
+}
+
+func cureOnDoubtedPrice() -> String? {
+  guard let market = marketWithLong() else { return "the future is invalid" }
+  market.imposeHalt(.doubtPrice)
+  for _ in 0..<2 { market.publishPrices(volatility: 600_000, index: 78_000) }
+  return market.house.statistics.liquidations == 0 ? nil : "HALT-12: the house closed an account on a doubted price"
+}
+
+func endlessDoubt() -> String? {
+  let market = ScriptedMarket()
+  market.appointCarol()
+  return market.imposeHalt(.doubtPrice, seconds: 301) == .badTerms
+    ? nil : "HALT-12: the risk manager doubted a price for more than five minutes"
+}
+
+func rewardInHalt() -> String? {
+  guard let market = marketWithLong() else { return "the future is invalid" }
   market.imposeHalt()
   for _ in 0..<4 { market.publishPrices(volatility: 600_000, index: 82_000) }
   let bid = LiquidationBid(account: AccountID(ScriptedMarket.alice), share: 1_000_000, leastReward: 1)

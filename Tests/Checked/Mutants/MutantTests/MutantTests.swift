@@ -170,7 +170,8 @@ extension Mutant {
     case .noticeSkipped, .formerRoleKeyAccepted, .payoutIgnoresCover, .keyOutlivesExpiry: .governedMarket
     case .shardKeepsOwnTerms: .script { PriceScenario.amendedAnchor.violation() }
     case .shardIgnoresHalt: .script { PriceScenario.haltedAnchor.violation() }
-    case .doubtMeasureIgnored, .doubtOutlastsLimit: .market
+    case .doubtMeasureIgnored: .script(cureOnDoubtedPrice)
+    case .doubtOutlastsLimit: .script(endlessDoubt)
     case .measureRenewed: .script(renewedHalt)
     case .auctionEndsInHalt: .script(auctionInHalt)
     case .takeoverInHalt: .script(rewardInHalt)
@@ -201,7 +202,7 @@ extension Mutant {
     case .auctionPricedOnceMore: .scripted(.repricedAuction)
     case .firmQuoteReserveUnchecked: .scripted(.firmQuoteOnDegradedSurface)
     case .decrementIgnoresShare: .scripted(.proRataSelfTrade)
-    case .amendedTotalIgnoresFills: .market
+    case .amendedTotalIgnoresFills: .script(totalAfterFill)
     case .quoteMeetsOwnFormerSide: .scripted(.movedQuote)
     case .addOnInMaintenance, .addOnBlocksHedges, .addOnWithdrawable: .scripted(.addOnAdmission)
     case .addOnUnpaced, .addOnRisesUnderStress: .scripted(.addOnPace)
