@@ -2684,7 +2684,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [halt, reduceOnly, margin]
+          enum: [halt, reduceOnly, margin, doubtPrice]
         raisePercent:
           type: integer
           description: "What is added to the initial margin; 0 for the other kinds."
@@ -3280,7 +3280,7 @@ components:
       properties:
         totalFilled:
           type: string
-          description: "Contracts filled since the order was first placed; filled starts again with a new price or more quantity. Absent beside a proof, and if the node's account history cannot tell."
+          description: "Contracts filled since the order was first placed. Before protocol version 6, filled starts again with a new price or more quantity; it always does with a requote. The total of an amendment (action amendToTotal) is compared with filled. Absent beside a proof, and if the node's account history cannot tell."
         id:
           type: string
         instrument:

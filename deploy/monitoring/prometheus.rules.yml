@@ -323,7 +323,7 @@ groups:
         expr: max by (underlying) (novation_unconfirmed_measures unless ignoring (underlying) novation_syncing == 1) > 0
         labels: { severity: page }
         annotations:
-          summary: "A measure for {{ $labels.underlying }} lapses within an hour unless a quorum confirms it"
+          summary: "A measure for {{ $labels.underlying }} lapses within an hour, or five minutes if it doubts the price, unless a quorum confirms it"
       - alert: NovationDefaultFundUsed
         # Without a liquidation, the fund shrank because a member withdrew.
         expr: |

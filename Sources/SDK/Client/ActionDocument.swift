@@ -52,7 +52,15 @@ public struct ActionDocument: Sendable {
     case "place": return try placed(entry, at: place, terms)
     case "cancel": return .cancel(try selector(entry, at: place, terms))
     case "amend":
-      let fields = try JSONFields(entry, at: place, allowed: ["type", "order", "clientId", "quantity", "price"])
+      let fields = try JSONFields(
+        entry, at: place, allowed: ["type", "order", "clientId", "quantity", "total", "price"])
+      if try fields.optionalText("total") != nil {
+        guard try fields.optionalText("quantity") == nil else {
+          throw fields.refusal("total", "give either quantity or total")
+        }
+        let total = try fields.quantity("total")
+        return .amend(AmendOrder(order: try reference(fields), total: total, price: try fields.money("price")))
+      }
       return .amend(
         AmendOrder(
           order: try reference(fields), quantity: try fields.optionalQuantity("quantity"),

@@ -11,7 +11,7 @@ public struct MarketEvent: Sendable, Hashable {
   public enum Change: Sendable, Hashable {
     /// An instrument is `listed`, or has a new state such as `open`, `halted`, `auction` or `settling`.
     case instrument(name: String, state: String)
-    /// One authority's `halt`, `reduceOnly` or `margin` measure on a whole underlying has begun or ended.
+    /// One authority's `halt`, `reduceOnly`, `margin` or `doubtPrice` measure on a whole underlying has begun or ended.
     case measure(underlying: String, kind: String, source: String, isInForce: Bool)
     /// An expiry is settled at this price of its underlying.
     case settlement(underlying: String, expiry: Date, price: FixedDecimal)

@@ -82,6 +82,17 @@ public struct TradeAction: Sendable {
     TradeAction("amend", ["clientId": text(clientID), "quantity": text(quantity), "price": text(price)])
   }
 
+  /// Gives an order a new price and total, which includes what has filled. A total that is filled already cancels the
+  /// order. It needs protocol version 6.
+  public static func amend(order: UInt64, total: FixedDecimal, price: FixedDecimal) -> TradeAction {
+    TradeAction("amend", ["order": text(order), "total": text(total), "price": text(price)])
+  }
+
+  /// Gives a new price and total to the order that was placed with this client id.
+  public static func amend(clientID: UInt64, total: FixedDecimal, price: FixedDecimal) -> TradeAction {
+    TradeAction("amend", ["clientId": text(clientID), "total": text(total), "price": text(price)])
+  }
+
   /// Gives an order a new price, and keeps its remaining quantity.
   public static func amend(order: UInt64, price: FixedDecimal) -> TradeAction {
     TradeAction("amend", ["order": text(order), "price": text(price)])

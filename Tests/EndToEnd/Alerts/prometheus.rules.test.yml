@@ -724,7 +724,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, underlying: BTC }
             exp_annotations:
-              summary: "A measure for BTC lapses within an hour unless a quorum confirms it"
+              summary: "A measure for BTC lapses within an hour, or five minutes if it doubts the price, unless a quorum confirms it"
       - { eval_time: 2m, alertname: NovationUnconfirmedMeasure, exp_alerts: [] }
 
   - name: a member withdraws from the default fund

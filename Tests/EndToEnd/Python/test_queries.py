@@ -57,6 +57,7 @@ class QueryTests(unittest.TestCase):
         execute(self.maker, n.Amend(order=order, price=410))
         self.assertEqual(self.client.open_order(order).remaining, 2)
         self.assertEqual(until(lambda: self.client.open_order(order).total_filled, "the history"), 3)
+        self.assertEqual(execute(self.maker, n.Amend(order=order, total=4)).orders[0].remaining, 1)
 
     def test_what_if_gives_the_margin_of_trades_orders_and_moves(self) -> None:
         name, account = "BTC-24JUN26", self.taker.account

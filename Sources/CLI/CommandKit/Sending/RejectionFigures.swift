@@ -116,7 +116,7 @@ package struct RejectionFigures {
   private static func rule(behind code: RejectionCode?, for change: MeasureChange) -> String? {
     switch (code, change) {
     case (.notAuthorized, .impose), (.unknownAccount, .impose):
-      "Sign as the risk manager, whom `novation query parameters` names. The listing authority can halt, but not raise margin."
+      "Sign as the risk manager, whom `novation query parameters` names. The listing authority can halt, but not raise margin or doubt a price."
     case (.notAuthorized, .lift), (.unknownAccount, .lift):
       "The listing authority lifts its own measures. All others need a quorum: `novation validator propose lift`."
     case (.tooEarly, _):

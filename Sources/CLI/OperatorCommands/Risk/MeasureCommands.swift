@@ -28,10 +28,30 @@ extension RiskCommand {
   struct Halt: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "halt", abstract: "Halt an underlying, as the risk manager; orders stay, and can be cancelled.",
-      discussion: MeasureHelp.roles)
-    @OptionGroup var target: Target
+      discussion: """
+        Cures go on during a halt: an account that the index puts below its stop level is torn up at the mark. If the \
+        index may be wrong, add --doubt-price, also during a halt that is already in force.
 
-    func run() async throws { try await target.impose(.halt) }
+        \(MeasureHelp.roles)
+        """)
+    @OptionGroup var target: Target
+    @Flag(help: "Also stop cures, liquidation, stop orders and holders' withdrawals, for at most 5 minutes.")
+    var doubtPrice: Bool = false
+
+    func validate() throws {
+      if doubtPrice { try target.measure.span?.require(in: Duration64.second...RiskControls.managersDoubtMax, "--for") }
+    }
+
+    func run() async throws {
+      if doubtPrice { try await target.signing.requirePriceDoubts() }
+      try await target.impose(doubtPrice ? .doubtPrice : .halt)
+      guard !target.signing.submit.json.json else { return }
+      let advice =
+        doubtPrice
+        ? "Cures wait until the doubt ends. A quorum can prolong it: `novation validator propose confirm UNDERLYING doubt-price`."
+        : "Cures go on during a halt. If the index may be wrong, repeat this with --doubt-price (from protocol version 6)."
+      Terminal.output.write(TextLayout.fit(advice + "\n", width: Terminal.output.style.width))
+    }
   }
 
   struct ReduceOnly: AsyncParsableCommand {
@@ -71,7 +91,7 @@ struct MeasureOptions: ParsableArguments {
   @Option(
     name: .customLong("for"),
     help: ArgumentHelp(
-      "How long it lasts, such as 15m. (default: 1h for the risk manager, otherwise until it is lifted)",
+      "How long it lasts, such as 15m. (default: 1h for the risk manager, otherwise until it is lifted; a doubt of the price: 5m, or 1h for a quorum)",
       valueName: "duration"), transform: SpanArgument.read)
   var span: SpanArgument?
 
@@ -96,10 +116,23 @@ struct MeasureOptions: ParsableArguments {
 extension SigningOptions {
   /// Nil if the network's protocol version has no measures.
   func measuresIfSupported() async throws -> MeasuresInForce? {
+    let (status, version) = try await statusAndVersion()
+    return version < ActionTag.measure.since ? nil : MeasuresInForce(status: status)
+  }
+
+  func requirePriceDoubts() async throws {
+    let version = try await statusAndVersion().version
+    let needed = Measure.Kind.doubtPrice.since
+    guard version < needed else { return }
+    throw CommandFailure(
+      .failed, "a doubt of the price needs protocol version \(needed), but the network runs version \(version)",
+      hint: "nothing was sent; a plain halt stops trading, but cures go on")
+  }
+
+  private func statusAndVersion() async throws -> (status: JSONValue, version: ProtocolVersion) {
     try submit.socket.requireSocket()
     let status = try await submit.socket.api.read(RequestPath("status"), timeout: duration)
-    let version = ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1)
-    return version < ActionTag.measure.since ? nil : MeasuresInForce(status: status)
+    return (status, ProtocolVersion(clamping: status["protocolVersion"]?.integer ?? 1))
   }
 
   func measuresInForce() async throws -> MeasuresInForce {

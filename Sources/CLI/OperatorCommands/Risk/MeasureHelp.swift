@@ -9,6 +9,7 @@ enum MeasureHelp {
     Who can lift that:
       the listing authority   novation instrument resume (its own measures only)
       a quorum of validators  novation validator propose lift (anybody's)
-    The risk manager's measures lapse within an hour, unless a quorum confirms them. See docs/running-a-market.md.
+    The risk manager's measures lapse within an hour, and a doubt of the price within five minutes, unless a quorum \
+    confirms them. See docs/running-a-market.md.
     """
 }

@@ -26,7 +26,7 @@ extension ValidatorCommand.Propose {
   }
 
   struct MeasureChoice: ParsableArguments {
-    enum Kind: String, WordArgument { case halt, reduceOnly, margin }
+    enum Kind: String, WordArgument { case halt, reduceOnly, margin, doubtPrice }
 
     @Argument(help: "Underlying, such as BTC.") var underlying: String
     @Argument(help: "Which measure. (default: the only one in force)") var kind: Kind?
@@ -44,7 +44,7 @@ extension ValidatorCommand.Propose {
         throw CommandFailure(
           .failed,
           "\(printable(symbol)) has \(kinds.isEmpty ? "no" : "more than one") \(source == nil ? "" : "unconfirmed ")measure",
-          hint: "nothing was sent; see `novation status`, and name one: halt, reduce-only or margin")
+          hint: "nothing was sent; see `novation status`, and name one: halt, reduce-only, margin or doubt-price")
       }
       return (id, kinds[0], found.first)
     }
@@ -64,6 +64,10 @@ extension ValidatorCommand.Propose {
 
     func run() async throws {
       let (underlying, kind, inForce) = try await choice.resolve(source: "riskManager")
+      if kind == .doubtPrice {
+        try measure.span?.require(in: Duration64.second...RiskControls.quorumsDoubtMax, "--for")
+        try await choice.options.signing.requirePriceDoubts()
+      }
       guard inForce != nil || measure.reason != nil else {
         throw CommandFailure(
           .failed, "the risk manager has no such measure in force",

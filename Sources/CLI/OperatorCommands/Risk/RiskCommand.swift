@@ -17,7 +17,7 @@ struct RiskCommand: AsyncParsableCommand {
       A quorum appoints the risk manager with `novation validator propose risk-manager`. Its measures apply at once, and \
       lapse after an hour unless a quorum confirms them (`propose confirm`). Only a quorum lifts them early (`propose lift`).
 
-        novation risk halt BTC --reason "index under review" --key risk
+        novation risk halt BTC --doubt-price --reason "index under review" --key risk
         novation risk margin ETH 50% --reason "fast market" --key risk
 
       \(MeasureHelp.roles)

@@ -151,11 +151,18 @@ struct OrderCommand: AsyncParsableCommand {
 
   struct Amend: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      commandName: "amend", abstract: "Change an order's price, its remaining quantity, or both.",
-      discussion: "Reducing the quantity at the same price keeps the order's queue priority.")
+      commandName: "amend", abstract: "Change an order's price, its quantity, or both.",
+      discussion: """
+        Reducing the quantity at the same price keeps the order's queue priority.
+
+        What fills while the amendment is on its way comes on top of --quantity, but counts towards --total. If 0.5 of \
+        an order has filled, --total 0.9 leaves 0.4 open. A total that is filled already cancels the order.
+        """)
     @Argument(help: "Order ID.") var id: UInt64?
     @Option(clientID: "Select the order by its client order ID instead.") var clientId: UInt64?
     @Option(help: "New remaining quantity in contracts. (default: unchanged)") var quantity: QuantityArgument?
+    @Option(help: "New total in contracts, with what has filled, instead of --quantity. Needs protocol version 6.")
+    var total: QuantityArgument?
     @Option(help: "New price in USD per contract; a combo's may be negative: --price=-5 (default: unchanged)")
     var price: MoneyArgument?
     @OptionGroup(title: SealOptions.title) var seal: SealOptions
@@ -164,7 +171,11 @@ struct OrderCommand: AsyncParsableCommand {
     func validate() throws {
       try seal.validate(with: signing.submit)
       if (id == nil) == (clientId == nil) { throw ValidationError("Give either an order ID or --client-id.") }
-      if quantity == nil, price == nil { throw ValidationError("Give --quantity, --price or both.") }
+      if quantity == nil, total == nil, price == nil {
+        throw ValidationError("Give --quantity, --price or both. --total can take the place of --quantity.")
+      }
+      if quantity != nil, total != nil { throw ValidationError("Give either --quantity or --total.") }
+      if let total, total.value <= 0 { throw ValidationError("--total is \(total), but must be above zero.") }
       if let quantity, quantity.value <= 0 {
         throw ValidationError("--quantity is \(quantity), but must be above zero.")
       }
@@ -173,9 +184,10 @@ struct OrderCommand: AsyncParsableCommand {
     func run() async throws {
       let reference: OrderReference = id.map { .order($0) } ?? .client(clientId ?? 0)
       let price = if let price { price.value } else { try await presentPrice() }
-      try await signing.send(seal: seal) { _ in
-        [.amend(AmendOrder(order: reference, quantity: quantity?.value ?? 0, price: price))]
-      }
+      let amendment =
+        total.map { AmendOrder(order: reference, total: $0.value, price: price) }
+        ?? AmendOrder(order: reference, quantity: quantity?.value ?? 0, price: price)
+      try await signing.send(seal: seal) { _ in [.amend(amendment)] }
     }
 
     private func presentPrice() async throws -> Price {

@@ -19,7 +19,8 @@ struct SubmitCommand: AsyncParsableCommand {
            "quantity": "0.5", "price": "1250.25", "postOnly": true},
           {"type": "cancel", "order": "17"}]}
       An action's type is \(ActionDocument.types). The type link places linked orders, such as a bracket. What \
-      `novation link` sends to another network has the type interchain.
+      `novation link` sends to another network has the type interchain. An amend gives either the remaining \
+      quantity, or a total that includes what has filled.
 
       A signed transaction may have been sent before. If this attempt is refused, its outcome is therefore unknown \
       (exit code 4), unless the node shows that it never executes.

@@ -90,6 +90,8 @@ public struct MarketReport: Sendable {
 
   private static func trouble(_ survey: UnderlyingSurvey, lasted: Int64, _ source: Source, _ sight: Sight) -> Trouble? {
     guard survey.condition != .open else { return nil }
+    // The measure has a sentence of its own, and the feeders are not to blame.
+    if survey.condition == .disputed, survey.isDoubtedOnRequest { return nil }
     if sight == .starting || sight == .catchingUp {
       let activity = sight == .starting ? "has seen no block since it started" : "is catching up"
       let price = survey.age.map { "its last price is \(seconds($0)) old" } ?? "it has no price"

@@ -27,6 +27,8 @@ struct UnderlyingSurvey {
   let measures: [MeasureDocument]
   /// By a measure. `condition` leaves measures out.
   let isHalted: Bool
+  /// Whether a measure puts the index in doubt, whatever the validators report (HALT-12).
+  let isDoubtedOnRequest: Bool
   private(set) var condition: UnderlyingStatus.Condition = .open
   private(set) var subject: Subject = .index
   /// Of the subject's price, in nanoseconds; nil without one.
@@ -77,6 +79,7 @@ struct UnderlyingSurvey {
       MeasureDocument($0, underlyings: underlyings)
     }
     isHalted = controls.halts(underlying)
+    isDoubtedOnRequest = controls.doubtsPrice(of: underlying)
     // A future whose expiry has no feed stands on the index alone.
     var index: PriceStanding?
     if let future = InstrumentID(underlying: underlying, kind: .future, expiry: Self.distantExpiry, strike: 0) {

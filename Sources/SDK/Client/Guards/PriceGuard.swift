@@ -149,6 +149,7 @@ public final class PriceGuard: Sendable {
       guard let order = memory.withLock({ $0.order(amendment.order, of: account) }), order.price != amendment.price,
         let instrument = InstrumentName.parse(order.instrument, underlyings: terms.underlyings)
       else { return [] }
+      // A total is an upper bound of what the order can still take.
       let quantity = amendment.quantity > 0 ? amendment.quantity : order.remaining
       let use = PriceLimit.Use.resting(taking: quantity)
       return [PriceLimit(instrument, order.side, amendment.price, use, isReduceOnly: order.isReduceOnly)]

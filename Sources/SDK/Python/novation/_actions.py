@@ -258,6 +258,9 @@ def _expiry(name: str, names: Names) -> bytes:
 class Amend(Action):
     """Changes the order with the ID `order` or `client_id`. `quantity` is the new remainder. None keeps a value.
 
+    From protocol version 6, `total` can take the place of `quantity`. It includes what has filled, also while the
+    amendment is on its way. A total that is filled already cancels the order.
+
     Without a `price`, the trader first reads the order's present one, which costs a request. A sealed one needs it.
     """
 
@@ -265,6 +268,7 @@ class Amend(Action):
     client_id: int | None = None
     price: Amount | None = None
     quantity: Amount | None = None
+    total: Amount | None = None
 
     def _encode(self, names: Names) -> bytes:
         if self.order is not None and self.client_id is None:
@@ -273,14 +277,17 @@ class Amend(Action):
             target = b"\1" + unsigned(self.client_id, 8, "client_id")
         else:
             raise InvalidInput("Amend takes exactly one of order and client_id")
-        quantity = positive_or_none(self.quantity, CONTRACTS, "quantity", "keeps it, and Cancel removes the order")
+        if self.quantity is not None and self.total is not None:
+            raise InvalidInput("Amend takes at most one of quantity and total")
+        tag, name, size = (2, "quantity", self.quantity) if self.total is None else (231, "total", self.total)
+        quantity = positive_or_none(size, CONTRACTS, name, "keeps it, and Cancel removes the order")
         if self.price is None:
             raise InvalidInput(
                 "Amend needs a price, a quantity or both"
-                if self.quantity is None
+                if size is None
                 else "this Amend needs the order's price, which AsyncTrader.sign cannot read: give it, or use submit"
             )
-        return b"\2" + target + quantity + money(self.price, "price")
+        return bytes([tag]) + target + quantity + money(self.price, "price")
 
 
 @dataclass(frozen=True)

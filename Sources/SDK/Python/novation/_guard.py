@@ -117,7 +117,8 @@ class PriceGuard:
             order = self._memory.order(self._account, action.order, action.client_id)
             price = to_units(action.price, DOLLARS, "price")
             if order and order.price != price:
-                taking = to_units(action.quantity or 0, CONTRACTS, "quantity") or order.remaining
+                # A total is an upper bound of what the order can still take.
+                taking = to_units(action.quantity or action.total or 0, CONTRACTS, "quantity") or order.remaining
                 limits.append(Limit({order.instrument: 1}, order.side, price, "resting", taking, order.is_reduce_only))
         return limits
 

@@ -195,7 +195,9 @@ class Trading:
         completed = list(actions)
         account: Account | None = None
         for index, action in enumerate(actions):
-            if not isinstance(action, Amend) or action.price is not None or action.quantity is None:
+            if not isinstance(action, Amend) or action.price is not None:
+                continue
+            if action.quantity is None and action.total is None:
                 continue
             if sealed:
                 raise InvalidInput("a sealed Amend needs a price: reading the present one would give the order away")

@@ -32,6 +32,31 @@ extension NetworkTests {
       devnet.refuses("instrument halt BTC ETH --key authority", "one underlying")
       devnet.refuses("instrument halt DOGE --key authority", "DOGE")
       devnet.refuses("risk halt BTC --reason x --key bob", version == "3" ? "version 4" : "Sign as the risk manager")
+      if version == "3" { devnet.refuses("risk halt BTC --doubt-price --reason x --key bob", "version 6") }
+    }
+
+    @Test func `HALT-12: a doubt of the price joins a halt, and is confirmed and lifted by itself`() throws {
+      let devnet = try Devnet(Self.options, nodes: 1)
+      defer { devnet.tearDown() }
+      _ = try devnet.future()
+      let (api, vote) = (devnet.api(0), "--key \(devnet.home(0))/identity.key")
+      func measures() -> [String] {
+        api.status["underlyings"][0]["measures"].list.map { $0["kind"].text + " " + $0["source"].text }
+      }
+      try devnet.accepts("validator propose risk-manager \(devnet.account("bob")) \(vote)")
+      let advice = try devnet.accepts("risk halt BTC --reason review --key bob")
+      #expect(advice.contains("Cures go on") && advice.contains("--doubt-price"), "\(advice)")
+      devnet.refuses("risk halt BTC --doubt-price --reason review --for 6m --key bob", "--for is 6m")
+      try devnet.accepts("risk halt BTC --doubt-price --reason review --key bob")
+      #expect(measures() == ["halt riskManager", "doubtPrice riskManager"])
+      #expect(try !devnet.accepts("status").contains("disagreed"))
+      #expect(try OpenAPI().problems("get", "/v1/status", api.get("/v1/status")) == [])
+
+      devnet.refuses("validator propose confirm BTC doubt-price --for 2h \(vote)", "--for is 2h")
+      try devnet.accepts("validator propose confirm BTC doubt-price \(vote)")
+      try #require(Moment.wait { measures() == ["halt riskManager", "doubtPrice quorum"] })
+      try devnet.accepts("validator propose lift BTC doubt-price \(vote)")
+      #expect(Moment.wait { measures() == ["halt riskManager"] })
     }
 
     @Test func aMeasureIsShownUntilItLapsesOrIsLifted() throws {

@@ -13,8 +13,9 @@ extension NetworkTests {
       return result.json
     }
 
-    @Test func anAmendedOrderKeepsItsTotalFill() throws {
-      let devnet = try Devnet(["--validators", "1"], nodes: 1)
+    @Test(arguments: ["5", "6"]) func anAmendedOrderKeepsItsTotalFill(version: String) throws {
+      let devnet = try Devnet(["--validators", "1", "--protocol-version", version], nodes: 1)
+      let (quantity, filled) = version == "5" ? ("0.200", "0.000") : ("0.500", "0.300")
       defer { devnet.tearDown() }
       let future = try devnet.future()
       let place = "place --instrument \(future.name) --price \(future.mark)"
@@ -32,14 +33,23 @@ extension NetworkTests {
         // The second takes the router's path.
         for query in ["", "?consistency=causal&atLeast=1"] {
           let open = read("orders/\(id)\(query)")["order"]
-          #expect(["quantity", "filled", "totalFilled"].map { open[$0].text } == ["0.200", "0.000", "0.300"])
+          #expect(["quantity", "filled", "totalFilled"].map { open[$0].text } == [quantity, filled, "0.300"])
           #expect(read("accounts/\(devnet.account("maker1"))\(query)")["orders"].list == [open])
         }
       }
       let proven = read("orders/\(id)?proof=true")["order"]
-      #expect(proven["filled"].text == "0.000" && !proven.keys.contains("totalFilled"))
+      #expect(proven["filled"].text == filled && !proven.keys.contains("totalFilled"))
       let list = devnet.run(["order", "list", "maker1", "--socket", devnet.socket(0)])
       #expect(list.output.contains(/0\.2\s+0\.3\s/), list.summary)
+
+      // AMEND-1
+      guard version != "5" else {
+        let refused = devnet.ask(["order", "amend", id, "--total", "0.4", "--key", "maker1"])
+        #expect(refused.code != 0 && (refused.output + refused.error).contains("version 6"), refused.summary)
+        return
+      }
+      #expect(try order(devnet, "amend \(id) --total 0.4 --key maker1")["orders"][0]["remaining"].text == "0.100")
+      #expect(try order(devnet, "amend \(id) --total 0.3 --key maker1")["orders"][0]["state"].text == "cancelled")
     }
 
     @Test func aStopMarketOrderIsBoundedByItsTriggerPrice() throws {

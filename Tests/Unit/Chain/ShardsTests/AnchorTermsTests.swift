@@ -44,6 +44,15 @@ extension SimulatedNetwork {
     #expect(world.shard.house.terms.controls.measures.isEmpty && world.shard.violations() == [])
   }
 
+  @Test func `HALT-12: a shard doubts a price with its anchor`() {
+    let world = World()
+    world.anchor.decide(.measure(.impose(Measure(.doubtPrice, of: 0, reason: "a fork"), seconds: 60)))
+    world.anchor.advance(by: seconds(2))
+    world.deliver()
+    #expect(world.shard.house.priceStanding(of: world.anchor.market.future)?.isInDoubt == true)
+    #expect(world.shard.house.terms.controls.halts(0) && world.shard.violations() == [])
+  }
+
   @Test func `GOV-8: a shard that hears late of a higher margin still gives the whole notice`() {
     let world = World()
     world.fund(world.alice, dollars(1_000))

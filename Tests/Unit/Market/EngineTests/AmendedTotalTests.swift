@@ -105,13 +105,13 @@ import Wire
     #expect(risk.act(alice, total(900, at: 100_100)) == nil && soldInAll(risk) == (wasReplaced ? 1_400 : 900))
   }
 
-  @Test func `AMEND-1, TRIG-6: a linked stop follows the total, and ends with its order`() {
+  @Test func `AMEND-1, TRIG-6: a linked stop follows the total, and outlasts its order as after a cancel`() {
     let sale = PlaceOrder(instrument: btc, side: .sell, quantity: 1_000, price: usd(94_000), timeInForce: .ioc)
     let stop = TriggerOrder(order: sale, source: .index, condition: .atOrBelow, level: usd(95_000))
     let risk = halfFilled(.linked(LinkedOrders(kind: .oneCancelsOther, order: offer(), triggers: [stop])))
     #expect(risk.act(alice, total(1_100)) == .linkedOrder && risk.act(alice, total(900)) == nil)
     #expect(risk.market.account(alice)?.triggers.map(\.order.quantity) == [400])
-    #expect(risk.act(alice, total(500)) == nil && risk.market.house.trading.tables.triggers.count == 0)
+    #expect(risk.act(alice, total(500)) == nil && risk.market.account(alice)?.triggers.map(\.parent) == [nil])
   }
 
   @Test func `AMEND-1, K3: a delegated key's limit applies to what the total leaves open`() {

@@ -6,6 +6,7 @@ receipt, no later read can turn the call into an error.
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from decimal import Decimal
 
 from .._actions import Action, Amend, Cancel, Lease
@@ -23,6 +24,8 @@ from ._library import Params, Structure, ccxt
 from ._order_request import OrderRequest, rounded_amount, rounded_price
 from ._symbols import order_instrument_of, symbol_of
 from ._unsettled import LIFETIME_SECONDS
+
+_TOTALS_SINCE_VERSION: int = 6
 
 
 class Orders(AccountData):
@@ -67,8 +70,8 @@ class Orders(AccountData):
     ) -> Structure:
         """Amends a resting order, which keeps its ID. `amount` includes what has been filled, and None keeps a value.
 
-        The network takes the new remainder. So with a new `amount`, a fill between this call's read and the
-        amendment comes on top of it.
+        A fill during this call counts towards `amount`, and the order ends if that fill reaches it. A network before
+        protocol version 6 takes only the new remainder, so there such a fill comes on top.
         """
         given = known(params, "clientOrderId", "allowFarPrice")
         if amount is None and price is None:
@@ -81,11 +84,9 @@ class Orders(AccountData):
             raise ccxt.InvalidOrder(
                 f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
             )
-        amendment = Amend(
-            order=order.id,
-            price=order.price if price is None else rounded_price(self, symbol, price),
-            quantity=None if total == order.quantity else total - order.filled,
-        )
+        amendment = Amend(order=order.id, price=order.price if price is None else rounded_price(self, symbol, price))
+        if total != order.quantity:
+            amendment = await self._resized(amendment, order, total)
         with as_ccxt_errors(invalid=ccxt.InvalidOrder):
             receipt = await _submit(
                 self._connection.trader, amendment, allow_far_price=bool(flag(given, "allowFarPrice"))
@@ -168,6 +169,17 @@ class Orders(AccountData):
             f"novation the clientOrderId {request.client_id} belongs to order {earlier.id} in "
             f"{symbol_of(earlier.instrument)}, which has other terms and is {earlier.state}; nothing new was placed"
         )
+
+    async def _resized(self, amendment: Amend, order: AccountOrder, total: Decimal) -> Amend:
+        """Adds the new total to an amendment, in the best form that the network takes."""
+        with as_ccxt_errors(missing=ccxt.OrderNotFound):
+            if (await finished(self._client.parameters())).protocol_version < _TOTALS_SINCE_VERSION:
+                return replace(amendment, quantity=total - order.filled)
+            resting = await finished(self._client.open_order(order.id))
+        # The network does not count what a quote filled before it was requoted, nor what an order filled before it was
+        # replaced under an earlier version.
+        filled = order.filled if resting.total_filled is None else resting.total_filled
+        return replace(amendment, total=total - max(Decimal(0), filled - resting.filled))
 
     async def _look_up_if_possible(self, client_id: int | None) -> AccountOrder | None:
         with suppress(NovationError, ccxt.BaseError):

@@ -221,7 +221,7 @@ class Structures:
         }
 
     def changed_order(self, result: OrderResult, row: Structure) -> Structure:
-        """An order from a receipt's `row`. That counts fills only since the last amendment, so they are left out."""
+        """An order from a receipt's `row`. That may lack the fills before an amendment, so they are left out."""
         return {
             **self._order(result),
             "clientOrderId": _text(row.get("clientId")),

@@ -17,7 +17,7 @@ class MarkedPosition(Model):
 
 
 class OpenOrder(Model):
-    """`filled` starts again at a new price, and `total_filled` does not."""
+    """Before protocol version 6, `filled` starts again at a new price. `total_filled` never does."""
 
     id: int
     instrument: str
