@@ -1,6 +1,7 @@
-// A trigger that has not fired, as the API shows it.
+// A trigger that has not fired, or a market stop that is still trying, as the API shows it.
 
 public import ClearingModel
+import Platform
 import Primitives
 
 public struct TriggerDocument: Codable, Sendable {
@@ -17,6 +18,10 @@ public struct TriggerDocument: Codable, Sendable {
   /// atOrAbove or atOrBelow
   public var when: String
   public var level: String
+  /// True for a market stop, and otherwise left out.
+  public var market: Bool?
+  /// When a market stop has fired. It is left out until then.
+  public var firedAt: String?
   /// The trigger that goes when this one fires.
   @Nullable public var partner: String?
   /// The open order that it is linked to.
@@ -33,7 +38,8 @@ extension TriggerDocument {
       quantity: lots(view.order.quantity), timeInForce: view.order.timeInForce.name,
       reduceOnly: view.order.reduceOnly, source: String(describing: view.source),
       when: String(describing: view.condition),
-      level: money(view.level), partner: view.partner.map(String.init), parent: view.parent.map(String.init),
+      level: money(view.level), market: view.isMarket ? true : nil, firedAt: view.fired.map { ISO8601.format($0) },
+      partner: view.partner.map(String.init), parent: view.parent.map(String.init),
       clientId: view.order.clientID.map(String.init), label: view.order.label == 0 ? nil : view.order.label)
   }
 }

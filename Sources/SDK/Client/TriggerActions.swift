@@ -6,7 +6,7 @@ import Primitives
 
 extension ActionDocument {
   /// `{"type": "trigger", ..., "trigger": {"source": "mark", "when": "atOrBelow", "level": "95000"}}`, with the members of an order
-  /// beside it.
+  /// beside it. `"market": true` beside the level makes it a market stop, which needs protocol version 6 (REDUCE-2).
   static func trigger(_ entry: JSONValue, at place: String, _ terms: NetworkTerms) throws(CommandFailure)
     -> TriggerOrder
   {
@@ -14,7 +14,7 @@ extension ActionDocument {
     guard let condition = members.removeValue(forKey: "trigger") else {
       throw CommandFailure(.failed, "\(place).trigger: missing")
     }
-    let fields = try JSONFields(condition, at: "\(place).trigger", allowed: ["source", "when", "level"])
+    let fields = try JSONFields(condition, at: "\(place).trigger", allowed: ["source", "when", "level", "market"])
     guard let source = TriggerSource(name: try fields.optionalText("source") ?? "mark") else {
       throw fields.refusal("source", "expected mark or index")
     }
@@ -23,7 +23,7 @@ extension ActionDocument {
     }
     return TriggerOrder(
       order: try order(.object(members), at: place, terms), source: source, condition: when,
-      level: try fields.money("level"))
+      level: try fields.money("level"), isMarket: try fields.flag("market"))
   }
 
   /// `{"type": "link", "kind": "oneCancelsOther", "order": {...}, "triggers": [{..., "trigger": {...}}]}`

@@ -192,11 +192,13 @@ extension AccountView {
       .init("PRICE", .exactMoney), .init("QUANTITY", .decimal), .init("LINKED TO"),
     ])
     for trigger in triggers {
-      let when = "\(trigger.text("source")) \(trigger.text("when") == "atOrAbove" ? ">=" : "<=")"
+      let condition = "\(trigger.text("source")) \(trigger.text("when") == "atOrAbove" ? ">=" : "<=")"
+      let when = trigger["firedAt"]?.string == nil ? condition : "trying"
+      let price = trigger["market"] == .bool(true) ? TextTable.Cell("market") : money(trigger, "price")
       let links = ["parent", "partner"].compactMap { trigger[$0]?.string }.joined(separator: ", ")
       table.add([
         plain(trigger, "id"), plain(trigger, "instrument"), TextTable.Cell(when), money(trigger, "level"),
-        sided(trigger.text("side")), money(trigger, "price"), money(trigger, "quantity"), TextTable.Cell(links),
+        sided(trigger.text("side")), price, money(trigger, "quantity"), TextTable.Cell(links),
       ])
     }
     return table.render(style: style)

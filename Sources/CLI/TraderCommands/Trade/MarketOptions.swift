@@ -12,8 +12,8 @@ struct MarketOptions: ParsableArguments {
   var market = false
   @Option(
     help: """
-      With --market: maximum slippage from the best price of other accounts, or from the price of --stop or \
-      --take-profit, with a % sign. (default: 1%)
+      With --market: maximum slippage from the best price of other accounts, with a % sign. For --stop or \
+      --take-profit it sets a fixed limit that far from their price. (default: 1%, but a stop keeps trying)
       """,
     transform: Self.percent)
   var protection: Int64?
@@ -50,6 +50,17 @@ struct MarketOptions: ParsableArguments {
     do throws(CommandFailure) {
       return try await signing.submit.api(isSealed: isSealed).stopMarketLimits(
         id, source: source, protection: slippage, isSealed: isSealed, terms: terms, timeout: signing.duration)
+    } catch {
+      throw Self.unsent(error)
+    }
+  }
+
+  /// Whether the network has market stops (REDUCE-2).
+  func hasMarketStops(by signing: SigningOptions, isSealed: Bool) async throws -> Bool {
+    let api = try signing.submit.api(isSealed: isSealed)
+    do throws(CommandFailure) {
+      let version = try await api.read(RequestPath("status"), timeout: signing.duration)["protocolVersion"]?.integer
+      return ProtocolRules(version: ProtocolVersion(clamping: version ?? 1)).retriesStops
     } catch {
       throw Self.unsent(error)
     }

@@ -25,8 +25,8 @@ struct OrderCommand: AsyncParsableCommand {
         """
         Prices are in USD per contract and quantities in contracts: --quantity 0.5 --price 1250.25. With --stop \
         or --take-profit, the order is held until the trigger price is reached; with both, the first to trigger \
-        cancels the other. With --market as well, it then trades at once within --protection of the trigger price, \
-        and any rest is cancelled.
+        cancels the other. With --market as well, it then trades near the mark, and keeps trying until the \
+        position is closed. --protection gives it a fixed limit instead, and any rest is then cancelled.
 
         A price that looks mistyped is refused at a prompt or with --strict, and otherwise sent with a warning. \
         --allow-far-price skips the check.
@@ -73,7 +73,8 @@ struct OrderCommand: AsyncParsableCommand {
       if [price != nil, volatility != nil, market.market].count(where: { $0 }) != 1 {
         throw ValidationError("Give exactly one of --price, --volatility and --market.")
       }
-      if market.market, force != .gtc || postOnly || postOnlySlide || triggers.oco {
+      let isTimedStop = isStopWithoutLimit && !triggers.isLinked && (force == .gtt || force == .gth)
+      if market.market, force != .gtc && !isTimedStop || postOnly || postOnlySlide || triggers.oco {
         throw ValidationError("--market trades immediately: omit the time in force, post-only and --oco options.")
       }
       if volatility != nil, triggers.isWaiting {
@@ -90,6 +91,11 @@ struct OrderCommand: AsyncParsableCommand {
     }
 
     private var force: TimeInForce { untilHeight == nil ? TimeInForce(name: timeInForce.rawValue) ?? .gtc : .gth }
+
+    /// Whether it has a stop or a take-profit for which the trader has given no limit.
+    private var isStopWithoutLimit: Bool {
+      triggers.isLinked ? triggers.triggerPrice == nil : triggers.isWaiting && market.market && market.protection == nil
+    }
 
     private func end() throws -> Int64 {
       if let untilHeight { return Int64(clamping: untilHeight) }
@@ -113,16 +119,23 @@ struct OrderCommand: AsyncParsableCommand {
 
     func run() async throws {
       let end = try end()
-      let (side, force) = (side == .buy ? Side.buy : .sell, market.market ? .ioc : force)
+      let keepsTrying = isStopWithoutLimit ? try await market.hasMarketStops(by: signing, isSealed: seal.sealed) : false
+      guard !market.market || force == .gtc || keepsTrying else {
+        throw CommandFailure(
+          .failed, "before protocol version 6, a stop with --market cannot expire", hint: "omit its time in force")
+      }
+      let (side, force) = (side == .buy ? Side.buy : .sell, market.market && force == .gtc ? .ioc : force)
       var price = price?.value ?? 0
       var limits: StopMarketLimits?
-      if market.market, triggers.isWaiting, !triggers.oto {
+      if triggers.isLinked ? isStopWithoutLimit : market.market && triggers.isWaiting {
         limits = try await market.limits(in: instrument, watching: triggers.source, by: signing, isSealed: seal.sealed)
-      } else if market.market {
+      }
+      if market.market, !triggers.isWaiting || triggers.oto {
         price = try await market.price(side, instrument, by: signing, isSealed: seal.sealed)
       }
       if triggers.iceberg?.value == 0 { Terminal.warn("--iceberg 0 shows the whole order") }
-      let note: [String: JSONValue] = limits.map { ["note": .string(triggers.note(side, $0))] } ?? [:]
+      let text = limits.map { triggers.note(side, $0, keepsTrying: keepsTrying, isReduceOnly: reduceOnly) }
+      let note: [String: JSONValue] = text.map { ["note": .string($0)] } ?? [:]
       try await signing.send(seal: seal, adding: { $0["proof"]?.object == nil ? note : [:] }) { terms in
         let instrument = try terms.instrument(instrument)
         guard volatility == nil || instrument.kind?.isOption == true else {
@@ -133,7 +146,7 @@ struct OrderCommand: AsyncParsableCommand {
           timeInForce: force, goodTill: end, postOnly: postOnly || postOnlySlide, slides: postOnlySlide,
           reduceOnly: reduceOnly, selfTrade: SelfTradePrevention(name: selfTrade.rawValue) ?? .cancelMaker,
           clientID: clientId, label: label ?? 0, display: triggers.iceberg?.value ?? 0)
-        guard let volatility else { return [triggers.action(order, limits: limits)] }
+        guard let volatility else { return [triggers.action(order, limits: limits, keepsTrying: keepsTrying)] }
         return [.placeInVolatility(VolatilityOrder(order: order, volatility: volatility.value))]
       }
     }
@@ -239,7 +252,7 @@ struct CancelSelection: ParsableArguments {
   var expiry: String?
   @Option(help: "Cancel all orders on one side: buy or sell.") var side: SideArgument?
   @Flag(help: "Cancel all quotes.") var quotes = false
-  @Flag(help: "Cancel all stop and take-profit orders that have not triggered.") var triggers = false
+  @Flag(help: "Cancel all stop and take-profit orders that are waiting or still trying.") var triggers = false
   @Flag(help: "Cancel all of the account's orders.") var all = false
 
   func validate() throws {

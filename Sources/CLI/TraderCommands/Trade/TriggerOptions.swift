@@ -21,21 +21,22 @@ struct TriggerOptions: ParsableArguments {
   var trigger = SourceArgument.mark
   @Flag(
     help:
-      "One-cancels-other: place the order now, with a --stop or --take-profit that shares its quantity. Needs --trigger-price."
+      "One-cancels-other: place the order now, with a --stop or --take-profit that shares its quantity."
   )
   var oco = false
   @Flag(
     help:
-      "One-triggers-other (bracket): place the order now; --stop and --take-profit close what it fills. Needs --trigger-price."
+      "One-triggers-other (bracket): place the order now; --stop and --take-profit close what it fills."
   )
   var oto = false
   @Option(
-    help: "Required with --oco or --oto: limit price, in USD per contract, of the triggered ioc orders."
+    help: "With --oco or --oto: limit price, in USD per contract, of the triggered ioc orders. (default: at market)"
   )
   var triggerPrice: MoneyArgument?
   @Option(help: "Iceberg order: display only this many contracts at a time.") var iceberg: QuantityArgument?
 
   var isWaiting: Bool { stop != nil || takeProfit != nil }
+  var isLinked: Bool { oco || oto }
   var source: TriggerSource { trigger == .mark ? .mark : .index }
 
   func validate() throws {
@@ -43,13 +44,19 @@ struct TriggerOptions: ParsableArguments {
     if oco, oto { throw ValidationError("--oco and --oto cannot be used together.") }
     if oco, triggers != 1 { throw ValidationError("--oco needs exactly one of --stop and --take-profit.") }
     if oto, triggers == 0 { throw ValidationError("--oto needs --stop or --take-profit.") }
-    if (oco || oto) != (triggerPrice != nil) {
-      throw ValidationError("--trigger-price is required with --oco or --oto, and is not allowed without them.")
-    }
+    if !isLinked, triggerPrice != nil { throw ValidationError("--trigger-price needs --oco or --oto.") }
   }
 
-  /// Tells the sender of a stop-market order its worst prices.
-  func note(_ side: Side, _ limits: StopMarketLimits) -> String {
+  /// Tells the sender of a stop-market order what it will do, and its worst prices where it has fixed ones.
+  func note(_ orderSide: Side, _ limits: StopMarketLimits, keepsTrying: Bool, isReduceOnly: Bool) -> String {
+    let side = oto ? orderSide.opposite : orderSide
+    let limited = fixedLimits(side, limits)
+    guard keepsTrying else { return limited }
+    let trying = "once triggered, it \(side == .buy ? "buys" : "sells") near the mark until the position is closed"
+    return isReduceOnly || oto ? trying : "\(trying). If there is no position to close, \(limited)"
+  }
+
+  private func fixedLimits(_ side: Side, _ limits: StopMarketLimits) -> String {
     let parts = [("stop", stop), ("take-profit", takeProfit)].compactMap { name, level -> String? in
       guard let level else { return nil }
       let limit = HumanText.decimal(Decimal.format(limits.limit(side, at: level.value), scale: Decimal.moneyScale))
@@ -58,8 +65,9 @@ struct TriggerOptions: ParsableArguments {
     return parts.joined(separator: ", and ") + "; any rest is cancelled"
   }
 
-  /// The order itself, or what waits to place it. `limits` replace the price of what waits.
-  func action(_ order: PlaceOrder, limits: StopMarketLimits?) -> Action {
+  /// The order itself, or what waits to place it. `limits` replace the price of what waits, and `keepsTrying` makes it a
+  /// market stop (REDUCE-2).
+  func action(_ order: PlaceOrder, limits: StopMarketLimits?, keepsTrying: Bool) -> Action {
     var order = order
     order.display = iceberg?.value ?? 0
     var exit = order
@@ -76,7 +84,10 @@ struct TriggerOptions: ParsableArguments {
     if let stop { triggers.append(make(exit, at: stop.value, isStop: true)) }
     if let takeProfit { triggers.append(make(exit, at: takeProfit.value, isStop: false)) }
     if let limits {
-      for index in triggers.indices { triggers[index].order.price = limits.limit(exit.side, at: triggers[index].level) }
+      for index in triggers.indices {
+        triggers[index].order.price = limits.limit(exit.side, at: triggers[index].level)
+        triggers[index].isMarket = keepsTrying
+      }
     }
     if oco { return .linked(LinkedOrders(kind: .oneCancelsOther, order: order, triggers: triggers)) }
     if oto { return .linked(LinkedOrders(kind: .oneTriggersOther, order: order, triggers: triggers)) }

@@ -21,9 +21,13 @@ struct FiguresLookup {
       default: false
       }
     }
+    // A resting order that has given its margin to an exit was not rejected. It stands after that exit (REDUCE-1).
+    func gaveWay(_ order: OrderOutcome) -> Bool {
+      order.state == .cancelled && outcome.orders.first { $0.action == order.action }?.id != order.id
+    }
     if let first = outcome.errors.first(where: { hasFigures($0.code) }) {
       error = first
-    } else if let side = outcome.orders.first(where: { hasFigures($0.error) }), let code = side.error {
+    } else if let side = outcome.orders.first(where: { hasFigures($0.error) && !gaveWay($0) }), let code = side.error {
       // One side of a quote is rejected without its action.
       error = ActionError(action: side.action, code: code)
     } else {

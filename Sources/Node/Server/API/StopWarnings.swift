@@ -68,7 +68,9 @@ enum StopWarnings {
     }
     var warnings: [StopWarningDocument] = []
     for effect in effects.sorted(by: { $0.instrument < $1.instrument }) {
-      let triggers = older.filter { $0.order.instrument == effect.instrument && $0.order.side == effect.side }
+      var triggers = older.filter { $0.order.instrument == effect.instrument && $0.order.side == effect.side }
+      // A market stop that has fired ends by itself once its position is closed (REDUCE-2).
+      if effect.kind == .remains { triggers.removeAll { $0.fired != nil } }
       guard !triggers.isEmpty else { continue }
       let name = InstrumentName.format(effect.instrument, underlyings: clearing.terms.underlyings)
       let text = message(effect.kind, onceFilled: effect.onceFilled, about: triggers, on: effect.side, in: name)
