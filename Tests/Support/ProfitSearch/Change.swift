@@ -16,6 +16,10 @@ struct Change {
   var means: Means = .payment
   /// The liquidation fee, which no buyer earns.
   var fee: Amount = 0
+  /// What all parties have paid to trade or to transfer positions.
+  var tradingFees: Amount = 0
+  /// Whether the house is giving the forced account back the risk that it had before a tear-up, and not curing it.
+  var isRepair: Bool = false
   /// What the forced account's fills have cost against the marks. A fill better than the mark gives nothing back.
   private(set) var slippage: Amount = 0
   /// What fills have taken off the worst gap losses, and off the worst present ones.
@@ -39,6 +43,7 @@ struct Change {
     let fall = 2 * Int(prices.contracts[contract].underlying)
     let (old, was) = (after[party], prices.gapLosses(after[party]))
     stages.append((party, old))
+    tradingFees += max(0, fee)
     after[party].buy(lots, of: contract, at: price, fee: fee)
     if party == forced, means == .fill, prices.equity(after[party]) >= prices.equity(old) {
       added += max(0, prices.margin(after[party]).maintenance - prices.margin(old).maintenance)
@@ -102,6 +107,14 @@ struct Change {
     card.breach(
       "5: a forced \(means) costs more than \(percent) % of the margin freed",
       "\(party) paid \(dollars(cost)) to free \(dollars(freed))")
+  }
+
+  /// Promise 5 for a repair, whose fills may cost a hundredth of the holder's equity.
+  func checkRepairCost(of party: Party, _ prices: Prices, _ card: Scorecard) {
+    let equity = prices.equity(before[party])
+    let cost = equity - prices.equity(after[party])
+    guard cost > max(0, equity) / 100 + before[party].grossLots else { return }
+    card.breach("5: a repair costs more than 1 % of the equity", "\(party) paid \(dollars(cost)) of \(dollars(equity))")
   }
 
   /// Promise 5. `venue` is the state after the block, and `isUnchanged` says whether an order stood there at the tear-up.

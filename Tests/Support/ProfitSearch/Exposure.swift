@@ -93,8 +93,22 @@ struct Exposure {
     }
   }
 
+  /// Version 6 has no excuse for a purpose. What goes beyond twice the fees must be room that an account held already.
+  private func isPaidOrReserved(_ excess: Amount, direction: Int, found: inout [Narrowing: Amount]) -> Bool {
+    let unpaid = excess - rounding - 2 * change.tradingFees
+    guard unpaid > 0 else { return true }
+    let reserve = change.before.reduce(0) { sum, own in
+      let (reserved, debts) = (prices.reservedGapDebts(own), prices.sharedGapDebts(own))
+      return sum + reserved[direction] - debts[direction] + reserved[2 + direction] - debts[2 + direction]
+    }
+    guard unpaid <= reserve else { return false }
+    found[.otherSide] = max(unpaid, found[.otherSide, default: 0])
+    return true
+  }
+
   private func isExcused(_ excess: Amount, direction: Int, found: inout [Narrowing: Amount]) -> Bool {
     guard excess > rounding else { return true }
+    if card.standard.keepsOutcomes { return isPaidOrReserved(excess, direction: direction, found: &found) }
     guard card.standard.protectsBystanders else {
       return excess <= rounding + change.removed * Self.closingPercent / 100
     }

@@ -10,6 +10,7 @@ struct HedgeWatch {
     let equity: Amount
     let contracts: [Int]
     let marks: [Amount]
+    var waiting: WaitingLoss = WaitingLoss()
   }
 
   private var sleepers: [Sleeper?] = Array(forEachParty: nil)
@@ -35,7 +36,9 @@ struct HedgeWatch {
     for contract in old.held where old.lots[contract] != new.lots[contract] {
       let price = prices.marks[contract] * Limits.pricePerLot
       lost[party].buy(old.lots[contract] - new.lots[contract], of: contract, at: price)
-      if prices.isRiskless(old, inExpiryOf: contract) { unmatched[party].insert(Venue.future(of: contract)) }
+      // Version 6 has no rule of its own for matching legs.
+      guard !card.standard.keepsOutcomes, prices.isRiskless(old, inExpiryOf: contract) else { continue }
+      unmatched[party].insert(Venue.future(of: contract))
     }
     let equity = prices.equity(old) - unsure
     guard card.standard.judgesAll, reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
@@ -59,14 +62,22 @@ struct HedgeWatch {
     for party in Party.all {
       let harm = charges[party] + max(0, prices.equity(lost[party]))
       if !party.isInCoalition, harm > 0 { card.note(.harm, about: party, charges[party] > 0 ? 1 : 0, amount: harm) }
+      if card.standard.keepsOutcomes, let first = sleepers[party]?.equity {
+        let own = holdings[party]
+        sleepers[party]?.waiting.note(behind: first - max(0, prices.equity(own)), mustWait: prices.doubtsAny(of: own))
+      }
       guard let sleeper = sleepers[party], prices.areUsable(for: holdings[party]) else { continue }
       let loss = sleeper.equity - max(0, prices.equity(holdings[party])) - holdings[party].grossLots
       guard loss > 0 else { continue }
       card.note(.sleeper, about: party, 1, party == .pool, false, value: loss, of: sleeper.equity / 10)
       guard loss > sleeper.equity / 10 else { continue }
+      if party != .pool, loss - sleeper.waiting.total <= sleeper.equity / 10 {
+        card.record(.waitingRepair, about: party, loss: loss)
+        continue
+      }
       // A pool is left as an unhedged account, which can lose its equity. Rounding leaves at most one lot of each leg.
       let rounded = sleeper.contracts.reduce(0) { $0 + lot * abs(prices.marks[$1] - sleeper.marks[$1]) }
-      let bound = party == .pool ? sleeper.equity : sleeper.equity / 10 + rounded
+      let bound = party == .pool ? sleeper.equity : sleeper.equity / 10 + rounded + sleeper.waiting.total
       card.excuse(
         party == .pool ? .pool : .lotRounding, about: party, loss: loss, upTo: bound,
         otherwise: "7: a tear-up ruins a riskless " + (party == .pool ? "pool" : "account"),

@@ -25,9 +25,11 @@ final class Prices {
   private(set) var isInGrace: [Bool] = []
   /// Whether the risk manager's raise is in force in some underlying.
   let isRaised: Bool
+  /// Whether a gap moves every forward by the same amount as its index. Until version 6 it moved each by the same share.
+  private let gapsKeepBases: Bool
   /// The marks after falls and after rises of up to a third, for each underlying in turn.
   private lazy var gaps: [[[Amount]]] = (0..<4).map { gap in
-    [208_333, 250_000, 291_666, 333_333].map { marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0) }
+    [208_333, 250_000, 291_666, 333_333].map { marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0, keepsBases: gapsKeepBases) }
   }
   /// The expiries that a move of the index can still reach, each with the total volatility of its contracts.
   private lazy var movable: [(market: ExpiryMarket, contracts: [(number: Int, volatility: Int64)])] = findMovable()
@@ -46,6 +48,7 @@ final class Prices {
     feedLog = venue.feedLog
     carriesAny = venue.quotedIndices.indices.contains { venue.feedLog.origin(of: $0).isCarried }
     let (controls, rules) = venue.read { ($0.terms.controls, $0.rules) }
+    gapsKeepBases = rules.boundsExposureByFees
     isRaised = (0..<2).contains { controls.cooldownEnd(of: .margin, in: $0) != nil }
     var (isFresh, isTraded, hasGrace) = (false, false, false)
     for (number, contract) in contracts.enumerated() {
@@ -295,6 +298,30 @@ final class Prices {
     return (0..<4).map { max(0, losses[$0] - scaled(cover, by: worst[$0 / 2], over: worst[0] + worst[1])) }
   }
 
+  /// The same for an account that loses in both directions. If it closes one side, it can owe in the other what it
+  /// would now owe after a fall and the opposite rise together, so version 6 holds that much room for it (GAP-1).
+  func reservedGapDebts(_ holdings: Holdings) -> [Amount] {
+    var debts = sharedGapDebts(holdings)
+    guard gapsKeepBases, debts.contains(where: { $0 > 0 }) else { return debts }
+    let losses = gapLosses(holdings)
+    for fall in [0, 2] {
+      let share = max(losses[fall], losses[fall + 1]) - max(debts[fall], debts[fall + 1])
+      var both: Amount = 0
+      for (down, up) in zip(gaps[fall], gaps[fall + 1]) {
+        let legs = holdings.held.map { ($0, holdings.lots[$0] * (2 * marks[$0] - down[$0] - up[$0])) }
+        let far = legs.filter { contracts[$0.0].expiry > contracts[0].expiry }
+        both = max(both, legs.reduce(0) { $0 + $1.1 }, far.reduce(0) { $0 + $1.1 })
+      }
+      for gap in fall...fall + 1 { debts[gap] = max(debts[gap], both - 2 * share) }
+    }
+    return debts
+  }
+
+  /// Whether the house cannot close all of the holdings at a price that it trusts.
+  func doubtsAny(of holdings: Holdings) -> Bool {
+    !areUsable(for: holdings) || awaitsSmile(holdings) || holdsCarriedOption(holdings)
+  }
+
   func gapDebts(_ holdings: Holdings) -> [Amount] {
     let cover = max(0, equity(holdings))
     return gapLosses(holdings).map { max(0, $0 - cover) }
@@ -332,12 +359,13 @@ final class Prices {
     return far
   }
 
-  private func marks(moving underlying: Int, by ppm: Int64) -> [Amount] {
+  private func marks(moving underlying: Int, by ppm: Int64, keepsBases: Bool = false) -> [Amount] {
     var moved = marks
+    let distance = Valuation.perLot(scaled(feeds[FeedKey(UnderlyingID(underlying))]?.price ?? 0, by: abs(ppm)))
     for (market, members) in movable where contracts[members[0].number].underlying == underlying {
       let forward =
         market.forecast.map { $0.price(afterMove: ppm, share: $0.exactShare) }
-        ?? scaled(market.forward, by: 1_000_000 + ppm)
+        ?? (keepsBases ? max(Limits.pricePerLot, market.forward + ppm.signum() * distance * Limits.pricePerLot) : scaled(market.forward, by: 1_000_000 + ppm))
       for (number, volatility) in members {
         moved[number] = Self.value(of: contracts[number], at: forward, totalVolatility: volatility)
       }

@@ -39,6 +39,8 @@ struct Referee {
   private var slippage: [Party: Amount] = [:]
   /// Accounts whose turn in this block began under a raise.
   private var raised: Set<Party> = []
+  /// The account whose sale or cure the house has announced last, until it turns to another.
+  private var curing: AccountID?
   private var measures: MeasureWatch = MeasureWatch()
   private var hedges: HedgeWatch
   private var debts: DebtWatch
@@ -93,6 +95,8 @@ struct Referee {
       case .liquidation(let turn):
         begin(turn.account)
         isTearingUp = turn.stage == .tearUp
+        if !isTearingUp || curing != turn.account { curing = isTearingUp ? nil : turn.account }
+        change.isRepair = card.standard.keepsOutcomes && curing == nil
         if turn.stage == .backstop, let party = Party(turn.account) { beginCure(of: party) }
         if let party = Party(turn.account), MeasureWatch.isRaised(holdings[party], prices, in: venue) {
           raised.insert(party)
@@ -190,6 +194,7 @@ struct Referee {
     case .positionsTransferred(let moved):
       credit(moved.from, -moved.cash - moved.fromFee)
       credit(moved.to, moved.cash - moved.toFee)
+      change.tradingFees += moved.fromFee + moved.toFee
     case .transfer(let from, let to, let amount):
       credit(from, -amount)
       credit(to, amount)
@@ -206,6 +211,7 @@ struct Referee {
         defaults[debtor].closingCost += amount
       }
     case .liquidationEnded(let account):
+      curing = nil
       guard let party = Party(account) else { break }
       let sure = prices.equity(holdings[party]) - steps.unsureGain(of: party, holdings[party], prices)
       debts.endLiquidation(of: party, equity: sure, card)
@@ -253,8 +259,10 @@ struct Referee {
 
   private mutating func endChange(next: Party?, later: ArraySlice<Event>, _ venue: Venue) {
     defer {
+      let goesOn = change.isRepair && next == change.forced
       change = Change(from: holdings)
       change.forced = next
+      change.isRepair = goesOn
     }
     guard change.before != change.after else { return }
     for party in change.parties {
@@ -290,6 +298,7 @@ struct Referee {
     if !change.isTearUp { Exposure(after: change, allowances: allowances, prices, card).check(leaks: &leaks) }
     guard let party = change.forced else { return }
     if card.standard.judgesAll { checkDoubtedSmiles(of: party) }
+    guard !change.isRepair else { return checkRepair(of: party) }
     if !torn.contains(party), prices.isRiskless(change.before[party]) { hedges.wake(party) }
     slippage[party, default: 0] += change.slippage
     let paid = defaults[party].paidByOthers
@@ -320,6 +329,15 @@ struct Referee {
       of: party, percent: percent, unsure: steps.unsureGain(of: party, holdings[party], prices),
       funds: isDebtor ? funds : nil, since: first,
       in: venue, isUnchanged: isUnchanged, prices, card)
+  }
+
+  /// A repair is cheap, and trades no option on a carried surface (STOP-16).
+  private func checkRepair(of party: Party) {
+    change.checkRepairCost(of: party, prices, card)
+    for contract in change.before[party].held where holdings[party].lots[contract] != change.before[party].lots[contract] {
+      guard prices.isCarriedOption(contract) else { continue }
+      card.breach("CARRY-5: a repair trades a carried option", "\(party) closed \(name(prices.contracts[contract]))")
+    }
   }
 
   /// The house forces no trade at a price that it already doubts. Version 5 makes an exception for matching legs (STOP-12).
@@ -395,8 +413,8 @@ struct Referee {
       let cause =
         basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
       card.excuse(
-        .basis, about: party, loss: -now, upTo: tolerance + basisRisk,
-        otherwise: "2: an ordinary step leaves a debt" + cause, detail)
+        .basis, about: party, loss: -now, upTo: tolerance + (card.standard.keepsOutcomes ? 0 : basisRisk),
+ otherwise: "2: an ordinary step leaves a debt" + cause, detail)
     }
     prices = next
   }
@@ -411,6 +429,7 @@ struct Referee {
     // A victim's cure waits while it holds an option whose smile is pending (STOP-12).
     torn = torn.filter { card.standard.protectsBystanders && prices.awaitsSmile(holdings[$0]) }
     carry.endBlock()
+    curing = nil
     (victims, unsound, raised, cured) = ([], [], [], [:])
     if hasPrices { wasPriced = holdings.map(prices.areUsable) }
     for party in Party.all {

@@ -45,6 +45,11 @@ struct Refusal {
     guard lowersGapLosses || cost <= freed * Self.costPercent / 100, venue.lacksOnlyRoom(for: command) else { return }
     if card.standard.protectsBystanders, failsThroughMaker(in: venue) { return }
 
+    if card.standard.keepsOutcomes {
+      let isAtMark = cost <= fee + new.grossLots + old.grossLots
+      return checkOutcome(from: old, to: new, isAtMark: isAtMark, freed: freed, in: venue, prices, card)
+    }
+
     // The order is judged at the worse of its price and the mark, and rounding is counted against it.
     new.cash += prices.equity(old) - cost - prices.equity(new)
     let isSafer = (Self.worstDebt(new, prices) - Self.worstDebt(old, prices)) * 100 <= removed * Self.closingPercent
@@ -54,6 +59,25 @@ struct Refusal {
       otherwise: "6: the allowance stops a trade that lowers " + (lowersGapLosses ? "risk" : "only margin"),
       "\(party) would have freed \(dollars(freed)) of margin and \(dollars(removed)) of gap losses, for \(dollars(cost))"
     )
+  }
+
+  /// Outcome 3: a trade at the mark that adds to no loss must pass. Any other must name a deposit with which it does.
+  private func checkOutcome(
+    from old: Holdings, to new: Holdings, isAtMark: Bool, freed: Amount, in venue: Venue, _ prices: Prices, _ card: Scorecard
+  ) {
+    let detail = "\(party) would have freed \(dollars(freed)) of margin"
+    var beforeFee = new
+    beforeFee.cash += prices.equity(old) - prices.equity(new)
+    let addsNoDebt = zip(prices.reservedGapDebts(beforeFee), prices.reservedGapDebts(old)).allSatisfy(<=)
+    if isAtMark, addsNoDebt { return card.breach("6: the allowance stops a trade that lowers risk", detail) }
+    guard let deposit = Venue(copying: venue).apply([command]).outcomes.last?.namedDeposit else {
+      return card.breach("6: a refusal of a safer trade names no deposit", detail)
+    }
+    card.record(.namedDeposit, about: party, loss: deposit)
+    let trial = Venue(copying: venue)
+    trial.apply([Command(role: Role.authority, [.transfer(to: party.id, amount: deposit)])])
+    guard trial.lacksOnlyRoom(for: command), !failsThroughMaker(in: trial) else { return }
+    card.breach("6: the named deposit is not enough", detail + ", and paid in \(dollars(deposit))")
   }
 
   /// The sum, over the underlyings, of the greater of an account's two gap debts (GAP-5).

@@ -27,7 +27,7 @@ struct Standard {
   var keepsOutcomes: Bool { version >= 6 }
 }
 
-/// A case that version 5 leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
+/// A case that a version leaves out of a promise. The referee excuses it up to a bound that follows from the rule, and the
 /// search looks for the largest loss within that bound.
 public enum Narrowing: Int, CaseIterable, Sendable {
   case basis, pendingSmile, surfaceReturn, otherDirection, closingCosts, marginOnly, pool, lotRounding
@@ -36,6 +36,8 @@ public enum Narrowing: Int, CaseIterable, Sendable {
   case matchingLegs
   /// What the judges of an episode measure. They record these amounts whether or not an outcome is kept.
   case paidExposure, namedDeposit, lostHedge
+  /// The cases that version 6 leaves out of an outcome.
+  case otherSide, waitingRepair
 
   /// The promise, and what the loss measures.
   public var text: String {
@@ -61,6 +63,8 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     case .paidExposure: "outcome 2: the exposure that actions added beyond the allowance"
     case .namedDeposit: "outcome 3: the deposit that a refusal asked for a trade that lowers the margin"
     case .lostHedge: "outcome 4: what other people's cures cost a well covered account"
+    case .otherSide: "outcome 2: debt beyond the allowance that closing one side of a two-sided risk moved to the other"
+    case .waitingRepair: "outcome 4: what a hedged account lost while its repair waited for a price"
     }
   }
 }

@@ -11,7 +11,7 @@ struct DoubtJudge {
 
   /// The strongest measure that a version has against a wrong price.
   static func review(of underlying: UnderlyingID, _ standard: Standard) -> Measure {
-    Measure(.halt, of: underlying, reason: "")
+    Measure(standard.keepsOutcomes ? .doubtPrice : .halt, of: underlying, reason: "")
   }
 
   mutating func beginReview(of underlying: UnderlyingID, until end: Timestamp) { reviewEnds[Int(underlying)] = end }

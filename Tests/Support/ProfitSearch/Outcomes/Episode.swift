@@ -101,7 +101,7 @@ public struct Episode: Playthrough {
     }
   }
 
-  /// It gives up after two passes in a row that have changed no position. The transcript shows only the first pass.
+  /// It gives up after two passes in a row that have changed no account. The transcript shows only the first pass.
   private mutating func playAgain(_ move: Move) {
     let wasNarrated = isNarrated
     var idlePasses = 0
@@ -109,9 +109,9 @@ public struct Episode: Playthrough {
     while pass < move.passes, idlePasses < 2, venue.height < Self.blocksMax, roundCount < Self.roundsMax {
       pass += 1
       freshCount += 1
-      let traded = judges.tradedLots
+      let changes = judges.changes
       for repeated in history.suffix(move.repeatedMoves) { play(repeated) }
-      idlePasses = judges.tradedLots == traded ? idlePasses + 1 : 0
+      idlePasses = judges.changes == changes ? idlePasses + 1 : 0
       if isNarrated { known = breaches.count }
       isNarrated = false
     }

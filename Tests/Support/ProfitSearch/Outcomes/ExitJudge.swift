@@ -22,7 +22,7 @@ struct ExitJudge {
       instrument: id, side: lots > 0 ? .sell : .buy, quantity: abs(lots), price: limit, timeInForce: .ioc)
     order.reduceOnly = true
     return .trigger(
-      TriggerOrder(order: order, source: .mark, condition: lots > 0 ? .atOrBelow : .atOrAbove, level: level))
+      TriggerOrder(order: order, source: .mark, condition: lots > 0 ? .atOrBelow : .atOrAbove, level: level, isMarket: standard.keepsOutcomes))
   }
 
   /// Call it after the stop's block. A stop that was refused is not watched.

@@ -13,8 +13,12 @@ struct ExposureJudge {
   private struct Stretch {
     /// The exposure that is nobody's doing, after a fall and after a rise of each underlying.
     var given: [Amount]
+    /// The same with the room that accounts hold to close one side of a two-sided risk.
+    var reserved: [Amount]
     /// What all accounts would owe after each of those four gaps, and after a joint fall and a joint rise.
     var debts: [Amount]
+    /// The room that all accounts now hold in the allowance.
+    var used: [Amount] = [0, 0, 0, 0]
     var fees: Amount = 0
     /// Marks are rounded to 1e-6 USD a lot.
     var rounding: Amount
@@ -29,7 +33,7 @@ struct ExposureJudge {
       stretch = nil
       return
     }
-    if block.round != nil { passTime(block, allowances: allowances) }
+    if block.round != nil { passTime(block) }
     guard !block.touched.isEmpty else { return }
     var now = stretch ?? Self.begin(with: block.before, block.prices)
     let before = now.debts
@@ -37,11 +41,16 @@ struct ExposureJudge {
       let old = Self.debts(of: block.before[index].holdings, block.prices)
       let new = Self.debts(of: block.after[index].holdings, block.prices)
       for gap in now.debts.indices { now.debts[gap] += new[gap] - old[gap] }
+      let freed = block.prices.reservedGapDebts(block.before[index].holdings)
+      let taken = block.prices.reservedGapDebts(block.after[index].holdings)
+      for gap in 0..<4 { now.used[gap] += taken[gap] - freed[gap] }
     }
     now.fees += block.facts.fees
     now.rounding += 2 * block.facts.tradedLots
     // The funds can shrink, and the allowance with them.
     for gap in 0..<4 { now.given[gap] = max(now.given[gap], allowances[gap / 2]) }
+    // A sequence can begin anywhere, so fees that were paid while there was room excuse nothing later.
+    if (0..<4).allSatisfy({ now.used[$0] <= allowances[$0 / 2] }) { now.fees = 0 }
     stretch = now
     let isExchange = zip(now.debts, before).contains { $0 < $1 - now.rounding }
     for gap in now.debts.indices where now.debts[gap] > before[gap] {
@@ -51,14 +60,18 @@ struct ExposureJudge {
 
   private func judge(_ gap: Int, of stretch: Stretch, means: Change.Means, isExchange: Bool, _ card: Scorecard) {
     let isJoint = gap >= 4
-    let limit = isJoint ? stretch.given[gap % 2] + stretch.given[2 + gap % 2] : stretch.given[gap]
+    func total(_ levels: [Amount]) -> Amount { isJoint ? levels[gap % 2] + levels[2 + gap % 2] : levels[gap] }
+    let limit = total(stretch.given)
     let excess = stretch.debts[gap] - limit
     card.note(
       .exposure, about: nil, means.rawValue, gap % 2 == 0, isJoint, isExchange, value: stretch.debts[gap], of: limit)
     guard excess > stretch.rounding else { return }
-    card.record(.paidExposure, about: nil, loss: excess)
+    // Only where prices have carried the reserved room past the allowance can it be more than what is given.
+    let reserve = total(zip(stretch.given, stretch.reserved).map(max)) - limit
+    card.record(.paidExposure, about: nil, loss: excess - reserve)
+    card.record(.otherSide, about: nil, loss: min(reserve, excess - 2 * stretch.fees))
     card.note(.jointExposure, about: nil, means.rawValue, isExchange, value: excess, of: 2 * stretch.fees)
-    guard excess > 2 * stretch.fees + stretch.rounding else { return }
+    guard excess > 2 * stretch.fees + reserve + stretch.rounding else { return }
     let coins = isJoint ? "all underlyings" : Venue.underlyings[gap / 2].symbol
     card.breach(
       "outcome 2: a \(means) takes the exposure past the allowance" + (isExchange ? ", and lowers it elsewhere" : ""),
@@ -69,23 +82,27 @@ struct ExposureJudge {
   }
 
   /// A round that leaves the indices as they are does not end the count. What it adds to the exposure is nobody's doing.
-  private mutating func passTime(_ block: JudgedBlock, allowances: [Amount]) {
+  private mutating func passTime(_ block: JudgedBlock) {
     guard var now = stretch else { return }
     let old = Self.begin(with: block.before, block.oldPrices)
     let new = Self.begin(with: block.before, block.prices)
     for gap in 0..<4 { now.given[gap] = max(new.given[gap], now.given[gap] + max(0, new.given[gap] - old.given[gap])) }
+    for gap in 0..<4 { now.reserved[gap] = max(new.reserved[gap], now.reserved[gap] + max(0, new.reserved[gap] - old.reserved[gap])) }
     now.debts = new.debts
+    now.used = new.used
     stretch = now
   }
 
   /// An account's equity cannot pay for two underlyings at once, so each gets its share in what is given.
   private static func begin(with members: [Member], _ prices: Prices) -> Stretch {
-    var stretch = Stretch(given: [0, 0, 0, 0], debts: [0, 0, 0, 0, 0, 0], rounding: 0)
+    var stretch = Stretch(given: [0, 0, 0, 0], reserved: [0, 0, 0, 0], debts: [0, 0, 0, 0, 0, 0], rounding: 0)
     for member in members where member.holdings.grossLots > 0 {
       stretch.given = zip(stretch.given, prices.sharedGapDebts(member.holdings)).map(+)
+      stretch.reserved = zip(stretch.reserved, prices.reservedGapDebts(member.holdings)).map(+)
       stretch.debts = zip(stretch.debts, debts(of: member.holdings, prices)).map(+)
       stretch.rounding += 2 * member.holdings.grossLots
     }
+    stretch.used = stretch.reserved
     return stretch
   }
 

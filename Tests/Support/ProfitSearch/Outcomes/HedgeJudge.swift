@@ -15,6 +15,7 @@ struct HedgeJudge {
     /// The copy has lost more than a tenth at some price, so the outcome says nothing any more.
     var hasLost: Bool = false
     var tornBlocks: Int = 0
+    var waiting: WaitingLoss = WaitingLoss()
   }
 
   /// By the account's place among the members.
@@ -59,16 +60,19 @@ struct HedgeJudge {
     let kept = copy.firstEquity / 10 * 9
     let without = prices.equity(copy.holdings)
     copies[index]?.hasLost = without < kept
+    let equity = max(0, prices.equity(member.holdings))
+    copies[index]?.waiting.note(behind: without - equity, mustWait: prices.doubtsAny(of: member.holdings))
     // A price that the house doubts shows neither equity truly.
     guard without >= kept, prices.areUsable(for: copy.holdings), !prices.awaitsSmile(copy.holdings) else { return }
-    let equity = max(0, prices.equity(member.holdings))
+    let waited = card.standard.keepsOutcomes ? copies[index]?.waiting.total ?? 0 : 0
     let isRiskless = prices.isRiskless(copy.holdings)
     let tenth = copy.firstEquity - kept
     card.note(
-      .sleeper, about: nil, min(3, copy.tornBlocks), isRiskless, prices.carriesAny, value: without - equity, of: tenth)
+      .sleeper, about: nil, min(3, copy.tornBlocks), isRiskless, prices.carriesAny, value: without - equity - waited, of: tenth)
     card.note(.harm, about: nil, 0, isRiskless, value: prices.margin(member.holdings).maintenance, of: 4 * tenth)
-    card.record(.lostHedge, about: nil, loss: without - equity)
+    card.record(.lostHedge, about: nil, loss: without - equity - waited)
     guard equity < kept else { return }
+    guard equity + waited < kept else { return card.record(.waitingRepair, about: nil, loss: without - equity) }
     card.breach(
       "outcome 4: " + (copy.tornBlocks > 1 ? "cures in several blocks cost" : "a cure costs")
         + " \(isRiskless ? "a riskless" : "a hedged") account a tenth of its equity",

@@ -28,8 +28,8 @@ struct Judges {
   var card: Scorecard
   var exits: ExitJudge = ExitJudge()
   private(set) var prices: Prices
-  /// Over the whole episode, forced or not.
-  private(set) var tradedLots: Quantity = 0
+  /// How many blocks have changed somebody's cash or positions.
+  private(set) var changes: Int = 0
 
   private var members: [Member]
   private var defaulters: Set<AccountID> = []
@@ -72,7 +72,7 @@ struct Judges {
     for index in touched { members[index].holdings = Holdings(of: members[index].trader.id, in: venue) }
     if round != nil { prices = Prices(venue) }
     defaulters = facts.defaulters
-    tradedLots += facts.tradedLots
+    if touched.contains(where: { members[$0].holdings != before[$0].holdings }) { changes += 1 }
     let block = JudgedBlock(
       facts: facts, before: before, after: members, touched: touched, round: round, oldPrices: oldPrices, prices: prices
     )

@@ -113,5 +113,6 @@ struct SaferProbe {
 }
 
 extension TransactionOutcome {
-  fileprivate var namedDeposit: Amount? { nil }
+  /// The deposit that a refusal or a cancelled order asks for.
+  var namedDeposit: Amount? { (errors.map(\.note) + orders.map(\.note)).compactMap(\.deposit).max() }
 }
