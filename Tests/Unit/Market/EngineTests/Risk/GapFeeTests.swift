@@ -113,6 +113,18 @@ struct GapFeeTests: RiskSuite {
     #expect(before > usd(105_000) && exposure(venue).fall == before)
   }
 
+  @Test(arguments: [5, 6] as [ProtocolVersion])
+  func `GAP-6: the fee for a duty always has room, but a stake that may return needs it`(version: ProtocolVersion) {
+    let venue = market(funds: 46_000, version: version)
+    venue.trade(alice, 2_000, btc)
+    fillAllowance(of: venue)
+    func pay(_ duty: Duty) -> RejectionCode? {
+      venue.market.request { port throws(Rejection) in try port.pay(usd(1_000), from: AccountID(alice), for: duty) }
+    }
+    #expect(pay(.stake) == (version == 5 ? nil : .insufficientMargin))
+    #expect(pay(.bookFee) == nil)
+  }
+
   // MARK: Closing, rolling and hedging
 
   @Test(arguments: [5, 6] as [ProtocolVersion], [true, false])
