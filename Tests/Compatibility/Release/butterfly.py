@@ -44,6 +44,8 @@ class Butterfly:
             maintenance < equity < announced,
             f"it has {equity} USD and needs {maintenance}, and is told that it will need {announced}",
         )
+        # A full gap allowance refuses with the same code, so the refusal alone would not show the higher margin.
+        self.check(equity < Decimal(margin["initial"]), f"its initial margin is already {margin['initial']} USD")
         outcome = self.accounts.attempt("alice", *self.accounts.order(MIDDLE, -0.001), "--subaccount", NUMBER)
         self.check("insufficientMargin" in outcome, "it cannot sell another lot of its middle strike")
 

@@ -39,6 +39,8 @@ FIRST_ACTIONS: dict[int, bytes | None] = {
     # proposeChange, market, settings, one of them, the first underlying's gap allowance, a number, its value.
     4: struct.pack("<BBBIBBq", 20, 7, 0, 1, 128, 0, 10**14),
     5: None,
+    # proposeChange, market, measure, impose, the first underlying, doubtPrice, no raise, an empty reason, one second.
+    6: struct.pack("<BBBBBBHII", 20, 7, 8, 0, 0, 3, 0, 0, 1),
 }
 # Those that the version before can decode, with the code of their refusal. The others are malformed.
 EARLY_REFUSALS = {4: "badTerms"}
