@@ -25,17 +25,34 @@ struct FedDevnet {
     try body(network)
   }
 
+  /// Makes the gap allowances equal to the funds, as on a real network. These are the network's changes 1 and 2.
+  func limitGapsToFunds() throws {
+    for (change, symbol) in [(1, "BTC"), (2, "ETH")] {
+      try devnet.decide(["parameter", "risk.gapAllowance." + symbol, "funds"], change: change, quorum: 1)
+    }
+    try wait { gaps.map { $0["allowance"].amount } == [105_000, 105_000] }
+  }
+
   // MARK: Prices
 
-  /// The expiries are 26 March, 27 March and 22 April. `aprilBasis` is by how much the last forward of BTC lies above its index.
-  func publish(btc: Int = 100_000, eth: Int = 4_000, volatility: String = "0.4", aprilBasis: Int = 0) throws {
+  /// The expiries are 26 March, 27 March, 22 April and 25 December.
+  ///
+  /// - Parameters:
+  ///   - aprilBasis: By how much April's forward of BTC lies above its index.
+  ///   - decemberSmile: December's nine volatilities, if they are not all `volatility`.
+  func publish(
+    btc: Int = 100_000, eth: Int = 4_000, volatility: String = "0.4", aprilBasis: Int = 0,
+    decemberSmile: [String]? = nil
+  ) throws {
+    let flat = Array(repeating: volatility, count: 9)
     var (prices, surfaces) = ([String](), [String]())
     for (symbol, price) in [("BTC", btc), ("ETH", eth)] {
       prices.append(#"{"underlying": "\#(symbol)", "price": "\#(price)"}"#)
-      surfaces += ["03-26", "03-27", "04-22"].map {
+      surfaces += ["03-26", "03-27", "04-22", "12-25"].map {
         let forward = price + (symbol == "BTC" && $0 == "04-22" ? aprilBasis : 0)
+        let smile = $0 == "12-25" ? decemberSmile ?? flat : flat
         return #"{"underlying": "\#(symbol)", "expiry": "2026-\#($0)T08:00:00Z", "forward": "\#(forward)", "#
-          + #""volatilities": \#(Array(repeating: volatility, count: 9))}"#
+          + #""volatilities": \#(smile)}"#
       }
     }
     try publish(prices: prices, surfaces: surfaces)
@@ -56,6 +73,12 @@ struct FedDevnet {
       return !futures.isEmpty
         && futures.allSatisfy { $0["markPrice"].amount == Double($0["underlying"].text == "BTC" ? btc : eth) }
     }
+  }
+
+  /// Returns once BTC's index has had this many more rounds.
+  func wait(rounds: Int) throws {
+    let last = oracle["round"].integer + rounds
+    try wait { oracle["round"].integer >= last }
   }
 
   func wait(sourceLocation: SourceLocation = #_sourceLocation, until condition: () -> Bool) throws {
@@ -98,6 +121,14 @@ struct FedDevnet {
     try must("transfer --to \(trader) --amount \(dollars)", by: parts[0])
   }
 
+  /// Moves a sub-account's cash to its owner, until it has about 10 USD more than its initial margin.
+  func takeExcess(of trader: String) throws {
+    let owner = trader.components(separatedBy: "/")[0]
+    let excess = account(trader)["margin"]["excess"].amount
+    try #require(excess >= 11, "\(trader) has an excess of \(excess)")
+    try must("transfer --to \(owner) --amount \(Int(excess) - 10)", by: trader)
+  }
+
   func trade(_ trader: String, _ size: Double, _ name: String, at price: Int, with other: String = "maker1") throws {
     try submit([order(-size, name, at: price)], by: other)
     try submit([order(size, name, at: price)], by: trader)
@@ -120,6 +151,17 @@ struct FedDevnet {
     account(trader)["positions"].list.reduce(into: [:]) { $0[$1["instrument"].text] = $1["quantity"].amount }
   }
 
+  /// An instrument's mark, rounded to its tick.
+  func mark(_ name: String) throws -> Int {
+    let mark = devnet.api(0).get("/v1/instruments/" + name).json["instrument"]["markPrice"].amount
+    try #require(!mark.isNaN, "\(name) has no mark")
+    return 5 * Int((mark / 5).rounded())
+  }
+
+  /// BTC's latest round, with those of its expiries.
+  var oracle: JSON { devnet.api(0).get("/v1/oracle").json["underlyings"][0] }
+  /// The exposures and allowances of BTC and ETH.
+  var gaps: [JSON] { devnet.ask(["risk", "stress"]).json["gaps"].list }
   var liquidations: JSON { devnet.api(0).get("/v1/liquidations").json }
 
   /// What the house's capital and the insurance fund have lost.

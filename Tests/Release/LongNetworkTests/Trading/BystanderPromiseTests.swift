@@ -14,12 +14,7 @@ extension NetworkTests {
     /// The two allowances are changes 1 and 2.
     private func run(listing names: [String], _ body: (FedDevnet) throws -> Void) throws {
       try FedDevnet.run(listing: names) { net in
-        for (change, symbol) in [(1, "BTC"), (2, "ETH")] {
-          try net.devnet.decide(["parameter", "risk.gapAllowance." + symbol, "funds"], change: change, quorum: 1)
-        }
-        try net.wait {
-          net.devnet.ask(["risk", "stress"]).json["gaps"].list.map { $0["allowance"].amount } == [105_000, 105_000]
-        }
+        try net.limitGapsToFunds()
         try body(net)
       }
     }
@@ -69,7 +64,7 @@ extension NetworkTests {
         try net.open("maker2/1", with: 630_000)
         try net.trade("maker2/1", -20, april, at: 94_000)
         let short = net.account("maker2/1")["margin"]
-        #expect(short["withdrawableLimitedBy"].string == "gapAllowance")
+        #expect(short["withdrawableLimitedBy"].text == "gapAllowance")
         try net.must(
           "transfer --to maker2 --amount \(Int(short["withdrawable"].amount) - 5) --subaccount 1", by: "maker2")
         #expect(net.account("bob/1")["margin"]["gaps"][0]["riseRoom"].amount < 100)
@@ -193,30 +188,5 @@ extension NetworkTests {
         #expect(abs(net.equity("bob") - equity - Double(gain)) < 200 && net.cost == 0)
       }
     }
-
-    /// The mark trails by 100 a round, so each wait takes ten seconds.
-    @Test func `BASIS-1 A basis trade leaves no debt while one forward falls by 7 percent`() throws {
-      try run(listing: [tomorrow, april]) { net in
-        try net.open("alice/1", with: 100_000)
-        try net.trade("alice/1", 3, april, at: 100_000)
-        try net.trade("alice/1", -3, tomorrow, at: 100_000)
-        let excess = net.account("alice/1")["margin"]["excess"].amount
-        try net.must("transfer --to alice --amount \(Int(excess) - 10)", by: "alice/1")
-        try net.publish(aprilBasis: -7_000)
-        for mark in stride(from: 99_000, through: 93_000, by: -1_000) {
-          try net.wait { (try? net.mark(april)) ?? .max <= mark }
-        }
-        #expect(net.positions("alice/1")[april] ?? 0 < 3 && net.equity("alice/1") >= 0 && net.cost == 0)
-      }
-    }
-  }
-}
-
-extension FedDevnet {
-  /// An instrument's mark, rounded to its tick.
-  fileprivate func mark(_ name: String) throws -> Int {
-    let mark = devnet.ask(["query", "instrument", name]).json["instrument"]["markPrice"].amount
-    try #require(!mark.isNaN, "\(name) has no mark")
-    return 5 * Int((mark / 5).rounded())
   }
 }
