@@ -58,20 +58,29 @@ extension Model {
     }
 
     var feed = reported
-    if abs(forward - reported.price) > 2_000 {
-      feed.price = forward
-      if let kept, reported.marketTime <= kept.marketTime + 60 * genesis.clockRate * Self.second,
-        abs(index - kept.index) - 1_000 > kept.index / 25,
-        abs(reported.price - kept.forward) < abs(reported.price - forward)
-      {
-        feed.price = kept.forward
-        feed.confidence = 0
+    if isInDoubt(latest) { feed.confidence = min(feed.confidence, latest.confidence) }
+    var isContradicted = false
+    if let kept, abs(forward - reported.price) > 2_000, abs(index - kept.index) - 1_000 > kept.index / 25,
+      abs(reported.price - kept.reported) < abs(reported.price - (kept.reported + forward - kept.forward))
+    {
+      isContradicted =
+        reported.marketTime <= kept.marketTime + 60 * genesis.clockRate * Self.second
+        && abs(reported.price - kept.forward) < abs(reported.price - forward)
+      // On its way back from the result, the forward stops at the first of these three, if all lie on that side.
+      let stops = [reported.price, index, kept.forward]
+      if isContradicted {
+        (feed.price, feed.confidence) = (kept.forward, 0)
         reach(basis: .contradicted)
+      } else if stops.allSatisfy({ $0 < forward }) {
+        forward = stops.max() ?? forward
+      } else if stops.allSatisfy({ $0 > forward }) {
+        forward = stops.min() ?? forward
       }
     }
+    if !isContradicted, abs(forward - reported.price) > 2_000 { feed.price = forward }
     state.bases[series] = kept
     state.bases[series]?.reported = reported.price
-    if !isInDoubt(feed), !isInDoubt(latest) {
+    if !isInDoubt(feed) {
       state.bases[series] = KeptBasis(
         marketTime: feed.marketTime, index: index, forward: forward, reported: reported.price)
     }

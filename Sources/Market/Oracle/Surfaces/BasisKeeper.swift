@@ -77,17 +77,19 @@ struct BasisKeeper: StateTables {
     var next = report.basis
     if let last { next.forward = Self.step(from: last, towards: report, expiry: key.expiry) }
     next.forward = Self.converging(next, expiry: key.expiry)
-    let isReached = abs(reported - next.forward) <= Self.roundingErrorMax
 
-    if let last, !isReached, Self.contradictsGap(report, since: last.trusted, movedForward: next.forward) {
-      tables.bases.put(BasisRecord(trusted: last.trusted, reported: reported), for: key)
-      return .contradiction(lastForward: last.trusted.forward)
+    if let last, Self.hasIndexGappedAlone(report.basis, since: last, movedForward: next.forward) {
+      if Self.contradictsGap(report, since: last.trusted, movedForward: next.forward) {
+        tables.bases.put(BasisRecord(trusted: last.trusted, reported: reported), for: key)
+        return .contradiction(lastForward: last.trusted.forward)
+      }
+      next.forward = Self.stopping(next, atReported: reported, from: last.trusted)
     }
     // The stored forward does not take up the rounding error, so that error cannot add up over many rounds.
     if let trusted = report.isTrusted ? next : last?.trusted {
       tables.bases.put(BasisRecord(trusted: trusted, reported: reported), for: key)
     }
-    return .forward(isReached ? reported : next.forward)
+    return .forward(Self.isWithinRounding(reported, of: next.forward) ? reported : next.forward)
   }
 
   /// The last trusted forward, moved with the index and then towards the reported one (BASIS-1).
@@ -113,13 +115,34 @@ struct BasisKeeper: StateTables {
     return min(basis.index + basisMax, max(basis.index - basisMax, basis.forward))
   }
 
-  /// Whether the index has just gapped, and the reported forward is nearer to where it was than to where the gap takes it.
+  /// Whether the index has gapped, and the reported forward has made less than half of that move since the round before (BASIS-2).
+  private static func hasIndexGappedAlone(_ live: Basis, since last: BasisRecord, movedForward: Price) -> Bool {
+    let (gap, reportedMove) = (movedForward - last.trusted.forward, live.forward - last.reported)
+    return hasIndexMoved(from: last.trusted, to: live, beyondPpm: ordinaryMoveMaxPpm)
+      && abs(reportedMove) < abs(reportedMove - gap) && !isWithinRounding(live.forward, of: movedForward)
+  }
+
+  /// Whether a gap is recent, and the reported forward is nearer to the trusted one than to where the gap takes that.
   private static func contradictsGap(_ report: Report, since trusted: Basis, movedForward: Price) -> Bool {
     let live = report.basis
     let isRecent =
       live.marketTime - trusted.marketTime <= contradictionMaxRounds * report.clockRate * Limits.roundLength
-    return isRecent && hasIndexMoved(from: trusted, to: live, beyondPpm: ordinaryMoveMaxPpm)
-      && abs(live.forward - trusted.forward) < abs(live.forward - movedForward)
+    return isRecent && abs(live.forward - trusted.forward) < abs(live.forward - movedForward)
+  }
+
+  /// Cuts a gap short at the reported forward, as far as that makes the basis smaller. While an index is late or wrong, the basis
+  /// takes up its error. The marks would make that move a second time when the index catches up (BASIS-2).
+  private static func stopping(_ moved: Basis, atReported reported: Price, from trusted: Basis) -> Price {
+    let withSmallerBasis = nearest(to: reported, between: moved.index, and: moved.forward)
+    return nearest(to: withSmallerBasis, between: trusted.forward, and: moved.forward)
+  }
+
+  private static func nearest(to price: Price, between one: Price, and other: Price) -> Price {
+    min(max(one, other), max(min(one, other), price))
+  }
+
+  private static func isWithinRounding(_ reported: Price, of forward: Price) -> Bool {
+    abs(reported - forward) <= roundingErrorMax
   }
 
   /// Whether the index has moved by more than a share of itself. One unit of its rounding does not count.

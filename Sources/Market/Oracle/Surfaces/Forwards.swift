@@ -47,9 +47,11 @@ extension Oracle {
       // This step only serves an expiry whose last round came before the upgrade that bounds bases.
       EarlierRules.startAtMarkedBasis(of: key, under: rulebook, in: &self)
     }
+    // The forward moves with this index, and would look usable if the next index came before the expiry's next round.
+    if latestIndex.isInDoubt { record.confidence = min(record.confidence, latestIndex.confidence) }
     let report = BasisKeeper.Report(
       basis: Basis(marketTime: record.marketTime, index: index, forward: record.price),
-      isTrusted: !record.isInDoubt && !latestIndex.isInDoubt, clockRate: rulebook.genesis.clockRate)
+      isTrusted: !record.isInDoubt, clockRate: rulebook.genesis.clockRate)
     switch tables.bases.follow(report, of: key) {
     case .forward(let forward):
       record.price = forward

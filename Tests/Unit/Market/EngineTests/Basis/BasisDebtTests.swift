@@ -56,6 +56,22 @@ struct BasisDebtTests: RiskSuite {
     #expect(venue.debt == 0 && venue.held(alice, btc) < 40_000)
   }
 
+  @Test func `BASIS-1: a forward that jumps about beside steps of the index leaves no debt for a spread with dust`() {
+    let put = Market.option(100_000, .put)
+    let venue = RiskMarket.protected(funds: [1_000_000], listing: [laterBTC, put])
+    for (lots, id) in [(40_000, btc), (-40_000, laterBTC), (10, put)] as [(Quantity, InstrumentID)] {
+      venue.trade(alice, lots, id)
+    }
+    venue.setEquity(of: alice, to: 190_000)
+    var index: Int64 = 100_000
+    for round in 0..<70 {
+      index += round % 5 == 4 ? (round % 3 == 0 ? index : -index) / 25 : -37
+      venue.bases = [near: round % 11 == 10 ? 2 * index : -index / 5]
+      venue.price(index)
+    }
+    #expect(venue.debt == 0 && venue.held(alice, btc) < 40_000)
+  }
+
   /// With a little more than her stop level, she can pay for a step of the index but for no move of a basis on top of it.
   @Test func `BASIS-1: a loss that takes the whole stop level leaves no debt with a calendar spread on top`() throws {
     let expiry = start + 2 * Duration64.hour
