@@ -58,7 +58,7 @@ extension Backlog: WireEncodable {
 
 extension TearUps: WireEncodable {
   func encode(to writer: inout WireWriter) {
-    for lots in [taken, left] {
+    for lots in [former, taken, traded, left] {
       writer.write(UInt32(lots.count))
       for id in lots.keys.sorted() {
         writer.write(id)
@@ -66,10 +66,10 @@ extension TearUps: WireEncodable {
       }
     }
     writer.write(UInt32(earlierExcess.count))
-    for (expiry, slot, amount) in earlierExcess.map({ ($0.key.expiry ?? 0, $0.key.slot, $0.value) }).sorted(by: <) {
+    for (expiry, slot, share) in earlierExcess.map({ ($0.key.expiry ?? 0, $0.key.slot, $0.value) }).sorted(by: <) {
       writer.write(expiry)
       writer.write(UInt8(slot))
-      writer.write(Amount(amount))
+      writer.write(Int64(share))
     }
     writer.write(time)
     writer.write(triedAt)

@@ -9,8 +9,11 @@ typealias Lots = [InstrumentID: Quantity]
 
 /// One holder's tear-ups in one underlying.
 struct TearUps {
+  var former: Lots = [:]
   var taken: Lots = [:]
+  var traded: Lots = [:]
   var left: Lots = [:]
+  /// In millionths of the tolerance.
   var earlierExcess: [RepairScenario: Int128] = [:]
   var time: Timestamp = 0
   var triedAt: Height = 0
@@ -31,7 +34,7 @@ extension Model {
   private subscript(place: Place) -> TearUps {
     get { state.tearUps[place.holder]?[place.underlying] ?? TearUps() }
     set {
-      let isKept = !newValue.taken.isEmpty || !newValue.earlierExcess.isEmpty
+      let isKept = !newValue.former.isEmpty || !newValue.earlierExcess.isEmpty
       state.tearUps[place.holder, default: [:]][place.underlying] = isKept ? newValue : nil
     }
   }
@@ -47,6 +50,11 @@ extension Model {
   private func plus(_ lots: Lots, _ more: Lots) -> Lots {
     lots.merging(more, uniquingKeysWith: +).filter { $0.value != 0 }
   }
+
+  private func minus(_ lots: Lots, _ less: Lots) -> Lots { plus(lots, less.mapValues { -$0 }) }
+
+  /// The lots that tear-ups and the repair have taken.
+  private func missing(_ record: TearUps) -> Lots { unexpired(minus(record.taken, record.traded)) }
 
   private func isTrusted(_ id: InstrumentID) -> Bool { !isStepOpen(id) && !hasPendingSmile(id) && !isCarriedOption(id) }
 
@@ -66,40 +74,43 @@ extension Model {
     return losses
   }
 
-  /// For any portfolio, by how much it loses more in each scenario than `former` does.
-  private func excesses(over former: Lots, less earlier: Excesses) -> (Lots) -> Excesses {
-    let allowed = losses(former)
-    return { lots in
+  /// For any portfolio, by how much it loses more in each scenario than is allowed there, or than nothing.
+  private func excesses(over allowed: [Scenario: Int128]) -> (Lots) -> Excesses {
+    { lots in
       var excesses: Excesses = [:]
       for (scenario, loss) in losses(lots) {
-        let limit = max(0, allowed[scenario, default: 0] - earlier[scenario, default: 0])
+        let limit = max(0, allowed[scenario, default: 0])
         if loss > limit { excesses[scenario] = loss - limit }
       }
       return excesses
     }
   }
 
+  /// The holder may lose what it could before, or what it would lose unrepaired less what the tear-ups have caused of that.
   private func excesses(of lots: Lots, _ record: TearUps, _ holder: AccountID) -> (Lots) -> Excesses {
-    let earlier = record.earlierExcess.mapValues { min($0, tolerance(holder)) }
-    return excesses(over: plus(lots, unexpired(record.taken)), less: earlier)
+    let earlier = record.earlierExcess.mapValues { -$0 * tolerance(holder) / 1_000_000 }
+    func allowed(_ lots: Lots) -> [Scenario: Int128] { losses(unexpired(lots)).merging(earlier, uniquingKeysWith: +) }
+    let unrepaired = unexpired(minus(lots, record.traded))
+    var inherited: Lots = [:]
+    for (id, quantity) in unrepaired { inherited[id] = [0, quantity, record.left[id] ?? 0].sorted()[1] }
+    let caused = excesses(over: allowed(plus(inherited, record.taken)))(inherited)
+    let chosen = losses(unrepaired).merging(caused, uniquingKeysWith: -)
+    return excesses(over: allowed(record.former).merging(chosen, uniquingKeysWith: max))
   }
 
-  /// The record, without its lots if the excess is tolerable for all positions or for those that the tear-up left.
+  /// The record, without its lots if the excess is tolerable.
   private func settled(_ record: TearUps, _ place: Place) -> TearUps {
-    var inherited: Lots = [:]
-    for (id, quantity) in lots(place) { inherited[id] = [0, quantity, record.left[id] ?? 0].sorted()[1] }
-    let both = [lots(place), inherited].map { excesses(of: $0, record, place.holder)($0) }
-    let worst = both.map { $0.values.max() ?? 0 }
-    guard min(worst[0], worst[1]) <= tolerance(place.holder) else { return record }
-    let least = worst[1] < worst[0] ? both[1] : both[0]
-    return TearUps(earlierExcess: least, time: record.time)
+    let (excesses, tolerance) = (excesses(of: lots(place), record, place.holder)(lots(place)), tolerance(place.holder))
+    guard excesses.values.allSatisfy({ $0 <= tolerance }) else { return record }
+    let shares = excesses.mapValues { $0 * 1_000_000 / tolerance }
+    return TearUps(earlierExcess: shares.filter { $0.value > 0 }, time: record.time)
   }
 
   /// STOP-6: whether a holder is asked last for these signed lots of its own.
   func wouldWait(_ holder: AccountID, losing quantity: Quantity, of id: InstrumentID) -> Bool {
     let now = lots((holder, id.underlying))
     guard keepsOutcomes, !now.keys.allSatisfy(isTrusted) else { return false }
-    return excesses(over: now, less: [:])(plus(now, [id: -quantity])).count > 0
+    return excesses(over: losses(now))(plus(now, [id: -quantity])).count > 0
   }
 
   // MARK: The record
@@ -110,11 +121,13 @@ extension Model {
     var needsRepair = false
     for underlying in Set(lost.keys.map(\.underlying)) {
       let place = (holder, underlying)
-      let taken = plus(self[place].taken, lost.filter { $0.key.underlying == underlying })
-      let record = TearUps(
-        taken: taken, left: lots(place), earlierExcess: self[place].earlierExcess, time: state.timestamp)
+      let lost = lost.filter { $0.key.underlying == underlying }
+      var record = self[place]
+      if record.former.isEmpty { record.former = plus(lots(place), lost) }
+      (record.taken, record.traded) = (plus(unexpired(record.taken), lost), unexpired(record.traded))
+      (record.left, record.time, record.triedAt) = (minus(lots(place), record.traded), state.timestamp, 0)
       self[place] = settled(record, place)
-      if !self[place].taken.isEmpty {
+      if !self[place].former.isEmpty {
         needsRepair = true
       } else if !self[place].earlierExcess.isEmpty {
         reach(.excessTolerated)
@@ -127,9 +140,9 @@ extension Model {
   mutating func waitingRepairs() -> [AccountID] {
     guard hasNewRounds else { return [] }
     let dayAgo = state.timestamp - 86_400 * Self.second
-    state.tearUps = state.tearUps.mapValues { $0.filter { !$0.value.taken.isEmpty || $0.value.time > dayAgo } }
+    state.tearUps = state.tearUps.mapValues { $0.filter { !$0.value.former.isEmpty || $0.value.time > dayAgo } }
     let open = inOrder(state.tearUps.keys).flatMap { holder in
-      (state.tearUps[holder] ?? [:]).values.filter { !$0.taken.isEmpty }.map { (holder, $0.triedAt) }
+      (state.tearUps[holder] ?? [:]).values.filter { !$0.former.isEmpty }.map { (holder, $0.triedAt) }
     }
     return open.sorted { $0.1 < $1.1 }.map(\.0)
   }
@@ -140,15 +153,15 @@ extension Model {
     for underlying in (state.tearUps[holder] ?? [:]).keys.sorted() {
       let place = (holder, underlying)
       let record = self[place]
-      guard !record.taken.isEmpty, record.triedAt == 0 || hasNewRounds && record.triedAt < state.height else {
+      guard !record.former.isEmpty, record.triedAt == 0 || hasNewRounds && record.triedAt < state.height else {
         continue
       }
       self[place].triedAt = state.height
       self[place] = owesWaterfall(holder) ? TearUps() : settled(self[place], place)
-      guard !self[place].taken.isEmpty else { continue }
+      guard !self[place].former.isEmpty else { continue }
 
       let (firm, firstEvent, wasInBreach) = (firm(holder), state.nextEvent, isInBreachDuringBacklog(holder))
-      let isCheap = priceLimit(firm, taken: unexpired(record.taken))
+      let isCheap = priceLimit(firm, taken: missing(record))
       var latest = self[place]
       putBackFutures(place, firm, &latest, isCheap, since: firstEvent)
       for (id, quantity) in closings(place, latest).sorted(by: { $0.key < $1.key }) {
@@ -156,12 +169,12 @@ extension Model {
         let unsold = offer(quantity, of: id, firm, isCheap, since: firstEvent)
         if unsold != quantity { reach(.repairSold) }
         if unsold != 0 { tearUp(abs(unsold), of: id, holder, &queues) }
-        latest.taken = plus(latest.taken, [id: before - state.position(holder, id).quantity])
+        latest.traded = plus(latest.traded, [id: state.position(holder, id).quantity - before])
         reach(record.triedAt == 0 ? .riskRestored : .repairResumed)
       }
       self[place] = settled(latest, place)
-      if !self[place].taken.isEmpty { reach(.repairWaits) }
-      if !self[place].taken.isEmpty, lots(place).keys.contains(where: isCarriedOption) { reach(carry: .hedgeLeftOpen) }
+      if !self[place].former.isEmpty { reach(.repairWaits) }
+      if !self[place].former.isEmpty, lots(place).keys.contains(where: isCarriedOption) { reach(carry: .hedgeLeftOpen) }
       guard state.nextEvent > firstEvent else { continue }
       queues.unwindings[holder, default: 0] += 1
       _ = isHit(holder, wasInBreach: wasInBreach)
@@ -182,7 +195,7 @@ extension Model {
     _ place: Place, _ firm: Firm, _ record: inout TearUps, _ isCheap: (Order) -> Bool, since firstEvent: UInt64
   ) {
     guard !lots(place).keys.allSatisfy(isTrusted) else { return }
-    for (id, taken) in unexpired(record.taken).sorted(by: { $0.key < $1.key }) where id.kind == .future {
+    for (id, taken) in missing(record).sorted(by: { $0.key < $1.key }) where id.kind == .future {
       guard isTrusted(id), tradesFreely(id), gross(portfolio(firm.id)) + abs(taken) <= 1_000_000_000,
         bestFill(for: order(taken, of: id, firm.id), isUrgent: true).map(isCheap) == true
       else { continue }
@@ -192,7 +205,7 @@ extension Model {
       let (old, new) = (cover(firm), cover(firm, after: order(best.lots, of: id, firm.id)))
       guard new.maintenance <= old.maintenance, new.uncovered <= old.uncovered else { continue }
       let unfilled = offer(best.lots, of: id, firm, isCheap, since: firstEvent)
-      record.taken = plus(record.taken, [id: unfilled - best.lots])
+      record.traded = plus(record.traded, [id: best.lots - unfilled])
       reach(.futuresPutBack)
     }
   }

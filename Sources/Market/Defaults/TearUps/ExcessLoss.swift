@@ -16,6 +16,18 @@ struct ExcessLoss {
     let slot: UInt8
   }
 
+  /// The portfolios that say what a holder may lose. No trade of the repair changes them, so its attempts cannot drift.
+  struct Baseline {
+    /// The positions before the first tear-up.
+    let former: [Portfolios.Lots]
+    /// The signed lots that tear-ups have taken.
+    var taken: [Portfolios.Lots] = []
+    /// The positions that the holder would have now without the repair's trades.
+    var unrepaired: [Portfolios.Lots] = []
+    /// Those of their lots that it has had since the latest tear-up.
+    var inherited: [Portfolios.Lots] = []
+  }
+
   /// Lots that a repair may trade, all in one direction.
   struct Leg {
     let number: InstrumentIndex
@@ -41,23 +53,27 @@ struct ExcessLoss {
   /// The legs that have been valued so far, for the block's budget (STOP-8).
   private(set) var work: Int = 0
 
-  /// - Parameters:
-  ///   - taken: The signed lots that the former portfolio had beyond `held`.
-  ///   - earlier: The excesses that earlier tear-ups had left in the former portfolio.
-  init(
-    of held: [Portfolios.Lots], without taken: [Portfolios.Lots], earlier: [Scenario: Amount], in market: MarketState
-  ) {
-    for leg in held + taken {
+  /// - Parameter earlier: The excesses that earlier tear-ups had left in the former portfolio.
+  init(of held: [Portfolios.Lots], over baseline: Baseline, earlier: [Scenario: Amount], in market: MarketState) {
+    for leg in held + baseline.taken {
       let expiry = market.marks[leg.of].id.expiry
       guard firstScenarios[expiry] == nil else { continue }
       firstScenarios[expiry] = losses.count
       scenarios += Marks.singleMoveSlots.map { Scenario(expiry: expiry, slot: UInt8($0)) }
       losses += Marks.singleMoveSlots.map { _ in 0 }
     }
-    for leg in held { trade(leg.lots, gains(of: leg.of, in: market)) }
-    var former = self
-    for leg in taken { former.trade(leg.lots, gains(of: leg.of, in: market)) }
-    limits = zip(former.losses, scenarios).map { max(0, $0 - Int128(earlier[$1] ?? 0)) }
+    losses = losses(of: held, in: market)
+
+    let former = losses(of: baseline.former, in: market)
+    let taken = losses(of: baseline.taken, in: market)
+    let unrepaired = losses(of: baseline.unrepaired, in: market)
+    let inherited = losses(of: baseline.inherited, in: market)
+    limits = scenarios.indices.map { index in
+      let remembered = Int128(earlier[scenarios[index]] ?? 0)
+      // The owner may have traded since. Whatever risk the tear-ups have not caused is its own choice.
+      let caused = max(0, inherited[index] - max(0, inherited[index] + taken[index] - remembered))
+      return max(0, former[index] - remembered, unrepaired[index] - caused)
+    }
   }
 
   /// The greatest excess in any scenario, or zero.
@@ -153,6 +169,14 @@ struct ExcessLoss {
     guard let first = firstScenarios[market.marks[number].id.expiry] else { return gains }
     for (place, slot) in Marks.singleMoveSlots.enumerated() { gains.append((first + place, gains[slot].gain)) }
     return gains
+  }
+
+  private func losses(of legs: [Portfolios.Lots], in market: MarketState) -> [Int128] {
+    var sums = [Int128](repeating: 0, count: scenarios.count)
+    for leg in legs {
+      for (scenario, gain) in gains(of: leg.of, in: market) { sums[scenario] -= Int128(leg.lots) * gain }
+    }
+    return sums
   }
 
   private mutating func trade(_ lots: Quantity, _ gains: Gains) {

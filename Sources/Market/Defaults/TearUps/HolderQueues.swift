@@ -111,8 +111,8 @@ struct HolderQueues {
     _ lots: Quantity, of number: InstrumentIndex, from debtor: AccountIndex, to holder: AccountIndex,
     trading: inout Trading, in market: inout MarketState
   ) -> Bool {
-    EarlierRules.noteHedges(of: holder, losing: number, into: &hedges, in: &market)
     let sign = market.portfolios.held(holder, number).signum()
+    EarlierRules.noteHedges(of: holder, losing: number, into: &hedges, in: &market)
     guard trading.exchange(number, lots: lots, from: debtor, to: holder, in: &market) else { return false }
     closed[holder, default: []].append((sign * lots, number))
     return true

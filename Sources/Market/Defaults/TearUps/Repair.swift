@@ -58,7 +58,7 @@ struct Repair {
       if defaults.owesWaterfall(key) {
         // A debtor's cure closes everything, at a limit that the funds pay (STOP-11). A repair could offer the book nothing, and
         // would tear up holders beside a cheap order.
-        holder.end(leaving: [:])
+        holder.end()
       } else {
         var repair = Repair(of: holder, defaults: defaults, trading: trading, in: &market)
         repair.attempt(holders: &holders, defaults: &defaults, trading: &trading, in: &market)
@@ -142,7 +142,7 @@ struct Repair {
       guard unsold != 0 else { continue }
       let before = market.portfolios.held(firm.account, leg.number)
       holders.tearUp(abs(unsold), of: leg.number, for: firm.account, budget: &budget, trading: &trading, in: &market)
-      holder.noteTrade(market.portfolios.held(firm.account, leg.number) - before, of: market.marks[leg.number].id)
+      holder.noteTrade((market.portfolios.held(firm.account, leg.number) - before, leg.number), in: market)
     }
   }
 
@@ -160,7 +160,7 @@ struct Repair {
       left -= left.signum() * trading.force(fill, on: firm.account, in: &market)
       budget.fills -= 1
     }
-    holder.noteTrade(wanted.lots - left, of: market.marks[wanted.of].id)
+    holder.noteTrade((wanted.lots - left, wanted.of), in: market)
     return left
   }
 

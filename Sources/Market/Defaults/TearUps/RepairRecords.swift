@@ -24,27 +24,28 @@ extension RepairKey {
 /// One holder's tear-ups in one underlying. While a repair is open it has their lots. Afterwards it has only the small excess that
 /// they have left, so that many small tear-ups count like one large one.
 struct RepairRecord: TableRecord {
-  /// The signed lots that tear-ups and the repair itself have taken. With them the present portfolio is the former one.
-  var taken: [InstrumentID: Quantity] = [:]
-  /// The positions that the latest tear-up has left. Whatever the owner has added since is a risk of its own choice.
-  var left: [InstrumentID: Quantity] = [:]
-  /// The excesses that earlier tear-ups have left, within the tolerance.
-  var earlierExcess: [ExcessLoss.Scenario: Amount] = [:]
+  typealias Positions = [InstrumentID: Quantity]
+
+  /// The positions before the tear-up that has opened the repair.
+  var former: Positions = [:]
+  /// The signed lots that tear-ups have taken since.
+  var taken: Positions = [:]
+  /// The signed lots that the repair has traded.
+  var traded: Positions = [:]
+  /// The positions after the latest tear-up, without the repair's trades.
+  var left: Positions = [:]
+  /// The excesses that earlier tear-ups have left, in millionths of the tolerance.
+  var earlierExcess: [ExcessLoss.Scenario: Int64] = [:]
   var tornUpAt: Timestamp = 0
   /// The block of the last attempt at the repair. It is zero if there has been none since the latest tear-up.
   var triedAt: Height = 0
 
   init() {}
 
-  var isOpen: Bool { !taken.isEmpty }
-
-  mutating func take(_ lots: Quantity, of id: InstrumentID) {
-    let total = (taken[id] ?? 0).saturatingAdding(lots)
-    taken[id] = total == 0 ? nil : max(-Limits.maxAccountLots, min(total, Limits.maxAccountLots))
-  }
+  var isOpen: Bool { !former.isEmpty }
 
   func encode(to writer: inout WireWriter) {
-    for positions in [taken, left] {
+    for positions in [former, taken, traded, left] {
       writer.write(UInt32(positions.count))
       for (id, lots) in positions.sorted(by: { $0.key < $1.key }) {
         writer.write(id)
@@ -52,30 +53,32 @@ struct RepairRecord: TableRecord {
       }
     }
     writer.write(UInt32(earlierExcess.count))
-    for (scenario, amount) in earlierExcess.sorted(by: { ($0.key.expiry, $0.key.slot) < ($1.key.expiry, $1.key.slot) })
-    {
+    for (scenario, sharePpm) in earlierExcess.sorted(by: { ($0.key.expiry, $0.key.slot) < ($1.key.expiry, $1.key.slot) }
+    ) {
       writer.write(scenario.expiry)
       writer.write(scenario.slot)
-      writer.write(amount)
+      writer.write(sharePpm)
     }
     writer.write(tornUpAt)
     writer.write(triedAt)
   }
 
   init(from reader: inout WireReader) throws(WireError) {
+    former = try Self.readPositions(from: &reader)
     taken = try Self.readPositions(from: &reader)
+    traded = try Self.readPositions(from: &reader)
     left = try Self.readPositions(from: &reader)
     for _ in 0..<(try reader.readCount(limit: Limits.maxInstruments)) {
       let scenario = ExcessLoss.Scenario(expiry: try reader.read(), slot: try reader.read())
-      let amount: Amount = try reader.read()
-      earlierExcess[scenario] = amount
+      let sharePpm: Int64 = try reader.read()
+      earlierExcess[scenario] = sharePpm
     }
     tornUpAt = try reader.read()
     triedAt = try reader.read()
   }
 
-  private static func readPositions(from reader: inout WireReader) throws(WireError) -> [InstrumentID: Quantity] {
-    var positions: [InstrumentID: Quantity] = [:]
+  private static func readPositions(from reader: inout WireReader) throws(WireError) -> Positions {
+    var positions: Positions = [:]
     for _ in 0..<(try reader.readCount(limit: Limits.maxInstruments)) {
       let id = try InstrumentID(from: &reader)
       let lots: Quantity = try reader.read()

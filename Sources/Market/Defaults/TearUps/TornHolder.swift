@@ -22,43 +22,41 @@ struct TornHolder {
 
   /// Notes signed lots that a tear-up has taken, which makes a repair due.
   mutating func noteTearUp(of lost: [Portfolios.Lots], trading: Trading, in market: MarketState) {
-    for leg in lost { record.take(leg.lots, of: market.marks[leg.of].id) }
-    record.left = [:]
-    for leg in held(trading: trading, in: market) { record.left[market.marks[leg.of].id] = leg.lots }
+    let held = held(trading: trading, in: market)
+    if !record.isOpen { record.former = Self.sum(held + lost, in: market) }
+    record.taken = Self.sum(Self.unexpired(record.taken, trading: trading, market) + lost, in: market)
+    record.traded = Self.sum(Self.unexpired(record.traded, trading: trading, market), in: market)
+    record.left = unrepaired(held, trading: trading, in: market)
     record.tornUpAt = market.now
     record.triedAt = 0
   }
 
-  /// Notes signed lots that the repair has traded, so that the former portfolio stays the same.
-  mutating func noteTrade(_ lots: Quantity, of id: InstrumentID) { record.take(-lots, of: id) }
+  /// Notes signed lots that the repair has traded.
+  mutating func noteTrade(_ lots: Portfolios.Lots, in market: MarketState) {
+    let id = market.marks[lots.of].id
+    let total = Self.bounded((record.traded[id] ?? 0) + lots.lots)
+    record.traded[id] = total == 0 ? nil : total
+  }
 
   mutating func noteAttempt(in market: MarketState) { record.triedAt = market.height }
 
   /// Ends the repair if the excess is within the tolerance, and returns whether it did.
-  ///
-  /// The lots that the holder still has from the time of the tear-up are also judged by themselves. If they show no such excess,
-  /// then the owner has closed what had lost its hedge, and any risk that it has now is its own choice.
   @discardableResult mutating func endIfTolerable(trading: Trading, in market: inout MarketState) -> Bool {
-    let held = held(trading: trading, in: market)
-    let inherited: [Portfolios.Lots] = held.map { leg in
-      let left = record.left[market.marks[leg.of].id] ?? 0
-      return (max(min(0, left), min(leg.lots, max(0, left))), leg.of)
-    }
-    var excess = excess(of: held, trading: trading, in: &market)
-    if !inherited.elementsEqual(held, by: ==) {
-      let inheritedExcess = self.excess(of: inherited, trading: trading, in: &market)
-      if inheritedExcess.worst < excess.worst { excess = inheritedExcess }
-    }
-    guard excess.worst <= tolerance(in: &market) else { return false }
-    end(leaving: excess.byScenario)
+    let excess = excess(of: held(trading: trading, in: market), trading: trading, in: &market)
+    let tolerance = tolerance(in: &market)
+    guard excess.worst <= tolerance else { return false }
+    end()
+    // An excess is positive, so there is none unless the tolerance is positive too.
+    let sharesPpm = excess.byScenario.mapValues { Int64(Int128($0) * Int128(Ppm.whole) / Int128(tolerance)) }
+    record.earlierExcess = sharesPpm.filter { $0.value > 0 }
     return true
   }
 
-  mutating func end(leaving excess: [ExcessLoss.Scenario: Amount]) {
-    record.taken = [:]
-    record.left = [:]
-    record.earlierExcess = excess
-    record.triedAt = 0
+  /// Forgets everything but the time of the latest tear-up.
+  mutating func end() {
+    let tornUpAt = record.tornUpAt
+    record = RepairRecord()
+    record.tornUpAt = tornUpAt
   }
 
   // MARK: Risk
@@ -69,22 +67,26 @@ struct TornHolder {
 
   func excess(of held: [Portfolios.Lots], trading: Trading, in market: inout MarketState) -> ExcessLoss {
     let tolerance = tolerance(in: &market)
-    let earlier = record.earlierExcess.mapValues { min($0, tolerance) }
-    return ExcessLoss(of: held, without: taken(trading: trading, in: market), earlier: earlier, in: market)
+    let earlier = record.earlierExcess.mapValues { Amount(Int128($0) * Int128(tolerance) / Int128(Ppm.whole)) }
+    let unrepaired = Self.unexpired(unrepaired(held, trading: trading, in: market), trading: trading, market)
+    let inherited: [Portfolios.Lots] = unrepaired.map { leg in
+      let left = record.left[market.marks[leg.of].id] ?? 0
+      return (max(min(0, left), min(leg.lots, max(0, left))), leg.of)
+    }
+    let baseline = ExcessLoss.Baseline(
+      former: Self.unexpired(record.former, trading: trading, market),
+      taken: Self.unexpired(record.taken, trading: trading, market), unrepaired: unrepaired, inherited: inherited)
+    return ExcessLoss(of: held, over: baseline, earlier: earlier, in: market)
   }
 
   func held(trading: Trading, in market: MarketState) -> [Portfolios.Lots] {
     Self.positions(of: account, in: key.underlying, trading: trading, market)
   }
 
-  /// The lots that have been taken, in the order of their contracts. No price moves one that has expired, so it is left out.
+  /// The signed lots that tear-ups and the repair have taken, in the order of their contracts.
   func taken(trading: Trading, in market: MarketState) -> [Portfolios.Lots] {
-    record.taken.sorted { $0.key < $1.key }.compactMap { id, lots in
-      guard let number = market.marks.numbers[id], !trading.record(of: number, in: market).state.hasExpired else {
-        return nil
-      }
-      return (lots, number)
-    }
+    let taken = Self.unexpired(record.taken, trading: trading, market)
+    return Self.unexpired(unrepaired(taken, trading: trading, in: market), trading: trading, market)
   }
 
   /// Whether losing these signed lots would leave a holder with an excess, beside a leg that no repair may trade now.
@@ -93,7 +95,39 @@ struct TornHolder {
   {
     let held = positions(of: holder, in: market.marks[lost.of].id.underlying, trading: trading, market)
     guard held.contains(where: { !trading.mayRepair(with: $0.of, in: market) }) else { return false }
-    return ExcessLoss(of: held + [(-lost.lots, lost.of)], without: [lost], earlier: [:], in: market).worst > 0
+    let baseline = ExcessLoss.Baseline(former: held)
+    return ExcessLoss(of: held + [(-lost.lots, lost.of)], over: baseline, earlier: [:], in: market).worst > 0
+  }
+
+  // MARK: Lots
+
+  /// These lots, less those that the repair has traded.
+  private func unrepaired(_ legs: [Portfolios.Lots], trading: Trading, in market: MarketState) -> RepairRecord.Positions
+  {
+    let undone: [Portfolios.Lots] = Self.unexpired(record.traded, trading: trading, market).map { (-$0.lots, $0.of) }
+    return Self.sum(legs + undone, in: market)
+  }
+
+  private static func sum(_ legs: [Portfolios.Lots], in market: MarketState) -> RepairRecord.Positions {
+    var sums: RepairRecord.Positions = [:]
+    for leg in legs { sums[market.marks[leg.of].id, default: 0] += leg.lots }
+    return sums.filter { $0.value != 0 }.mapValues(bounded)
+  }
+
+  private static func bounded(_ lots: Quantity) -> Quantity {
+    max(-Limits.maxAccountLots, min(lots, Limits.maxAccountLots))
+  }
+
+  /// Stored lots in the order of their contracts. No price moves one that has expired, so it is left out.
+  private static func unexpired(_ positions: RepairRecord.Positions, trading: Trading, _ market: MarketState)
+    -> [Portfolios.Lots]
+  {
+    positions.sorted { $0.key < $1.key }.compactMap { id, lots in
+      guard let number = market.marks.numbers[id], !trading.record(of: number, in: market).state.hasExpired else {
+        return nil
+      }
+      return (lots, number)
+    }
   }
 
   /// The positions that have not expired, in the order of their contracts.

@@ -1,0 +1,125 @@
+// What happens while a repair waits for a price that the house trusts. Alice is long futures of Bob's, and nobody bids for them.
+
+import Clearing
+import Governance
+import Ledger
+import Primitives
+import Testing
+
+@testable import EngineFixtures
+
+struct WaitingRepairTests: RiskSuite {
+  private let dave = key(13)
+  private let call = Market.option(100_000), put = Market.option(100_000, .put)
+
+  /// Bob is short ten futures beside `synthetic` lots of synthetic futures. Their surface is carried when a fall takes most of
+  /// his futures. Returns the market, and the lots that he has lost.
+  private func waiting(synthetic: Quantity = 10_000) -> (venue: RiskMarket, lost: Quantity) {
+    let venue = RiskMarket(funds: [200_000, 1_000_000, 1_000_000, 1_000_000], listing: [call, put, laterBTC])
+    venue.trade(alice, 10_000, btc, with: bob)
+    venue.tradeSynthetic(bob, synthetic)
+    venue.carry(until: .carried)
+    venue.price(84_000)
+    #expect(venue.held(bob, btc) > -3_000 && venue.held(bob, put) == -synthetic)
+    return (venue, 10_000 + venue.held(bob, btc))
+  }
+
+  /// Bob's position in futures of any expiry. At these prices a short put is a long future.
+  private func delta(in venue: RiskMarket) -> Quantity {
+    venue.held(bob, btc) + venue.held(bob, laterBTC) - venue.held(bob, put)
+  }
+
+  private func endCarry(in venue: RiskMarket, at index: Int64) {
+    venue.dead = []
+    venue.price(index, rounds: 3)
+  }
+
+  // MARK: The owner's own trades
+
+  @Test(arguments: [true, false])
+  func `STOP-16: futures that the owner has sold again are not repaired a second time`(hasBid: Bool) {
+    let (venue, lost) = waiting(synthetic: 15_000)
+    venue.trade(bob, -lost, btc)
+    if hasBid { venue.order(dave, 10_000, btc, at: 84_000) }
+    venue.price(84_000)
+    endCarry(in: venue, at: 84_000)
+    #expect(venue.positions(bob) == [btc: -10_000, call: 15_000, put: -15_000])
+  }
+
+  /// Without the synthetic futures, the owner's new hedge would be a naked short.
+  @Test(arguments: [100, 50] as [Quantity], [true, false])
+  func `STOP-16: a hedge in another expiry is not left naked`(percent: Quantity, isTornAgain: Bool) {
+    let (venue, lost) = waiting()
+    venue.isReplayed = true
+    venue.trade(bob, -lost * percent / 100, laterBTC)
+    let index: Int64 = isTornAgain ? 70_000 : 84_000
+    venue.price(index)
+    #expect((venue.held(bob, btc) > lost - 10_000) == isTornAgain)
+    endCarry(in: venue, at: index)
+    #expect(abs(delta(in: venue)) < 700)
+  }
+
+  @Test func `STOP-16: a risk that the owner adds is kept, and only the lost hedge is repaired`() {
+    let (venue, _) = waiting()
+    venue.trade(bob, 3_000, laterBTC)
+    endCarry(in: venue, at: 84_000)
+    #expect(abs(delta(in: venue) - 3_000) < 700)
+  }
+
+  /// Bob hedges the lost futures with those of a disputed expiry. Each round could trade a little of one risk for the other.
+  @Test func `STOP-16: many attempts move a waiting holder no further than one`() {
+    let venue = RiskMarket(funds: [200_000, 500_000], listing: [call, put, laterBTC])
+    venue.trade(alice, 10_000, btc, with: bob)
+    venue.tradeSynthetic(bob, 10_000)
+    venue.carry(until: .carried)
+    venue.price(84_000)
+    venue.trade(bob, -10_000 - venue.held(bob, btc), laterBTC)
+    venue.spoilPrices(of: laterBTC)
+    venue.dead = []
+    venue.price(84_000, rounds: 5)
+    let early = venue.positions(bob)
+    venue.price(84_000, rounds: 20)
+    #expect(venue.positions(bob) == early && abs(delta(in: venue)) < 700)
+  }
+
+  // MARK: A requested doubt
+
+  @Test func `HALT-12, STOP-16: a repair trades nothing under a price doubt, and goes on after it`() {
+    let (venue, _) = waiting()
+    venue.market.decide(.market(.role(.riskManager, Market.custodian)))
+    venue.block()
+    let doubt = Measure(.doubtPrice, of: 0, reason: "index under review")
+    #expect(venue.act(Market.custodian, .measure(.impose(doubt, seconds: 8))) == nil)
+    let before = venue.positions(bob)
+    venue.isReplayed = true
+    endCarry(in: venue, at: 130_000)
+    venue.price(84_000, rounds: 2)
+    #expect(venue.positions(bob) == before)
+    venue.price(84_000, rounds: 6)
+    #expect(abs(delta(in: venue)) < 700)
+  }
+
+  // MARK: Reopened futures
+
+  /// Bob stands first in the queue at each cure, and Carol then bids at the worst price that his repair accepts.
+  @Test func `STOP-16: each reopening against a hostile bid costs a small part of one percent`() {
+    let (longs, shorts) = ((0..<6).map { key(13 + $0) }, (0..<4).map { key(19 + $0) })
+    let venue = RiskMarket(
+      funds: [1, 1_000_000, 10_000_000] + (0..<6).map { 200_000 + 5_000 * $0 } + shorts.map { _ in 1_000_000 },
+      listing: [call, put])
+    for (holder, lots) in [(bob, 20_000)] + shorts.map({ ($0, 10_000) }) as [(PublicKey, Quantity)] {
+      venue.tradeSynthetic(holder, lots)
+      venue.order(holder, -lots, btc)
+    }
+    venue.block(longs.map { venue.market.transaction($0, [venue.place(10_000, btc)]) })
+    venue.setEquity(of: bob, to: 200_000)
+    venue.carry(until: .carried)
+    for index in stride(from: 84_000 as Int64, through: 81_500, by: -500) {
+      venue.price(index)
+      #expect(venue.order(carol, 20_000 + venue.held(bob, btc), btc, at: index - 28) == nil)
+      venue.price(index)
+      #expect(venue.held(bob, btc) == -20_000)
+    }
+    #expect(venue.held(carol, btc) > 40_000 && venue.equity(bob) > usd(198_500))
+  }
+}
