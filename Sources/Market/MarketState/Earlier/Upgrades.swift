@@ -3,15 +3,17 @@
 import Governance
 import Primitives
 
-/// The part of an era that marks depend on. The margin floor and the rules that begin late in versions 5 and 6
-/// change no mark. A lot's gains at the knots of its smile are computed under every version, whether they count or not.
+/// The part of an era that marks depend on. The margin floor and the protection of bystanders change no mark.
 struct MarkingEra: Equatable, Sendable {
   private let rules: ProtocolRules
   private let checksSolvency: Bool
+  /// It changes what a lot loses in a gap (GAP-1), and can begin in a block that has neither a round nor a new version.
+  private let keepsOutcomes: Bool
 
   init(_ era: Era) {
     rules = era.rules
     checksSolvency = era.checksSolvency
+    keepsOutcomes = era.keepsOutcomes
   }
 }
 

@@ -1,6 +1,7 @@
 // Only fees take the exposure past the allowance, and a full allowance lets a trader close, roll and hedge.
 
 import Clearing
+import Governance
 import Ledger
 import Primitives
 import Testing
@@ -199,6 +200,20 @@ struct GapFeeTests: RiskSuite {
     #expect(venue.held(alice, put) == 2_000)
   }
 
+  /// ETH takes up her equity, so the premium that the put could lose alone is a new gap debt for a rise.
+  @Test func `GAP-4, GAP-6: a put that outlasts its future can need room for a rise, and names its deposit`() throws {
+    let laterPut = Market.option(100_000, .put, expiry: laterBTC.expiry)
+    let venue = market(funds: 118_000) { $0.listings.append(Listing(instrument: laterPut, tick: 1_000, lot: 1)) }
+    venue.trade(alice, 2_000, btc)
+    venue.trade(alice, 100_000, eth)
+    fillAllowance(of: venue, lots: -20_000)
+    #expect(venue.order(alice, 2_000, laterPut) == .insufficientMargin)
+    let deposit = try #require(venue.market.result.outcomes[0].errors.first?.note.deposit)
+    #expect(wholeDollars(deposit) == 19_309)
+    venue.act(maker, .transfer(to: AccountID(alice), amount: deposit))
+    venue.trade(alice, 2_000, laterPut)
+  }
+
   // MARK: The upgrade
 
   @Test func `GAP-6: an upgrade that overfills the allowance liquidates nobody, and everybody can close`() {
@@ -213,6 +228,34 @@ struct GapFeeTests: RiskSuite {
     for id in [call, put] { venue.trade(alice, 4_000, id) }
     venue.trade(dave, -20_000, btc)
     #expect(exposure(venue).fall == 0 && exposure(venue).rise == 0)
+  }
+
+  /// The rules wait for the end of a grace. Neither the block in which they begin nor that which ends their notice has a round.
+  @Test func `GAP-1, MARGIN-9: a node that restarts where the rules begin, or their notice ends, keeps the same state`()
+  {
+    let venue = market(funds: 46_000, version: 4)
+    venue.bases[FeedKey(0, laterBTC.expiry)] = 101
+    venue.price(100_000, rounds: 2)
+    venue.trade(alice, 2_000, laterBTC)
+    venue.market.decide(.parameter(ParameterValue(.marginNoticeSeconds, 4)))
+    venue.price(100_000, every: 12)
+    venue.upgrade()
+    venue.upgrade()
+    #expect(!venue.market.house.market.era.keepsOutcomes)
+
+    for (seconds, isInNotice) in [(61, true), (3_600, false)] as [(Int64, Bool)] {
+      venue.market.time += seconds * second
+      venue.block()
+      #expect(venue.market.house.market.era.keepsOutcomes && (venue.market.house.marginNoticeEnd != nil) == isInNotice)
+
+      // A replayed block would not do, because its rollback marks everything anew.
+      var (fresh, result) = (restarted(&venue.market.house), BlockResult())
+      let gift = [venue.market.input(venue.market.transaction(bob, [.transfer(to: AccountID(alice), amount: 1)]))]
+      fresh.apply(
+        BlockInput(height: venue.market.height + 1, timestamp: venue.market.time, transactions: gift), into: &result)
+      venue.market.block(gift)
+      #expect(venue.market.state() == stateBytes(&fresh))
+    }
   }
 
   // MARK: Whole runs
