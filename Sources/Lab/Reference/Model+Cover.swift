@@ -15,6 +15,8 @@ struct Cover {
   /// Of a fully collateralised account: its cash beyond W2 at the strikes, and the lots whose loss has no limit.
   var collateral: (spare: Int128, naked: Int128)?
   let isInNotice: Bool
+  /// MARGIN-9: the maintenance margin still lacks the shapes of smiles.
+  let awaitsShapes: Bool
 
   var uncovered: Int128 { collateral.map { max(0, -$0.spare) + $0.naked * Int128(Model.maxPrice / 1_000) } ?? 0 }
   /// STOP-9: W4 applies during the notice.
@@ -37,7 +39,8 @@ struct Cover {
 
   /// COVER-2
   func isNoWorse(than old: Cover) -> Bool {
-    maintenance <= old.maintenance && uncovered <= old.uncovered && initial - equity <= max(0, old.initial - old.equity)
+    (maintenance <= old.maintenance || awaitsShapes && initial - haircut <= old.initial - old.haircut)
+      && uncovered <= old.uncovered && initial - equity <= max(0, old.initial - old.equity)
       && initial - haircut - equity <= max(0, old.initial - old.haircut - old.equity)
       && [(maintenance, old.maintenance), (stop, old.stop)].allSatisfy { level, former in
         if equity >= level || equity >= old.equity && level <= former { return true }
@@ -85,7 +88,7 @@ extension Model {
       held = filled(held, trade, trade.remaining)
       held.cash += Int128(trade.remaining) * feePerLot(trade.instrument.underlying)
     }
-    var cover = Cover(equity: equity(held), isInNotice: state.stop != .inForce)
+    var cover = Cover(equity: equity(held), isInNotice: state.stop != .inForce, awaitsShapes: isUnderSmileNotice)
     for underlying in Set((scope ?? Array(held.positions.keys)).map(\.underlying)) {
       let part = requirement(held, underlying)
       var stop = (part.maintenance + 2) / 3

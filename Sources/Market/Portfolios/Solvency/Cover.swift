@@ -24,6 +24,8 @@ public struct Cover: Sendable {
   fileprivate var collateral: Collateral?
   /// Whether the notice of the stop level is running (STOP-9).
   fileprivate let isInNotice: Bool
+  /// Whether the shapes of smiles count in the initial margin, but not yet in the maintenance margin (MARGIN-9).
+  fileprivate let awaitsShapes: Bool
 
   /// What a fully collateralised account lacks. A naked lot counts at the highest price that there can be.
   public var uncovered: Amount {
@@ -84,10 +86,16 @@ public struct Cover: Sendable {
       // The ratio of equity to the level has not fallen.
       return newEquity > 0 && former > 0 && newEquity * Int128(former) >= oldEquity * Int128(level)
     }
-    return maintenance <= before.maintenance && uncovered <= before.uncovered
+    return addsNoRisk(to: before) && uncovered <= before.uncovered
       && lacksNoMore(of: initial, formerly: before.initial)
       && lacksNoMore(of: initial - haircut, formerly: before.initial - before.haircut)
       && coversAsWell(maintenance, formerly: before.maintenance) && coversAsWell(stop, formerly: before.stop)
+  }
+
+  /// Closing a butterfly leg by leg lowers its loss in the shapes, and raises that in the scenarios. While the maintenance
+  /// margin sees only the latter, the initial margin may show that the risk has not risen (MARGIN-9).
+  private func addsNoRisk(to before: Cover) -> Bool {
+    maintenance <= before.maintenance || awaitsShapes && initial - haircut <= before.initial - before.haircut
   }
 }
 
@@ -105,7 +113,8 @@ extension Portfolios {
     _ account: AccountIndex, after trade: Lots? = nil, in underlyings: UInt64 = .max, _ precision: Precision = .exact,
     findsStop: Bool = true
   ) -> Cover {
-    var cover = Cover(equity: equity(account), isInNotice: isInStopNotice(precision))
+    var cover = Cover(
+      equity: equity(account), isInNotice: isInStopNotice(precision), awaitsShapes: marks.notices.ofSmileShapes)
     for underlying in marks.rates.indices where underlyings & 1 << underlying != 0 {
       var change: CellChange?
       if let trade, marks[trade.of].underlying == underlying {

@@ -190,6 +190,22 @@ struct SmileShapeTests: RiskSuite {
     #expect(venue.market.house.statistics.marginCalls == 0)
   }
 
+  @Test func `MARGIN-9: during the notice a butterfly can be closed leg by leg, until it has its margin`() throws {
+    let venue = try RiskMarket.withButterfly(version: 5)
+    venue.upgrade()
+    // Half of the middle leg at once would leave her below the maintenance margin that is in force.
+    #expect(venue.order(alice, 200_000, middleCall) == .insufficientMargin)
+    let legs = butterfly.sorted { $0.key < $1.key }
+    for (id, lots) in legs { venue.order(maker, lots, id) }
+    for _ in 0..<60 where try venue.margin(alice).excess < 0 {
+      for (id, lots) in legs { venue.order(alice, -lots / 50, id) }
+      let margin = try venue.margin(alice)
+      #expect(margin.equity >= margin.maintenance)
+    }
+    let margin = try venue.margin(alice)
+    #expect(margin.excess >= 0 && margin.noticeEnd != nil && venue.turns.isEmpty)
+  }
+
   @Test func `MARGIN-9: upgrades in quick succession each give their whole notice`() throws {
     let venue = try RiskMarket.withButterfly(version: 3)
     venue.market.decide(.parameter(ParameterValue(.marginNoticeSeconds, 4)))
