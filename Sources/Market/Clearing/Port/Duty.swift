@@ -22,6 +22,12 @@ public enum Duty: Hashable, Sendable {
     case .bond, .topUp: false
     }
   }
+
+  /// A stake returns to its payer, so the gap allowance judges it like any payment that the house does not keep (GAP-6).
+  fileprivate func role(in era: Era) -> SolvencyCheck.Role {
+    guard era.boundsExposureByFees else { return .onDuty }
+    return self == .stake ? .covered : .onDuty
+  }
 }
 
 extension HousePort {
@@ -29,9 +35,8 @@ extension HousePort {
   public mutating func pay(_ amount: Amount, from payer: AccountID, for duty: Duty) throws(Rejection) {
     let account = try number(of: payer)
     if duty.staysWithHouse {
-      try Duty.requireFee(amount, account, defaults: house.defaults, in: &house.market)
-      // A stake is no fee. It can be of any size, and returns to a payer who may have defaulted meanwhile (GAP-6).
-      if duty == .stake { try market.requireGapRoom(account, paying: amount) }
+      let role = duty.role(in: market.era)
+      try Duty.requireFee(amount, account, as: role, defaults: house.defaults, in: &house.market)
     } else {
       guard !holdsPayouts else { throw Rejection(.tooEarly) }
       try market.payoutDebts.requireNone(of: payer)
@@ -104,7 +109,8 @@ extension HousePort {
 extension Duty {
   /// A fee or stake must leave the initial margin covered at the last marks, however old they are (DUTY-1).
   static func requireFee(
-    _ amount: Amount, _ account: AccountIndex, defaults: DefaultManagement, in market: inout MarketState
+    _ amount: Amount, _ account: AccountIndex, as role: SolvencyCheck.Role = .onDuty, defaults: DefaultManagement,
+    in market: inout MarketState
   ) throws(Rejection) {
     guard market.era.rules.paysDutiesWithoutPrices, !Mutant.has(.dutyNeedsPrices) else {
       return try defaults.requireFree(amount, account, in: &market)
@@ -114,6 +120,6 @@ extension Duty {
     guard !owes, market.portfolios.requirement(account).base.excess >= amount else {
       throw Rejection(.insufficientMargin, by: owes ? .debt : .initialMargin)
     }
-    try market.requireSolvency(of: account, paying: amount, as: .onDuty, withRaise: false)
+    try market.requireSolvency(of: account, paying: amount, as: role, withRaise: false)
   }
 }

@@ -98,15 +98,6 @@ extension MarketState {
     return check.gapFailure(in: &portfolios) == nil
   }
 
-  /// Refuses a payment that is no fee if the gap allowance has no room for it, whatever the other rules say (GAP-6).
-  public mutating func requireGapRoom(_ account: AccountIndex, paying amount: Amount) throws(Rejection) {
-    guard era.boundsExposureByFees else { return }
-    var check = SolvencyCheck()
-    check.include(account, as: .covered, payment: amount, in: &portfolios)
-    guard let failure = check.gapFailure(in: &portfolios) else { return }
-    throw Rejection(failure.code, by: .gapAllowance, deposit: check.gapDeposit(for: account, in: &portfolios))
-  }
-
   /// Notes an account's present state, before an action that is judged by its result.
   public mutating func include(_ account: AccountIndex, in check: inout SolvencyCheck) {
     guard era.checksSolvency else { return }

@@ -55,14 +55,16 @@ struct GapCheck {
   /// The least deposit with which a party would be left without a gap debt wherever the allowance is exceeded.
   ///
   /// A smaller one can be enough. But with this one every part of the change passes too, and so does any larger deposit.
-  /// The bisection takes at most 44 steps, and none of them prices anything.
+  /// The bisection takes at most 44 steps, and none of them prices anything or reads a table.
   func deposit(for account: AccountIndex, in all: borrowing Portfolios) -> Amount {
     guard let risk = parties.first(where: { $0.account == account })?.after else { return 0 }
+    var rooms: [GapAmounts] = []
+    for underlying in risk.parts.indices { rooms.append(room(for: risk.debts(underlying), of: underlying, in: all)) }
     var stepsTooFew: Amount = -1
     var stepsEnough = min(risk.shortfall / Self.depositStep + 1, Amount.max / Self.depositStep)
     while stepsEnough - stepsTooFew > 1 {
       let steps = stepsTooFew + (stepsEnough - stepsTooFew) / 2
-      if hasRoom(risk, afterDeposit: steps * Self.depositStep, in: all) {
+      if Self.fits(risk, afterDeposit: steps * Self.depositStep, into: rooms) {
         stepsEnough = steps
       } else {
         stepsTooFew = steps
@@ -71,16 +73,21 @@ struct GapCheck {
     return stepsEnough * Self.depositStep
   }
 
-  private func hasRoom(_ risk: GapRisk, afterDeposit deposit: Amount, in all: borrowing Portfolios) -> Bool {
-    for underlying in risk.parts.indices {
+  /// What the debts of everybody else leave of an allowance, for a party that has `debts` after the change.
+  private func room(for debts: GapAmounts, of underlying: Int, in all: borrowing Portfolios) -> GapAmounts {
+    var ofOthers = exposure(of: underlying, in: all)
+    ofOthers.replace(debts, by: GapAmounts())
+    let allowance = Int128(all.gapAllowance(of: underlying))
+    return GapAmounts(
+      fall: Amount(clamping: max(0, allowance - ofOthers.fall)),
+      rise: Amount(clamping: max(0, allowance - ofOthers.rise)))
+  }
+
+  private static func fits(_ risk: GapRisk, afterDeposit deposit: Amount, into rooms: [GapAmounts]) -> Bool {
+    rooms.indices.allSatisfy { underlying in
       let debts = risk.debts(underlying, afterDeposit: deposit)
-      guard debts.worst > 0 else { continue }
-      var exposure = exposure(of: underlying, in: all)
-      exposure.replace(risk.debts(underlying), by: debts)
-      let allowance = Int128(all.gapAllowance(of: underlying))
-      if debts.fall > 0 && exposure.fall > allowance || debts.rise > 0 && exposure.rise > allowance { return false }
+      return debts.fall <= rooms[underlying].fall && debts.rise <= rooms[underlying].rise
     }
-    return true
   }
 
   /// The exposures after the change.
