@@ -49,10 +49,12 @@ extension NetworkTests {
       try run(listing: [april, call, put, hedge]) { net in
         try net.open("alice/1", with: 78_000)
         try net.trade("alice/1", 4, april, at: 100_000)
-        try net.open("bob/1", with: 84_000)
+        // With his straddles, Bob reserves about 48,000 of the allowance in both directions.
+        try net.open("bob/1", with: 102_500)
         for name in [call, put] { try net.trade("bob/1", -4, name, at: net.mark(name)) }
         // The fall takes these two beyond the allowance.
         try net.move(btc: 94_000)
+        try net.wait { net.gaps.first?["exposure"].amount ?? 0 > 105_000 }
         let before = net.account("alice/1")["margin"]
         #expect(before["equity"].amount < before["maintenance"].amount)
         try net.trade("alice/1", 4, hedge, at: net.mark(hedge))

@@ -67,15 +67,18 @@ extension NetworkTests {
       }
     }
 
-    /// Bob's hedge expires after 30 seconds.
-    @Test func `STOP-6 A holder whose hedge is torn up sells at once`() throws {
+    /// Bob's hedge expires after 30 seconds. Alice's positions are so large for her equity that a repair under version 6 may pay
+    /// only about a dollar a lot, which is less than a tick (STOP-16).
+    @Test(arguments: [("5", 99_995), ("6", 100_000)])
+    func `STOP-6 A holder whose hedge is torn up sells at once`(version: String, bid: Int) throws {
       let (put, expiring) = (tomorrow + "-110000-P", today + "-110000-P")
-      try FedDevnet.run(["--clock-rate", "240"], listing: [tomorrow, put, expiring]) { net in
+      let options = ["--clock-rate", "240", "--protocol-version", version]
+      try FedDevnet.run(options, listing: [tomorrow, put, expiring]) { net in
         try net.open("bob/1", with: 660_000)
         try net.buy("bob/1", 120, legs: [expiring: 1, put: -1], at: 0)
         try net.open("alice/1", with: 35_000)
         try net.buy("alice/1", 120, legs: [tomorrow: 1, put: 1], at: 110_000)
-        try net.submit([net.order(120, tomorrow, at: 99_995)], by: "maker2")
+        try net.submit([net.order(120, tomorrow, at: bid)], by: "maker2")
         try net.wait { net.positions("bob/1")[expiring] == nil && net.positions("alice/1")[put] != 120 }
         let held = net.positions("alice/1")
         let (futures, puts) = (held[tomorrow] ?? 0, held[put] ?? 0)
