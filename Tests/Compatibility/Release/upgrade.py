@@ -248,7 +248,9 @@ class Upgrade:
         self.restart(victim, self.new)
         wait("the version on every node", lambda: all(n.status().get("protocolVersion") == version for n in self.nodes))
         if FIRST_ACTIONS.get(version):
-            accepted = first.submit(self.first_action(first, version))[0] == 200
+            # These proposals stay undecided, and a validator may have only four such (V4).
+            proposer = self.validators[version % 3]
+            accepted = first.submit(self.first_action(proposer, version))[0] == 200
             self.check(accepted, f"the first action of version {version} is now valid")
         return activation
 
