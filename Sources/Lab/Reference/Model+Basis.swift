@@ -17,8 +17,8 @@ public enum BasisCase: CaseIterable, Sendable {
   case waited, late, startedAtZero
   /// BASIS-1: the basis moved as far as it may, or held still because the index moved or the forward was repeated.
   case trailed, heldForIndex, heldForRepeat
-  /// BASIS-2: a forward did not bear out a gap of its index.
-  case contradicted
+  /// BASIS-2: a forward did not bear out a gap of its index, or a gap stopped short at a forward that was there before.
+  case contradicted, stoppedShort
   /// BASIS-3: a basis was too large for the time until the settlement window.
   case converged
 }
@@ -71,10 +71,9 @@ extension Model {
       if isContradicted {
         (feed.price, feed.confidence) = (kept.forward, 0)
         reach(basis: .contradicted)
-      } else if stops.allSatisfy({ $0 < forward }) {
-        forward = stops.max() ?? forward
-      } else if stops.allSatisfy({ $0 > forward }) {
-        forward = stops.min() ?? forward
+      } else if stops.allSatisfy({ $0 < forward }) || stops.allSatisfy({ $0 > forward }) {
+        forward = stops.min { abs($0 - forward) < abs($1 - forward) } ?? forward
+        reach(basis: .stoppedShort)
       }
     }
     if !isContradicted, abs(forward - reported.price) > 2_000 { feed.price = forward }
