@@ -80,9 +80,13 @@ extension Model {
   /// AUCTION-1.
   package func isCoolingDown(_ id: InstrumentID) -> Bool { state.timestamp < state.cooldowns[id] ?? .min }
 
-  /// AUCTION-1: in a cooldown, an order beyond the band that gives more than the mark goes when it is met.
-  func yieldsInCooldown(_ order: Order) -> Bool {
-    guard isCoolingDown(order.instrument), let mark = value(of: order.instrument)?.mark else { return false }
+  /// AUCTION-1: in a cooldown, an order beyond the band that gives more than the mark goes when it is met. REDUCE-1: it
+  /// always does for an ioc or fok exit.
+  func yieldsBeyondBand(_ order: Order, to taker: Order) -> Bool {
+    let isImmediateExit = keepsOutcomes && taker.reduceOnly && [.ioc, .fok].contains(taker.timeInForce)
+    guard isImmediateExit || isCoolingDown(order.instrument), let mark = value(of: order.instrument)?.mark else {
+      return false
+    }
     return (order.price > mark * 1_000) == (order.side == .buy)
   }
 

@@ -46,11 +46,11 @@ extension Model {
   }
 
   /// The resting orders lose what the exit has taken of the position, as far as they had counted on it.
-  mutating func makeWay(for exit: inout Placed, as role: Party.Role) {
+  mutating func makeWay(for exit: inout Placed, as role: Party.Role, replacing replaced: Quantity) {
     let own = exit.order
     let taken = exit.filled + (exit.rests ? own.remaining : 0)
     guard taken > 0 else { return }
-    var owed = min(taken, -stillClosable(own.side, own.instrument, portfolio(own.account)))
+    var owed = min(taken - replaced, -stillClosable(own.side, own.instrument, portfolio(own.account)))
     let rivals = state.ordersOf(own.account)
       .filter { $0.instrument == own.instrument && $0.side == own.side && $0.id != own.id }
       .sorted { $0.id > $1.id }
@@ -60,7 +60,8 @@ extension Model {
     }
     for place in rivals.indices.sorted(by: { rank($0) < rank($1) }) where owed > 0 {
       let order = rivals[place]
-      let lots = min(owed, order.remaining)
+      let hasAlternative = state.triggers.values.contains { $0.parent == order.id && $0.kind == .oneCancelsOther }
+      let lots = exit.rests && hasAlternative ? order.remaining : min(owed, order.remaining)
       owed -= lots
       if lots < order.remaining {
         shrink(order, to: order.remaining - lots)

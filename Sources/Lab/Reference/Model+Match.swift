@@ -39,7 +39,7 @@ extension Model {
           // What the order trades after that goes by time (M4).
           inVain = 16
           guard owner(best.account) == owner(taker.account) else {
-            guard yieldsInCooldown(best) else { return .band }
+            guard yieldsBeyondBand(best, to: taker) else { return .band }
             remove(best, .band)
             shares = []
             continue

@@ -50,7 +50,7 @@ extension Model {
   /// Lets an order trade, and puts what is left of it into the book if it may stay there.
   mutating func submit(
     _ order: PlaceOrder, id: OrderID, _ account: AccountID, placed: Timestamp, _ isQuote: Bool = false,
-    path: AdmissionPath?, keepsRest: Bool = false
+    path: AdmissionPath?, keepsRest: Bool = false, replacing replaced: Quantity = 0
   ) throws(Rejection) -> Placed {
     var order = order
     let isExit = isExit(order, by: account, isFired: path == .firedTrigger)
@@ -88,7 +88,7 @@ extension Model {
     }
     if order.timeInForce == .fok, result.filled < order.quantity { throw Rejection(.cannotFill) }
     if result.order.remaining > 0, !keepsRest { result = restOrCancel(result, order) }
-    if isExit { makeWay(for: &result, as: role) }
+    if isExit { makeWay(for: &result, as: role, replacing: replaced) }
     return result
   }
 
@@ -255,7 +255,8 @@ extension Model {
       timeInForce: old.timeInForce, goodTill: old.goodTill ?? .max, postOnly: old.postOnly,
       slides: old.slides, reduceOnly: old.reduceOnly, selfTrade: old.selfTrade, clientID: old.clientID,
       label: old.label, display: min(old.display, amend.quantity))
-    let placed = try submit(order, id: old.id, account, placed: old.placed, old.isQuote, path: path)
+    let placed = try submit(
+      order, id: old.id, account, placed: old.placed, old.isQuote, path: path, replacing: old.remaining)
     if protocolRules.amendsToTotal { state.orders[old.id]?.quantity += filled }
     report(order, placed, place)
   }

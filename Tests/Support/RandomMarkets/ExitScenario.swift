@@ -6,7 +6,7 @@ public import Primitives
 
 public enum ExitScenario: CaseIterable, Sendable {
   case stopBesideOffer, closeBesideQuote, ladder, orderThatDoesNotTrade, marginHeldByOrders, marginCall, auction
-  case collateralised, linkedOffer
+  case collateralised, linkedOffer, restingBesideBracket, amendedExit, bidAboveBand
   case gap, wideSpread, loneBid, haltAndAuction, closedByHand, reversal, refusal, liquidation, ownEnd
 
   /// The first expectation that fails. An `observer` sees every block, in place of the model.
@@ -14,7 +14,7 @@ public enum ExitScenario: CaseIterable, Sendable {
     version: ProtocolVersion = newestProtocolVersion, observer: ((BlockResult, ClearingHouse) -> Void)? = nil
   ) -> String? {
     var rules = TradingRules()
-    if self == .loneBid { rules.bandOfMark = 25_000 }
+    if self == .loneBid || self == .bidAboveBand { rules.bandOfMark = 25_000 }
     let market = DefaultMarket(version: version, traders: 4, hasModel: observer == nil, trading: rules)
     market.observer = observer
     let script = ExitScript(market: market, future: market.instrument(.future))
@@ -28,6 +28,9 @@ public enum ExitScenario: CaseIterable, Sendable {
     case .auction: script.auction()
     case .collateralised: script.collateralised()
     case .linkedOffer: script.linkedOffer()
+    case .restingBesideBracket: script.restingBesideBracket()
+    case .amendedExit: script.amendedExit()
+    case .bidAboveBand: script.bidAboveBand()
     case .gap: script.gap()
     case .wideSpread: script.wideSpread()
     case .loneBid: script.loneBid()
@@ -191,6 +194,39 @@ private struct ExitScript {
     bid(500, at: 99_900)
     send(.place(sale(500, at: 99_900, .ioc)))
     market.expect(resting == [1_500] && stops.map(\.order.quantity) == [1_500], "the bracket follows the position")
+  }
+
+  func restingBesideBracket() {
+    market.trade(alice, 2_000, future, with: bob)
+    send(.linked(LinkedOrders(kind: .oneCancelsOther, order: sale(2_000, at: 110_000), triggers: [stop(2_000)])))
+    bid(1, at: 99_900)
+    send(.place(sale(1_500, at: 99_900)))
+    market.expect(resting == [1_499] && stops.map(\.order.quantity) == [2_000], "the stop keeps its size")
+  }
+
+  func amendedExit() {
+    market.trade(alice, 1_000, future, with: bob)
+    send(.place(sale(1_000, at: 110_000, reduceOnly: false)))
+    setState(.auction)
+    bid(1_000, at: 99_900)
+    var exit = sale(100, at: 99_000)
+    exit.clientID = 7
+    send(.place(exit))
+    send(.place(sale(2_000, at: 120_000, reduceOnly: false)))
+    for total: Quantity in [100, 300, 200] {
+      send(.amend(AmendOrder(order: .client(7), quantity: total, price: usd(99_000 + total))))
+    }
+    market.expect(resting == [900, 200, 1_800], "an amended exit claims only the lots that it adds")
+  }
+
+  /// The band is 2.5 % wide.
+  func bidAboveBand() {
+    market.trade(alice, 1_000, future, with: bob)
+    bid(1, at: 99_900)
+    bid(1_000, at: 96_900)
+    market.run(1, at: usd(97_000))
+    send(.place(sale(1_000, at: 96_000, .ioc)))
+    market.expect(held == 0, "a bid that a gap has left above the band gives way")
   }
 
   // MARK: Market stops

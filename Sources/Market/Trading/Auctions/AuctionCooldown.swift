@@ -26,11 +26,14 @@ extension Trading {
   }
 
   /// Cancels a resting bid above the band, or offer below it, that a taker meets during a cooldown. No auction can
-  /// trade such an order away then, and it would block its side of the book. Returns whether it was cancelled.
-  mutating func cancelInCooldown(
-    _ id: OrderID, beyond band: ClosedRange<Price>, in instrument: InstrumentIndex, in market: inout MarketState
+  /// trade such an order away then, and it would block its side of the book. An immediate exit cannot start an auction
+  /// either, so it does the same at any time (REDUCE-1). Returns whether the order was cancelled.
+  mutating func cancelBlockingOrder(
+    _ id: OrderID, beyond band: ClosedRange<Price>, for taker: Taker, in market: inout MarketState
   ) -> Bool {
-    guard isCoolingDown(instrument, in: market), let record = tables.orders[OrderKey(id)] else { return false }
+    guard taker.isImmediateExit || isCoolingDown(taker.instrument, in: market),
+      let record = tables.orders[OrderKey(id)]
+    else { return false }
     let blocksBook =
       switch record.side {
       case .buy: record.price > band.upperBound

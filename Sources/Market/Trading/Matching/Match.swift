@@ -17,7 +17,7 @@ extension Trading {
       // Meeting an order of the same owner is no trade, so self-trade prevention applies outside the band too
       // (rule 13).
       if let band, !band.contains(price), !market.isSameOwner(maker.account, taker.account) {
-        if cancelInCooldown(maker.id, beyond: band, in: taker.instrument, in: &market) { continue }
+        if cancelBlockingOrder(maker.id, beyond: band, for: taker, in: &market) { continue }
         taker.isStoppedAtBand = true
         return
       }

@@ -27,6 +27,8 @@ struct Taker {
   var rests: Bool = false
   /// Whether matching ended because the next trade would have been outside the trading band (B2).
   var isStoppedAtBand: Bool = false
+  /// Whether it is an exit that cannot rest, and so cannot start an auction either (REDUCE-1).
+  var isImmediateExit: Bool = false
   /// The lots that self-trade prevention took away.
   var decremented: Quantity = 0
   /// How the solvency check judges its fills (COVER-3).

@@ -52,7 +52,8 @@ extension Trading {
     if iceberg != nil { tables.icebergs.remove(OrderKey(id)) }
     market.emit(.book(BookEvent(id, old, shown: 0, level: level)))
     do throws(Rejection) {
-      let taker = try admitAndMatch(order, id: id, at: numbers, placed: old.placed, in: &market)
+      let taker = try admitAndMatch(
+        order, id: id, at: numbers, placed: old.placed, replacing: old.remaining, in: &market)
       if taker.rests {
         carryFills(of: old, to: id, in: market)
       } else {

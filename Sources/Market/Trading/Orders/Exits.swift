@@ -32,13 +32,13 @@ extension Trading {
   // MARK: Making way
 
   /// Cuts the account's resting orders after an exit has traded or come to rest. An exit that has done neither costs the
-  /// account none of them.
-  mutating func makeWay(forExit taker: Taker, in market: inout MarketState) {
+  /// account none of them. An amended exit had a claim on the `replaced` lots already.
+  mutating func makeWay(forExit taker: Taker, replacing replaced: Quantity, in market: inout MarketState) {
     let claimed = taker.filled + (taker.rests ? taker.remaining : 0)
     guard claimed > 0 else { return }
     // The orders on the exit's side may reach as far beyond the position as they did before, and no further.
     let beyondPosition = 0 - market.portfolios.lots(taker.account, taker.instrument).closable(taker.side)
-    cutOrders(by: min(claimed, beyondPosition), for: taker, in: &market)
+    cutOrders(by: min(claimed - replaced, beyondPosition), for: taker, in: &market)
     // An exit that was admitted as covered must leave the account so, even if it has used its other orders' margin.
     if taker.role == .covered, !market.portfolios.isCovered(taker.account) {
       cancelOtherOrders(for: taker, in: &market)
@@ -53,7 +53,9 @@ extension Trading {
       let ranked = nextOrdersToCut(for: taker, in: market)
       guard !ranked.isEmpty else { return }
       for (id, record) in ranked where uncut > 0 {
-        if record.remaining > uncut {
+        // A one-cancels-the-other trigger would shrink with its order, although a resting exit may never trade.
+        let keepsTrigger = taker.rests && tables.links[OrderKey(id)]?.kind == .oneCancelsOther
+        if record.remaining > uncut, !keepsTrigger {
           shrinkOrder(id, record, to: record.remaining - uncut, in: &market)
         } else {
           cancelOrder(id, record, .reduceOnly, in: &market)

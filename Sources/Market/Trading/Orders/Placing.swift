@@ -61,9 +61,11 @@ extension Trading {
   }
 
   /// The part of `submit` that is the same for every time in force. It throws only before it has changed anything.
+  ///
+  /// - Parameter replaced: The lots that an amended order had in the book.
   mutating func admitAndMatch(
     _ order: PlaceOrder, id: OrderID, at numbers: OrderPlace, placed: Timestamp, origin: OrderOrigin = .transaction,
-    in market: inout MarketState
+    replacing replaced: Quantity = 0, in market: inout MarketState
   ) throws(Rejection) -> Taker {
     let account = numbers.account
     let number = numbers.instrument
@@ -80,13 +82,14 @@ extension Trading {
     var taker = Taker(order, id: id, account: account, instrument: number, priority: priority)
     taker.placed = placed
     taker.role = role
+    taker.isImmediateExit = isExit && order.timeInForce.isImmediate
     if order.instrument.isCombo {
       matchCombo(&taker, in: &market)
     } else if state != .auction {
       match(&taker, in: &market)
     }
     if taker.remaining > 0, origin != .marketStop { restOrCancel(&taker, order, state: state, in: &market) }
-    if isExit { makeWay(forExit: taker, in: &market) }
+    if isExit { makeWay(forExit: taker, replacing: replaced, in: &market) }
     return taker
   }
 

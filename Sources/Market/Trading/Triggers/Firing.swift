@@ -14,8 +14,6 @@ private struct DueTrigger {
   let account: AccountID
   /// The reference price that reached the level.
   let price: Price
-  /// How many due triggers of the same owner are older.
-  var rank: Int = 0
 }
 
 extension Trading {
@@ -25,7 +23,7 @@ extension Trading {
   /// The caller has opened an internal transaction.
   public mutating func fireTriggers(in market: inout MarketState) {
     let due = dueTriggers(in: market)
-    let selected = Self.shareBlockLimit(among: due, in: market)
+    let selected = Self.shareTurns(Limits.maxTriggersFired, among: due.map(\.account), in: market).map { due[$0] }
     invariant(selected.count <= Limits.maxTriggersFired, "a block fires too many triggers")
     let retries = stopsToRetry(in: market)
     for trigger in selected { fire(trigger.id, at: trigger.price, in: &market) }
@@ -51,20 +49,23 @@ extension Trading {
     return due
   }
 
-  /// Chooses among more triggers than a block may fire. Every owner's first comes before any owner's second, so that one
-  /// owner's many old triggers cannot keep the others waiting (TRIG-4).
-  private static func shareBlockLimit(among due: [DueTrigger], in market: MarketState) -> [DueTrigger] {
-    guard due.count > Limits.maxTriggersFired else { return due }
-    var ranked = due
+  /// Gives a block's turns to a queue of triggers, which is given by their accounts. Every owner's first comes before any
+  /// owner's second, so that one owner's many triggers cannot keep the others waiting (TRIG-4, REDUCE-2).
+  ///
+  /// - Returns: The places in the queue that have a turn, ascending.
+  static func shareTurns(_ turns: Int, among queue: [AccountID], in market: MarketState) -> [Int] {
+    guard queue.count > turns else { return Array(queue.indices) }
+    // A trigger's rank is the number of the same owner's triggers ahead of it.
+    var ranked = queue.indices.map { (rank: 0, place: $0) }
     var countsByOwner: [AccountIndex: Int] = [:]
-    for index in ranked.indices {
-      guard let account = market.portfolios.find(ranked[index].account) else { continue }
+    for place in queue.indices {
+      guard let account = market.portfolios.find(queue[place]) else { continue }
       let owner = market.portfolios[account].owner
-      ranked[index].rank = countsByOwner[owner, default: 0]
+      ranked[place].rank = countsByOwner[owner, default: 0]
       countsByOwner[owner, default: 0] += 1
     }
-    ranked.sort { ($0.rank, $0.id) < ($1.rank, $1.id) }
-    return ranked.prefix(Limits.maxTriggersFired).sorted { $0.id < $1.id }
+    ranked.sort { $0 < $1 }
+    return ranked.prefix(turns).map(\.place).sorted()
   }
 
   /// The instrument must take orders, and its prices must be good enough for a liquidation: at most 3 seconds old, and

@@ -80,28 +80,36 @@ extension Trading {
 
   /// The fired stops that have something to do, ascending by number. There are none in a block without new prices.
   ///
-  /// This reads each fired stop once. If more are ready than a block may serve, each second serves the next stretch of
-  /// them, so stops that are refused again and again cannot keep the others waiting.
+  /// This reads each fired stop once. If more are ready than a block may serve, the owners share the turns, and their queue
+  /// starts at another stop in each second. So stops that are refused again and again cannot keep the others waiting.
   func stopsToRetry(in market: MarketState) -> [OrderID] {
     guard !triggerQueues.fired.isEmpty, market.totals.rounds != market.block.roundsBefore else { return [] }
-    var ready: [OrderID] = []
+    var ready: [(id: OrderID, account: AccountID)] = []
     for (instrument, ids) in triggerQueues.fired {
       guard let number = market.marks.numbers[instrument], mayFireTriggers(of: number, in: market) else { continue }
-      for id in ids where isReady(id, number, in: market) { ready.append(id) }
+      for id in ids {
+        guard let stop = tables.triggers[OrderKey(id)], isReady(stop, number, in: market) else { continue }
+        ready.append((id, stop.account))
+      }
     }
     // Numbers are unique, so the dictionary's arbitrary order does not show in the result.
-    ready.sort()
-    guard ready.count > Limits.maxStopRetries else { return ready }
-    let second = Int(max(0, market.now) / Duration64.second)
-    let start = second % ready.count * Limits.maxStopRetries
-    return (start..<start + Limits.maxStopRetries).map { ready[$0 % ready.count] }.sorted()
+    ready.sort { $0.id < $1.id }
+    let start = Self.startOfQueue(of: ready.count, at: market.now)
+    let queue = Array(ready[start...]) + ready[..<start]
+    return Self.shareTurns(Limits.maxStopRetries, among: queue.map(\.account), in: market).map { queue[$0].id }.sorted()
+  }
+
+  /// The start moves on by the golden ratio of the queue in each second. A whole number of places would skip the same stops
+  /// for ever if rounds came, say, only in every other second.
+  private static func startOfQueue(of count: Int, at time: Timestamp) -> Int {
+    let goldenRatio: UInt64 = 0x9E37_79B9_7F4A_7C15
+    let fraction = UInt64(max(0, time) / Duration64.second) &* goldenRatio
+    return Int(fraction.multipliedFullWidth(by: UInt64(count)).high)
   }
 
   /// Whether a fired stop has lost its position, or the book has a price that it accepts.
-  private func isReady(_ id: OrderID, _ number: InstrumentIndex, in market: MarketState) -> Bool {
-    guard let stop = tables.triggers[OrderKey(id)], let account = market.portfolios.find(stop.account) else {
-      return false
-    }
+  private func isReady(_ stop: TriggerRecord, _ number: InstrumentIndex, in market: MarketState) -> Bool {
+    guard let account = market.portfolios.find(stop.account) else { return false }
     if exitLots(stop.order.side, at: (account, number), in: market) == 0 { return true }
     return acceptablePrice(for: stop, number, in: market) != nil && canFire(stop)
   }

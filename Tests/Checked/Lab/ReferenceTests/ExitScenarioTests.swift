@@ -6,7 +6,7 @@ import Testing
 @Suite struct ExitScenarioTests {
   @Test(arguments: [
     ExitScenario.stopBesideOffer, .closeBesideQuote, .ladder, .orderThatDoesNotTrade, .marginHeldByOrders, .marginCall,
-    .auction, .collateralised, .linkedOffer,
+    .auction, .collateralised, .linkedOffer, .restingBesideBracket, .amendedExit, .bidAboveBand,
   ])
   func `REDUCE-1: an exit wins over its account's resting orders`(scenario: ExitScenario) {
     #expect(scenario.violation() == nil)

@@ -75,11 +75,67 @@ import Wire
     for _ in 0..<2 { market.price(97_000) }
     #expect(market.house.trading.tables.triggers.count > Limits.maxStopRetries)
 
-    market.order(Market.carol, .buy, future, 1_000, at: 96_900)
-    market.price(96_950)
-    #expect(market.position(Market.alice, future) <= 500)
+    for round: Int64 in 1...10 {
+      market.order(Market.carol, .buy, future, 50, at: 96_900)
+      market.price(97_000)
+      #expect(market.position(Market.alice, future) == 1_000 - 50 * round, "her stop has a turn in every round")
+    }
+    market.order(Market.carol, .buy, future, 500, at: 96_900)
     market.price(96_950)
     #expect(market.position(Market.alice, future) == 0)
+  }
+
+  @Test func `REDUCE-1: a bid that a gap has left above the band blocks no exit`() {
+    var rules = TradingRules()
+    rules.bandOfMark = 25_000
+    let setup = TriggerMarket(trading: rules)
+    setup.place(marketStop(.sell, 4_000))
+    setup.market.order(Market.bob, .buy, future, 1, at: 99_900)
+    setup.market.order(Market.carol, .buy, future, 15_000, at: 96_900)
+    setup.market.price(97_000)
+    #expect(setup.position(Market.alice) == 6_000)
+
+    setup.market.order(Market.bob, .buy, future, 1, at: 99_900)
+    var sale = PlaceOrder(instrument: future, side: .sell, quantity: 6_000, price: usd(96_000), timeInForce: .ioc)
+    #expect(setup.market.act(Market.alice, .place(sale)).orders.map(\.error) == [.outsideBand])
+    sale.reduceOnly = true
+    #expect(setup.market.act(Market.alice, .place(sale)).fills.map(\.price) == [usd(96_900)])
+    #expect(setup.position(Market.alice) == 0)
+  }
+
+  @Test func `REDUCE-1: an exit that only rests does not shrink the stop of a bracket`() {
+    let setup = TriggerMarket()
+    var sale = PlaceOrder(instrument: future, side: .sell, quantity: 10_000, price: usd(110_000), reduceOnly: true)
+    let bracket = LinkedOrders(kind: .oneCancelsOther, order: sale, triggers: [marketStop(.sell, 10_000)])
+    setup.market.act(Market.alice, .linked(bracket))
+    setup.market.order(Market.carol, .buy, future, 1, at: 99_900)
+    (sale.quantity, sale.price) = (9_999, usd(99_900))
+    setup.market.act(Market.alice, .place(sale))
+    setup.market.order(Market.carol, .buy, future, 15_000, at: 96_900)
+    setup.market.price(97_000)
+    #expect(setup.position(Market.alice) == 0 && setup.market.account(Market.alice)?.orders.isEmpty == true)
+  }
+
+  @Test func `REDUCE-1: an exit that is amended a hundred times claims its lots once`() {
+    let setup = TriggerMarket()
+    let offer = setup.market.order(Market.alice, .sell, future, 12_000, at: 110_000)
+    setup.market.act(Market.authority, .setState(future, .auction))
+    setup.market.order(Market.carol, .buy, future, 15_000, at: 99_900)
+    let sale = PlaceOrder(instrument: future, side: .sell, quantity: 100, price: usd(99_900), reduceOnly: true)
+    let id = setup.market.act(Market.alice, .place(sale)).orders.first?.id ?? 0
+    for step: Int64 in 1...100 {
+      setup.market.act(Market.alice, .amend(AmendOrder(order: .order(id), total: 100, price: usd(99_900 - step))))
+    }
+    #expect(setup.market.account(Market.alice)?.orders.first { $0.id == offer?.id }?.remaining == 11_900)
+  }
+
+  @Test func `REDUCE-2: a hundred bids of one lot do not hold up the stop of an account without its margin`() {
+    let setup = TriggerMarket(funds: 200_000)
+    setup.place(marketStop(.sell, 10_000))
+    for step: Int64 in 0..<100 { setup.market.order(Market.carol, .buy, future, 1, at: 96_900 - step) }
+    setup.market.order(Market.bob, .buy, future, 10_000, at: 96_500)
+    setup.market.price(97_000)
+    #expect(setup.position(Market.alice) == 0 && setup.triggers().isEmpty)
   }
 
   @Test func `REDUCE-2: a market stop decodes only under version 6, and other triggers keep their bytes`() throws {
