@@ -27,4 +27,6 @@ def setUpModule():
         unittest.enterModuleContext(patch.object(kind, "strict", always, create=True))
 END
 fi
+# A release has no sample of an action that came later. This checkout's own test checks that it has a class.
+echo 'ACTIONS_LEFT_OUT["amendToTotal"] = "it is newer than the release"' >>"$root/Tests/EndToEnd/Python/test_coverage.py"
 PYTHONPATH=$PWD/Sources/SDK/Python python3 -B -m unittest discover --start-directory "$root/Tests/EndToEnd/Python" "${@:2}"

@@ -14,7 +14,7 @@ from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
 from ._documents import Account, Document, Receipt
-from ._errors import InvalidInput, NotSent, ProofError, ReadError, malformed_as
+from ._errors import InvalidInput, NotSent, ProofError, ReadError, advise, malformed_as
 from ._guard import PriceGuard
 from ._key import Key
 from ._limits import orders_in
@@ -113,13 +113,16 @@ class Trading:
     ) -> Transaction:
         """Signs without sending. Store the `data` before `Client.send`, to learn the outcome after a crash.
 
-        An `AsyncTrader` cannot ask for the protocol version here. So it signs a market stop as such only if its client
-        has read a `status` before, and otherwise gives it a fixed limit.
+        A market stop needs the network's protocol version. An `AsyncTrader` cannot ask for that here, so its client
+        must have read a `status` before. If the version stays unknown, the stop gets its fixed limit, with a warning.
         """
         self._require_connection()
         is_blocking = isinstance(self, Blocking)
         if is_blocking:
-            run_blocking(self._look_for_market_stops(actions))
+            with suppress(NotSent):
+                run_blocking(self._look_for_market_stops(actions))
+        if not self._client._protocol_version and self._with_known_stops(actions) != list(actions):
+            advise("the protocol version is unknown, so this stop has a fixed limit; call client.status() first")
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
         if self._needs_check(client_id, allow_far_price):
