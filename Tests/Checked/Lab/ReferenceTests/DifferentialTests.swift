@@ -25,8 +25,8 @@ private let campaign = getenv("NOVATION_CAMPAIGN").flatMap { Int(String(cString:
     var missing: [String] = []
     // Some cases are rare, so the run goes on for a while if one is missing.
     while report.commands < (missing.isEmpty ? commands : 2 * commands) {
-      // Versions 4 and 5 each replace default rules, so a third of the markets stop at version 3, and a third at version 4.
-      var run = Differential(seed: seed, lastVersion: [newestProtocolVersion, 3, 4][Int(seed / 6 % 3)])
+      // Each version from 4 on replaces default rules, so a quarter of the markets each stop at versions 3, 4 and 5.
+      var run = Differential(seed: seed, lastVersion: [newestProtocolVersion, 3, 4, 5][Int(seed / 6 % 4)])
       if let difference = run.run(commands: Self.perSeed) {
         Issue.record("seed \(seed), \(difference)")
         return
