@@ -9,6 +9,9 @@ import Testing
 
 @Suite struct MarketCrashTests {
   private static let folder: String = PackageRoot.shared + "/data/crash-minutes"
+  private static let recordedCrashes = ["btc-1m-2020-03-12.csv", "btc-1m-2025-10-10.csv"]
+  private static let needsRecordedCrashes = ConditionTrait.enabled(
+    if: FileManager.default.fileExists(atPath: folder), "no recorded crashes: set NOVATION_SHARED")
   private static let sudden: [Price] = (0..<100 as Range<Int64>).map { (7_000 - 400 * min($0, 4)) * DefaultMarket.usd }
 
   private struct Outcome {
@@ -17,13 +20,16 @@ import Testing
     var defaults: Int
     /// The least that a hedged account has kept of its equity, in percent.
     var kept: Int64
+    /// What the hedged accounts that ended with less have lost.
+    var hedgedLoss: Amount
     /// What the insolvent accounts owed when they were found, and what the insurance fund and the winners have paid.
     var debt: Amount
     var cost: Amount
   }
 
   /// The maker bids 0.05 % under the mark, for `depth` lots a second. Each leveraged account holds 100 contracts.
-  private func run(_ path: [Price], depth: Quantity, version: ProtocolVersion) -> Outcome {
+  /// Each hedged account also holds `dust` lots of another call.
+  private func run(_ path: [Price], depth: Quantity, version: ProtocolVersion, dust: Quantity = 0) -> Outcome {
     let (maker, hedged, leveraged) = (1, [2, 3], 4..<10)
     let market = DefaultMarket(version: version, traders: 10, index: path[0], hasModel: false) {
       $0.insurance = 200 * path[0]
@@ -37,6 +43,10 @@ import Testing
     for trader in hedged {
       market.trade(trader, 300_000, market.instrument(.call, strike: strike), with: DefaultMarket.bank)
       market.trade(trader, -300_000, market.instrument(.put, strike: strike), with: DefaultMarket.bank)
+      if dust > 0 {
+        let otherCall = market.instrument(.call, strike: strike + 1_000 * DefaultMarket.usd)
+        market.trade(trader, dust, otherCall, with: DefaultMarket.bank)
+      }
       market.withdraw(trader, leaving: 5 * market.maintenance(trader))
     }
     let equities = hedged.map(market.equity)
@@ -55,8 +65,9 @@ import Testing
     let sold = market.lots(maker, future)
     return Outcome(
       sold: sold, tornUp: leveraged.reduce(600_000 - sold) { $0 - market.lots($1, future) }, defaults: debts.count,
-      kept: zip(hedged, equities).map { 100 * market.equity($0) / $1 }.min() ?? 0, debt: debts.values.reduce(0, +),
-      cost: cost)
+      kept: zip(hedged, equities).map { 100 * market.equity($0) / $1 }.min() ?? 0,
+      hedgedLoss: zip(hedged, equities).map { max(0, $1 - market.equity($0)) }.reduce(0, +),
+      debt: debts.values.reduce(0, +), cost: cost)
   }
 
   @Test(arguments: [2, 3])
@@ -79,18 +90,23 @@ import Testing
     expectCheapClosing(Self.sudden)
   }
 
-  /// Each bar goes from its open to its high, its low and its close. The accounts open at the first price, and again at one
-  /// so much higher that the crash finds them in default.
-  @Test(
-    .enabled(if: FileManager.default.fileExists(atPath: folder), "no recorded crashes: set NOVATION_SHARED"),
-    arguments: ["btc-1m-2020-03-12.csv", "btc-1m-2025-10-10.csv"])
-  func recordedCrashRuinsNoHedgedAccount(file: String) throws {
+  /// Each bar goes from its open to its high, its low and its close.
+  private func recordedPath(in file: String) throws -> [Price] {
     var path: [Price] = []
     for line in try String(contentsOfFile: "\(Self.folder)/\(file)", encoding: .utf8).split(separator: "\n").dropFirst()
     {
       let bar = try line.split(separator: ",").dropFirst().map { Price(try #require(Double($0)) * 1e6) }
       for (from, to) in zip(bar, bar.dropFirst()) { path += (0..<20).map { from + (to - from) * $0 / 20 } }
     }
+    return path
+  }
+
+  /// The accounts open at a price so much higher that the crash finds them in default.
+  private func afterGap(_ path: [Price]) -> [Price] { [path[0] / 100 * 145] + path.prefix(180) }
+
+  @Test(needsRecordedCrashes, arguments: recordedCrashes)
+  func recordedCrashRuinsNoHedgedAccount(file: String) throws {
+    let path = try recordedPath(in: file)
     for depth in TestVolume.first(1, of: [10_000, 100] as [Quantity]) {
       let old = run(path, depth: depth, version: 3)
       #expect(old.tornUp == 0 || depth < 10_000, "\(old)")
@@ -99,9 +115,22 @@ import Testing
         #expect(new.tornUp <= old.tornUp && new.defaults == 0 && new.kept >= 100, "\(version): \(new) against \(old)")
       }
     }
-    let gap = [path[0] / 100 * 145] + path.prefix(180)
+    let gap = afterGap(path)
     let old = run(gap, depth: 10_000, version: 3)
     #expect(old.tornUp == 0 && old.defaults > 0 && old.sold == 600_000)
     expectCheapClosing(gap)
+  }
+
+  @Test(needsRecordedCrashes, arguments: recordedCrashes)
+  func recordedCrashCostsNoMoreThanUnderVersion5(file: String) throws {
+    let path = try recordedPath(in: file)
+    for (prices, depth) in [(path, 10_000), (path, 100), (afterGap(path), 10_000)] as [([Price], Quantity)] {
+      for dust in [0, 10] as [Quantity] {
+        let old = run(prices, depth: depth, version: 5, dust: dust)
+        let new = run(prices, depth: depth, version: 6, dust: dust)
+        print("XX", file, prices.count, depth, dust, "\nXX", old, "\nXX", new)
+        #expect(new.debt <= old.debt && new.hedgedLoss <= old.hedgedLoss, "\(depth), \(dust): \(new) against \(old)")
+      }
+    }
   }
 }
