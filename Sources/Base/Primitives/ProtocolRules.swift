@@ -169,7 +169,7 @@ public let newestProtocolVersion: ProtocolVersion = 6
   // After an upgrade the next five groups of rules begin together, and perhaps a little later than the version. So the engine
   // asks its era for them (MARGIN-9).
 
-  /// MARGIN-8: each expiry's smile also bends and tilts by itself.
+  /// MARGIN-8: each expiry's smile also changes its shape by itself.
   @inlinable public var marginsSmileShapes: Bool { includes(6) }
   /// GAP-6: only the fees that a change pays let it add to a gap debt where the allowance is full.
   @inlinable public var boundsExposureByFees: Bool { includes(6) }
