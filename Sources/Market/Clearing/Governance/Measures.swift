@@ -32,7 +32,7 @@ enum Measures {
   static func follow(_ update: ControlUpdate, trading: inout Trading, in market: inout MarketState) {
     guard market.era.rules.hasRiskControls, !Mutant.has(.shardIgnoresHalt) else { return }
     switch update {
-    case .measure(let event): follow(event, trading: &trading, in: &market)
+    case .measure(let event): follow(event, under: market.era.rules, trading: &trading, in: &market)
     case .state(let id, let state):
       do {
         try trading.setState(id, state, in: &market)
@@ -44,8 +44,10 @@ enum Measures {
   }
 
   /// An earlier release cannot read a later kind of measure, so a shard on its version passes over that too.
-  private static func follow(_ event: MeasureEvent, trading: inout Trading, in market: inout MarketState) {
-    guard market.era.rules.includes(event.entry.measure.kind.since) else { return }
+  private static func follow(
+    _ event: MeasureEvent, under rules: ProtocolRules, trading: inout Trading, in market: inout MarketState
+  ) {
+    guard rules.includes(event.entry.measure.kind.since) else { return }
     carryOut([event], trading: &trading, in: &market)
   }
 
