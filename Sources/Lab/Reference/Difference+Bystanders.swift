@@ -71,6 +71,7 @@ extension TearUps: WireEncodable {
       writer.write(UInt8(slot))
       writer.write(Int64(share))
     }
+    writer.write(Int64(cost))
     writer.write(time)
     writer.write(triedAt)
   }

@@ -15,6 +15,7 @@ struct TearUps {
   var left: Lots = [:]
   /// In millionths of the tolerance.
   var earlierExcess: [RepairScenario: Int128] = [:]
+  var cost: Int128 = 0
   var time: Timestamp = 0
   var triedAt: Height = 0
 }
@@ -28,13 +29,15 @@ struct RepairScenario: Hashable {
 extension Model {
   private typealias Scenario = RepairScenario
   private typealias Excesses = [Scenario: Int128]
+  /// Whether a fill is cheap enough, after what the repairs have cost so far.
+  private typealias Limit = (Order, _ spent: Int128) -> Bool
   /// Who is repaired, in which underlying.
   private typealias Place = (holder: AccountID, underlying: UnderlyingID)
 
   private subscript(place: Place) -> TearUps {
     get { state.tearUps[place.holder]?[place.underlying] ?? TearUps() }
     set {
-      let isKept = !newValue.former.isEmpty || !newValue.earlierExcess.isEmpty
+      let isKept = !newValue.former.isEmpty || !newValue.earlierExcess.isEmpty || newValue.cost > 0
       state.tearUps[place.holder, default: [:]][place.underlying] = isKept ? newValue : nil
     }
   }
@@ -103,7 +106,7 @@ extension Model {
     let (excesses, tolerance) = (excesses(of: lots(place), record, place.holder)(lots(place)), tolerance(place.holder))
     guard excesses.values.allSatisfy({ $0 <= tolerance }) else { return record }
     let shares = excesses.mapValues { $0 * 1_000_000 / tolerance }
-    return TearUps(earlierExcess: shares.filter { $0.value > 0 }, time: record.time)
+    return TearUps(earlierExcess: shares.filter { $0.value > 0 }, cost: record.cost, time: record.time)
   }
 
   /// STOP-6: whether a holder is asked last for these signed lots of its own.
@@ -157,16 +160,16 @@ extension Model {
         continue
       }
       self[place].triedAt = state.height
-      self[place] = owesWaterfall(holder) ? TearUps() : settled(self[place], place)
+      self[place] = owesWaterfall(holder) ? TearUps(cost: record.cost, time: record.time) : settled(self[place], place)
       guard !self[place].former.isEmpty else { continue }
 
       let (firm, firstEvent, wasInBreach) = (firm(holder), state.nextEvent, isInBreachDuringBacklog(holder))
-      let isCheap = priceLimit(firm, taken: missing(record))
+      let isCheap = priceLimit(firm)
       var latest = self[place]
       putBackFutures(place, firm, &latest, isCheap, since: firstEvent)
       for (id, quantity) in closings(place, latest).sorted(by: { $0.key < $1.key }) {
         let before = state.position(holder, id).quantity
-        let unsold = offer(quantity, of: id, firm, isCheap, since: firstEvent)
+        let unsold = offer(quantity, of: id, firm, isCheap, &latest, since: firstEvent)
         if unsold != quantity { reach(.repairSold) }
         if unsold != 0 { tearUp(abs(unsold), of: id, holder, &queues) }
         latest.traded = plus(latest.traded, [id: state.position(holder, id).quantity - before])
@@ -182,29 +185,28 @@ extension Model {
     }
   }
 
-  /// Whether a fill is within the limit: 1 % of each lot's risk, and for all lots together 1 % of the equity.
-  private func priceLimit(_ firm: Firm, taken: Lots) -> (Order) -> Bool {
-    func risk(_ id: InstrumentID) -> Int128 { Int128((state.values[id]?.changes ?? []).map(abs).reduce(1, max)) }
-    let all = (state.positions[firm.id] ?? [:]).map { ($0.key, $0.value.quantity) } + taken.map { ($0.key, $0.value) }
-    let total = all.reduce(0) { $0 + Int128(abs($1.1)) * risk($1.0) }
-    let allowance = min(total, means(firm)) / 100
-    return { -edge($0.part(1)) * total <= allowance * risk($0.instrument) }
+  /// A lot may cost 1 % of its risk, and all repairs together 1 % of the equity.
+  private func priceLimit(_ firm: Firm) -> Limit {
+    { fill, spent in
+      let risk = Int128((state.values[fill.instrument]?.changes ?? []).map(abs).reduce(1, max))
+      return -edge(fill.part(1)) * 100 <= risk && -edge(fill) <= max(0, means(firm) / 100 - spent)
+    }
   }
 
   private mutating func putBackFutures(
-    _ place: Place, _ firm: Firm, _ record: inout TearUps, _ isCheap: (Order) -> Bool, since firstEvent: UInt64
+    _ place: Place, _ firm: Firm, _ record: inout TearUps, _ isCheap: Limit, since firstEvent: UInt64
   ) {
     guard !lots(place).keys.allSatisfy(isTrusted) else { return }
     for (id, taken) in missing(record).sorted(by: { $0.key < $1.key }) where id.kind == .future {
       guard isTrusted(id), tradesFreely(id), gross(portfolio(firm.id)) + abs(taken) <= 1_000_000_000,
-        bestFill(for: order(taken, of: id, firm.id), isUrgent: true).map(isCheap) == true
+        let fill = bestFill(for: order(taken, of: id, firm.id), isUrgent: true), isCheap(fill, record.cost)
       else { continue }
       let now = lots(place)
       let best = bestTrade(upTo: taken, of: id, beside: now, excesses(of: now, record, firm.id))
       guard isWorthwhile(squares(excesses(of: now, record, firm.id)(now)) - best.squares, firm.id) else { continue }
       let (old, new) = (cover(firm), cover(firm, after: order(best.lots, of: id, firm.id)))
       guard new.maintenance <= old.maintenance, new.uncovered <= old.uncovered else { continue }
-      let unfilled = offer(best.lots, of: id, firm, isCheap, since: firstEvent)
+      let unfilled = offer(best.lots, of: id, firm, isCheap, &record, since: firstEvent)
       record.traded = plus(record.traded, [id: best.lots - unfilled])
       reach(.futuresPutBack)
     }
@@ -218,13 +220,17 @@ extension Model {
 
   /// Returns the signed lots that the book has not taken. The first offer of a repair is announced.
   private mutating func offer(
-    _ quantity: Quantity, of id: InstrumentID, _ firm: Firm, _ isCheap: (Order) -> Bool, since firstEvent: UInt64
+    _ quantity: Quantity, of id: InstrumentID, _ firm: Firm, _ isCheap: Limit, _ record: inout TearUps,
+    since firstEvent: UInt64
   ) -> Quantity {
     if state.nextEvent == firstEvent { announce(.tearUp, firm) }
     var (left, sale) = (quantity, sale(firm, .victim))
-    while let best = bestFill(for: order(left, of: id, firm.id), isUrgent: true), isCheap(best) {
+    while let best = bestFill(for: order(left, of: id, firm.id), isUrgent: true),
+      isCheap(best, record.cost + sale.spent)
+    {
       left -= quantity.signum() * force(best, &sale)
     }
+    record.cost += sale.spent
     return left
   }
 

@@ -73,7 +73,7 @@ struct Repair {
   ) {
     self.holder = holder
     firm = FirmAccount(holder.account, trading: trading, defaults: defaults, in: &market)
-    limit = RepairLimit(of: firm, taken: holder.taken(trading: trading, in: market), in: &market)
+    limit = RepairLimit(of: firm, in: &market)
     work = DefaultBudget.workPerTurn + market.portfolios[holder.account].holdingCount
   }
 
@@ -157,7 +157,10 @@ struct Repair {
     isAnnounced = true
     var left = wanted.lots
     while let fill = bestFill(of: (left, wanted.of), budget: budget, trading: trading, in: market) {
-      left -= left.signum() * trading.force(fill, on: firm.account, in: &market)
+      let costPerLot = ForcedSale.costPerLot(of: fill, in: market)
+      let lots = trading.force(fill, on: firm.account, in: &market)
+      holder.noteCost(max(0, costPerLot) * lots)
+      left -= left.signum() * lots
       budget.fills -= 1
     }
     holder.noteTrade((wanted.lots - left, wanted.of), in: market)
@@ -170,7 +173,7 @@ struct Repair {
     guard budget.fills > -Limits.maxLiquidationFills, !Mutant.has(.tearUpBeforeBook),
       let fill = trading.forcedFill(of: wanted, for: firm.account, isUrgent: true, in: market)
     else { return nil }
-    return limit.allows(fill, in: market) ? fill : nil
+    return limit.allows(fill, after: holder.record.cost, in: market) ? fill : nil
   }
 }
 

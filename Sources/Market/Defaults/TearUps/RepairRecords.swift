@@ -22,7 +22,7 @@ extension RepairKey {
 }
 
 /// One holder's tear-ups in one underlying. While a repair is open it has their lots. Afterwards it has only the small excess that
-/// they have left, so that many small tear-ups count like one large one.
+/// they have left and what their repairs have cost, so that many small tear-ups count like one large one.
 struct RepairRecord: TableRecord {
   typealias Positions = [InstrumentID: Quantity]
 
@@ -36,6 +36,8 @@ struct RepairRecord: TableRecord {
   var left: Positions = [:]
   /// The excesses that earlier tear-ups have left, in millionths of the tolerance.
   var earlierExcess: [ExcessLoss.Scenario: Int64] = [:]
+  /// What the repairs' fills have cost against the marks.
+  var cost: Amount = 0
   var tornUpAt: Timestamp = 0
   /// The block of the last attempt at the repair. It is zero if there has been none since the latest tear-up.
   var triedAt: Height = 0
@@ -59,6 +61,7 @@ struct RepairRecord: TableRecord {
       writer.write(scenario.slot)
       writer.write(sharePpm)
     }
+    writer.write(cost)
     writer.write(tornUpAt)
     writer.write(triedAt)
   }
@@ -73,6 +76,7 @@ struct RepairRecord: TableRecord {
       let sharePpm: Int64 = try reader.read()
       earlierExcess[scenario] = sharePpm
     }
+    cost = try reader.read()
     tornUpAt = try reader.read()
     triedAt = try reader.read()
   }
@@ -89,7 +93,7 @@ struct RepairRecord: TableRecord {
 }
 
 struct RepairRecords: StateTables {
-  /// A small excess is forgotten so long after the holder's latest tear-up.
+  /// A small excess and the repairs' cost are forgotten so long after the holder's latest tear-up.
   private static let memory: Timestamp = Duration64.day
 
   private var table: Table<RepairKey, RepairRecord> = Table(id: TableID(131), since: 6)
@@ -110,7 +114,8 @@ struct RepairRecords: StateTables {
   /// Stores a record, or removes one that says nothing.
   mutating func put(_ record: RepairRecord, for key: RepairKey) {
     if record.isOpen, record.triedAt == 0 { mayHaveUntried = true }
-    if record.isOpen || !record.earlierExcess.isEmpty { table.put(record, for: key) } else { table.remove(key) }
+    let isKept = record.isOpen || !record.earlierExcess.isEmpty || record.cost > 0
+    if isKept { table.put(record, for: key) } else { table.remove(key) }
   }
 
   /// A repair is tried after each tear-up. If it has to wait, it is tried again with new prices, since only they can end the wait.
@@ -120,7 +125,7 @@ struct RepairRecords: StateTables {
   }
 
   /// The holders whose repairs an earlier block had no work left for, oldest account first, and those whose repairs are tried
-  /// again, beginning with the one that has waited longest. It also forgets the excesses that are old enough.
+  /// again, beginning with the one that has waited longest. It also forgets the records that are old enough.
   mutating func listDue(in market: MarketState) -> (untried: [AccountIndex], waiting: [AccountIndex]) {
     let hasNewPrices = Self.hasNewPrices(in: market)
     guard table.count > 0, mayHaveUntried || hasNewPrices else { return ([], []) }

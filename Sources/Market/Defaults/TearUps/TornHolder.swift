@@ -38,6 +38,8 @@ struct TornHolder {
     record.traded[id] = total == 0 ? nil : total
   }
 
+  mutating func noteCost(_ cost: Amount) { record.cost += cost }
+
   mutating func noteAttempt(in market: MarketState) { record.triedAt = market.height }
 
   /// Ends the repair if the excess is within the tolerance, and returns whether it did.
@@ -52,11 +54,11 @@ struct TornHolder {
     return true
   }
 
-  /// Forgets everything but the time of the latest tear-up.
+  /// Forgets everything but the repairs' cost and the time of the latest tear-up.
   mutating func end() {
-    let tornUpAt = record.tornUpAt
+    let (cost, tornUpAt) = (record.cost, record.tornUpAt)
     record = RepairRecord()
-    record.tornUpAt = tornUpAt
+    (record.cost, record.tornUpAt) = (cost, tornUpAt)
   }
 
   // MARK: Risk

@@ -68,7 +68,7 @@ extension NetworkTests {
     }
 
     /// Bob's hedge expires after 30 seconds. Alice's positions are so large for her equity that a repair under version 6 may pay
-    /// only about a dollar a lot, which is less than a tick (STOP-16).
+    /// only 350 for all of them (STOP-16).
     @Test(arguments: [("5", 99_995), ("6", 100_000)])
     func `STOP-6 A holder whose hedge is torn up sells at once`(version: String, bid: Int) throws {
       let (put, expiring) = (tomorrow + "-110000-P", today + "-110000-P")

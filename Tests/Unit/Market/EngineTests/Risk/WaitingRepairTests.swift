@@ -101,8 +101,8 @@ struct WaitingRepairTests: RiskSuite {
 
   // MARK: Reopened futures
 
-  /// Bob stands first in the queue at each cure, and Carol then bids at the worst price that his repair accepts.
-  @Test func `STOP-16: each reopening against a hostile bid costs a small part of one percent`() {
+  /// Bob stands first in the queue at each cure, and Carol then bids below the mark. One reopening costs him about 800.
+  @Test func `STOP-16: all reopenings together cost at most one percent, and go on at the mark`() {
     let (longs, shorts) = ((0..<6).map { key(13 + $0) }, (0..<4).map { key(19 + $0) })
     let venue = RiskMarket(
       funds: [1, 1_000_000, 10_000_000] + (0..<6).map { 200_000 + 5_000 * $0 } + shorts.map { _ in 1_000_000 },
@@ -114,12 +114,16 @@ struct WaitingRepairTests: RiskSuite {
     venue.block(longs.map { venue.market.transaction($0, [venue.place(10_000, btc)]) })
     venue.setEquity(of: bob, to: 200_000)
     venue.carry(until: .carried)
-    for index in stride(from: 84_000 as Int64, through: 81_500, by: -500) {
+    var index: Int64 = 84_500
+    while index > 81_500, venue.held(bob, btc) == -20_000 {
+      index -= 500
       venue.price(index)
-      #expect(venue.order(carol, 20_000 + venue.held(bob, btc), btc, at: index - 28) == nil)
+      #expect(venue.order(carol, 20_000 + venue.held(bob, btc), btc, at: index - 100) == nil)
       venue.price(index)
-      #expect(venue.held(bob, btc) == -20_000)
     }
-    #expect(venue.held(carol, btc) > 40_000 && venue.equity(bob) > usd(198_500))
+    #expect(venue.held(bob, btc) > -20_000 && venue.held(carol, btc) > 10_000 && venue.equity(bob) >= usd(198_000))
+    #expect(venue.order(carol, 20_000, btc, at: index) == nil)
+    venue.price(index)
+    #expect(venue.held(bob, btc) == -20_000)
   }
 }
