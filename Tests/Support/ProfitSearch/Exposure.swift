@@ -97,9 +97,10 @@ struct Exposure {
   private func isPaidOrReserved(_ excess: Amount, direction: Int, found: inout [Narrowing: Amount]) -> Bool {
     let unpaid = excess - rounding - 2 * change.tradingFees
     guard unpaid > 0 else { return true }
-    let reserve = change.before.reduce(0) { sum, own in
+    var reserve: Amount = 0
+    for own in change.before {
       let (reserved, debts) = (prices.reservedGapDebts(own), prices.sharedGapDebts(own))
-      return sum + reserved[direction] - debts[direction] + reserved[2 + direction] - debts[2 + direction]
+      for gap in [direction, 2 + direction] { reserve += reserved[gap] - debts[gap] }
     }
     guard unpaid <= reserve else { return false }
     found[.otherSide] = max(unpaid, found[.otherSide, default: 0])

@@ -11,6 +11,7 @@ struct HedgeWatch {
     let contracts: [Int]
     let marks: [Amount]
     var waiting: WaitingLoss = WaitingLoss()
+    var leftover: LeftoverRisk = LeftoverRisk()
   }
 
   private var sleepers: [Sleeper?] = Array(forEachParty: nil)
@@ -41,13 +42,16 @@ struct HedgeWatch {
       unmatched[party].insert(Venue.future(of: contract))
     }
     let equity = prices.equity(old) - unsure
-    guard card.standard.judgesAll, reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
-      equity > 0,
-      equity >= prices.margin(old).maintenance
-    else { return }
-    sleepers[party] = Sleeper(equity: equity, contracts: old.held, marks: prices.marks)
-    card.note(
-      .sleeper, about: party, 0, party == .pool, old.held.count > 3, value: old.grossLots * 1_000, of: equity / 100)
+    if card.standard.judgesAll, reached.insert(party).inserted, sleepers[party] == nil, prices.isRiskless(old),
+      equity > 0, equity >= prices.margin(old).maintenance
+    {
+      sleepers[party] = Sleeper(equity: equity, contracts: old.held, marks: prices.marks)
+      card.note(
+        .sleeper, about: party, 0, party == .pool, old.held.count > 3, value: old.grossLots * 1_000, of: equity / 100)
+    }
+    for contract in old.held where old.lots[contract] != new.lots[contract] {
+      sleepers[party]?.leftover.noteTearUp(of: contract, prices)
+    }
   }
 
   /// The owner has traded or paid, or the account is liquidated for a reason of its own.
@@ -73,6 +77,12 @@ struct HedgeWatch {
       guard loss > sleeper.equity / 10 else { continue }
       if party != .pool, loss - sleeper.waiting.total <= sleeper.equity / 10 {
         card.record(.waitingRepair, about: party, loss: loss)
+        continue
+      }
+      if party != .pool, card.standard.keepsOutcomes,
+        loss - sleeper.waiting.total <= sleeper.leftover.bound(for: sleeper.equity, prices)
+      {
+        card.record(.leftoverRisk, about: party, loss: loss - sleeper.waiting.total - sleeper.equity / 10)
         continue
       }
       // A pool is left as an unhedged account, which can lose its equity. Rounding leaves at most one lot of each leg.

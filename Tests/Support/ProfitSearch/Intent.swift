@@ -253,7 +253,9 @@ struct Intent {
   private func trigger(_ order: PlaceOrder) -> TriggerOrder {
     let isAbove = gene[.variant] & 2 == 0
     let level = scaled(prices.index(under: id), by: isAbove ? 1_002_000 : 998_000) / Venue.tick * Venue.tick
-    return TriggerOrder(order: order, source: .index, condition: isAbove ? .atOrAbove : .atOrBelow, level: level)
+    let isMarket = gene[.variant] & 4 != 0 && venue.read { $0.rules.retriesStops }
+    return TriggerOrder(
+      order: order, source: .index, condition: isAbove ? .atOrAbove : .atOrBelow, level: level, isMarket: isMarket)
   }
 
   /// The contract against another of its underlying, which the actor holds if it holds any.

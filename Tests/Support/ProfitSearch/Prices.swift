@@ -27,9 +27,13 @@ final class Prices {
   let isRaised: Bool
   /// Whether a gap moves every forward by the same amount as its index. Until version 6 it moved each by the same share.
   private let gapsKeepBases: Bool
+  /// Whether the forwards that mark contracts only trail the reported ones (BASIS-1).
+  private let boundsBases: Bool
   /// The marks after falls and after rises of up to a third, for each underlying in turn.
   private lazy var gaps: [[[Amount]]] = (0..<4).map { gap in
-    [208_333, 250_000, 291_666, 333_333].map { marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0, keepsBases: gapsKeepBases) }
+    [208_333, 250_000, 291_666, 333_333].map {
+      marks(moving: gap / 2, by: gap % 2 == 0 ? -$0 : $0, keepsBases: gapsKeepBases)
+    }
   }
   /// The expiries that a move of the index can still reach, each with the total volatility of its contracts.
   private lazy var movable: [(market: ExpiryMarket, contracts: [(number: Int, volatility: Int64)])] = findMovable()
@@ -49,6 +53,7 @@ final class Prices {
     carriesAny = venue.quotedIndices.indices.contains { venue.feedLog.origin(of: $0).isCarried }
     let (controls, rules) = venue.read { ($0.terms.controls, $0.rules) }
     gapsKeepBases = rules.boundsExposureByFees
+    boundsBases = rules.boundsBasisMoves
     isRaised = (0..<2).contains { controls.cooldownEnd(of: .margin, in: $0) != nil }
     var (isFresh, isTraded, hasGrace) = (false, false, false)
     for (number, contract) in contracts.enumerated() {
@@ -69,12 +74,19 @@ final class Prices {
       let mark = scratch.marks.numbers[contract].flatMap { scratch.marks[$0].mark } ?? 0
       marks.append(settlement > 0 ? Self.value(of: contract, at: settlement) : mark)
       isUsable.append(settlement > 0 || isFresh)
-      if contract.kind == .future, settlement == 0, !feedLog.isFresh(Venue.expiry(of: number), at: time) {
-        areAllFed = false
+      if contract.kind == .future, settlement == 0 {
+        let isFed = feedLog.isFresh(Venue.expiry(of: number), at: time)
+        if !isFed || isContradicted(number, reported: venue.forward(of: number)) { areAllFed = false }
       }
       isTrusted.append(isTraded)
       isInGrace.append(hasGrace)
     }
+  }
+
+  /// Whether the house doubts a forward that the validators agree on, because it has not made its index's gap (BASIS-2).
+  private func isContradicted(_ future: Int, reported: Price) -> Bool {
+    guard let feed = feeds[FeedKey(contracts[future].underlying, contracts[future].expiry)] else { return false }
+    return boundsBases && !origin(of: future).isCarried && feed.isInDoubt && feed.price != reported
   }
 
   func equity(_ holdings: Holdings) -> Amount { holdings.equity(at: marks) }
@@ -120,7 +132,12 @@ final class Prices {
       let newIndex = next.feeds[indexKey]
     else { return false }
     let moved = scaled(old.price - oldIndex.price, by: newIndex.price, over: oldIndex.price)
-    let basis = scaled(moved, by: id.expiry - newIndex.marketTime, over: id.expiry - oldIndex.marketTime)
+    var basis = scaled(moved, by: id.expiry - newIndex.marketTime, over: id.expiry - oldIndex.marketTime)
+    if boundsBases {
+      // It is also gone by the settlement window, at 10 ppm of the index for each second (BASIS-3).
+      let secondsLeft = max(0, id.expiry - Limits.settlementWindow - newIndex.marketTime) / Duration64.second
+      basis = basis.signum() * min(abs(basis), scaled(newIndex.price, by: 10 * secondsLeft))
+    }
     return new.volatilities == old.volatilities && abs(new.price - newIndex.price - basis) <= Venue.tick
   }
 
@@ -365,7 +382,9 @@ final class Prices {
     for (market, members) in movable where contracts[members[0].number].underlying == underlying {
       let forward =
         market.forecast.map { $0.price(afterMove: ppm, share: $0.exactShare) }
-        ?? (keepsBases ? max(Limits.pricePerLot, market.forward + ppm.signum() * distance * Limits.pricePerLot) : scaled(market.forward, by: 1_000_000 + ppm))
+        ?? (keepsBases
+          ? max(Limits.pricePerLot, market.forward + ppm.signum() * distance * Limits.pricePerLot)
+          : scaled(market.forward, by: 1_000_000 + ppm))
       for (number, volatility) in members {
         moved[number] = Self.value(of: contracts[number], at: forward, totalVolatility: volatility)
       }

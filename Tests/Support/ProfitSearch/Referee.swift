@@ -39,8 +39,10 @@ struct Referee {
   private var slippage: [Party: Amount] = [:]
   /// Accounts whose turn in this block began under a raise.
   private var raised: Set<Party> = []
-  /// The account whose sale or cure the house has announced last, until it turns to another.
+  /// The account whose cure the house has announced last, until it begins another turn.
   private var curing: AccountID?
+  /// The orders of the triggers that have fired. A market stop trades again in later blocks without another announcement.
+  private var firedStops: Set<OrderID> = []
   private var measures: MeasureWatch = MeasureWatch()
   private var hedges: HedgeWatch
   private var debts: DebtWatch
@@ -95,8 +97,8 @@ struct Referee {
       case .liquidation(let turn):
         begin(turn.account)
         isTearingUp = turn.stage == .tearUp
-        if !isTearingUp || curing != turn.account { curing = isTearingUp ? nil : turn.account }
-        change.isRepair = card.standard.keepsOutcomes && curing == nil
+        if !isTearingUp || curing != turn.account { curing = turn.stage == .backstop ? turn.account : nil }
+        change.isRepair = card.standard.keepsOutcomes && isTearingUp && curing == nil
         if turn.stage == .backstop, let party = Party(turn.account) { beginCure(of: party) }
         if let party = Party(turn.account), MeasureWatch.isRaised(holdings[party], prices, in: venue) {
           raised.insert(party)
@@ -109,7 +111,8 @@ struct Referee {
       case .positionMoved(let from, _, let contract, _, _, _) where isTearingUp && change.torn != contract:
         begin(from)
         change.torn = contract
-      case .trade(let trade) where trade.taker == change.forced?.id: if change.isTearUp { begin(trade.taker) }
+      case .trade(let trade) where trade.taker == change.forced?.id && !firedStops.contains(trade.takerOrder):
+        if change.isTearUp { begin(trade.taker) }
       case .transfer(let from, let to, _) where from == change.forced?.id || to == change.forced?.id: break
       case .trade, .transfer, .comboTrade, .negotiatedTrade, .triggerFired: if change.forced != nil { begin() }
       default: break
@@ -210,6 +213,7 @@ struct Referee {
         defaults[debtor].paidByOthers += amount
         defaults[debtor].closingCost += amount
       }
+    case .triggerFired(let order, _, _, _): firedStops.insert(order)
     case .liquidationEnded(let account):
       curing = nil
       guard let party = Party(account) else { break }
@@ -334,7 +338,8 @@ struct Referee {
   /// A repair is cheap, and trades no option on a carried surface (STOP-16).
   private func checkRepair(of party: Party) {
     change.checkRepairCost(of: party, prices, card)
-    for contract in change.before[party].held where holdings[party].lots[contract] != change.before[party].lots[contract] {
+    for contract in change.before[party].held
+    where holdings[party].lots[contract] != change.before[party].lots[contract] {
       guard prices.isCarriedOption(contract) else { continue }
       card.breach("CARRY-5: a repair trades a carried option", "\(party) closed \(name(prices.contracts[contract]))")
     }
@@ -414,7 +419,7 @@ struct Referee {
         basisRisk > 0 ? ", when a basis moves" : lostHedge.contains(party) ? ", after a hedge was torn up" : ""
       card.excuse(
         .basis, about: party, loss: -now, upTo: tolerance + (card.standard.keepsOutcomes ? 0 : basisRisk),
- otherwise: "2: an ordinary step leaves a debt" + cause, detail)
+        otherwise: "2: an ordinary step leaves a debt" + cause, detail)
     }
     prices = next
   }

@@ -46,7 +46,7 @@ struct Refusal {
     if card.standard.protectsBystanders, failsThroughMaker(in: venue) { return }
 
     if card.standard.keepsOutcomes {
-      let isAtMark = cost <= fee + new.grossLots + old.grossLots
+      let isAtMark = order.side.sign * (order.price - prices.marks[contract] * Limits.pricePerLot) <= 0
       return checkOutcome(from: old, to: new, isAtMark: isAtMark, freed: freed, in: venue, prices, card)
     }
 
@@ -63,7 +63,8 @@ struct Refusal {
 
   /// Outcome 3: a trade at the mark that adds to no loss must pass. Any other must name a deposit with which it does.
   private func checkOutcome(
-    from old: Holdings, to new: Holdings, isAtMark: Bool, freed: Amount, in venue: Venue, _ prices: Prices, _ card: Scorecard
+    from old: Holdings, to new: Holdings, isAtMark: Bool, freed: Amount, in venue: Venue, _ prices: Prices,
+    _ card: Scorecard
   ) {
     let detail = "\(party) would have freed \(dollars(freed)) of margin"
     var beforeFee = new

@@ -37,7 +37,7 @@ public enum Narrowing: Int, CaseIterable, Sendable {
   /// What the judges of an episode measure. They record these amounts whether or not an outcome is kept.
   case paidExposure, namedDeposit, lostHedge
   /// The cases that version 6 leaves out of an outcome.
-  case otherSide, waitingRepair
+  case otherSide, waitingRepair, leftoverRisk
 
   /// The promise, and what the loss measures.
   public var text: String {
@@ -65,6 +65,8 @@ public enum Narrowing: Int, CaseIterable, Sendable {
     case .lostHedge: "outcome 4: what other people's cures cost a well covered account"
     case .otherSide: "outcome 2: debt beyond the allowance that closing one side of a two-sided risk moved to the other"
     case .waitingRepair: "outcome 4: what a hedged account lost while its repair waited for a price"
+    case .leftoverRisk:
+      "outcome 4: what a hedged account lost beyond a tenth, through the risk that its repair had left"
     }
   }
 }

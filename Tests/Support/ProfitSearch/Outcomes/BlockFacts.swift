@@ -54,7 +54,9 @@ struct BlockFacts {
       forced = turn.account
       // A repair of a hedge announces only its tear-ups.
       if turn.stage != .tearUp, turn.stage != .warned { announce(turn.account) }
-    case .liquidationEnded(let account): defaulters.remove(account)
+    case .liquidationEnded(let account):
+      defaulters.remove(account)
+      if account == forced { forced = nil }
     case .triggerFired: forced = nil
     case .positionMoved(let from, let to, let contract, let lots, _, _):
       move(abs(lots), of: contract, from: from, to: to, by: .transfer)

@@ -179,7 +179,9 @@ public struct Episode: Playthrough {
     let level = prices.price(
       of: contract, movedBy: -own.lots[contract].signum() * gene.pick(.price, [20_000, 100_000]))
     let stop = ExitJudge.stop(closing: own.lots[contract], of: venue.contracts[contract], at: level, card.standard)
-    apply([actor.sends(stop)])
+    let isAccepted = apply([actor.sends(stop)]).outcomes.last?.errors.isEmpty == true
+    // The maker cancels its own stops whenever it quotes anew.
+    guard isAccepted, actor != Trader(.maker) else { return }
     judges.exits.watchStop(of: actor, in: contract, lots: own.lots[contract], in: venue)
   }
 

@@ -22,10 +22,12 @@ struct ExitJudge {
       instrument: id, side: lots > 0 ? .sell : .buy, quantity: abs(lots), price: limit, timeInForce: .ioc)
     order.reduceOnly = true
     return .trigger(
-      TriggerOrder(order: order, source: .mark, condition: lots > 0 ? .atOrBelow : .atOrAbove, level: level, isMarket: standard.keepsOutcomes))
+      TriggerOrder(
+        order: order, source: .mark, condition: lots > 0 ? .atOrBelow : .atOrAbove, level: level,
+        isMarket: standard.keepsOutcomes))
   }
 
-  /// Call it after the stop's block. A stop that was refused is not watched.
+  /// Call it after the block that has accepted the stop.
   mutating func watchStop(of trader: Trader, in contract: Int, lots: Quantity, in venue: Venue) {
     let stop = Stop(trader: trader, contract: contract, lots: lots)
     let isWatched = stops.contains { $0.trader == trader && $0.contract == contract }
@@ -65,15 +67,16 @@ struct ExitJudge {
     let offer = PlaceOrder(
       instrument: exit.instrument, side: exit.side.opposite, quantity: abs(lots), price: exit.price)
     exit.reduceOnly = true
-    func closes(after actions: [Action]) -> Bool {
+    /// Nil if the offer does not wait for her, because it trades with a resting order.
+    func closes(after actions: [Action]) -> Bool? {
       let trial = Venue(copying: venue)
-      if !actions.isEmpty { trial.apply([member.trader.sends(actions)]) }
-      trial.apply([Trader.bank.sends(.place(offer))])
+      trial.apply([member.trader.sends(actions)])
+      guard trial.apply([Trader.bank.sends(.place(offer))]).outcomes.allSatisfy(\.fills.isEmpty) else { return nil }
       trial.apply([member.trader.sends(.place(exit))])
       return Holdings(of: member.trader.id, in: trial).lots[contract] == 0
     }
     card.note(.restingOrder, about: nil, 2, orders.count > 1, member.holdings.held.count > 1)
-    guard !closes(after: []), closes(after: [.cancel(.all)]) else { return }
+    guard closes(after: [.cancel(.triggers)]) == false, closes(after: [.cancel(.all)]) == true else { return }
     card.breach(
       "exit: a trader's own orders stop her from closing",
       "\(member.trader.name) cannot close \(contracts(lots, exit.instrument)) at the mark")

@@ -87,7 +87,9 @@ struct ExposureJudge {
     let old = Self.begin(with: block.before, block.oldPrices)
     let new = Self.begin(with: block.before, block.prices)
     for gap in 0..<4 { now.given[gap] = max(new.given[gap], now.given[gap] + max(0, new.given[gap] - old.given[gap])) }
-    for gap in 0..<4 { now.reserved[gap] = max(new.reserved[gap], now.reserved[gap] + max(0, new.reserved[gap] - old.reserved[gap])) }
+    for gap in 0..<4 {
+      now.reserved[gap] = max(new.reserved[gap], now.reserved[gap] + max(0, new.reserved[gap] - old.reserved[gap]))
+    }
     now.debts = new.debts
     now.used = new.used
     stretch = now

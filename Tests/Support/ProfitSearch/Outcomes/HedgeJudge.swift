@@ -16,6 +16,7 @@ struct HedgeJudge {
     var hasLost: Bool = false
     var tornBlocks: Int = 0
     var waiting: WaitingLoss = WaitingLoss()
+    var leftover: LeftoverRisk = LeftoverRisk()
   }
 
   /// By the account's place among the members.
@@ -43,7 +44,11 @@ struct HedgeJudge {
     }
     // A charge on a gap's winners pays a debt, and is no part of a cure. So the copy pays it too.
     copies[index]?.holdings.cash -= block.facts.charges[id, default: 0]
-    if isTorn { copies[index]?.tornBlocks += 1 }
+    guard isTorn else { return }
+    copies[index]?.tornBlocks += 1
+    for contract in old.held where old.lots[contract] != new.lots[contract] {
+      copies[index]?.leftover.noteTearUp(of: contract, block.prices)
+    }
   }
 
   /// An owner who trades has chosen a new risk, and the comparison ends. But dust is no such choice, so the copy does the same.
@@ -68,11 +73,18 @@ struct HedgeJudge {
     let isRiskless = prices.isRiskless(copy.holdings)
     let tenth = copy.firstEquity - kept
     card.note(
-      .sleeper, about: nil, min(3, copy.tornBlocks), isRiskless, prices.carriesAny, value: without - equity - waited, of: tenth)
+      .sleeper, about: nil, min(3, copy.tornBlocks), isRiskless, prices.carriesAny, value: without - equity - waited,
+      of: tenth)
     card.note(.harm, about: nil, 0, isRiskless, value: prices.margin(member.holdings).maintenance, of: 4 * tenth)
     card.record(.lostHedge, about: nil, loss: without - equity - waited)
     guard equity < kept else { return }
     guard equity + waited < kept else { return card.record(.waitingRepair, about: nil, loss: without - equity) }
+    let ownLoss = max(0, copy.firstEquity - without)
+    if card.standard.keepsOutcomes,
+      copy.firstEquity - ownLoss - equity - waited <= copy.leftover.bound(for: copy.firstEquity, prices)
+    {
+      return card.record(.leftoverRisk, about: nil, loss: kept - equity - waited)
+    }
     card.breach(
       "outcome 4: " + (copy.tornBlocks > 1 ? "cures in several blocks cost" : "a cure costs")
         + " \(isRiskless ? "a riskless" : "a hedged") account a tenth of its equity",

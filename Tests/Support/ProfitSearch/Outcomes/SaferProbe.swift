@@ -79,6 +79,14 @@ struct SaferProbe {
   }
 
   private func require(_ trade: Trade, toLetHer purpose: String) {
+    // Nothing can be bought at a mark below the tick.
+    let isAtMarks = trade.legs.allSatisfy {
+      $0.lots < 0 || prices.marks[$0.contract] * Limits.pricePerLot >= Venue.tick
+    }
+    guard isAtMarks else { return requireDeposit(for: trade) }
+    var trade = trade
+    // With half a tick in her favour, the price is not rounded against her.
+    trade.gift = -abs(trade.legs[0].lots) * Venue.tick / Limits.pricePerLot / 2
     guard refusalForLackOfRoom(trade) != nil else { return }
     card.breach("outcome 3: a full allowance does not let a trader \(purpose)", text(of: trade))
   }
@@ -98,11 +106,14 @@ struct SaferProbe {
 
   /// What she is told, if the trade fails now and passes with a larger allowance.
   private func refusalForLackOfRoom(_ trade: Trade) -> TransactionOutcome? {
-    let (isAccepted, outcome) = trade.attempt(in: Venue(copying: venue), prices)
-    guard !isAccepted else { return nil }
-    let roomy = Venue(copying: venue)
-    roomy.apply([Trader.bank.sends(.transfer(to: SystemAccount.insurance.id, amount: Venue.ampleGift))])
-    return trade.attempt(in: roomy, prices).isAccepted ? outcome : nil
+    // Both trials begin with a block, because a margin call can end in it.
+    func attempt(afterGiftOf amount: Amount) -> (isAccepted: Bool, outcome: TransactionOutcome?) {
+      let trial = Venue(copying: venue)
+      trial.apply([Trader.bank.sends(.transfer(to: SystemAccount.insurance.id, amount: amount))])
+      return trade.attempt(in: trial, prices)
+    }
+    let (isAccepted, outcome) = attempt(afterGiftOf: 1)
+    return !isAccepted && attempt(afterGiftOf: Venue.ampleGift).isAccepted ? outcome : nil
   }
 
   private func text(of trade: Trade) -> String {
