@@ -68,7 +68,6 @@ import Testing
     // A jump in volatility comes with the surfaces, or a round later where it has to be confirmed.
     ("g.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
     ("sw.eqrbhs74.2rrvthnxtz.23v4lraoumb6ipsdyyfhfl.7l426bva9fingz8lhucjl", .surfaceReturn),
-    ("qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o", .marginOnly),
     ("1kw.2b9s3o8ff7.q32ru46iq.16rzmz1dkw.5p8g4yl45fbfnt10vsx.5g341gt9vztmsqct84flt", .debtAfterSlices),
     // A grace keeps a private book open until prices have recovered, and a gap then meets its whole position.
     ("0.2l5cyzh62o.d6yjjsa9a0x2pt.si.lrhq1icadeg58u145lhd.cpasu5yq29t", .debtAfterSlices),
@@ -91,6 +90,24 @@ import Testing
     let run = Run(try #require(Plan(text)), version: newestProtocolVersion)
     #expect(run.breaches == [])
     #expect(run.losses[narrowing, default: 0] > 0)
+  }
+
+  @Test func `GAP-5: only version 5 is excused for refusing a trade that lowers the margin`() throws {
+    let plan = try #require(Plan("qv5.38860xpaq68.930sip96fu5h4w.3y283y8.401jf238axga2o"))
+    let old = Run(plan, version: 5)
+    #expect(old.breaches == [])
+    #expect(old.losses[.marginOnly, default: 0] > 0)
+    let new = Run(plan, version: newestProtocolVersion)
+    #expect(new.breaches == [])
+    #expect(new.losses[.marginOnly] == nil)
+  }
+
+  @Test func `BASIS-1: the search finds an outcome that version 5 breaks and the newest version keeps`() throws {
+    var search = Search(seed: 1, version: 5, promises: .outcomes)
+    let found = search.first(within: 24)
+    let finding = try #require(found)
+    #expect(finding.kind == "outcome 6: a forward that moves by itself leaves a debt")
+    #expect(Episode(finding.plan, version: newestProtocolVersion).breaches == [])
   }
 
   /// Alice sells puts on least margin, the option venues stop, and the index falls by 4 % in each of eight rounds.

@@ -7,8 +7,8 @@ import Testing
 extension MutantTests {
   /// `make search-profit ARGS='--promises outcomes --mutant NAME --seed N'` repeats a search, and prints what it finds.
   @Test(arguments: [
-    (2, Mutant.gapSlackWithoutFee, 1), (3, .feeCountsAsGapDebt, 1), (4, .lostHedgeUnrepaired, 1),
-    (5, .repairTradesDoubtedOptions, 1), (6, .basisUnbounded, 1),
+    (2, Mutant.gapSlackWithoutFee, 1), (3, .feeCountsAsGapDebt, 8), (4, .lostHedgeUnrepaired, 1),
+    (5, .repairTradesDoubtedOptions, 2), (6, .basisUnbounded, 1),
   ])
   func `GAP-6, STOP-16, BASIS-1: the search finds a mutant of each outcome`(outcome: Int, mutant: Mutant, seed: UInt64)
     throws

@@ -42,7 +42,8 @@ struct EpisodeBreeder: PlanBreeder {
       default: plan.genes.insert(contentsOf: mate.genes.prefix(1 + below(max(1, mate.genes.count))), at: index)
       }
     } while below(2) == 0
-    plan.genes = Array(plan.genes.prefix(Self.genesMax))
+    // The `Repeater` can have made the parent one move longer than any that is bred.
+    plan.genes = Array(plan.genes.prefix(max(kept, Self.genesMax)))
     return plan
   }
 
