@@ -179,7 +179,7 @@ public struct Episode: Playthrough {
     let level = prices.price(
       of: contract, movedBy: -own.lots[contract].signum() * gene.pick(.price, [20_000, 100_000]))
     let stop = ExitJudge.stop(closing: own.lots[contract], of: venue.contracts[contract], at: level, card.standard)
-    let isAccepted = apply([actor.sends(stop)]).outcomes.last?.errors.isEmpty == true
+    let isAccepted = apply([actor.sends(stop)]).outcomes.allSatisfy(\.errors.isEmpty)
     // The maker cancels its own stops whenever it quotes anew.
     guard isAccepted, actor != Trader(.maker) else { return }
     judges.exits.watchStop(of: actor, in: contract, lots: own.lots[contract], in: venue)
@@ -196,7 +196,7 @@ public struct Episode: Playthrough {
       restriction.map { Measure($0, of: underlying, reason: "") }
       ?? DoubtJudge.review(of: underlying, card.standard)
     let result = apply([Command(.alice, [.measure(.impose(measure, seconds: seconds))])])
-    guard restriction == nil, result.outcomes.last?.errors.isEmpty == true else { return }
+    guard restriction == nil, result.outcomes.allSatisfy(\.errors.isEmpty) else { return }
     judges.beginReview(of: underlying, until: venue.time + Int64(seconds) * Duration64.second)
   }
 

@@ -67,6 +67,12 @@ struct ExitJudge {
     let offer = PlaceOrder(
       instrument: exit.instrument, side: exit.side.opposite, quantity: abs(lots), price: exit.price)
     exit.reduceOnly = true
+    // An order that the mark has passed would meet the offer first, and beyond the price band that keeps it out of the book.
+    let isPassed = orders.contains { order in
+      order.instrument == exit.instrument && order.side == exit.side
+        && order.side.sign * (order.price - exit.price) >= 0
+    }
+    guard !isPassed else { return }
     /// Nil if the offer does not wait for her, because it trades with a resting order.
     func closes(after actions: [Action]) -> Bool? {
       let trial = Venue(copying: venue)
