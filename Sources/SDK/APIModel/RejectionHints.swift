@@ -31,7 +31,7 @@ extension RejectionCode {
     case .nonceUsed, .expired, .nonceOutOfWindow:
       "Check this machine's clock and sign again. A firm quote can be used once, before it expires."
     case .notReducing:
-      "`novation query position NAME` shows the position; open orders that would close it also count, unless the order is --reduce-only and can trade now (from protocol version 6). `novation status` shows whether the underlying is reduce-only."
+      "`novation query position NAME` shows the position; open orders that would close it also count. `novation status` shows whether the underlying is reduce-only."
     case .wouldCross: "Use a price that does not cross the book, or omit --post-only."
     case .cannotFill: "Reduce the quantity or change the price; `novation book NAME` shows the liquidity."
     case .protected: "`novation query account NAME` shows the limits, their usage and when the freeze ends."
