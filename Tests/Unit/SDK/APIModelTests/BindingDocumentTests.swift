@@ -43,7 +43,7 @@ import Testing
     outcome.errors = [ActionError(action: 0, code: .insufficientMargin, rule: .gapAllowance, deposit: 667 * dollar)]
     let stored = Receipt(transaction: .zero, height: 1, index: 0, stateRoot: .zero, outcome: outcome)
     var rejected = ReceiptDocument(stored, of: nil, underlyings: [])
-    let sentence = "A deposit of 667.00 USD would make room."
+    let sentence = "A deposit of 667 USD would make room."
     #expect(rejected.error?.deposit == "667.000000" && rejected.error?.message.hasSuffix(sentence) == true)
     rejected.useWordsOfCodes(keepingAdvice: true)
     #expect(rejected.error?.deposit == "667.000000" && rejected.error?.advice?.message.hasSuffix(sentence) == true)
