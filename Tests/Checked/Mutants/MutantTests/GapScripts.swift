@@ -1,6 +1,7 @@
 // Fixed scripts for the mutants of the gap allowance. Each returns the expectation that fails, if any.
 
 import Clearing
+import Governance
 import Primitives
 import RandomMarkets
 

@@ -36,6 +36,7 @@ private func spreadAgainstAlice() -> ScriptedMarket {
 extension ScriptedMarket {
   /// The lots that Carol has lost, which only Bob's repair can take.
   fileprivate var closedLots: Quantity {
-    50_000 - (house.account(AccountID(Self.carol))?.positions.first?.quantity ?? 0)
+    var house = house
+    return 50_000 - (house.account(AccountID(Self.carol))?.positions.first?.quantity ?? 0)
   }
 }
