@@ -46,17 +46,19 @@ extension Model {
     guard after.contains(where: { risk in risk.losses.indices.contains { risk.debt($0) > 0 } }) else { return nil }
     let before = parties.map { gapRisk($0.before) }
     func growth(_ place: Int, _ gap: Int) -> Int128 { after[place].debt(gap) - before[place].debt(gap) }
-    func excess(_ place: Int, _ gap: Int) -> Int128 {
-      growth(place, gap) - 2 * fees.reduce(0) { $0 + $1.earned(from: parties[place].id) }
-    }
+    func slack(_ place: Int) -> Int128 { 2 * fees.reduce(0) { $0 + $1.earned(from: parties[place].id) } }
     let ofOthers = gapExposures(without: parties.map(\.id))
     let exceeded = ofOthers.indices.filter { gap in
       after.reduce(ofOthers[gap]) { $0 + $1.debt(gap) } > gapAllowance(gap / 2)
     }
-    let barred = exceeded.filter { gap in parties.indices.reduce(0) { $0 + excess($1, gap) } > 0 }
+    func addTooMuch(_ places: [Int], in direction: Int) -> Bool {
+      let added = exceeded.filter { $0 % 2 == direction }.map { gap in places.reduce(0) { $0 + growth($1, gap) } }
+      return added.reduce(0) { $0 + max(0, $1) } > places.reduce(0) { $0 + slack($1) }
+    }
+    let barred = [0, 1].filter { addTooMuch(Array(parties.indices), in: $0) }
 
     let judged = parties.indices.filter { parties[$0].role != .forced }
-    if let place = judged.first(where: { place in barred.contains { excess(place, $0) > 0 } }) {
+    if let place = judged.first(where: { place in barred.contains { addTooMuch([place], in: $0) } }) {
       if after[place].losses.allSatisfy({ $0 <= after[place].equity }) { reach(.jointGapRefused) }
       return parties[place].id
     }

@@ -218,6 +218,12 @@ import Testing
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
   }
 
+  /// Bob has gap debts in both coins, and pays a spread to roll his options in one of them.
+  @Test func `GAP-6: a fee makes no more room in two coins than in one`() throws {
+    let text = "1mp.49angz9w41zj50w5775s.8humfbb4.1b460zu7chs.adybabgg7s45c1pe1lhc.3xci2s0wy69.jst0x6o.1b2xojyw23cow"
+    #expect(Episode(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
+  }
+
   /// Alice buys on least margin, imposes a measure, and the price slides against her.
   @Test(arguments: [
     ("0.0.2rrvthnxtz.5gv2rma270x9hhj4.26zkouhga2o1", "halt"),

@@ -28,26 +28,30 @@ struct GapCheck {
 
   init(parties: [Party]) { self.parties = parties }
 
-  /// The first party that adds too much to an exposure which ends above its allowance. All gap debts must be recorded.
+  /// The first party that adds too much to the exposures which end above their allowances. All gap debts must be recorded.
   ///
   /// A party may take over what another gives up, as the buyer in a forced sale does. So nobody fails unless all parties
-  /// together add too much.
+  /// together add too much. Coins move together, so what is added in one direction is summed over the underlyings.
   func firstWithoutRoom(in all: borrowing Portfolios) -> AccountIndex? {
     let slackOfAll = parties.reduce(Int128(0)) { $0 + Self.slack(forFee: $1.fee) }
     for party in parties where party.canBeRefused {
-      let slack = Self.slack(forFee: party.fee)
+      var fall: (own: Int128, joint: Int128) = (0, 0)
+      var rise = fall
       for underlying in party.after.parts.indices {
         var own = GapSums()
         own.replace(party.before.debts(underlying), by: party.after.debts(underlying))
-        guard max(own.fall, own.rise) > slack else { continue }
-
         var joint = GapSums()
         for other in parties { joint.replace(other.before.debts(underlying), by: other.after.debts(underlying)) }
+        guard max(own.fall, own.rise, joint.fall, joint.rise) > 0 else { continue }
+
         let exposure = exposure(of: underlying, in: all)
         let allowance = Int128(all.gapAllowance(of: underlying))
-        if own.fall > slack, joint.fall > slackOfAll, exposure.fall > allowance { return party.account }
-        if own.rise > slack, joint.rise > slackOfAll, exposure.rise > allowance { return party.account }
+        if exposure.fall > allowance { fall = (fall.own + max(0, own.fall), fall.joint + max(0, joint.fall)) }
+        if exposure.rise > allowance { rise = (rise.own + max(0, own.rise), rise.joint + max(0, joint.rise)) }
       }
+      let slack = Self.slack(forFee: party.fee)
+      if fall.own > slack, fall.joint > slackOfAll { return party.account }
+      if rise.own > slack, rise.joint > slackOfAll { return party.account }
     }
     return nil
   }

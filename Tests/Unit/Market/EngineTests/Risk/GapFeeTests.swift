@@ -47,12 +47,13 @@ struct GapFeeTests: RiskSuite {
     return venue.market.result.outcomes[0].rejection
   }
 
-  /// Alice sells her futures for later ones in one combo order at the marks. Returns the outcome of that order.
-  @discardableResult private func roll(_ lots: Quantity, in venue: RiskMarket) throws -> OrderOutcome {
+  /// Alice sells her futures for later ones in one combo order, `spread` below the marks. Returns that order's outcome.
+  @discardableResult private func roll(_ lots: Quantity, spread: Int64 = 0, in venue: RiskMarket) throws -> OrderOutcome
+  {
     venue.act(maker, .createCombo([ComboLeg(instrument: btc, ratio: 1), ComboLeg(instrument: laterBTC, ratio: -1)]))
     let combo = try #require(venue.market.result.outcomes[0].combos.first)
     let marks = [btc, laterBTC].map { venue.market.house.instrument($0)?.markPrice ?? 0 }
-    let price = marks[0] - marks[1]
+    let price = marks[0] - marks[1] - usd(spread)
     venue.act(maker, .place(PlaceOrder(instrument: combo, side: .buy, quantity: lots, price: price)))
     venue.act(alice, .place(PlaceOrder(instrument: combo, side: .sell, quantity: lots, price: price)))
     return try #require(venue.market.result.outcomes[0].orders.first)
@@ -90,6 +91,18 @@ struct GapFeeTests: RiskSuite {
       else { break }
     }
     #expect(version == 5 ? exposure(venue).fall > usd(3 * 105_000) : exposure(venue).fall <= usd(105_000))
+  }
+
+  /// Alice's equity counts half for each coin. Her fee is 120, so with a spread of 120 on each future both debts would grow by 180.
+  @Test(arguments: [0, 50, 120] as [Int64])
+  func `GAP-6: a fee makes room only once, however many coins share the equity`(spread: Int64) throws {
+    let venue = market(funds: 90_000)
+    venue.trade(alice, 2_000, btc)
+    venue.trade(alice, 50_000, eth)
+    venue.trade(dave, 500_000, eth)
+    fillAllowance(of: venue)
+    #expect(venue.market.house.gapExposures().allSatisfy { $0.fall > $0.allowance - usd(1) })
+    #expect(try roll(2_000, spread: spread, in: venue).filled == (spread == 120 ? 0 : 2_000))
   }
 
   /// Everybody reaches the tier on the second day. Its rebate then gives the maker all of the taker's fee.
