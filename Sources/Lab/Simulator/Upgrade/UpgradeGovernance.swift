@@ -130,9 +130,10 @@ struct UpgradeGovernance {
     simulation.submit(bytes, to: host, checked: input)
   }
 
-  /// A change of a parameter that the version introduces. Nil if it has none.
+  /// An action that the version introduces, or else a change of one of its parameters. Nil if it has neither.
   private mutating func firstAction(of version: ProtocolVersion) -> Action? {
     guard Parameter.rekeySeconds.terms.since < version else { return parameterChange() }
+    if version == ActionTag.amendToTotal.since { return .amend(AmendOrder(order: .client(1), total: 1, price: 1)) }
     guard let new = Parameter.allCases.first(where: { $0.terms.since == version }) else { return nil }
     return .proposeChange(.parameter(ParameterValue(new, new.terms.initial)))
   }
