@@ -177,7 +177,9 @@ package final class CrowdedCrash {
     fall(to: 83_000)
     twin.require(lots(of: holder, in: nearFuture) > -2, "the story has no tear-up")
     twin.require(market.house.defaults.hasReviewBacklog, "the story has no backlog")
-    twin.require(lots(of: holder, in: future) == 100, "a breach of its own is cured as a victim's")
+    // The repair may close the lots that the lost ones had hedged, and no others (STOP-16).
+    let netLots = lots(of: holder, in: future) + lots(of: holder, in: nearFuture)
+    twin.require(netLots >= 98, "a breach of its own is cured as a victim's")
   }
 
   // MARK: Acting and reading

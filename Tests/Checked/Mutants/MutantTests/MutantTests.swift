@@ -333,18 +333,18 @@ extension Mutant {
     .withdrawableIgnoresAllowance: 3,
     .fallbackToNullifyTooSoon: 2, .fallbackToBlockTooSoon: 19, .fallbackAfterFinalize: 24, .finalizeAfterFallback: 23,
     .voteUnverified: 5, .headerUnverified: 20, .viewsBetweenUnchecked: 17, .executedRootUnchecked: 18,
-    .timestampUnchecked: 15, .amnesiacVotes: 21, .amnesiaFloorForgotten: 13, .votesNotRewritten: 42,
-    .batchesNotRewritten: 1, .readAsksOnlyItself: 7, .readBeforeExecution: 115, .journalChecksumIgnored: 21,
+    .timestampUnchecked: 17, .amnesiacVotes: 21, .amnesiaFloorForgotten: 13, .votesNotRewritten: 42,
+    .batchesNotRewritten: 1, .readAsksOnlyItself: 10, .readBeforeExecution: 115, .journalChecksumIgnored: 21,
     .journalEndMarkIgnored: 3, .rollbackKeepsTree: 78, .lastComeFirstServed: 7, .settlementUnrounded: 6,
     .auctionHeldForFree: 3, .outflowCountedPerAccount: 31, .futureGainUnpaid: 2, .openInterestOneSided: 2,
     .seedNotRenewed: 6, .epochIgnoresTime: 2, .undoForgetsChange: 2, .stalledChainNotCut: 5, .seatWithdrawalFalls: 2,
     .bookSheetAgeUnchecked: 3, .bookForwardUnchecked: 3, .bookStalePricesAccepted: 6, .openingLeavesShareUncovered: 6,
-    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 10, .payoutIgnoresCover: 14, .poolSaleEndsWithFee: 3,
+    .bookLiquidationIgnored: 3, .formerRoleKeyAccepted: 14, .payoutIgnoresCover: 14, .poolSaleEndsWithFee: 3,
     .haircutTearsUpPool: 12, .haircutEmptiesPool: 12, .flatDebtUncovered: 19, .parcelNeedsMainAccount: 48,
-    .doubtEntersSettlement: 3, .futureCandidateAccepted: 10, .poolTornUpEarly: 2, .poolSaleUnbounded: 3,
+    .doubtEntersSettlement: 3, .futureCandidateAccepted: 15, .poolTornUpEarly: 2, .poolSaleUnbounded: 3,
     .callBackdated: 2, .unpaidDebtGrows: 3_258, .settlementMeanIgnored: 2, .resealedTransactionRefused: 2,
     .peerPathUnchecked: 2, .packetLinkUnchecked: 2, .linkAllowanceIgnored: 2, .bookMemberUnchecked: 2,
-    .unopenedSeatsUnreserved: 3, .keyOutlivesExpiry: 2, .attestBeforeSync: 2, .losingCandidatesCounted: 2,
+    .unopenedSeatsUnreserved: 3, .keyOutlivesExpiry: 2, .attestBeforeSync: 2, .noticeSkipped: 2,
   ]
 }
 
