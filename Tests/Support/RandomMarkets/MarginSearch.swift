@@ -63,9 +63,11 @@ public struct MarginSearch {
       ids += terms.compactMap { InstrumentID(underlying: 0, kind: $0, expiry: expiry, strike: $1) }
     }
     let house = Self.house(listing: ids, at: now, index: Price(index * 1e6), surfaces, risk, version)
-    let contracts = ids.enumerated().map { place, id in
+    // Shortly before its settlement window, an expiry's forward is nearer to the index than the reported one (BASIS-3).
+    let forwards = Dictionary(uniqueKeysWithValues: house.oracle().feeds.map { ($0.expiry, $0.price) })
+    let contracts = ids.map { id in
       BruteForce.Contract(
-        id: id, forward: Double(surfaces[place / Self.perExpiry].forward) / 1e6,
+        id: id, forward: Double(forwards[id.expiry] ?? 0) / 1e6,
         volatility: Double(house.greeks(id)?.volatility ?? 0) / 1e9, atTheMoney: level,
         days: Double(id.expiry - now) / Double(Duration64.day))
     }

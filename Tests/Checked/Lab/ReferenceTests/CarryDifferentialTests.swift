@@ -50,9 +50,9 @@ import Testing
 
   @Test func `CARRY-1: both begin to carry with the upgrade to version 5`() throws {
     var report = Differential.Report()
-    // These seeds begin one version before the newest.
+    // These seeds begin one version before their last.
     for seed in TestVolume.first(2, of: stride(from: 4 as UInt64, to: 70, by: 6)) {
-      var run = market(seed: seed)
+      var run = market(seed: seed, lastVersion: 5)
       let difference = run.run(commands: Self.commandsPerSeed)
       try #require(difference == nil, "seed \(seed)")
       report.add(run.report)

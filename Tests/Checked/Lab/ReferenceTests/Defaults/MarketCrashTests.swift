@@ -124,11 +124,11 @@ import Testing
   @Test(needsRecordedCrashes, arguments: recordedCrashes)
   func recordedCrashCostsNoMoreThanUnderVersion5(file: String) throws {
     let path = try recordedPath(in: file)
-    for (prices, depth) in [(path, 10_000), (path, 100), (afterGap(path), 10_000)] as [([Price], Quantity)] {
-      for dust in [0, 10] as [Quantity] {
+    let crashes: [([Price], Quantity)] = [(path, 100), (afterGap(path), 10_000), (path, 10_000)]
+    for (prices, depth) in TestVolume.first(2, of: crashes) {
+      for dust in TestVolume.first(1, of: [10, 0] as [Quantity]) {
         let old = run(prices, depth: depth, version: 5, dust: dust)
         let new = run(prices, depth: depth, version: 6, dust: dust)
-        print("XX", file, prices.count, depth, dust, "\nXX", old, "\nXX", new)
         #expect(new.debt <= old.debt && new.hedgedLoss <= old.hedgedLoss, "\(depth), \(dust): \(new) against \(old)")
       }
     }
