@@ -218,9 +218,13 @@ import Testing
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
   }
 
-  /// Bob has gap debts in both coins, and pays a spread to roll his options in one of them.
-  @Test func `GAP-6: a fee makes no more room in two coins than in one`() throws {
-    let text = "1mp.49angz9w41zj50w5775s.8humfbb4.1b460zu7chs.adybabgg7s45c1pe1lhc.3xci2s0wy69.jst0x6o.1b2xojyw23cow"
+  @Test(arguments: [
+    // Bob has gap debts in both coins, and pays a spread to roll his options in one of them.
+    "1mp.49angz9w41zj50w5775s.8humfbb4.1b460zu7chs.adybabgg7s45c1pe1lhc.3xci2s0wy69.jst0x6o.1b2xojyw23cow",
+    // Carol pays in the deposit that a refusal has named, while a jump of the smile is pending.
+    "sx.m62ovv1cxa3mrk.c7r5j16iu84oztwtt3b4.ld.12emt0jl52ptq029n9xe.4ucxuazpjam6v6afqr5u.e2vis1t44pupl6p0llhe",
+  ])
+  func rareEpisodesKeepTheOutcomes(text: String) throws {
     #expect(Episode(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])
   }
 

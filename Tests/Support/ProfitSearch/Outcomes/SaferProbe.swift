@@ -98,9 +98,18 @@ struct SaferProbe {
       return card.breach("outcome 3: a refusal of a safer trade names no deposit", text(of: trade))
     }
     card.record(.namedDeposit, about: nil, loss: deposit)
-    let trial = Venue(copying: venue)
-    trial.apply([Trader.bank.sends(.transfer(to: member.trader.id, amount: deposit))])
-    guard !trade.attempt(in: trial, prices).isAccepted else { return }
+    func attempt(afterDepositOf amount: Amount) -> (isAccepted: Bool, outcome: TransactionOutcome?) {
+      let trial = Venue(copying: venue)
+      trial.apply([Trader.bank.sends(.transfer(to: member.trader.id, amount: amount))])
+      return trade.attempt(in: trial, prices)
+    }
+    let (isAccepted, outcome) = attempt(afterDepositOf: deposit)
+    guard !isAccepted else { return }
+    // A deposit can restore her initial margin, and only then does a degraded surface ask for its reserve (Y4).
+    if outcome?.rejection == .degradedSurface {
+      let reserve = (prices.equity(own) + deposit) / 4
+      if attempt(afterDepositOf: deposit + reserve).isAccepted { return }
+    }
     card.breach("outcome 3: the named deposit is not enough", text(of: trade) + ", after paying in \(dollars(deposit))")
   }
 
