@@ -140,9 +140,9 @@ struct StopTests: RiskSuite {
     #expect(venue.held(bob, btc) == -1_000 && venue.held(carol, btc) == 0 && venue.equity(carol) == usd(1_021_000))
   }
 
-  /// In version 5 a lot may cost 1 % of its margin. A repair shares 1 % of Bob's equity between his two legs (STOP-16).
+  /// In version 5 a lot may cost 1 % of its margin. A repair may cost 1 % of Bob's equity, which is 60 (STOP-16).
   @Test(
-    arguments: [(5, 110, true), (5, 125, false), (6, 25, true), (6, 35, false)] as [(ProtocolVersion, Int64, Bool)])
+    arguments: [(5, 110, true), (5, 125, false), (6, 55, true), (6, 65, false)] as [(ProtocolVersion, Int64, Bool)])
   func `STOP-4, STOP-6: who loses a hedge is cured in that block, for at most one percent of the margin`(
     version: ProtocolVersion, discount: Int64, fills: Bool
   ) throws {
