@@ -15,6 +15,7 @@ package enum Delivery: Sendable {
 package struct UnderlyingFeed: Sendable {
   private let symbol: String
   private let venues: [Venue]
+  private let tolerance: Double
   private var board: QuoteBoard
   private var judge: IndexJudge
   private var surfaces: SurfaceBoard
@@ -26,6 +27,7 @@ package struct UnderlyingFeed: Sendable {
   package init(symbol: String, configuration: FeederConfiguration) {
     self.symbol = symbol
     venues = configuration.indexVenues(of: symbol)
+    tolerance = configuration.tolerance
     board = QuoteBoard(staleAfter: configuration.staleAfter)
     judge = IndexJudge(tolerance: configuration.tolerance)
     surfaces = SurfaceBoard(symbol: symbol, configuration: configuration)
@@ -87,7 +89,10 @@ package struct UnderlyingFeed: Sendable {
     report.price = board.entries[venue]?.quote.price
     report.ageSeconds = board.entries[venue].map { seconds(now - $0.askedAt) }
     switch reading {
-    case .missing(let fault, _): report.fault = fault
+    case .missing(let fault, _):
+      report.deviation = deviationIfQuiet(venue, from: decision, now: now)
+      report.isOnStandby = report.deviation != nil
+      report.fault = report.isOnStandby ? nil : fault
     case .fresh(let price):
       report.deviation = decision.map { price / $0.price - 1 }
       report.isOnStandby = decision?.standby.contains(venue) ?? false
@@ -99,6 +104,16 @@ package struct UnderlyingFeed: Sendable {
     if unjudged.remove(venue) != nil, let fault = report.fault { count(fault, of: venue) }
     report.dropped = dropped[venue] ?? [:]
     return report
+  }
+
+  /// A thin book can rest while other venues move, which looks just like a frozen ticker. Neither has a vote, but the
+  /// operator need not hear of it while two other venues bear out the index and the resting price agrees with it.
+  /// Returns that price over the index, minus one, or nil if the venue is to be reported.
+  private func deviationIfQuiet(_ venue: Venue, from decision: IndexJudge.Decision?, now: Instant) -> Double? {
+    guard let decision, decision.sources.count >= 2, let price = board.standingPrice(of: venue, now: now),
+      gap(price, decision.price) <= tolerance
+    else { return nil }
+    return price / decision.price - 1
   }
 
   private static func describe(_ verdict: SurfaceBoard.Verdict, index: Double) -> ExpiryReport {

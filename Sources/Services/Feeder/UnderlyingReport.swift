@@ -10,7 +10,7 @@ public struct SourceReport: Sendable {
   public var price: Double?
   /// How many expiries a kept chain has. Nil for a ticker.
   public var expiries: Int?
-  /// The ticker agrees with the index, but has no vote while enough independent venues answer.
+  /// The ticker agrees with the index, but has no vote: its quote rests, or it is derived from venues that answer.
   public var isOnStandby: Bool = false
   /// Since the request that brought the latest usable reply.
   public var ageSeconds: Double?

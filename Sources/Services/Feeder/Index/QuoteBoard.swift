@@ -68,4 +68,10 @@ package struct QuoteBoard: Sendable {
       SourceFault(.stale, "its quote has not changed for \(unchangedFor / Duration64.second) s"),
       liveUntil: movers > 1 ? entry.changedAt : entry.askedAt)
   }
+
+  /// The price of a venue that still answers, even if its quote has rested for too long to vote. Nil after `unchangedMax`.
+  func standingPrice(of venue: Venue, now: Instant) -> Double? {
+    guard let entry = entries[venue], now - entry.askedAt <= Limits.freshFor else { return nil }
+    return entry.askedAt - entry.changedAt <= Self.unchangedMax ? entry.quote.price : nil
+  }
 }

@@ -18,11 +18,13 @@ extension NetworkTests {
       /// Why the feeder must drop the venue. Nil if it may go on using it.
       let reason: String?
       var concernsTickers: Bool = true
+      /// How often the market moves by 0.3 %. A frozen ticker is reported only once it is beyond the tolerance of 0.5 %.
+      var moves: Int = 1
     }
 
     private static let faults: [Fault] = [
       Fault(change: #""mode": "hang""#, reason: "timeout"), Fault(change: #""mode": "slow""#, reason: nil),
-      Fault(change: #""mode": "frozen""#, reason: "stale"), Fault(change: #""lie": 1.05"#, reason: "outlier"),
+      Fault(change: #""mode": "frozen""#, reason: "stale", moves: 2), Fault(change: #""lie": 1.05"#, reason: "outlier"),
       Fault(change: #""volatility_lie": 0.2"#, reason: "outlier", concernsTickers: false),
       Fault(change: #""mode": "limited""#, reason: "limited"),
     ]
@@ -39,11 +41,13 @@ extension NetworkTests {
         let affected = lanes.filter { fault.concernsTickers || $0.listsOptions }
         let before = truth
         let noticed = affected.map { $0.begin(fault.change, droppedAs: fault.reason) }
-        // Marks that had merely stopped would not follow this move.
-        truth = Truth(price: before.price * 1.003, volatility: before.volatility + 0.02)
-        for lane in lanes { lane.move(to: truth) }
-        try watch(network, before, truth, during: fault) {
-          noticed.allSatisfy { $0() } && misses(on: network, truth, truth).isEmpty
+        for move in 1...fault.moves {
+          // Marks that had merely stopped would not follow this move.
+          truth = Truth(price: truth.price * 1.003, volatility: before.volatility + 0.02)
+          for lane in lanes { lane.move(to: truth) }
+          try watch(network, before, truth, during: fault) {
+            (move < fault.moves || noticed.allSatisfy { $0() }) && misses(on: network, truth, truth).isEmpty
+          }
         }
         for lane in affected { lane.heal() }
         try watch(network, before, truth, during: fault) { lanes.allSatisfy(\.usesEverySource) }
