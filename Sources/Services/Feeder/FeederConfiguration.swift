@@ -13,6 +13,8 @@ public struct FeederConfiguration: Equatable, Sendable {
   private static let defaultVenues: [Venue] = [.coinbase, .kraken, .deribit]
   /// A ticker that is asked for less often would be stale before the next reply.
   private static let tickerIntervalMax: Instant = Limits.freshFor - 500 * Duration64.millisecond
+  /// A venue's mere preference slows a ticker down to this at most, which leaves a second for the reply.
+  private static let preferredIntervalMax: Instant = Limits.freshFor - Duration64.second
 
   public private(set) var socket: String = ServiceLayout(instance: nil).socket
   private(set) var fallbackSockets: [String] = []
@@ -61,14 +63,23 @@ public struct FeederConfiguration: Equatable, Sendable {
     Venue.optionVenues.filter { urls[$0] != nil && symbols(of: underlying).options[$0] != nil }
   }
 
-  /// How often each of a venue's tickers is asked for: every second, unless that would exceed its rate limit.
+  /// How often each of a venue's tickers is asked for: every second, unless the venue allows or prefers fewer requests.
   package func tickerInterval(at venue: Venue) -> Instant {
-    let quoted = underlyings.count { indexVenues(of: $0).contains(venue) }
-    let requests = venue.tickerAPI?.joinsTickers == true ? 1 : quoted
-    return max(Duration64.second, Instant(requests) * venue.api.requestSpacing)
+    let requests = tickerRequests(at: venue)
+    let preferred = min(requests * venue.api.preferredSpacing, Self.preferredIntervalMax)
+    return max(Duration64.second, preferred, requests * venue.api.requestSpacing)
   }
 
-  /// The same for its option chains.
+  /// The least time between any two requests for a venue's tickers. All of them fit into one interval.
+  package func tickerSpacing(at venue: Venue) -> Instant {
+    min(venue.api.preferredSpacing, tickerInterval(at: venue) / max(1, tickerRequests(at: venue)))
+  }
+
+  private func tickerRequests(at venue: Venue) -> Int64 {
+    venue.tickerAPI?.joinsTickers == true ? 1 : Int64(underlyings.count { indexVenues(of: $0).contains(venue) })
+  }
+
+  /// How often each of a venue's option chains is asked for.
   func chainInterval(at venue: Venue) -> Instant {
     let requests = underlyings.count { optionVenues(of: $0).contains(venue) }
     return max(chainInterval, Instant(requests) * venue.api.requestSpacing)

@@ -6,15 +6,16 @@ import Platform
 import Primitives
 import Synchronization
 
-/// The connections to a venue, and the pause that a rate limit imposes on all requests to it.
+/// The connections to a venue, and the pace of all requests to it.
 final class VenueConnection: Sendable {
   let venue: Venue
   fileprivate let tickers: HTTPClient
   fileprivate let chains: HTTPClient
-  fileprivate let pausedUntil: Mutex<Instant> = Mutex(0)
+  fileprivate let throttle: Mutex<VenueThrottle>
 
-  init(_ venue: Venue, at endpoint: Endpoint, trustRoots: TrustRoots) {
+  init(_ venue: Venue, at endpoint: Endpoint, trustRoots: TrustRoots, _ configuration: FeederConfiguration) {
     self.venue = venue
+    throttle = Mutex(VenueThrottle(venue, configuration))
     // Coinbase refuses requests without a User-Agent.
     let headers: [String: String] = ["User-Agent": "novation-oracle"]
     tickers = HTTPClient(endpoint, trustRoots: trustRoots, headers: headers, replyLimit: 64 << 10)
@@ -35,7 +36,7 @@ struct VenuePoller: Sendable {
   static func all(for configuration: FeederConfiguration) throws -> [VenuePoller] {
     let trustRoots = try configuration.trustRoots()
     return configuration.endpoints.flatMap { venue, endpoint in
-      let connection = VenueConnection(venue, at: endpoint, trustRoots: trustRoots)
+      let connection = VenueConnection(venue, at: endpoint, trustRoots: trustRoots, configuration)
       return tickers(on: connection, configuration) + chains(on: connection, configuration)
     }
   }
@@ -67,7 +68,7 @@ struct VenuePoller: Sendable {
     var backoff: Backoff = Backoff()
     var due: Instant = 0
     while !Task.isCancelled {
-      let wait: Instant = max(due, connection.pausedUntil.withLock { $0 }) - Clock.sinceBoot
+      let wait: Instant = connection.throttle.withLock { $0.admit(isChain: isChain, due: due, now: Clock.sinceBoot) }
       guard wait <= 0 else {
         try? await Task.sleep(nanoseconds: UInt64(wait))
         continue
@@ -78,7 +79,7 @@ struct VenuePoller: Sendable {
       for (symbol, delivery) in result.deliveries { feeds.take(symbol, delivery, askedAt: askedAt) }
       if let fault = result.fault {
         due = Clock.sinceBoot + fault.pause(&backoff)
-        if fault.reason == .limited { connection.pausedUntil.withLock { $0 = max($0, due) } }
+        if fault.reason == .limited { connection.throttle.withLock { $0.pause(until: due) } }
       } else {
         backoff.reset()
         due = askedAt + interval
@@ -98,15 +99,17 @@ struct VenuePoller: Sendable {
 
   /// Like `poll`, but drops a ticker that is too slow to stay fresh until the next reply.
   func pollInTime() async -> [(symbol: String, delivery: Delivery)] {
+    // A quote must last from its own request to the next one's reply.
+    let limit = min(Limits.freshFor / 2, Limits.freshFor - interval)
     var took: Instant = 0
     // The first request also opens the connection.
     for _ in 0..<2 {
       let began = Clock.monotonic
       let (deliveries, fault) = await poll()
       took = Clock.monotonic - began
-      if isChain || fault != nil || took <= Limits.freshFor / 2 { return deliveries }
+      if isChain || fault != nil || took <= limit { return deliveries }
     }
-    let times = [took, Limits.freshFor / 2].map(HumanText.duration)
+    let times = [took, limit].map(HumanText.duration)
     let fault = SourceFault(.timeout, "too slow: a reply takes \(times[0]), and the limit is \(times[1])")
     return symbols.map { ($0.underlying, delivery(of: $0, from: .failure(fault))) }
   }

@@ -7,8 +7,11 @@ struct Deribit: TickerAPI, ChainAPI {
   private static let tooManyRequests: Int64 = 10_028
 
   let url: String = "https://www.deribit.com"
-  /// The limit is 20 requests a second, which tickers and chains share.
+  /// A client with an account may send 20 requests a second, which tickers and chains share.
   let requestSpacing: Instant = 75 * Duration64.millisecond
+  /// Deribit is stricter with clients without an account, such as the feeder, and publishes no figure for them.
+  /// So the tickers keep to a tenth of that limit.
+  let preferredSpacing: Instant = 500 * Duration64.millisecond
   let standardTickers: [String: String] = ["BTC": "btc_usd", "ETH": "eth_usd"]
   let standardOptions: [String: String] = ["BTC": "BTC", "ETH": "ETH"]
 

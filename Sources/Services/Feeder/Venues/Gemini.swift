@@ -5,8 +5,10 @@ import Primitives
 
 struct Gemini: TickerAPI {
   let url: String = "https://api.gemini.com"
-  /// The limit is 120 requests a minute, so two underlyings are each asked for every 1.2 s.
+  /// The limit is 120 requests a minute.
   let requestSpacing: Instant = 600 * Duration64.millisecond
+  /// Gemini recommends one request a second, so two underlyings are each asked for every 2 s.
+  let preferredSpacing: Instant = Duration64.second
   let standardTickers: [String: String] = ["BTC": "btcusd", "ETH": "ethusd"]
 
   func tickerTarget(_ symbol: String) -> String { "/v1/pubticker/\(symbol)" }

@@ -44,10 +44,16 @@ protocol VenueAPI: Sendable {
   var url: String { get }
   /// The average time between two requests that keeps one host within the venue's rate limit.
   var requestSpacing: Instant { get }
+  /// The same for a venue that asks for fewer requests than it allows. Tickers keep to it as far as they stay fresh.
+  var preferredSpacing: Instant { get }
 
   /// The error, maintenance or rate limit that a reply reports in the venue's own way. `document` is null if the reply is
   /// not JSON. A status other than 200 is a fault in any case.
   func fault(in document: JSONValue, status: Int, now: Timestamp) -> SourceFault?
+}
+
+extension VenueAPI {
+  var preferredSpacing: Instant { requestSpacing }
 }
 
 /// A venue that quotes coins in USD.
