@@ -17,14 +17,26 @@ public final class HTTPClient: Sendable {
   private let idle = Mutex<[(connection: Connection, since: NIODeadline)]>([])
   /// Those that wait for a reply.
   private let busy: Mutex<[ObjectIdentifier: Connection]> = Mutex([:])
-  /// No node ends a connection that was idle for so short a time: a write on it would be lost, and nobody knew.
-  private static let keptFor = TimeAmount.seconds(5)
+  /// How long a connection may be idle and still be used again.
+  private let keptFor: TimeAmount
 
   /// `headers` go with every request, and may replace the default `User-Agent`. `environment` may name a proxy.
-  public init(
+  public convenience init(
     _ endpoint: Endpoint, trustRoots: TrustRoots = .system, headers: [String: String] = [:], replyLimit: Int = 64 << 20,
     environment: (String) -> String? = Proxy.variable
   ) {
+    // No node ends a connection that was idle for so short a time: a write on it would be lost, and nobody knew.
+    self.init(
+      endpoint, trustRoots: trustRoots, headers: headers, replyLimit: replyLimit, keptFor: .seconds(5),
+      environment: environment)
+  }
+
+  /// A client that only reads may keep idle connections for longer, because a read is repeated if its connection has ended.
+  package init(
+    _ endpoint: Endpoint, trustRoots: TrustRoots, headers: [String: String], replyLimit: Int, keptFor: Duration,
+    environment: (String) -> String? = Proxy.variable
+  ) {
+    self.keptFor = TimeAmount(keptFor)
     connector = Connector(endpoint: endpoint, trustRoots: trustRoots, environment: environment)
     var common: HTTPHeaders = ["Host": endpoint.hostHeader, "User-Agent": "novation"]
     for (name, value) in headers.sorted(by: { $0.key < $1.key }) { common.replaceOrAdd(name: name, value: value) }
@@ -159,7 +171,7 @@ public final class HTTPClient: Sendable {
   private func takeIdle() -> Connection? {
     idle.withLock { idle in
       while let (connection, since) = idle.popLast() {
-        if connection.channel.isActive, since + Self.keptFor > .now() { return connection }
+        if connection.channel.isActive, since + keptFor > .now() { return connection }
         connection.channel.close(promise: nil)
       }
       return nil

@@ -19,7 +19,9 @@ final class VenueConnection: Sendable {
     // Coinbase refuses requests without a User-Agent.
     let headers: [String: String] = ["User-Agent": "novation-oracle"]
     tickers = HTTPClient(endpoint, trustRoots: trustRoots, headers: headers, replyLimit: 64 << 10)
-    chains = HTTPClient(endpoint, trustRoots: trustRoots, headers: headers, replyLimit: 8 << 20)
+    chains = HTTPClient(
+      endpoint, trustRoots: trustRoots, headers: headers, replyLimit: 8 << 20,
+      keptFor: .nanoseconds(configuration.chainLiveFor))
   }
 }
 

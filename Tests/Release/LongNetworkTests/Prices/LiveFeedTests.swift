@@ -157,6 +157,28 @@ extension NetworkTests {
       #expect(Moment.wait { !feeder.process.isRunning } && feeder.process.terminationStatus == 0, feeder.summary)
     }
 
+    /// Six seconds are longer than the HTTP client keeps an idle connection by default.
+    @Test func chainRequestsShareOneConnection() throws {
+      let venues = try Venues()
+      let sections = "[index]\nunderlyings = [\"BTC\"]\n[chain]\ninterval = \"6s\""
+      let feeder = try RunningFeeder(venues, socket: venues.folder.path("none.sock"), more: sections)
+      try #require(Moment.wait { venues.state["okx"]["requests"].integer >= 3 }, feeder.summary)
+      #expect(venues.state["okx"]["connections"].integer == 1, feeder.summary)
+    }
+
+    @Test func aQuietVenueIsReportedOnlyWhenTheMarketLeavesIt() throws {
+      let venues = try Venues(certificate: "none")
+      let sections = "[index]\nunderlyings = [\"BTC\"]\nstale_after = \"4s\""
+      let feeder = try RunningFeeder(venues, socket: venues.folder.path("none.sock"), more: sections)
+      func indexVenues() -> Double? { feeder.value(#"novation_feeder_index_venues{underlying="BTC"}"#) }
+      try #require(Moment.wait { indexVenues() == 4 }, feeder.summary)
+      venues.set(#"{"gemini": {"mode": "frozen"}}"#)
+      try #require(Moment.wait { indexVenues() == 3 && feeder.isUp("gemini") == true }, feeder.summary)
+      #expect(feeder.dropped("gemini", "stale") == 0, feeder.summary)
+      venues.set(#"{"prices": {"BTC": 101000}}"#)
+      #expect(Moment.wait { feeder.log.contains(/gemini.*dropped \(stale\)/) }, feeder.summary)
+    }
+
     /// Of three venues, the quick suite lets Kraken fail and Deribit lie. `IndexTests` has every case without the network.
     @Test(
       arguments: TestVolume.choose(
