@@ -174,6 +174,8 @@ public struct Doctor {
   }
 
   private mutating func examinePaths() {
+    if let problem = node.unreadableInput { add("owner", .bad, problem.cause, problem.remedy) }
+    for problem in node.unreadableOptionalInputs { add("owner", .warning, problem.cause, problem.remedy) }
     if let problem = node.homeProblem { add("home", .bad, problem.cause, problem.remedy) }
     // A warning, because a service manager may yet create the socket's directory.
     if let problem = node.socketProblem { add("socket", .warning, problem.cause, problem.remedy) }

@@ -107,10 +107,8 @@ struct InitCommand: ParsableCommand {
     layout.complete(&configuration)
     let key = SigningKey.generate()
     try explained { try layout.make(key, name: name, configuration: configuration) }
-    // Instances have no feeder unit of their own.
-    let feeder = ServiceLayout.directory + "/oracle.toml"
-    let isFed = role == .validator && instance == nil
-    if isFed, !FileAccess.exists(feeder) {
+    let feeder = role == .validator ? layout.feeder : nil
+    if let feeder, !FileAccess.exists(feeder) {
       try explained { try ServiceLayout.share(FeederConfiguration.text(socket: layout.socket), at: feeder) }
     }
     try genesis?.install(home: nil)
@@ -118,7 +116,7 @@ struct InitCommand: ParsableCommand {
     report(
       home: layout.home, configuration: layout.configuration, identity: layout.identity, password: layout.password,
       key.publicKey, chain: genesis?.id,
-      next: install + "`systemctl enable --now \(layout.unit)" + (isFed ? " novation-oracle`" : "`"))
+      next: install + "`systemctl enable --now \(layout.unit)" + (feeder == nil ? "`" : " novation-oracle`"))
   }
 
   private func configuration(_ home: String, keyPath: String) -> NodeConfiguration {

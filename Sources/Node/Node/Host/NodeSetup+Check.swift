@@ -37,6 +37,8 @@ public struct NodeCheck: Codable, Sendable, CustomStringConvertible {
 extension NodeSetup {
   /// What the node is, or an error about what keeps it from starting.
   public func check() throws -> NodeCheck {
+    _ = try ThreadLayout.forThisProcess()
+    if let problem = unreadableInput { throw NodeError(problem.text) }
     let identity = try loadIdentity()
     try checkPaths()
     try checkHomeIsOwn(identity: identity.publicKey)

@@ -12,7 +12,21 @@ extension NodeSetup {
   /// About files that do not keep the node from running, and should be put right all the same.
   public var pathWarnings: [String] {
     (isCheckedForService ? [] : NodePaths(configuration).warnings()) + [tuning.warning].compactMap(\.self)
-      + foreignFiles.map(\.text)
+      + (foreignFiles + unreadableOptionalInputs).map(\.text)
+  }
+
+  /// Under `sudo`: a file that the node's unit needs for its start, and cannot read.
+  public var unreadableInput: PathProblem? {
+    guard serviceLayout != nil else { return nil }
+    return ServiceReader.node?.problem(reading: [FilePaths.absolute(configurationPath), configuration.node.genesis])
+  }
+
+  /// Under `sudo`: files that the units cannot read, and that the node starts without.
+  public var unreadableOptionalInputs: [PathProblem] {
+    guard let serviceLayout else { return [] }
+    let model = ServiceReader.node?.problem(reading: tuning.isFromFile ? [configuration.consensus.tuningModel] : [])
+    let feeder = serviceLayout.feeder.flatMap { ServiceReader.feeder?.problem(reading: [$0]) }
+    return [model, feeder].compactMap(\.self)
   }
 
   /// The node's files that its user cannot use, including those that it can start without.
@@ -57,6 +71,11 @@ extension NodeSetup {
   /// Only a unit can start this node, and this process runs outside it.
   private var isCheckedForService: Bool {
     configuration.identity.key.hasPrefix(SecretSource.credentialPrefix) && getenv("CREDENTIALS_DIRECTORY") == nil
+  }
+
+  /// That of the shipped unit which starts this node, while this process runs outside it.
+  private var serviceLayout: ServiceLayout? {
+    isCheckedForService ? ServiceLayout(configuration: configurationPath) : nil
   }
 
   /// Root looks at a unit's files as the unit's user does.

@@ -234,11 +234,23 @@ public enum FileAccess {
   /// others' files than the service could do itself.
   public static func asOwner<R, E: Error>(of directory: String, _ body: () throws(E) -> R) throws(E) -> R {
     guard let owner = servant(of: directory) else { return try body() }
-    setegid(owner.st_gid)
-    seteuid(owner.st_uid)
+    return try acting(as: owner.st_uid, group: owner.st_gid, body)
+  }
+
+  /// Root has only this user's rights meanwhile. It also leaves its own groups, or a file of `root:root` with mode 0640
+  /// would seem readable.
+  static func acting<R, E: Error>(
+    as user: uid_t, group: gid_t, otherGroups: [gid_t] = [], _ body: () throws(E) -> R
+  ) throws(E) -> R {
+    var own = [gid_t](repeating: 0, count: Int(max(0, getgroups(0, nil))))
+    let count = Int(max(0, getgroups(Int32(own.count), &own)))
+    setgroups(otherGroups.count, otherGroups)
+    setegid(group)
+    seteuid(user)
     defer {
       seteuid(0)
       setegid(0)
+      setgroups(min(count, own.count), own)
     }
     return try body()
   }

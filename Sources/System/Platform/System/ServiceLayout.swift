@@ -24,6 +24,8 @@ public struct ServiceLayout: Sendable {
   public var identity: String { "\(Self.directory)/\(instance ?? "identity").key" }
   public var password: String { "\(Self.directory)/\(instance ?? "identity").password" }
   public var genesis: String { "\(Self.directory)/genesis.json" }
+  /// The price feeder's configuration. Instances have no feeder unit of their own.
+  public var feeder: String? { instance == nil ? "\(Self.directory)/oracle.toml" : nil }
   public var home: String { Self.state + (instance.map { "/\($0)" } ?? "") }
   public var backups: String { Self.state + "-backup" + (instance.map { "/\($0)" } ?? "") }
   public var reports: String { Self.state + "-report" + (instance.map { "/\($0)" } ?? "") }

@@ -24,13 +24,24 @@ public enum SystemAccounts {
     return (user, group)
   }
 
+  /// Numbers of the groups of `/etc/group` that list this user as a member.
+  static func groups(of user: String) -> [gid_t] {
+    lines(of: "/etc/group").filter { $0.count > 3 && $0[3].split(separator: ",").contains(user[...]) }
+      .compactMap { number(2, of: $0) }
+  }
+
   private static func number(_ place: Int, of fields: [Substring]) -> UInt32? {
     fields.indices.contains(place) ? UInt32(fields[place]) : nil
   }
 
   private static func fields(of name: String, in path: String) -> [Substring]? {
-    guard let bytes = try? FileAccess.read(path, limit: 16 << 20) else { return nil }
-    return String(decoding: bytes, as: UTF8.self).split(separator: "\n").lazy
-      .map { $0.split(separator: ":", omittingEmptySubsequences: false) }.first { $0[0] == name }
+    lines(of: path).first { $0[0] == name }
+  }
+
+  /// Each with at least one field.
+  private static func lines(of path: String) -> [[Substring]] {
+    guard let bytes = try? FileAccess.read(path, limit: 16 << 20) else { return [] }
+    return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+      .map { $0.split(separator: ":", omittingEmptySubsequences: false) }
   }
 }

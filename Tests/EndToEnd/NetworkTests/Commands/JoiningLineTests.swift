@@ -54,6 +54,17 @@ extension NetworkTests {
       #expect(initialise("observer", "--genesis", genesis, "--role", "observer").code == 0)
     }
 
+    @Test func aNewNodesCheckReadsTheEnvironmentAsItsStartDoes() throws {
+      defer { folder.remove() }
+      _ = try makeGenesis()
+      try #require(initialise("new", "--genesis", folder.path("genesis.json"), "--role", "observer").code == 0)
+      let start = ["start", "--config", folder.path("new/novation.toml")]
+      for arguments in [start, start + ["--check"]] {
+        let result = Program.run(arguments, environment: ["NOVATION_PROCESSORS=abc"])
+        #expect(result.code == 1 && result.error.contains("NOVATION_PROCESSORS must be a number"), result.summary)
+      }
+    }
+
     @Test func aDamagedLineIsRefusedBeforeAnyNodeIsAsked() throws {
       defer { folder.remove() }
       let line = initialise("east", "--listen", "127.0.0.1:7471", "--json").json["joiningLine"].text

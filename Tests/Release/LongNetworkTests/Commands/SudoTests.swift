@@ -129,5 +129,46 @@ extension NetworkTests {
       #expect(result.code == 0, result.summary)
       #expect(result.output.contains("chown -R 65534:65534 /var/lib/novation-backup/a/history"), result.summary)
     }
+
+    /// The files of `novation.service` as `cp -r` leaves them. Under `sudo`, root is in the group that they then have.
+    private static let restoredByRoot: String = #"""
+      mount -t tmpfs -o mode=755 none /etc
+      echo novation:x:65534:65534::: >/etc/passwd
+      put key credential:identity
+      put genesis /etc/novation/genesis.json
+      touch oracle.toml
+      mkdir -m 750 /etc/novation
+      install -m 640 novation.toml genesis.json oracle.toml keys/identity.key /etc/novation
+      C='--config /etc/novation/novation.toml'
+      sudo() { setpriv --groups 0 "$@"; }
+      ask() { sudo /proc/self/fd/9 "$@" $C 2>&1 && echo passed || echo failed; }
+      obey() { eval "$(ask start --check | sed -n 's/.*run `\(sudo chgrp[^`]*\)`.*/\1/p')"; }
+
+      """#
+
+    @Test(.enabled(if: OperatorHome.canMount, "this account cannot mount"), arguments: ["start --check", "doctor"])
+    func filesThatOnlyRootCanReadAreNoticed(command: String) {
+      defer { home.remove() }
+      let rounds = "ask \(command); echo ===; obey; ask \(command); echo ===; obey; ask \(command)"
+      let result = home.reset(
+        then: Self.restoredByRoot + "echo novation:x:65534: >/etc/group\n" + rounds, ownMounts: true)
+      let answers = result.output.split(separator: "===")
+      guard answers.count == 3 else { return #expect(answers.count == 3, result.summary) }
+      #expect(answers[0].contains("the node's service cannot read") && answers[0].hasSuffix("failed\n"), result.summary)
+      #expect(
+        answers[1].contains("the feeder's service cannot read") && answers[1].hasSuffix("passed\n"), result.summary)
+      #expect(!answers[2].contains("cannot read") && answers[2].hasSuffix("passed\n"), result.summary)
+    }
+
+    @Test(.enabled(if: OperatorHome.canMount, "this account cannot mount")) func anotherGroupOfTheServiceCounts() {
+      defer { home.remove() }
+      let result = home.reset(
+        then: Self.restoredByRoot + """
+          echo operators:x:61234:alice,novation >/etc/group
+          chgrp -R 61234 /etc/novation
+          ask start --check
+          """, ownMounts: true)
+      #expect(result.output.hasSuffix("passed\n"), result.summary)
+    }
   }
 }
