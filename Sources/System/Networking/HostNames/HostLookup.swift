@@ -2,6 +2,7 @@
 
 import Glibc
 import NIOCore
+import Platform
 
 /// Why a host name has no address.
 public struct HostLookupError: Error, CustomStringConvertible {
@@ -13,7 +14,7 @@ public struct HostLookupError: Error, CustomStringConvertible {
   public var description: String { "cannot resolve \"\(host)\": \(cause)" }
 }
 
-enum HostLookup {
+package enum HostLookup {
   typealias Outcome = Result<[SocketAddress], HostLookupError>
 
   /// The addresses of `host` with port 0, best first and at least one. Blocks for as long as `/etc/resolv.conf` allows,
@@ -50,11 +51,27 @@ enum HostLookup {
     }
   }
 
+  /// Under systemd, which sets `INVOCATION_ID`.
+  private static var sandboxAdvice: String? {
+    guard getenv("INVOCATION_ID") != nil, let bytes = try? FileAccess.read("/etc/resolv.conf", limit: 64 << 10),
+      let server = linkLocalServer(in: String(decoding: bytes, as: UTF8.self))
+    else { return nil }
+    return " (\(server) is link-local, so check that the unit has IPAddressAllow=\(server))"
+  }
+
+  /// The first name server of a resolv.conf that the units' sandbox blocks. Such names resolve in a shell, which misleads.
+  package static func linkLocalServer(in resolvConf: String) -> String? {
+    let lines = resolvConf.split(whereSeparator: \.isNewline).map { $0.split { $0.isWhitespace || $0 == "%" } }
+    let servers = lines.filter { $0.count > 1 && $0[0] == "nameserver" }.map { $0[1].lowercased() }
+    return servers.first { $0.hasPrefix("169.254.") || $0.hasPrefix("fe80:") }
+  }
+
   private static func failure(of host: String, code: Int32, systemError: Int32) -> HostLookupError {
     switch code {
     case EAI_AGAIN, EAI_FAIL:
       HostLookupError(
-        host: host, cause: "the name servers in /etc/resolv.conf failed or did not answer", isTemporary: true)
+        host: host, cause: "the name servers in /etc/resolv.conf failed or did not answer" + (sandboxAdvice ?? ""),
+        isTemporary: true)
     case EAI_SYSTEM, EAI_MEMORY:
       HostLookupError(host: host, cause: String(cString: strerror(systemError)), isTemporary: true)
     default:
