@@ -239,6 +239,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} will stop in {{ $value | printf "%.1f" }} days, when its ledger is full'
           description: "Set retention, enlarge the disk, or raise ledger.map_size if it is set."
+      - alert: NovationStaleBackup
+        # The timer runs every 24 hours, so the night's backup has then failed for six hours, or has not run.
+        expr: novation_backup_age_seconds > 30 * 3600
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has completed no backup for over 30 hours"
+          description: "See `systemctl status novation-backup`. If the node needs none, delete last-backup in its home."
       - alert: NovationLogLinesDropped
         expr: increase(novation_log_lines_dropped_total[10m]) > 0
         labels: { severity: ticket }

@@ -47,6 +47,8 @@ public struct BackupFolder {
     progress: @escaping (String) -> Void = { _ in }
   ) throws -> Added {
     let node = try NodeSetup(configurationPath: configurationPath)
+    let age = BackupAge(home: node.configuration.node.home)
+    age.noteAttempt(at: Clock.wall)
     let pace = Pace()
     let folder = BackupFolder(path: TypedPath.withoutTrailingSlashes(folder), node: node) { text in
       progress(text)
@@ -67,6 +69,7 @@ public struct BackupFolder {
     (added.removed, added.spared) = (rotation.expired, rotation.spared)
     for name in added.removed { Backup.remove("\(folder.path)/\(name)") }
     folder.removeUnnamedHistory()
+    if added.backup.missing == nil { age.noteCompletion(at: Clock.wall) }
     return added
   }
 

@@ -480,6 +480,20 @@ tests:
               summary: "a cannot prune its ledger"
               description: "novation status names what holds the blocks, and how to release them."
 
+  - name: a backup runs late, and the next one fails
+    interval: 1m
+    input_series:
+      - { series: 'novation_backup_age_seconds{job="novation",instance="a"}', values: '100000 0 110000' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: NovationStaleBackup, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationStaleBackup
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has completed no backup for over 30 hours"
+              description: "See `systemctl status novation-backup`. If the node needs none, delete last-backup in its home."
+
   - name: a ledger grows
     interval: 1m
     input_series:

@@ -37,6 +37,13 @@ struct DiskFigures: Sendable {
       text.add(
         .gauge("novation_ledger_map_max_bytes", "Maximum size of the ledger's memory map."), Double(usage.maximum))
     }
+    if let age = BackupAge(home: configuration.node.home).seconds(at: Clock.wall) {
+      text.add(
+        .gauge(
+          "novation_backup_age_seconds",
+          "Time since `backup --into` last completed a backup, or else since its first attempt. Absent before that."),
+        Double(age))
+    }
     metrics = text.text
   }
 }

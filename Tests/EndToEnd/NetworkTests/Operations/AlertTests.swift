@@ -40,6 +40,10 @@ extension NetworkTests {
       try #require(
         Moment.wait { Self.watched.allSatisfy { devnet.api($1).metric("novation_ledger_days_left") != nil } })
       try #require(Moment.wait { devnet.api(0).get("/v1/reliability").json["probes"][5]["share"] != .null })
+      let backup = devnet.run([
+        "backup", "--config", devnet.home(0) + "/novation.toml", "--into", devnet.folder.path("backups"),
+      ])
+      try #require(backup.code == 0, backup.summary)
       try expectAlerts([], devnet, validatorsUp: 4)
       try expectOnlyRealSeries(in: scrapeWithSources(devnet), scrapeFeeder(of: devnet))
       #expect(try scrape(devnet, 4).value("novation_surface_age_seconds", ["underlying": "BTC"]) != nil)
