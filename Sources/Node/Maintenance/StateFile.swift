@@ -62,7 +62,7 @@ public struct StateReport: Codable, Sendable {
     votes = state.votes.entries.count
     committee = state.votes.epoch
     groupKey = state.groupKey?.hex
-    groupSigned = state.group != nil
+    groupSigned = state.isSigned(by: point.groupKey, root: point.stateRoot)
     self.checkedBy = checkedBy
   }
 }
@@ -85,7 +85,7 @@ public enum StateFile {
     try decode(FileAccess.read(path, limit: bytesMax, ifStartingWith: ExportedState.magic), path)
   }
 
-  static func decode(_ bytes: [UInt8], _ path: String) throws -> ExportedState {
+  public static func decode(_ bytes: [UInt8], _ path: String) throws -> ExportedState {
     guard isOne(bytes) else {
       throw NodeError("\(path) is not an exported state; create one with `novation export-state`")
     }
@@ -171,48 +171,23 @@ public enum StateFile {
     return try replay(from: first)
   }
 
-  private static func openLedger(of node: NodeSetup) throws -> LMDBStore {
-    let ledger = node.configuration.node.home + "/ledger"
-    return try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
-      try LMDBStore(atRest: NodeHome.databasePath(ledger: ledger), chain: node.genesis.chain)
-    }
+  static func openLedger(of node: NodeSetup) throws -> LMDBStore {
+    try openLedger(node.configuration.node.home + "/ledger", chain: node.genesis.chain)
   }
 
-  /// RESUME-2: by each of what is given; at least one.
-  public static func verify(
-    _ bytes: [UInt8], name: String, chain: Digest, genesis: Genesis?, groupKey: PublicKey?, configurationPath: String?
-  ) throws -> StateReport {
-    let state = try decode(bytes, name)
-    guard state.chain == chain else {
-      throw NodeError(
-        "\(name): the state belongs to chain \(state.chain.hex), not \(chain.hex); check the file and the chain ID")
+  private static func openLedger(_ ledger: String, chain: Digest) throws -> LMDBStore {
+    try FileAccess.asOwner(of: ledger) { () throws(StoreError) in
+      try LMDBStore(atRest: NodeHome.databasePath(ledger: ledger), chain: chain)
     }
-    var checks: [(String, ExportedState.Anchor)] = []
-    if let genesis { checks.append(("the genesis's validators", .genesis(genesis))) }
-    if let groupKey { checks.append(("the group key", .groupKey(groupKey))) }
-    if let configurationPath {
-      let node = try NodeSetup(configurationPath: configurationPath)
-      let store = try openLedger(of: node)
-      defer { store.close() }
-      guard node.genesis.chain == chain, let own = try store.block(at: state.height) else {
-        throw NodeError(
-          "the ledger of \(configurationPath) has no block \(state.height) of this chain, which \(name) names")
-      }
-      checks.append(("the ledger", .ledger(block: own.hash, stateRoot: own.stateRoot)))
-    }
-    guard !checks.isEmpty else {
-      throw NodeError("give --genesis, --group-key or --config to verify the state against")
-    }
-    for (_, anchor) in checks {
-      if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError("\(name): \(fault)") }
-    }
-    return StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
   }
 
   /// RESUME-3: makes the ledger of a stopped node begin with the state that its genesis goes on from. What was there is
   /// kept beside it; gives the height and root of the block that stands for the genesis, that path, and whether the
   /// node may have voted on the new chain already: then it has no journal, and votes when its peers prove that this is
   /// safe.
+  ///
+  /// RESUME-2: the genesis vouches for the state, since whoever writes a genesis also chooses the validators. A state that the
+  /// node's ledger of the former chain contradicts is refused all the same.
   ///
   /// `isNew`: the operator knows that the new chain has made no block yet.
   public static func restore(
@@ -221,15 +196,33 @@ public enum StateFile {
     let node = try NodeSetup(configurationPath: configurationPath)
     let identity = try node.loadIdentityFile().file.publicKey
     let state = try load(path)
-    if let point = node.genesis.resume, state.resumePoint != point {
-      throw NodeError(
-        "\(path) is damaged or another state: the genesis resumes block \(point.height) with root \(point.stateRoot.hex)"
-      )
+    if let point = node.genesis.resume {
+      guard state.resumePoint == point else {
+        throw NodeError(
+          "\(path) is damaged or another state: the genesis resumes block \(point.height) with root \(point.stateRoot.hex)"
+        )
+      }
+      try checkAgainstFormerLedger(state, root: point.stateRoot, name: path, node)
     }
     return try FileAccess.asOwner(of: node.configuration.node.home) {
       let (height, root, kept, mayHaveVoted) = try resume(node, identity, state, isNew: isNew)
       return (height, root, kept, mayHaveVoted, report(state.records, of: state.chain, kept: kept, node))
     }
+  }
+
+  /// A ledger that is missing, damaged or of another chain contradicts nothing.
+  private static func checkAgainstFormerLedger(_ state: ExportedState, root: Digest, name: String, _ node: NodeSetup)
+    throws
+  {
+    let ledger = node.configuration.node.home + "/ledger"
+    guard let former = try? openLedger(ledger, chain: state.chain) else { return }
+    defer { former.close() }
+    guard let contradiction = try? state.contradiction(in: former, root: root) else { return }
+    throw NodeError(
+      """
+      \(name) may be forged: this node's ledger \(contradiction). Compare the state with the other operators. If it is \
+      the ledger that is wrong, move \(ledger) aside and add --new-chain
+      """)
   }
 
   private static func resume(

@@ -386,7 +386,9 @@ def run_resumed(net: Recording, former: Recording) -> None:
     say("a resumed network")
     net.add_node("node0")
     node, genesis, state = net.nodes["node0"], net.folder / "genesis.json", former.folder / "state"
-    net.program.run("genesis", "resume", genesis, "--from", state, "--former", former.folder / "genesis.json")
+    # Releases before protocol version 6 do not ask what vouches for the state.
+    trust = ["--config", former.nodes["node0"].config] if PROTOCOL_VERSION >= 6 else []
+    net.program.run("genesis", "resume", genesis, "--from", state, "--former", former.folder / "genesis.json", *trust)
     net.adopt_genesis("node0")
     net.program.run("restore", "--config", node.config, "--state", state)
     net.start("node0")

@@ -58,14 +58,21 @@ struct GenesisResume: ParsableCommand {
     commandName: "resume", abstract: "Create a genesis that resumes from an exported state.",
     discussion: """
       The market parameters are copied from the former genesis; what the validators changed since comes with the \
-      state. Add the validators with `novation genesis add`. \
-      Each operator should check the state independently with `novation verify` before starting with the new \
-      genesis.
+      state. Add the validators with `novation genesis add`.
+
+      Anybody can write a state file, so something that you trust must vouch for it: --config, --group-key if the \
+      group signed that very state, or --block with --state-root. Each operator should also check the state with \
+      `novation verify`, and compare its block and root with the new genesis's, before starting with that genesis.
       """)
 
   @Argument(help: "File to write.") var file: String
   @Option(help: "The exported state.", completion: .file()) var from: String
   @Option(help: "Genesis of the former chain.", completion: .file()) var former: String
+  @Option(
+    help: "Configuration file of a stopped node of the former chain, whose ledger you trust.", completion: .file())
+  var config: String?
+  @Option(help: "Group key of the former chain that you trust.", transform: IDArgument.read) var groupKey: String?
+  @OptionGroup var named: NamedStateOptions
   @Option(help: "Name of the network. (default: unchanged)") var name: String?
   @Option(help: "Public key of a new custodian. (default: unchanged)") var custodian: String?
   @Option(help: "Public key of a new listing authority. (default: unchanged)") var listingAuthority: String?
@@ -74,13 +81,23 @@ struct GenesisResume: ParsableCommand {
   var attempt: UInt8 = 1
   @OptionGroup var json: JSONFlag
 
+  func validate() throws {
+    guard groupKey.map({ PublicKey(hex: $0) != nil }) ?? true else {
+      throw ValidationError("--group-key must be 64 hexadecimal digits, as `novation status` prints it.")
+    }
+  }
+
   func run() throws {
+    let trust = StateTrust(
+      groupKey: groupKey.flatMap { PublicKey(hex: $0) }, configurationPath: config, named: named.value)
     let report = try explained {
       let state = try StateFile.load(from)
       let made = try GenesisFile.resume(
         state.resumePoint, former: try GenesisFile.load(former), name: name,
         custodian: custodian.map { try PublicKey.spelledOut($0) },
         listingAuthority: listingAuthority.map { try PublicKey.spelledOut($0) }, attempt: attempt)
+      // The former genesis has confirmed the chain. Its validators may have been replaced, so they vouch for nothing.
+      _ = try trust.verify(state, name: from, chain: state.chain)
       try made.save(to: file, replacing: force)
       return ResumptionReport(state)
     }

@@ -17,8 +17,12 @@ struct VerifyCommand: ParsableCommand {
       verified are listed. With --genesis, the validators' individual votes are also verified if the document has \
       them (`novation query certificate HEIGHT --votes --json`); --group-key is then optional.
 
-      PROOF may also be a file from `novation export-state`. Its state root is recomputed and checked against the \
-      votes, using each of --genesis, --group-key and --config that you give.
+      PROOF may also be a file from `novation export-state`. Its state root is recomputed and checked against \
+      each of these that you give: --group-key, if the group signed that very state; --config; --block with \
+      --state-root; and --genesis.
+
+      --genesis by itself trusts the identity keys of the first validators. They can sign a false state or proof even \
+      after they have been replaced.
 
       PROOF may also be a batch from `novation private prove --out`. Its clients' signatures, totals and range \
       proofs are checked against the certified records in the file. That does not show that it was committed.
@@ -38,6 +42,7 @@ struct VerifyCommand: ParsableCommand {
   var genesis: String?
   @Option(help: "For an exported state: configuration file of a stopped node whose ledger you trust.") var config:
     String?
+  @OptionGroup var named: NamedStateOptions
   @Option(help: ArgumentHelp("File that pins the chain, its group key and its validators.", valueName: "file"))
   var trust: String?
   @Option(help: ArgumentHelp("Output of `novation query keys --json`. Needs --trust.", valueName: "file"))
@@ -53,8 +58,12 @@ struct VerifyCommand: ParsableCommand {
       throw ValidationError("--group-key must be 64 hexadecimal digits, as `novation status` prints it.")
     }
     guard successions == nil || trust != nil else { throw ValidationError("--successions needs --trust") }
-    guard groupKey != nil || genesis != nil || config != nil || trust != nil else {
-      throw ValidationError("Give --group-key, or --genesis to verify the validators' votes.")
+    guard groupKey != nil || genesis != nil || config != nil || trust != nil || named.value != nil else {
+      throw ValidationError(
+        """
+        Give --group-key, or --genesis to verify the validators' votes. An exported state can also be checked with \
+        --config, or with --block and --state-root.
+        """)
     }
   }
 
@@ -68,11 +77,20 @@ struct VerifyCommand: ParsableCommand {
     }
     let givenChain: Digest? = self.chain.flatMap { Digest(hex: $0) }
     let givenKey: PublicKey? = self.groupKey.flatMap { PublicKey(hex: $0) }
+    let isState = StateFile.isOne(bytes)
+    // RESUME-2: identity keys sign a succession, so following one would let them vouch for the state.
+    if isState, successions != nil {
+      warn("--successions is ignored for an exported state: confirm a new key out of band and pass it as --group-key")
+    }
+    let successions = isState ? nil : successions
     var pin = try explained {
       try trust.map { try StoredPin(at: $0, chain: givenChain, confirmedKey: givenKey, successions: successions) }
     }
     let (chain, groupKey) = (pin?.trust.chain ?? givenChain ?? .zero, pin?.trust.groupKey ?? givenKey)
-    if StateFile.isOne(bytes) { return try verifyState(bytes, chain: chain, groupKey: groupKey) }
+    if isState { return try verifyState(bytes, chain: chain, groupKey: groupKey) }
+    guard named.value == nil else {
+      throw CommandFailure(.usage, "--block and --state-root apply only to an exported state, which \(proof) is not")
+    }
     guard groupKey != nil || genesis != nil else {
       throw CommandFailure(
         .usage, "--config applies only to an exported state, which \(proof) is not: give --group-key or --genesis")
@@ -91,11 +109,17 @@ struct VerifyCommand: ParsableCommand {
 
   private func verifyState(_ bytes: [UInt8], chain: Digest, groupKey: PublicKey?) throws {
     let report = try explained {
-      try StateFile.verify(
-        bytes, name: proof, chain: chain, genesis: try genesis.map { try GenesisFile.read($0) }, groupKey: groupKey,
-        configurationPath: config)
+      try StateTrust(
+        genesis: try genesis.map { try GenesisFile.read($0) }, groupKey: groupKey, configurationPath: config,
+        named: named.value
+      ).verify(try StateFile.decode(bytes, proof), name: proof, chain: chain)
+    }
+    if groupKey == nil, config == nil, named.value == nil {
+      warn("only the genesis's validators vouch for this state, and they could have forged it after being replaced")
     }
     if json { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.show(report.render(style: Terminal.output.style))
   }
+
+  private func warn(_ text: String) { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + text) }
 }

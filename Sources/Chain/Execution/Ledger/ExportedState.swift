@@ -2,8 +2,9 @@
 //
 // RESUME-1  A state is exported with the block it belongs to, and with the votes by which a quorum of its committee
 //           certified it.
-// RESUME-2  It counts where the root of its records is the one that is certified, by the committee of a genesis, by the
-//           group key, or by one's own ledger. The committee that the records themselves name proves nothing by itself.
+// RESUME-2  It counts only where the group signed this very state, or where something else that the operator chose vouches
+//           for it. Identity keys are never erased, so the votes of a committee prove nothing by themselves: not even if the
+//           group signed another block of that committee, which may have been replaced since.
 // RESUME-3  A genesis that goes on names the former chain, its last block, the root and the group key. Its own block
 //           stands at the next height, its validators are the next committee, and they make a group key of their own.
 // RESUME-4  Everything but the committee, its changes under way, who stands by, its health, its observations and its
@@ -28,9 +29,9 @@ public struct ExportedState: Sendable, WireCodable {
   public var votes: Certificate
   /// The group's signature on the same, where it was made in time.
   public var group: GroupCertificate?
-  /// TSS-11: for a state that the group did not sign, another block of its committee that the group did. That header says whose
-  /// votes count. It follows the records in the file, which only a state of version 5 or later may have.
-  public var committeeProof: CommitteeProof?
+  /// Release 0.5.0 wrote this after the records of a state that the group did not sign. It proves nothing about the state, and is
+  /// kept only so that such a file opens and encodes as it was.
+  private var committeeProof: CommitteeProof?
   /// Every record after the block, ascending by table and key.
   public var records: [RecordChange]
 
@@ -61,22 +62,6 @@ public struct ExportedState: Sendable, WireCodable {
       try? WireReader.decode(GroupCertificate.self, from: $0.bytes)
     }
     self.init(chain: chain, proposal: block.proposal, votes: votes, group: group, records: records)
-    if group == nil, proposal.header.statedRules.signsBlocksSparsely {
-      committeeProof = try Self.committeeProof(for: proposal.header, in: store)
-    }
-  }
-
-  /// The nearest certified block, if the same committee ordered it.
-  private static func committeeProof(for header: Header, in store: any LedgerStore) throws(StoreError)
-    -> CommitteeProof?
-  {
-    var nearest: StoredCertificate? = try store.certificate(covering: header.height)
-    if nearest == nil { nearest = try store.latestCertificate() }
-    guard let nearest, let stored = try store.block(at: nearest.height),
-      let certificate = try? WireReader.decode(GroupCertificate.self, from: nearest.bytes),
-      let signed = try? WireReader.decode(Proposal.self, from: stored.proposal).header, signed.epoch == header.epoch
-    else { return nil }
-    return CommitteeProof(certificate: certificate, header: signed)
   }
 
   public var height: Height { proposal.header.height }
@@ -130,12 +115,22 @@ public struct ExportedState: Sendable, WireCodable {
 
   /// RESUME-2: whom to believe.
   public enum Anchor: Sendable {
-    /// The chain's genesis: its validators certified the state.
+    /// The chain's genesis: its validators certified the state. They can do so for a false one after they have left.
     case genesis(Genesis)
-    /// The group key: it signed the state, or another block of the committee that voted for the state.
+    /// The group key: it signed this very state.
     case groupKey(PublicKey)
-    /// A ledger in which a node of one's own checked every block: what it holds at that height.
+    /// A ledger in which a trusted node checked every block: what it holds at that height.
     case ledger(block: Digest, stateRoot: Digest)
+  }
+
+  /// The options that vouch for a state without any signature, as the object of "give".
+  public static let otherAnchors: String =
+    "--config of a stopped node whose ledger you trust, or --block and --state-root from operators whom you trust"
+
+  /// Whether `key` signed this block, and `root` as the state after it.
+  public func isSigned(by key: PublicKey, root: Digest) -> Bool {
+    guard let group, group.headerHash == block, group.stateRoot == root else { return false }
+    return group.verify(chain: chain, groupKey: key)
   }
 
   /// RESUME-2: what keeps it from being the certified state of its chain, as a sentence; nil where it is.
@@ -153,39 +148,38 @@ public struct ExportedState: Sendable, WireCodable {
       // VER-3: an upgrade gives the validators of the genesis a later number.
       let committee = Committee(chain: chain, epoch: votes.epoch, keys: genesis.committee.keys)
       guard votes.epoch == genesis.committee.epoch || committee.setHash == proposal.header.validatorSetHash else {
-        return """
-          it was certified by a later committee, which the genesis cannot identify: give --group-key, or --config \
-          of a ledger that you trust
-          """
+        return "it was certified by a later committee, which the genesis cannot identify: give \(Self.otherAnchors)"
       }
       guard votes.verify(committee: committee, scheme: scheme) else {
         return "the votes are not from a quorum of the genesis's validators"
       }
     case .groupKey(let key):
-      if group == nil, let committeeProof { return fault(of: committeeProof, groupKey: key, scheme: scheme) }
-      guard let group, group.headerHash == block, group.stateRoot == root else {
-        return "it has no group signature for this state: give --genesis, or --config of a ledger that you trust"
+      guard group != nil else {
+        return "the group did not sign this state, so its key cannot vouch for it. Instead give \(Self.otherAnchors)"
       }
-      guard group.verify(chain: chain, groupKey: key) else { return "the signature is invalid for this group key" }
+      guard isSigned(by: key, root: root) else { return "the signature is invalid for this state and group key" }
     case .ledger(let trusted, let trustedRoot):
       guard trusted == block, trustedRoot == root else {
-        return "the ledger has a different block or state at height \(height)"
+        return "it has another block or state at height \(height) than the trusted one"
       }
-      guard let keys = committeeKeys(votes.epoch),
+      guard let keys = committeeKeys(votes.epoch), (1...ConsensusLimits.validators).contains(keys.count),
         votes.verify(committee: Committee(chain: chain, epoch: votes.epoch, keys: keys), scheme: scheme)
       else { return "the votes are not from a quorum of committee \(votes.epoch)" }
     }
     return nil
   }
 
-  /// The group key vouches for the committee, and that committee's votes for the state.
-  private func fault(of proof: CommitteeProof, groupKey: PublicKey, scheme: SignatureScheme) -> String? {
-    guard let keys = committeeKeys(proof.header.epoch), proof.proves(keys, chain: chain, groupKey: groupKey) else {
-      return "the signature is invalid for this group key"
+  /// RESUME-2: how a ledger of the same chain shows that this state is false, as a sentence. Nil does not mean that it is true:
+  /// the ledger may end below it.
+  public func contradiction(in store: any LedgerStore, root: Digest) throws(StoreError) -> String? {
+    if let own = try store.block(at: height) {
+      return own.hash == block && own.stateRoot == root ? nil : "has another block or state at height \(height)"
     }
-    let committee: Committee = Committee(chain: chain, epoch: proof.header.epoch, keys: keys)
-    return votes.verify(committee: committee, scheme: scheme)
-      ? nil : "the votes are not from a quorum of the committee that the group key names"
+    guard let head = try store.head(), head.height < height,
+      let last = try store.block(at: head.height).flatMap({ FinalBlock($0) })?.proposal.header,
+      last.epoch > proposal.header.epoch
+    else { return nil }
+    return "shows that committee \(proposal.header.epoch), which made the state, was replaced before height \(height)"
   }
 
   public func encode(to writer: inout WireWriter) {

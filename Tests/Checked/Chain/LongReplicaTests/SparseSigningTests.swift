@@ -112,22 +112,30 @@ import Wire
     try expectProofs(of: receipts, at: 0)
   }
 
-  @Test func resume2_theGroupKeyProvesTheUnsignedStateOfANetworkThatStopped() throws {
+  @Test func resume2_theGroupKeyDoesNotVouchForAStateThatOnlyIdentityKeysSigned() throws {
     let key: PublicKey = try #require(cluster.groupKey())
     _ = try tradeToAnUnsignedBlock()
     cluster.run(for: 5 * Self.millisecond)
     for node in [2, 3] { cluster.crash(node) }
     cluster.run(for: Duration64.second)
-    let exported = try ExportedState(of: cluster.nodes[0].store, chain: cluster.genesis.chain)
-    let state = try WireReader.decode(ExportedState.self, from: exported.wireBytes)
-    #expect(state.group == nil && state.fault(anchor: .groupKey(key), scheme: .standIn) == nil)
-    #expect(state.fault(anchor: .groupKey(Cluster.key(1)), scheme: .standIn) != nil)
+    let store: InMemoryStore = cluster.nodes[0].store
+    let exported = try ExportedState(of: store, chain: cluster.genesis.chain)
+    // Release 0.5.0 appended a certified header of the same committee.
+    let certified = try #require(try store.latestCertificate())
+    let proof = CommitteeProof(
+      certificate: try WireReader.decode(GroupCertificate.self, from: certified.bytes),
+      header: try #require(try store.block(at: certified.height).flatMap { FinalBlock($0) }).proposal.header)
+    #expect(proof.proves(cluster.genesis.committee.keys, chain: cluster.genesis.chain, groupKey: key))
+    let bytes: [UInt8] = exported.wireBytes + proof.wireBytes
+    var state = try WireReader.decode(ExportedState.self, from: bytes)
+    #expect(state.wireBytes == bytes && state.group == nil)
+    #expect(state.fault(anchor: .groupKey(key), scheme: .standIn)?.contains("--config") == true)
+    let head = try #require(try store.head())
+    #expect(state.fault(anchor: .ledger(block: head.hash, stateRoot: head.stateRoot), scheme: .standIn) == nil)
 
-    var otherCommittee: ExportedState = state
-    otherCommittee.committeeProof?.header.validatorSetHash = .zero
-    var falseVotes: ExportedState = state
-    falseVotes.votes.entries[0].signature = .zero
-    #expect([otherCommittee, falseVotes].allSatisfy { $0.fault(anchor: .groupKey(key), scheme: .standIn) != nil })
+    // Nor does the group's signature on another state.
+    state.group = proof.certificate
+    #expect(state.fault(anchor: .groupKey(key), scheme: .standIn) != nil)
   }
 
   @Test(arguments: [false, true]) func tss13_aReaderDoesNotWait(throughObserver: Bool) throws {

@@ -165,13 +165,15 @@ extension NetworkTests {
       let frozen: FrozenNetwork = try FrozenRelease(version).market
       let (state, resumed, head) = (frozen.path("state"), frozen.path("resumed.json"), frozen.head(of: "node0"))
       let trust: [String] = ["--chain", frozen.recorded["chain"].text, "--config", frozen.configuration(of: "node0")]
-      #expect(try frozen.ask(["verify", state] + trust)["stateRoot"].text == head.stateRoot)
+      let verified: JSON = try frozen.ask(["verify", state] + trust)
+      #expect(verified["stateRoot"].text == head.stateRoot)
+      let named: [String] = ["--block", verified["block"].text, "--state-root", head.stateRoot]
       let network: RevivedNetwork = try RevivedNetwork(frozen)
       defer { network.stop() }
       try frozen.configure("node0", ["genesis": "\"../resumed.json\"", "peers": "[]"])
       let key: String = frozen.recorded["nodes"]["node0"]["key"].text
       for command in [
-        ["genesis", "resume", resumed, "--from", state, "--former", frozen.path("genesis.json")],
+        ["genesis", "resume", resumed, "--from", state, "--former", frozen.path("genesis.json")] + named,
         ["genesis", "add", resumed, "--validator", "node0", "--key", key, "--address", network.address(of: "node0")],
         ["restore", "--config", frozen.configuration(of: "node0"), "--state", state],
       ] {

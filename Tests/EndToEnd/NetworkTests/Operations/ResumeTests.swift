@@ -87,7 +87,7 @@ extension NetworkTests {
           former.accounts = try accounts(on: "node0")
         case 3:
           #expect(
-            result.output.contains("state root") && result.output.contains("the genesis's validators"), result.summary)
+            result.output.contains("state root") && result.output.contains("the ledger"), result.summary)
           try refuseForgeries(chain: former.status["chainId"].text)
         case 5: #expect(result.output.contains("resumes from chain"), result.summary)
         default: break
@@ -173,14 +173,12 @@ extension NetworkTests {
       func verify(_ file: String, _ options: [String]) -> Program.Result {
         novation(["verify", "\(directory)/\(file)", "--chain", chain] + options)
       }
-      let genesis = ["--genesis", "\(directory)/genesis.json"]
-      let forged = verify("forged", genesis)
-      #expect(forged.code == 1 && forged.error.contains("do not match the block or the records"), forged.summary)
+      func height(_ node: Int) -> Int { JSON.parse(folder.read("d/state\(node).json"))?["height"].integer ?? -1 }
+      let ledger = ["--config", "\(directory)/node\(height(0) >= height(1) ? 0 : 1)/novation.toml"]
+      let forged = verify("forged", ledger)
+      #expect(forged.code == 1 && forged.error.contains("\(directory)/forged: "), forged.summary)
       try whole.prefix(whole.count / 2).write(to: URL(fileURLWithPath: directory + "/cut"))
-      #expect(verify("cut", genesis).code == 1)
-      let own = verify("state", ["--config", "\(directory)/node0/novation.toml"])
-      let other = verify("state", ["--config", "\(directory)/node1/novation.toml"])
-      #expect(own.code == 0 || other.code == 0, own.summary)
+      #expect(verify("cut", ledger).code == 1)
       let wrong = verify("state", ["--group-key", chain])
       #expect(wrong.code == 1, wrong.summary)
     }

@@ -54,7 +54,7 @@ extension NetworkTests {
       let key = try run("novation key show $D/node0/identity.key --json").json["publicKey"].text
       try run(
         """
-        novation genesis resume $D/resumed.json --from state --former $D/genesis.json
+        novation genesis resume $D/resumed.json --from state --former $D/genesis.json --config $C
         novation genesis add $D/resumed.json --validator node0 --key \(key) --address 127.0.0.1:7480
         sed -i "s|$D/genesis.json|$D/resumed.json|" $C
         # As if other restores had run in the same second.

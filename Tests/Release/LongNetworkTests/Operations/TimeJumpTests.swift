@@ -46,7 +46,8 @@ extension NetworkTests {
       }
 
       try export(devnet)
-      try run("genesis resume $D/resumed.json --from $D/state --former $D/genesis.json", on: devnet)
+      let trust = "--config $D/node0/novation.toml"
+      try run("genesis resume $D/resumed.json --from $D/state --former $D/genesis.json \(trust)", on: devnet)
       let key = try run("key show $D/node0/identity.key --json", on: devnet)["publicKey"].text
       let settings = TemporaryFolder.contents(of: devnet.home(0) + "/novation.toml")
       let address = try #require(settings.firstMatch(of: /listen = "(127.0.0.1:\d+)"/)).1

@@ -20,7 +20,7 @@ final class ResumedDevnet {
     let script = #"""
       set -e; cd "$1"; node=$2; identity=${3:-$2/identity.key}
       "$0" export-state --config "$node/novation.toml" --out state >/dev/null
-      "$0" genesis resume resumed.json --from state --former genesis.json
+      "$0" genesis resume resumed.json --from state --former genesis.json --config "$node/novation.toml"
       address=$(sed -n 's/^listen = "\(127.0.0.1:[0-9]*\)"/\1/p' "$node/novation.toml" | head -n 1)
       "$0" genesis add resumed.json --validator a --key "$(sed -n 's/^public = //p' "$identity")" --address "$address"
       sed -i "s|$1/genesis.json|$1/resumed.json|; s|$node/identity.key|$identity|" "$node/novation.toml"

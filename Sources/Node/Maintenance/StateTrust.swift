@@ -1,0 +1,77 @@
+// What an operator has chosen to trust about an exported state (RESUME-2 of docs/spec/protocol/validators.md).
+
+public import Execution
+import Ledger
+import Node
+import Platform
+public import Primitives
+import Sodium
+import Storage
+
+/// Whoever writes a state file chooses everything in it, including its group key and its validators. So a state is checked only
+/// against what comes from elsewhere, and against each part of that which is given.
+public struct StateTrust: Sendable {
+  /// The identity keys of its validators are trusted, even if they have left since.
+  public var genesis: Genesis?
+  public var groupKey: PublicKey?
+  /// Of a stopped node, whose ledger is trusted.
+  public var configurationPath: String?
+  /// Values that the operator has from somebody who checked the state.
+  public var named: (block: Digest, stateRoot: Digest)?
+
+  public init(
+    genesis: Genesis? = nil, groupKey: PublicKey?, configurationPath: String?,
+    named: (block: Digest, stateRoot: Digest)?
+  ) {
+    self.genesis = genesis
+    self.groupKey = groupKey
+    self.configurationPath = configurationPath
+    self.named = named
+  }
+
+  /// Throws unless something is trusted, and all of that vouches for `state`. `name` is that of the state's file.
+  public func verify(_ state: ExportedState, name: String, chain: Digest) throws -> StateReport {
+    guard state.chain == chain else {
+      throw NodeError(
+        "\(name): the state belongs to chain \(state.chain.hex), not \(chain.hex); check the file and the chain ID")
+    }
+    var checks: [(String, ExportedState.Anchor)] = []
+    if let genesis { checks.append(("the genesis's validators", .genesis(genesis))) }
+    if let groupKey { checks.append(("the group key", .groupKey(groupKey))) }
+    if let configurationPath {
+      checks.append(("the ledger", try Self.anchor(for: state, name: name, inLedgerOf: configurationPath)))
+    }
+    if let named {
+      checks.append(("the given block and state root", .ledger(block: named.block, stateRoot: named.stateRoot)))
+    }
+    guard !checks.isEmpty else {
+      let key = state.group == nil ? "" : "--group-key with the chain's group key, or "
+      throw NodeError("nothing vouches for \(name): give \(key)\(ExportedState.otherAnchors)")
+    }
+    for (_, anchor) in checks {
+      if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError("\(name): \(fault)") }
+    }
+    return StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
+  }
+
+  private static func anchor(for state: ExportedState, name: String, inLedgerOf configurationPath: String) throws
+    -> ExportedState.Anchor
+  {
+    let node = try NodeSetup(configurationPath: configurationPath)
+    guard node.genesis.chain == state.chain else {
+      throw NodeError(
+        "the genesis of \(configurationPath) is not that of \(name): give a configuration of the state's own chain")
+    }
+    let store = try StateFile.openLedger(of: node)
+    defer { store.close() }
+    guard let own = try store.block(at: state.height) else {
+      throw NodeError(
+        """
+        the ledger of \(configurationPath) has no block \(state.height) of this chain, which \(name) names: run the \
+        node beside the other survivors until it has caught up, or give --block and --state-root instead, from \
+        operators whom you trust
+        """)
+    }
+    return .ledger(block: own.hash, stateRoot: own.stateRoot)
+  }
+}
