@@ -58,9 +58,10 @@ test-systemd: dist ## the package, the tarball and the Ansible role on a real sy
 
 ##@ Long searches and benchmarks
 
-soak: ## 30 minutes of validators under load, then 30 of all services, each with a fault every minute
+soak: ## two hours under load: faults of validators and of all services, then replacements and losses of quorum
 	@deploy/dev/soak.sh
 	@deploy/dev/soak.sh services
+	@deploy/dev/soak.sh replacements
 
 campaign: ## long hunts: simulated networks, disk images of crashes, fuzzing (see deploy/dev/campaign.sh)
 	@deploy/dev/campaign.sh

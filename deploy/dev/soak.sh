@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Networks under load, with a fault every minute (docs/spec/development/testing.md). `--help` lists the options.
+# Networks under load, with one fault after another (docs/spec/development/testing.md). `--help` lists the options.
 #
-#   deploy/dev/soak.sh             four validators with retention
-#   deploy/dev/soak.sh services    an anchor, a shard, a link, a private book and feeders
-#   deploy/dev/soak.sh damage      instead, one flipped bit in each of 200 copies of a network
+#   deploy/dev/soak.sh                 four validators with retention
+#   deploy/dev/soak.sh services        an anchor, a shard, a link, a private book and feeders
+#   deploy/dev/soak.sh replacements    validators that are replaced and lose their quorum, in the spread thread layout
+#   deploy/dev/soak.sh damage          instead, one flipped bit in each of 200 copies of a network
 #
 # Without --executable it builds this checkout. Paths are relative to the repository.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -18,7 +19,7 @@ done
 command -v setpriv >/dev/null || refuse "needs setpriv: apt-get install util-linux"
 
 script=soak.py
-if [ "${1:-}" = services ] || [ "${1:-}" = damage ]; then
+if [[ ${1:-} =~ ^(services|replacements|damage)$ ]]; then
   script=$1.py
   shift
 fi

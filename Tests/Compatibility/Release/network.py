@@ -150,6 +150,9 @@ class Receipt(NamedTuple):
 class Node:
     """The API of the node in a home directory."""
 
+    # Whether requests offer to keep their connection, as a client library's do. Only those take a node's direct path.
+    keeps_alive = False
+
     def __init__(self, home: Path) -> None:
         self.home = home
         self.name = home.name
@@ -161,9 +164,11 @@ class Node:
         connection.sock = socket.socket(socket.AF_UNIX)
         connection.sock.settimeout(seconds)
         connection.sock.connect(str(self.socket))
-        headers = {"Content-Type": kind, "Connection": "close"}
+        headers = {"Content-Type": kind, "Connection": "keep-alive" if self.keeps_alive else "close"}
         connection.request("GET" if body is None else "POST", path, body, headers)
-        return connection.getresponse()
+        # The response keeps the socket open for as long as it needs it.
+        with connection.sock:
+            return connection.getresponse()
 
     def request(
         self, path: str, body: bytes | None = None, kind: str = "application/json", seconds: float = 30

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from child import Child
-from network import Key, Node, Program
+from network import Key, Node, Program, wait
 
 
 class Validator(Node, Child):
@@ -54,24 +54,36 @@ class Cluster:
         ]
         # Never restarted, so that a leak has the whole run to show.
         self.survivor = self.validators[0]
+        # Every node that has run, with or without a seat.
+        self.nodes = list(self.validators)
 
     def key(self, name: str) -> Key:
         return Key(self.folder / "keys" / f"{name}.key")
 
-    def check_running(self) -> None:
+    def wait_until_ready(self) -> None:
+        def is_ready() -> bool:
+            self.check_running()
+            has_prices = self.survivor.get("/v1/instruments").get("instruments", [{}])[-1].get("markPrice")
+            return bool(has_prices) and all(validator.is_ready() for validator in self.validators)
+
+        wait("the validators to be ready", is_ready, pause=0.5)
         for validator in self.validators:
-            validator.check_running()
+            validator.healthy_since = time.monotonic()
+
+    def check_running(self) -> None:
+        for node in self.nodes:
+            node.check_running()
 
     def kill(self) -> None:
-        for validator in self.validators:
-            validator.kill()
+        for node in self.nodes:
+            node.kill()
 
     def alarming_log_lines(self) -> list[str]:
         """Errors, and accusations of a peer: no validator here is dishonest."""
         pattern = re.compile(r"\S+ (error|critical) |.*peer violated the protocol")
         return [
-            f"{validator.name}: {line}"
-            for validator in self.validators
-            for line in validator.log.read_text(errors="replace").splitlines()
+            f"{node.name}: {line}"
+            for node in self.nodes
+            for line in node.log.read_text(errors="replace").splitlines()
             if pattern.match(line)
         ]

@@ -16,7 +16,9 @@ from network import Failure, say
 
 
 class Harness:
-    def __init__(self, command: str, description: str, is_timed: bool = True) -> None:
+    def __init__(
+        self, command: str, description: str, is_timed: bool = True, minutes: float = 30, interval: float = 60
+    ) -> None:
         self.parser = argparse.ArgumentParser(prog=command, description=description.splitlines()[0])
         self._ranges: list[tuple[str, float, float]] = [("--seed", 0, 2**63)]
         add = self.parser.add_argument
@@ -24,8 +26,8 @@ class Harness:
         add("--seed", type=int, default=secrets.randbelow(10**6), help="of faults, load and prices (default: random)")
         add("--keep-files", action="store_true", help="keep logs, ledgers and samples of a run that passes, too")
         if is_timed:
-            self.add_number("--minutes", 30.0, 1, 10_000, "length of the run")
-            self.add_number("--interval", 60.0, 10, 600_000, "seconds from one fault to the next")
+            self.add_number("--minutes", float(minutes), 1, 10_000, "length of the run")
+            self.add_number("--interval", float(interval), 10, 600_000, "seconds from one fault to the next")
 
     def add_number(self, flag: str, default: float, least: float, most: float, meaning: str) -> None:
         self.parser.add_argument(flag, type=type(default), default=default, help=f"{meaning} (default: {default:g})")

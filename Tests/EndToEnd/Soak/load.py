@@ -77,11 +77,11 @@ class Load:
     # A transaction is valid for two minutes.
     PATIENCE = 100
 
-    def __init__(self, cluster: Cluster, on_receipt: Callable[[Acknowledgement], None]) -> None:
+    def __init__(self, cluster: Cluster, on_receipt: Callable[[Acknowledgement, Validator], None]) -> None:
         self._cluster, self._on_receipt = cluster, on_receipt
         self._payer, self._payee, self._maker, self._taker = map(cluster.key, ["alice", "bob", "maker1", "maker2"])
         self._future = Future(cluster.survivor)
-        self._avoided_until = dict.fromkeys(cluster.validators, 0.0)
+        self._avoided_until: dict[Validator, float] = {}
         self._lock = threading.Lock()
         self.threads = Background()
         self.expected = self.read_books(cluster.survivor)
@@ -118,7 +118,7 @@ class Load:
             ]
         )
         sent = time.monotonic()
-        receipt = self._submit(key.transaction(self._cluster.chain, action), generator)
+        node, receipt = self._submit(key.transaction(self._cluster.chain, action), generator)
         heard = time.monotonic()
         # The two traders only trade with each other, and the maker's order may be the one that takes.
         bought = total_lots(receipt["fills"]) * (1 if side == BUY else -1) * (1 if key is self._taker else -1)
@@ -130,10 +130,10 @@ class Load:
                 self.executed += 1
             else:
                 self.rejected += 1
-            self._on_receipt(Acknowledgement(Receipt.of(receipt), sent, heard))
+            self._on_receipt(Acknowledgement(Receipt.of(receipt), sent, heard), node)
         return generator.uniform(0.5, 1.5) * self.CLIENTS / rate - (heard - sent)
 
-    def _submit(self, transaction: bytes, generator: random.Random) -> Any:
+    def _submit(self, transaction: bytes, generator: random.Random) -> tuple[Validator, Any]:
         deadline = time.monotonic() + self.PATIENCE
         while time.monotonic() < deadline:
             node = self._choose(generator)
@@ -141,7 +141,7 @@ class Load:
                 "/v1/transactions?wait=final", transaction, "application/octet-stream", self.TIMEOUT
             )
             if status in (200, 422):
-                return json.loads(body)
+                return node, json.loads(body)
             require(status in (0, 429, 503), f"{node.name} answered a transaction with {status}: {body!r}")
             self._avoided_until[node] = time.monotonic() + self.TIMEOUT
             time.sleep(0.05)
@@ -150,7 +150,7 @@ class Load:
     def _choose(self, generator: random.Random) -> Validator:
         """Like a load balancer, it knows of a fault only from a failed request."""
         now = time.monotonic()
-        answering = [node for node, until in self._avoided_until.items() if until <= now]
+        answering = [node for node in self._cluster.validators if self._avoided_until.get(node, 0) <= now]
         return generator.choice(answering or self._cluster.validators)
 
     def _read(self, generator: random.Random) -> float:

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 from audit import Audit
-from cluster import Cluster
+from cluster import Cluster, Validator
 from faults import Fault, Injector, schedule
 from flatness import judge_flatness
 from harness import Harness
@@ -36,7 +36,7 @@ class Soak:
         self.group_key = cluster.survivor.status()["groupKey"]
         self.recoveries: list[float] = []
         self.audit = Audit(cluster.validators)
-        self.load = Load(cluster, self.audit.add)
+        self.load = Load(cluster, lambda acknowledgement, _: self.audit.add(acknowledgement))
         self.certificates = CertificateWatch(cluster.validators)
         self.began = time.monotonic()
         self.sampler = UsageSampler(cluster.validators, self.began, scratch / "usage.csv")
@@ -114,30 +114,37 @@ class Soak:
             return audit.pending == 0
 
         wait("every validator to store every acknowledged block", is_audited, pause=0.5)
-        books = {validator.name: load.read_books(validator) for validator in validators}
-        wrong = {name: found for name, found in books.items() if found != load.expected}
-        if wrong:
-            say(f"the clients expect {load.expected}, but found {wrong}")
-        height = max(validator.height() for validator in validators)
-        roots = {validator.root(height) for validator in validators}
-        statuses = [validator.status() for validator in validators]
         # A state sync restarts a node within its process.
         has_survived = self.cluster.survivor.status()["uptimeSeconds"] >= self.seconds
         return [
             Verdict("transactions executed", load.executed, None),
-            Verdict("trades", statuses[0]["totals"]["trades"], None),
+            Verdict("trades", self.cluster.survivor.status()["totals"]["trades"], None),
             # Orders are rejected while prices are stale. Many rejections would mean that the load tested little.
             Verdict("transactions rejected", load.rejected, load.executed // 20),
             Verdict("slowest receipt, with retries", load.slowest, None, "s"),
             Verdict("receipts confirmed, on all validators together", sum(audit.confirmed.values()), None),
             Verdict("receipts skipped by a state sync", sum(audit.skipped.values()), None),
             Verdict("receipts lost or changed", len(audit.lost), 0),
-            Verdict("validators whose balances or positions do not add up", len(wrong), 0),
-            Verdict(f"diverging state roots at height {height}", len(roots) - 1, 0),
-            Verdict("validators with another group key", sum(s["groupKey"] != self.group_key for s in statuses), 0),
-            Verdict("validators that lost their seat", sum(s["role"] != "validator" for s in statuses), 0),
+            *compare_validators(validators, load, self.group_key),
             Verdict(f"restarts of {self.cluster.survivor.name}", int(not has_survived), 0),
         ]
+
+
+def compare_validators(validators: list[Validator], load: Load, group_key: str) -> list[Verdict]:
+    """Compares each with the books of a load that has ended, and with the others."""
+    books = {validator.name: load.read_books(validator) for validator in validators}
+    wrong = {name: found for name, found in books.items() if found != load.expected}
+    if wrong:
+        say(f"the clients expect {load.expected}, but found {wrong}")
+    height = max(validator.height() for validator in validators)
+    roots = {validator.root(height) for validator in validators}
+    statuses = [validator.status() for validator in validators]
+    return [
+        Verdict("validators whose balances or positions do not add up", len(wrong), 0),
+        Verdict(f"diverging state roots at height {height}", len(roots) - 1, 0),
+        Verdict("validators with another group key", sum(s["groupKey"] != group_key for s in statuses), 0),
+        Verdict("validators that lost their seat", sum(s["role"] != "validator" for s in statuses), 0),
+    ]
 
 
 def retention(options: argparse.Namespace, is_by_size: bool) -> dict[str, object]:
@@ -155,15 +162,7 @@ def start(cluster: Cluster, options: argparse.Namespace) -> None:
         validator.set_ledger_options({"history": "pruned", **limit})
         validator.start()
         say(f"started {validator.name} with {', '.join(f'{name} = {value}' for name, value in limit.items())}")
-
-    def is_ready() -> bool:
-        cluster.check_running()
-        has_prices = cluster.survivor.get("/v1/instruments").get("instruments", [{}])[-1].get("markPrice")
-        return bool(has_prices) and all(validator.is_ready() for validator in cluster.validators)
-
-    wait("the validators to be ready", is_ready, pause=0.5)
-    for validator in cluster.validators:
-        validator.healthy_since = time.monotonic()
+    cluster.wait_until_ready()
     say(f"all are ready; {cluster.survivor.name} is never restarted")
 
 
