@@ -3,6 +3,7 @@
 import hashlib
 import http.client
 import json
+import os
 import re
 import secrets
 import socket
@@ -100,6 +101,9 @@ class Program:
     def __init__(self, path: Path, home: Path) -> None:
         self.path = path.resolve()
         self.environment = {"HOME": str(home), "XDG_DATA_HOME": str(home), "PATH": "/usr/bin:/bin", "NO_COLOR": "1"}
+        # So that one host can test either layout of a node's threads.
+        if processors := os.environ.get("NOVATION_PROCESSORS"):
+            self.environment["NOVATION_PROCESSORS"] = processors
 
     def attempt(self, *arguments: object, text: str = "", seconds: float = 120) -> subprocess.CompletedProcess[str]:
         return subprocess.run(

@@ -21,6 +21,8 @@ ROOT = Path(__file__).resolve().parents[3]
 PATIENCE = 180
 # What an order meets when the nodes get no processor time for a few seconds.
 DELAYS = ("stalePrice", "noMark", "expired")
+# For the nodes' environment, so that one host can test either layout of their threads.
+LAYOUT = {name: value for name, value in os.environ.items() if name == "NOVATION_PROCESSORS"}
 
 
 def until(find: Callable[[], T | None], what: str) -> T:
@@ -78,7 +80,7 @@ class Devnet:
             shutil.rmtree(self.folder)
 
     def command(self, *arguments: str | Path) -> str:
-        environment = {"HOME": str(self.folder), "NOVATION_ASSERTIONS": "1"}
+        environment = {"HOME": str(self.folder), "NOVATION_ASSERTIONS": "1", **LAYOUT}
         return run(os.environ["NOVATION_EXECUTABLE"], *arguments, env=environment)
 
     def key_file(self, name: str) -> Path:

@@ -11,7 +11,7 @@ import unittest
 from decimal import Decimal
 from pathlib import Path
 
-from local_network import PATIENCE, ROOT, Devnet, execute, require_optimised, run, until
+from local_network import LAYOUT, PATIENCE, ROOT, Devnet, execute, require_optimised, run, until
 from novation import Fill, Place
 from test_examples import ENVIRONMENT, PACKAGE, pip
 
@@ -106,6 +106,7 @@ class CcxtExampleTests(unittest.TestCase):
             "PYTHONDONTWRITEBYTECODE": "1",
             "HOME": str(folder),
             "D": f"{folder}/d",
+            **LAYOUT,
         }
         # The test waits for the quotes where the reader sleeps.
         wait = "until [[ $(novation book BTC-22APR26-100000-P --json) = *price* ]]; do kill -0 $!; sleep 0.2; done"

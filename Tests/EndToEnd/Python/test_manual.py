@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from local_network import ROOT, require_optimised, run
+from local_network import LAYOUT, ROOT, require_optimised, run
 
 
 class ManualTests(unittest.TestCase):
@@ -31,6 +31,7 @@ class ManualTests(unittest.TestCase):
             "PYTHONDONTWRITEBYTECODE": "1",
             "HOME": str(folder),
             "D": f"{folder}/d",
+            **LAYOUT,
         }
         # The test waits for the quotes where the reader sleeps.
         wait = "until [[ $(novation book BTC-22APR26-100000-P --json) = *price* ]]; do kill -0 $!; sleep 0.2; done"

@@ -30,7 +30,7 @@ final class ForegroundNode {
     posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
     let words: [String] = [program, "start", "--config", configuration]
     let arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
-    let variables: [UnsafeMutablePointer<CChar>?] = [strdup(Program.assertions), nil]
+    let variables: [UnsafeMutablePointer<CChar>?] = Program.commonVariables.map { strdup($0) } + [nil]
     defer { for argument in arguments + variables { free(argument) } }
     var child: pid_t = 0
     let error: Int32 = posix_spawn(&child, program, &actions, &attributes, arguments, variables)

@@ -16,20 +16,19 @@ enum Program {
 
   static var exists: Bool { path != nil }
 
-  /// In the environment of every process that a test starts, so that nodes check their invariants.
-  static let assertions: String = "NOVATION_ASSERTIONS=1"
+  /// In the environment of every process that a test starts. Nodes check their invariants, and get the tests' own
+  /// `NOVATION_PROCESSORS`, so that one host can test either layout of a node's threads.
+  static let commonVariables: [String] =
+    ["NOVATION_ASSERTIONS=1"]
+    + (ProcessInfo.processInfo.environment["NOVATION_PROCESSORS"].map { ["NOVATION_PROCESSORS=\($0)"] } ?? [])
 
   /// In the environment of every feeder that a test starts, so that none can reach a real venue whatever its configuration
   /// says. An invalid proxy fails a request before its host is looked up, and does not apply to loopback addresses.
   static let loopbackOnly: String = "ALL_PROXY=forbidden://"
 
-  /// The tests' own `NOVATION_PROCESSORS`, so that one host can run them against either layout of a node's threads.
-  private static let processors: [String] =
-    ProcessInfo.processInfo.environment["NOVATION_PROCESSORS"].map { ["NOVATION_PROCESSORS=\($0)"] } ?? []
-
   /// The variables that every run with these arguments gets.
   private static func variables(for arguments: [String]) -> [String] {
-    [assertions] + processors + (arguments.contains(["oracle", "feed"]) ? [loopbackOnly] : [])
+    commonVariables + (arguments.contains(["oracle", "feed"]) ? [loopbackOnly] : [])
   }
 
   /// A process that runs the executable with assertions on; not started yet.

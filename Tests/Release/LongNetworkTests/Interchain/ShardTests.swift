@@ -55,7 +55,7 @@ extension NetworkTests {
     func theDemoMovesASpreadAndSurvivesAForgedCheckpoint() throws {
       let executable = try #require(Program.path)
       let result = Program.runTool(
-        ["NOVATION_EXECUTABLE=\(executable)", Program.assertions, Package.path("deploy/dev/demo-interchain.py")],
+        ["NOVATION_EXECUTABLE=\(executable)", Package.path("deploy/dev/demo-interchain.py")],
         seconds: 4 * Timeout.hang)
       #expect(result.code == 0, "\(result.output.suffix(3000))\n\(result.error.suffix(2000))")
       #expect(result.output.contains("checked: every payment is exact to the micro-dollar"))

@@ -108,7 +108,8 @@ private final class Shell {
     guard !command.hasSuffix(" &") else {
       let process = Process()
       process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-      process.arguments = ["-i", Program.assertions, "bash", "-c", "\(setting)exec \(command.dropLast()) 2>>log"]
+      process.arguments =
+        ["-i"] + Program.commonVariables + ["bash", "-c", "\(setting)exec \(command.dropLast()) 2>>log"]
       try process.run()
       background.append(process)
       return ""

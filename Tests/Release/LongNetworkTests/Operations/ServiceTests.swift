@@ -92,9 +92,8 @@ extension NetworkTests {
         let process = Process()
         let asNobody = ["/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", program]
         let words = (geteuid() == 0 ? asNobody : [program]) + arguments
-        process.executableURL = URL(fileURLWithPath: words[0])
-        process.arguments = Array(words.dropFirst())
-        process.environment = ["HOME": folder.directory, "PATH": "/usr/bin:/bin", "NOVATION_ASSERTIONS": "1"]
+        process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
+        process.arguments = ["-i", "HOME=\(folder.directory)", "PATH=/usr/bin:/bin"] + Program.commonVariables + words
         // Foundation waits for what the child inherited, too: this ends only if the nodes hold nothing of it.
         folder.write("output", "")
         process.standardOutput = FileHandle(forWritingAtPath: folder.path("output"))

@@ -22,9 +22,10 @@ extension NetworkTests {
       let devnet = try Devnet(["--observers", "1"], nodes: 5, environment: ["NOVATION_PROCESSORS=8"])
       defer { devnet.tearDown() }
       try #require(devnet.log(0).contains("threads=spread"), devnet.logs())
-      // It comes back with the layout of this host.
       try #require(devnet.signal(SIGKILL, 3))
-      try #require(devnet.restart(3).code == 0, devnet.logs())
+      let restart = ["devnet", "restart", "--dir", devnet.directory, "--node", "3"]
+      let restarted = Program.run(restart, home: devnet.folder.directory, environment: ["NOVATION_PROCESSORS=1"])
+      try #require(restarted.code == 0 && devnet.log(3).contains("threads=compact"), devnet.logs())
 
       let future = try devnet.future()
       let load = Load(

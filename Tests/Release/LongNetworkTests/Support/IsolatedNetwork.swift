@@ -132,7 +132,7 @@ final class IsolatedNetwork {
     let process: Process = Process()
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     // The threads of the test runner block signals, and a child would inherit that.
-    process.arguments = ["--default-signal", Program.assertions] + command
+    process.arguments = ["--default-signal"] + Program.commonVariables + command
     process.standardOutput = FileHandle.nullDevice
     process.standardError = FileHandle(forWritingAtPath: log)
     try process.run()

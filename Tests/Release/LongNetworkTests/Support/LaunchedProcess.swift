@@ -21,7 +21,7 @@ final class LaunchedProcess {
     logPath = name + ".log"
     manager = isManaged ? NotifySocket(path: name + ".notify") : nil
     _ = FileManager.default.createFile(atPath: logPath, contents: nil)
-    let variables = [Program.assertions, Program.loopbackOnly, "HOME=\(folder.directory)"]
+    let variables = Program.commonVariables + [Program.loopbackOnly, "HOME=\(folder.directory)"]
     let program = URL(fileURLWithPath: try #require(Program.path)).path
     process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     // The threads of the test runner block signals, and a child would inherit that.

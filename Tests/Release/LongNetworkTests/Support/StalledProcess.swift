@@ -35,7 +35,7 @@ final class StalledProcess {
     // An empty signal mask, in place of that of the test's thread.
     posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
     let words: [UnsafeMutablePointer<CChar>?] = ([program] + arguments).map { strdup($0) } + [nil]
-    let variables: [UnsafeMutablePointer<CChar>?] = (environment + [Program.assertions]).map { strdup($0) } + [nil]
+    let variables: [UnsafeMutablePointer<CChar>?] = (environment + Program.commonVariables).map { strdup($0) } + [nil]
     defer { for word in words + variables { free(word) } }
     var child: pid_t = 0
     try #require(posix_spawn(&child, program, &actions, &attributes, words, variables) == 0)
