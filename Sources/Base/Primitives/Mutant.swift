@@ -82,6 +82,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   case successionWithoutQuorum, epochIgnoresTime
   // Validator changes, healing and attestation keys.
   case newcomerNotAwaited, hastyResharingCounts, handoverDuringLock, failingChangeGoesFirst, changeSilencesValidators
+  case unfitMemberProves, refusalUnsigned, stayerLeftOutAtOnce, replayedKeyEndsDoubt, successorsUnrepaired
   case healingIgnoresOperators, healingIgnoresLikeness, attestationKeyCountsTwice, attestationKeyReverses
   // Sealed orders.
   case bundleReleasedOnNotarization, sealLabelUnbound, pricesBeforeBatch, batchAtOpeningTime

@@ -287,7 +287,7 @@ public struct ValidatorGovernance: StateTables {
     let standby = record.change.newcomer?.key
     var failure: ChangeFailure = .resharingFailed
     switch steps.first {
-    case .failAttempt(.absent(let keys)) where keys.contains(where: { $0 == standby }): failure = .absent(keys)
+    case .failAttempt(let reason) where reason.absentees.contains(where: { $0 == standby }): failure = reason
     case .failAttempt, .retry: return
     default: break
     }

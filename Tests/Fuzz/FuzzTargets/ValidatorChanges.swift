@@ -21,7 +21,7 @@ extension FuzzTarget {
   static var changeOutcomes: [ChangeOutcome] {
     let failures: [ChangeFailure] = [
       .absent([Market.authority]), .tooFewDealings, .resharingFailed, .withdrawn, .superseded(by: 2), .proposerLeft,
-      .noLongerFits, .keyJailed,
+      .noLongerFits, .keyJailed, .cannotVote(Market.authority, .wrongClock),
     ]
     return ([.inForce, .retrying(failures[0])] + failures.map(ChangeOutcome.State.dropped)).map {
       ChangeOutcome(1, promptChanges[0], cause: .proposal, wasApproved: true, state: $0, at: 9)

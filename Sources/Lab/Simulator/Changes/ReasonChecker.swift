@@ -43,6 +43,9 @@ struct ReasonChecker {
       return keys.allSatisfy { key in
         wasSilent(key, in: ceremony, simulation) && !troubles.wasWell(key, since: record?.scheduledAt ?? 0, simulation)
       }
+    case .cannotVote(let key, _):
+      guard let ceremony = resharing?.ceremony, wasSilent(key, in: ceremony, simulation) else { return false }
+      return !troubles.wasWell(key, since: record?.scheduledAt ?? 0, simulation)
     case .tooFewDealings:
       guard let resharing else { return false }
       let ceremony = resharing.ceremony

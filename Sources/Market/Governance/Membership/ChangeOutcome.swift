@@ -84,6 +84,17 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
   case noLongerFits
   /// The key that it would bring in is barred (J5).
   case keyJailed
+  /// The new set needed the member with this identity key, which has said that it could not vote (CHANGE-9).
+  case cannotVote(PublicKey, VotingObstacle)
+
+  /// The members of the new set that it blames.
+  public var absentees: [PublicKey] {
+    switch self {
+    case .absent(let keys): keys
+    case .cannotVote(let key, _): [key]
+    case .tooFewDealings, .resharingFailed, .withdrawn, .superseded, .proposerLeft, .noLongerFits, .keyJailed: []
+    }
+  }
 
   public func encode(to writer: inout WireWriter) {
     switch self {
@@ -99,6 +110,10 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
     case .proposerLeft: writer.write(UInt8(5))
     case .noLongerFits: writer.write(UInt8(6))
     case .keyJailed: writer.write(UInt8(7))
+    case .cannotVote(let key, let obstacle):
+      writer.write(UInt8(8))
+      writer.write(key)
+      writer.write(obstacle)
     }
   }
 
@@ -112,6 +127,9 @@ public enum ChangeFailure: Hashable, Sendable, WireCodable {
     case 5: self = .proposerLeft
     case 6: self = .noLongerFits
     case 7: self = .keyJailed
+    case 8:
+      try reader.require(version: 6)
+      self = .cannotVote(try reader.readBytes32(), try VotingObstacle(from: &reader))
     default: throw reader.invalid("failure of a change")
     }
   }

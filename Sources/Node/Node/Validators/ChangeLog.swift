@@ -85,7 +85,7 @@ extension ChangeFailure {
     switch self {
     case .withdrawn, .superseded: true
     case .noLongerFits: cause == .health
-    case .absent, .tooFewDealings, .resharingFailed, .proposerLeft, .keyJailed: false
+    case .absent, .tooFewDealings, .resharingFailed, .proposerLeft, .keyJailed, .cannotVote: false
     }
   }
 }

@@ -26,7 +26,7 @@ extension ChangeOutcomeDocument {
     let wording = FailureWording(failure: failure, outcome: outcome, names: names.within(outcome.change))
     reason = wording.reason
     explanation = wording.explanation
-    absent = wording.absentKeys.map(wording.names.label)
+    absent = failure.absentees.map(wording.names.label)
   }
 }
 
@@ -45,10 +45,9 @@ private struct FailureWording {
     case .proposerLeft: "proposerLeft"
     case .noLongerFits: "noLongerFits"
     case .keyJailed: "keyJailed"
+    case .cannotVote: "cannotVote"
     }
   }
-
-  var absentKeys: [PublicKey] { if case .absent(let keys) = failure { keys } else { [] } }
 
   var explanation: String {
     switch failure {
@@ -69,6 +68,8 @@ private struct FailureWording {
     case .noLongerFits:
       "It no longer fits the set, which has changed or lacks a change that this one needed. Propose it again if it is still wanted."
     case .keyJailed: "The key that it would bring in is barred for an offence. Use another key."
+    case .cannotVote(let key, let obstacle):
+      "The new set needs \(absentee(key)), which cannot vote because \(obstacle.cause). \(obstacle.remedy) \(nextStep)"
     }
   }
 

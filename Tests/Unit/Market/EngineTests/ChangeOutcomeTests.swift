@@ -133,7 +133,7 @@ import Wire
   @Test func `CHANGE-6: outcomes survive their bytes, and are refused when cut short`() throws {
     let failures: [ChangeFailure] = [
       .absent([key(1), key(2)]), .tooFewDealings, .resharingFailed, .withdrawn, .superseded(by: .max), .proposerLeft,
-      .noLongerFits, .keyJailed,
+      .noLongerFits, .keyJailed, .cannotVote(key(1), .observerRole),
     ]
     for state in [.inForce, .retrying(.tooFewDealings)] + failures.map(ChangeOutcome.State.dropped) {
       let outcome = ChangeOutcome(7, addition, cause: .health, wasApproved: true, state: state, at: 9)
