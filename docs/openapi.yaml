@@ -1797,7 +1797,7 @@ paths:
       x-listeners: [socket]
       tags: [writes]
       summary: "Submit feeder prices for this validator to sign, as JSON lines"
-      description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. It may add sources, and a surface surfaceTime, for the status and the metrics. Each line is validated separately. Lines that are malformed, unlisted, stale, early or wild (outliers) are rejected and counted. At most 1024 lines."
+      description: "A line is {underlying, price, time} for an index, or {underlying, expiry, forward, volatilities, time} for a surface of nine volatilities. It may add sources, and a surface surfaceTime, for the status and the metrics. Each line is validated separately. Lines that are malformed, unlisted, stale, early or wild (outliers) are rejected and counted. At most 1024 lines. A node in the validator role takes them before it has a seat too, and publishes none until then."
       requestBody:
         required: true
         content:
@@ -2463,15 +2463,62 @@ components:
         plateauBytes:
           type: [integer, "null"]
           description: "The file size at which retention stops growth; null without retention, or if that size exceeds the limit."
+    SafetyConcerns:
+      type: array
+      items:
+        type: object
+        required: [kind, reason]
+        properties:
+          kind:
+            type: string
+            description: "blocks, proofs, prices, gateways, services or standing. A later release may add words."
+          reason:
+            type: string
+            description: "The wording may change."
     SafeToStop:
       type: object
-      description: "Whether the other validators keep the voting quorum and the signing threshold without this node."
+      description: "Whether the other validators keep blocks, proofs and prices going without this node. It is safe if there is no obstacle. Releases before 0.6.0 give neither list, and ignore prices."
       required: [safe, reason]
       properties:
         safe:
           type: boolean
         reason:
           type: string
+          description: "The first obstacle, or why it is safe."
+        obstacles:
+          $ref: "#/components/schemas/SafetyConcerns"
+        warnings:
+          $ref: "#/components/schemas/SafetyConcerns"
+    Healing:
+      type: object
+      description: "Whether a standby could replace a validator that fails. Absent without a group key, with fewer than four validators, and while the node catches up. An observer knows only the chain's word about other nodes."
+      required: [readyStandbys, warning, standbys]
+      properties:
+        readyStandbys:
+          type: integer
+        warning:
+          type: [string, "null"]
+          description: "Says that no standby is ready, and what to do; null while one is."
+        standbys:
+          type: array
+          items:
+            type: object
+            required: [name, publicKey, state, ready, obstacles, warnings]
+            properties:
+              name:
+                type: string
+              publicKey:
+                type: string
+              state:
+                type: string
+                description: "The chain's word: nominated, standby, resting or ready."
+              ready:
+                type: boolean
+                description: "Whether it could fill a seat now, which is so if there is no obstacle."
+              obstacles:
+                $ref: "#/components/schemas/SafetyConcerns"
+              warnings:
+                $ref: "#/components/schemas/SafetyConcerns"
     Status:
       type: object
       required: [chainId, name, network, height, view, epoch, stateRoot, groupKey, groupKeyGeneration, role, index, standby, syncing, sync, peers, observers, validators, quorum, finality, certifiedHeight, storedHeight, totals, marketTime, clockRate, uptimeSeconds, version, protocolVersion, newestProtocolVersion, upgrade, underlyings, marketWarnings, warnings, consistency]
@@ -2563,11 +2610,13 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/MarketChange"
-        # A trading listener leaves out shares, safeToStop and ledger.
+        # A trading listener leaves out shares, safeToStop, healing and ledger.
         shares:
           $ref: "#/components/schemas/Shares"
         safeToStop:
           $ref: "#/components/schemas/SafeToStop"
+        healing:
+          $ref: "#/components/schemas/Healing"
         ledger:
           $ref: "#/components/schemas/LedgerForecast"
         sealing:
@@ -4878,6 +4927,27 @@ components:
         change:
           description: "What is proposed or approved."
           $ref: "#/components/schemas/ChangeForecast"
+        safety:
+          type: object
+          description: "For a change that moves a seat: what it would cost in blocks, proofs, prices and gateways. The chain does not enforce this, so it is no part of code."
+          required: [obstacles, warnings]
+          properties:
+            obstacles:
+              $ref: "#/components/schemas/SafetyConcerns"
+            warnings:
+              $ref: "#/components/schemas/SafetyConcerns"
+        equalChanges:
+          type: array
+          description: "For a proposal: the pending changes that ask for the same, the approved ones first, and then the oldest. Empty for a payment or a correction."
+          items:
+            type: object
+            required: [id, isOwn]
+            properties:
+              id:
+                type: integer
+              isOwn:
+                type: boolean
+                description: "Whether the signer has proposed it."
         code:
           type: ["string", "null"]
           description: "A rejection code as in a receipt; notActive if the change needs an upgrade first; notConnected or notSynced if the node with the change's new key is not yet following the chain (before protocol version 5, only for a proposed addition); aheadOfAnchor, notInstalled, notBonded or anchorUnknown if the change could close a shard; null if the action would be accepted."

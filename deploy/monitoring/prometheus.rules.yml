@@ -121,6 +121,22 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees one operator with more seats than may be faulty"
           description: "`novation status` names the operator. Replace one of its validators with another operator's."
+      - alert: NovationNoStandbyReady
+        # A standby may be connected to only some validators, so the word of one is enough.
+        expr: max by (job) (novation_standbys_ready) == 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "No standby is ready to replace a validator that fails"
+          description: "`novation status` on a validator says what each standby lacks. Nominate one, or start its node and its feeder."
+      - alert: NovationGatewayAllowanceLost
+        # One validator that is down takes only its own part of the allowance with it.
+        expr: novation_gateway_allowance < max_over_time(novation_gateway_allowance[1d]) / 2
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has lost most of its gateway allowance"
+          description: "Validators are down, or new ones do not name this gateway in network.gateways."
       - alert: NovationOutdated
         expr: novation_outdated == 1
         labels: { severity: ticket }

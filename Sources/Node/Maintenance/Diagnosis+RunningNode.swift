@@ -9,7 +9,7 @@ extension Diagnosis {
   /// The warnings of a status that are findings, by how they begin.
   private static let checksOfWarnings: [(check: String, prefix: String)] = [
     ("scrub", Scrubber.damagePrefix), ("pruning", PruningWatch.prefix), ("links", ShareReport.cutLinksPrefix),
-    ("listeners", WaitingListeners.warningPrefix),
+    ("listeners", WaitingListeners.warningPrefix), ("address", NodeWarnings.unpublishedPortPrefix),
   ]
 
   /// Adds what only a running node knows.

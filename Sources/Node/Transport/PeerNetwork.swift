@@ -183,7 +183,7 @@ public final class PeerNetwork: @unchecked Sendable {
   private func tellGate() { gate.expect(expected.union(keys.compactMap(\.self))) }
 
   var ownKey: AgreementPublicKey { agreementKey.publicKey }
-  var validatorCount: Int { members.count }
+  public var validatorCount: Int { members.count }
   /// Validators with whom there is a session.
   public var connectedCount: Int { members.indices.count(where: isConnected) }
   /// Those of them that speak: a session with a machine that has stopped stays open.
@@ -192,6 +192,8 @@ public final class PeerNetwork: @unchecked Sendable {
     return sessions.prefix(validatorCount).count { $0.map { $0.heardAt > since } ?? false }
   }
   public func isConnected(_ peer: Int) -> Bool { sessions.indices.contains(peer) && sessions[peer]?.isSilent == false }
+  /// Whether some peer has dialled this node, and is still connected.
+  public var hasInboundSession: Bool { sessions.contains { $0.map { $0.isUp && $0.dialled == nil } ?? false } }
   /// The newest version of the protocol that a peer runs; nil without a session.
   public func newestVersion(of peer: Int) -> ProtocolVersion? {
     sessions.indices.contains(peer) ? sessions[peer]?.newestVersion : nil

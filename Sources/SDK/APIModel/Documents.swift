@@ -204,6 +204,8 @@ public struct StatusDocument: Codable, Sendable {
   /// Absent in the answers of a version 1 release, like `safeToStop`.
   public var shares: SharesDocument?
   public var safeToStop: SafeToStopDocument?
+  /// Absent where no rule replaces a validator, while the node catches up, and in the answers of releases before 0.6.0.
+  public var healing: HealingDocument?
   /// Absent as well if the ledger cannot be read.
   public var ledger: LedgerForecast?
   /// Absent in the answers of a version 1 release.

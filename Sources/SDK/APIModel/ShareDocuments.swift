@@ -1,4 +1,4 @@
-// The members of `/v1/status` about key shares and stopping the node.
+// The member of `/v1/status` about key shares.
 
 /// The `shares` member of `/v1/status`.
 public struct SharesDocument: Codable, Sendable {
@@ -23,16 +23,5 @@ public struct SharesDocument: Codable, Sendable {
     self.noSpare = noSpare
     self.certificateAgeSeconds = certificateAgeSeconds
     self.certificatesStale = certificatesStale
-  }
-}
-
-/// The `safeToStop` member of `/v1/status`.
-public struct SafeToStopDocument: Codable, Sendable {
-  public var safe: Bool
-  public var reason: String
-
-  public init(safe: Bool, reason: String) {
-    self.safe = safe
-    self.reason = reason
   }
 }

@@ -388,6 +388,37 @@ tests:
               description: "`novation status` names the operator. Replace one of its validators with another operator's."
       - { eval_time: 16m, alertname: NovationConcentratedSeats, exp_alerts: [] }
 
+  - name: the only standby, which one validator never saw, takes a seat
+    interval: 1m
+    input_series:
+      - { series: 'novation_standbys_ready{job="novation",instance="a"}', values: '1x19 0x19 1' }
+      - { series: 'novation_standbys_ready{job="novation",instance="b"}', values: '0x40' }
+    alert_rule_test:
+      - { eval_time: 34m, alertname: NovationNoStandbyReady, exp_alerts: [] }
+      - eval_time: 36m
+        alertname: NovationNoStandbyReady
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation }
+            exp_annotations:
+              summary: "No standby is ready to replace a validator that fails"
+              description: "`novation status` on a validator says what each standby lacks. Nominate one, or start its node and its feeder."
+      - { eval_time: 40m, alertname: NovationNoStandbyReady, exp_alerts: [] }
+
+  - name: validators are replaced by nodes that do not name the gateway, while another observer never was one
+    interval: 1m
+    input_series:
+      - { series: 'novation_gateway_allowance{job="novation",instance="a"}', values: '20000 15000x9 5000x9' }
+      - { series: 'novation_gateway_allowance{job="novation",instance="b"}', values: '0x20' }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: NovationGatewayAllowanceLost, exp_alerts: [] }
+      - eval_time: 17m
+        alertname: NovationGatewayAllowanceLost
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation, instance: a }
+            exp_annotations:
+              summary: "a has lost most of its gateway allowance"
+              description: "Validators are down, or new ones do not name this gateway in network.gateways."
+
   - name: an upgrade is decided
     interval: 1m
     input_series:

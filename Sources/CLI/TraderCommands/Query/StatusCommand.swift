@@ -29,6 +29,10 @@ enum StatusView {
     for warning in ["priceWarnings", "warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }
+    // A test network is not meant to last, so there only the line about the standbys says it.
+    if let warning = status["healing"]?["warning"]?.string, status.text("network") != "test" {
+      warnings += style(.yellow, "warning:") + " " + printable(warning) + "\n"
+    }
     var facts = Facts(showsCents: true)
     let network = [status.text("name"), status.text("network")].filter { !$0.isEmpty }.joined(separator: ", ")
     facts.add("network", network.isEmpty ? nil : network)
@@ -46,6 +50,7 @@ enum StatusView {
     facts.add("sealing", sealing(status["sealing"]))
     terms.addFallback(to: &facts)
     facts.add("peers", peers(status))
+    if let healing = status["healing"] { facts.add("standbys", standbys(healing)) }
     facts.add("finality", finality(status))
     addTotals(status, to: &facts)
     terms.addViewCounts(to: &facts)
@@ -109,6 +114,15 @@ enum StatusView {
         ? "signals readiness automatically, once per epoch"
         : "not ready: run `novation validator rejoin`"
     }
+  }
+
+  /// Names those that are ready, and what each of the others lacks first.
+  private static func standbys(_ healing: JSONValue) -> TextTable.Cell {
+    let all = healing["standbys"]?.array ?? []
+    let ready = all.filter { $0["ready"]?.bool == true }.map { $0.text("name") }
+    let concerns = all.compactMap { ($0["obstacles"]?.array?.first ?? $0["warnings"]?.array?.first)?.text("reason") }
+    let summary = ready.isEmpty ? "none ready" : "\(ready.count) ready (\(ready.joined(separator: ", ")))"
+    return TextTable.Cell(printable(([summary] + concerns).joined(separator: "; ")), ready.isEmpty ? .yellow : nil)
   }
 
   private static func state(_ status: JSONValue) -> TextTable.Cell {

@@ -20,6 +20,7 @@ public enum NodeWarnings {
       connections(
         connected: host.connectedPeers, validators: replica.committee.n, quorum: replica.committee.quorum,
         isObserver: replica.index == nil, followsObserver: replica.followsObserver || replica.followsLaterPeers),
+      unpublishedPort(replica, host),
       replica.consensus.isAmnesiac
         ? "votes withheld because the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
       host.isStarted
@@ -54,6 +55,29 @@ public enum NodeWarnings {
       "\(home)/ledger/\($0) is a quarantined damaged ledger: run `novation doctor`"
     }
     return [disk(free: DiskSpace.left(home: home))].compactMap { $0 } + quarantined
+  }
+
+  /// How the warning of `unpublishedPort` begins.
+  public static let unpublishedPortPrefix: String = "this node does not listen on its published port"
+
+  /// For a validator or a standby. A peer that has dialled this node shows that the published port is forwarded to its own.
+  public static func unpublishedPort(_ replica: Replica, _ host: ReplicaHost) -> String? {
+    guard !replica.isBehind, let listener = host.listener, !listener.isReached else { return nil }
+    let seat = replica.members.first { $0.key == host.identityKey }
+    return (seat ?? replica.standby?.validator).flatMap {
+      unpublishedPort(listener.port, of: $0, isSeated: seat != nil)
+    }
+  }
+
+  public static func unpublishedPort(_ port: Int, of node: Validator, isSeated: Bool) -> String? {
+    guard port != Int(node.port) else { return nil }
+    let actual = SocketAddressText(host: node.host, port: UInt16(clamping: port))
+    let remedy =
+      isSeated
+      ? "run `novation validator propose address \(node.name) \(actual)`"
+      : "dismiss this standby and nominate it at \(actual)"
+    return "\(unpublishedPortPrefix): peers dial \(SocketAddressText(host: node.host, port: node.port)), but "
+      + "network.listen has port \(port); unless that port is forwarded, change the setting back, or \(remedy)"
   }
 
   /// RESUME-7

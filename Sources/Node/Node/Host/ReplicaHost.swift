@@ -101,6 +101,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   /// How far this machine's clock was ahead of the newest block's time when that became final here.
   private(set) var clockLead: Int64?
   private var faultLines = LogLimit()
+  private(set) var seats: SeatBoard = SeatBoard()
+  private var declineLines: LogLimit = LogLimit(interval: Duration64.minute)
   private var knownUpgrade: Upgrade?
   private var removals: RemovalLog = RemovalLog()
   public private(set) var changeLog: ChangeLog = ChangeLog()
@@ -206,6 +208,14 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public func isConnected(_ peer: Int) -> Bool { network?.isConnected(peer) ?? false }
   /// The number of a connected node that is no validator.
   public func observer(_ key: AgreementPublicKey) -> ValidatorIndex? { network?.observer(key) }
+  /// Nil until the start, like `listener`.
+  var identityKey: PublicKey? { network?.configuration.identity.publicKey }
+  /// The port of `network.listen`, and whether a peer is connected through it.
+  var listener: (port: Int, isReached: Bool)? { network.map { ($0.configuration.listenPort, $0.hasInboundSession) } }
+  /// Whether a connected peer runs a release that sends no seat reports.
+  func predatesSeatReports(_ peer: ValidatorIndex) -> Bool {
+    network?.newestVersion(of: Int(peer)).map { $0 < SeatReport.minimumVersion } ?? false
+  }
   public var traffic: [PeerTraffic] { network?.traffic ?? [] }
   public var observerTraffic: PeerTraffic { network?.observerTraffic ?? PeerTraffic() }
   public var streams: Int { hub.count }
@@ -242,14 +252,42 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
 
   public func mustStop(_ reason: String) { halt(reason) }
 
-  public func peerConnected(_ peer: ValidatorIndex) { feed(.connected(peer)) }
+  public func peerConnected(_ peer: ValidatorIndex) {
+    seats.forget(peer)
+    if let report = seats.own, Int(peer) < network?.validatorCount ?? 0 {
+      network?.send(report.wireBytes, to: Int(peer), minimumVersion: SeatReport.minimumVersion)
+    }
+    feed(.connected(peer))
+  }
   public func peerDisconnected(_ peer: ValidatorIndex) { feed(.disconnected(peer)) }
   public func observerConnected(_ peer: ValidatorIndex, _ contact: Contact, isDialled: Bool) {
     feed(.overlay(.connected(peer, contact.key, contact.address, isDialled: isDialled)))
   }
   public func unreachable(_ key: AgreementPublicKey) { feed(.overlay(.unreachable(key))) }
   public func peerMessage(_ message: [UInt8], from peer: ValidatorIndex) {
-    if !scrubber.fetcher.take(message, from: peer) { feed(.message(from: peer, message)) }
+    guard !scrubber.fetcher.take(message, from: peer), !seats.take(message, from: peer, at: Clock.monotonic) else {
+      return
+    }
+    feed(.message(from: peer, message))
+  }
+
+  /// GUARD-4, on the loop. A report promises nothing, so it passes the replica and the journal by.
+  func announce(_ report: SeatReport?) {
+    seats.own = report
+    guard let report, isStarted, !isHalted else { return }
+    network?.broadcast(report.wireBytes, minimumVersion: SeatReport.minimumVersion)
+    scheduleTurn()
+  }
+
+  /// GUARD-5: a standby declines a seat by taking no part in the resharing. Only a node without a seat sends such messages itself.
+  private func withholds(_ message: PeerMessage) -> Bool {
+    guard case .transaction(let bytes) = message, KeyMessageEnvelope.isOne(bytes),
+      let obstacle = SeatSurvey(replica, self).obstacleToHealing
+    else { return false }
+    if declineLines.allows(at: Clock.monotonic) {
+      log.warning("this standby declines a seat, because the market would stop: \(obstacle.reason)")
+    }
+    return true
   }
 
   /// SCRUB-3, on the loop. A question promises nothing, so it passes the replica and the journal by.
@@ -408,6 +446,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     switch effect {
     case .persist, .rewriteJournal: break
     case .send(let peer, let message):
+      if withholds(message) { break }
       forecaster.meter.sent(message, at: now)
       network?.send(message.wireBytes, to: Int(peer), minimumVersion: message.minimumVersion)
     case .broadcast(let message):

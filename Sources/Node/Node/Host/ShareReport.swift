@@ -93,16 +93,15 @@ public struct ShareReport: Sendable {
     [missingShareWarning, noSpareWarning, staleCertificatesWarning, cutLinksWarning].compactMap { $0 }
   }
 
-  public var safeToStop: SafeToStopDocument {
+  /// SHARE-7, SERVICE-2: the part of `SafetyCheck` that is about this validator's votes, its share and its services.
+  var obstacleToStopping: SafetyConcern? {
     guard let obstacle = readiness.obstacleToStopping else {
-      if let duty = duties.obstacleToStopping(readiness, names: names) {
-        return SafeToStopDocument(safe: false, reason: duty)
-      }
-      let kept: String = readiness.active == nil ? "the quorum" : "the quorum and the signing threshold"
-      return SafeToStopDocument(
-        safe: true, reason: readiness.own == nil ? "this node is an observer" : "the other validators keep \(kept)")
+      return duties.obstacleToStopping(readiness, names: names).map { SafetyConcern(.services, $0) }
     }
-    return SafeToStopDocument(safe: false, reason: describe(obstacle))
+    switch obstacle {
+    case .notInSync, .tooFewVoters, .linksUnknown, .brokenLinks: return SafetyConcern(.blocks, describe(obstacle))
+    case .firstKeyPending, .committeeChanging, .tooFewHolders: return SafetyConcern(.proofs, describe(obstacle))
+    }
   }
 
   private func describe(_ obstacle: CommitteeReadiness.Obstacle) -> String {

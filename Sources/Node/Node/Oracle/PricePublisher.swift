@@ -83,14 +83,22 @@ public final class PricePublisher: @unchecked Sendable {
     let marketTime = host.replica.clearing.marketTime(at: now)
     feeder.forget(expiredAt: marketTime)
     var observation = Observation(round: round, prices: [], surfaces: [])
-    if let synthetic, let index = host.replica.index {
+    if let synthetic {
       observation = synthetic.covering(host.replica.clearing.terms.underlyings).observation(
-        validator: Int(index), round: round, at: marketTime,
+        validator: Int(host.replica.index ?? 0), round: round, at: marketTime,
         expiries: host.replica.clearing.openExpiries(at: marketTime))
     }
     // Only what is fresh: an old price said again would pass for a new one.
     observation.put(feeder.fresh(now: now))
     return observation.prices.isEmpty && observation.surfaces.isEmpty ? nil : observation
+  }
+
+  /// The prices that this node would publish now, with or without a seat. On the loop.
+  var offeredPrices: Set<PriceNeed> {
+    guard let observation = observation(round: lastRound, now: host.clock.wall) else { return [] }
+    return Set(
+      observation.prices.map { PriceNeed($0.underlying) }
+        + observation.surfaces.map { PriceNeed($0.underlying, isSurface: true) })
   }
 
   private func sign(_ observation: Observation, now: Timestamp) -> Transaction {

@@ -28,7 +28,7 @@ public struct ValidatorNames: Sendable {
   public func label(_ key: PublicKey) -> String { names[key] ?? "validator \(key.hex.prefix(Self.shortKeyDigits))" }
 
   /// These names as `change` uses them: its newcomer has the name that it proposes, whatever another change calls that key.
-  func within(_ change: ValidatorChange) -> ValidatorNames {
+  public func within(_ change: ValidatorChange) -> ValidatorNames {
     var own = self
     if let newcomer = change.newcomer { own.names[newcomer.key] = newcomer.name }
     own.learnRotation(in: change)

@@ -24,8 +24,8 @@ extension APIServer {
   /// JSON lines; each is judged for itself, and what is refused of them does not stop the others.
   func feed(_ request: Request) async throws -> Response {
     try requireOwnPrices()
-    // Not as a read of the state: that undoes speculation, and a feeder comes many times a second.
-    guard try await host.readSpeculative({ $0.index != nil }) else {
+    // GUARD-4: a node that waits for a seat takes prices too, to show that its feeder works. It publishes none.
+    guard info.configuration.node.role == .validator else {
       throw APIError(
         .conflict, "notValidator", "this node is not a validator, so it cannot sign prices",
         hint: "Use a validator's socket.")

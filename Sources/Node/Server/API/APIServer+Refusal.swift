@@ -14,12 +14,23 @@ import Wire
 
 /// Why a proposal, an approval or a withdrawal would be refused now.
 public struct RefusalDocument: Codable, Sendable {
+  /// A pending change that asks for the same as a proposal.
+  public struct EqualChange: Codable, Sendable {
+    public var id: UInt64
+    /// Whether the signer has proposed it.
+    public var isOwn: Bool
+  }
+
   /// As in a receipt, "notActive" before an upgrade, "notConnected" or "notSynced" for the node of a new key, or
   /// one of SERVICE-3 on a shard; null where nothing stands in the way.
   @Nullable public var code: String?
   @Nullable public var message: String?
   /// What is proposed or approved.
   public var change: ChangeForecastDocument?
+  /// GUARD-2, for a change that moves a seat. The chain does not enforce it, so it is no part of `code`.
+  public var safety: SafetyVerdict?
+  /// Only for a proposal. The approved ones come first, and then the oldest.
+  public var equalChanges: [EqualChange]?
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
@@ -52,8 +63,9 @@ extension APIServer {
         ?? Self.rejection(of: action, by: signer, replica)
         ?? Self.unready(change, of: action, replica, host)
       let document = RefusalDocument(
-        code: refusal?.code, message: refusal?.message, height: point.height, stateRoot: point.stateRoot,
-        consistency: point.consistency)
+        code: refusal?.code, message: refusal?.message, safety: change.flatMap(SeatSurvey(replica, host).verdict),
+        equalChanges: Self.changes(equalTo: action, by: signer, in: replica.clearing), height: point.height,
+        stateRoot: point.stateRoot, consistency: point.consistency)
       return (document, change.map { ChangeForecast($0, in: replica, withImpact: withImpact) })
     }
     if document.code == nil || ["notConnected", "notSynced"].contains(document.code),
@@ -63,6 +75,21 @@ extension APIServer {
     }
     document.change = try await offLoop { [forecast] in forecast?.document }
     return APIResponse.json(document)
+  }
+
+  private static func changes(
+    equalTo action: Action, by signer: PublicKey, in clearing: ClearingHouse
+  ) -> [RefusalDocument.EqualChange]? {
+    guard case .proposeChange(let change) = action else { return nil }
+    switch change {
+    // These move money each time, so two equal ones can both be meant.
+    case .market(.payment), .market(.correction): return []
+    default: break
+    }
+    let equal = clearing.changes.filter { $0.record.change == change }
+    return (equal.filter { $0.record.approvedAt != nil } + equal.filter { $0.record.approvedAt == nil }).map {
+      RefusalDocument.EqualChange(id: $0.id, isOwn: $0.record.proposer == signer)
+    }
   }
 
   /// Why the engine would refuse it.

@@ -52,7 +52,8 @@ extension APIServer {
         behind ? [] : ConcentrationReport(of: replica.clearing).warnings(in: replica.clearing),
         host.changeLog.warnings(at: host.clock.wall), listeners,
       ].flatMap { $0 }
-      return StatusDocument(
+      let survey = isPublic ? nil : SeatSurvey(replica, host)
+      var status = StatusDocument(
         chainId: replica.chain.hex, name: info.genesis.name, network: info.genesis.market.network,
         height: replica.finalHeight, view: replica.consensus.view, epoch: replica.keyEpoch ?? 0,
         stateRoot: replica.finalRoot.hex,
@@ -82,11 +83,14 @@ extension APIServer {
         protocolVersion: replica.clearing.protocolVersion, newestProtocolVersion: host.newestVersion,
         upgrade: replica.clearing.upgrade.map { .init(version: $0.version, from: $0.from) },
         marginNoticeEnd: replica.clearing.marginNoticeEnd.map { ISO8601.format($0) }, notices: Self.notices(replica),
-        shares: shares.document, safeToStop: shares.safeToStop, ledger: files.forecast, sealing: sealing.document,
+        shares: shares.document, safeToStop: survey?.safeToStop(shares), ledger: files.forecast,
+        sealing: sealing.document,
         fallback: fallback.document, interchain: interchain.isEmpty ? nil : interchain,
         underlyings: prices.underlyings, marketWarnings: market.warnings,
         allowanceWarnings: allowances.isEmpty ? nil : allowances,
         priceWarnings: prices.warnings.isEmpty ? nil : prices.warnings, warnings: warnings, consistency: "local")
+      status.healing = survey?.healing
+      return status
     }
   }
 

@@ -43,6 +43,7 @@ extension APIServer {
         let keys = replica.keySchedule
         let shares: [ShareState]? = isPublic ? nil : replica.readiness(at: now).active?.states
         let seats = ConcentrationReport(of: replica.clearing)
+        let disconnected = Self.disconnected(replica, host)
         return ValidatorsDocument(
           validators: members.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
@@ -68,7 +69,8 @@ extension APIServer {
               attestationKey: replica.clearing.attestationKey(of: validator.key)?.hex)
           },
           standbys: replica.clearing.standbys.map { .init($0, in: replica.clearing, seats: seats) },
-          epoch: replica.committee.epoch, changes: ChangeReport(of: replica).documents,
+          epoch: replica.committee.epoch,
+          changes: ChangeReport(of: replica).documents.map { $0.naming(disconnected: disconnected) },
           neededProtocolVersion: replica.clearing.upgrade?.version ?? replica.clearing.protocolVersion,
           view: replica.consensus.view,
           quorum: replica.committee.quorum,
@@ -77,6 +79,22 @@ extension APIServer {
           consistency: point.consistency, outcomes: Self.outcomes(in: replica.clearing, founders: info.genesis.members),
           concentratedOperators: seats.concentratedOperators)
       })
+  }
+
+  /// The names of the validators and newcomers that are not connected. An observer need not be connected to any, so it names none.
+  private static func disconnected(_ replica: Replica, _ host: ReplicaHost) -> Set<String> {
+    guard let own = replica.index.map(Int.init) else { return [] }
+    var isConnected: [String: Bool] = [:]
+    for (place, member) in replica.members.enumerated() {
+      isConnected[member.name] = place == own || host.isConnected(place)
+    }
+    // A newcomer may have the name of the validator that it replaces, and is then the one that is awaited.
+    for (_, record) in replica.clearing.changes where record.scheduledAt != nil {
+      guard let key = record.change.newKey else { continue }
+      let name = ValidatorNames(of: replica.clearing).within(record.change).label(key)
+      isConnected[name] = Ed25519.agreementKey(of: key).flatMap(host.observer) != nil
+    }
+    return Set(isConnected.filter { !$0.value }.keys)
   }
 
   /// CHANGE-6. Nil under rules that keep none.
@@ -100,15 +118,6 @@ extension ValidatorsDocument.Record {
       faults: record.faults.names, counted: clearing.faults(of: key).names, led: record.led, missed: record.missed,
       foundLateBy: record.reporters.count, silentEpochs: record.silentEpochs, rounds: record.rounds,
       absent: record.absent, far: record.far)
-  }
-}
-
-extension StandbyRecord {
-  /// nominated | standby | resting | ready
-  var stateName: String {
-    if approvedAt == nil { return "nominated" }
-    if restEpochs > 0 { return "resting" }
-    return readySince == nil ? "standby" : "ready"
   }
 }
 

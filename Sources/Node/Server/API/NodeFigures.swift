@@ -46,6 +46,8 @@ struct NodeFigures: Sendable {
   private let stuckHolds: Int
   private let shares: ShareReport
   private let seats: ConcentrationReport
+  /// Nil except on a validator, since only that sees the standbys' nodes.
+  private let readyStandbys: Int?
   private let sealing: SealingReport
   private let fallback: FallbackReport
   private let tuning: TuningFigures
@@ -88,6 +90,7 @@ struct NodeFigures: Sendable {
     stuckHolds = host.stuckHolds(first: firstHeight).count
     shares = ShareReport(replica, host)
     seats = ConcentrationReport(of: replica.clearing)
+    readyStandbys = isValidator ? SeatSurvey(replica, host).healing?.readyStandbys : nil
     sealing = SealingReport(replica, host)
     fallback = FallbackReport(replica, host)
     tuning = TuningFigures(replica)
@@ -99,6 +102,10 @@ struct NodeFigures: Sendable {
     fallback.render(into: &text)
     shares.render(into: &text)
     seats.render(into: &text)
+    text.add(
+      .gauge(
+        "novation_standbys_ready", "Standbys that could fill a seat now; only on validators of a set that can heal."),
+      readyStandbys.map { [([], Double($0))] } ?? [])
     sealing.render(into: &text)
     tuning.render(into: &text)
     privateBooks.render(into: &text)

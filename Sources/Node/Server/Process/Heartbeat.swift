@@ -51,6 +51,7 @@ struct Heartbeat: Service {
       var sealingLog: SealingLog = SealingLog()
       var fallbackLog: FallbackLog = FallbackLog()
       var marketLog = MarketLog()
+      var portLines = LogLimit(interval: 10 * Duration64.minute)
       var trimmer: HeapTrimmer = HeapTrimmer()
       while !Task.isCancelled {
         if !isReadySent { isReadySent = notifier.send(ready, isRepeated: true) }
@@ -65,6 +66,11 @@ struct Heartbeat: Service {
         }
         if let report = try? await host.readSpeculative({ [host] in host.market.report($0, host) }) {
           marketLog.note(report, in: log)
+        }
+        if let warning = try? await host.readSpeculative({ [host] in NodeWarnings.unpublishedPort($0, host) }),
+          portLines.allows(at: Clock.monotonic)
+        {
+          log.warning("\(warning)")
         }
         try? await loops.waitUntilResponsive()
         if let vitality = try? await host.vitality() {

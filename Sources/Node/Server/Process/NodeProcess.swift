@@ -125,6 +125,7 @@ public struct NodeProcess: Sendable {
 
     try await loop.flatSubmit { host.start(network: network) }.get()
     publisher.start()
+    SeatReporter(host: host, publisher: publisher, setup: setup)?.start()
     host.scrubber.start(on: host, setup: setup, log: log)
     log.info(
       "node started",

@@ -91,7 +91,7 @@ extension NetworkTests {
       let status = try book.shell(#"novation status --socket "$D/copy/novation.sock""#)
       #expect(status.output.contains("role         validator 3"), status.summary)
       // Three of four need its vote.
-      #expect(Moment.wait { book.api("copy").warnings.isEmpty }, book.logs())
+      #expect(Moment.wait { book.api("copy").warnings.allSatisfy { $0.contains("published port") } }, book.logs())
       #expect(book.stop("node0"))
       let goal = book.api("copy").height + 3
       #expect(Moment.wait { ["node1", "node2", "copy"].allSatisfy { book.api($0).height >= goal } }, book.logs())

@@ -42,7 +42,7 @@ extension NetworkTests {
 
     /// A copy's journal is an old one: it votes only above what it may have voted, and three of four need its vote.
     private func votes(_ copy: API) -> Bool {
-      copy.status["index"].integer == 3 && copy.warnings.isEmpty
+      copy.status["index"].integer == 3 && copy.warnings.allSatisfy { $0.contains("published port") }
     }
 
     @Test func aCopyDoesNotGetThePlaceOfTheOriginal() throws {
