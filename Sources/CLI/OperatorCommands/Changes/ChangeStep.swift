@@ -10,7 +10,9 @@ import Wire
 
 /// Why a step of a change would be refused as things stand.
 struct StepRefusal {
-  /// The node's, or nil for an objection of the review.
+  static let unsafeCode: String = "unsafe"
+
+  /// The node's, `unsafeCode` for an obstacle of its safety check, or nil for an objection of the review.
   let code: String?
   let message: String
 
@@ -27,12 +29,16 @@ struct StepRefusal {
       "nothing was sent; `novation validator status` lists the pending changes and what became of recent ones"
     case "notAuthorized":
       "nothing was sent; check that --key is the validator's operator key, or without one its identity key"
+    case Self.unsafeCode: "nothing was sent; fix that first, or use --unsafe to accept the outage"
     default: "nothing was sent"
     }
   }
 }
 
 struct ChangeStep {
+  /// The node's check needs some seconds to see a feeder that has just started, and ten to see that a market has stopped.
+  private static let safetyPatience: Duration = .seconds(12)
+
   private let action: Action
   private let signing: SigningOptions
   /// Nil for a withdrawal, and for a change that this release cannot read.
@@ -43,6 +49,26 @@ struct ChangeStep {
   private var warnings: [String] = []
   /// A `ChangeForecastDocument`. Nil for a withdrawal, and from a node of an early release.
   private var described: JSONValue?
+  /// A `SafetyVerdict` (GUARD-2). Nil for a change that moves no seat, and from a node of an earlier release.
+  private var safety: JSONValue?
+  /// The pending changes that ask for the same as this proposal, the one to prefer first.
+  private var equalChanges: [(id: ChangeID, isOwn: Bool)] = []
+  /// Whether the obstacles of the safety check are only warnings.
+  var acceptsRisk: Bool = false
+
+  /// The pending change that this proposal should approve instead. An objection to its values still refuses it.
+  var equalChange: ChangeID? { refusal.map { $0.code == nil } == true ? nil : equalChanges.first?.id }
+
+  /// What would end the step. A missing new node comes last, because that alone may be only a warning.
+  var firstRefusal: StepRefusal? {
+    let obstacles = acceptsRisk ? [] : safety?.reasons("obstacles") ?? []
+    guard refusal?.isAboutNode != false, !obstacles.isEmpty else { return refusal }
+    return StepRefusal(code: StepRefusal.unsafeCode, message: obstacles.joined(separator: "; and "))
+  }
+
+  private var allWarnings: [String] {
+    warnings + (acceptsRisk ? safety?.reasons("obstacles") ?? [] : []) + (safety?.reasons("warnings") ?? [])
+  }
 
   // MARK: Preparing
 
@@ -102,6 +128,10 @@ struct ChangeStep {
     let message = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
     refusal = answer["code"]?.string.map { StepRefusal(code: $0, message: message) }
     described = answer["change"]
+    safety = answer["safety"]
+    equalChanges = (answer["equalChanges"]?.array ?? []).compactMap { entry in
+      ChangeID(entry.text("id")).map { ($0, entry["isOwn"]?.bool == true) }
+    }
   }
 
   private mutating func review(in roster: Roster) async {
@@ -120,9 +150,23 @@ struct ChangeStep {
     let deadline = ContinuousClock.now + limit
     let progress = Progress("waiting for the new node")
     defer { progress.finish() }
-    while let refusal, refusal.isAboutNode, ContinuousClock.now < deadline {
+    while let refusal, refusal.isAboutNode, equalChange == nil, ContinuousClock.now < deadline {
       progress.update(refusal.code == "notConnected" ? "it has not connected yet" : "it is catching up")
       try await Task.sleep(for: .milliseconds(100))
+      try await askNode()
+    }
+  }
+
+  /// Gives the obstacles of the safety check a few seconds to pass.
+  mutating func waitUntilSafe() async throws {
+    let deadline = ContinuousClock.now + min(Self.safetyPatience, signing.duration)
+    let progress = Progress("waiting until it is safe")
+    defer { progress.finish() }
+    while let found = firstRefusal, found.code == StepRefusal.unsafeCode, equalChange == nil,
+      ContinuousClock.now < deadline
+    {
+      progress.update(found.message)
+      try await Task.sleep(for: .milliseconds(200))
       try await askNode()
     }
   }
@@ -135,8 +179,8 @@ struct ChangeStep {
   /// As `--dry-run --json` prints it.
   var members: [String: JSONValue] {
     [
-      "refusal": refusal.map { .string($0.message) } ?? .null, "change": described ?? .null,
-      "warnings": .array(warnings.map { .string($0) }),
+      "refusal": firstRefusal.map { .string($0.message) } ?? .null, "change": described ?? .null,
+      "warnings": .array(allWarnings.map { .string($0) }), "safety": safety ?? .null,
     ]
   }
 
@@ -146,14 +190,14 @@ struct ChangeStep {
     if let described, !signing.submit.json.json || terminal.isInteractive {
       terminal.write(ChangeView.render(described, terminal.style))
     }
-    for warning in warnings { Terminal.warn(warning) }
+    for warning in allWarnings { Terminal.warn(warning) }
   }
 
   /// The output of `--dry-run` for a step that leaves the validators as they are. It fails if the step would.
   func rehearse() throws {
     if signing.submit.json.json { Terminal.output.line(JSONText.render(JSONValue.object(members))) }
     show()
-    if let refusal { try Self.check(refusal) }
+    if let refusal = firstRefusal { try Self.check(refusal) }
     signing.next("Nothing was sent.")
   }
 
@@ -165,18 +209,25 @@ struct ChangeStep {
 
   // MARK: Sending
 
-  /// Shows the step and sends it, unless it would be refused. `adding` has more for the receipt of `--json`.
-  func send(adding: (JSONValue) async -> [String: JSONValue] = { _ in [:] }) async throws {
-    if let refusal { try Self.check(refusal) }
-    show()
-    try await signing.send(adding: { await adding($0).merging(described.map { ["change": $0] } ?? [:]) { $1 } }) { _ in
-      [action]
-    }
+  /// Sends a step that leaves no pending change, unless it would be refused.
+  func send() async throws {
+    let sender = try await open()
+    try await signing.submit.report(sender.submit([action])) { _ in described.map { ["change": $0] } ?? [:] }
   }
 
   /// Sends a proposal or an approval, and then follows the change or says what it needs next.
   func vote(wait: Bool) async throws {
-    let pending = try await sendAndFind(wait: wait) {
+    if refusal?.isTooLate == true, try await reportsLateApproval(wait: wait) { return }
+    let sender = try await open()
+    let submission = try await sender.submit([action])
+    // Other operators' approvals may have come since the node was asked.
+    let isOvertaken = submission.rejection == .changeClosed || submission.rejection == .unknownChange
+    if isOvertaken, try await reportsLateApproval(wait: wait) { return }
+    let merged = submission.failure == nil && submission.rejection == nil ? await mergeDuplicate(by: sender) : nil
+    let pending = try await report(submission, of: approved ?? merged, wait: wait) {
+      if let merged {
+        signing.next("Change \(merged) came first and is the same, so you have approved that one instead.")
+      }
       guard let approved else { return }
       signing.next("You approved change \(approved)\(described.map { ": " + printable($0.text("summary")) } ?? "").")
     }
@@ -184,17 +235,48 @@ struct ChangeStep {
   }
 
   /// Sends a proposal that needs no approvals.
-  func enact(wait: Bool) async throws { _ = try await sendAndFind(wait: wait) {} }
+  func enact(wait: Bool) async throws { _ = try await report(open().submit([action]), of: nil, wait: wait) {} }
 
-  /// Returns the change's entry in the list of pending changes, if it has one after the step.
-  private func sendAndFind(wait: Bool, afterReceipt: () -> Void) async throws -> JSONValue? {
+  /// Shows the step and opens the key, unless the step would be refused.
+  private func open() async throws -> VoteSender {
+    if let refusal = firstRefusal { try Self.check(refusal) }
+    show()
+    return try await VoteSender(signing)
+  }
+
+  private func reportsLateApproval(wait: Bool) async throws -> Bool {
+    guard let approved, let late = try await LateApproval(of: approved, signing: signing) else { return false }
+    try await late.report(wait: wait, signing: signing)
+    return true
+  }
+
+  /// Operators who propose the same in one moment each make a change. All but the first then move their vote to that one, whose
+  /// number this returns. The proposal stands as it is if any of this fails.
+  private func mergeDuplicate(by sender: VoteSender) async -> ChangeID? {
+    guard approved == nil, !signing.submit.noWait else { return nil }
+    var later = self
+    guard (try? await later.askNode()) != nil, let first = later.equalChanges.first,
+      let own = later.equalChanges.dropFirst().last(where: \.isOwn),
+      // The approval is refused if the first change has its quorum by now, and the withdrawal is still wanted then.
+      let moved = try? await sender.submit([.approveChange(first.id), .withdrawChange(own.id)], mode: .bestEffort),
+      moved.failure == nil
+    else { return nil }
+    return first.id
+  }
+
+  /// Prints the receipt, and returns the change's entry in the list of pending changes if it has one after the step.
+  ///
+  /// - Parameter id: Nil for a new proposal, whose number is not known yet.
+  private func report(
+    _ submission: NodeAPI.Submission, of id: ChangeID?, wait: Bool, afterReceipt: () -> Void
+  ) async throws -> JSONValue? {
     let isJSON = signing.submit.json.json
     var watch: ChangeWatch?
     var pending: JSONValue?
     var ending: ChangeEnding?
-    try await send { receipt in
+    try await signing.submit.report(submission) { receipt in
       var started = ChangeWatch(
-        id: approved, change: change, described: described, since: receipt.height, api: signing.submit.socket.api,
+        id: id, change: change, described: described, since: receipt.height, api: signing.submit.socket.api,
         patience: signing.duration)
       // The step stands even if this read fails.
       if !signing.submit.noWait { pending = try? await started.findPending() }
@@ -203,6 +285,7 @@ struct ChangeStep {
       watch = started
       var added: [String: JSONValue] = ["changeId": started.id.map { .integer(Int64(clamping: $0)) } ?? .null]
       added["outcome"] = ending?.document
+      added["change"] = described
       return added
     }
     afterReceipt()

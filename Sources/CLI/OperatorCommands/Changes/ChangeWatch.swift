@@ -38,6 +38,8 @@ struct ChangeWatch {
   /// The newest block after which the change had not ended.
   private var openAt: Height
   private var reportedFailures: Int64 = 0
+  /// The block of the latest failed resharing that was shown.
+  private var reportedRetry: Height = 0
 
   /// - Parameter patience: For how long the node may fail to answer.
   init(
@@ -131,7 +133,11 @@ struct ChangeWatch {
         reportedFailures = failures
         let allowed = pending["attemptsAllowed"]?.integer.map { " of \($0)" } ?? ""
         report.show("attempt \(failures)\(allowed) failed. \(outcome?.text("explanation") ?? "")")
+      } else if let outcome, outcome.height > reportedRetry {
+        // CHANGE-5: a resharing that only a present validator held up costs no attempt.
+        report.show("the resharing starts again. \(outcome.text("explanation"))")
       }
+      reportedRetry = outcome?.height ?? 0
       return .waiting(pending.text("waitsFor"))
     }
     if let outcome, let state = ChangeEnding.State(rawValue: outcome.text("state")) {

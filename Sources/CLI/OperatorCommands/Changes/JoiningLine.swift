@@ -9,6 +9,8 @@ import Sodium
 ///
 /// No shell gives any of its characters a meaning, so an IPv6 host has no brackets here. The checksum catches a line that was cut
 /// off or mistyped, which would otherwise still be a valid name or address.
+///
+/// `NAME=KEY@HOST:PORT` is read as well. That is how `novation genesis` takes a founder, and how the playbook saves each host.
 struct JoiningLine: CustomStringConvertible {
   private static let checksumDigits: Int = 8
 
@@ -31,6 +33,13 @@ struct JoiningLine: CustomStringConvertible {
         which has the form NAME:KEY@HOST:PORT/CHECKSUM.
         """)
     }
+    if let match = text.wholeMatch(of: /([^:@\/=]{1,64})=([^@]*)@([^\/]*)/) {
+      guard let key = PublicKey(hex: String(match.2)), let address = SocketAddressText(String(match.3)),
+        address.port > 0
+      else { throw ValidationError("\"\(printable(text))\" does not have the form NAME=KEY@HOST:PORT.") }
+      self.init(name: String(match.1), key: key, address: address)
+      return
+    }
     guard let slash = text.lastIndex(of: "/"), text[slash...].dropFirst().count >= Self.checksumDigits else {
       throw damaged("its end is missing")
     }
@@ -46,7 +55,7 @@ struct JoiningLine: CustomStringConvertible {
 
   /// Whether an argument that may also be a key is meant as a joining line. An SSH key, or its name, can have an `@` too.
   static func resembles(_ text: String) -> Bool {
-    !text.hasPrefix("agent:") && text.prefixMatch(of: /[A-Za-z0-9._-]*:[0-9a-fA-F]{8}|[0-9a-f]{8,64}@[^\/]+:/) != nil
+    !text.hasPrefix("agent:") && text.prefixMatch(of: /[A-Za-z0-9._-]*[:=][0-9a-fA-F]{8}|[0-9a-f]{8,64}@[^\/]+:/) != nil
   }
 
   var description: String {

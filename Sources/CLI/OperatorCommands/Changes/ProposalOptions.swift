@@ -22,12 +22,20 @@ struct WaitFlag: ParsableArguments {
   }
 }
 
+struct UnsafeFlag: ParsableArguments {
+  @Flag(
+    name: .customLong("unsafe"), help: "Send a change of the validators even if it would stop blocks, proofs or prices."
+  )
+  var isAccepted: Bool = false
+}
+
 struct ProposalOptions: ParsableArguments {
   /// A rotation does not need its new node until the last approval, so it waits only this long and then warns.
   private static let rotationPatience: Duration = .seconds(10)
 
   @OptionGroup var signing: SigningOptions
   @OptionGroup var waiting: WaitFlag
+  @OptionGroup var risk: UnsafeFlag
   @Flag(help: "Show the effect of the change without submitting it.") var dryRun: Bool = false
   @Option(
     help: "With --dry-run: one-way latency from a new validator to the others, such as 40ms. (default: the median)")
@@ -55,10 +63,24 @@ struct ProposalOptions: ParsableArguments {
   /// - Parameter needsNode: only where a new validator's node is there and follows.
   func propose(_ change: ValidatorChange, _ document: JSONValue, needsNode: Bool = false) async throws {
     var step = try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing, withImpact: dryRun)
+    step.acceptsRisk = risk.isAccepted
     if dryRun { return change.market == nil ? await forecast(change, document, step) : try step.rehearse() }
+    try await prepare(&step, of: change, needsNode: needsNode)
+    // Another operator's proposal may have come during that wait.
+    if let id = step.equalChange {
+      signing.next("Change \(id) is the same as this proposal, which therefore counts as an approval of it.")
+      step = try await ChangeStep.approval(of: id, signing: signing, withImpact: false)
+      step.acceptsRisk = risk.isAccepted
+      try await prepare(&step, of: change, needsNode: needsNode)
+    }
+    try await step.vote(wait: waiting.wait)
+  }
+
+  /// Waits for the new node and its prices. Each wait ends early if the step turns out to repeat a pending change.
+  private func prepare(_ step: inout ChangeStep, of change: ValidatorChange, needsNode: Bool) async throws {
     if needsNode {
       try await step.waitForNewNode(upTo: signing.duration)
-      if let refusal = step.refusal, refusal.isAboutNode {
+      if let refusal = step.refusal, refusal.isAboutNode, step.equalChange == nil {
         throw CommandFailure(
           .failed, "refused: \(refusal.message)",
           hint: "nothing was sent; wait longer with --timeout, or use --unseen to propose it anyway")
@@ -66,7 +88,7 @@ struct ProposalOptions: ParsableArguments {
     } else if change.rotation != nil {
       try await step.waitForNewNode(upTo: min(Self.rotationPatience, signing.duration))
     }
-    try await step.vote(wait: waiting.wait)
+    try await step.waitUntilSafe()
   }
 
   private func forecast(_ change: ValidatorChange, _ document: JSONValue, _ step: ChangeStep) async {
@@ -82,7 +104,9 @@ struct ProposalOptions: ParsableArguments {
       rules.n == 1 ? "The proposal alone decides it" : "\(rules.quorum) of \(rules.n) validators must approve"
     Terminal.output.line("\(approvals); nothing was sent.")
     Terminal.output.line(forecast.remark)
-    if let refusal = step.refusal {
+    if let id = step.equalChange {
+      Terminal.output.line("Change \(id) is the same, so the proposal would count as an approval of it.")
+    } else if let refusal = step.firstRefusal {
       Terminal.output.line("The proposal would currently be refused: \(refusal.message)")
     }
   }

@@ -10,8 +10,6 @@ struct Roster {
     let validator: Validator
     let operatorKey: PublicKey?
     let attestationKey: PublicKey?
-    /// Whether the asked node has no connection to it.
-    let isDisconnected: Bool
     /// The newest protocol version that its node runs, if that is known.
     let newestVersion: Int64?
 
@@ -24,7 +22,6 @@ struct Roster {
       validator = Validator(name: entry.text("name"), key: key, host: address.host, port: address.port, data: data)
       operatorKey = PublicKey(hex: entry.text("operatorKey"))
       attestationKey = PublicKey(hex: entry.text("attestationKey"))
-      isDisconnected = entry.text("health") == "disconnected"
       newestVersion = entry["protocolVersion"]?.integer
     }
 
@@ -37,8 +34,6 @@ struct Roster {
   let height: Height
   /// False for a network whose genesis has switched the group key off.
   let makesGroupKey: Bool
-  /// Whether the asked node is a validator. An observer may have no connection to a validator that is up.
-  let isSeenByValidator: Bool
 
   init(_ document: JSONValue) {
     let validators = document["validators"]?.array ?? []
@@ -47,7 +42,6 @@ struct Roster {
     quorum = Int(clamping: document["quorum"]?.integer ?? 1)
     height = document.height
     makesGroupKey = document["keys"]?["epochBlocks"]?.integer != 0
-    isSeenByValidator = validators.contains { $0.text("health") == "self" }
   }
 
   var validators: [Validator] { seated.map(\.validator) }
@@ -64,4 +58,7 @@ extension Validator {
 extension JSONValue {
   /// The block that an answer or a receipt is about; 0 if it names none.
   var height: Height { Height(clamping: self["height"]?.integer ?? 0) }
+
+  /// The texts of one list of a `SafetyVerdict`: "obstacles" or "warnings".
+  func reasons(_ list: String) -> [String] { (self[list]?.array ?? []).map { printable($0.text("reason")) } }
 }

@@ -1,7 +1,6 @@
 // Objections to addresses, keys and names, and to what a change would make of the validator set.
 
 import CommandKit
-import Consensus
 import Governance
 import Platform
 import Primitives
@@ -23,7 +22,7 @@ struct SetReview {
     // A change that does not fit yet may follow another one, and the chain decides that.
     guard after.take(change) == nil else { return found }
     guard after != roster.validators else { return found + .warning("this changes nothing") }
-    return found + concentration(in: after) + absences(in: after)
+    return found + concentration(in: after)
   }
 
   func objections(toNominating new: Validator, version: ProtocolVersion) -> Objections {
@@ -135,13 +134,5 @@ struct SetReview {
         let seats = ValidatorView.excess(of: $0.validators, canHaltChain: $0.canHaltChain)
         return printable("the operator \($0.operatorName) would have \(seats)")
       })
-  }
-
-  private func absences(in after: [Validator]) -> Objections {
-    guard roster.isSeenByValidator, after.map(\.key) != roster.validators.map(\.key) else { return Objections() }
-    let absent = roster.seated.filter { $0.isDisconnected && after.contains($0.validator) }.map(\.name)
-    guard after.count - absent.count < VoteRules(n: after.count).quorum else { return Objections() }
-    return .warning(
-      "without \(absent.joined(separator: ", ")), which this node cannot reach, the new set has no quorum")
   }
 }

@@ -79,7 +79,19 @@ extension ValidatorCommand {
       try signing.submit.socket.requireSocket()
       try await Progress.awaitingNode("rejoin", waitForNode)
       try await signing.send { _ in [.standby(.rejoin)] }
+      for concern in await concerns() { Terminal.warn(concern) }
       signing.next("The node will fill the next vacancy; see `novation validator status`.")
+    }
+
+    /// What the asked node sees that this standby lacks (GUARD-3). The declaration stands even if this read fails.
+    private func concerns() async -> [String] {
+      guard let key = try? KeyLocator(socket: signing.submit.socket.socket).publicKey(signing.key.key),
+        let status = try? await signing.submit.socket.api.read(RequestPath("status"), timeout: signing.duration),
+        let own = status["healing"]?["standbys"]?.array?.first(where: { $0.text("publicKey") == key.hex })
+      else { return [] }
+      // With --no-wait the chain does not show the declaration yet.
+      let obstacles = (own["obstacles"]?.array ?? []).filter { $0.text("kind") != "standing" }
+      return obstacles.map { printable($0.text("reason")) } + own.reasons("warnings")
     }
 
     /// Returns when the node has every final block or the time is up. Sending then says what is wrong, if anything.

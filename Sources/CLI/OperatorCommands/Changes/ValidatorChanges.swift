@@ -16,6 +16,8 @@ extension ValidatorCommand {
       abstract:
         "Propose a change of the validators, the protocol or the market, with a validator's voting key.",
       discussion: """
+        If an equal change is pending, this approves that one. So every operator may run the same command.
+
           novation validator propose replace frankfurt1 LINE --key identity.key --wait
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
           novation validator propose remove frankfurt1 --key identity.key --dry-run
@@ -158,12 +160,14 @@ extension ValidatorCommand {
       discussion: """
         It shows the change before it signs. At a prompt or with --strict, it refuses one with a value that can \
         never work, and otherwise it warns. The last approval starts the resharing, so it first waits for a new \
-        node to connect and catch up, for at most --timeout.
+        node to connect and catch up, for at most --timeout. It refuses a change that would stop blocks, proofs or \
+        prices. Repeating it is harmless.
         """)
     @Argument(help: "Change number.") var change: UInt64
     @Flag(help: "Show the change, and the accounts that it would leave short of margin, without approving it.")
     var dryRun: Bool = false
     @Flag(help: "Do not wait for the node that the change brings in.") var unseen: Bool = false
+    @OptionGroup var risk: UnsafeFlag
     @OptionGroup var waiting: WaitFlag
     @OptionGroup var signing: SigningOptions
 
@@ -171,11 +175,10 @@ extension ValidatorCommand {
 
     func run() async throws {
       var step = try await ChangeStep.approval(of: change, signing: signing, withImpact: dryRun)
+      step.acceptsRisk = risk.isAccepted
       guard !dryRun else { return try step.rehearse() }
       if step.isDeciding, !unseen { try await step.waitForNewNode(upTo: signing.duration) }
-      if step.refusal?.isTooLate == true, let late = LateApproval(of: change, in: try await signing.validators()) {
-        return try await late.report(wait: waiting.wait, signing: signing)
-      }
+      try await step.waitUntilSafe()
       try await step.vote(wait: waiting.wait)
     }
   }

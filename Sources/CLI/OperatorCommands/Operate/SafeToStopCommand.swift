@@ -1,4 +1,4 @@
-// `novation validator safe-to-stop`: whether the network can do without this node now (SHARE-7).
+// `novation validator safe-to-stop`: whether the network can do without this node now (GUARD-1).
 
 import ArgumentParser
 import Client
@@ -8,11 +8,13 @@ import Platform
 extension ValidatorCommand {
   struct SafeToStop: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
-      commandName: "safe-to-stop", abstract: "Check whether this node can be stopped without stalling the network.",
+      commandName: "safe-to-stop",
+      abstract: "Check whether this node can be stopped without stalling the network or its market.",
       discussion: """
-        Exits with 0 if the node is an observer, or if the other validators keep the voting quorum and the \
-        signing threshold without it. Otherwise exits with 1 and the reason, or with 3 if the node does not \
-        respond. The check reserves nothing, so operators must still take turns.
+        Exits with 0 if the node is an observer, or if the other validators keep blocks, proofs and prices going \
+        without it. Prices that have been missing for ten seconds are not protected, and a gateway that only this \
+        node serves gets a warning. Otherwise exits with 1 and the reason, or with 3 if the node does not respond. \
+        The check reserves nothing, so operators must still take turns.
         """)
     private static let pollInterval: Duration = .milliseconds(200)
 
@@ -27,9 +29,11 @@ extension ValidatorCommand {
       let verdict: JSONValue = try await lastVerdict()
       let reason: String = printable(verdict.text("reason"))
       if json.json { Terminal.output.line(JSONText.render(verdict)) }
+      for warning in verdict.reasons("warnings") { Terminal.warn(warning) }
       guard verdict["safe"]?.bool == true else {
+        let reasons = [reason] + verdict.reasons("obstacles").dropFirst()
         throw CommandFailure(
-          .failed, "not safe to stop: \(reason)",
+          .failed, "not safe to stop: \(reasons.joined(separator: "; and "))",
           hint: wait == nil ? "retry with --wait 60" : "see `novation validator status`")
       }
       if !json.json { Terminal.output.line("safe to stop: \(reason)") }

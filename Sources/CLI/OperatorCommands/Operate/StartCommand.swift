@@ -17,7 +17,7 @@ struct StartCommand: AsyncParsableCommand {
   @Option(help: "Configuration file.") var config: String
   @Flag(help: "Check the configuration, genesis, identity and ledger, print one line and exit.") var check = false
   @Flag(help: "With --check: print one JSON document.") var json = false
-  @Option(help: ArgumentHelp("Publish a synthetic market from this seed; test networks only.", visibility: .hidden))
+  @Option(help: "Publish a devnet's synthetic prices, from its seed, in place of a feeder's. Test networks only.")
   var syntheticSeed: UInt64?
   @Option(
     help: ArgumentHelp("Advertise this protocol version; test networks only.", visibility: .hidden))

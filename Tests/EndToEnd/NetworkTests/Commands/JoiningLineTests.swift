@@ -72,6 +72,7 @@ extension NetworkTests {
         let signer = ["--key", folder.path("east/keys/identity.key"), "--socket", folder.path("none.sock")]
         return Program.run(["validator"] + words + signer)
       }
+      let key = line.dropFirst("east:".count).prefix(64)
       let damaged = [
         (String(line.dropLast()), "its end is missing"), (String(line.dropLast(10)), "its end is missing"),
         (String(line.prefix(30)), "its end is missing"), (String(line.dropFirst()), "checksum does not match"),
@@ -83,6 +84,12 @@ extension NetworkTests {
           #expect(result.code == 2 && result.error.contains(reason), result.summary)
         }
         #expect(run(command + [line]).code == 3)
+        // As the playbook saves a host.
+        #expect(run(command + ["east.example=\(key)@[2001:db8::1]:7470"]).code == 3)
+        for text in ["east=\(key.dropLast())@192.0.2.1:7470", "east=\(key)@192.0.2.1"] {
+          let result = run(command + [text])
+          #expect(result.code == 2 && result.error.contains("NAME=KEY@HOST:PORT"), result.summary)
+        }
       }
       #expect(run(["propose", "add", "east"]).error.contains("or a name, a key and an address"))
     }

@@ -101,11 +101,12 @@ final class GrownNetwork {
     try #require(catchesUp(name, with: voters[0], as: "validator"), logs())
   }
 
-  /// The first voter signs `command`, and the others approve it, all on the node `through`.
+  /// The first voter signs `command`, and the others approve it, all on the node `through`. Only the founder has prices, so the
+  /// market ends with the first change.
   func change(_ command: [String], by voters: [String], through node: String) throws {
     changes += 1
     for voter in voters {
-      let words: [String] = voter == voters[0] ? command : ["approve", String(changes)]
+      let words: [String] = (voter == voters[0] ? command : ["approve", String(changes)]) + ["--unsafe"]
       let keyFile: String = home(voter) + (voter == "node0" ? "/identity.key" : "/keys/identity.key")
       let result = devnet.run(["validator"] + words + ["--key", keyFile, "--socket", home(node) + "/novation.sock"])
       try #require(result.code == 0, "\(result.summary)\n\(logs())")

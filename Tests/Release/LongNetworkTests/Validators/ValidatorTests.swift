@@ -81,6 +81,7 @@ extension NetworkTests {
         default: #expect(api("node0").get("/v1/validators").json["changes"].list.isEmpty)
         }
       }
+      #expect(Moment.wait { api("node0").status["underlyings"][0]["fedValidators"].integer == 4 }, logs())
       // One group key throughout, and everybody has one state.
       let present = ["node0", "node4", "node5", "next"]
       for name in present + ["node1", "node2", "node3"] { #expect(api(name).status["groupKey"].text == groupKey) }
