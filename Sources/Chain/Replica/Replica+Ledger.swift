@@ -3,7 +3,7 @@
 
 import Clearing
 import Consensus
-import Execution
+public import Execution
 import Gossip
 import Ledger
 import Primitives
@@ -24,18 +24,25 @@ extension Replica {
     guard var last = lastProvenPlace else { return commitCertificates(at: now, into: &effects) }
     blocks.ownLastBlock()
     let checkpoint = checkpointPlace(through: last)
-    last = checkpoint ?? last
+    if let checkpoint {
+      last = checkpoint
+    } else if prefersSignedEnd(at: now) {
+      let signed = blocks.finalChain[...last].lastIndex { blocks[$0]?.isSignedAndVoted == true }
+      if signed == nil, commits.awaitsSignature(at: now) { return }
+      last = signed ?? last
+    }
     var stored: [StoredBlock] = []
     var changes: [[RecordChange]] = []
     var events: [StoredEvents] = []
     var votes: SharedVotes = SharedVotes()
     for hash in blocks.finalChain[...last] {
-      guard let block = blocks[hash], let executed = block.executed, let certificate = block.certificate else { return }
+      guard let block = blocks[hash], let unstored = unstored(block) else { return }
+      let executed = unstored.executed
       if let fault = divergence(at: block, executed) { return effects.append(.halt(fault)) }
-      stored.append(store(block, executed, certificate))
+      stored.append(unstored.stored)
       votes.add(block)
       events.append(StoredEvents(height: block.header.height, bytes: executed.events))
-      role.noteCommitted(certificate)
+      role.noteCommitted(block.certificate)
       role.noteCommitted(block.stateCertificate)
       if Mutant.has(.commitsLastBlockOnly) { changes.removeAll() }
       changes.append(executed.result.changes)
@@ -65,6 +72,14 @@ extension Replica {
     // Nothing is ordered any more before the last block of a committee is in the ledger.
     if isCommitteeOver || finalHeight >= committed + Height(settings.uncommittedMax / 4) { return .urgent }
     return checkpoints.isWanted || commits.backlog.isLarge(for: settings) ? .prompt : .grouped
+  }
+
+  /// STORE-10: a commit that goes beyond the last signed block must also store what it overwrites, which is worth avoiding if the
+  /// commit is large and nothing waits for it.
+  private func prefersSignedEnd(at now: Instant) -> Bool {
+    guard commits.backlog.hasManyChanges, !commits.backlog.fillsALane(under: settings), !commits.isAwaited(at: now)
+    else { return false }
+    return commitPace != .urgent && !checkpoints.isWanted && !isBehind && certifier.highestCertified > 0
   }
 
   /// STORE-3: validators take turns by the wall clock, so that a quorum is never busy with its commits at once.
@@ -106,16 +121,23 @@ extension Replica {
     effects.append(.commit(LedgerCommit(certificates: certificates(through: committed))))
   }
 
-  private func store(_ block: Block, _ executed: ExecutedBlock, _ certificate: Certificate) -> StoredBlock {
-    let certificates: Certificates = Certificates(
+  /// Nil unless the block is final and executed.
+  private func unstored(_ block: Block) -> UnstoredBlock? {
+    guard let executed = block.executed, let certificate = block.certificate else { return nil }
+    let certificates = Certificates(
       storing: certificate, state: block.stateCertificate, of: block.hash, under: committee.protocolRules)
-    return StoredBlock(
-      height: block.header.height, hash: block.hash, timestamp: block.header.timestamp, stateRoot: executed.stateRoot,
-      proposal: block.proposal.asStored.wireBytes, batches: (block.batches ?? []).map { $0.batch.wireBytes },
-      certificates: certificates.wireBytes,
-      transactions: executed.result.outcomes.map { $0.hash }, receipts: executed.receipts,
-      receiptsProof: executed.receiptsProof)
+    return UnstoredBlock(
+      hash: block.hash, proposal: block.proposal, batches: block.batches ?? [], certificates: certificates,
+      executed: executed)
   }
+
+  /// ANSWER-4: the blocks above the ledger that clients may have been told of, oldest first.
+  public var unstoredBlocks: [UnstoredBlock] {
+    blocks.finalChain.prefix(Int(finalHeight.subtracting(committed) ?? 0)).compactMap { blocks[$0].flatMap(unstored) }
+  }
+
+  /// ANSWER-4: whether this node has yet to execute a block that its journal showed to be final at the start.
+  public var isRecoveringBlocks: Bool { finalView < journal.recoveredFinalView }
 
   mutating func committed(_ height: Height, at now: Moment, into effects: inout [Effect]) {
     commits.finish(

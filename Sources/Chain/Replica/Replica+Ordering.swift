@@ -51,6 +51,10 @@ extension Replica {
       noteForSigning(notarized: block, at: now.monotonic)
       retryVerdicts(at: now)
     case .final(let block, let certificate):
+      // ANSWER-4: a vote journals its block. The others must outlast a restart too, since their receipts are about to leave.
+      if role.isValidator, !consensus.hasBallot(for: block), let proposal = consensus.proposal(block) {
+        persist(.consensus(.proposal(proposal)), into: &effects)
+      }
       orderFinal(block, certificate, restsOn: journal.records(behind: certificate))
       retryVerdicts(at: now)
     case .stateFinal(let height, let block, _, let certificate):

@@ -100,6 +100,13 @@ package struct SubmitOptions: ParsableArguments {
       }
       throw failure
     }
+    // PROOF-4
+    if proven, result.receipt["proof"]?.object == nil {
+      throw CommandFailure(
+        .unknown, "the transaction is \(result.receipt.text("status")), but the node has no proof of that yet",
+        hint:
+          "do not repeat it; see `novation query transaction \(printable(result.receipt.text("transaction"))) --proof`")
+    }
     if let reason = Terminal.outputFailure {
       throw CommandFailure(
         .unknown, "the transaction is \(result.receipt.text("status")), but its receipt cannot be written: \(reason)",

@@ -32,6 +32,8 @@ struct Block {
   @Boxed var groupCertificate: GroupCertificate? = nil
 
   var header: Header { $proposal.value.header }
+  /// Whether both the group and a quorum have confirmed the state after it.
+  var isSignedAndVoted: Bool { $groupCertificate != nil && $stateCertificate != nil }
 }
 
 extension Block {

@@ -18,6 +18,8 @@ struct CommitPipeline {
   /// How long commits stay prompt after a peer has asked for blocks.
   private static let catchUpTime: Instant = 2 * Duration64.second
   private static let certificatePause: Instant = 50 * Duration64.millisecond
+  /// STORE-10: a busy network signs a block at least this often (TSS-11).
+  private static let signatureWait: Instant = 200 * Duration64.millisecond
 
   /// Height of the ledger's last block.
   private(set) var committed: Height
@@ -34,6 +36,8 @@ struct CommitPipeline {
   private var paidUntil: Instant = .min
   private var promptUntil: Instant = .min
   private var isHurried: Bool = false
+  /// Since when the next commit could have begun, but for a signature.
+  private var unsignedSince: Instant?
   private var commitBegan: Instant = 0
   /// Before it certificates are not committed without a block.
   private var certificatesAfter: Instant = .min
@@ -54,8 +58,18 @@ struct CommitPipeline {
   /// A peer catches up from the ledger, and can only join the others if that is close to their last block.
   mutating func noteCatchUp(at now: Instant) { promptUntil = now.saturatingAdding(Self.catchUpTime) }
 
+  /// Whether a reader or a peer waits for the ledger.
+  func isAwaited(at now: Instant) -> Bool { isHurried || now < promptUntil }
+
+  /// STORE-10: whether a commit that is due, and has no signed block to end with, should still wait for one.
+  mutating func awaitsSignature(at now: Instant) -> Bool {
+    let since = unsignedSince ?? now
+    unsignedSince = since
+    return now < since.saturatingAdding(Self.signatureWait)
+  }
+
   mutating func mayBegin(_ pace: Pace, interval: Instant, at now: Instant) -> Bool {
-    let isGrouped: Bool = pace == .grouped && !isHurried && now >= promptUntil
+    let isGrouped: Bool = pace == .grouped && !isAwaited(at: now)
     commitAfter = isGrouped ? max(pauseEnd, paidUntil.subtracting(Self.burst * interval) ?? .min) : pauseEnd
     return isIdle && (pace == .urgent || now >= commitAfter)
   }
@@ -65,6 +79,7 @@ struct CommitPipeline {
     invariant(isIdle, "one commit at a time")
     invariant(height > committed, "a commit of blocks extends the ledger")
     committing = height
+    unsignedSince = nil
     backlog = CommitBacklog(above: height)
     // Early commits are not charged beyond the burst, so that no block waits beyond the next slot.
     paidUntil = min(max(paidUntil, now), slot.saturatingAdding(Self.burst * interval)).saturatingAdding(interval)

@@ -83,6 +83,9 @@ public struct DurabilityGate: Sendable {
   /// Something waits that only `hurry` or the next write would let out.
   public var isPatient: Bool { !held.isEmpty && hurried <= writing && writing == durable }
 
+  /// Whether some record is in no write yet.
+  public var hasUnwritten: Bool { taken > writing }
+
   /// Effects that are held back.
   public var waiting: Int { held.count }
 

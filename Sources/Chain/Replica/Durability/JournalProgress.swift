@@ -21,10 +21,13 @@ struct JournalProgress {
   /// RECONF-5: the journal as it was found does not name this committee.
   private var isOfFormerCommittee: Bool
   private var recoveredCertificates: [GroupCertificate]
+  /// The highest view with a final block, by the journal as it was found.
+  let recoveredFinalView: View
 
   init(_ recovery: Recovery, epoch: Epoch) {
     isOfFormerCommittee = recovery.lastEpoch < epoch
     recoveredCertificates = recovery.groupCertificates
+    recoveredFinalView = recovery.journal.finalView
   }
 
   /// STORE-5: the group certificates that the journal held at the start.

@@ -91,6 +91,17 @@ public struct Recovery: Sendable {
   }
 }
 
+extension [JournalRecord] {
+  /// The highest view in which these records prove a block to be final. Views continue across committees.
+  var finalView: View {
+    var highest: View = 0
+    for case .consensus(.certificate(let certificate)) in self where certificate.provesFinality {
+      highest = Swift.max(highest, certificate.view)
+    }
+    return highest
+  }
+}
+
 extension LedgerState {
   /// With the journal, what a replica is made from.
   public func recovery(journal: [JournalRecord], amnesiac: Bool) -> Recovery {

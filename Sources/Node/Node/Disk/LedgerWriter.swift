@@ -1,6 +1,7 @@
 // Commits to the ledger of a running node, and keeps it within its retention limits and its disk.
 
 public import ClearingModel
+import Execution
 public import Ledger
 import Platform
 public import Primitives
@@ -60,6 +61,7 @@ public final class LedgerWriter: @unchecked Sendable {
   public func commit(_ commit: LedgerCommit, holds: Holds = Holds()) throws(StoreError) {
     let (before, used): (Int, Int) = (try store.footprint().live, try store.usage().used)
     var noted: LedgerCommit = commit
+    noted.keepCertifiedState(of: store)
     if meter == nil { meter = try? GrowthMeter.read(from: store) }
     noted.meta[GrowthMeter.note] = meter?.wireBytes
     let isPlain: Bool = try write(noted, holds)

@@ -12,6 +12,8 @@ final class JournalDriver: @unchecked Sendable {
   private static let unhurriedWait: Instant = 2 * Duration64.millisecond
   /// STORE-5: the same for a group certificate. Nothing waits for it, but the next vote may be a heartbeat away.
   private static let certificateWait: Instant = 25 * Duration64.millisecond
+  /// ANSWER-4: the same for the proof that a block is final. Unless the network has halted, another write comes sooner.
+  private static let finalityWait: Instant = 100 * Duration64.millisecond
 
   private let writer: JournalWriter
   private let loop: any EventLoop
@@ -19,8 +21,8 @@ final class JournalDriver: @unchecked Sendable {
   private let patience: LoopTimer
   private var patientSince: Instant?
   private var gate: DurabilityGate = DurabilityGate()
-  /// Since when a group certificate has been in no write.
-  private var certificateSince: Instant?
+  /// When a write must begin for the sake of records that no effect waits for.
+  private var writeDue: Instant?
   private var isStopped: Bool = false
   /// While this is set no write begins. Call `write` after clearing it.
   var isSuspended: Bool = false
@@ -47,21 +49,29 @@ final class JournalDriver: @unchecked Sendable {
 
   /// Moves to `ready` the effects that need no write.
   func take(_ effects: [Effect], into ready: inout [Effect]) {
-    for case .persist(.groupCertificate) in effects { certificateSince = certificateSince ?? Clock.monotonic }
     gate.take(effects, into: &ready)
-    // RTT-1: waiting for company would add its 2 ms to some round trips, and to no order.
-    for case .send(_, .echoed) in effects { gate.hurry(through: gate.taken) }
+    for effect in effects {
+      switch effect {
+      case .persist(.groupCertificate): write(within: Self.certificateWait)
+      case .finalized where gate.hasUnwritten: write(within: Self.finalityWait)
+      // RTT-1: waiting for company would add its 2 ms to some round trips, and to no order.
+      case .send(_, .echoed): gate.hurry(through: gate.taken)
+      default: break
+      }
+    }
   }
+
+  private func write(within wait: Instant) { writeDue = min(writeDue ?? .max, Clock.monotonic + wait) }
 
   /// Begins a write if an effect waits for one, or the replica waits for `wanted` records.
   func write(through wanted: UInt64?) {
     guard !isStopped, !isSuspended else { return }
     gate.hurry(through: wanted)
     if gate.isPatient { waitForCompany() }
-    if let certificateSince { hurry(at: certificateSince + Self.certificateWait) }
+    if let writeDue { hurry(at: writeDue) }
     guard let write = gate.beginWrite() else { return }
     let began: Instant = Clock.monotonic
-    (writeBegan, patientSince, certificateSince) = (began, nil, nil)
+    (writeBegan, patientSince, writeDue) = (began, nil, nil)
     writer.perform(write, on: loop).whenComplete { [self] result in
       writeBegan = nil
       let took: Instant = Clock.monotonic - began

@@ -778,6 +778,19 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     try? await flushed.get()
   }
 
+  /// ANSWER-4: before a stop, waits for about a second at most until the journal holds all that it has been given.
+  public func flushJournal() async {
+    guard let wanted = try? await loop.submit({ [self] in journal.taken }).get() else { return }
+    for _ in 0..<500 {
+      let isDone = loop.submit { [self] in
+        journal.write(through: wanted)
+        return isHalted || journal.durable >= wanted
+      }
+      if (try? await isDone.get()) ?? true { return }
+      try? await loop.scheduleTask(in: .milliseconds(2)) {}.futureResult.get()
+    }
+  }
+
   /// Serves the parked reads if the state is final, and returns whether there were any.
   @discardableResult
   private func serveParked() -> Bool {

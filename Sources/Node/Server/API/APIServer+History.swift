@@ -19,6 +19,36 @@ extension APIServer {
 
   private var receipts: ReceiptReader { ReceiptReader(store: host.store, underlyings: info.genesis.market.underlyings) }
 
+  /// ANSWER-4: the ledger with the final blocks that it lacks. They wait for a quorum's votes on their state, which after a halt
+  /// never come.
+  func finalLedger() async throws -> LedgerView {
+    LedgerView(host.store, adding: try await host.readSpeculative { $0.unstoredBlocks })
+  }
+
+  /// `finalLedger`, once it has what a read of this consistency has to see; nil if the ledger itself `holds` what is wanted.
+  private func reachFinalLedger(_ options: ReadOptions, holds: (any LedgerStore) throws -> Bool) async throws
+    -> LedgerView?
+  {
+    if try holds(host.store) {
+      try await reachLedger(options, isFound: true)
+      return nil
+    }
+    // Asked first: a block that is recovered after the look would be missed.
+    let isRecovering = try await host.readSpeculative { $0.isRecoveringBlocks }
+    let view = try await finalLedger()
+    if try holds(view), try view.head()?.height ?? 0 >= options.atLeast {
+      await host.flushLedger()
+      return view
+    }
+    try await reachLedger(options)
+    guard try !isRecovering || holds(view) else {
+      throw APIError(
+        .serviceUnavailable, "tooOld", "this node has not yet executed the blocks that were final before it started",
+        hint: "Retry in a moment, or use another node.")
+    }
+    return view
+  }
+
   /// Waits until the ledger has everything that a read of this consistency has to see. What is past does not change, so what
   /// is found there already may be told at once; that something is not there may not.
   private func reachLedger(_ options: ReadOptions, isFound: Bool = false) async throws {
@@ -61,8 +91,9 @@ extension APIServer {
     if height < base {
       throw APIError.notFound("block \(height) belongs to the predecessor chain; this chain starts at height \(base)")
     }
-    try await reachLedger(options, isFound: height <= storedHeight)
-    guard let stored = try host.store.block(at: height) else { throw missing("block \(height)") }
+    let view = try await reachFinalLedger(options) { try height <= $0.head()?.height ?? 0 }
+    let ledger: any LedgerStore = view ?? host.store
+    guard let stored = try ledger.block(at: height) else { throw missing("block \(height)") }
     guard let proposal = try? WireReader.decode(Proposal.self, from: stored.proposal) else {
       throw StoreError(.damaged, "Block \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
     }
@@ -104,34 +135,43 @@ extension APIServer {
       throw APIError.malformed("transaction \"\(text.prefix(80))\" is not 64 hex digits", hint: "Use a receipt's hash.")
     }
     let options = try options(request, hasProof: true)
-    try await reachLedger(options, isFound: try host.store.place(of: hash) != nil)
-    let pending: PendingEnvelope? = try storedEnvelope(hash)
-    guard var document = try storedReceipt(hash) ?? pending.map({ ReceiptDocument($0) }) else {
+    let view = try await reachFinalLedger(options) { try $0.place(of: hash) != nil }
+    let pending: PendingEnvelope? = try storedEnvelope(hash, in: view)
+    guard var document = try storedReceipt(hash, in: view) ?? pending.map({ ReceiptDocument($0) }) else {
       try host.store.confirmAbsence(of: hash)
       throw missing("transaction \(hash.hex)")
     }
     if options.wantsProof, let height = document.height, let index = document.index {
-      document.attach(try await receiptProof(height, Int(index)))
+      // PROOF-4
+      guard let proof = try await receiptProof(height, Int(index)) else {
+        throw APIError(
+          .serviceUnavailable, "notCertified",
+          "the transaction is final in block \(height), but no certificate covers that block yet",
+          hint: "Retry in a moment, or omit the proof to see its receipt.")
+      }
+      document.attach(proof)
     }
     document.consistency = options.consistency.rawValue
     return APIResponse.json(document)
   }
 
-  /// The receipt of a transaction that the ledger holds.
-  func storedReceipt(_ hash: Digest) throws -> ReceiptDocument? {
-    guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height),
+  /// The receipt of a transaction that the ledger holds, or this view of it.
+  func storedReceipt(_ hash: Digest, in view: LedgerView? = nil) throws -> ReceiptDocument? {
+    let ledger: any LedgerStore = view ?? host.store
+    guard let place = try ledger.place(of: hash), let block = try ledger.block(at: place.height),
       Int(place.index) < block.receipts.count,
       let outcome = try? WireReader.decode(TransactionOutcome.self, from: block.receipts[Int(place.index)])
     else { return nil }
     let receipt = Receipt(
       transaction: hash, height: place.height, index: place.index, stateRoot: block.stateRoot, outcome: outcome)
+    let receipts = ReceiptReader(store: ledger, underlyings: info.genesis.market.underlyings)
     let transaction: Transaction? = try receipts.signedBytes(of: outcome, in: block).flatMap {
       try? WireReader.decode(Transaction.self, from: $0)
     }
-    try requireFirstUse(of: outcome, by: transaction)
+    try requireFirstUse(of: outcome, by: transaction, in: ledger)
     var document = ReceiptDocument(
-      receipt, of: transaction, underlyings: underlyings, restingSides: explainer.sides(of: receipt, host))
-    document.payments = explainer.storedPayments(of: receipt, transaction, host)
+      receipt, of: transaction, underlyings: underlyings, restingSides: explainer.sides(of: receipt, host, in: ledger))
+    document.payments = explainer.storedPayments(of: receipt, transaction, in: ledger)
     return document
   }
 

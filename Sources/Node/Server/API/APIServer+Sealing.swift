@@ -47,10 +47,11 @@ extension APIServer {
   }
 
   /// The same in the ledger's state. The ledger may move on during and after the call, so look for a receipt afterwards.
-  func storedEnvelope(_ hash: Digest) throws -> PendingEnvelope? {
-    guard let bytes = try host.store.record(table: SealQueueTable.envelopes, key: QueuedEnvelopeKey(hash).wireBytes)
+  func storedEnvelope(_ hash: Digest, in view: LedgerView? = nil) throws -> PendingEnvelope? {
+    let ledger: any LedgerStore = view ?? host.store
+    guard let bytes = try ledger.record(table: SealQueueTable.envelopes, key: QueuedEnvelopeKey(hash).wireBytes)
     else { return nil }
-    let status: SealQueueRecord? = try host.store.record(table: SealQueueTable.status, key: SingletonKey().wireBytes)
+    let status: SealQueueRecord? = try ledger.record(table: SealQueueTable.status, key: SingletonKey().wireBytes)
       .map { try WireReader.decode(SealQueueRecord.self, from: $0) }
     return PendingEnvelope(try WireReader.decode(QueuedEnvelope.self, from: bytes), lock: status?.lock)
   }

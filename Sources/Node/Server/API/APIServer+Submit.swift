@@ -73,7 +73,9 @@ extension APIServer {
       // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
       let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
       let isQueued: Bool = try storedEnvelope(input.hash) != nil
-      if input.signatureValid, let known = try storedReceipt(input.hash) { return try await respond(known, wait: wait) }
+      if input.signatureValid, let known = try storedReceipt(input.hash, in: try? await finalLedger()) {
+        return try await respond(known, wait: wait)
+      }
       if try await mayExecute(input, after: ledgerTime) || isQueued { throw APIError.unknown(input.hash) }
       throw noting(ledgerTime, in: error, of: input)
     }
@@ -119,15 +121,17 @@ extension APIServer {
       if let first = receipt.outcome.duplicateOf, let document = try await firstReceipt(first, repeatedBy: input) {
         return try await respond(document, wait: wait)
       }
-      try requireFirstUse(of: receipt.outcome, by: input.transaction)
+      try requireFirstUse(of: receipt.outcome, by: input.transaction, in: host.store)
       var document = try await explainer.document(receipt, of: input.transaction, api: self)
       if !stops.isEmpty { document.stopWarnings = stops }
       return try await respond(document, wait: wait)
     case .queued(let pending): return JSONReply(ReceiptDocument(pending), status: .accepted)
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:
-      // ANSWER-2: it may have reached the ledger between the look there and the submission.
-      guard let known = try storedReceipt(input.hash) else { throw APIError.unknown(input.hash) }
+      // ANSWER-2: it may have reached the ledger between the look there and the submission, or be final above it (ANSWER-4).
+      guard let known = try storedReceipt(input.hash, in: try? await finalLedger()) else {
+        throw APIError.unknown(input.hash)
+      }
       return try await respond(known, wait: wait)
     }
   }
@@ -172,11 +176,12 @@ extension APIServer {
 
   /// ANSWER-3: a rejection as a repetition says nothing about the request, unless this node has the blocks to look for its
   /// first use.
-  func requireFirstUse(of outcome: TransactionOutcome, by transaction: Transaction?) throws {
+  func requireFirstUse(of outcome: TransactionOutcome, by transaction: Transaction?, in ledger: any LedgerStore) throws
+  {
     if outcome.mayRefuseCopy, let nonce = transaction?.nonce, let hint = prunedHint(nonceTime: Nonce.time(of: nonce)) {
       throw APIError(.serviceUnavailable, "unknown", "an earlier copy of the transaction may have executed", hint: hint)
     }
-    guard let first = outcome.duplicateOf, transaction?.envelope == nil, try host.store.place(of: first) == nil
+    guard let first = outcome.duplicateOf, transaction?.envelope == nil, try ledger.place(of: first) == nil
     else { return }
     throw APIError(
       .serviceUnavailable, "unknown",

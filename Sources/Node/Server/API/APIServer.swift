@@ -31,6 +31,7 @@ struct APIServer: Sendable {
   let reporter: ReliabilityReporter = ReliabilityReporter()
   let catalog: InstrumentCatalog
   let explainer: ReceiptExplainer = ReceiptExplainer()
+  let haltedProofs: HaltedProofs = HaltedProofs()
   let encoder: StreamEncoder
   let broadcaster: StreamBroadcaster
   let waitingListeners: WaitingListeners

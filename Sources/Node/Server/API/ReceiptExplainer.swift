@@ -30,7 +30,8 @@ final class ReceiptExplainer: Sendable {
     let outcome = receipt.outcome
     if sidesInMemory(of: receipt, api.host) == nil { await api.host.flushLedger() }
     var document = ReceiptDocument(
-      receipt, of: transaction, underlyings: api.underlyings, restingSides: sides(of: receipt, api.host))
+      receipt, of: transaction, underlyings: api.underlyings,
+      restingSides: sides(of: receipt, api.host, in: api.host.store))
     if let lookup = RejectionLookup(outcome, of: transaction), gate.enter(at: Clock.monotonic) {
       defer { gate.leave() }
       try await api.host.readSpeculative { lookup.findings(in: &$0) }.add(to: &document)
@@ -47,9 +48,11 @@ final class ReceiptExplainer: Sendable {
   // MARK: Payments
 
   /// For a receipt in the ledger.
-  func storedPayments(of receipt: Receipt, _ transaction: Transaction?, _ host: ReplicaHost) -> [PaymentDocument]? {
+  func storedPayments(of receipt: Receipt, _ transaction: Transaction?, in ledger: any LedgerStore)
+    -> [PaymentDocument]?
+  {
     guard let payments = ReceiptPayments(receipt.outcome, of: transaction) else { return nil }
-    return payments.documents(events: payments.needsEvents ? Self.events(at: receipt.height, host) ?? [] : [])
+    return payments.documents(events: payments.needsEvents ? Self.events(at: receipt.height, in: ledger) ?? [] : [])
   }
 
   private func payments(of receipt: Receipt, _ transaction: Transaction?, _ host: ReplicaHost) async
@@ -64,11 +67,12 @@ final class ReceiptExplainer: Sendable {
       for number in numbers { found[number] = replica.clearing.custody.tables.withdrawals[WithdrawalKey(number)] }
       return found
     }
-    return payments.documents(events: Self.events(at: receipt.height, host) ?? [], openWithdrawals: open ?? [:])
+    return payments.documents(
+      events: Self.events(at: receipt.height, in: host.store) ?? [], openWithdrawals: open ?? [:])
   }
 
-  private static func events(at height: Height, _ host: ReplicaHost) -> [Event]? {
-    guard let bytes = try? host.store.events(at: height) else { return nil }
+  private static func events(at height: Height, in ledger: any LedgerStore) -> [Event]? {
+    guard let bytes = try? ledger.events(at: height) else { return nil }
     return (try? WireReader.decode(BlockEvents.self, from: bytes))?.events
   }
 
@@ -81,9 +85,9 @@ final class ReceiptExplainer: Sendable {
   }
 
   /// Empty if the ledger lacks the events of the receipt's block.
-  func sides(of receipt: Receipt, _ host: ReplicaHost) -> [OrderID: Side] {
+  func sides(of receipt: Receipt, _ host: ReplicaHost, in ledger: any LedgerStore) -> [OrderID: Side] {
     if let known = sidesInMemory(of: receipt, host) { return known }
-    guard let events = Self.events(at: receipt.height, host) else { return [:] }
+    guard let events = Self.events(at: receipt.height, in: ledger) else { return [:] }
     return host.restingSides.note(events, at: receipt.height)
   }
 }

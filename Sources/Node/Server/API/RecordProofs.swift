@@ -158,34 +158,39 @@ extension SealingDocument: ProvableDocument {}
 extension APIServer {
   /// Answers with a document, and where it is asked for with the proof of its records. Then it reads until the height that
   /// was read gets a certificate of its own: one quorum may sign a later state instead, and only a certificate of exactly
-  /// this state proves its records.
+  /// this state proves its records. After a halt it answers from the last certified state instead (PROOF-3).
   func answer<Document: ProvableDocument>(
     _ options: ReadOptions, _ find: @escaping @Sendable (inout Replica, ReadPoint) throws -> Document,
     proofs: @escaping @Sendable (inout Replica) throws -> RecordProofs
   ) async throws -> Response {
     guard options.wantsProof else { return APIResponse.json(try await read(options, find)) }
     let deadline = Clock.monotonic + Self.readTimeout
+    let prove: @Sendable (inout Replica, ReadPoint) throws -> (document: Document, proofs: RecordProofs) = {
+      (try find(&$0, $1), try proofs(&$0))
+    }
     while true {
       host.wantCertificates()
-      var (document, proofs): (Document, RecordProofs) = try await read(options) { replica, point in
-        (try find(&replica, point), try proofs(&replica))
-      }
-      if proofs.isPremature {
+      let newest = try await read(options, prove)
+      let isHalted = try await isBeyondCertificates(options)
+      if newest.proofs.isPremature {
         try await Task.sleep(for: .milliseconds(5))
-      } else if let proof = try await finish(proofs) {
-        document.proof = proof
-        return APIResponse.json(document)
+      } else if !isHalted, let response = try await finish(newest.document, newest.proofs) {
+        return response
       }
-      guard Clock.monotonic < deadline else {
-        throw proofs.isPremature ? Self.undecided : Self.notCertified(proofs.height)
+      guard isHalted || Clock.monotonic >= deadline else { continue }
+      if let earlier = try await readLastCertified(options, prove), !earlier.proofs.isPremature,
+        let response = try await finish(earlier.document, earlier.proofs)
+      {
+        return response
       }
+      throw newest.proofs.isPremature ? Self.undecided : Self.notCertified(newest.proofs.height)
     }
   }
 
   static func notCertified(_ height: Height) -> APIError {
     APIError(
       .serviceUnavailable, "notCertified", "height \(height) has no certificate of its own yet",
-      hint: "Retry in a moment.")
+      hint: "Retry in a moment. If the network has halted, only what was certified before can be proven.")
   }
 
   static var undecided: APIError {
@@ -195,12 +200,13 @@ extension APIServer {
   }
 
   /// Adds the certificate of exactly the height at which the records were read; nil if there is none.
-  private func finish(_ proofs: RecordProofs) async throws -> ProofDocument? {
+  private func finish(_ document: some ProvableDocument, _ proofs: RecordProofs) async throws -> Response? {
     guard let certificate = try await proof(of: proofs.height), certificate.height == proofs.height else { return nil }
-    var document = ProofDocument(
+    var proven = document
+    proven.proof = ProofDocument(
       records: proofs.items.map(\.document), solvency: proofs.solvency, stateRoot: proofs.stateRoot.hex,
       certificate: certificate)
-    document.totals = proofs.totals?.document
-    return document
+    proven.proof?.totals = proofs.totals?.document
+    return APIResponse.json(proven)
   }
 }

@@ -16,6 +16,8 @@ import Threshold
 import Wire
 
 struct RecordsRoute: Sendable {
+  private typealias Reading = (values: RecordValues, paths: [StateProof])
+
   let api: APIServer
 
   func answer(_ request: Request) async throws -> Response {
@@ -28,21 +30,33 @@ struct RecordsRoute: Sendable {
         try await api.read(options) { try Self.read(names, in: $0, at: $1, paths: false) }.values)
     }
     let deadline: Instant = Clock.monotonic + options.timeout
+    let prove: @Sendable (inout Replica, ReadPoint) throws -> Reading = {
+      try Self.read(names, in: $0, at: $1, paths: true)
+    }
     // Not every height gets a certificate of its own.
     while true {
       api.host.wantCertificates()
-      let (state, paths): (RecordValues, [StateProof]) = try await api.read(options) {
-        try Self.read(names, in: $0, at: $1, paths: true)
+      let newest = try await api.read(options, prove)
+      let isHalted = try await api.isBeyondCertificates(options)
+      if !isHalted, let response = try await certified(newest, of: names, by: deadline) { return response }
+      if isHalted || Clock.monotonic >= deadline {
+        // PROOF-3
+        guard let earlier = try await api.readLastCertified(options, prove),
+          let response = try await certified(earlier, of: names, by: deadline)
+        else { throw APIServer.notCertified(newest.values.height) }
+        return response
       }
-      if let certificate: GroupCertificate = try await certificate(at: state.height, by: deadline) {
-        let entries: [CertifiedRecords.Entry] = names.indices.map {
-          CertifiedRecords.Entry(name: names[$0], value: state.values[$0], proof: paths[$0])
-        }
-        return APIResponse.bytes(CertifiedRecords(certificate: certificate, entries: entries))
-      }
-      guard Clock.monotonic < deadline else { throw APIServer.notCertified(state.height) }
       try await Task.sleep(for: .milliseconds(2))
     }
+  }
+
+  /// Nil if the height that was read gets no certificate in time.
+  private func certified(_ reading: Reading, of names: [RecordName], by deadline: Instant) async throws -> Response? {
+    guard let certificate = try await certificate(at: reading.values.height, by: deadline) else { return nil }
+    let entries = names.indices.map {
+      CertifiedRecords.Entry(name: names[$0], value: reading.values.values[$0], proof: reading.paths[$0])
+    }
+    return APIResponse.bytes(CertifiedRecords(certificate: certificate, entries: entries))
   }
 
   private func certificate(at height: Height, by deadline: Instant) async throws -> GroupCertificate? {
@@ -62,10 +76,9 @@ struct RecordsRoute: Sendable {
     }
   }
 
-  /// On the host's loop.
   private static func read(
     _ names: [RecordName], in replica: Replica, at point: ReadPoint, paths wantsPaths: Bool
-  ) throws(APIError) -> (values: RecordValues, paths: [StateProof]) {
+  ) throws(APIError) -> Reading {
     var lookup: RecordLookup = RecordLookup(names, bytesMax: RecordsRequest.answerBytesMax)
     lookup.search(replica.clearing)
     lookup.search(replica.system.tables)

@@ -218,6 +218,7 @@ public struct NodeProcess: Sendable {
   private func stop(_ works: NodeSetup.Works, _ network: PeerNetwork, _ loops: NodeLoops) async {
     await works.host.scrubber.stop()
     await works.host.flushLedger()
+    await works.host.flushJournal()
     try? await works.host.loop.submit {
       network.stop()
       works.host.stop()
