@@ -40,6 +40,9 @@ public struct ResumptionReport: Codable, Sendable {
   public let openLinks: [Entry]
   /// What the known later blocks decided.
   public let dropped: [Entry]
+  /// RESUME-11: the transactions of the last of those blocks, which this node voted for and did not see become final. Another node
+  /// may have acknowledged them.
+  public let undecided: [Entry]
   /// All their events, counted by kind.
   public let droppedEvents: [String: Int]
 
@@ -47,7 +50,18 @@ public struct ResumptionReport: Codable, Sendable {
   public init(_ state: ExportedState) { self.init(state.records, later: nil, underlyings: []) }
 
   /// `later`: a ledger of the same chain, which may go on after `records`. What it cannot give is reported as unknown.
-  package init(_ records: [RecordChange], later: (any LedgerStore)?, underlyings: [UnderlyingTerms]) {
+  /// `undecided`: the last blocks of `later`, if they are not known to be final.
+  package init(
+    _ records: [RecordChange], later: (any LedgerStore)?, undecided: [UnstoredBlock] = [],
+    underlyings: [UnderlyingTerms]
+  ) {
+    self.undecided = undecided.flatMap { block in
+      block.executed.result.outcomes.map { outcome in
+        var entry = Entry("transaction", outcome.hash.hex, detail: "\(outcome.status)")
+        entry.height = block.height
+        return entry
+      }
+    }
     let state = StateRecords(records)
     let blocks = DroppedBlocks(after: state, in: later, underlyings: underlyings)
     (knownThrough, dropped, droppedEvents) = (blocks.last, blocks.decisions, blocks.eventCounts)

@@ -22,7 +22,7 @@ public struct StateReport: Codable, Sendable {
   public var time: String
   public var stateRoot: String
   public var records: Int
-  /// Validators of the quorum that certified it, and the number of their committee.
+  /// Validators of the quorum that voted for it, or 0 if the file has no such votes, and the number of its committee.
   public var votes: Int
   public var committee: UInt64
   /// As the state names it; null for a chain that had none.
@@ -31,11 +31,14 @@ public struct StateReport: Codable, Sendable {
   public var groupSigned: Bool
   /// What it was held against; null for a file that was not checked.
   public var checkedBy: String?
-  /// CLOCK-4: as in `EarlierState`; only in the export of one.
+  /// The final blocks after it, in the ledger that it was exported from with a time (CLOCK-4) or checked against.
   public var droppedBlocks: UInt64?
+  /// CLOCK-4: as in `EarlierState`; only in the export of one.
   public var droppedPayments: [Payment]?
   /// RESUME-8: only in an export.
   public var resumption: ResumptionReport?
+  /// RESUME-11: why this may not be the last state that some node has acknowledged.
+  public var warnings: [String] = []
 
   public struct Payment: Codable, Sendable {
     public let height: Height
@@ -59,8 +62,8 @@ public struct StateReport: Codable, Sendable {
     time = ISO8601.format(point.timestamp)
     stateRoot = point.stateRoot.hex
     records = state.records.count
-    votes = state.votes.entries.count
-    committee = state.votes.epoch
+    votes = state.hasStateVotes ? state.votes.entries.count : 0
+    committee = state.proposal.header.epoch
     groupKey = state.groupKey?.hex
     groupSigned = state.isSigned(by: point.groupKey, root: point.stateRoot)
     self.checkedBy = checkedBy
@@ -96,9 +99,9 @@ public enum StateFile {
     }
   }
 
-  /// RESUME-1: writes the newest state of a stopped node's ledger, after holding it against its certificate.
+  /// RESUME-1: writes the state after the last block that a stopped node knows to be final, from its ledger and its journal.
   ///
-  /// CLOCK-4: with `time`, the last certified state before it instead. That is computed from the genesis, or from `base`: a
+  /// CLOCK-4: with `time`, the state after the last block before it instead. That is computed from the genesis, or from `base`: a
   /// backup, or the state file that the chain resumed from. If that drops payments, the file is written only with
   /// `dropsPayments`.
   public static func export(
@@ -109,11 +112,13 @@ public enum StateFile {
     let store = try openLedger(of: node)
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) { throw NodeError(fault) }
-    let earlier = try time.map { try earlierState(of: store, before: $0, base: base, genesis: node.genesis) }
-    let state = try earlier?.state ?? ExportedState(of: store, chain: node.genesis.chain)
-    // What its own ledger proves to it.
-    if let fault = state.fault(anchor: .ledger(block: state.block, stateRoot: state.root()), scheme: .ed25519) {
-      throw NodeError(fault)
+    let ledger = try StoppedLedger(store, of: node)
+    let earlier = try time.map { try earlierState(of: ledger.final, before: $0, base: base, genesis: node.genesis) }
+    let state = try earlier?.state ?? ExportedState(of: ledger.final, chain: node.genesis.chain)
+    let own = try ledger.final.block(at: state.height)
+    let anchor = ExportedState.Anchor.ledger(block: own?.hash ?? .zero, stateRoot: own?.stateRoot ?? .zero)
+    if let fault = state.fault(anchor: anchor, scheme: .ed25519) {
+      throw NodeError("the state in this node's ledger is damaged: \(fault)")
     }
     if dropsPayments || earlier?.droppedPayments.isEmpty != false {
       try FileAccess.write(state.wireBytes, to: path, mode: 0o600, isNew: true)
@@ -121,7 +126,10 @@ public enum StateFile {
     var report = StateReport(state, checkedBy: "the ledger")
     report.droppedBlocks = earlier?.droppedBlocks
     report.droppedPayments = earlier?.droppedPayments.map(StateReport.Payment.init)
-    report.resumption = ResumptionReport(state.records, later: store, underlyings: node.genesis.market.underlyings)
+    report.resumption = ResumptionReport(
+      state.records, later: ledger.withUndecided, undecided: ledger.undecided,
+      underlyings: node.genesis.market.underlyings)
+    if earlier == nil { report.warnings = ledger.warnings }
     return report
   }
 
@@ -147,7 +155,7 @@ public enum StateFile {
     return ResumptionReport(records, later: former, underlyings: node.genesis.market.underlyings)
   }
 
-  private static func earlierState(of store: LMDBStore, before time: Timestamp, base: String?, genesis: Genesis) throws
+  private static func earlierState(of store: LedgerView, before time: Timestamp, base: String?, genesis: Genesis) throws
     -> EarlierState
   {
     let progress = Progress("export-state")

@@ -11,7 +11,12 @@ extension StateReport {
     facts.add("time", time)
     facts.add("state root", stateRoot)
     facts.add("records", String(records))
-    facts.add("certified by", "\(votes) validators of committee \(committee)" + (groupSigned ? ", and the group" : ""))
+    if votes > 0 {
+      facts.add(
+        "certified by", "\(votes) validators of committee \(committee)" + (groupSigned ? ", and the group" : ""))
+    } else {
+      facts.add("certified by", groupSigned ? "the group" : "no signature in this file")
+    }
     if let groupKey { facts.add("group key", groupKey) }
     if let checkedBy { facts.add("checked by", checkedBy) }
     if let droppedBlocks { facts.add("later blocks", "\(droppedBlocks), which a resumed chain drops") }
@@ -31,6 +36,7 @@ extension ResumptionReport {
     if openWithdrawals.isEmpty { facts.add("open", "no withdrawals") }
     Self.add(openWithdrawals + openSwaps + openLinks + delegatedKeys, to: &facts) { _ in "open" }
     Self.add(dropped, to: &facts) { $0.height.map { "block \($0)" } ?? "dropped" }
+    Self.add(undecided, to: &facts) { "undecided in block \($0.height ?? 0)" }
     let counts = droppedEvents.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
     if !counts.isEmpty { facts.add("all events", counts.joined(separator: ", ")) }
     facts.add("unknown", unknown)

@@ -38,9 +38,8 @@ public struct StateTrust: Sendable {
     var checks: [(String, ExportedState.Anchor)] = []
     if let genesis { checks.append(("the genesis's validators", .genesis(genesis))) }
     if let groupKey { checks.append(("the group key", .groupKey(groupKey))) }
-    if let configurationPath {
-      checks.append(("the ledger", try Self.anchor(for: state, name: name, inLedgerOf: configurationPath)))
-    }
+    let own = try configurationPath.map { try Self.anchor(for: state, name: name, inLedgerOf: $0) }
+    if let own { checks.append(("the ledger", own.anchor)) }
     if let named {
       checks.append(("the given block and state root", .ledger(block: named.block, stateRoot: named.stateRoot)))
     }
@@ -51,11 +50,21 @@ public struct StateTrust: Sendable {
     for (_, anchor) in checks {
       if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError("\(name): \(fault)") }
     }
-    return StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
+    var report = StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
+    if let later = own?.finalHeight.subtracting(state.height), later > 0 {
+      report.droppedBlocks = later
+      report.warnings.append(
+        """
+        this node has final blocks after the state, up to height \(state.height + later): export its state instead, \
+        unless you mean to drop them
+        """)
+    }
+    return report
   }
 
+  /// A block that the node voted for vouches as well as a final one: the node executes it on its own state (RESUME-11).
   private static func anchor(for state: ExportedState, name: String, inLedgerOf configurationPath: String) throws
-    -> ExportedState.Anchor
+    -> (anchor: ExportedState.Anchor, finalHeight: Height)
   {
     let node = try NodeSetup(configurationPath: configurationPath)
     guard node.genesis.chain == state.chain else {
@@ -64,7 +73,8 @@ public struct StateTrust: Sendable {
     }
     let store = try StateFile.openLedger(of: node)
     defer { store.close() }
-    guard let own = try store.block(at: state.height) else {
+    let ledger = try StoppedLedger(store, of: node)
+    guard let own = try ledger.withUndecided.block(at: state.height) else {
       throw NodeError(
         """
         the ledger of \(configurationPath) has no block \(state.height) of this chain, which \(name) names: run the \
@@ -72,6 +82,6 @@ public struct StateTrust: Sendable {
         operators whom you trust
         """)
     }
-    return .ledger(block: own.hash, stateRoot: own.stateRoot)
+    return (.ledger(block: own.hash, stateRoot: own.stateRoot), try ledger.final.head()?.height ?? 0)
   }
 }

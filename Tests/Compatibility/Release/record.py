@@ -137,7 +137,8 @@ def record_heads(net: Recording, census: Census) -> None:
     heads = {}
     for name, node in net.nodes.items():
         copy = net.folder / "copy"
-        shutil.copytree(node.home, copy, ignore=lambda _, names: LEFT_OUT & set(names))
+        # With its journal, an export could go beyond the ledger.
+        shutil.copytree(node.home, copy, ignore=lambda _, names: (LEFT_OUT | {"journal"}) & set(names))
         report = net.program.ask("export-state", "--config", copy / "novation.toml", "--out", copy / "state")
         heads[name] = {"height": report["height"], "stateRoot": report["stateRoot"], "key": net.account(name)}
         census.count_tables((copy / "state").read_bytes(), report["records"])

@@ -10,16 +10,17 @@ import Primitives
 
 struct ExportStateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export-state", abstract: "Export a stopped node's last certified state, to resume the chain from it.",
+    commandName: "export-state", abstract: "Export a stopped node's last final state, to resume the chain from it.",
     discussion: """
       Use this when a network has stalled permanently or all validator keys must be replaced; see \
-      docs/recovery.md. The file contains every record, the block and the votes that certified it. `novation \
-      verify` checks it, and `novation genesis resume` creates a genesis from it.
+      docs/recovery.md. The file contains every record after the last final block in the node's ledger or journal, \
+      with that block and its votes. `novation verify` checks it, and `novation genesis resume` creates a genesis from it.
       """)
 
   @Option(help: "Configuration file of the node.", completion: .file()) var config: String
   @Option(help: "File to write; it must not exist.", completion: .file()) var out: String
-  @Option(help: "Export the last certified state before this time instead, for a chain that is ahead of the clocks.")
+  @Option(
+    help: "Export the state after the last block before this time instead, for a chain that is ahead of the clocks.")
   var before: TimeArgument?
   @Option(
     help: """
@@ -41,6 +42,7 @@ struct ExportStateCommand: ParsableCommand {
       try StateFile.export(
         configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments)
     }
+    for warning in report.warnings { Terminal.warn(warning) }
     if json.json {
       Terminal.output.line(JSONText.render(report))
     } else {
@@ -97,7 +99,7 @@ struct GenesisResume: ParsableCommand {
         custodian: custodian.map { try PublicKey.spelledOut($0) },
         listingAuthority: listingAuthority.map { try PublicKey.spelledOut($0) }, attempt: attempt)
       // The former genesis has confirmed the chain. Its validators may have been replaced, so they vouch for nothing.
-      _ = try trust.verify(state, name: from, chain: state.chain)
+      for warning in try trust.verify(state, name: from, chain: state.chain).warnings { Terminal.warn(warning) }
       try made.save(to: file, replacing: force)
       return ResumptionReport(state)
     }

@@ -80,7 +80,8 @@ struct VerifyCommand: ParsableCommand {
     let isState = StateFile.isOne(bytes)
     // RESUME-2: identity keys sign a succession, so following one would let them vouch for the state.
     if isState, successions != nil {
-      warn("--successions is ignored for an exported state: confirm a new key out of band and pass it as --group-key")
+      Terminal.warn(
+        "--successions is ignored for an exported state: confirm a new key out of band and pass it as --group-key")
     }
     let successions = isState ? nil : successions
     var pin = try explained {
@@ -114,12 +115,12 @@ struct VerifyCommand: ParsableCommand {
         named: named.value
       ).verify(try StateFile.decode(bytes, proof), name: proof, chain: chain)
     }
+    for warning in report.warnings { Terminal.warn(warning) }
     if groupKey == nil, config == nil, named.value == nil {
-      warn("only the genesis's validators vouch for this state, and they could have forged it after being replaced")
+      Terminal.warn(
+        "only the genesis's validators vouch for this state, and they could have forged it after being replaced")
     }
     if json { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.show(report.render(style: Terminal.output.style))
   }
-
-  private func warn(_ text: String) { Terminal.error.line(Terminal.error.style(.yellow, "warning:") + " " + text) }
 }

@@ -25,24 +25,32 @@ public struct BlockReplay {
 
   /// Of the last block that was applied.
   public var header: Header { parent.header }
+  /// What the lanes had contributed up to that block.
+  public var cut: LaneCut { parent.cut }
 
   /// Applies the next block. `check` gives the result of `TransactionCheck` for each entry of a batch. Nil if the block does not
   /// decode or does not give the root that it was stored with; the replay cannot go on then.
   public mutating func apply(_ stored: StoredBlock, check: (HeldBatch) -> [TransactionInput]) -> ExecutedBlock? {
     guard let block = FinalBlock(stored), let cut = try? WireReader.decode(LaneCut.self, from: block.proposal.cut)
     else { return nil }
-    let header = block.proposal.header
+    let laneChain = Committee.laneChain(committee.chain, committee.epoch)
+    let batches = block.batches.map { HeldBatch($0, chain: laneChain) }
+    let executed = apply(block.proposal.header, cut: cut, batches: batches, check: check)
+    return executed.stateRoot == stored.stateRoot ? executed : nil
+  }
+
+  /// The same for a next block whose root is not known. `batches` are those that its cut adds, in the order of execution.
+  public mutating func apply(
+    _ header: Header, cut: LaneCut, batches: [HeldBatch], check: (HeldBatch) -> [TransactionInput]
+  ) -> ExecutedBlock {
     var ordered = OrderedBlock(
       header: header, cut: cut, parentView: parent.header.view, parentCut: parent.cut,
       followsCandidate: parent.header.isCandidate(under: committee.protocolRules))
-    for batch in block.batches {
-      let held = HeldBatch(batch, chain: Committee.laneChain(committee.chain, committee.epoch))
-      ordered.append(held, checked: check(held), validators: committee.n)
-    }
+    for held in batches { ordered.append(held, checked: check(held), validators: committee.n) }
     let executed = executor.apply(ordered, orderedBy: committee)
     executor.release()
     parent = (header, executed.endsCommittee ? LaneCut() : cut)
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
-    return executed.stateRoot == stored.stateRoot ? executed : nil
+    return executed
   }
 }

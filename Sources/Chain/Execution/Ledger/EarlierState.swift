@@ -8,7 +8,10 @@ public import Primitives
 public import Sodium
 import Wire
 
-/// The last certified state of a ledger before some time, and what a chain that resumes from it gives up.
+/// The state after a chain's last block before some time, and what a chain that resumes from it gives up.
+///
+/// The block follows from the headers alone. Nodes keep votes and certificates for different blocks, so a choice by those would
+/// differ between them.
 public struct EarlierState: Sendable {
   public let state: ExportedState
   /// The final blocks after it.
@@ -22,7 +25,7 @@ public struct EarlierState: Sendable {
     of store: any LedgerStore, before time: Timestamp, base: any LedgerStore, genesis: Genesis, scheme: SignatureScheme,
     progress: (_ height: Height, _ last: Height) -> Void = { _, _ in }
   ) throws(StoreError) {
-    let last = try Self.lastCertified(in: store, before: time)
+    let last = try Self.lastBlock(in: store, before: time)
     var replay = BlockReplay(after: try LedgerState(of: base, genesis: genesis, scheme: scheme))
     guard replay.header.height <= last.height else {
       throw StoreError(
@@ -54,16 +57,21 @@ public struct EarlierState: Sendable {
     droppedPayments = try matured + Self.payments(in: store, after: last.height)
   }
 
-  private static func lastCertified(in store: any LedgerStore, before time: Timestamp) throws(StoreError) -> StoredBlock
-  {
-    var height = try store.head()?.height ?? 0
+  private static func lastBlock(in store: any LedgerStore, before time: Timestamp) throws(StoreError) -> StoredBlock {
+    let head = try store.head()
+    if let head, head.timestamp < time {
+      throw StoreError(
+        .missing, "The ledger ends before that time, with block \(head.height), so other nodes may have later blocks.",
+        advice: "Use a node that has a block from that time on, or omit --before to export this node's last state.")
+    }
+    var height = head?.height ?? 0
     while height > 0, let block = try store.block(at: height) {
-      if block.timestamp < time, FinalBlock(block)?.stateCertificate != nil { return block }
+      if block.timestamp < time { return block }
       height -= 1
     }
     throw StoreError(
-      .missing, "The ledger has no certified block before that time.",
-      advice: "Use the ledger of a node that keeps more history.")
+      .missing, "The ledger has no block before that time.", advice: "Use the ledger of a node that keeps more history."
+    )
   }
 
   private static func applyNext(of store: any LedgerStore, to replay: inout BlockReplay, _ scheme: SignatureScheme)

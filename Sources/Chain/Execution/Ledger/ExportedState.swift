@@ -1,7 +1,7 @@
-// The last certified state of a chain as one file, so that another genesis can go on from it (RESUME-1 to RESUME-4).
+// The last final state of a chain as one file, so that another genesis can go on from it (RESUME-1 to RESUME-4).
 //
-// RESUME-1  A state is exported with the block it belongs to, and with the votes by which a quorum of its committee
-//           certified it.
+// RESUME-1  A state is exported with the block it belongs to, and with the votes on it or, if no quorum cast any, with
+//           those that made the block final.
 // RESUME-2  It counts only where the group signed this very state, or where something else that the operator chose vouches
 //           for it. Identity keys are never erased, so the votes of a committee prove nothing by themselves: not even if the
 //           group signed another block of that committee, which may have been replaced since.
@@ -25,7 +25,7 @@ public struct ExportedState: Sendable, WireCodable {
 
   public var chain: Digest
   public var proposal: Proposal
-  /// Of a quorum, for the state after the block.
+  /// Of a quorum: for the state after the block if `hasStateVotes`, and otherwise for the order of this block or a later one.
   public var votes: Certificate
   /// The group's signature on the same, where it was made in time.
   public var group: GroupCertificate?
@@ -45,7 +45,7 @@ public struct ExportedState: Sendable, WireCodable {
     self.records = records
   }
 
-  /// RESUME-1: of a ledger's newest block. Throws `missing` where that is genesis, or no quorum certified it.
+  /// RESUME-1: of a ledger's newest block. Throws `missing` where that is genesis.
   public init(of store: any LedgerStore, chain: Digest) throws(StoreError) {
     try self.init(of: store, chain: chain, at: try store.head()?.height ?? 0, records: try store.allRecords())
   }
@@ -55,9 +55,7 @@ public struct ExportedState: Sendable, WireCodable {
     guard let stored = try store.block(at: height), let block = FinalBlock(stored) else {
       throw StoreError(.missing, "The ledger has no block after its genesis.")
     }
-    guard let votes = block.stateCertificate else {
-      throw StoreError(.missing, "No quorum certified the state after block \(height).")
-    }
+    let votes = block.stateCertificate ?? block.certificate
     let group = try store.certificate(at: height).flatMap {
       try? WireReader.decode(GroupCertificate.self, from: $0.bytes)
     }
@@ -66,6 +64,10 @@ public struct ExportedState: Sendable, WireCodable {
 
   public var height: Height { proposal.header.height }
   public var block: Digest { proposal.header.hash(chain: chain) }
+
+  /// Whether `votes` are on this block's state. The last blocks before a halt often have none, and neither have most blocks of a
+  /// busy time (STORE-7).
+  public var hasStateVotes: Bool { votes.kind == .state && votes.block == block }
 
   /// Root over the records.
   public func root() -> Digest {
@@ -137,13 +139,16 @@ public struct ExportedState: Sendable, WireCodable {
   public func fault(anchor: Anchor, scheme: SignatureScheme) -> String? {
     let (root, block) = (root(), block)
     guard height > 0 else { return "it is a genesis state" }
-    guard votes.kind == .state, votes.block == block, votes.stateRoot == root else {
+    guard !hasStateVotes || votes.stateRoot == root else {
       return "the votes do not match the block or the records, whose root is \(root.hex)"
     }
     switch anchor {
     case .genesis(let genesis):
       guard genesis.chain == chain else {
         return "the state belongs to chain \(chain.hex), but the genesis is for another chain"
+      }
+      guard hasStateVotes else {
+        return "the file has no votes on this state, so the genesis cannot vouch for it: give \(Self.otherAnchors)"
       }
       // VER-3: an upgrade gives the validators of the genesis a later number.
       let committee = Committee(chain: chain, epoch: votes.epoch, keys: genesis.committee.keys)
@@ -162,6 +167,7 @@ public struct ExportedState: Sendable, WireCodable {
       guard trusted == block, trustedRoot == root else {
         return "it has another block or state at height \(height) than the trusted one"
       }
+      guard hasStateVotes else { return nil }
       guard let keys = committeeKeys(votes.epoch), (1...ConsensusLimits.validators).contains(keys.count),
         votes.verify(committee: Committee(chain: chain, epoch: votes.epoch, keys: keys), scheme: scheme)
       else { return "the votes are not from a quorum of committee \(votes.epoch)" }

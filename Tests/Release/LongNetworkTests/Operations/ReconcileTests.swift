@@ -49,6 +49,12 @@ extension NetworkTests {
       let kinds = Set(report["dropped"].list.map { $0["kind"].text })
       #expect(
         losesDisk ? kinds.isEmpty : kinds.isSuperset(of: ["withdrawalPaid", "deposit", "keyRevoked"]), "\(kinds)")
+      if !losesDisk {
+        // RESUME-11: the journal has every block since the backup, so nothing is dropped while it is there.
+        let whole = try run("novation export-state --config $C --out whole --json").json["resumption"]
+        #expect(whole["openWithdrawals"].list.isEmpty && whole["delegatedKeys"].list.isEmpty, "\(whole)")
+        try run("rm $D/node0/ledger/journal")
+      }
       let told = try run("novation export-state --config $C --out state").output
       #expect(told.contains("withdrawal 1") && told.contains("reconcile"), "\(told)")
       let key = try run("novation key show $D/node0/identity.key --json").json["publicKey"].text

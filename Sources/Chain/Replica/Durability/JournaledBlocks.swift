@@ -1,0 +1,162 @@
+// The blocks that a stopped validator's journal holds above its ledger (RESUME-11 of docs/spec/protocol/validators.md).
+
+import Clearing
+import Consensus
+public import Execution
+import Gossip
+public import Ledger
+import Primitives
+public import Sodium
+import Threshold
+import Wire
+
+/// A receipt leaves a node when its block is final, but the block enters the ledger only once a quorum has voted on the state after
+/// it. If the quorum is lost in between, the journal alone has the block. This executes such blocks again, without consensus and
+/// without any secret.
+public struct JournaledBlocks: Sendable {
+  /// Consecutive blocks above the ledger that a certificate proves to be final.
+  public private(set) var final: [UnstoredBlock] = []
+  /// The blocks after those, up to the last one that this node voted for. A validator that is lost may have seen them become final.
+  public private(set) var undecided: [UnstoredBlock] = []
+  /// The group's signatures on the states after `final` and after the ledger's last block.
+  public private(set) var certificates: [StoredCertificate] = []
+  /// Whether the journal proves that a block after `final` is final, and lacks that block or its data.
+  public private(set) var lacksFinalBlock: Bool = false
+
+  /// Loads the ledger's state if there is anything to execute. Throws `inconsistent` if a block does not give the state that a
+  /// quorum voted for.
+  public init(in journal: [JournalRecord], above store: any LedgerStore, genesis: Genesis, scheme: SignatureScheme)
+    throws(StoreError)
+  {
+    guard let head = try store.head() else { return }
+    var last = try store.block(at: head.height).flatMap { FinalBlock($0) }?.proposal.header
+    let index = JournalIndex(journal, chain: genesis.chain)
+    let branch = index.branch(from: head.hash)
+    var endsCommittee = false
+    if !branch.isEmpty {
+      var replay = BlockReplay(after: try LedgerState(of: store, genesis: genesis, scheme: scheme))
+      let batches = index.batches(of: replay.committee)
+      for block in branch where !endsCommittee {
+        guard let executed = Self.execute(block, with: batches, on: &replay, scheme) else { break }
+        if let votes = block.certificates?.state, votes.stateRoot != executed.executed.stateRoot {
+          throw StoreError(
+            .inconsistent, "Block \(executed.height) of the journal does not give the state that a quorum voted for.",
+            advice: "Use another node.")
+        }
+        if block.certificates == nil { undecided.append(executed) } else { final.append(executed) }
+        // RECONF-1: what a committee orders above its last block is void.
+        endsCommittee = executed.executed.endsCommittee
+      }
+    }
+    last = final.last?.proposal.header ?? last
+    lacksFinalBlock = !endsCommittee && journal.finalView > last?.view ?? 0
+    let roots = [(head.hash, head.stateRoot)] + final.map { ($0.hash, $0.executed.stateRoot) }
+    for case .groupCertificate(let certificate) in journal
+    where roots.contains(where: { $0 == (certificate.headerHash, certificate.stateRoot) }) {
+      certificates.append(StoredCertificate(height: certificate.height, bytes: certificate.wireBytes))
+    }
+  }
+
+  /// Nil if the journal lacks some of the block's data, or this release its rules.
+  private static func execute(
+    _ block: JournalIndex.Block, with known: [Digest: HeldBatch], on replay: inout BlockReplay,
+    _ scheme: SignatureScheme
+  ) -> UnstoredBlock? {
+    let committee = replay.committee
+    guard replay.executor.nextProtocolVersion <= newestProtocolVersion,
+      let cut = LaneCut(canonical: block.proposal.cut),
+      let batches = cut.batches(after: replay.cut, among: known, view: block.proposal.header.view, lanes: committee.n)
+    else { return nil }
+    let executed = replay.apply(block.proposal.header, cut: cut, batches: batches) {
+      TransactionCheck.run(
+        all: $0.batch.transactions, chain: committee.chain, scheme: scheme, rules: committee.protocolRules)
+    }
+    return UnstoredBlock(
+      hash: block.hash, proposal: block.proposal, batches: batches, certificates: block.certificates, executed: executed
+    )
+  }
+}
+
+/// The records of a journal, by what they are about. The node verified each of them before it wrote it.
+private struct JournalIndex {
+  struct Block {
+    let hash: Digest
+    let proposal: Proposal
+    /// Nil unless it is final.
+    var certificates: Certificates?
+  }
+
+  private let journal: [JournalRecord]
+  private var proposals: [Digest: Proposal] = [:]
+  private var finality: [Digest: Certificate] = [:]
+  private var stateVotes: [Digest: Certificate] = [:]
+
+  init(_ journal: [JournalRecord], chain: Digest) {
+    self.journal = journal
+    for case .consensus(let entry) in journal {
+      switch entry {
+      case .proposal(let proposal): proposals[proposal.header.hash(chain: chain)] = proposal
+      case .certificate(let certificate):
+        guard certificate.provesFinality, let block = certificate.block else { continue }
+        finality[block] = certificate
+        if certificate.kind == .state { stateVotes[block] = certificate }
+      default: break
+      }
+    }
+  }
+
+  func batches(of committee: Committee) -> [Digest: HeldBatch] {
+    let laneChain = Committee.laneChain(committee.chain, committee.epoch)
+    var found: [Digest: HeldBatch] = [:]
+    for case .batch(let batch) in JournalEntries(journal, of: committee.epoch).lanes {
+      let held = HeldBatch(batch, chain: laneChain)
+      found[held.hash] = held
+    }
+    return found
+  }
+
+  /// The descendants of `base` up to the last final one, and on to the one with the highest view. Every block that this node voted
+  /// for and that became final is among them, since the blocks of later views extend a final one.
+  func branch(from base: Digest) -> [Block] {
+    let lastFinal = descendants(of: base).last { finality[$0] != nil } ?? base
+    var blocks: [Block] = []
+    var proof: Certificate?
+    var hash = descendants(of: lastFinal).last ?? lastFinal
+    while hash != base, let proposal = proposals[hash] {
+      // CONS-7, CONS-8: a block is final by its own certificate or by a descendant's.
+      proof = finality[hash] ?? proof
+      let certificates = proof.map { Certificates(final: $0, state: stateVotes[hash]) }
+      blocks.append(Block(hash: hash, proposal: proposal, certificates: certificates))
+      hash = proposal.header.parentHash
+    }
+    return blocks.reversed()
+  }
+
+  /// Ascending by view, so that parents come first.
+  private func descendants(of base: Digest) -> [Digest] {
+    var reached: Set<Digest> = [base]
+    let ascending = proposals.sorted { ($0.value.header.view, $0.key) < ($1.value.header.view, $1.key) }
+    return ascending.filter { reached.contains($0.value.header.parentHash) && reached.insert($0.key).inserted }
+      .map(\.key)
+  }
+}
+
+extension LaneCut {
+  /// The batches that this cut adds to `parent`, in the order of execution (D6); nil if one of them is not `known`.
+  fileprivate func batches(after parent: LaneCut, among known: [Digest: HeldBatch], view: View, lanes: Int)
+    -> [HeldBatch]?
+  {
+    var ordered: [HeldBatch] = []
+    for offset in 0..<lanes {
+      let lane = ValidatorIndex(truncatingIfNeeded: (Int(view % UInt64(lanes)) + offset) % lanes)
+      guard let tip = tip(of: lane) else { continue }
+      var path: [HeldBatch] = []
+      while parent.sequence(of: lane) + UInt64(path.count) < tip.sequence {
+        guard let held = known[path.last?.batch.previousHash ?? tip.hash] else { return nil }
+        path.append(held)
+      }
+      ordered += path.reversed()
+    }
+    return ordered
+  }
+}

@@ -1,0 +1,56 @@
+// All that a stopped node knows of its chain: its ledger, and the later blocks in its journal (RESUME-11).
+
+import Execution
+import Ledger
+import Node
+import Platform
+import Primitives
+import Replica
+import Sodium
+import Storage
+import Wire
+
+/// Reads both files and changes neither.
+struct StoppedLedger {
+  /// Ends with the last block that this node knows to be final.
+  let final: LedgerView
+  /// Goes on through `undecided`.
+  let withUndecided: LedgerView
+  /// Blocks that this node voted for, and that may have become final elsewhere.
+  let undecided: [UnstoredBlock]
+  /// Why other nodes may have later final blocks, as sentences.
+  private(set) var warnings: [String] = []
+
+  /// `store` is the node's ledger, and must stay open while this is used.
+  init(_ store: LMDBStore, of node: NodeSetup) throws {
+    let compare = "other validators may have later blocks: export theirs too, and keep the highest state"
+    var journal: [JournalRecord] = []
+    do {
+      journal = try Self.journal(of: node)
+      if journal.isEmpty { warnings.append("this node has no journal of votes, so \(compare)") }
+    } catch {
+      // The ledger alone is still a state to resume from.
+      warnings.append("this node's journal cannot be read (\(error)), so \(compare)")
+    }
+    let blocks = try JournaledBlocks(in: journal, above: store, genesis: node.genesis, scheme: .ed25519)
+    if blocks.lacksFinalBlock {
+      warnings.append(
+        """
+        this node lacks blocks that it knows to be final: run it beside the other survivors until all show the same \
+        height, and export again
+        """)
+    }
+    final = LedgerView(store, adding: blocks.final, certificates: blocks.certificates)
+    withUndecided = LedgerView(store, adding: blocks.final + blocks.undecided)
+    undecided = blocks.undecided
+  }
+
+  private static func journal(of node: NodeSetup) throws -> [JournalRecord] {
+    let path = NodeHome.journalPath(ledger: node.configuration.node.home + "/ledger")
+    guard FileAccess.exists(path) else { return [] }
+    let owner = NodeHome.journalOwner(try node.loadIdentityFile().file.publicKey)
+    let contents = try Journal.examine(image: try Journal.image(at: path), owner: owner)
+    if case .damaged(let reason) = contents.condition { throw NodeError(reason) }
+    return try contents.records.map { try WireReader.decode(JournalRecord.self, from: $0) }
+  }
+}
