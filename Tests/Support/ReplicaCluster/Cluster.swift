@@ -87,6 +87,8 @@ package final class Cluster {
   package var heldBack: (PeerMessage, Int, Int) -> Instant? = { _, _, _ in 0 }
   /// What becomes of a message on its way from one node to another; nil where it does not arrive.
   package var forge: (PeerMessage, Int, Int) -> PeerMessage? = { message, _, _ in message }
+  /// Sees each commit before the node's ledger does, and may add notes as a host would.
+  package var willCommit: (inout LedgerCommit, Node) -> Void = { _, _ in }
   package let wallOrigin: Timestamp
   /// How far every node's time is ahead.
   package var clockError: Int64 = 0
@@ -382,7 +384,8 @@ package final class Cluster {
     case .verify(let batch, let transactions, let rules):
       let inputs = transactions.map { TransactionCheck.run($0, chain: genesis.chain, scheme: .standIn, rules: rules) }
       push(index, .verified(batch: batch, inputs), after: 100_000)
-    case .commit(let commit):
+    case .commit(var commit):
+      willCommit(&commit, node)
       do {
         try node.store.commit(commit)
         if let end = commit.blocks.last?.height.subtracting(node.keptBlocks) {

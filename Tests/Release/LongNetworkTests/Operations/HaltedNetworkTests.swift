@@ -1,0 +1,131 @@
+// Two of four validators are lost under load. The survivors find, prove and export what came before (ANSWER-4, PROOF-3, RESUME-11).
+
+import Foundation
+import Glibc
+import Primitives
+import TestSupport
+import Testing
+
+@testable import NetworkFixtures
+
+extension NetworkTests {
+  @Suite(.serialized) struct HaltedNetworkTests {
+    private struct Payment {
+      let bytes: [UInt8]
+      let hash: String
+      let height: Int
+    }
+
+    private static let type: String = "application/octet-stream"
+
+    private let devnet: Devnet
+
+    init() throws { devnet = try Devnet(["--no-instruments"]) }
+
+    @Test func theSurvivorsFindProveAndExportWhatCameBefore() throws {
+      defer { devnet.tearDown() }
+      try #require(Moment.wait { devnet.groupKey.count == 64 }, devnet.logs())
+      let trust = ["--chain", devnet.chain, "--group-key", devnet.groupKey]
+      let withdrawn = devnet.ask([
+        "withdraw", "--amount", "100", "--destination", "A", "--key", devnet.keyPath("alice"), "--proven",
+      ])
+      try #require(withdrawn.code == 0, withdrawn.summary)
+      let payment = try haltAboveTheLedger()
+
+      func expectAnswers(on node: Int) {
+        let found = devnet.ask(["query", "transaction", payment.hash], node: node)
+        #expect(found.code == 0 && found.json["height"].integer == payment.height, found.summary)
+        let block = devnet.api(node).get("/v1/blocks/\(payment.height)?consistency=local")
+        #expect(block.json["transactions"].list.contains { $0.text == payment.hash }, block.summary)
+        for query in [
+          ["withdrawal", "1"], ["account", "maker2"], ["transaction", withdrawn.json["transaction"].text],
+        ] {
+          let proof = devnet.ask(["query"] + query + ["--proof", "--consistency", "local"], node: node)
+          let verified = devnet.run(["verify", "-"] + trust, input: proof.output)
+          #expect(proof.code == 0 && verified.code == 0, "\(proof.summary)\n\(verified.summary)")
+        }
+      }
+      expectAnswers(on: 0)
+      let unproven = devnet.ask(["query", "transaction", payment.hash, "--proof"])
+      #expect(unproven.code == 1 && unproven.error.contains("no certificate"), unproven.summary)
+      let tooNew = devnet.api(0).get("/v1/withdrawals/1?proof=true&consistency=local&atLeast=\(payment.height)")
+      #expect(tooNew.code == "notCertified", tooNew.summary)
+      let repeated = devnet.api(0).post("/v1/transactions?timeout=1", type: Self.type, payment.bytes)
+      #expect(repeated.status == 200 && repeated.json["height"].integer == payment.height, repeated.summary)
+      let withoutProof = devnet.ask(["submit", "-", "--proven", "--timeout", "8"], input: Hex.encode(payment.bytes))
+      #expect(withoutProof.code == 4, withoutProof.summary)
+      try #require(Moment.wait { devnet.api(1).height >= payment.height }, devnet.logs())
+
+      // The survivor that is killed and started alone never denies the payment.
+      try #require(devnet.signal(SIGKILL, 0, 2, 3) && devnet.signal(SIGTERM, 1))
+      let node = try Program.process(["start", "--config", configuration(0)])
+      node.standardError = FileHandle.nullDevice
+      try node.run()
+      defer { if node.isRunning { kill(node.processIdentifier, SIGKILL) } }
+      let isFound = Moment.wait {
+        let answer = devnet.api(0).get("/v1/transactions/\(payment.hash)?consistency=local")
+        #expect(answer.status != 404, answer.summary)
+        return answer.status == 200
+      }
+      try #require(isFound, devnet.logs())
+      expectAnswers(on: 0)
+      node.terminate()
+      try #require(Moment.wait { !node.isRunning })
+
+      let exports = [0, 1].map { export($0) }
+      for result in exports { try #require(result.code == 0, result.summary) }
+      #expect(exports[0].json["height"].integer >= payment.height && exports[0].json["votes"].integer == 0)
+      #expect(exports[0].json["stateRoot"] == exports[1].json["stateRoot"])
+      let verified = devnet.run([
+        "verify", devnet.home(0) + "/state", "--chain", devnet.chain, "--config", configuration(1),
+      ])
+      #expect(verified.code == 0, verified.summary)
+    }
+
+    @Test func clock4_allNodesExportTheSameEarlierState() throws {
+      defer { devnet.tearDown() }
+      let producer = try BlockProducer(directory: devnet.directory)
+      try #require(devnet.signal(SIGTERM, 3))
+      let middle = devnet.api(0).height + 21
+      try #require(producer.reaches(middle + 20), devnet.logs())
+      let time = devnet.api(0).get("/v1/blocks/\(middle + 1)").json["timestamp"].text
+      try #require(devnet.restart(3).code == 0 && devnet.advances([0, 1, 2, 3]), devnet.logs())
+      devnet.run(["devnet", "down", "--dir", devnet.directory])
+
+      let late = export(0, ["--before", (Date() + 60).ISO8601Format()])
+      #expect(late.code == 1 && late.error.contains("omit --before"), late.summary)
+      let exports = (0..<4).map { export($0, ["--before", time, "--drop-payments"]) }
+      for result in exports { #expect(result.code == 0 && result.json["height"].integer == middle, result.summary) }
+      #expect(Set(exports.map { $0.json["stateRoot"].text }).count == 1)
+    }
+
+    private func configuration(_ node: Int) -> String { devnet.home(node) + "/novation.toml" }
+
+    private func export(_ node: Int, _ options: [String] = []) -> Program.Result {
+      devnet.run(
+        ["export-state", "--config", configuration(node), "--out", devnet.home(node) + "/state", "--json"] + options)
+    }
+
+    /// Pauses two validators right after a receipt, until that leaves the receipt's block above the ledger, and the ledger above
+    /// its last certificate.
+    private func haltAboveTheLedger() throws -> Payment {
+      let producer = try BlockProducer(directory: devnet.directory)
+      let (api, paused) = (devnet.api(0), [2, 3].compactMap { devnet.pid($0) })
+      var halted: Payment?
+      for attempt in 0..<60 where halted == nil {
+        try #require(producer.reaches(api.height + 20 + attempt % 7), devnet.logs())
+        let bytes = producer.transfer()
+        let receipt = api.post("/v1/transactions", type: Self.type, bytes).json
+        for pid in paused { kill(pid, SIGSTOP) }
+        usleep(700_000)
+        let (status, height) = (api.status, receipt["height"].integer)
+        if status["storedHeight"].integer < height, status["certifiedHeight"].integer < status["storedHeight"].integer {
+          halted = Payment(bytes: bytes, hash: receipt["transaction"].text, height: height)
+        } else {
+          for pid in paused { kill(pid, SIGCONT) }
+        }
+      }
+      return try #require(halted, "no halt fell between a receipt and the votes on its state")
+    }
+  }
+}
