@@ -51,10 +51,12 @@ test-upgrade: ## upgrade a network of each supported release to this checkout, u
 
 test-systemd: dist ## the package, the tarball and the Ansible role on a real systemd in containers: runbooks, faults and upgrades (root)
 	@Tests/EndToEnd/System/test-systemd.sh
+	@Tests/EndToEnd/System/test-units.sh
 	@Tests/EndToEnd/System/test-services.sh
 	@Tests/EndToEnd/System/test-hosts.sh
 	@Tests/EndToEnd/System/test-tarball.sh
 	@Tests/EndToEnd/System/test-ansible.sh
+	@Tests/EndToEnd/System/test-lost-disk.sh
 
 ##@ Long searches and benchmarks
 

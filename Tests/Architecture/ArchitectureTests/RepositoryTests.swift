@@ -43,6 +43,7 @@ import Testing
     let renamed = [
       ("Novation ledger\n", "Novation ledger %i\n"), ("novation/novation.toml", "novation/%i.toml"),
       ("/var/lib/\(job)", "/var/lib/\(job)/%i"), ("novation/ledger", "novation/%i/ledger"),
+      ("-retry.timer", "-retry@%i.timer"),
       ("StateDirectory=novation \(job)", "StateDirectory=novation/%i \(job)/%i"),
     ]
     let expected = try renamed.reduce(unit(job)) { text, names in

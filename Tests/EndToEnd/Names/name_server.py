@@ -3,7 +3,9 @@
 127.0.0.1 answers from FOLDER/zone.json, which maps a name to an IPv4 address or to "silent" and may change at any time.
 127.0.0.2 never answers. The name of each A query that 127.0.0.1 receives is appended to FOLDER/queries.
 
-Usage: name_server.py FOLDER
+Usage: name_server.py FOLDER [ADDRESS]
+
+ADDRESS takes the place of 127.0.0.1. The namespace must have it.
 """
 
 import json
@@ -49,7 +51,7 @@ def main() -> None:
     """Serve until the process is killed."""
     folder: Path = Path(sys.argv[1])
     with socket.socket(type=socket.SOCK_DGRAM) as live, socket.socket(type=socket.SOCK_DGRAM) as dead:
-        live.bind(("127.0.0.1", 53))
+        live.bind((sys.argv[2] if len(sys.argv) > 2 else "127.0.0.1", 53))
         dead.bind(("127.0.0.2", 53))
         (folder / "queries").touch()
         while True:

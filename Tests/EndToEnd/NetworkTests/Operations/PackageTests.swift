@@ -22,7 +22,9 @@ extension NetworkTests {
       return (process.terminationStatus, output)
     }
 
-    private static let timers: [String] = ["backup", "backup@", "report", "report@"].map { "novation-\($0).timer" }
+    private static let timers: [String] = ["backup", "report"].flatMap { job in
+      ["", "@", "-retry", "-retry@"].map { "novation-\(job)\($0).timer" }
+    }
     private static let units = [
       "novation.service", "novation@.service", "novation-backup.service", "novation-backup@.service",
       "novation-report.service", "novation-report@.service",
@@ -39,7 +41,11 @@ extension NetworkTests {
 
     @Test(arguments: units) func noUnitGivesUpAfterAFailure(_ unit: String) {
       let text = Package.text("systemd/\(unit)")
-      #expect(text.contains("\nStartLimitIntervalSec=0\n") && text.contains(/\nRestart=(always|on-failure)\n/))
+      #expect(text.contains("\nStartLimitIntervalSec=0\n"))
+      // A job that systemd restarts never shows as failed, so a timer repeats it.
+      let isJob = text.contains("\nType=oneshot\n")
+      #expect(text.contains(/\nRestart=(always|on-failure)\n/) == !isJob)
+      #expect(text.contains(/\nOnFailure=novation-\w+-retry(@%i)?\.timer\n/) == isJob)
     }
 
     @Test func noTwoSamplesListenOnOnePort() throws {
