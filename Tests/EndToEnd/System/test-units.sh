@@ -97,6 +97,8 @@ resolve_through_a_link_local_server
 say "a failed backup or report shows as failed, starts again at once by hand, and is repeated until it succeeds"
 fail_and_retry backup
 fail_and_retry report
+inside curl -fsS --unix-socket /run/novation/novation.sock http://node/metrics | grep '^novation_backup_age_seconds ' >>"$log" ||
+  refuse "the node does not know of the backup"
 
 say "removal leaves no retry behind"
 drop_in novation-backup.service broken '[Service]\nExecStart=\nExecStart=sleep infinity\nExecPaths=/\n'
