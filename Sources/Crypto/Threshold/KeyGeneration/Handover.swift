@@ -1,4 +1,5 @@
-// The timing of a change of the committee that waits for no epoch (CHANGE-3 and CHANGE-4 of docs/spec/protocol/validators.md).
+// The timing of a change of the committee that waits for no epoch (CHANGE-3, CHANGE-4 and CHANGE-10 of
+// docs/spec/protocol/validators.md).
 //
 // A busy network makes hundreds of blocks a second, and a halted one makes none. So every wait here lasts both a number of
 // blocks and a time.
@@ -12,8 +13,11 @@ public struct HandoverTerms: Hashable, Sendable {
   public var areCommitteeKeysReady: Bool
   /// Whether a batch of sealed orders waits to be opened.
   public var isBatchLocked: Bool
+  /// Whether a resharing goes on without holders that stay and are silent (CHANGE-10). Version 5 repeats it twice for them.
+  public var sparesSilentHolders: Bool
 
-  public init(areCommitteeKeysReady: Bool = true, isBatchLocked: Bool = false) {
+  public init(areCommitteeKeysReady: Bool = true, isBatchLocked: Bool = false, sparesSilentHolders: Bool = false) {
+    self.sparesSilentHolders = sparesSilentHolders
     self.areCommitteeKeysReady = areCommitteeKeysReady
     self.isBatchLocked = isBatchLocked
   }
@@ -28,7 +32,12 @@ public struct Handover: Hashable, Sendable, WireCodable {
     /// For dealers without whom the resharing can go on.
     static var short: Wait { Wait(blocks: 4, nanoseconds: Duration64.second) }
 
-    /// For everybody else. A holder is left out after two such waits, which together last as long as the shortest epoch.
+    /// For holders that stay, once the others are a quorum of the new set. A message takes about four blocks to be ordered.
+    static func medium(under terms: KeyScheduleTerms) -> Wait {
+      Wait(blocks: 16, nanoseconds: min(4 * Duration64.second, long(under: terms).nanoseconds))
+    }
+
+    /// For everybody else.
     static func long(under terms: KeyScheduleTerms) -> Wait {
       let halfEpoch = (terms.minimumEpoch ?? 0) / 2
       return Wait(blocks: 32, nanoseconds: min(max(halfEpoch, 2 * Duration64.second), Duration64.minute))
@@ -57,18 +66,24 @@ public struct Handover: Hashable, Sendable, WireCodable {
 
   /// CHANGE-3: ends the present phase of `resharing` if everybody has spoken, or the wait for the others is over.
   mutating func advance(_ resharing: inout KeyGeneration, to height: Height, _ terms: KeyScheduleTerms) {
-    if !resharing.silent.isEmpty {
-      let wait = resharing.hasEnoughDealings && !awaitsEveryDealer ? Wait.short : Wait.long(under: terms)
-      guard hasPassed(wait, at: height, time: terms.time) else { return }
+    guard resharing.silent.isEmpty || hasPassed(wait(in: resharing, terms), at: height, time: terms.time) else {
+      return
     }
-    resharing.endPhase()
+    if terms.handover?.sparesSilentHolders == true { resharing.endPhaseSparingHolders() } else { resharing.endPhase() }
     phaseEnds.append(height)
     (since, sinceTime) = (height, terms.time)
   }
 
-  /// After a restart: ends a phase of `resharing` if the block at `height` did.
+  private func wait(in resharing: KeyGeneration, _ terms: KeyScheduleTerms) -> Wait {
+    if resharing.hasEnoughDealings, !awaitsEveryDealer { return .short }
+    guard terms.handover?.sparesSilentHolders == true, resharing.hasEnoughRecipients else { return .long(under: terms) }
+    return Mutant.has(.stayerLeftOutAtOnce) ? .short : .medium(under: terms)
+  }
+
+  /// After a restart: ends a phase of `resharing` if the block at `height` did. A resharing that is still running has passed
+  /// each of those ends, so the more lenient rule repeats them under every protocol version.
   func replay(_ resharing: inout KeyGeneration, at height: Height) {
-    if phaseEnds.contains(height) { resharing.endPhase() }
+    if phaseEnds.contains(height) { resharing.endPhaseSparingHolders() }
   }
 
   /// CHANGE-3: whether `resharing`, which has failed, lost dealings to complaints after it had stopped waiting for others.

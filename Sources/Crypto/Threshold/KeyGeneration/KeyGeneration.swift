@@ -133,9 +133,18 @@ public struct KeyGeneration: Sendable {
   /// Whether it waits only for dealers that it can do without.
   var hasEnoughDealings: Bool { phase == .dealing && accepted.count >= ceremony.dealingsNeeded }
 
-  /// Identity keys of the recipients whose silence has made it fail. Unlike `missed`, they include those who were not required.
-  var absent: [PublicKey] {
-    guard missed.isEmpty else { return missed }
+  /// Whether it waits only for recipients that hold the old key, and those who have spoken reach the threshold without them.
+  var hasEnoughRecipients: Bool {
+    guard let awaited, awaited.allSatisfy(ceremony.dealers.contains) else { return false }
+    let spoken = phase == .keys ? keyed.count : keyed.count - awaited.count
+    return spoken >= ceremony.threshold
+  }
+
+  /// Identity keys of the recipients whose silence has made it fail: those that it required, or else all that were silent.
+  var absent: [PublicKey] { missed.isEmpty ? unheard : missed }
+
+  /// Identity keys of all recipients that were silent in the phase in which it has failed, required or not.
+  var unheard: [PublicKey] {
     switch phase {
     case .failed(.tooFewKeys): return awaited { hasPublishedKey($0) }
     case .failed(.tooFewAlive): return awaited { isAlive($0) }
@@ -283,12 +292,14 @@ public struct KeyGeneration: Sendable {
   }
 
   /// After the last message of the block at this height.
-  public mutating func endBlock(_ height: Height) {
+  public mutating func endBlock(_ height: Height) { endBlock(height, requiring: ceremony.required) }
+
+  private mutating func endBlock(_ height: Height, requiring required: [Participant]) {
     let isOver = height >= deadline
     switch phase {
     case .keys:
       guard isOver || keys.allSatisfy({ $0 != nil }) else { return }
-      guard keyed.count >= ceremony.threshold, ceremony.required.allSatisfy(hasPublishedKey) else {
+      guard keyed.count >= ceremony.threshold, required.allSatisfy(hasPublishedKey) else {
         return phase = .failed(.tooFewKeys)
       }
       enter(.dealing, until: height.saturatingAdding(ceremony.windows.dealing))
@@ -304,7 +315,7 @@ public struct KeyGeneration: Sendable {
       let alive = isAlive.count { $0 }
       let holders = result.publicShares.count { $0 != nil }
       guard isOver || alive == holders else { return }
-      let isHeld = alive >= ceremony.threshold && ceremony.required.allSatisfy { self.isAlive($0) }
+      let isHeld = alive >= ceremony.threshold && required.allSatisfy { self.isAlive($0) }
       phase = isHeld ? .done(result) : .failed(.tooFewAlive)
     case .done, .failed: return
     }
@@ -312,6 +323,12 @@ public struct KeyGeneration: Sendable {
 
   /// Ends the present phase, whoever is missing. For a caller that keeps its own deadlines instead of calling `endBlock`.
   public mutating func endPhase() { endBlock(deadline) }
+
+  /// As `endPhase`, but of the required recipients only the newcomers must have spoken (CHANGE-10).
+  mutating func endPhaseSparingHolders() {
+    let newcomers = ceremony.required.filter { !ceremony.dealers.contains(ceremony.recipients[Int($0) - 1]) }
+    endBlock(deadline, requiring: newcomers)
+  }
 
   private mutating func enter(_ next: Phase, until height: Height) {
     phase = next

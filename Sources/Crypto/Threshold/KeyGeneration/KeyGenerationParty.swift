@@ -67,6 +67,11 @@ public final class KeyGenerationParty {
     }
   }
 
+  /// Whether the chain has accepted the encryption key that follows from this party's seed, and not one from another seed.
+  public func ownsPublishedKey(in state: KeyGeneration) -> Bool {
+    recipient.map { state.key(of: $0) == decryption.timesBase() } ?? false
+  }
+
   private func message(_ sender: Participant, _ body: KeyGenerationMessage.Body) -> KeyGenerationMessage {
     KeyGenerationMessage(ceremony: ceremony.id, sender: sender, body: body, signedBy: signer)
   }

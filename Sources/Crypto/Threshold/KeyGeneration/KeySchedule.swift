@@ -83,7 +83,7 @@ public struct KeySchedule: Sendable {
     case handoverBegan
     /// CHANGE-5: it has failed, for want of these recipients or, without any, of dealings.
     case handoverFailed(absent: [PublicKey])
-    /// CHANGE-5: it has failed only for want of these holders, who will be left out if they stay away.
+    /// Under version 5 it has failed only for want of these holders, who will be left out if they stay away.
     case handoverDelayed(absent: [PublicKey])
     /// CHANGE-2: the successors that were named are the holders themselves, so their change needs no new shares.
     case holdersKept
@@ -278,7 +278,7 @@ public struct KeySchedule: Sendable {
   }
 
   private mutating func fail(_ failure: KeyGenerationFailure, at height: Height, _ terms: KeyScheduleTerms) -> [Step] {
-    let steps: [Step] = successors == nil ? [] : [failedChange]
+    let steps: [Step] = successors == nil ? [] : [failedChange(under: terms)]
     let absent: [PublicKey] = running?.missed ?? []
     // REKEY-1: a failure that is blamed on an absent validator cannot repeat for ever. Any other one can.
     let suggestsLoss: Bool = failure == .tooFewDealings || (isPatienceSpent && successors == nil && absent.isEmpty)
@@ -301,8 +301,9 @@ public struct KeySchedule: Sendable {
   }
 
   /// What the failure of the running resharing means for the change that it was for.
-  private var failedChange: Step {
+  private func failedChange(under terms: KeyScheduleTerms) -> Step {
     guard handover != nil, let running else { return .failed }
+    if terms.handover?.sparesSilentHolders == true { return .handoverFailed(absent: running.unheard) }
     let isOnlyDelayed = !running.missed.isEmpty && running.missed.allSatisfy(holders.keys.contains)
     return isOnlyDelayed ? .handoverDelayed(absent: running.missed) : .handoverFailed(absent: running.absent)
   }

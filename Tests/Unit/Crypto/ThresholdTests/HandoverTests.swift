@@ -1,5 +1,5 @@
-// A change of the committee under protocol version 5: when its resharing begins, whom it waits for, and when the successors take
-// over (CHANGE-2 to CHANGE-5).
+// A change of the committee from protocol version 5 on: when its resharing begins, whom it waits for, and when the successors
+// take over (CHANGE-2 to CHANGE-5, CHANGE-10).
 
 import Primitives
 import Testing
@@ -223,6 +223,62 @@ import Wire
     let before = chain.ceremonies.count
     #expect(try chain.attempt(replaced).steps == [.handoverFailed(absent: [])])
     #expect(chain.ceremonies.count == before + 2 && chain.schedule.lastFailure == .tooFewDealings)
+  }
+
+  // MARK: Holders that stay, from version 6
+
+  private func sparingChain(_ count: Int = 5) throws -> HandoverChain {
+    var chain = try HandoverChain(count)
+    chain.terms = HandoverTerms(sparesSilentHolders: true)
+    return chain
+  }
+
+  /// A holder that is dead from the start costs one medium wait for its key, and one short wait for its dealing.
+  @Test(arguments: [(0, 16 + 4 + 2), (2, 2 + 16 + 16), (3, 3 + 16)] as [(Int, Height)], [false, true])
+  func `CHANGE-10: a silent holder is left out in the same attempt`(silence: (Int, Height), restarts: Bool) throws {
+    var chain = try sparingChain()
+    let key = try chain.heldKey()
+    (chain.silent, chain.restarts) = ([0: silence.0], restarts)
+    #expect(try chain.attempt(replaced) == ([.adopted], silence.1))
+    #expect(try chain.heldKey() == key && chain.schedule.failuresInARow == 0)
+  }
+
+  /// Each case is the time of a block in milliseconds, `epochSeconds`, and the blocks that the wait then takes.
+  @Test(arguments: [(10, 0, 200), (100, 30, 40), (100, 600, 40), (1_000, 30, 16)] as [(Int64, Int64, Height)])
+  func `CHANGE-10: a holder that answers in the last block of the wait is in`(
+    pace: Int64, seconds: Int64, blocks: Height
+  ) throws {
+    var chain = try sparingChain()
+    (chain.blockTime, chain.minimumEpoch) = (pace * Duration64.millisecond, seconds * Duration64.second)
+    chain.silent = [0: 0]
+    try chain.block(next: replaced)
+    try chain.run(through: chain.height + blocks - 1)
+    var late = chain
+    try late.block()
+    #expect(late.schedule.running?.phase == .dealing)
+    chain.silent = [:]
+    #expect(try chain.nextSteps() == ([.adopted], 4))
+    #expect(chain.schedule.active?.publicShares.contains(nil) == false)
+  }
+
+  @Test(arguments: [0, 3]) func `CHANGE-10: neither a newcomer nor a member of the quorum is left out`(phase: Int)
+    throws
+  {
+    for silent in [[4], [0, 1]] {
+      var chain = try sparingChain()
+      chain.silent = Dictionary(uniqueKeysWithValues: silent.map { ($0, phase) })
+      let absent = silent.map { chain.people.keys[$0] }
+      #expect(try chain.attempt(enlarged) == ([.handoverFailed(absent: absent)], Height(phase) + 32))
+    }
+  }
+
+  @Test func `CHANGE-10: a hand-over that began under version 5 follows the new rule from the upgrade on`() throws {
+    var chain = try HandoverChain()
+    (chain.silent, chain.restarts) = ([0: 0], true)
+    try chain.block(next: replaced)
+    try chain.run(through: chain.height + 20)
+    chain.terms = HandoverTerms(sparesSilentHolders: true)
+    #expect(try chain.nextSteps() == ([.adopted], 1 + 4 + 2))
   }
 
   // MARK: Taking over
