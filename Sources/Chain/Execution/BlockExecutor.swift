@@ -46,11 +46,11 @@ public struct BlockExecutor: Sendable {
     }
     let isPrompt = committee.protocolRules.changesValidatorsPromptly
     var terms = KeyScheduleTerms(time: timestamp, rules: committee.protocolRules, clearing: clearing)
-    if isPrompt { terms.handover = handoverTerms() }
+    if isPrompt { terms.handover = handoverTerms(under: committee.protocolRules) }
     let next = isPrompt ? clearing.validatorsAfterNextChange : clearing.nextValidators
     let steps = system.advance(
-      height: height, messages: block.keyMessages, endorsements: endorsements ?? [], next: next?.map(\.key),
-      terms: terms)
+      height: height, messages: block.keyMessages, endorsements: endorsements ?? [], refusals: block.seatRefusals,
+      next: next?.map(\.key), terms: terms)
     var input: BlockInput = BlockInput(
       height: height, timestamp: timestamp, transactions: block.transactions, membership: steps,
       conduct: conduct(of: block, in: committee), leader: committee.keys[Int(committee.proposer(of: block.header))],
@@ -81,10 +81,11 @@ public struct BlockExecutor: Sendable {
   }
 
   /// CHANGE-4. Mutating, so that the executor is not copied.
-  private mutating func handoverTerms() -> HandoverTerms {
+  private mutating func handoverTerms(under rules: ProtocolRules) -> HandoverTerms {
     guard system.keys.handover != nil else { return HandoverTerms() }
     return HandoverTerms(
-      areCommitteeKeysReady: system.haveSuccessorsCommitteeKeys, isBatchLocked: sealing?.batch != nil)
+      areCommitteeKeysReady: system.haveSuccessorsCommitteeKeys, isBatchLocked: sealing?.batch != nil,
+      sparesSilentHolders: rules.sparesSilentHolders)
   }
 
   /// STORE-8: only a receipt needs the path of the block's record. Mutating, so that the executor is not copied.

@@ -18,6 +18,7 @@ public struct OrderedBlock: Sendable {
   public private(set) var transactions: [TransactionInput] = []
   private(set) var keyMessages: [LaneKeyMessage] = []
   private(set) var committeeKeyEntries: [(lane: ValidatorIndex, entry: CommitteeKeyEntry)] = []
+  private(set) var seatRefusals: [(lane: ValidatorIndex, refusal: SeatRefusal)] = []
   /// SEAL-7: the entries that claim to be share bundles, undecoded.
   private(set) var bundles: [(lane: ValidatorIndex, bytes: [UInt8])] = []
   /// For each of `batches`.
@@ -43,6 +44,9 @@ public struct OrderedBlock: Sendable {
     for (bytes, input) in zip(held.batch.transactions, checked) {
       if rules.makesCommitteeKeys, let entry: CommitteeKeyEntry = CommitteeKeyEntry(entry: bytes) {
         committeeKeyEntries.append((held.batch.lane, entry))
+      }
+      if rules.recordsSeatRefusals, let refusal = SeatRefusal(entry: bytes) {
+        seatRefusals.append((held.batch.lane, refusal))
       }
       if BundleEntry.isOne(bytes, under: rules) { bundles.append((held.batch.lane, bytes)) }
       if !Self.isSkipped(bytes, under: rules) { transactions.append(input) }

@@ -1,13 +1,18 @@
 // This node's part in key generation and in replacing the group key.
 
+import Clearing
 import Consensus
 import Execution
 import Gossip
+public import Governance
 import Primitives
 import Sodium
 import Threshold
 
 extension Replica {
+  /// CHANGE-8: why this node last declined a seat in a set that was to follow the present one; nil if it has not.
+  public var obstacleToVoting: VotingObstacle? { seat.obstacle }
+
   /// This node's part in the key generation under way, after each final block, for a phase may last only one: seeds and
   /// shares are durable before anything that follows from them leaves.
   mutating func takePart(after header: Header, _ now: Moment, into effects: inout [Effect]) {
@@ -21,21 +26,24 @@ extension Replica {
     // blocks behind.
     let isHandover = schedule.handover != nil
     guard networkHeight < (isHandover ? height.saturatingAdding(Self.ceremonyLagMax) : running.deadline) else { return }
+    let hadSeed = certifier.keeper.seed(of: running.ceremony.id) != nil
     guard running.ceremony.dealers.contains(identity.key) || running.ceremony.recipients.contains(identity.key),
       let party = certifier.party(in: running, schedule, signer: identity.signer, into: &effects)
     else { return }
+    if !hadSeed { seat.noteNewSeed(of: running.ceremony.id, at: now.wall) }
+    if seat.findsOwnKey(of: party, in: running, blockTime: header.timestamp) { endDoubt(into: &effects) }
     if case .life = running.phase, !running.isAlive(party.recipient ?? 0), let share = party.share(running) {
       let needed = [schedule.active?.epoch, schedule.pending?.epoch].compactMap { $0 }
       if certifier.keeper.adopt(share, epoch: running.ceremony.epoch, needed: needed) {
         effects.append(.keepSecrets(certifier.keeper.contents))
       }
     }
-    guard !ordering.isLaneSuspended else { return }
+    // RECONF-7: a newcomer that crashed before its journal was rewritten would come back with its doubt.
+    guard !ordering.isLaneSuspended, role.isValidator || journal.isAllDurable else { return }
     // What was said is not worked out again while it is on its way.
     let pause = isHandover ? Certifier.handoverResendPause : 0
     if certifier.hasJustSpoken(in: running.phaseNumber, at: height, now: now.monotonic, pause: pause) { return }
-    for message in party.messages(running) {
-      let bytes = KeyMessageEnvelope.encode(message)
+    for bytes in entries(of: party, in: running, after: header, now) {
       guard role.isValidator else {
         // RECONF-4: who is to become a validator speaks through those who are.
         certifier.noteSpoken(in: running.phaseNumber, at: height, now: now.monotonic)
@@ -46,6 +54,35 @@ extension Replica {
       certifier.noteSpoken(in: running.phaseNumber, at: height, now: now.monotonic)
       ordering.stepLanes(.submit(transaction: bytes, isMoreComing: false), at: now)
     }
+  }
+
+  /// RECONF-7: the present committee was still ordering blocks after this process had started, and this node is no member. So
+  /// it has cast no vote in any committee that it can still join.
+  private mutating func endDoubt(into effects: inout [Effect]) {
+    guard case .observer(mayHaveForgottenVotes: true) = role else { return }
+    role = .observer(mayHaveForgottenVotes: false)
+    journal.handOver(to: committee.epoch, isAmnesiac: false, into: &effects)
+  }
+
+  /// What this node has to say in the present phase. If it could not vote in the new set, it withholds its proof of life and
+  /// says why (CHANGE-8, CHANGE-9).
+  private mutating func entries(
+    of party: KeyGenerationParty, in running: KeyGeneration, after header: Header, _ now: Moment
+  ) -> [[UInt8]] {
+    let ceremony = running.ceremony
+    guard case .life = running.phase, ceremony.recipients != ceremony.dealers, let own = party.recipient,
+      !running.isAlive(own), let obstacle = seat.judge(condition(after: header, now), as: own, in: running)
+    else { return party.messages(running).map(KeyMessageEnvelope.encode) }
+    guard committee.protocolRules.recordsSeatRefusals,
+      system.tables.refusals.obstacle(of: identity.key, in: ceremony) == nil
+    else { return [] }
+    return [SeatRefusal(in: ceremony.id, sender: own, obstacle: obstacle, signedBy: identity.signer).entry]
+  }
+
+  private func condition(after header: Header, _ now: Moment) -> SeatCheck.Condition {
+    SeatCheck.Condition(
+      role: role, mayVote: settings.mayVote, isOutdated: clearing.upgrade(beyond: settings.newestVersion) != nil,
+      unreached: unreachedMembers, clockLag: header.timestamp.subtracting(now.wall) ?? 0)
   }
 
   /// REKEY-2, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a
@@ -83,5 +120,14 @@ extension Replica {
     let sender = running.ceremony.recipients[Int(message.sender) - 1]
     return !running.ceremony.dealers.contains(sender)
       && scheme.verify(message.signature, message.signingBytes, by: sender)
+  }
+
+  /// CHANGE-9: whether this is the refusal of a newcomer, which has no lane, and the state still lacks it.
+  func isRefusalOfSuccessor(_ bytes: [UInt8]) -> Bool {
+    guard committee.protocolRules.recordsSeatRefusals, let refusal = SeatRefusal(entry: bytes),
+      let ceremony = system.finalKeys.running?.ceremony, let sender = refusal.claimedSender(in: ceremony),
+      !ceremony.dealers.contains(sender), system.tables.refusals.obstacle(of: sender, in: ceremony) == nil
+    else { return false }
+    return refusal.isSigned(by: sender, scheme: scheme)
   }
 }

@@ -55,6 +55,7 @@ extension Replica {
     case .state(let query, let bytes): take(bytes, for: query, from: peer, at: now.monotonic, into: &effects)
     case .nonces(let batch): certifier.take(batch, from: peer)
     case .repair(let message): take(message, from: peer, at: now.monotonic, into: &effects)
+    case .successorRepair(let message): take(ofSuccessor: message, from: peer, at: now.monotonic, into: &effects)
     case .certificate(let certificate):
       // Whoever sends the blocks also sends what these lacked.
       guard certificate.height > certifier.highestCertified || peer == follower.source,

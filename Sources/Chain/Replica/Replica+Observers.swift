@@ -68,6 +68,7 @@ extension Replica {
       serveObservers(at: now.monotonic, into: &effects)
     case .readProbe(let nonce): answerProbe(nonce, from: observer, into: &effects)
     case .wantCertificates: wantCertificates(at: now.monotonic, into: &effects)
+    case .successorRepair(let message): take(ofSuccessor: message, from: observer, at: now.monotonic, into: &effects)
     case .transaction(let transaction): takeIn(transaction, from: observer, at: now, into: &effects)
     case .overlay(let message):
       observerService.stepOverlay(.message(from: observer, message), at: now.monotonic, into: &effects)
@@ -161,7 +162,7 @@ extension Replica {
   ) {
     guard role.isValidator, bytes.count <= TransactionCheck.bytesMax,
       observerService.admitKeyMessage(from: observer, at: now.monotonic), lanes.canAccept(bytes: bytes.count),
-      isOfSuccessor(bytes) || isCommitteeKeyMessageOfSuccessor(bytes)
+      isOfSuccessor(bytes) || isCommitteeKeyMessageOfSuccessor(bytes) || isRefusalOfSuccessor(bytes)
     else {
       counters.observerTransactionsRefused &+= 1
       return

@@ -1,4 +1,4 @@
-// Connects `ShareRepair` to the replica's state and effects.
+// Connects `ShareRepair` and `SuccessorRepair` to the replica's state and effects.
 
 import Consensus
 import Execution
@@ -39,16 +39,36 @@ extension Replica {
 
   private var isVoting: Bool { isInSync && !consensus.isAmnesiac }
 
-  /// After each final block. Sharings for another committee are numbered by its indices, so they are left out.
+  /// After each final block. A sharing for another set is numbered by that set's indices, so it has a repair of its own.
   mutating func followSharings(at now: Instant, into effects: inout [Effect]) {
-    guard !isCommitteeOver else { return repair.follow(active: nil, next: nil) }
+    guard !isCommitteeOver else {
+      successorRepair.follow(nil, of: [], keeping: [])
+      return repair.follow(active: nil, next: nil, keeping: [])
+    }
     let schedule: KeySchedule = system.finalKeys
     var next: GroupKeys? = schedule.pending
     // A share can be lost between its proof of life and the end of the ceremony.
     if case .life(let result)? = schedule.running?.phase { next = result }
     if case .endorsing(let fresh, _) = schedule.replacement.stage { next = fresh }
-    repair.follow(active: schedule.active, next: schedule.successors == nil ? next : nil)
+    let needed = [schedule.active?.epoch, next?.epoch].compactMap { $0 }
+    repair.follow(active: schedule.active, next: schedule.successors == nil ? next : nil, keeping: needed)
+    successorRepair.follow(next, of: schedule.successors?.keys ?? [], keeping: needed)
     attendToShares(at: now, into: &effects)
+    attendToSuccessors(at: now, into: &effects)
+  }
+
+  /// SHARE-9, on every tick and after each final block.
+  mutating func attendToSuccessors(at now: Instant, into effects: inout [Effect]) {
+    guard settings.newestVersion >= RepairMessage.minimumVersionOfSuccessors else { return }
+    perform(successorRepair.attend(seeds: certifier.source, at: now), amongSuccessors: true, into: &effects)
+  }
+
+  /// SHARE-9: the peer is a validator, or an observer that may be a newcomer.
+  mutating func take(
+    ofSuccessor message: RepairMessage, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+  ) {
+    perform(successorRepair.take(message, from: peer, at: now), amongSuccessors: true, into: &effects)
+    attendToSuccessors(at: now, into: &effects)
   }
 
   /// On every tick, and whenever the sharings or their holders may have changed.
@@ -67,21 +87,19 @@ extension Replica {
     _ message: RepairMessage, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
   ) {
     var actions: [ShareRepair.Action] = []
-    switch message {
-    case .status(let status): repair.take(status, from: peer, at: now)
-    case .answer(let answer): repair.take(answer, from: peer, into: &actions)
-    case .request(let request): repair.take(request, from: peer, at: now)
-    }
+    repair.take(message, from: peer, at: now, into: &actions)
     perform(actions, into: &effects)
     attendToShares(at: now, into: &effects)
   }
 
-  private mutating func perform(_ actions: [ShareRepair.Action], into effects: inout [Effect]) {
+  private mutating func perform(
+    _ actions: [ShareRepair.Action], amongSuccessors: Bool = false, into effects: inout [Effect]
+  ) {
     for action in actions {
       switch action {
       case .send(let message, let peer):
         if case .answer = message { counters.repairsAnswered &+= 1 }
-        effects.append(.send(to: peer, bound(.repair(message))))
+        effects.append(.send(to: peer, amongSuccessors ? .successorRepair(message) : bound(.repair(message))))
       case .broadcast(let message): effects.append(.broadcast(bound(.repair(message))))
       case .blame(let peer): effects.append(.report(peer, "an invalid contribution to a share repair"))
       case .restored:

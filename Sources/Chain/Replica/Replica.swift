@@ -55,6 +55,8 @@ public struct Replica {
   // A validator's duties besides voting.
   var certifier: Certifier
   var repair: ShareRepair
+  var successorRepair: SuccessorRepair
+  var seat: SeatCheck
   var keyring: CommitteeKeyring
   var docket: Docket = Docket()
   var bundles: BundleSender = BundleSender()
@@ -113,6 +115,9 @@ public struct Replica {
     repair = ShareRepair(
       chain: chain, index: index, validators: committee.n, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat
     )
+    successorRepair = SuccessorRepair(
+      chain: chain, identity: identity.key, keeper: secrets.kept, heartbeat: settings.consensus.heartbeat)
+    seat = SeatCheck(settings: settings.consensus)
     keyring = CommitteeKeyring(signer: signer, keeper: secrets.kept)
     tuner = Tuner(model: settings.tuning, minimumPause: settings.minimumBlockInterval)
     if let (checkpoint, archive) = recovery.fetched { resumeFetch(of: checkpoint, in: archive) }
@@ -190,11 +195,13 @@ public struct Replica {
       sync.forget(peer)
       follower.disconnected(peer, at: now.monotonic)
       laterPeers.disconnected(peer)
+      successorRepair.disconnected(peer)
       observerService.disconnected(peer, at: now.monotonic, into: &effects)
     case .overlay(let input):
       laterPeers.note(input)
       if case .connected(let peer, let key, _, _) = input, role.isValidator {
         observerService.recognise(peer, as: key, at: now.monotonic, into: &effects)
+        successorRepair.recognise(peer, as: key)
       }
       observerService.stepOverlay(input, at: now.monotonic, into: &effects)
     case .message(let peer, let bytes) where isObserver(peer): hear(bytes, from: peer, at: now, into: &effects)
@@ -265,6 +272,8 @@ public struct Replica {
 
   mutating func start(at now: Moment) {
     repair.begin(index: index, validators: committee.n)
+    successorRepair.begin(in: committee.keys)
+    seat = SeatCheck(settings: settings.consensus)
     ordering.apply(tuner.profile)
     giveCoin(at: now)
     ordering.start(after: finalView > 0 ? blocks[blocks.finalTip.hash]?.cut : nil, at: now)
@@ -277,6 +286,7 @@ public struct Replica {
     syncState(at: now.monotonic, into: &effects)
     stopIfOutdated(into: &effects)
     if let nonce = reads.retry(at: now.monotonic) { ask(nonce, into: &effects) }
+    attendToSuccessors(at: now.monotonic, into: &effects)
     guard role.isValidator else { return attendToNeighbours(at: now.monotonic, into: &effects) }
     tune(at: now)
     if peers.beginTipRound(at: now.monotonic) {

@@ -48,6 +48,8 @@ public struct ReplicaSettings: Sendable {
   /// H4: no validator is late whose answers take less. Light in a cable goes half around the Earth and back in 200 ms, and
   /// real paths seldom take twice that: distance alone costs nobody its place.
   public var lateAfter: Instant = 400 * Duration64.millisecond
+  /// CHANGE-8: false for a node that is configured as an observer, which declines any seat.
+  public var mayVote: Bool = true
   /// H9: says by itself that it is ready again, after it was put on standby.
   public var rejoins = true
   /// J8: tells the chain of misbehaviour that this node has proof of.

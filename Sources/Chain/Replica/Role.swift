@@ -13,7 +13,8 @@ import Primitives
 /// | any | otherwise | `observer` |
 ///
 /// Only a node that starts as `replaying` is ever in that role. A node that may have forgotten votes takes that doubt into each
-/// new role. For a validator, consensus keeps it (`Consensus.isAmnesiac`) and decides when voting is safe again.
+/// new role. For a validator, consensus keeps it (`Consensus.isAmnesiac`) and decides when voting is safe again. An observer
+/// sheds it in the resharing that makes it a validator (RECONF-7).
 enum Role {
   /// Votes, owns a lane and writes a journal. `ballot` is stored with each commit, so that the next start can detect a journal
   /// that is older than the ledger.

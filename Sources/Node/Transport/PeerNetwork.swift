@@ -333,6 +333,7 @@ public final class PeerNetwork: @unchecked Sendable {
   public func expect(_ nodes: Set<AgreementPublicKey>) {
     expected = nodes
     tellGate()
+    if index == nil, nodes.contains(ownKey) { dialMissing() }
   }
 
   private var mayListen: Bool { index != nil || configuration.observersMax > 0 }
@@ -462,12 +463,13 @@ public final class PeerNetwork: @unchecked Sendable {
   }
 
   /// A validator dials those after it, and whoever has not come for a while: a node that has missed a change of the
-  /// committee does not know that nobody dials it any more. An observer dials those who feed it.
+  /// committee does not know that nobody dials it any more. An observer dials those who feed it. One that may become a
+  /// validator dials them all, because it takes a seat only if it reaches a quorum (CHANGE-8).
   private func isDialled(_ peer: Int) -> Bool {
     guard members.indices.contains(peer) else { return false }
     if let index { return peer > index || (peer < index && isOverdue) }
     let fed = configuration.fed
-    return fed.contains(members[peer].key) || !members.contains { fed.contains($0.key) }
+    return expected.contains(ownKey) || fed.contains(members[peer].key) || !members.contains { fed.contains($0.key) }
   }
 
   /// Without a session to a peer before this one in the order, it has had this long to dial.

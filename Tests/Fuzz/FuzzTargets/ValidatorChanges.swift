@@ -46,6 +46,13 @@ extension FuzzTarget {
     return schedule
   }
 
+  private static var refusals: [SeatRefusal] {
+    let ceremony = handingOver.running?.ceremony.id ?? .zero
+    return VotingObstacle.allCases.map {
+      SeatRefusal(in: ceremony, sender: 4, obstacle: $0, signedBy: .standIn(Market.authority))
+    }
+  }
+
   static let validatorChanges: [FuzzTarget] = [
     decoder("validator-change", { promptChanges }) { change in
       let before = Market.house.validators
@@ -54,6 +61,14 @@ extension FuzzTarget {
       precondition(Set(after.map(\.key)).count == after.count, "validator-change: one key has two seats")
     },
     decoder("change-outcome", { changeOutcomes }),
+    FuzzTarget("seat-refusal", seeds: { refusals.map(\.entry) }) { bytes in
+      guard let refusal = SeatRefusal(entry: bytes) else { return }
+      precondition(refusal.entry == bytes, "seat-refusal: it has two encodings")
+      precondition(
+        KeyMessageEnvelope.decode(bytes) == nil && SuccessionVote(entry: bytes) == nil
+          && CommitteeKeyEntry(entry: bytes) == nil, "seat-refusal: it is also another kind of entry")
+      if let resharing = handingOver.running?.ceremony { _ = refusal.claimedSender(in: resharing) }
+    },
     decoder("handover-record", { [HandoverRecord(), handingOver.handoverRecord] }) { handover in
       var schedule = handingOver
       schedule.restore(schedule.record, handover: handover)

@@ -25,12 +25,14 @@ public struct SystemTables: StateTables {
   /// Tables 80 to 126.
   public var interchain: InterchainSystem = InterchainSystem()
   var handover: Table<SystemKey, HandoverRecord> = Table(id: TableID(127), limit: 1, since: 5)
+  /// Table 133.
+  public var refusals: SeatRefusals = SeatRefusals()
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
       visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
-      visitor.list(&interchain), visitor.list(&handover)
+      visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -102,20 +104,25 @@ public struct SystemState: Sendable {
   /// First of a block: its key generation messages, in the order of the chain. `next`: the committee that is to succeed
   /// the present one. Gives what the engine has to do about it before the block's transactions.
   public mutating func advance(
-    height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [], next: [PublicKey]?,
+    height: Height, messages: [LaneKeyMessage], endorsements: [KeySuccession.Endorsement] = [],
+    refusals: [(lane: ValidatorIndex, refusal: SeatRefusal)] = [], next: [PublicKey]?,
     terms: KeyScheduleTerms = KeyScheduleTerms()
   ) -> [MembershipStep] {
     earlier.append((keys, committeeKeys))
     guard keys.settings.isOn else { return [] }
     for endorsement in endorsements { keys.endorse(endorsement) }
+    let resharing = keys.handover == nil ? nil : keys.running?.ceremony
+    if let resharing { tables.refusals.take(refusals, in: resharing, scheme: scheme) }
     let steps = applyKeys(height: height, messages, next: next.map { KeyCommittee($0) }, terms: terms)
+    defer { if resharing != nil { tables.refusals.keep(onlyOf: keys.running?.ceremony.id) } }
     return steps.flatMap { step -> [MembershipStep] in
       switch step {
       case .scheduled: [.schedule]
       case .adopted: [.adopt]
       case .failed: [.fail]
       case .handoverBegan: [.scheduleNext]
-      case .handoverFailed(let absent): [.failAttempt(absent.isEmpty ? .tooFewDealings : .absent(absent))]
+      case .handoverFailed(let absent):
+        [.failAttempt(resharing.map { tables.refusals.failure(of: $0, absent: absent) } ?? .tooFewDealings)]
       case .handoverDelayed(let absent): [.retry(absent: absent)]
       case .holdersKept: [.scheduleNext, .adopt]
       }

@@ -91,6 +91,9 @@ struct JournalProgress {
     certificate.kind == .fastFinal ? lastBallot : lastVote
   }
 
+  /// Whether the disk has everything that the journal was given.
+  var isAllDurable: Bool { taken <= durable }
+
   /// Whether this many records are durable. If not, they become `wanted`.
   mutating func isDurable(orWaitFor records: UInt64) -> Bool {
     invariant(wanted == nil, "only the oldest unreleased block waits for the journal")

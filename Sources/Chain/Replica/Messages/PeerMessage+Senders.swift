@@ -2,7 +2,7 @@
 
 extension PeerMessage {
   /// OBS-1: whether an observer may send this kind to a validator.
-  static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18, 30].contains(kind) }
+  static func isForValidators(_ kind: UInt8) -> Bool { [3, 6, 11, 16, 18, 30, 31].contains(kind) }
 
   /// What observers say to each other. A probe of one that takes this node for a validator means no harm.
   static func isForNeighbours(_ kind: UInt8) -> Bool { [3, 5, 6, 7, 9, 11, 16, 18, 19, 24, 26, 27, 30].contains(kind) }
@@ -13,14 +13,16 @@ extension PeerMessage {
   static let kindsOfBlocks: [UInt8] = [7, 26]
 
   /// What validators alone say to each other, or `bound`, and tell whoever is connected of their tips and certificates.
-  static func isOfCommittee(_ kind: UInt8) -> Bool { [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20, 28, 29].contains(kind) }
+  static func isOfCommittee(_ kind: UInt8) -> Bool {
+    [1, 2, 4, 5, 8, 9, 10, 12, 13, 17, 20, 28, 29, 31].contains(kind)
+  }
 
   /// OBS-2: what an observer listens to. It takes no part in agreement or lanes.
   var isForObservers: Bool {
     switch self {
     case .readAnswer, .tip, .blocks, .certificate, .overlay, .state, .ancestorBlocks, .splitCheckpoint, .successions:
       true
-    case .allowance: true
+    case .allowance, .successorRepair: true
     case .repair, .links, .wantCertificates: false
     case .consensus, .lane, .readProbe, .getBlocks, .nonces, .share, .transaction, .bound, .echo, .echoed, .getState:
       false

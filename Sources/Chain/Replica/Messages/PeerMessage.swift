@@ -58,6 +58,8 @@ public enum PeerMessage: Sendable {
   case allowance(GatewayAllowance)
   /// TSS-13: somebody waits for a proof, so the next blocks should all be signed.
   case wantCertificates
+  /// SHARE-9: as `repair`, between two members of the set that is about to take over.
+  indirect case successorRepair(RepairMessage)
 }
 
 /// A share that no vote carries.
@@ -120,7 +122,7 @@ extension PeerMessage {
     case .lane(.getBatches), .lane(.getTip), .lane(.tip), .readProbe, .tip, .getBlocks,
       .share, .transaction, .overlay, .echo, .getState, .state:
       .none
-    case .repair, .links: .none
+    case .repair, .successorRepair, .links: .none
     case .ancestorBlocks: .votes
     case .splitCheckpoint, .allowance, .wantCertificates: .none
     case .echoed: .unhurried
@@ -145,6 +147,7 @@ extension PeerMessage {
     case .ancestorBlocks, .splitCheckpoint: 2
     case .allowance: 3
     case .wantCertificates: 5
+    case .successorRepair: RepairMessage.minimumVersionOfSuccessors
     case .bound(_, let message): message.minimumVersion
     }
   }
@@ -242,6 +245,9 @@ extension PeerMessage: WireCodable {
       writer.write(UInt8(29))
       writer.write(grant.transactionsPerSecond)
     case .wantCertificates: writer.write(UInt8(30))
+    case .successorRepair(let message):
+      writer.write(UInt8(31))
+      writer.write(message)
     case .getState(let query):
       writer.write(UInt8(18))
       writer.write(query)
@@ -258,7 +264,7 @@ extension PeerMessage: WireCodable {
     switch self {
     case .consensus, .lane, .nonces, .share, .repair, .echo, .links: true
     case .successions: false
-    case .ancestorBlocks, .splitCheckpoint, .allowance, .wantCertificates: false
+    case .ancestorBlocks, .splitCheckpoint, .allowance, .wantCertificates, .successorRepair: false
     case .readProbe, .readAnswer, .tip, .getBlocks, .blocks, .certificate, .transaction, .overlay, .bound, .echoed,
       .getState, .state:
       false
@@ -312,6 +318,9 @@ extension PeerMessage: WireCodable {
     case 30:
       try reader.require(version: 5)
       self = .wantCertificates
+    case 31:
+      try reader.require(version: RepairMessage.minimumVersionOfSuccessors)
+      self = .successorRepair(try RepairMessage(from: &reader))
     default: throw reader.invalid("peer message kind")
     }
   }

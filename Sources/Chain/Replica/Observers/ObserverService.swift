@@ -28,7 +28,7 @@ struct ObserverService {
     (observersMax, gateways, allowance) = (settings.observersMax, settings.gateways, settings.gatewayAllowance)
     expected = gateways.isEmpty ? [] : nil
     audience = Audience(after: validators, limit: observersMax)
-    overlay = Overlay(key: Self.nodeKey(of: key), isValidator: isValidator, settings: settings.overlay, seed: seed)
+    overlay = Overlay(key: NodeKey(ofIdentity: key), isValidator: isValidator, settings: settings.overlay, seed: seed)
   }
 
   /// Peers are numbered anew, so every observer has to be admitted again.
@@ -232,7 +232,7 @@ struct ObserverService {
   mutating func expect(_ keys: [PublicKey], at now: Instant, into effects: inout [Effect]) {
     guard keys != expected else { return }
     expected = keys
-    let nodes = gateways.union(keys.map(Self.nodeKey))
+    let nodes = gateways.union(keys.map(NodeKey.init(ofIdentity:)))
     stepOverlay(.expected(nodes), at: now, into: &effects)
     effects.append(.expect(nodes))
   }
@@ -259,10 +259,5 @@ struct ObserverService {
     // All neighbours are in the audience, to which `announce` speaks.
     case .check, .spread: break
     }
-  }
-
-  private static func nodeKey(of key: PublicKey) -> NodeKey {
-    // The stand-in keys of simulations are no points of the curve.
-    Ed25519.agreementKey(of: key) ?? NodeKey(words: key.words)
   }
 }

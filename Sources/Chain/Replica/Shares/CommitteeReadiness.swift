@@ -25,7 +25,7 @@ public struct CommitteeReadiness: Sendable {
     case notInSync
     case tooFewVoters(needed: Int, lacking: [Int])
     case firstKeyPending
-    /// Shares made for another committee cannot be repaired before it takes over.
+    /// The next committee may need this validator, and its own quorum is not judged here.
     case committeeChanging
     case tooFewHolders(needed: Int, lacking: [Int], ofNextEpoch: Bool)
     /// The others would suffice, but these have not said lately whom they reach.

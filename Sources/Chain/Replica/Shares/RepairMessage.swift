@@ -23,6 +23,8 @@ public struct ShareStatus: Hashable, Sendable {
 public enum RepairMessage: Hashable, Sendable, WireCodable {
   /// Repair changes no replicated state, so upgraded nodes use it on a version 1 chain too.
   static let minimumVersion: ProtocolVersion = 2
+  /// The same for the repair among successors (SHARE-9).
+  static let minimumVersionOfSuccessors: ProtocolVersion = 6
 
   case status(ShareStatus)
   case request(RepairRequest)

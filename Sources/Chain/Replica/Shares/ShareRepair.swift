@@ -37,6 +37,8 @@ struct ShareRepair {
   private let own: Participant?
   private let keeper: ShareKeeper
   private let heartbeat: Instant
+  /// The numbers of all sharings that sign or will, also those of another set. The keeper must not evict their shares.
+  private var needed: [Epoch] = []
   private var attempt: (state: RepairAttempt, deadline: Instant)?
   private var choice: HelperChoice = HelperChoice()
   private var attemptsBegun: Int = 0
@@ -63,7 +65,8 @@ struct ShareRepair {
   private var sharings: [Sharing] { [active, next].compactMap { $0 } }
 
   /// After each final block: this committee's sharings in the final state.
-  mutating func follow(active activeKeys: GroupKeys?, next nextKeys: GroupKeys?) {
+  mutating func follow(active activeKeys: GroupKeys?, next nextKeys: GroupKeys?, keeping needed: [Epoch]) {
+    self.needed = needed
     if nextKeys != next?.group.keys { roster.noteNewSharing() }
     (active, next) = (activeKeys.map { sharing(of: $0) }, nextKeys.map { sharing(of: $0) })
     if let group = attempt?.state.group, !sharings.contains(where: { $0.group === group && !$0.isHeld }) {
@@ -83,8 +86,14 @@ struct ShareRepair {
   /// A session with this peer began or ended.
   mutating func resetSession(with peer: ValidatorIndex) { roster.reset(peer) }
 
-  mutating func take(_ status: ShareStatus, from peer: ValidatorIndex, at now: Instant) {
-    roster.note(status, from: peer, at: now)
+  mutating func take(
+    _ message: RepairMessage, from peer: ValidatorIndex, at now: Instant, into actions: inout [Action]
+  ) {
+    switch message {
+    case .status(let status): roster.note(status, from: peer, at: now)
+    case .answer(let answer): take(answer, from: peer, into: &actions)
+    case .request(let request): take(request, from: peer, at: now)
+    }
   }
 
   /// SHARE-6: the evidence that a peer votes and signs, in messages of every version.
@@ -151,7 +160,7 @@ struct ShareRepair {
   }
 
   /// SHARE-3: with the last answer the share is verified and kept, or those who spoiled it are avoided.
-  mutating func take(_ answer: RepairAnswer, from peer: ValidatorIndex, into actions: inout [Action]) {
+  private mutating func take(_ answer: RepairAnswer, from peer: ValidatorIndex, into actions: inout [Action]) {
     attempt?.state.take(answer, from: Participant(peer) + 1)
     guard let state = attempt?.state, state.awaited.isEmpty else { return }
     attempt = nil
@@ -161,7 +170,7 @@ struct ShareRepair {
       choice.separate(disputes)
       return actions += liars.map { .blame(ValidatorIndex($0 - 1)) }
     }
-    keeper.adopt(share, epoch: state.group.keys.epoch, needed: sharings.map(\.group.keys.epoch))
+    keeper.adopt(share, epoch: state.group.keys.epoch, needed: needed)
     if active?.group === state.group { active?.isHeld = true } else { next?.isHeld = true }
     (attemptsBegun, timeouts) = (0, 0)
     actions.append(.restored)
@@ -170,7 +179,7 @@ struct ShareRepair {
   // MARK: Helping
 
   /// SHARE-2: queues a request for a sharing of which this node holds a share.
-  mutating func take(_ request: RepairRequest, from peer: ValidatorIndex, at now: Instant) {
+  private mutating func take(_ request: RepairRequest, from peer: ValidatorIndex, at now: Instant) {
     guard let group = heldGroup(request.keys), request.helpers.count == Int(group.keys.threshold) else { return }
     queue.add(request, from: peer, at: now)
   }

@@ -24,11 +24,13 @@ struct LedgerOpening {
   /// Opens the ledger of a node, creating block 0 in an empty one. Refuses one of another chain, and a damaged one unless
   /// it may be fetched from peers.
   ///
-  /// `mayRenewJournal` sees the state before the journal is opened: whether a missing one may be made anew, as if nothing
-  /// had been forgotten. What it throws keeps the node from starting with the files as they are.
+  /// `check` sees the state before the journal is opened. What it throws keeps the node from starting with the files as they are.
+  ///
+  /// A missing journal is noted even if the node is configured as an observer, because its ledger may be too old to show that
+  /// its key has voted. That costs a later validator nothing (RECONF-7).
   static func open(
     ledger: String, genesis: Genesis, identity: PublicKey, settings: NodeConfiguration.Ledger,
-    newestVersion: ProtocolVersion, log: Logger, mayRenewJournal: (LedgerState) throws -> Bool
+    newestVersion: ProtocolVersion, mayVote: Bool, log: Logger, check: (LedgerState) throws -> Void
   ) throws -> LedgerOpening {
     let (store, loaded) = try UnreadableFileWait(log: log).repeating { isLasting in
       do {
@@ -48,9 +50,7 @@ struct LedgerOpening {
       throw StoreError(.otherFormat, upgrade.haltReason(on: newestVersion))
     }
     let path = NodeHome.journalPath(ledger: ledger)
-    if try mayRenewJournal(state), !FileAccess.exists(path) {
-      try NodeHome.initialize(ledger: ledger, identity: identity)
-    }
+    try check(state)
     let journal = try UnreadableFileWait(log: log).repeating { _ in
       try Journal(path: path, owner: NodeHome.journalOwner(identity))
     }
@@ -76,8 +76,8 @@ struct LedgerOpening {
       let committee = state.clearing.committeeNumber
       let epoch = committee > 0 ? [JournalRecord.epoch(committee).wireBytes] : []
       try journal.rewrite(keeping: epoch + [JournalRecord.consensus(.amnesiac(true)).wireBytes])
-      log.warning(
-        "this validator's journal is missing or damaged: \(hope)",
+      log.log(
+        level: mayVote ? .warning : .debug, "this validator's journal is missing or damaged: \(hope)",
         metadata: ["journal": "\(NodeHome.journalPath(ledger: ledger))", "found": "\(found.condition)"])
     } else {
       // What the last process wrote and did not get to sync is here, and a loss of power could still take it away.

@@ -39,12 +39,9 @@ extension NodeSetup {
     do {
       opened = try LedgerOpening.open(
         ledger: ledger, genesis: genesis, identity: identity.publicKey, settings: configuration.ledger,
-        newestVersion: newestVersion, log: log
+        newestVersion: newestVersion, mayVote: configuration.node.role == .validator, log: log
       ) { state in
-        let known = KnownValidators(state, genesis)
-        _ = try validatorIndex(of: identity.publicKey, known)
-        // An observer that was never a validator has promised nothing that a lost journal could make it forget.
-        return configuration.node.role == .observer && !known.keys.contains(identity.publicKey)
+        _ = try validatorIndex(of: identity.publicKey, KnownValidators(state, genesis))
       }
     } catch let error as StoreError {
       throw namingGenesis(in: error)
@@ -73,7 +70,7 @@ extension NodeSetup {
       secrets: SecretsWriter(secrets, thread: secretsWriter, loop: group.next()), states: states, metrics: metrics,
       retention: RetentionPolicy(configuration.ledger), layout: layout, verifiers: verifiers ?? workers,
       probes: makeProbes(of: identity.publicKey, thread: probeWriter, loop: group.next(), log),
-      judge: judge, mayVote: configuration.node.role == .validator, log: log)
+      judge: judge, log: log)
     host.cover = opened.cover
     return Works(
       host: host, states: states, journal: journal, group: group, pools: pools,
@@ -111,7 +108,8 @@ extension NodeSetup {
     (settings.gateways, settings.gatewayAllowance) = (gateways, gatewayAllowance)
     settings.overlay.acceptedMax = Int(configuration.network.maxPeers)
     settings.overlay.port = SocketAddressText(configuration.network.listen)?.port ?? 0
-    settings.rejoins = configuration.node.role == .validator && configuration.node.rejoin == .automatic
+    settings.mayVote = configuration.node.role == .validator
+    settings.rejoins = settings.mayVote && configuration.node.rejoin == .automatic
     settings.newestVersion = newestVersion
     var system: SystemState = opened.state.system
     system.judge = judge

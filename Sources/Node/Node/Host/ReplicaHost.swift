@@ -57,8 +57,6 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public var duties: DutyBoard { states.duties }
   public var scrubber: Scrubber { states.scrubber }
   private let metrics: NodeMetrics
-  /// An observer's journal is made anew when it is missing, so it must never vote.
-  private let mayVote: Bool
   private var network: PeerNetwork?
   public private(set) var replica: Replica
   /// The committee by whose order peers are numbered here: the replica's, as soon as its effects are performed.
@@ -130,12 +128,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     replica: Replica, store: LMDBStore, journal: JournalWriter, loop: any EventLoop, workers: NIOThreadPool,
     writer: NIOThreadPool, secrets: SecretsWriter, states: StateKeeper, metrics: NodeMetrics,
     retention: RetentionPolicy, layout: ThreadLayout, verifiers: NIOThreadPool,
-    probes: ProbeDriver, judge: BackgroundJudge, mayVote: Bool, log: Logger
+    probes: ProbeDriver, judge: BackgroundJudge, log: Logger
   ) {
     self.probes = probes
     forecaster = Forecaster(validators: replica.committee.n, loop: loop)
     self.replica = replica
-    self.mayVote = mayVote
     underlyings = KnownUnderlyings(replica.clearing.terms.underlyings)
     numbering = replica.committee.epoch
     committeeVersion = Atomic(replica.committee.protocolRules.version)
@@ -504,7 +501,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
         "validators": "\(members.count)",
         "role": "\(index.map { "validator \($0)" } ?? "observer")", "height": "\(replica.finalHeight)",
       ])
-    guard mayVote || index == nil else {
+    guard replica.settings.mayVote || index == nil else {
       return halt(
         "node.role is \"observer\", but this node's key has joined the validator set: set it to \"validator\" and restart"
       )

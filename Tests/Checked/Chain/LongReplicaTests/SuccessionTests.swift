@@ -275,6 +275,19 @@ private let campaign = max(1, ProcessInfo.processInfo.environment["NOVATION_CAMP
     expectAgreement(cluster)
   }
 
+  /// It would remain an observer until this chain had reached the committee of that journal.
+  @Test func `CHANGE-8: a newcomer with the journal of another chain gets no seat`() throws {
+    let cluster = Self.network()
+    _ = try #require(cluster.groupKey())
+    cluster.crash(4)
+    cluster.nodes[4].journal = [.epoch(7)]
+    cluster.start(4)
+    #expect(Self.propose(.add(Self.validator(cluster, 4)), 1, in: cluster))
+    #expect(cluster.run(for: 300 * Self.second) { cluster.nodes[0].replica?.clearing.changes.isEmpty == true })
+    let states = cluster.nodes[0].replica?.clearing.changeOutcomes.map(\.state)
+    #expect(states == [.dropped(.cannotVote(cluster.key(4), .foreignJournal))] && Self.everybodyIs(at: 0, cluster))
+  }
+
   /// RECONF-5: a node that may have forgotten votes, and stopped before the new committee's journal began, still may.
   @Test func amnesiaIsTakenAlong() throws {
     let cluster = Self.network()

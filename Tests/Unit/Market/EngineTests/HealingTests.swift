@@ -109,6 +109,17 @@ import Testing
     #expect(ward.keys[1] == key(200))
   }
 
+  @Test func `CHANGE-9 H10: a standby that cannot vote has failed to join, but not if another member cannot`() {
+    let ward = Ward()
+    ward.standBy(200)
+    fail(1, in: ward)
+    ward.chamber.failNext(.cannotVote(ward.keys[2], .wrongClock))
+    #expect(ward.chamber.outcome(of: 1) == .retrying(.cannotVote(ward.keys[2], .wrongClock)))
+    ward.chamber.failNext(.cannotVote(key(200), .observerRole))
+    #expect(ward.chamber.outcome(of: 1) == .dropped(.cannotVote(key(200), .observerRole)))
+    #expect(ward.standby(key(200))?.failures == 1)
+  }
+
   // MARK: Concentration
 
   @Test(arguments: ["A", "a", " A "]) func `HEAL-2: no operator gets a second seat of four`(spelling: String) {
