@@ -5289,7 +5289,7 @@ components:
           enum: [open, approved, scheduled, ready]
         waitsFor:
           type: string
-          description: "A sentence that says what the change is waiting for."
+          description: "A sentence that says what the change is waiting for and, as far as this node knows, why a member has not answered."
         proposedAt:
           type: integer
         approvedAt:
@@ -5336,13 +5336,13 @@ components:
           enum: [inForce, retrying, dropped]
         reason:
           type: string
-          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits or keyJailed. Others may be added. A change that is in force has none."
+          description: "absent, tooFewDealings, resharingFailed, withdrawn, superseded, proposerLeft, noLongerFits, keyJailed or cannotVote. Others may be added. A change that is in force has none."
         explanation:
           type: string
           description: "The reason and the remedy, in sentences."
         absent:
           type: array
-          description: "The names of those for whom the resharing waited in vain."
+          description: "The names of those for whom the resharing waited in vain, or of the one that cannot vote."
           items:
             type: string
         height:

@@ -82,7 +82,8 @@ extension Replica {
   private func condition(after header: Header, _ now: Moment) -> SeatCheck.Condition {
     SeatCheck.Condition(
       role: role, mayVote: settings.mayVote, isOutdated: clearing.upgrade(beyond: settings.newestVersion) != nil,
-      unreached: unreachedMembers, clockLag: header.timestamp.subtracting(now.wall) ?? 0)
+      unreached: zip(committee.keys, peers.connected).filter { _, isConnected in !isConnected }.map(\.0),
+      clockLag: header.timestamp.subtracting(now.wall) ?? 0)
   }
 
   /// REKEY-2, after each final block: signs a proposed succession, wipes the shares of a key that was just replaced, and takes a

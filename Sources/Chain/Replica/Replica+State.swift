@@ -15,10 +15,6 @@ extension Replica {
   public var index: ValidatorIndex? { role.index }
   /// Names and addresses of the committee, in its order.
   public var members: [Validator] { peers.members }
-  /// The identity keys of the other members with which this node has no session.
-  public var unreachedMembers: [PublicKey] {
-    zip(committee.keys, peers.connected).filter { key, isConnected in !isConnected && key != identity.key }.map(\.0)
-  }
 
   @inlinable public var consensus: Consensus { @inline(__always) _read { yield ordering.consensus } }
   @inlinable public var lanes: Lanes { @inline(__always) _read { yield ordering.lanes } }

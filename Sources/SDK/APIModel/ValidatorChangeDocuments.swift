@@ -43,12 +43,12 @@ public struct ChangeOutcomeDocument: Codable, Sendable, Equatable {
   public var wasApproved: Bool
   /// inForce | retrying | dropped
   public var state: String
-  /// absent | tooFewDealings | resharingFailed | withdrawn | superseded | proposerLeft | noLongerFits | keyJailed. A change
-  /// that is in force has none.
+  /// absent | tooFewDealings | resharingFailed | withdrawn | superseded | proposerLeft | noLongerFits | keyJailed |
+  /// cannotVote. A change that is in force has none.
   public var reason: String?
   /// The reason and the remedy, in sentences. A change that is in force has none.
   public var explanation: String?
-  /// The names of those for whom the resharing waited in vain.
+  /// The names of those for whom the resharing waited in vain, or of the one that cannot vote.
   public var absent: [String]
   /// The block in which it reached that state.
   public var height: UInt64

@@ -23,6 +23,7 @@ public enum NodeWarnings {
       unpublishedPort(replica, host),
       replica.consensus.isAmnesiac
         ? "votes withheld because the journal was lost: \(returnToVoting(validators: replica.committee.n))" : nil,
+      replica.index == nil ? replica.obstacleToVoting.map(declinedSeat) : nil,
       host.isStarted
         ? nil : "not active yet: waiting for the validators to confirm that no other instance is using this key",
       replica.isBehind ? "catching up with the network" : stall(replica, host),
@@ -87,6 +88,11 @@ public enum NodeWarnings {
     let named = debtors.prefix(8).map { "\($0.hex) owes \(MarketParameter.Unit.money.format(debts[$0])) USD" }
     return "accounts that are held until they pay for dropped blocks or a corrected deposit (\(debtors.count)): "
       + named.joined(separator: ", ")
+  }
+
+  /// CHANGE-8. A validator has other warnings for the same causes, which end with them.
+  static func declinedSeat(for obstacle: VotingObstacle) -> String {
+    "this node has declined a seat in the validator set, because \(obstacle.cause). \(obstacle.remedy)"
   }
 
   /// What becomes of a validator that may have forgotten its votes. Others have to tell it n - f views, so with f = 0 one more

@@ -53,7 +53,8 @@ private struct FailureWording {
     switch failure {
     case .absent(let keys):
       "The resharing waited in vain for \(keys.map(absentee).joined(separator: ", ")). Check that "
-        + "\(keys.count == 1 ? "this node runs and reaches" : "these nodes run and reach") the validators. \(nextStep)"
+        + "\(keys.count == 1 ? "this node runs and reaches" : "these nodes run and reach") the validators, and read "
+        + "the warnings of `novation status` there. \(nextStep)"
     case .tooFewDealings:
       "Too few validators dealt valid shares. Start those that are down, and check the SHARE column of "
         + "`novation validator status`. \(nextStep)"

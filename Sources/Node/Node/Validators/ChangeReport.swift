@@ -1,10 +1,10 @@
-// What each open change of the validators waits for, and who holds it up (V6, CHANGE-2 to CHANGE-4).
+// What each open change of the validators waits for, and who holds it up (V6, CHANGE-2 to CHANGE-4, CHANGE-9).
 
 public import APIModel
 public import Clearing
 import CommitteeKey
 import Execution
-import Governance
+public import Governance
 public import Primitives
 public import Replica
 public import Threshold
@@ -33,19 +33,32 @@ public struct ChangeReport {
   private let keys: KeySchedule
   private let height: Height
   private let awaitedForCommitteeKeys: [PublicKey]
+  private let obstacles: [PublicKey: VotingObstacle]
   /// EPOCH-1
   private let mayExtendEpoch: Bool
 
   public init(of replica: Replica) {
     let keys = replica.keySchedule
     let ceremonies = KeyPurpose.allCases.compactMap { replica.system.finalCommitteeKeys[$0].ceremony }
+    var obstacles: [PublicKey: VotingObstacle] = [:]
+    if let resharing = keys.running?.ceremony {
+      for key in resharing.recipients {
+        obstacles[key] = replica.system.tables.refusals.obstacle(of: key, in: resharing)
+      }
+    }
     self.init(
       of: replica.clearing, keys: keys, at: replica.finalHeight,
-      awaitedForCommitteeKeys: ceremonies.filter { $0.members.keys == keys.successors?.keys }.flatMap(\.state.silent))
+      awaitedForCommitteeKeys: ceremonies.filter { $0.members.keys == keys.successors?.keys }.flatMap(\.state.silent),
+      obstacles: obstacles)
   }
 
-  /// `awaitedForCommitteeKeys` are those for whom the successors' keys for sealed orders and elections wait.
-  public init(of clearing: ClearingHouse, keys: KeySchedule, at height: Height, awaitedForCommitteeKeys: [PublicKey]) {
+  /// `awaitedForCommitteeKeys` are those for whom the successors' keys for sealed orders and elections wait. `obstacles`
+  /// say why members of the new set decline their seats.
+  public init(
+    of clearing: ClearingHouse, keys: KeySchedule, at height: Height, awaitedForCommitteeKeys: [PublicKey],
+    obstacles: [PublicKey: VotingObstacle] = [:]
+  ) {
+    self.obstacles = obstacles
     changes = clearing.changes
     members = clearing.validators
     voters = clearing.voters
@@ -147,7 +160,14 @@ public struct ChangeReport {
     // The schedule is the final one, so it may be a block behind the record of the change.
     guard let successors = keys.successors else { return .nextBlock }
     let names = description.names.within(change)
-    if let running = keys.running { return Self.phase(running.phase, awaiting: running.silent.map(names.label)) }
+    if let running = keys.running {
+      var standing = Self.phase(running.phase, awaiting: running.silent.map(names.label))
+      for key in running.silent {
+        guard let obstacle = obstacles[key] else { continue }
+        standing.waitsFor += "; \(names.label(key)) cannot vote because \(obstacle.cause)"
+      }
+      return standing
+    }
     guard let handover = keys.handover else {
       return Standing(.epoch, "\(endOfEpoch), when the new shares take effect")
     }

@@ -63,7 +63,7 @@ import Testing
     #expect(lines[4].contains("attempt=3 of 3") && lines[5].hasPrefix("warning a change of the validators was dropped"))
     let explanation =
       "The resharing waited in vain for the node with the new key of v1. Check that this node runs and reaches the "
-      + "validators. Then propose the change again."
+      + "validators, and read the warnings of `novation status` there. Then propose the change again."
     #expect(lines[5].contains(explanation))
     #expect(node.warnings.count == 1 && node.warnings.allSatisfy { $0.hasSuffix(explanation) })
     #expect(node.log.warnings(at: node.chamber.market.time + Duration64.hour).isEmpty)
@@ -127,5 +127,19 @@ import Testing
     #expect(documents.map(\.reason) == failures.map { String("\($0)".prefix { $0 != "(" }) })
     #expect(Set(documents.compactMap(\.explanation)).count == failures.count)
     #expect(documents.flatMap(\.absent) == ["new 7"])
+  }
+
+  @Test func `CHANGE-9 Each obstacle to voting names the node, and has a remedy of its own`() {
+    let documents = VotingObstacle.allCases.map { obstacle in
+      let state = ChangeOutcome.State.dropped(.cannotVote(key(7), obstacle))
+      return ChangeOutcomeDocument(
+        ChangeOutcome(1, .add(Chamber.new(7)), cause: .proposal, wasApproved: true, state: state, at: 5))
+    }
+    #expect(documents.allSatisfy { $0.reason == "cannotVote" && $0.absent == ["new 7"] })
+    #expect(Set(documents.compactMap(\.explanation)).count == documents.count)
+    let explanation =
+      "The new set needs new 7, which cannot vote because its node.role is \"observer\". Set node.role to \"validator\" on that "
+      + "node, and restart it. Then propose the change again."
+    #expect(documents[0].explanation == explanation)
   }
 }

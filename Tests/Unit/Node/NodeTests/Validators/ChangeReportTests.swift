@@ -93,6 +93,16 @@ import Threshold
     #expect(rotation.awaited == ["v0", "v1", "v2", "v3"] && rotation.values?.map(\.name) == ["key", "address"])
   }
 
+  @Test func `CHANGE-9 A resharing says why a node that it waits for cannot vote`() throws {
+    let chamber = Chamber()
+    try chamber.decide(.replace(chamber.keys[3], by: Chamber.new(7)))
+    let keys = try beginNextChange(in: chamber)
+    let report = ChangeReport(
+      of: chamber.house, keys: keys, at: 10, awaitedForCommitteeKeys: [], obstacles: [key(7): .observerRole])
+    let change = try #require(report.documents.first)
+    #expect(change.waitsFor.hasSuffix("v2, new 7; new 7 cannot vote because its node.role is \"observer\""))
+  }
+
   @Test func `CHANGE-4 After the proofs a change waits for the committee's keys, and then for a locked batch`() throws {
     let chamber = Chamber()
     try chamber.decide(.add(Chamber.new(7)))
