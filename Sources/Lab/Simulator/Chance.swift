@@ -10,7 +10,7 @@ package enum Purpose: UInt64 {
   case sealing, sealedClients, envelopes
   case scheduler, elections, electionScripts
   case systems, systemUsers, clockErrors
-  case handovers, handoverStrikes, promptProposals
+  case handovers, handoverStrikes, promptProposals, misfits
 }
 
 extension SeededRandom {

@@ -21,7 +21,7 @@ public enum Mark: UInt8, CaseIterable, Sendable {
   case forkedLane
   case blockCertified, epochOfKeysBegun, signerCaughtWrong, noncesDiscarded, voteListsSpared, certificatesReturned
   case committeeTookOver, joinerVoted, leaverFollowed, failingReplaced
-  case replacedInOneChange, changeRetried, changeDropped, crashDuringHandover
+  case replacedInOneChange, changeRetried, changeDropped, crashDuringHandover, seatRefused
   case upgradeActivated, upgradeWithdrawn, upgradePostponed, upgradeChangedValidators
   case outdatedNodeHalted, prematureActionOrdered, crashDuringActivation, diskLost
   case stateAdopted, stateOfLaterCommitteeAdopted, stateOfLaterVersionAdopted
@@ -73,7 +73,7 @@ extension SimulationFamily {
     case .succession:
       [
         .committeeTookOver, .joinerVoted, .leaverFollowed, .failingReplaced, .replacedInOneChange, .changeRetried,
-        .changeDropped, .crashDuringHandover,
+        .changeDropped, .crashDuringHandover, .seatRefused,
       ]
     case .upgrade:
       [

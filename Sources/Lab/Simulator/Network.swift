@@ -181,8 +181,8 @@ extension Simulation {
     }
     links[link(a, b)].isConnected = true
     links[link(b, a)].isConnected = true
-    schedule(.connected(number(of: hosts[b].identity, at: hosts[a])), for: hosts[a], after: 0)
-    schedule(.connected(number(of: hosts[a].identity, at: hosts[b])), for: hosts[b], after: 0)
+    announce(hosts[b], to: hosts[a], after: 0)
+    announce(hosts[a], to: hosts[b], after: 0)
   }
 
   func disconnect(_ a: Int, _ b: Int) {

@@ -90,7 +90,9 @@ package final class SimulatedHost {
   package var adversaryObject: AnyObject? { adversary }
   package var forgedLane: ForgedLane? { (adversary as? any LaneForging)?.lane }
   /// The newest protocol version that its program runs.
-  var newestVersion: ProtocolVersion = newestProtocolVersion
+  package var newestVersion: ProtocolVersion = newestProtocolVersion
+  /// False while its node is configured as an observer.
+  var mayVote: Bool = true
   /// Nil while it is down.
   package var process: Process?
   package var isUp: Bool { process != nil }
@@ -124,7 +126,7 @@ package final class SimulatedHost {
   var rotsAtRestart = false
   var commit: LedgerCommit?
   /// The file of secrets.
-  var secrets: SecretBytes?
+  package var secrets: SecretBytes?
   let coinSlot: CoinSlot = CoinSlot()
   /// The coin that its replica had last.
   var coin: (any LeaderCoin)? { coinSlot.coin }

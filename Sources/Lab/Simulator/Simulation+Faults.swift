@@ -62,6 +62,7 @@ extension Simulation {
 
   func heal() {
     guard options.faultPhase > 0 else { return }
+    for host in hosts { misfits.cure(host, self) }
     for fault in open { mend(fault.mend) }
     open.removeAll()
     isHealed = true

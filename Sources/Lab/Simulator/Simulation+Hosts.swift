@@ -38,6 +38,7 @@ extension Simulation {
     let kept = keptSecrets(of: host, activeKeys: state.system.finalKeys.active)
     var (settings, recovery) = (settings, state.recovery(journal: journal, amnesiac: amnesiac))
     settings.newestVersion = host.newestVersion
+    settings.mayVote = host.mayVote
     if let model = options.tuning?.model(of: host.number) { (settings.tuning, settings.measuresLinks) = (model, true) }
     settings.wrapCoin = { [slot = host.coinSlot, coinMemory] in slot.take($0, memory: coinMemory) }
     stateSync?.prepare(host, &settings, &recovery)

@@ -21,6 +21,7 @@ extension Simulation {
     // Where health is to decide one ails at a time, so that the others go on through epochs without it.
     let isDue = options.operatorsPropose ? faultRandom.below(6) == 0 : now >= ailingUntil
     if !isHealed, isDue, let victim = pick(voters) { ail(victim) }
+    if !isHealed, let perMille = options.handovers?.misfitPerMille { misfits.strike(perMille: perMille, self) }
   }
 
   private func propose(by proposer: SimulatedHost, _ voters: [SimulatedHost], _ clearing: ClearingHouse) {

@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Gossip
 import Governance
 import Primitives
 import Replica
@@ -11,7 +12,7 @@ extension Input {
   /// Means something else once the numbers of peers have changed.
   var namesPeer: Bool {
     switch self {
-    case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded: true
+    case .connected, .disconnected, .message, .loaded, .checked, .stateLoaded, .overlay(.connected): true
     default: false
     }
   }
@@ -52,6 +53,18 @@ extension Simulation {
     return isMember(hosts[a], of: hosts[b]) || isMember(hosts[b], of: hosts[a])
   }
 
+  /// Tells the replica of `host` that it has a session with `peer`.
+  func announce(_ peer: SimulatedHost, to host: SimulatedHost, after delay: Instant) {
+    let number = number(of: peer.identity, at: host)
+    schedule(.connected(number), for: host, after: delay)
+    guard options.handovers?.identifiesObservers == true, !isMember(peer, of: host), isMember(host, of: host) else {
+      return
+    }
+    let address = NodeAddress(high: 0, low: 0, port: 0)
+    let key = NodeKey(ofIdentity: peer.signer.publicKey)
+    schedule(.overlay(.connected(number, key, address, isDialled: false)), for: host, after: delay + 1)
+  }
+
   /// The latest committee that anybody has come to.
   var presentCommittee: Committee {
     checker.committees.max { $0.key < $1.key }?.value ?? committee
@@ -69,7 +82,7 @@ extension Simulation {
     }
     for peer in hosts where peer.number != host.number && peer.isUp {
       if links[link(host.number, peer.number)].isConnected {
-        schedule(.connected(number(of: peer.identity, at: host)), for: host, after: Duration64.millisecond)
+        announce(peer, to: host, after: Duration64.millisecond)
       } else {
         connectSoon(host.number, peer.number)
       }

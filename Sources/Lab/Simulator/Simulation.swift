@@ -54,6 +54,7 @@ public final class Simulation {
   let keyScheduleChecker: KeyScheduleChecker = KeyScheduleChecker()
   let changeChecker: ChangeChecker?
   let handoverStrikes: HandoverStrikes?
+  package let misfits: Misfits
   var promptProposals: PromptProposals
   var heldProof: HeldProof?
   /// Nil unless `options.costs` is set.
@@ -134,6 +135,7 @@ public final class Simulation {
     electionChecker = ElectionChecker(chain: chain)
     changeChecker = ChangeChecker(options)
     handoverStrikes = options.handovers.map { HandoverStrikes($0, random: random) }
+    misfits = Misfits(random: random)
     promptProposals = PromptProposals(random: random)
     keyLoss = options.keyLoss.map { KeyLoss($0) }
     sealed = SealedRun(options, identities: identities, random: random)

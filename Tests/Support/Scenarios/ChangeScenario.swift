@@ -37,11 +37,23 @@ public enum ChangeScenario: Hashable, Sendable {
   /// Members are replaced while clients seal their orders.
   case sealedOrders
   case upgrade(Activation)
+  /// A member that stays is dead, with the heartbeat and the epochs of production. The second case runs version 5.
+  case deadStayer, deadStayerOfVersion5
+  /// A member that stays is away for a little less than a hand-over waits for it.
+  case slowStayer
+  /// The newcomer's ledger and journal are deleted after it has published its encryption key, or after it has voted.
+  case wipedInResharing, wipedAfterVoting
+  /// While a hand-over waits, a member that it left out returns, and then another member and the newcomer lose their shares.
+  case lostSuccessorShares
 
   public static let all: [ChangeScenario] =
     [.replacement, .deadMember, .rotation, .wholeSet, .absentNewcomer, .soundBehindBad, .slowAndBadDealer]
     + [.quietNewcomer, .healing, .sealedOrders] + AdversaryKind.ofHandovers.map(Self.saboteur)
-    + Victim.allCases.map(Self.crashes) + Activation.allCases.map(Self.upgrade)
+    + Victim.allCases.map(Self.crashes) + Activation.allCases.map(Self.upgrade) + ofAbsences
+
+  private static let ofAbsences: [ChangeScenario] = [
+    .deadStayer, .deadStayerOfVersion5, .slowStayer, .wipedInResharing, .wipedAfterVoting, .lostSuccessorShares,
+  ]
 
   /// No violation is what is expected.
   public func run(seed: UInt64) -> SimulationReport {
@@ -50,11 +62,7 @@ public enum ChangeScenario: Hashable, Sendable {
   }
 
   private func options(seed: UInt64) -> SimulationOptions {
-    var options = SimulationOptions.calm(seed: seed)
-    (options.load.rate, options.load.reads, options.load.oracleEvery) = (0, 0, 0)
-    (options.joiners, options.epochBlocks) = (1, 64)
-    options.heartbeat = 200 * Duration64.millisecond
-    options.clock.skew = Duration64.millisecond
+    var options = ChangeStage.options(seed: seed)
     var handovers = HandoverOptions()
     switch self {
     case .wholeSet: options.joiners = 4
@@ -63,7 +71,10 @@ public enum ChangeScenario: Hashable, Sendable {
       options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: .handoverSpoiler)]
       handovers.epochSeconds = 30
     // A crashed machine has to be back within the long wait.
-    case .crashes: handovers.epochSeconds = 30
+    case .crashes, .slowStayer, .wipedInResharing: handovers.epochSeconds = 30
+    case .deadStayer: (options.heartbeat, options.epochBlocks, handovers.epochSeconds) = (Duration64.second, 200, 30)
+    case .deadStayerOfVersion5: options.version = 5
+    case .lostSuccessorShares: (handovers.epochSeconds, handovers.identifiesObservers) = (60, true)
     case .quietNewcomer: (options.joiners, handovers.epochSeconds) = (2, 0)
     case .healing:
       (options.joiners, handovers.epochSeconds) = (2, 0)
@@ -74,7 +85,7 @@ public enum ChangeScenario: Hashable, Sendable {
       options.sealing = sealing
       (options.load.rate, options.load.oracleEvery, options.load.clockRate) = (10_000, Duration64.second, 1)
     case .upgrade: (options.version, options.joiners, handovers.epochSeconds) = (4, 2, 0)
-    case .replacement, .deadMember, .rotation, .absentNewcomer, .soundBehindBad: break
+    case .replacement, .deadMember, .rotation, .absentNewcomer, .soundBehindBad, .wipedAfterVoting: break
     }
     options.handovers = handovers
     return options
@@ -95,6 +106,12 @@ public enum ChangeScenario: Hashable, Sendable {
     case .healing: try scripts.heal()
     case .sealedOrders: try scripts.replaceAmongEnvelopes()
     case .upgrade(let activation): try scripts.upgrade(activation)
+    case .deadStayer: try scripts.leaveOutStayer(afterRetries: 0, seconds: 10)
+    case .deadStayerOfVersion5: try scripts.leaveOutStayer(afterRetries: 2, seconds: 60)
+    case .slowStayer: try scripts.awaitStayer()
+    case .wipedInResharing: try scripts.wipeInResharing()
+    case .wipedAfterVoting: try scripts.wipeAfterVoting()
+    case .lostSuccessorShares: try scripts.repairSuccessors()
     }
   }
 }

@@ -1,10 +1,12 @@
 // The scripts of `ChangeScenario`. Machines 0 to 3 are the first set, and the others follow as observers.
 
 import Clearing
+import Consensus
 import Governance
 import Primitives
 import Replica
 import Simulator
+import Sodium
 import Threshold
 
 struct ChangeScripts {
@@ -73,14 +75,11 @@ struct ChangeScripts {
     try stage.expect(ids[0], givenUp(for: stage.absentee.key))
   }
 
-  /// Only silence about its key or its share makes resharings fail, and the third goes on without the saboteur.
+  /// No saboteur costs a sound change an attempt. One that is silent is left out (CHANGE-10).
   func outlast(_ kind: AdversaryKind) throws {
     if kind == .ceremonyReplayer { try abandonAnAttempt() }
-    let failures = [.keyWithholder, .proofWithholder, .phaseAlternator].contains(kind) ? 2 : 0
-    let retries = Array(repeating: ChangeOutcome.State.retrying(.absent([stage.key(Self.rogue)])), count: failures)
-    if stage.isMember(3) {
-      try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], retries + [.inForce])
-    }
+    if kind == .refusalForger { try awaitAbsentee() }
+    if stage.isMember(3) { try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], [.inForce]) }
     try stage.expect(try stage.decide(stage.replacement(of: Self.rogue, by: 3))[0], [.inForce], seconds: 10)
   }
 
@@ -134,6 +133,76 @@ struct ChangeScripts {
       try stage.expect(id, [.inForce])
       swap(&leaver, &newcomer)
     }
+  }
+
+  // MARK: Members that stay
+
+  /// The dead member gets its share by repair when it is back.
+  func leaveOutStayer(afterRetries retries: Int, seconds: Int64) throws {
+    let dead = stage.hosts[2]
+    simulation.crash(dead)
+    let delays = Array(repeating: ChangeOutcome.State.retrying(.absent([stage.key(2)])), count: retries)
+    try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], delays + [.inForce], seconds: seconds)
+    simulation.restart(dead)
+    try stage.reach("SHARE-5: a member that was left out gets its share") {
+      dead.epoch == 1 && dead.process?.replica.holdsShare == true
+    }
+  }
+
+  func awaitStayer() throws {
+    let id = try stage.decide(stage.replacement(of: 3, by: 4))[0]
+    simulation.crash(stage.hosts[2], for: 3 * Duration64.second)
+    try stage.expect(id, [.inForce])
+    let shares = stage.front.process?.replica.groupKeys?.publicShares ?? [nil]
+    try stage.require(!shares.contains(nil), "CHANGE-10: a member that answers within the wait is not left out")
+  }
+
+  /// Each repair needs all three other members of the new set, and the hand-over waits for the newcomer's proof meanwhile.
+  func repairSuccessors() throws {
+    let proof = HeldProof(of: stage.hosts[4], in: simulation)
+    simulation.crash(stage.hosts[2])
+    let id = try stage.decide(stage.replacement(of: 3, by: 4))[0]
+    try stage.reach("only the newcomer's proof is missing") { proof.isAwaited(at: stage.hosts[0]) }
+    let epoch = stage.hosts[0].process?.replica.keySchedule.running?.ceremony.epoch ?? 0
+    for machine in [2, 1, 4] {
+      let host = stage.hosts[machine]
+      simulation.crash(host)
+      if machine != 2 { host.secrets = nil }
+      simulation.restart(host)
+      try stage.reach("SHARE-9: a successor's share is repaired before the hand-over", seconds: 8) {
+        host.secrets.flatMap { ShareKeeper(contents: $0) }?.epochs.contains(epoch) == true
+      }
+    }
+    proof.release()
+    try stage.expect(id, [.inForce])
+  }
+
+  // MARK: Wiped newcomers
+
+  /// The seed on its disk is older than the loss, so only the next attempt shows that it has no votes to forget.
+  func wipeInResharing() throws {
+    let newcomer = stage.hosts[4]
+    simulation.crash(stage.hosts[3])
+    let id = try stage.decide(.add(simulation.validator(newcomer)))[0]
+    try stage.interrupt(newcomer) { HandoverStage(of: $0) == .dealing }
+    simulation.misfits.afflict(newcomer, with: .wiped, simulation)
+    try stage.expect(id, [.retrying(.cannotVote(stage.key(4), .lostJournal)), .inForce])
+  }
+
+  /// It replays its own admission, where its key has never had a seat, and must still remember that it may have voted.
+  func wipeAfterVoting() throws {
+    let newcomer = stage.hosts[4]
+    try stage.expect(try stage.decide(stage.replacement(of: 3, by: 4))[0], [.inForce])
+    try stage.hurry(until: simulation.checker.height + 8)
+    simulation.misfits.afflict(newcomer, with: .wiped, simulation)
+    var isAmnesiac = false
+    simulation.advance(until: simulation.now + Duration64.minute) {
+      guard let replica = newcomer.process?.replica, replica.index != nil else { return false }
+      isAmnesiac = replica.consensus.isAmnesiac
+      return true
+    }
+    try stage.require(isAmnesiac, "RECONF-7: a node that replays its own admission keeps its doubt")
+    try stage.reach("it votes again") { newcomer.process?.replica.consensus.isAmnesiac == false }
   }
 
   // MARK: Healing

@@ -14,6 +14,16 @@ final class ChangeStage: ScriptedRun {
 
   init(_ options: SimulationOptions) { simulation = Simulation(options) }
 
+  /// An idle network without faults, with a group key and one more machine.
+  static func options(seed: UInt64, validators: Int = 4) -> SimulationOptions {
+    var options = SimulationOptions.calm(seed: seed, validators: validators)
+    (options.load.rate, options.load.reads, options.load.oracleEvery) = (0, 0, 0)
+    (options.joiners, options.epochBlocks) = (1, 64)
+    options.heartbeat = 200 * Duration64.millisecond
+    options.clock.skew = Duration64.millisecond
+    return options
+  }
+
   /// Runs the script once there are keys. Afterwards the set has to certify new blocks under the first group key.
   func perform(_ script: () throws -> Void) -> SimulationReport {
     simulation.begin()
@@ -96,6 +106,22 @@ final class ChangeStage: ScriptedRun {
       states(of: id) == expected || !expected.starts(with: states(of: id))
     }
     try require(states(of: id) == expected, "a change has the expected outcomes", "change \(id): \(states(of: id))")
+    try awaitFollowers(of: id)
+  }
+
+  /// Waits until the change is in force or dropped, however many attempts that takes.
+  func end(of id: ChangeID) throws -> ChangeOutcome.State {
+    var end = ChangeOutcome.State.inForce
+    try reach("a change ends", seconds: 300) {
+      guard let last = states(of: id).last else { return false }
+      end = last
+      return if case .retrying = last { false } else { true }
+    }
+    try awaitFollowers(of: id)
+    return end
+  }
+
+  private func awaitFollowers(of id: ChangeID) throws {
     try reach("every node that is up follows the change") {
       let height = simulation.changeOutcomes.last { $0.id == id }?.height ?? 0
       return simulation.honest.allSatisfy { !$0.isUp || $0.toldHeight > height }

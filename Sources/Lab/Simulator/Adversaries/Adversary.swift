@@ -32,12 +32,12 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
   case keyWithholder, dealingWithholder, acknowledgementWithholder, proofWithholder
   case phaseAlternator, handoverSpoiler, ceremonyReplayer
   case planSpoiler
+  case refusalForger
 
   /// They are honest except in the resharing of a hand-over.
   public static let ofHandovers: [AdversaryKind] = [
     .keyWithholder, .dealingWithholder, .acknowledgementWithholder, .proofWithholder, .phaseAlternator,
-    .handoverSpoiler,
-    .ceremonyReplayer,
+    .handoverSpoiler, .ceremonyReplayer, .refusalForger,
   ]
   /// They are honest except in elections.
   public static let ofElections: [AdversaryKind] = [
@@ -114,6 +114,7 @@ public enum AdversaryKind: String, CaseIterable, Sendable {
     case .phaseAlternator: HandoverSaboteur(tools, .alternation)
     case .handoverSpoiler: HandoverSaboteur(tools, .badShares)
     case .ceremonyReplayer: HandoverSaboteur(tools, .replay)
+    case .refusalForger: HandoverSaboteur(tools, .forgedRefusals)
     }
   }
 }

@@ -1,10 +1,12 @@
-// Attacks the resharings that give the group key to another set (CHANGE-3, CHANGE-5). It is honest in everything else, and so holds
-// a share and is waited for. Its lane carries a probe in the place of what it withholds.
+// Attacks the resharings that give the group key to another set (CHANGE-3, CHANGE-5, CHANGE-9, CHANGE-10). It is honest in
+// everything else, and so holds a share and is waited for. Its lane carries a probe in the place of what it withholds.
 
 import Execution
 import Gossip
+import Governance
 import Primitives
 import Replica
+import Sodium
 import Threshold
 import Wire
 
@@ -18,9 +20,12 @@ final class HandoverSaboteur: Adversary {
     case badShares
     /// It puts everybody's messages of the attempt before in front of its own.
     case replay
+    /// It says in the newcomer's name that the newcomer cannot vote.
+    case forgedRefusals
   }
 
   private let tactic: Tactic
+  private let signer: Signer
   private let lane: RewrittenLane
   private let dealer: BadDealer
   /// The hand-overs that its replica has seen, oldest first.
@@ -31,6 +36,7 @@ final class HandoverSaboteur: Adversary {
 
   init(_ tools: AdversaryTools, _ tactic: Tactic) {
     self.tactic = tactic
+    signer = tools.signer
     lane = RewrittenLane(tools)
     dealer = BadDealer(tools)
   }
@@ -70,6 +76,13 @@ final class HandoverSaboteur: Adversary {
       return [KeyMessageEnvelope.encode(dealer.lane.message(message.ceremony, .dealing(spoiled)))]
     case .replay:
       return (attempt > 0 ? heard[attempts[attempt - 1].id] ?? [] : []) + [entry]
+    case .forgedRefusals:
+      let ceremony = attempts[attempt]
+      guard let index = ceremony.recipients.firstIndex(where: { !ceremony.dealers.contains($0) }) else {
+        return [entry]
+      }
+      let forged = SeatRefusal(in: ceremony.id, sender: Participant(index + 1), obstacle: .wrongClock, signedBy: signer)
+      return [forged.entry, entry]
     }
   }
 

@@ -63,6 +63,7 @@ final class ChangeChecker {
   private func record(_ news: [ChangeOutcome], _ simulation: Simulation) {
     outcomes += news
     for outcome in news where outcome.wasApproved {
+      if case .cannotVote? = outcome.failure { simulation.note(.seatRefused) }
       switch outcome.state {
       case .inForce: if case .replace = outcome.change { simulation.note(.replacedInOneChange) }
       case .retrying: simulation.note(.changeRetried)

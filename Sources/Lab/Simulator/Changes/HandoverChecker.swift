@@ -1,4 +1,5 @@
-// What a hand-over promises: the same group key, shares that exist on the successors' disks, and time for a locked batch.
+// What a hand-over promises: the same group key, shares that exist on the successors' disks, a quorum that can vote, and time
+// for a locked batch.
 
 import Governance
 import Primitives
@@ -21,6 +22,7 @@ struct HandoverChecker {
   mutating func check(_ step: ChangeStep, _ simulation: Simulation) {
     if step.handsOver {
       checkShares(step, simulation)
+      checkVoters(step, simulation)
       checkLock(step, simulation)
     }
     if step.before.keys.successors != nil, step.before.keys.active?.groupKey != step.after.keys.active?.groupKey {
@@ -42,6 +44,23 @@ struct HandoverChecker {
     }
     if holders.count < Checker.Sizes(n: members.count).quorum {
       simulation.violate("CHANGE-3: a quorum of the new set holds shares", "height \(step.height), \(holders.count) do")
+    }
+  }
+
+  /// A fault that began during the hand-over may have come after the machine's proof, so only older ones count.
+  private func checkVoters(_ step: ChangeStep, _ simulation: Simulation) {
+    let began = step.before.changes.values.compactMap(\.scheduledAt).min() ?? 0
+    let unfit = step.after.members.map(\.key).filter { key in
+      simulation.machines(of: key).contains {
+        simulation.misfits.isUnfit(simulation.hosts[$0], before: began, asNewcomer: !step.before.isMember(key))
+      }
+    }
+    if let newcomer = unfit.first(where: { !step.before.isMember($0) }) {
+      simulation.violate("CHANGE-8: a newcomer can vote", "height \(step.height), key \(newcomer.hex)")
+    }
+    let members = step.after.members.count
+    if members - unfit.count < Checker.Sizes(n: members).quorum {
+      simulation.violate("CHANGE-8: a quorum of the new set can vote", "height \(step.height), \(unfit.count) cannot")
     }
   }
 

@@ -1,4 +1,4 @@
-// What a run adds to attack the validator changes of protocol version 5 (docs/spec/development/simulation.md).
+// What a run adds to attack the validator changes from protocol version 5 on (docs/spec/development/simulation.md).
 
 import Governance
 import Primitives
@@ -11,6 +11,10 @@ public struct HandoverOptions: Sendable {
   public var strikePerMille: UInt64 = 0
   /// The share of the operators' proposals whose newcomer never runs, in thousandths.
   public var absentPerMille: UInt64 = 0
+  /// The chance that a machine outside the set is wiped or misconfigured at a turn of the operators, in thousandths.
+  public var misfitPerMille: UInt64 = 0
+  /// Validators learn the keys of their observers' sessions, as real ones do. A newcomer needs that for share repair (SHARE-9).
+  public var identifiesObservers: Bool = false
   /// The declared operator of each machine. A machine beyond the list declares none.
   public var operators: [String] = []
 
@@ -24,7 +28,8 @@ public struct HandoverOptions: Sendable {
 extension HandoverOptions: CustomStringConvertible {
   public var description: String {
     "epochSeconds \(epochSeconds); crashes at a stage of a hand-over \(strikePerMille) per mille; "
-      + "absent newcomers \(absentPerMille) per mille; declared operators \(operators)"
+      + "absent newcomers \(absentPerMille) per mille; misfits \(misfitPerMille) per mille; "
+      + "declared operators \(operators)"
   }
 }
 
@@ -48,5 +53,6 @@ extension SimulationOptions {
     if f > 0, random.below(2) == 0, let kind = random.element(of: kinds) {
       adversaries = [AdversaryAssignment(validator: Int(random.below(UInt64(validators))), kind: kind)]
     }
+    handovers?.misfitPerMille = random.element(of: [0, 100, 300]) ?? 0
   }
 }

@@ -56,7 +56,7 @@ struct QueueChecker {
       let failed = step.outcomes.first(where: { $0.failure != nil && step.before.changes[$0.id]?.scheduledAt != nil })
     else { return }
     // Present members who are absent would hold up any change.
-    if case .absent(let keys)? = failed.failure, keys.allSatisfy(step.before.isMember) { return }
+    if let keys = failed.failure?.absentees, !keys.isEmpty, keys.allSatisfy(step.before.isMember) { return }
     for (id, record) in step.before.waiting where record.failures == 0 {
       guard step.before.members(after: record.change) != nil, !heldUpBy[id, default: []].insert(failed.id).inserted
       else { continue }

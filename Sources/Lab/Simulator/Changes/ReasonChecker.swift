@@ -9,13 +9,17 @@ import Threshold
 struct ReasonChecker {
   /// The key generation messages of the ceremony that ran before the last block, as far as the chain has them.
   private var messages: [KeyGenerationMessage] = []
+  /// The same for its refusals, whoever has signed them.
+  private var refusals: [SeatRefusal] = []
   /// The changes that anybody has tried to withdraw.
   private var withdrawn: Set<ChangeID> = []
 
   /// Before `check`, for every block.
   mutating func sees(_ block: ChainReplay.Block, during ceremony: Ceremony?) {
     if messages.first?.ceremony != ceremony?.id { messages = [] }
+    refusals.removeAll { $0.ceremony != ceremony?.id }
     for (bytes, input) in block.entries {
+      if let refusal = SeatRefusal(entry: bytes) { refusals.append(refusal) }
       if let message = KeyMessageEnvelope.decode(bytes), message.ceremony == ceremony?.id { messages.append(message) }
       for case .withdrawChange(let id) in input.transaction?.actions ?? [] { withdrawn.insert(id) }
     }
@@ -43,9 +47,13 @@ struct ReasonChecker {
       return keys.allSatisfy { key in
         wasSilent(key, in: ceremony, simulation) && !troubles.wasWell(key, since: record?.scheduledAt ?? 0, simulation)
       }
-    case .cannotVote(let key, _):
+    case .cannotVote(let key, let obstacle):
       guard let ceremony = resharing?.ceremony, wasSilent(key, in: ceremony, simulation) else { return false }
-      return !troubles.wasWell(key, since: record?.scheduledAt ?? 0, simulation)
+      let hasSaidSo = refusals.contains {
+        $0.claimedSender(in: ceremony) == key && $0.obstacle == obstacle
+          && $0.isSigned(by: key, scheme: simulation.options.signatures)
+      }
+      return hasSaidSo && !troubles.wasWell(key, since: record?.scheduledAt ?? 0, simulation)
     case .tooFewDealings:
       guard let resharing else { return false }
       let ceremony = resharing.ceremony

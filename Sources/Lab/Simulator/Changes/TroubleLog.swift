@@ -18,7 +18,8 @@ struct TroubleLog {
       || simulation.heldProof != nil
     for host in simulation.hosts {
       let hasRestarted = incarnations.updateValue(host.life, forKey: host.number) ?? host.life != host.life
-      if isDisturbed || hasRestarted || !host.isUp || host.isUnsure || host.toldHeight + Self.lagMax < height {
+      let isUnwell = !host.isUp || host.isUnsure || simulation.misfits.isAfflicted(host)
+      if isDisturbed || hasRestarted || isUnwell || host.toldHeight + Self.lagMax < height {
         troubledAt[host.number] = height
       }
     }

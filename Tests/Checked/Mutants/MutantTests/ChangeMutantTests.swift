@@ -3,6 +3,7 @@
 
 import Primitives
 import Scenarios
+import Simulator
 import Testing
 
 extension MutantTests {
@@ -12,9 +13,11 @@ extension MutantTests {
       (.handoverDuringLock, .sealing(.handOver), "CHANGE-4: a hand-over waits for a locked batch"),
       (.failingChangeGoesFirst, .change(.soundBehindBad), "CHANGE-5: a failing change holds another up"),
       (.changeSilencesValidators, .change(.quietNewcomer), "CHANGE-7: an honest, running validator is not healed away"),
+      (.unfitMemberProves, Mutant.unfitMemberProves.arena, "CHANGE-8: a newcomer can vote"),
+      (.refusalUnsigned, .change(.saboteur(.refusalForger)), "CHANGE-6: an outcome gives a true reason"),
       (.healingIgnoresOperators, .change(.healing), "HEAL-2: healing gives no operator more than f seats"),
     ] as [(Mutant, Arena, String)])
-  func `CHANGE-3 to CHANGE-7, HEAL-2: the checker names the broken promise`(mutant: Mutant, arena: Arena, rule: String)
+  func `CHANGE-3 to CHANGE-9, HEAL-2: the checker names the broken promise`(mutant: Mutant, arena: Arena, rule: String)
   {
     let violation = arena.violation(seed: 3, with: mutant)
     #expect(violation?.hasPrefix(rule) == true, "\(violation ?? "no violation")")

@@ -72,6 +72,7 @@ enum Arena: Sendable {
   case outage(OutageScenario)
   case sealing(SealingScenario)
   case change(ChangeScenario)
+  case misfit(MisfitScenario)
   /// With four validators.
   case election(ElectionScenario)
   /// Feeders that report smiles with arbitrage.
@@ -103,7 +104,7 @@ enum Arena: Sendable {
     case .defaults, .election, .governedMarket, .script, .liveness, .linkLiars, .outage, .sealing, .surfaces, .tuning:
       self
     case .stateSync: .stateSync(.none)
-    case .change: self
+    case .change, .misfit: self
     case .excuse, .profit: self
     case .resharing, .rekey, .lostShares, .market, .margin, .scripted, .statement, .rangeProof, .interchain, .book: self
     }
@@ -132,6 +133,7 @@ enum Arena: Sendable {
     case .outage(let scenario): return scenario.run(seed: seed).report.violations.first?.description
     case .sealing(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .change(let scenario): return scenario.run(seed: seed).violations.first?.description
+    case .misfit(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .election(let scenario): return violation(.elections(seed: scenario.seed(run: seed), validators: 4), .none)
     case .tuning(let scenario): return scenario.run(seed: seed).violations.first?.description
     case .scripted(let scenario): return scenario.violation()
@@ -263,6 +265,11 @@ extension Mutant {
     case .queuedCopyAnswered: .sealing(.duplicates)
     case .committeeKeyOutlivesMembers, .handoverDuringLock: .sealing(.handOver)
     case .newcomerNotAwaited: .change(.absentNewcomer)
+    case .unfitMemberProves: .misfit(MisfitScenario(.replace, .observerRole, .newcomer, isNeeded: false))
+    case .refusalUnsigned: .change(.saboteur(.refusalForger))
+    case .stayerLeftOutAtOnce: .change(.slowStayer)
+    case .replayedKeyEndsDoubt: .change(.wipedAfterVoting)
+    case .successorsUnrepaired: .change(.lostSuccessorShares)
     case .hastyResharingCounts: .change(.slowAndBadDealer)
     case .failingChangeGoesFirst: .change(.soundBehindBad)
     case .changeSilencesValidators: .change(.quietNewcomer)
