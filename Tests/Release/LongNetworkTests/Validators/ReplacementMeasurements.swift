@@ -27,6 +27,13 @@ extension NetworkTests {
       try measure("500 orders a second", network, isOldOneDead: isOldOneDead, perSecond: 500, period: 0.5)
     }
 
+    @Test(arguments: [0, 500]) func besideADeadValidatorThatStays(perSecond: Double) throws {
+      let network = try ChangingNetwork()
+      try #require(network.devnet.signal(SIGKILL, 3))
+      let name = "another one dead, \(Int(perSecond)) orders a second"
+      try measure(name, network, replacing: 2, isOldOneDead: false, perSecond: perSecond, period: 0.5)
+    }
+
     @Test(arguments: [false, true]) func overThreeContinents(isOldOneDead: Bool) throws {
       let network = try ChangingNetwork(isBehindProxy: true)
       for (one, row) in Self.delays.enumerated() {
@@ -38,9 +45,10 @@ extension NetworkTests {
     }
 
     private func measure(
-      _ name: String, _ network: ChangingNetwork, isOldOneDead: Bool, perSecond: Double, period: Double
+      _ name: String, _ network: ChangingNetwork, replacing seat: Int = 3, isOldOneDead: Bool, perSecond: Double,
+      period: Double
     ) throws {
-      let (leaver, newcomer) = network.members.contains(3) ? (3, 4) : (4, 3)
+      let (leaver, newcomer) = network.members.contains(seat) ? (seat, 4) : (4, seat)
       if isOldOneDead { try #require(network.devnet.signal(SIGKILL, leaver)) }
       let id = try network.prepare(["replace", "node\(leaver)"] + network.candidate(newcomer))
       let orders = try PacedOrders(network.devnet, nodes: [0, 1, 2], perSecond: perSecond, period: period)
