@@ -10,6 +10,7 @@ import Ledger
 import Node
 import Platform
 public import Primitives
+import Replica
 import Sodium
 import Storage
 import Wire
@@ -104,15 +105,17 @@ public enum StateFile {
   /// CLOCK-4: with `time`, the state after the last block before it instead. That is computed from the genesis, or from `base`: a
   /// backup, or the state file that the chain resumed from. If that drops payments, the file is written only with
   /// `dropsPayments`.
+  ///
+  /// `isLedgerOnly`: no block of the journal is executed, because one of them may crash the engine.
   public static func export(
     configurationPath: String, to path: String, before time: Timestamp? = nil, base: String? = nil,
-    dropsPayments: Bool = false
+    dropsPayments: Bool = false, isLedgerOnly: Bool = false
   ) throws -> StateReport {
     let node = try NodeSetup(configurationPath: configurationPath)
     let store = try openLedger(of: node)
     defer { store.close() }
     if let fault = try LedgerCertificate.fault(in: store, genesis: node.genesis) { throw NodeError(fault) }
-    let ledger = try StoppedLedger(store, of: node)
+    let ledger = try StoppedLedger(store, of: node, extent: isLedgerOnly ? .nothing : .all)
     let earlier = try time.map { try earlierState(of: ledger.final, before: $0, base: base, genesis: node.genesis) }
     let state = try earlier?.state ?? ExportedState(of: ledger.final, chain: node.genesis.chain)
     let own = try ledger.final.block(at: state.height)
@@ -129,7 +132,8 @@ public enum StateFile {
     report.resumption = ResumptionReport(
       state.records, later: ledger.withUndecided, undecided: ledger.undecided,
       underlyings: node.genesis.market.underlyings)
-    if earlier == nil { report.warnings = ledger.warnings }
+    report.warnings = ledger.omissions
+    if earlier == nil { report.warnings += ledger.warnings }
     return report
   }
 

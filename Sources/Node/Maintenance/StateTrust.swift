@@ -5,6 +5,7 @@ import Ledger
 import Node
 import Platform
 public import Primitives
+import Replica
 import Sodium
 import Storage
 
@@ -73,8 +74,12 @@ public struct StateTrust: Sendable {
     }
     let store = try StateFile.openLedger(of: node)
     defer { store.close() }
-    let ledger = try StoppedLedger(store, of: node)
+    // Nothing is executed for a state that the ledger has, and nothing after the state's block in any case.
+    let ledger = try StoppedLedger(store, of: node, extent: .through(state.block))
     guard let own = try ledger.withUndecided.block(at: state.height) else {
+      if let omission = ledger.omissions.first {
+        throw NodeError("the node of \(configurationPath) cannot vouch for \(name): \(omission)")
+      }
       throw NodeError(
         """
         the ledger of \(configurationPath) has no block \(state.height) of this chain, which \(name) names: run the \
@@ -82,6 +87,6 @@ public struct StateTrust: Sendable {
         operators whom you trust
         """)
     }
-    return (.ledger(block: own.hash, stateRoot: own.stateRoot), try ledger.final.head()?.height ?? 0)
+    return (.ledger(block: own.hash, stateRoot: own.stateRoot), ledger.finalHeight)
   }
 }

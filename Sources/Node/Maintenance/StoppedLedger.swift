@@ -12,17 +12,21 @@ import Wire
 
 /// Reads both files and changes neither.
 struct StoppedLedger {
-  /// Ends with the last block that this node knows to be final.
+  /// Ends with the last final block that was executed.
   let final: LedgerView
   /// Goes on through `undecided`.
   let withUndecided: LedgerView
   /// Blocks that this node voted for, and that may have become final elsewhere.
   let undecided: [UnstoredBlock]
+  /// Of the last block that this node knows to be final, whether or not it was executed.
+  let finalHeight: Height
   /// Why other nodes may have later final blocks, as sentences.
   private(set) var warnings: [String] = []
+  /// Which blocks of the journal were not executed, so that their transactions are neither kept nor listed; as sentences.
+  private(set) var omissions: [String] = []
 
   /// `store` is the node's ledger, and must stay open while this is used.
-  init(_ store: LMDBStore, of node: NodeSetup) throws {
+  init(_ store: LMDBStore, of node: NodeSetup, extent: JournaledBlocks.Extent) throws {
     let compare = "other validators may have later blocks: export theirs too, and keep the highest state"
     var journal: [JournalRecord] = []
     do {
@@ -32,7 +36,8 @@ struct StoppedLedger {
       // The ledger alone is still a state to resume from.
       warnings.append("this node's journal cannot be read (\(error)), so \(compare)")
     }
-    let blocks = try JournaledBlocks(in: journal, above: store, genesis: node.genesis, scheme: .ed25519)
+    let blocks: JournaledBlocks = try JournaledBlocks(
+      in: journal, above: store, genesis: node.genesis, scheme: .ed25519, extent: extent)
     if blocks.lacksFinalBlock {
       warnings.append(
         """
@@ -40,9 +45,26 @@ struct StoppedLedger {
         height, and export again
         """)
     }
+    let stored: Height = try store.head()?.height ?? 0
+    let last: Height = blocks.final.last?.height ?? stored
+    for fault in blocks.faults {
+      omissions.append(
+        """
+        \(fault), so the last final state that this node can give is that after block \(last). Transactions of later \
+        blocks may have been acknowledged, and may be missing from the list
+        """)
+    }
+    if case .nothing = extent {
+      omissions.append(
+        """
+        the journal was not executed, so transactions that were acknowledged after block \(stored) are neither kept nor \
+        listed. The last block that this node knows to be final is \(blocks.finalHeight)
+        """)
+    }
     final = LedgerView(store, adding: blocks.final, certificates: blocks.certificates)
     withUndecided = LedgerView(store, adding: blocks.final + blocks.undecided)
     undecided = blocks.undecided
+    finalHeight = blocks.finalHeight
   }
 
   private static func journal(of node: NodeSetup) throws -> [JournalRecord] {

@@ -30,6 +30,8 @@ struct ExportStateCommand: ParsableCommand {
   var from: String?
   @Flag(help: "With --before: write the file even though the later blocks contain payments.")
   var dropPayments: Bool = false
+  @Flag(help: "Execute no block of the journal, if one crashes this command. Acknowledged transactions may be lost.")
+  var ledgerOnly: Bool = false
   @OptionGroup var json: JSONFlag
 
   func validate() throws {
@@ -40,7 +42,8 @@ struct ExportStateCommand: ParsableCommand {
   func run() throws {
     let report = try explained {
       try StateFile.export(
-        configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments)
+        configurationPath: config, to: out, before: before?.value, base: from, dropsPayments: dropPayments,
+        isLedgerOnly: ledgerOnly)
     }
     for warning in report.warnings { Terminal.warn(warning) }
     if json.json {

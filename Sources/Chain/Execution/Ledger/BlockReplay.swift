@@ -53,4 +53,10 @@ public struct BlockReplay {
     if executed.endsCommittee { committee = Committee(of: executor.clearing) }
     return executed
   }
+
+  /// Why a running node would have stopped after the last block that was applied (VER-7); nil if that state is sound.
+  public mutating func fault() -> String? {
+    let height: Height = parent.header.height
+    return executor.fault(at: height, sumsEvery: 1)
+  }
 }

@@ -5,7 +5,7 @@ import Consensus
 public import Execution
 import Gossip
 public import Ledger
-import Primitives
+public import Primitives
 public import Sodium
 import Threshold
 import Wire
@@ -14,42 +14,52 @@ import Wire
 /// it. If the quorum is lost in between, the journal alone has the block. This executes such blocks again, without consensus and
 /// without any secret.
 public struct JournaledBlocks: Sendable {
+  /// Which blocks to execute. The one that halted a chain may crash the engine, so a caller asks for no more than it needs.
+  public enum Extent: Sendable {
+    case all
+    case nothing
+    /// The block with this hash, and those that lead to it. Nothing if the journal has no such block above the ledger.
+    case through(Digest)
+  }
+
   /// Consecutive blocks above the ledger that a certificate proves to be final.
   public private(set) var final: [UnstoredBlock] = []
   /// The blocks after those, up to the last one that this node voted for. A validator that is lost may have seen them become final.
   public private(set) var undecided: [UnstoredBlock] = []
   /// The group's signatures on the states after `final` and after the ledger's last block.
   public private(set) var certificates: [StoredCertificate] = []
-  /// Whether the journal proves that a block after `final` is final, and lacks that block or its data.
+  /// Of the last block that the ledger has or the journal proves to be final, whether or not it was executed.
+  public private(set) var finalHeight: Height = 0
+  /// Whether the journal proves that a block after `final` is final, and lacks that block or its data. Only for `Extent.all`.
   public private(set) var lacksFinalBlock: Bool = false
+  /// Why blocks were left out with all that follows them, although their data is there; as sentences.
+  public private(set) var faults: [String] = []
 
-  /// Loads the ledger's state if there is anything to execute. Throws `inconsistent` if a block does not give the state that a
-  /// quorum voted for.
-  public init(in journal: [JournalRecord], above store: any LedgerStore, genesis: Genesis, scheme: SignatureScheme)
-    throws(StoreError)
-  {
+  /// Loads the ledger's state if there is anything to execute. Throws only if the ledger is damaged.
+  public init(
+    in journal: [JournalRecord], above store: any LedgerStore, genesis: Genesis, scheme: SignatureScheme,
+    extent: Extent = .all
+  ) throws(StoreError) {
     guard let head = try store.head() else { return }
-    var last = try store.block(at: head.height).flatMap { FinalBlock($0) }?.proposal.header
-    let index = JournalIndex(journal, chain: genesis.chain)
-    let branch = index.branch(from: head.hash)
-    var endsCommittee = false
-    if !branch.isEmpty {
-      var replay = BlockReplay(after: try LedgerState(of: store, genesis: genesis, scheme: scheme))
-      let batches = index.batches(of: replay.committee)
-      for block in branch where !endsCommittee {
-        guard let executed = Self.execute(block, with: batches, on: &replay, scheme) else { break }
-        if let votes = block.certificates?.state, votes.stateRoot != executed.executed.stateRoot {
-          throw StoreError(
-            .inconsistent, "Block \(executed.height) of the journal does not give the state that a quorum voted for.",
-            advice: "Use another node.")
-        }
+    let stored: Header? = try store.block(at: head.height).flatMap { FinalBlock($0) }?.proposal.header
+    var index: JournalIndex = JournalIndex(journal, chain: genesis.chain)
+    let wanted: Set<Digest> = index.hashes(in: extent, above: head.hash)
+    var endsCommittee: Bool = false
+    if !wanted.isEmpty {
+      var replay: BlockReplay = BlockReplay(after: try LedgerState(of: store, genesis: genesis, scheme: scheme))
+      // RECONF-1: what a committee orders above its last block is void.
+      index.keepProposals(of: replay.committee.epoch)
+      let batches: [Digest: HeldBatch] = index.batches(of: replay.committee)
+      for block in index.branch(from: head.hash) where wanted.contains(block.hash) && !endsCommittee {
+        guard let executed = execute(block, with: batches, on: &replay, scheme) else { break }
         if block.certificates == nil { undecided.append(executed) } else { final.append(executed) }
-        // RECONF-1: what a committee orders above its last block is void.
         endsCommittee = executed.executed.endsCommittee
       }
     }
-    last = final.last?.proposal.header ?? last
-    lacksFinalBlock = !endsCommittee && journal.finalView > last?.view ?? 0
+    let last: Header? = final.last?.proposal.header ?? stored
+    let proven: Header? = endsCommittee ? last : index.finalBlocks(above: head.hash).last?.proposal.header
+    finalHeight = proven?.height ?? head.height
+    if case .all = extent { lacksFinalBlock = !endsCommittee && faults.isEmpty && journal.finalView > last?.view ?? 0 }
     let roots = [(head.hash, head.stateRoot)] + final.map { ($0.hash, $0.executed.stateRoot) }
     for case .groupCertificate(let certificate) in journal
     where roots.contains(where: { $0 == (certificate.headerHash, certificate.stateRoot) }) {
@@ -57,19 +67,31 @@ public struct JournaledBlocks: Sendable {
     }
   }
 
-  /// Nil if the journal lacks some of the block's data, or this release its rules.
-  private static func execute(
+  /// Nil if the journal lacks some of the block's data, if this release lacks its rules, or if it gives a state that must not be
+  /// used. The replay cannot go on then.
+  private mutating func execute(
     _ block: JournalIndex.Block, with known: [Digest: HeldBatch], on replay: inout BlockReplay,
     _ scheme: SignatureScheme
   ) -> UnstoredBlock? {
-    let committee = replay.committee
+    let committee: Committee = replay.committee
+    let header: Header = block.proposal.header
     guard replay.executor.nextProtocolVersion <= newestProtocolVersion,
       let cut = LaneCut(canonical: block.proposal.cut),
-      let batches = cut.batches(after: replay.cut, among: known, view: block.proposal.header.view, lanes: committee.n)
+      let batches = cut.batches(after: replay.cut, among: known, view: header.view, lanes: committee.n)
     else { return nil }
-    let executed = replay.apply(block.proposal.header, cut: cut, batches: batches) {
+    let executed: ExecutedBlock = replay.apply(header, cut: cut, batches: batches) {
       TransactionCheck.run(
         all: $0.batch.transactions, chain: committee.chain, scheme: scheme, rules: committee.protocolRules)
+    }
+    if let fault = replay.fault() {
+      faults.append("block \(header.height) of the journal gives an unsound state (\(fault))")
+      return nil
+    }
+    if let votes = block.certificates?.state, votes.stateRoot != executed.stateRoot {
+      faults.append("block \(header.height) of the journal does not give the state that a quorum voted for")
+      // Any block since the last one with such votes may be the one that went wrong.
+      while let last = final.last, last.certificates?.state == nil { final.removeLast() }
+      return nil
     }
     return UnstoredBlock(
       hash: block.hash, proposal: block.proposal, batches: batches, certificates: block.certificates, executed: executed
@@ -115,13 +137,34 @@ private struct JournalIndex {
     return found
   }
 
-  /// The descendants of `base` up to the last final one, and on to the one with the highest view. Every block that this node voted
-  /// for and that became final is among them, since the blocks of later views extend a final one.
+  mutating func keepProposals(of epoch: Epoch) { proposals = proposals.filter { $0.value.header.epoch == epoch } }
+
+  func hashes(in extent: JournaledBlocks.Extent, above base: Digest) -> Set<Digest> {
+    switch extent {
+    case .all: return Set(descendants(of: base))
+    case .nothing: return []
+    case .through(let last):
+      guard descendants(of: base).contains(last) else { return [] }
+      return Set(path(from: base, to: last).map { $0.hash })
+    }
+  }
+
+  /// The descendants of `base` up to the last final one, oldest first.
+  func finalBlocks(above base: Digest) -> [Block] {
+    path(from: base, to: descendants(of: base).last { finality[$0] != nil } ?? base)
+  }
+
+  /// The final blocks, and on to the descendant with the highest view.
   func branch(from base: Digest) -> [Block] {
-    let lastFinal = descendants(of: base).last { finality[$0] != nil } ?? base
+    let lastFinal: Digest = finalBlocks(above: base).last?.hash ?? base
+    return path(from: base, to: descendants(of: lastFinal).last ?? lastFinal)
+  }
+
+  /// The blocks after `base` up to `last`, which is `base` or one of its descendants.
+  private func path(from base: Digest, to last: Digest) -> [Block] {
     var blocks: [Block] = []
     var proof: Certificate?
-    var hash = descendants(of: lastFinal).last ?? lastFinal
+    var hash: Digest = last
     while hash != base, let proposal = proposals[hash] {
       // CONS-7, CONS-8: a block is final by its own certificate or by a descendant's.
       proof = finality[hash] ?? proof

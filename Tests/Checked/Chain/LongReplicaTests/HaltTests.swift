@@ -59,9 +59,10 @@ import Wire
     return receipts
   }
 
-  private func journaled(_ node: Int) throws -> JournaledBlocks {
+  private func journaled(_ node: Int, extent: JournaledBlocks.Extent = .all) throws -> JournaledBlocks {
     try JournaledBlocks(
-      in: cluster.nodes[node].journal, above: cluster.nodes[node].store, genesis: cluster.genesis, scheme: .standIn)
+      in: cluster.nodes[node].journal, above: cluster.nodes[node].store, genesis: cluster.genesis, scheme: .standIn,
+      extent: extent)
   }
 
   private func export(_ node: Int) throws -> ExportedState {
@@ -150,6 +151,58 @@ import Wire
     _ = try haltAfterReceipts()
     cluster.nodes[0].journal.removeAll { if case .lane = $0 { true } else { false } }
     #expect(try journaled(0).lacksFinalBlock)
+  }
+
+  @Test func resume11_onlyTheBlocksThatAreAskedForAreExecuted() throws {
+    let receipts: [Receipt] = try haltAfterReceipts()
+    let all: JournaledBlocks = try journaled(0)
+    let first: UnstoredBlock = try #require(all.final.first)
+    let head: LedgerHead = try #require(try cluster.nodes[0].store.head())
+    let cases: [(JournaledBlocks.Extent, Int)] = [
+      (.nothing, 0), (.through(head.hash), 0), (.through(Digest.zero), 0), (.through(first.hash), 1),
+    ]
+    for (extent, count) in cases {
+      let blocks: JournaledBlocks = try journaled(0, extent: extent)
+      #expect(blocks.final.count == count && blocks.undecided.isEmpty && !blocks.lacksFinalBlock)
+      #expect(blocks.finalHeight == all.finalHeight && blocks.finalHeight >= receipts[1].height)
+    }
+  }
+
+  @Test func resume11_aBlockThatGivesAnUnsoundStateIsLeftOut() throws {
+    _ = try haltAfterReceipts()
+    // No block of a correct engine breaks an invariant, so the ledger is given a total that its accounts do not add up to.
+    let sound: InMemoryStore = cluster.nodes[0].store
+    var records: [RecordChange] = sound.allRecords()
+    let place: Int = try #require(records.firstIndex { $0.table == ClearingTable.totals })
+    var totals: TotalsRecord = try WireReader.decode(TotalsRecord.self, from: records[place].value ?? [])
+    totals.deposits += 1
+    records[place] = RecordChange(table: ClearingTable.totals, key: records[place].key, value: totals.wireBytes)
+    var tree: StateTree = StateTree()
+    tree.update(records)
+    var head: StoredBlock = try #require(try sound.block(at: stored(0)))
+    head.stateRoot = tree.root
+    let history: [UInt8] = try #require(try sound.meta(LedgerMeta.history))
+    let unsound: InMemoryStore = InMemoryStore()
+    try unsound.commit(LedgerCommit(blocks: [head], changes: records, meta: [LedgerMeta.history: history]))
+
+    let blocks: JournaledBlocks = try JournaledBlocks(
+      in: cluster.nodes[0].journal, above: unsound, genesis: cluster.genesis, scheme: .standIn)
+    #expect(blocks.final.isEmpty && blocks.undecided.isEmpty && !blocks.lacksFinalBlock)
+    #expect(blocks.faults.count == 1 && blocks.faults.contains { $0.contains("INV-1 ") })
+  }
+
+  @Test func resume11_aBlockThatGivesAnotherStateThanTheVotedOneIsLeftOut() throws {
+    let receipt: Receipt = try haltAfterReceipts()[1]
+    let block: FinalizedBlock = try #require(cluster.nodes[0].finalized.last { $0.header.height == receipt.height })
+    var votes: Certificate = block.certificate
+    votes.kind = .state
+    votes.block = block.hash
+    votes.stateRoot = Digest.zero
+    cluster.nodes[0].journal.append(.consensus(.certificate(votes)))
+    let blocks: JournaledBlocks = try journaled(0)
+    #expect(blocks.faults.count == 1 && blocks.undecided.isEmpty)
+    #expect(blocks.final.allSatisfy { $0.height < receipt.height })
+    if let last = blocks.final.last { #expect(last.certificates?.state != nil) }
   }
 
   @Test func resume11_aLateSurvivorCatchesUpWithoutAQuorum() throws {

@@ -80,6 +80,15 @@ extension NetworkTests {
         "verify", devnet.home(0) + "/state", "--chain", devnet.chain, "--config", configuration(1),
       ])
       #expect(verified.code == 0, verified.summary)
+
+      let older: String = devnet.home(0) + "/older"
+      let ledgerOnly: Program.Result = devnet.run([
+        "export-state", "--config", configuration(0), "--out", older, "--ledger-only", "--json",
+      ])
+      #expect(ledgerOnly.code == 0 && ledgerOnly.json["height"].integer < payment.height, ledgerOnly.summary)
+      #expect(ledgerOnly.error.contains("neither kept nor listed"), ledgerOnly.summary)
+      let behind: Program.Result = devnet.run(["verify", older, "--chain", devnet.chain, "--config", configuration(0)])
+      #expect(behind.code == 0 && behind.error.contains("final blocks after the state"), behind.summary)
     }
 
     @Test func clock4_allNodesExportTheSameEarlierState() throws {
