@@ -40,8 +40,8 @@ public struct ResumptionReport: Codable, Sendable {
   public let openLinks: [Entry]
   /// What the known later blocks decided.
   public let dropped: [Entry]
-  /// RESUME-11: the transactions of the last of those blocks, which this node voted for and did not see become final. Another node
-  /// may have acknowledged them.
+  /// RESUME-11: the transactions of the blocks that this node voted for and did not see become final. Another node may have
+  /// acknowledged them. One that is on several branches is listed for each, and `dropped` has the effects of the newest branch.
   public let undecided: [Entry]
   /// All their events, counted by kind.
   public let droppedEvents: [String: Int]
@@ -50,7 +50,7 @@ public struct ResumptionReport: Codable, Sendable {
   public init(_ state: ExportedState) { self.init(state.records, later: nil, underlyings: []) }
 
   /// `later`: a ledger of the same chain, which may go on after `records`. What it cannot give is reported as unknown.
-  /// `undecided`: the last blocks of `later`, if they are not known to be final.
+  /// `undecided`: the blocks that are not known to be final, of which `later` ends with one branch.
   package init(
     _ records: [RecordChange], later: (any LedgerStore)?, undecided: [UnstoredBlock] = [],
     underlyings: [UnderlyingTerms]

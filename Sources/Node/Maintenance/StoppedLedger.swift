@@ -14,9 +14,9 @@ import Wire
 struct StoppedLedger {
   /// Ends with the last final block that was executed.
   let final: LedgerView
-  /// Goes on through `undecided`.
+  /// Goes on through the newest branch of `undecided`.
   let withUndecided: LedgerView
-  /// Blocks that this node voted for, and that may have become final elsewhere.
+  /// The blocks of all branches that this node voted for, and that may have become final elsewhere.
   let undecided: [UnstoredBlock]
   /// Of the last block that this node knows to be final, whether or not it was executed.
   let finalHeight: Height
@@ -54,6 +54,13 @@ struct StoppedLedger {
         blocks may have been acknowledged, and may be missing from the list
         """)
     }
+    if blocks.lacksUndecidedBlock {
+      omissions.append(
+        """
+        this node voted for blocks after \(last) that it lacks the data to execute, so its list of undecided transactions \
+        is incomplete: add the lists of the other survivors
+        """)
+    }
     if case .nothing = extent {
       omissions.append(
         """
@@ -62,7 +69,7 @@ struct StoppedLedger {
         """)
     }
     final = LedgerView(store, adding: blocks.final, certificates: blocks.certificates)
-    withUndecided = LedgerView(store, adding: blocks.final + blocks.undecided)
+    withUndecided = LedgerView(store, adding: blocks.final + blocks.newestBranch)
     undecided = blocks.undecided
     finalHeight = blocks.finalHeight
   }

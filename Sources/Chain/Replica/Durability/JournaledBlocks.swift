@@ -24,8 +24,11 @@ public struct JournaledBlocks: Sendable {
 
   /// Consecutive blocks above the ledger that a certificate proves to be final.
   public private(set) var final: [UnstoredBlock] = []
-  /// The blocks after those, up to the last one that this node voted for. A validator that is lost may have seen them become final.
+  /// The blocks after those that this node voted for, on every branch, ascending by view. A validator that is lost may have seen any
+  /// of them become final: a vote in a later view does not show that an earlier block lost.
   public private(set) var undecided: [UnstoredBlock] = []
+  /// Whether this node voted for a block that is not in `undecided`, because the journal lacks its data or one of its ancestors.
+  public private(set) var lacksUndecidedBlock: Bool = false
   /// The group's signatures on the states after `final` and after the ledger's last block.
   public private(set) var certificates: [StoredCertificate] = []
   /// Of the last block that the ledger has or the journal proves to be final, whether or not it was executed.
@@ -50,21 +53,61 @@ public struct JournaledBlocks: Sendable {
       // RECONF-1: what a committee orders above its last block is void.
       index.keepProposals(of: replay.committee.epoch)
       let batches: [Digest: HeldBatch] = index.batches(of: replay.committee)
-      for block in index.branch(from: head.hash) where wanted.contains(block.hash) && !endsCommittee {
+      let proven: [JournalIndex.Block] = index.finalBlocks(above: head.hash)
+      for block in proven where wanted.contains(block.hash) && !endsCommittee {
         guard let executed = execute(block, with: batches, on: &replay, scheme) else { break }
-        if block.certificates == nil { undecided.append(executed) } else { final.append(executed) }
+        final.append(executed)
         endsCommittee = executed.executed.endsCommittee
+      }
+      if final.count == proven.count, !endsCommittee {
+        executeBranches(above: final.last?.hash ?? head.hash, of: index, wanted, with: batches, from: replay, scheme)
       }
     }
     let last: Header? = final.last?.proposal.header ?? stored
     let proven: Header? = endsCommittee ? last : index.finalBlocks(above: head.hash).last?.proposal.header
     finalHeight = proven?.height ?? head.height
-    if case .all = extent { lacksFinalBlock = !endsCommittee && faults.isEmpty && journal.finalView > last?.view ?? 0 }
+    if case .all = extent, !endsCommittee {
+      let view: View = last?.view ?? 0
+      lacksFinalBlock = faults.isEmpty && journal.finalView > view
+      if index.lacksParent(after: view) { lacksUndecidedBlock = true }
+    }
     let roots = [(head.hash, head.stateRoot)] + final.map { ($0.hash, $0.executed.stateRoot) }
     for case .groupCertificate(let certificate) in journal
     where roots.contains(where: { $0 == (certificate.headerHash, certificate.stateRoot) }) {
       certificates.append(StoredCertificate(height: certificate.height, bytes: certificate.wireBytes))
     }
+  }
+
+  /// The part of `undecided` that leads to the block with the highest view, oldest first.
+  public var newestBranch: [UnstoredBlock] {
+    var branch: [UnstoredBlock] = []
+    for block in undecided.reversed() where branch.isEmpty || branch.last?.proposal.header.parentHash == block.hash {
+      branch.append(block)
+    }
+    return branch.reversed()
+  }
+
+  /// Goes depth first, so that a copy of the state is kept only for each branch that is still to come.
+  private mutating func executeBranches(
+    above base: Digest, of index: JournalIndex, _ wanted: Set<Digest>, with batches: [Digest: HeldBatch],
+    from start: BlockReplay, _ scheme: SignatureScheme
+  ) {
+    var waiting: [(block: JournalIndex.Block, replay: BlockReplay)] = []
+    for child in index.children(of: base) where wanted.contains(child.hash) { waiting.append((child, start)) }
+    while let next = waiting.popLast() {
+      var replay: BlockReplay = next.replay
+      let faultsBefore: Int = faults.count
+      guard let executed = execute(next.block, with: batches, on: &replay, scheme) else {
+        if faults.count == faultsBefore { lacksUndecidedBlock = true }
+        continue
+      }
+      undecided.append(executed)
+      if executed.executed.endsCommittee { continue }
+      for child in index.children(of: executed.hash) where wanted.contains(child.hash) {
+        waiting.append((child, replay))
+      }
+    }
+    undecided.sort { $0.proposal.header.view < $1.proposal.header.view }
   }
 
   /// Nil if the journal lacks some of the block's data, if this release lacks its rules, or if it gives a state that must not be
@@ -154,10 +197,18 @@ private struct JournalIndex {
     path(from: base, to: descendants(of: base).last { finality[$0] != nil } ?? base)
   }
 
-  /// The final blocks, and on to the descendant with the highest view.
-  func branch(from base: Digest) -> [Block] {
-    let lastFinal: Digest = finalBlocks(above: base).last?.hash ?? base
-    return path(from: base, to: descendants(of: lastFinal).last ?? lastFinal)
+  /// Of a block that no final one follows. Ascending by hash, so that every run has the same order.
+  func children(of parent: Digest) -> [Block] {
+    var found: [Block] = []
+    for (hash, proposal) in proposals where proposal.header.parentHash == parent {
+      found.append(Block(hash: hash, proposal: proposal, certificates: nil))
+    }
+    return found.sorted { $0.hash < $1.hash }
+  }
+
+  /// Whether some block builds on one of a later view than this that is not in the journal.
+  func lacksParent(after view: View) -> Bool {
+    proposals.values.contains { $0.header.parentView > view && proposals[$0.header.parentHash] == nil }
   }
 
   /// The blocks after `base` up to `last`, which is `base` or one of its descendants.

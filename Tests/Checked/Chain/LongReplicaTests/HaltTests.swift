@@ -3,6 +3,7 @@
 import Clearing
 import Consensus
 import Execution
+import Gossip
 import Ledger
 import Primitives
 import Replica
@@ -145,6 +146,61 @@ import Wire
     let blocks = try journaled(0)
     #expect(blocks.final.allSatisfy { $0.height < receipt.height })
     #expect(blocks.undecided.first { $0.height == receipt.height }?.executed.stateRoot == receipt.stateRoot)
+  }
+
+  /// Halts, and takes the proof that the last receipt's block is final out of node 0's journal. Returns that block.
+  private func haltWithAnUndecidedBlock() throws -> UnstoredBlock {
+    let receipt: Receipt = try haltAfterReceipts()[1]
+    let block: UnstoredBlock = try #require(try journaled(0).final.first { $0.height == receipt.height })
+    let view: View = block.proposal.header.view
+    cluster.nodes[0].journal.removeAll {
+      if case .consensus(.certificate(let certificate)) = $0 { certificate.view >= view } else { false }
+    }
+    return block
+  }
+
+  @Test func resume11_theUndecidedBlocksOfEveryBranchAreListed() throws {
+    let block: UnstoredBlock = try haltWithAnUndecidedBlock()
+    // A later leader built on the same parent, and ordered nothing.
+    var rival: Proposal = block.proposal
+    rival.header.view += 1_000
+    rival.cut = try parent(of: block).cut
+    cluster.nodes[0].journal.append(.consensus(.proposal(rival)))
+    let blocks: JournaledBlocks = try journaled(0)
+    let rivalHash: Digest = rival.header.hash(chain: cluster.genesis.chain)
+    #expect(blocks.undecided.first { $0.hash == block.hash }?.executed.stateRoot == block.executed.stateRoot)
+    #expect(blocks.newestBranch.last?.hash == rivalHash)
+    #expect(!blocks.newestBranch.contains { $0.hash == block.hash })
+    // `verify --config` reaches the state on the older branch too.
+    let older: JournaledBlocks = try journaled(0, extent: .through(block.hash))
+    #expect(older.newestBranch.last?.hash == block.hash && older.finalHeight < block.height)
+  }
+
+  private func parent(of block: UnstoredBlock) throws -> Proposal {
+    let blocks: JournaledBlocks = try journaled(0)
+    let view: LedgerView = LedgerView(cluster.nodes[0].store, adding: blocks.final + blocks.newestBranch)
+    let parent: StoredBlock = try #require(try view.block(at: block.height - 1))
+    return try WireReader.decode(Proposal.self, from: parent.proposal)
+  }
+
+  @Test func resume11_anUndecidedBlockWithoutItsDataIsReported() throws {
+    let block: UnstoredBlock = try haltWithAnUndecidedBlock()
+    #expect(try !journaled(0).lacksUndecidedBlock)
+    let lost: [LaneBatch] = block.batches.map { $0.batch }
+    cluster.nodes[0].journal.removeAll {
+      if case .lane(.batch(let batch)) = $0 { lost.contains(batch) } else { false }
+    }
+    let blocks: JournaledBlocks = try journaled(0)
+    #expect(blocks.lacksUndecidedBlock && !blocks.undecided.contains { $0.hash == block.hash })
+  }
+
+  @Test func resume11_aVoteAboveAnUnknownBlockIsReported() throws {
+    var orphan: Proposal = try haltWithAnUndecidedBlock().proposal
+    orphan.header.parentHash = Digest.zero
+    orphan.header.parentView = orphan.header.view + 1_000
+    orphan.header.view += 1_001
+    cluster.nodes[0].journal.append(.consensus(.proposal(orphan)))
+    #expect(try journaled(0).lacksUndecidedBlock)
   }
 
   @Test func resume11_aJournalWithoutABlocksDataSaysSo() throws {
