@@ -60,10 +60,18 @@ public struct StateTrust: Sendable {
         unless you mean to drop them
         """)
     }
+    if let finalHeight = own?.finalHeight, state.height > finalHeight {
+      report.warnings.append(
+        """
+        this node voted for block \(state.height), but knows only the blocks up to \(finalHeight) to be final. The state \
+        follows from that block, which may never have become final: confirm it on the node that exported it
+        """)
+    }
     return report
   }
 
-  /// A block that the node voted for vouches as well as a final one: the node executes it on its own state (RESUME-11).
+  /// A block that the node only voted for vouches for its state too, since the node executes it (RESUME-11). It does not show that
+  /// the block is final.
   private static func anchor(for state: ExportedState, name: String, inLedgerOf configurationPath: String) throws
     -> (anchor: ExportedState.Anchor, finalHeight: Height)
   {

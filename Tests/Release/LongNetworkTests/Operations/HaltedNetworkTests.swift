@@ -1,10 +1,15 @@
 // Two of four validators are lost under load. The survivors find, prove and export what came before (ANSWER-4, PROOF-3, RESUME-11).
 
+import Consensus
 import Foundation
 import Glibc
 import Primitives
+import Replica
+import Sodium
+import Storage
 import TestSupport
 import Testing
+import Wire
 
 @testable import NetworkFixtures
 
@@ -89,6 +94,13 @@ extension NetworkTests {
       #expect(ledgerOnly.error.contains("neither kept nor listed"), ledgerOnly.summary)
       let behind: Program.Result = devnet.run(["verify", older, "--chain", devnet.chain, "--config", configuration(0)])
       #expect(behind.code == 0 && behind.error.contains("final blocks after the state"), behind.summary)
+
+      try forgetFinality(on: 0)
+      let undecided: Program.Result = devnet.run([
+        "verify", devnet.home(0) + "/state", "--chain", devnet.chain, "--config", configuration(0),
+      ])
+      #expect(undecided.code == 0 && undecided.error.contains("may never have become final"), undecided.summary)
+      #expect(!verified.error.contains("may never have become final"), verified.summary)
     }
 
     @Test func clock4_allNodesExportTheSameEarlierState() throws {
@@ -113,6 +125,20 @@ extension NetworkTests {
     private func export(_ node: Int, _ options: [String] = []) -> Program.Result {
       devnet.run(
         ["export-state", "--config", configuration(node), "--out", devnet.home(node) + "/state", "--json"] + options)
+    }
+
+    /// Takes the certificates out of a stopped node's journal, as if it had crashed before it wrote them.
+    private func forgetFinality(on node: Int) throws {
+      let path: String = devnet.home(node) + "/ledger/journal"
+      let identity: PublicKey = try SigningKey.read(devnet.home(node) + "/identity.key").publicKey
+      let owner: Digest = Digest(words: identity.words)
+      var kept: [[UInt8]] = []
+      for bytes in try Journal.examine(image: try Journal.image(at: path), owner: owner).records {
+        let record: JournalRecord = try WireReader.decode(JournalRecord.self, from: bytes)
+        if case .consensus(.certificate) = record { continue }
+        kept.append(bytes)
+      }
+      try Data(JournalImage(owner: owner, generation: 1, records: kept).bytes).write(to: URL(fileURLWithPath: path))
     }
 
     /// Pauses two validators right after a receipt, until that leaves the receipt's block above the ledger, and the ledger above
