@@ -199,42 +199,58 @@ public enum StateFile {
   /// safe.
   ///
   /// RESUME-2: the genesis vouches for the state, since whoever writes a genesis also chooses the validators. A state that the
-  /// node's ledger of the former chain contradicts is refused all the same.
+  /// node's ledger of the former chain contradicts is refused all the same, and one that it cannot confirm gets a warning.
   ///
   /// `isNew`: the operator knows that the new chain has made no block yet.
   public static func restore(
     configurationPath: String, from path: String, isNew: Bool = false
-  ) throws -> (height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool, report: ResumptionReport) {
+  ) throws -> (
+    height: Height, stateRoot: Digest, kept: String?, mayHaveVoted: Bool, report: ResumptionReport, warnings: [String]
+  ) {
     let node = try NodeSetup(configurationPath: configurationPath)
     let identity = try node.loadIdentityFile().file.publicKey
     let state = try load(path)
+    var warnings: [String] = []
     if let point = node.genesis.resume {
       guard state.resumePoint == point else {
         throw NodeError(
           "\(path) is damaged or another state: the genesis resumes block \(point.height) with root \(point.stateRoot.hex)"
         )
       }
-      try checkAgainstFormerLedger(state, root: point.stateRoot, name: path, node)
+      warnings = try checkAgainstFormerLedger(state, root: point.stateRoot, name: path, node)
     }
     return try FileAccess.asOwner(of: node.configuration.node.home) {
       let (height, root, kept, mayHaveVoted) = try resume(node, identity, state, isNew: isNew)
-      return (height, root, kept, mayHaveVoted, report(state.records, of: state.chain, kept: kept, node))
+      return (height, root, kept, mayHaveVoted, report(state.records, of: state.chain, kept: kept, node), warnings)
     }
   }
 
-  /// A ledger that is missing, damaged or of another chain contradicts nothing.
+  /// Returns the warnings. A ledger that does not open, or is of another chain, says nothing about the state.
   private static func checkAgainstFormerLedger(_ state: ExportedState, root: Digest, name: String, _ node: NodeSetup)
-    throws
+    throws -> [String]
   {
     let ledger = node.configuration.node.home + "/ledger"
-    guard let former = try? openLedger(ledger, chain: state.chain) else { return }
+    guard let former = try? openLedger(ledger, chain: state.chain) else { return [] }
     defer { former.close() }
-    guard let contradiction = try? state.contradiction(in: former, root: root) else { return }
-    throw NodeError(
+    if let contradiction = try? state.contradiction(in: former, root: root) {
+      throw NodeError(
+        """
+        \(name) may be forged: this node's ledger \(contradiction). Compare the state with the other operators. If it is \
+        the ledger that is wrong, move \(ledger) aside and add --new-chain
+        """)
+    }
+    if let own = try? former.block(at: state.height), own.hash == state.block, own.stateRoot == root { return [] }
+    if let head = try? former.head(), let journal = try? StoppedLedger.journal(of: node),
+      JournaledBlocks.confirms(state.block, root: root, in: journal, above: head.hash, chain: state.chain)
+    {
+      return []
+    }
+    let warning: String = """
+      this node's former ledger and journal cannot confirm \(name), so only the genesis vouches for it. Before you start \
+      the node, make sure that you or operators whom you trust have verified block \(state.block.hex) with state root \
+      \(root.hex)
       """
-      \(name) may be forged: this node's ledger \(contradiction). Compare the state with the other operators. If it is \
-      the ledger that is wrong, move \(ledger) aside and add --new-chain
-      """)
+    return [warning]
   }
 
   private static func resume(

@@ -74,7 +74,7 @@ struct StoppedLedger {
     finalHeight = blocks.finalHeight
   }
 
-  private static func journal(of node: NodeSetup) throws -> [JournalRecord] {
+  static func journal(of node: NodeSetup) throws -> [JournalRecord] {
     let path = NodeHome.journalPath(ledger: node.configuration.node.home + "/ledger")
     guard FileAccess.exists(path) else { return [] }
     let owner = NodeHome.journalOwner(try node.loadIdentityFile().file.publicKey)

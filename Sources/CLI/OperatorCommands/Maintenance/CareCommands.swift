@@ -191,6 +191,7 @@ struct RestoreCommand: ParsableCommand {
     var kept: String?
     var mayHaveVoted: Bool
     var resumption: ResumptionReport
+    var warnings: [String]
   }
 
   func validate() throws {
@@ -210,13 +211,16 @@ struct RestoreCommand: ParsableCommand {
         "start the node: it fetches the chain from its peers. The old ledger is kept at \(printable(kept))")
     }
     if let state {
-      let (height, root, kept, mayHaveVoted, report) = try cared(progress) {
+      let (height, root, kept, mayHaveVoted, report, warnings) = try cared(progress) {
         try StateFile.restore(configurationPath: config, from: state, isNew: newChain)
       }
+      for warning in warnings { Terminal.warn(printable(warning)) }
       if json.json {
         return Terminal.output.line(
           JSONText.render(
-            Resumed(height: height, stateRoot: root.hex, kept: kept, mayHaveVoted: mayHaveVoted, resumption: report)))
+            Resumed(
+              height: height, stateRoot: root.hex, kept: kept, mayHaveVoted: mayHaveVoted, resumption: report,
+              warnings: warnings)))
       }
       Terminal.output.line("resumes at height \(height), state root \(root.hex)")
       if let kept { Terminal.output.line("the previous data is kept at \(printable(kept))") }

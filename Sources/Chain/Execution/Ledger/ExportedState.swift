@@ -176,7 +176,7 @@ public struct ExportedState: Sendable, WireCodable {
   }
 
   /// RESUME-2: how a ledger of the same chain shows that this state is false, as a sentence. Nil does not mean that it is true:
-  /// the ledger may end below it.
+  /// the ledger may end below it or have pruned it, and a forger chooses the height and the committee.
   public func contradiction(in store: any LedgerStore, root: Digest) throws(StoreError) -> String? {
     if let own = try store.block(at: height) {
       return own.hash == block && own.stateRoot == root ? nil : "has another block or state at height \(height)"

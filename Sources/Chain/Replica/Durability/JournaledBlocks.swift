@@ -78,6 +78,28 @@ public struct JournaledBlocks: Sendable {
     }
   }
 
+  /// Whether the journal shows that `block`, above the ledger's last block `base`, is final and gives `root`. Nothing is executed,
+  /// so this needs no genesis: the root must be in the node's own vote, in a quorum's votes or in the group's signature.
+  public static func confirms(
+    _ block: Digest, root: Digest, in journal: [JournalRecord], above base: Digest, chain: Digest
+  ) -> Bool {
+    let proven: [JournalIndex.Block] = JournalIndex(journal, chain: chain).finalBlocks(above: base)
+    guard proven.contains(where: { $0.hash == block }) else { return false }
+    for record in journal {
+      switch record {
+      case .consensus(.vote(let vote)):
+        let hasRoot: Bool = vote.kind == .finalize || vote.kind == .attest
+        if hasRoot, vote.block == block, vote.stateRoot == root { return true }
+      case .consensus(.certificate(let votes)):
+        if votes.kind == .state, votes.block == block, votes.stateRoot == root { return true }
+      case .groupCertificate(let certificate):
+        if certificate.headerHash == block, certificate.stateRoot == root { return true }
+      default: break
+      }
+    }
+    return false
+  }
+
   /// The part of `undecided` that leads to the block with the highest view, oldest first.
   public var newestBranch: [UnstoredBlock] {
     var branch: [UnstoredBlock] = []

@@ -261,6 +261,25 @@ import Wire
     if let last = blocks.final.last { #expect(last.certificates?.state != nil) }
   }
 
+  @Test func resume2_aJournalConfirmsOnlyAFinalBlockWithItsVotedRoot() throws {
+    let base: Digest = try #require(try cluster.nodes[0].store.head()).hash
+    let receipt: Receipt = try trade(count: 3)[2]
+    cluster.run(for: Self.second / 10)
+    let block: FinalizedBlock = try #require(cluster.nodes[0].finalized.last { $0.header.height == receipt.height })
+    var journal: [JournalRecord] = cluster.nodes[0].journal
+    let vote: Vote = Vote(
+      kind: .finalize, epoch: block.header.epoch, view: block.header.view, block: block.hash,
+      stateRoot: receipt.stateRoot, voter: 0)
+    journal.append(.consensus(.vote(vote)))
+    func confirms(_ hash: Digest, _ root: Digest) -> Bool {
+      JournaledBlocks.confirms(hash, root: root, in: journal, above: base, chain: cluster.genesis.chain)
+    }
+    #expect(confirms(block.hash, receipt.stateRoot))
+    #expect(!confirms(block.hash, Digest.zero) && !confirms(Digest.zero, receipt.stateRoot))
+    journal.removeAll { if case .consensus(.certificate) = $0 { true } else { false } }
+    #expect(!confirms(block.hash, receipt.stateRoot))
+  }
+
   @Test func resume11_aLateSurvivorCatchesUpWithoutAQuorum() throws {
     cluster.crash(1)
     try trade(count: 30)

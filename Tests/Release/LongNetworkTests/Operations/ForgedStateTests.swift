@@ -54,15 +54,26 @@ extension NetworkTests {
       #expect(byVotes.code == 0 && byVotes.error.contains("could have forged it"), byVotes.summary)
 
       // The forgers supply the genesis too.
-      try #require(resume(forged, ["--block", state.block.hex, "--state-root", state.root().hex]).code == 0)
-      let seat = network.candidate(0)
-      let added = devnet.run([
-        "genesis", "add", resumed, "--validator", seat[0], "--key", seat[1], "--address", seat[2],
-      ])
-      try #require(added.code == 0, added.summary)
+      let seat: [String] = network.candidate(0)
+      func restore(_ file: String, holding state: ExportedState) throws -> Program.Result {
+        try #require(resume(file, ["--block", state.block.hex, "--state-root", state.root().hex]).code == 0)
+        let added = devnet.run([
+          "genesis", "add", resumed, "--validator", seat[0], "--key", seat[1], "--address", seat[2],
+        ])
+        try #require(added.code == 0, added.summary)
+        return devnet.run(["restore", "--config", config, "--state", file, "--json"])
+      }
       try devnet.configure(0, "/genesis.json", "/resumed.json")
-      let restored = devnet.run(["restore", "--config", config, "--state", forged])
+      let restored = try restore(forged, holding: state)
       #expect(restored.code == 1 && restored.error.contains("may be forged"), restored.summary)
+
+      // With the present committee's number, the ledger has nothing to contradict.
+      var disguised: ExportedState = state
+      disguised.proposal.header.epoch = Epoch(exported.json["committee"].integer)
+      try Data(disguised.wireBytes).write(to: URL(fileURLWithPath: forged))
+      let warned = try restore(forged, holding: disguised)
+      #expect(warned.code == 0 && warned.error.contains("cannot confirm"), warned.summary)
+      #expect(warned.json["warnings"].list.count == 1, warned.summary)
     }
 
     /// With a public certificate from its time.
