@@ -38,7 +38,7 @@ public struct StateReport: Codable, Sendable {
   public var droppedPayments: [Payment]?
   /// RESUME-8: only in an export.
   public var resumption: ResumptionReport?
-  /// RESUME-11: why this may not be the last state that some node has acknowledged.
+  /// Why this may not be the last state that some node has acknowledged (RESUME-11), or not a true one (RESUME-2).
   public var warnings: [String] = []
 
   public struct Payment: Codable, Sendable {

@@ -52,6 +52,10 @@ public struct StateTrust: Sendable {
       if let fault = state.fault(anchor: anchor, scheme: .ed25519) { throw NodeError("\(name): \(fault)") }
     }
     var report = StateReport(state, checkedBy: checks.map(\.0).joined(separator: ", "))
+    if genesis != nil, checks.count == 1 {
+      report.warnings.append(
+        "only the genesis's validators vouch for this state, and they could have forged it after being replaced")
+    }
     if let later = own?.finalHeight.subtracting(state.height), later > 0 {
       report.droppedBlocks = later
       report.warnings.append(

@@ -116,10 +116,6 @@ struct VerifyCommand: ParsableCommand {
       ).verify(try StateFile.decode(bytes, proof), name: proof, chain: chain)
     }
     for warning in report.warnings { Terminal.warn(warning) }
-    if groupKey == nil, config == nil, named.value == nil {
-      Terminal.warn(
-        "only the genesis's validators vouch for this state, and they could have forged it after being replaced")
-    }
     if json { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.show(report.render(style: Terminal.output.style))
   }

@@ -50,8 +50,9 @@ extension NetworkTests {
         for result in [verify(honest, trust), resume(honest, trust)] { #expect(result.code == 0, result.summary) }
       }
       // The votes are valid, so whoever chooses to trust those keys is misled.
-      let byVotes = verify(forged, ["--genesis", former])
+      let byVotes = verify(forged, ["--genesis", former, "--json"])
       #expect(byVotes.code == 0 && byVotes.error.contains("could have forged it"), byVotes.summary)
+      #expect(byVotes.json["warnings"].list.contains { $0.text.contains("could have forged it") }, byVotes.summary)
 
       // The forgers supply the genesis too.
       let seat: [String] = network.candidate(0)
