@@ -33,6 +33,8 @@ public struct TrustFile: Sendable {
   public var groupKey: PublicKey { pin.groupKey }
   /// False until a proof has shown who the validators are. Such a pin follows no succession.
   public var hasCommittee: Bool { !pin.committee.keys.isEmpty }
+  /// Whether the pin began with another key. The file does not record if a succession or the operator replaced that.
+  public var hasRetiredKeys: Bool { !pin.retiredKeys.isEmpty }
 
   /// A new pin, from values obtained out of band.
   public init(chain: Digest, groupKey: PublicKey) {

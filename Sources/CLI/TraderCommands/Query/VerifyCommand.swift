@@ -79,8 +79,9 @@ struct VerifyCommand: ParsableCommand {
     let givenKey: PublicKey? = self.groupKey.flatMap { PublicKey(hex: $0) }
     let isState = StateFile.isOne(bytes)
     // RESUME-2: identity keys sign a succession, so following one would let them vouch for the state.
+    var warnings: [String] = []
     if isState, successions != nil {
-      Terminal.warn(
+      warnings.append(
         "--successions is ignored for an exported state: confirm a new key out of band and pass it as --group-key")
     }
     let successions = isState ? nil : successions
@@ -88,7 +89,17 @@ struct VerifyCommand: ParsableCommand {
       try trust.map { try StoredPin(at: $0, chain: givenChain, confirmedKey: givenKey, successions: successions) }
     }
     let (chain, groupKey) = (pin?.trust.chain ?? givenChain ?? .zero, pin?.trust.groupKey ?? givenKey)
-    if isState { return try verifyState(bytes, chain: chain, groupKey: groupKey) }
+    if isState {
+      // An earlier run may have followed a succession, and saved its key.
+      if givenKey == nil, pin?.trust.hasRetiredKeys == true {
+        warnings.append(
+          """
+          the pinned group key has replaced an earlier one, perhaps only on the word of validators who have left since: \
+          confirm it out of band and pass it as --group-key
+          """)
+      }
+      return try verifyState(bytes, chain: chain, groupKey: groupKey, warnings: warnings)
+    }
     guard named.value == nil else {
       throw CommandFailure(.usage, "--block and --state-root apply only to an exported state, which \(proof) is not")
     }
@@ -108,14 +119,16 @@ struct VerifyCommand: ParsableCommand {
     }
   }
 
-  private func verifyState(_ bytes: [UInt8], chain: Digest, groupKey: PublicKey?) throws {
-    let report = try explained {
+  private func verifyState(_ bytes: [UInt8], chain: Digest, groupKey: PublicKey?, warnings: [String]) throws {
+    for warning in warnings { Terminal.warn(warning) }
+    var report: StateReport = try explained {
       try StateTrust(
         genesis: try genesis.map { try GenesisFile.read($0) }, groupKey: groupKey, configurationPath: config,
         named: named.value
       ).verify(try StateFile.decode(bytes, proof), name: proof, chain: chain)
     }
     for warning in report.warnings { Terminal.warn(warning) }
+    report.warnings = warnings + report.warnings
     if json { return Terminal.output.line(JSONText.render(report)) }
     Terminal.output.show(report.render(style: Terminal.output.style))
   }

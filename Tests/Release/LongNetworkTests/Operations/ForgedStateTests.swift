@@ -54,6 +54,20 @@ extension NetworkTests {
       #expect(byVotes.code == 0 && byVotes.error.contains("could have forged it"), byVotes.summary)
       #expect(byVotes.json["warnings"].list.contains { $0.text.contains("could have forged it") }, byVotes.summary)
 
+      // A pin that has moved may have followed a succession of theirs. Any 32 bytes do for the key that it had before.
+      let pin: String = devnet.directory + "/pin.json"
+      for retired in ["", "\"\(devnet.chain)\""] {
+        let text: String = """
+          {"chainId": "\(devnet.chain)", "groupKey": "\(network.groupKey)", "retiredKeys": [\(retired)], "committee": [],
+          "height": 0, "timestamp": "2026-03-02T08:00:00Z"}
+          """
+        try Data(text.utf8).write(to: URL(fileURLWithPath: pin))
+        let pinned = verify(honest, ["--trust", pin])
+        #expect(pinned.error.contains("replaced an earlier one") == !retired.isEmpty, pinned.summary)
+        let confirmed = verify(honest, ["--trust", pin, "--group-key", network.groupKey])
+        #expect(!confirmed.error.contains("replaced an earlier one"), confirmed.summary)
+      }
+
       // The forgers supply the genesis too.
       let seat: [String] = network.candidate(0)
       func restore(_ file: String, holding state: ExportedState) throws -> Program.Result {
