@@ -54,8 +54,8 @@ extension Replica {
     case .ancestorBlocks(let blocks, let proof):
       take(blocks.ending(with: proof), fromSource: peer, at: now, into: &effects)
     case .successions(let successions): take(successions, from: peer, at: now)
-    case .state(let query, let bytes): take(bytes, for: query, from: peer, at: now.monotonic, into: &effects)
-    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: peer, at: now.monotonic, into: &effects)
+    case .state(let query, let bytes): take(bytes, for: query, from: peer, at: now, into: &effects)
+    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: peer, at: now, into: &effects)
     default: break
     }
   }

@@ -48,11 +48,11 @@ extension Replica {
     case .blocks(let blocks): takeOwn(blocks, from: peer, at: now, into: &effects)
     case .ancestorBlocks(let blocks, let proof):
       takeOwn(blocks.ending(with: proof), from: peer, at: now, into: &effects)
-    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: peer, at: now.monotonic, into: &effects)
+    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: peer, at: now, into: &effects)
     case .getState(let query):
       if query == .newest { wantCheckpoint(at: now.monotonic) }
       peers.asked(by: peer, for: query, at: now.monotonic, into: &effects)
-    case .state(let query, let bytes): take(bytes, for: query, from: peer, at: now.monotonic, into: &effects)
+    case .state(let query, let bytes): take(bytes, for: query, from: peer, at: now, into: &effects)
     case .nonces(let batch): certifier.take(batch, from: peer)
     case .repair(let message): take(message, from: peer, at: now.monotonic, into: &effects)
     case .successorRepair(let message): take(ofSuccessor: message, from: peer, at: now.monotonic, into: &effects)

@@ -78,10 +78,10 @@ extension Replica {
     case .successions(let successions): take(successions, from: observer, at: now)
     case .blocks(let blocks) where blocks.isEmpty: noteMissingBlocks(at: observer)
     case .blocks(let blocks): takeOwn(blocks, from: observer, at: now, into: &effects)
-    case .state(let query, let bytes): take(bytes, for: query, from: observer, at: now.monotonic, into: &effects)
+    case .state(let query, let bytes): take(bytes, for: query, from: observer, at: now, into: &effects)
     case .ancestorBlocks(let blocks, let proof):
       takeOwn(blocks.ending(with: proof), from: observer, at: now, into: &effects)
-    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: observer, at: now.monotonic, into: &effects)
+    case .splitCheckpoint(let bytes): take(bytes, for: .newest, from: observer, at: now, into: &effects)
     default: break
     }
   }

@@ -38,11 +38,12 @@ extension Replica {
 
   /// An answer of whoever was asked.
   mutating func take(
-    _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, at now: Instant, into effects: inout [Effect]
+    _ bytes: [UInt8]?, for query: StateQuery, from peer: ValidatorIndex, at moment: Moment, into effects: inout [Effect]
   ) {
+    let now: Instant = moment.monotonic
     var due: [SyncEffect] = []
     if query == .newest {
-      sync.consider(bytes, from: peer, syncContext, pin: ownPin, at: now, into: &due)
+      sync.consider(bytes, from: peer, syncContext, pin: ownPin, at: now, wall: moment.wall, into: &due)
     } else {
       sync.take(bytes, for: query, from: peer, at: now, into: &due)
       perform(&due, at: now, into: &effects)

@@ -40,7 +40,8 @@ public struct Checkpoint: Sendable, WireCodable {
   public var height: Height { proposal.header.height }
 
   /// CKPT-1: what keeps it from being a certified state of the chain, as a sentence; nil where it is. Where only the
-  /// group key proves it, the votes are to be held against the committee in the state (`committeeChunk`).
+  /// group key proves it, the votes are to be held against the committee in the state (`committeeChunk`). Whether `committee` is still to be
+  /// believed without the group key is for the caller to decide.
   public func fault(committee: Committee, groupKey: PublicKey?, scheme: SignatureScheme) -> String? {
     let (header, root) = (proposal.header, manifest.root)
     let block = header.hash(chain: committee.chain)

@@ -34,6 +34,8 @@ public struct StateSynchronizer {
     var offered: [ValidatorIndex: Digest] = [:]
     /// Who has offered one of a committee that this node cannot hold it against.
     var ofOthers: Set<ValidatorIndex> = []
+    /// Who has last offered one without the group's signature, where only that counts.
+    var unsigned: Set<ValidatorIndex> = []
     var best: Offer?
   }
 
@@ -88,7 +90,9 @@ public struct StateSynchronizer {
   public func progress(givers: @autoclosure () -> [ValidatorIndex]) -> StateProgress? {
     if let fetch { return StateProgress(height: fetch.checkpoint.height, kept: fetch.kept, total: fetch.total) }
     guard let search else { return nil }
-    return StateProgress(needsGroupKey: search.ofOthers.count > liarsMax(among: givers()))
+    let liars: Int = liarsMax(among: givers())
+    return StateProgress(
+      needsGroupKey: search.ofOthers.count > liars, needsSignature: search.best == nil && search.unsigned.count > liars)
   }
 
   /// A peer answered that it no longer has the next block.
@@ -104,13 +108,17 @@ public struct StateSynchronizer {
     search?.asked.remove(neighbour)
     search?.offered[neighbour] = nil
     search?.ofOthers.remove(neighbour)
+    search?.unsigned.remove(neighbour)
     fetch?.forget(neighbour)
   }
 
   /// CKPT-5: goes on with what an earlier start of this node had fetched.
   public mutating func resume(_ checkpoint: Checkpoint, in archive: any StateArchive, committed: Height, pin: KeyPin?) {
-    guard catchUpBy != .blocks, checkpoint.height > committed,
-      checkpoint.fault(committee: committee, groupKey: trustedSigner(of: checkpoint, pin: pin), scheme: scheme) == nil
+    guard catchUpBy != .blocks, checkpoint.height > committed else { return }
+    let trustedKey: PublicKey? = trustedSigner(of: checkpoint, pin: pin)
+    // The key may have been configured since this was accepted by its votes. If they still count, a peer offers it again.
+    guard trustedKey != nil || configuredKey == nil,
+      checkpoint.fault(committee: committee, groupKey: trustedKey, scheme: scheme) == nil
     else { return }
     fetch = StateFetch(
       checkpoint, from: nil, isShared: true, isVoted: checkpoint.votes.epoch == committee.epoch, peers: peerNumbers,
@@ -130,6 +138,15 @@ public struct StateSynchronizer {
     guard let pin else { return nil }
     let key: PublicKey = trust.key(own: pin, configured: configuredKey)
     return checkpoint.isSigned(by: key, chain: chain) ? key : nil
+  }
+
+  /// CKPT-1: whether the votes of the known committee prove a checkpoint by themselves. That committee may have been replaced, and
+  /// keeps its identity keys. So beside a configured key it counts only while it could also sign a succession to that key (REKEY-3).
+  /// A validator that a stalled chain needs depends on this, since the last block of such a chain is seldom signed (SYNC-2).
+  private func votesSuffice(pin: KeyPin?, wall: Timestamp) -> Bool {
+    guard let configuredKey else { return true }
+    guard let pin, pin.groupKey == configuredKey || pin.retiredKeys.contains(configuredKey) else { return false }
+    return wall <= pin.time.saturatingAdding(KeyPin.lifetime)
   }
 
   /// So many of them may lie. Where so few are there that all might, one has to be believed.
@@ -214,7 +231,7 @@ public struct StateSynchronizer {
   /// CKPT-3: takes note of a checkpoint that proves itself and is of use. What is not better than the best one known is
   /// not looked at.
   public mutating func consider(
-    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant,
+    _ bytes: [UInt8]?, from peer: ValidatorIndex, _ node: SyncContext, pin: KeyPin?, at now: Instant, wall: Timestamp,
     into effects: inout [SyncEffect]
   ) {
     guard search?.asked.remove(peer) != nil, let bytes else { return }
@@ -228,9 +245,11 @@ public struct StateSynchronizer {
     }
     if isBetter ?? true, checkpoint.height > node.finalHeight, checkpoint.height + Checkpoint.age > node.networkHeight {
       let trustedKey = trustedSigner(of: checkpoint, pin: pin)
-      if checkpoint.voters(knowing: committee) == nil, trustedKey == nil {
+      search?.unsigned.remove(peer)
+      if trustedKey == nil, checkpoint.voters(knowing: committee) == nil || !votesSuffice(pin: pin, wall: wall) {
         // No fault of the peer: the group may not have signed it yet, or with a key that this node does not know.
         if pin == nil || checkpoint.group != nil { search?.ofOthers.insert(peer) }
+        if configuredKey != nil, checkpoint.group == nil { search?.unsigned.insert(peer) }
         return
       }
       search?.ofOthers.remove(peer)

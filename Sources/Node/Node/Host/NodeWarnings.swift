@@ -30,6 +30,7 @@ public enum NodeWarnings {
       replica.stateProgress?.needsGroupKey == true
         ? "this node does not know the current validators or group key: set ledger.group_key to the network's group key"
         : nil,
+      unsignedState(replica),
       judgesClock ? clock(lead: host.clockLead, isInFallback: replica.fallback.active) : nil,
       info.tuning.warning,
       unsafeRules(replica.clearing.rules, network: info.genesis.market.network),
@@ -48,6 +49,15 @@ public enum NodeWarnings {
       "unsafe parameter: \($0); see `novation validator propose parameter`"
     }
     return warnings.compactMap { $0 }
+  }
+
+  /// CKPT-1
+  private static func unsignedState(_ replica: Replica) -> String? {
+    guard replica.stateProgress?.needsSignature == true else { return nil }
+    return """
+      waiting for a state that ledger.group_key has signed: if the network is halted or has no group key, restore a \
+      backup of another node, or remove that setting to trust the validators that this node knows
+      """
   }
 
   /// The warnings that take calls to the file system.

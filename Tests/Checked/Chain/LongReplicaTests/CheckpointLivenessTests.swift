@@ -11,6 +11,7 @@ import ReplicaCluster
 import StateSync
 import Testing
 import Threshold
+import Wire
 
 @testable import ReplicaFixtures
 
@@ -106,6 +107,52 @@ import Threshold
     let scheduled: Height = try #require(cluster.nodes[0].shelf.heights.first)
     let adopted: Height = try #require(try cluster.nodes[observer].store.firstHeight())
     #expect(scheduled.isMultiple(of: 16) && adopted > scheduled, "cut at \(scheduled), adopted \(adopted)")
+  }
+
+  /// A network whose first key signs, and whose checkpoints reach nobody with that signature. Replaced validators can offer no more.
+  private func networkOfUnsignedOffers() throws -> Cluster {
+    let cluster: Cluster = Cluster(seed: 6, epochBlocks: 4_000)
+    try #require(cluster.run(for: 30 * Self.second) { cluster.nodes.allSatisfy { $0.certified > 0 } })
+    cluster.forge = { message, _, _ in
+      guard case .state(let query, .some(let bytes)) = message, query == StateQuery.newest,
+        var checkpoint = try? WireReader.decode(Checkpoint.self, from: bytes)
+      else { return message }
+      checkpoint.group = nil
+      return PeerMessage.state(query, checkpoint.wireBytes)
+    }
+    return cluster
+  }
+
+  @Test func `CKPT-1: a new node with a configured key takes only a state that the key signed`() throws {
+    let cluster: Cluster = try networkOfUnsignedOffers()
+    outrunHistory(cluster)
+    let trusting: Int = cluster.addObserver()
+    let groupKey: PublicKey = try #require(cluster.groupKey())
+    cluster.trustedGroupKey = groupKey
+    let careful: Int = cluster.addObserver()
+    #expect(cluster.run(for: 60 * Self.second) { cluster.nodes[trusting].adoptions == 1 })
+    cluster.run(for: 25 * Self.second)
+    #expect(cluster.nodes[careful].adoptions == 0 && cluster.nodes[careful].reports.isEmpty)
+    #expect(cluster.nodes[careful].replica?.stateProgress?.needsSignature == true)
+
+    cluster.forge = { message, _, _ in message }
+    #expect(cluster.run(for: 120 * Self.second) { cluster.nodes[careful].adoptions == 1 })
+  }
+
+  @Test func `CKPT-1: a configured key does not strand a validator that the network needs back`() throws {
+    let cluster: Cluster = try networkOfUnsignedOffers()
+    let groupKey: PublicKey = try #require(cluster.groupKey())
+    cluster.trustedGroupKey = groupKey
+    cluster.run(for: 2 * Self.second)
+    cluster.crash(3)
+    outrunHistory(cluster)
+    settle(cluster, atParity: 0)
+    cluster.crash(1)
+    cluster.run(for: 2 * Self.second)
+    let stalled: Height = cluster.heights[0]
+    cluster.start(3)
+    #expect(cluster.run(for: 60 * Self.second) { [0, 2, 3].allSatisfy { cluster.heights[$0] > stalled + 2 } })
+    #expect(cluster.nodes[3].adoptions == 1)
   }
 
   private static func isScheduled(_ block: Digest?, at node: Cluster.Node) -> Bool {

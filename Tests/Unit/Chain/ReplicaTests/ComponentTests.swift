@@ -162,7 +162,9 @@ private func genesisState(of cluster: Cluster) throws -> LedgerState {
 
     // The second offer was not requested, so it is ignored.
     var effects: [SyncEffect] = []
-    for _ in 0..<2 { sync.consider([0], from: 1, node, pin: nil, at: 2 * Duration64.second, into: &effects) }
+    for _ in 0..<2 {
+      sync.consider([0], from: 1, node, pin: nil, at: 2 * Duration64.second, wall: 0, into: &effects)
+    }
     let refused: [ValidatorIndex?] = effects.map { if case .refuse(let peer, _) = $0 { peer } else { nil } }
     #expect(refused == [1])
     let second: [ValidatorIndex] = peersAsked(by: &sync, atSecond: 4)
