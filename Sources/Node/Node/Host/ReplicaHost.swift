@@ -95,7 +95,11 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public private(set) var progress = SyncProgress()
   /// Of chunks, while this node fetches a state.
   public private(set) var stateProgress = SyncProgress()
-  private var finalizedAt: Instant = 0
+  private let lastFinality: Atomic<Instant> = Atomic(0)
+  private var finalizedAt: Instant {
+    get { lastFinality.load(ordering: .relaxed) }
+    set { lastFinality.store(newValue, ordering: .relaxed) }
+  }
   /// How far this machine's clock was ahead of the newest block's time when that became final here.
   private(set) var clockLead: Int64?
   private var faultLines = LogLimit()
@@ -195,6 +199,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public func stressLoss(_ replica: Replica) -> Amount { cover.loss(of: replica.clearing, at: Clock.monotonic) }
   /// Nanoseconds since a block became final here, or since this node began to work.
   public var sinceLastBlock: Int64 { isStarted ? Clock.monotonic - finalizedAt : 0 }
+  /// ANSWER-4: whether the last block came so long ago that the ledger may never get it. Any thread may ask.
+  public var haveBlocksStopped: Bool { Clock.monotonic - finalizedAt >= 2 * Duration64.second }
   /// The newest version of the protocol that this node runs.
   public var newestVersion: ProtocolVersion { network?.configuration.newestVersion ?? newestProtocolVersion }
   /// That a validator's node runs, as it says itself; nil where it is not connected. `own`: this node's place, from whoever

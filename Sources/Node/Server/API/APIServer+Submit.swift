@@ -33,6 +33,7 @@ extension APIServer {
 
   /// Whether `submit` would hand a transaction that waits for finality straight to the replica.
   func isAdmissible(_ input: TransactionInput, _ bytes: [UInt8]) -> Bool {
+    if host.haveBlocksStopped { return false }
     do {
       try check(input, bytes)
       if AnchorGuard(host, info)?.concerns(input.transaction?.actions ?? []) == true { return false }
@@ -43,8 +44,11 @@ extension APIServer {
   }
 
   func submit(_ bytes: [UInt8], _ input: TransactionInput, wait: Wait, timeout: Int64) async throws -> JSONReply {
+    // ANSWER-4: only a halt is worth a visit to the replica's loop. Otherwise the next block answers a repetition.
+    var view: LedgerView?
+    if input.signatureValid, host.haveBlocksStopped { view = try? await finalLedger() }
     // ANSWER-1: what has executed gets its receipt, however late it comes again.
-    if input.signatureValid, let known = try storedReceipt(input.hash) {
+    if input.signatureValid, let known = try storedReceipt(input.hash, in: view) {
       guard let first = known.duplicateOf.flatMap({ Digest(hex: $0) }) else {
         return try await respond(known, wait: wait)
       }

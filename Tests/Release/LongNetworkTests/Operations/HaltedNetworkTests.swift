@@ -55,9 +55,11 @@ extension NetworkTests {
       #expect(unproven.code == 1 && unproven.error.contains("no certificate"), unproven.summary)
       let tooNew = devnet.api(0).get("/v1/withdrawals/1?proof=true&consistency=local&atLeast=\(payment.height)")
       #expect(tooNew.code == "notCertified", tooNew.summary)
-      let repeated = devnet.api(0).post("/v1/transactions?timeout=1", type: Self.type, payment.bytes)
+      // The client gives up long before the node would.
+      let repeated = devnet.api(0).post("/v1/transactions?timeout=30", type: Self.type, payment.bytes, seconds: 10)
       #expect(repeated.status == 200 && repeated.json["height"].integer == payment.height, repeated.summary)
       let withoutProof = devnet.ask(["submit", "-", "--proven", "--timeout", "8"], input: Hex.encode(payment.bytes))
+      #expect(withoutProof.json["height"].integer == payment.height, withoutProof.summary)
       #expect(withoutProof.code == 4, withoutProof.summary)
       try #require(Moment.wait { devnet.api(1).height >= payment.height }, devnet.logs())
 
