@@ -1466,7 +1466,7 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [history]
       summary: "The receipt of a final transaction"
-      description: "It is found without a quorum too. With proof=true the answer is 503 notCertified while no certificate covers its block."
+      description: "It is found without a quorum too. With proof=true the answer is 503 notCertified unless a certificate proves its outcome."
       parameters:
         - $ref: "#/components/parameters/TransactionHash"
         - $ref: "#/components/parameters/Consistency"

@@ -146,8 +146,8 @@ extension APIServer {
       guard let proof = try await receiptProof(height, Int(index)) else {
         throw APIError(
           .serviceUnavailable, "notCertified",
-          "the transaction is final in block \(height), but no certificate covers that block yet",
-          hint: "Retry in a moment, or omit the proof to see its receipt.")
+          "the transaction is final in block \(height), but this node has no certificate that proves its outcome",
+          hint: "Retry in a moment, use another node, or omit the proof to see its receipt.")
       }
       document.attach(proof)
     }
@@ -241,8 +241,8 @@ extension APIServer {
     StoreError(.damaged, "Certificate \(height) in the ledger is damaged.", advice: "Run `novation doctor`.")
   }
 
-  /// The receipt's way to the certificate of its height or a later one (PROOF-1). Without a way, the later certificate alone,
-  /// which proves the block but not what it did. Nil while there is no certificate.
+  /// The receipt's way to the certificate of its height or a later one (PROOF-1). Nil if there is no certificate or no way to it:
+  /// a certificate alone proves the block, but not what it did (PROOF-4).
   func receiptProof(_ height: Height, _ index: Int) async throws -> CertificateDocument? {
     guard let covering = try await proof(of: height) else { return nil }
     let place = TransactionPlace(height: height, index: UInt32(truncatingIfNeeded: index))
@@ -250,11 +250,11 @@ extension APIServer {
     return try await offLoop { try await prove(place, covering: covering) }
   }
 
-  private func prove(_ place: TransactionPlace, covering: CertificateDocument) async throws -> CertificateDocument {
+  private func prove(_ place: TransactionPlace, covering: CertificateDocument) async throws -> CertificateDocument? {
     guard let route = try receipts.route(to: place.height, certified: covering.height),
       var document = route.height <= covering.height ? covering : try await proof(of: route.height),
       let inclusion = try receipts.inclusion(of: place, by: route, certified: document.height)
-    else { return covering }
+    else { return nil }
     document.add(inclusion)
     return document
   }
