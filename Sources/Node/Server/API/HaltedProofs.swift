@@ -37,7 +37,8 @@ actor HaltedProofs {
     (self.height, replica) = (height, nil)
     let (store, genesis) = (api.host.store, api.info.genesis)
     do {
-      guard Self.hasMemoryForAnotherState else { throw NodeError("there is not enough free memory") }
+      // A survivor must not be killed for the sake of a reader.
+      guard SpareMemory.allowsDoubling() else { throw NodeError("there is not enough free memory") }
       guard let view = try LedgerView(store, rewoundTo: height) else {
         throw NodeError("the ledger cannot be taken back so far")
       }
@@ -55,17 +56,6 @@ actor HaltedProofs {
 
   private func isStillWanted(_ height: Height, in store: LMDBStore) -> Bool {
     replica != nil && (try? store.latestCertificate())?.height == height
-  }
-
-  /// A survivor must not be killed for the sake of a reader. True if the kernel does not say.
-  private static var hasMemoryForAnotherState: Bool {
-    func kibibytes(_ field: String, in path: String) -> Int? {
-      let lines = String(decoding: (try? FileAccess.read(path, limit: 1 << 16)) ?? [], as: UTF8.self)
-        .split(separator: "\n")
-      return lines.first { $0.hasPrefix(field) }.flatMap { Int($0.filter(\.isNumber)) }
-    }
-    return kibibytes("RssAnon:", in: "/proc/self/status") ?? 0 <= kibibytes("MemAvailable:", in: "/proc/meminfo")
-      ?? .max
   }
 }
 
