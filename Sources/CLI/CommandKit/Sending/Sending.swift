@@ -100,12 +100,15 @@ package struct SubmitOptions: ParsableArguments {
       }
       throw failure
     }
-    // PROOF-4
+    // PROOF-4: the transaction has executed, and a script that saw a failure might pay again.
     if proven, result.receipt["proof"]?.object == nil {
-      throw CommandFailure(
-        .unknown, "the transaction is \(result.receipt.text("status")), but the node has no proof of that yet",
-        hint:
-          "do not repeat it; see `novation query transaction \(printable(result.receipt.text("transaction"))) --proof`")
+      let status: String = printable(result.receipt.text("status"))
+      let hash: String = printable(result.receipt.text("transaction"))
+      Terminal.warn(
+        """
+        the transaction is \(status), but the node has no proof of that yet: do not repeat it, and see \
+        `novation query transaction \(hash) --proof`
+        """)
     }
     if let reason = Terminal.outputFailure {
       throw CommandFailure(

@@ -60,7 +60,7 @@ extension NetworkTests {
       #expect(repeated.status == 200 && repeated.json["height"].integer == payment.height, repeated.summary)
       let withoutProof = devnet.ask(["submit", "-", "--proven", "--timeout", "8"], input: Hex.encode(payment.bytes))
       #expect(withoutProof.json["height"].integer == payment.height, withoutProof.summary)
-      #expect(withoutProof.code == 4, withoutProof.summary)
+      #expect(withoutProof.code == 0 && withoutProof.error.contains("no proof"), withoutProof.summary)
       try #require(Moment.wait { devnet.api(1).height >= payment.height }, devnet.logs())
 
       // The survivor that is killed and started alone never denies the payment.
