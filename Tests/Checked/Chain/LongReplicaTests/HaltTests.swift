@@ -310,12 +310,27 @@ import Wire
     #expect(throws: StoreError.self) { try earlier(on: 0, before: cluster.moment.wall + 1) }
   }
 
+  /// Withdraws until neither that block nor its parent is to be signed, and lets the votes on their states arrive. Returns the last
+  /// withdrawal's number, given that there was one before.
+  private func withdrawAboveTheLastPlan() throws -> UInt64 {
+    var found: UInt64?
+    for number in UInt64(2)...20 where found == nil {
+      // After a pause every block is signed, until the network is busy again.
+      try trade(count: 5)
+      let receipt: Receipt = try send([.withdraw(amount: 8, destination: [1])])
+      cluster.run(for: 12 * Duration64.millisecond)
+      let isSigned: Bool = cluster.nodes[0].finalized.contains {
+        $0.header.height + 1 >= receipt.height && $0.header.hasPlan
+      }
+      if !isSigned { found = number }
+    }
+    return try #require(found)
+  }
+
   @Test(arguments: [21, 26, 31]) func proof3_theLastCertifiedStateStaysProvable(trades: Int) throws {
     _ = try send([.withdraw(amount: 7, destination: [1])])
     try trade(count: trades)
-    while cluster.nodes[0].finalized.suffix(3).contains(where: \.header.hasPlan) { try trade(count: 1) }
-    _ = try send([.withdraw(amount: 8, destination: [1])])
-    cluster.run(for: 12 * Duration64.millisecond)
+    let unsigned: UInt64 = try withdrawAboveTheLastPlan()
     loseQuorum()
     let store = cluster.nodes[0].store
     let certificate = try WireReader.decode(
@@ -325,7 +340,7 @@ import Wire
     let view = try #require(try LedgerView(store, rewoundTo: certificate.height))
     let state = try LedgerState(of: view, genesis: cluster.genesis, scheme: .standIn)
     let replica = Replica(showing: state, chain: cluster.genesis.chain)
-    #expect(replica.finalHeight == certificate.height && replica.clearing.withdrawal(2) == nil)
+    #expect(replica.finalHeight == certificate.height && replica.clearing.withdrawal(unsigned) == nil)
     let (table, key) = (ClearingTable.withdrawals, WithdrawalKey(1).wireBytes)
     let record = try #require(replica.clearing.withdrawal(1))
     let path = replica.tree.proof(table: table, key: key)
@@ -354,13 +369,14 @@ import Wire
   }
 
   @Test func store10_largeCommitsEndWithASignedBlock() throws {
-    let busy = try Self(version: newestProtocolVersion, accounts: 64)
+    let busy = try Self(version: newestProtocolVersion, accounts: 256)
     var ends: [Bool] = []
     busy.cluster.willCommit = { commit, _ in
       guard commit.changes.count > 1_024 else { return }
       ends.append(commit.certificates.contains { $0.height == commit.blocks.last?.height })
     }
-    let transfers: [Action] = (4..<64).map { .transfer(to: AccountID(words: (1, 0, 0, $0)), amount: 1) }
+    // Five such blocks pass the threshold, and a commit has about sixteen.
+    let transfers: [Action] = (4..<256).map { .transfer(to: AccountID(words: (1, 0, 0, $0)), amount: 1) }
     let last = try (0..<150).map { _ in try busy.send(transfers) }[149]
     #expect(ends.count >= 4 && !ends.contains(false))
     #expect(busy.cluster.run(for: Self.second) { (0..<4).allSatisfy { busy.stored($0) >= last.height } })
