@@ -83,6 +83,7 @@ public enum Mutant: UInt16, CaseIterable, Sendable {
   // Validator changes, healing and attestation keys.
   case newcomerNotAwaited, hastyResharingCounts, handoverDuringLock, failingChangeGoesFirst, changeSilencesValidators
   case unfitMemberProves, refusalUnsigned, stayerLeftOutAtOnce, replayedKeyEndsDoubt, successorsUnrepaired
+  case restartCountsAsDeath
   case healingIgnoresOperators, healingIgnoresLikeness, attestationKeyCountsTwice, attestationKeyReverses
   // Sealed orders.
   case bundleReleasedOnNotarization, sealLabelUnbound, pricesBeforeBatch, batchAtOpeningTime

@@ -107,7 +107,7 @@ public let newestProtocolVersion: ProtocolVersion = 6
   @inlinable public var changesValidatorsPromptly: Bool { includes(5) }
   /// CHANGE-9: a member of a new set that could not vote says why, and the outcome of the change repeats it.
   @inlinable public var recordsSeatRefusals: Bool { includes(6) }
-  /// CHANGE-10: a hand-over goes on without members that stay and are silent, in the same attempt.
+  /// CHANGE-10, CHANGE-11: a hand-over goes on without members that stay and are silent, in the same attempt.
   @inlinable public var sparesSilentHolders: Bool { includes(6) }
   /// HEAL-1, HEAL-2: a rule gives a seat to the standby that concentrates the set least.
   @inlinable public var healsWithoutConcentrating: Bool { includes(5) }

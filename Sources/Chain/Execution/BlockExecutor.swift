@@ -62,7 +62,12 @@ public struct BlockExecutor: Sendable {
     }
     let passage: SealBarrier.Passage? = passBarrier(block, orderedBy: committee, into: &input)
     var result: BlockResult = BlockResult()
+    let firstProposal = nextChangeNumber()
     clearing.apply(input, into: &result) { step, house throws(Rejection) in try system.perform(step, &house) }
+    if committee.protocolRules.sparesSilentHolders {
+      let hasProposal = nextChangeNumber() != firstProposal
+      system.noteSilence(at: height, hasProposal: hasProposal, members: committee.keys, conduct: input.conduct)
+    }
     let receipts: [[UInt8]] = result.outcomes.map { $0.wireBytes }
     system.keepRecentRoots(above: block.header.executedHeight, parentRoot: tree.root, under: clearing.rules)
     let events: [UInt8] = system.seal(
@@ -83,10 +88,19 @@ public struct BlockExecutor: Sendable {
   /// CHANGE-4. Mutating, so that the executor is not copied.
   private mutating func handoverTerms(under rules: ProtocolRules) -> HandoverTerms {
     guard system.keys.handover != nil else { return HandoverTerms() }
-    return HandoverTerms(
+    var terms = HandoverTerms(
       areCommitteeKeysReady: system.haveSuccessorsCommitteeKeys, isBatchLocked: sealing?.batch != nil,
       sparesSilentHolders: rules.sparesSilentHolders)
+    // CHANGE-11: a change that a rule has decided has no voters, who could have seen that a member is down.
+    let running = clearing.changes.first { $0.record.scheduledAt != nil && $0.record.change.isOfCommittee }
+    if let record = running?.record, record.cause == .proposal {
+      terms.silentSinceProposal = system.members(silentSince: record.proposedAt)
+    }
+    return terms
   }
+
+  /// The number that the next proposal gets. Mutating, so that the executor is not copied.
+  @inline(never) private mutating func nextChangeNumber() -> ChangeID { clearing.statistics.nextChange }
 
   /// STORE-8: only a receipt needs the path of the block's record. Mutating, so that the executor is not copied.
   private mutating func receiptsProof(needsPath: Bool) -> [UInt8] {

@@ -39,8 +39,10 @@ public enum ChangeScenario: Hashable, Sendable {
   case upgrade(Activation)
   /// A member that stays is dead, with the heartbeat and the epochs of production. The second case runs version 5.
   case deadStayer, deadStayerOfVersion5
-  /// A member that stays is away for a little less than a hand-over waits for it.
+  /// A member that stays is away for a little less than the medium wait.
   case slowStayer
+  /// A Byzantine member holds back the deciding approval until another member restarts, and signs no certificate.
+  case heldApproval
   /// The newcomer's ledger and journal are deleted after it has published its encryption key, or after it has voted.
   case wipedInResharing, wipedAfterVoting
   /// While a hand-over waits, a member that it left out returns, and then another member and the newcomer lose their shares.
@@ -53,6 +55,7 @@ public enum ChangeScenario: Hashable, Sendable {
 
   private static let ofAbsences: [ChangeScenario] = [
     .deadStayer, .deadStayerOfVersion5, .slowStayer, .wipedInResharing, .wipedAfterVoting, .lostSuccessorShares,
+    .heldApproval,
   ]
 
   /// No violation is what is expected.
@@ -69,6 +72,9 @@ public enum ChangeScenario: Hashable, Sendable {
     case .saboteur(let kind): options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: kind)]
     case .slowAndBadDealer:
       options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: .handoverSpoiler)]
+      handovers.epochSeconds = 30
+    case .heldApproval:
+      options.adversaries = [AdversaryAssignment(validator: ChangeScripts.rogue, kind: .silentSigner)]
       handovers.epochSeconds = 30
     // A crashed machine has to be back within the long wait.
     case .crashes, .slowStayer, .wipedInResharing: handovers.epochSeconds = 30
@@ -109,6 +115,7 @@ public enum ChangeScenario: Hashable, Sendable {
     case .deadStayer: try scripts.leaveOutStayer(afterRetries: 0, seconds: 10)
     case .deadStayerOfVersion5: try scripts.leaveOutStayer(afterRetries: 2, seconds: 60)
     case .slowStayer: try scripts.awaitStayer()
+    case .heldApproval: try scripts.holdApproval()
     case .wipedInResharing: try scripts.wipeInResharing()
     case .wipedAfterVoting: try scripts.wipeAfterVoting()
     case .lostSuccessorShares: try scripts.repairSuccessors()

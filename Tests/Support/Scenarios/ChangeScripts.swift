@@ -157,6 +157,25 @@ struct ChangeScripts {
     try stage.require(!shares.contains(nil), "CHANGE-10: a member that answers within the wait is not left out")
   }
 
+  /// If the member that restarts were left out, the new set would need the rogue for every certificate and every repair.
+  func holdApproval() throws {
+    let (proposer, victim) = (stage.hosts[0], stage.hosts[2])
+    let id: ChangeID = proposer.process?.replica.clearing.statistics.nextChange ?? 0
+    func approvals() -> Int {
+      let change = proposer.process?.replica.clearing.changes.first(where: { $0.id == id })
+      return change?.record.approvals.count ?? 0
+    }
+    simulation.order(.proposeChange(stage.replacement(of: 3, by: 4)), by: proposer)
+    try stage.reach("the change is proposed") { approvals() == 1 }
+    simulation.order(.approveChange(id), by: victim)
+    try stage.reach("one approval is missing") { approvals() == 2 }
+    simulation.crash(victim, for: 15 * Duration64.second)
+    simulation.order(.approveChange(id), by: stage.hosts[Self.rogue])
+    try stage.expect(id, [.inForce])
+    let shares = stage.front.process?.replica.groupKeys?.publicShares ?? [nil]
+    try stage.require(!shares.contains(nil), "CHANGE-11: a member that restarts is not left out")
+  }
+
   /// Each repair needs all three other members of the new set, and the hand-over waits for the newcomer's proof meanwhile.
   func repairSuccessors() throws {
     let proof = HeldProof(of: stage.hosts[4], in: simulation)

@@ -27,12 +27,13 @@ public struct SystemTables: StateTables {
   var handover: Table<SystemKey, HandoverRecord> = Table(id: TableID(127), limit: 1, since: 5)
   /// Table 133.
   public var refusals: SeatRefusals = SeatRefusals()
+  var silence: Table<SystemKey, SilenceRecord> = Table(id: TableID(134), limit: 1, since: 6)
 
   public mutating func list(_ visitor: inout some TableVisitor) {
     let listed = (
       visitor.list(busy: &blocks), visitor.list(&keys), visitor.list(&keyMessages), visitor.list(&keySupplement),
       visitor.list(&successions), visitor.list(&committeeKeys), visitor.list(&recentRoots), visitor.list(&barrier),
-      visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals)
+      visitor.list(&interchain), visitor.list(&handover), visitor.list(&refusals), visitor.list(&silence)
     )
     _ = { Self.requireEveryTable(of: Self.init, in: listed) }
   }
@@ -127,6 +128,25 @@ public struct SystemState: Sendable {
       case .holdersKept: [.scheduleNext, .adopt]
       }
     }
+  }
+
+  /// CHANGE-11, after the engine has applied the block at `height`, which `members` ordered.
+  mutating func noteSilence(at height: Height, hasProposal: Bool, members: [PublicKey], conduct: BlockConduct?) {
+    let stored = tables.silence[SystemKey()]
+    guard hasProposal || stored != nil else { return }
+    let record = SilenceRecord(
+      after: stored, height: height, hasProposal: hasProposal, members: members, conduct: conduct)
+    guard record != stored else { return }
+    if let record {
+      tables.silence.put(record, for: SystemKey())
+    } else {
+      tables.silence.remove(SystemKey())
+    }
+  }
+
+  /// CHANGE-11: the validators that have said nothing since the block at `height`, in which a change was proposed.
+  public func members(silentSince height: Height) -> [PublicKey] {
+    tables.silence[SystemKey()]?.members(silentSince: height) ?? []
   }
 
   /// CHANGE-4: whether the successors have a key of their own for each purpose for which the present members have one.

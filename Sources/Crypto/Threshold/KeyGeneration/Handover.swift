@@ -1,4 +1,4 @@
-// The timing of a change of the committee that waits for no epoch (CHANGE-3, CHANGE-4 and CHANGE-10 of
+// The timing of a change of the committee that waits for no epoch (CHANGE-3, CHANGE-4, CHANGE-10 and CHANGE-11 of
 // docs/spec/protocol/validators.md).
 //
 // A busy network makes hundreds of blocks a second, and a halted one makes none. So every wait here lasts both a number of
@@ -15,6 +15,8 @@ public struct HandoverTerms: Hashable, Sendable {
   public var isBatchLocked: Bool
   /// Whether a resharing goes on without holders that stay and are silent (CHANGE-10). Version 5 repeats it twice for them.
   public var sparesSilentHolders: Bool
+  /// The holders of whom the chain has heard nothing since validators proposed the change (CHANGE-11).
+  public var silentSinceProposal: [PublicKey] = []
 
   public init(areCommitteeKeysReady: Bool = true, isBatchLocked: Bool = false, sparesSilentHolders: Bool = false) {
     self.sparesSilentHolders = sparesSilentHolders
@@ -32,9 +34,15 @@ public struct Handover: Hashable, Sendable, WireCodable {
     /// For dealers without whom the resharing can go on.
     static var short: Wait { Wait(blocks: 4, nanoseconds: Duration64.second) }
 
-    /// For holders that stay, once the others are a quorum of the new set. A message takes about four blocks to be ordered.
+    /// For holders that stay and are known to be absent. A message takes about four blocks to be ordered.
     static func medium(under terms: KeyScheduleTerms) -> Wait {
       Wait(blocks: 16, nanoseconds: min(4 * Duration64.second, long(under: terms).nanoseconds))
+    }
+
+    /// For any other holder that would be left out. It outlasts an ordinary restart.
+    static func extended(under terms: KeyScheduleTerms) -> Wait {
+      let once = long(under: terms)
+      return Wait(blocks: 2 * once.blocks, nanoseconds: 2 * once.nanoseconds)
     }
 
     /// For everybody else.
@@ -76,8 +84,14 @@ public struct Handover: Hashable, Sendable, WireCodable {
 
   private func wait(in resharing: KeyGeneration, _ terms: KeyScheduleTerms) -> Wait {
     if resharing.hasEnoughDealings, !awaitsEveryDealer { return .short }
-    guard terms.handover?.sparesSilentHolders == true, resharing.hasEnoughRecipients else { return .long(under: terms) }
-    return Mutant.has(.stayerLeftOutAtOnce) ? .short : .medium(under: terms)
+    guard let state = terms.handover, state.sparesSilentHolders, resharing.wouldPassOverHolders else {
+      return .long(under: terms)
+    }
+    if Mutant.has(.stayerLeftOutAtOnce) { return .short }
+    // CHANGE-11: without an honest holder, a faulty one can take the key with it. So it must not be able to pick a moment in
+    // which the honest one only restarts.
+    let isAbsenceKnown = resharing.awaitsOnlyAbsentees(state.silentSinceProposal) || Mutant.has(.restartCountsAsDeath)
+    return isAbsenceKnown ? .medium(under: terms) : .extended(under: terms)
   }
 
   /// After a restart: ends a phase of `resharing` if the block at `height` did. A resharing that is still running has passed

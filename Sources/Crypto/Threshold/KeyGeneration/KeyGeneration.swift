@@ -133,11 +133,22 @@ public struct KeyGeneration: Sendable {
   /// Whether it waits only for dealers that it can do without.
   var hasEnoughDealings: Bool { phase == .dealing && accepted.count >= ceremony.dealingsNeeded }
 
-  /// Whether it waits only for recipients that hold the old key, and those who have spoken reach the threshold without them.
-  var hasEnoughRecipients: Bool {
-    guard let awaited, awaited.allSatisfy(ceremony.dealers.contains) else { return false }
+  /// Whether it would go on without a recipient that holds the old key, if the present phase ended now (CHANGE-10).
+  var wouldPassOverHolders: Bool {
+    guard let awaited else { return false }
+    // Silence never fails this phase, but it costs a holder the chance to complain about a wrong share.
+    if phase == .complaints { return awaited.contains(where: { ceremony.dealers.contains($0) }) }
+    guard awaited.allSatisfy(ceremony.dealers.contains) else { return false }
     let spoken = phase == .keys ? keyed.count : keyed.count - awaited.count
     return spoken >= ceremony.threshold
+  }
+
+  /// CHANGE-11: whether each recipient that it waits for is one of `absentees`, or was given up by earlier resharings. Whoever
+  /// has published an encryption key was there a moment ago, so this holds only in the first phase.
+  func awaitsOnlyAbsentees(_ absentees: [PublicKey]) -> Bool {
+    guard phase == .keys else { return false }
+    let missing = ceremony.required.filter { !hasPublishedKey($0) }.compactMap { ceremony.recipientKey($0) }
+    return missing.allSatisfy { absentees.contains($0) }
   }
 
   /// Identity keys of the recipients whose silence has made it fail: those that it required, or else all that were silent.

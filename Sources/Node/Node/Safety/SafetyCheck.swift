@@ -50,7 +50,7 @@ public struct SafetyCheck: Sendable {
     let short = shortages(among: after, quorum: quorum)
     var verdict = SafetyVerdict(
       obstacles: missingVoters(among: after, quorum: quorum) + describe(short, among: after, quorum: quorum),
-      warnings: abandonedGateways(by: after))
+      warnings: missingHolders(among: after) + abandonedGateways(by: after))
     for newcomer in after where !seats.contains(where: { $0.key == newcomer.key }) {
       if newcomer.presence != .disconnected { verdict.warnings += defects(of: newcomer) }
       verdict.warnings += unknownPrices(of: newcomer, among: after, quorum: quorum) + unservedGateways(of: newcomer)
@@ -78,7 +78,17 @@ public struct SafetyCheck: Sendable {
 
   private static func quorum(of seats: [Seat]) -> Int { VoteRules(n: seats.count).quorum }
 
-  /// Every member of a new set gets a fresh share, and a quorum of them signs. So its voters decide its proofs as well.
+  /// A hand-over waits only briefly for a member that was down throughout the vote (CHANGE-11), so the voters have to know.
+  private func missingHolders(among seats: [Seat]) -> [SafetyConcern] {
+    seats.filter { $0.presence == .notVoting }.map { seat in
+      SafetyConcern(
+        .proofs,
+        "\(seat.name) is not voting, and may get no share of the group key until it is back; if it only restarts, wait for it"
+      )
+    }
+  }
+
+  /// Every member of a new set that votes gets a fresh share, and a quorum of them signs. So its voters decide its proofs as well.
   private func missingVoters(among seats: [Seat], quorum: Int) -> [SafetyConcern] {
     let out = seats.filter(\.isOut)
     guard seats.count - out.count < quorum else { return [] }

@@ -15,10 +15,12 @@ extension MutantTests {
       (.changeSilencesValidators, .change(.quietNewcomer), "CHANGE-7: an honest, running validator is not healed away"),
       (.unfitMemberProves, Mutant.unfitMemberProves.arena, "CHANGE-8: a newcomer can vote"),
       (.refusalUnsigned, .change(.saboteur(.refusalForger)), "CHANGE-6: an outcome gives a true reason"),
+      (.restartCountsAsDeath, .change(.heldApproval), "CHANGE-11: a member that restarts is not left out"),
       (.healingIgnoresOperators, .change(.healing), "HEAL-2: healing gives no operator more than f seats"),
     ] as [(Mutant, Arena, String)])
-  func `CHANGE-3 to CHANGE-9, HEAL-2: the checker names the broken promise`(mutant: Mutant, arena: Arena, rule: String)
-  {
+  func `CHANGE-3 to CHANGE-11, HEAL-2: the checker names the broken promise`(
+    mutant: Mutant, arena: Arena, rule: String
+  ) {
     let violation = arena.violation(seed: 3, with: mutant)
     #expect(violation?.hasPrefix(rule) == true, "\(violation ?? "no violation")")
   }

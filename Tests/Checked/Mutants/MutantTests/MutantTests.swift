@@ -268,6 +268,7 @@ extension Mutant {
     case .unfitMemberProves: .misfit(MisfitScenario(.replace, .observerRole, .newcomer, isNeeded: false))
     case .refusalUnsigned: .change(.saboteur(.refusalForger))
     case .stayerLeftOutAtOnce: .change(.slowStayer)
+    case .restartCountsAsDeath: .change(.heldApproval)
     case .replayedKeyEndsDoubt: .change(.wipedAfterVoting)
     case .successorsUnrepaired: .change(.lostSuccessorShares)
     case .hastyResharingCounts: .change(.slowAndBadDealer)

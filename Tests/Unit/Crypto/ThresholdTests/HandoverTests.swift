@@ -1,5 +1,5 @@
 // A change of the committee from protocol version 5 on: when its resharing begins, whom it waits for, and when the successors
-// take over (CHANGE-2 to CHANGE-5, CHANGE-10).
+// take over (CHANGE-2 to CHANGE-5, CHANGE-10, CHANGE-11).
 
 import Primitives
 import Testing
@@ -227,14 +227,18 @@ import Wire
 
   // MARK: Holders that stay, from version 6
 
-  private func sparingChain(_ count: Int = 5) throws -> HandoverChain {
-    var chain = try HandoverChain(count)
-    chain.terms = HandoverTerms(sparesSilentHolders: true)
+  /// The chain has heard nothing from `absentees` since the change was proposed.
+  private func sparingChain(absentees: [Int] = [0]) throws -> HandoverChain {
+    var chain = try HandoverChain()
+    var terms = HandoverTerms(sparesSilentHolders: true)
+    terms.silentSinceProposal = absentees.map { chain.people.keys[$0] }
+    chain.terms = terms
     return chain
   }
 
-  /// A holder that is dead from the start costs one medium wait for its key, and one short wait for its dealing.
-  @Test(arguments: [(0, 16 + 4 + 2), (2, 2 + 16 + 16), (3, 3 + 16)] as [(Int, Height)], [false, true])
+  /// A holder that is dead from the start costs one medium wait for its key, and one short wait for its dealing. One that has
+  /// published its key gets the extended wait in each later phase.
+  @Test(arguments: [(0, 16 + 4 + 2), (2, 2 + 64 + 64), (3, 3 + 64)] as [(Int, Height)], [false, true])
   func `CHANGE-10: a silent holder is left out in the same attempt`(silence: (Int, Height), restarts: Bool) throws {
     var chain = try sparingChain()
     let key = try chain.heldKey()
@@ -278,7 +282,38 @@ import Wire
     try chain.block(next: replaced)
     try chain.run(through: chain.height + 20)
     chain.terms = HandoverTerms(sparesSilentHolders: true)
-    #expect(try chain.nextSteps() == ([.adopted], 1 + 4 + 2))
+    #expect(try chain.nextSteps() == ([.adopted], 64 - 20 + 4 + 2))
+  }
+
+  /// Each case is the time of a block in milliseconds, `epochSeconds`, and the blocks that the extended wait then takes.
+  @Test(arguments: [(100, 30, 300), (1_000, 30, 64)] as [(Int64, Int64, Height)])
+  func `CHANGE-11: a holder that was heard after the proposal gets the extended wait`(
+    pace: Int64, seconds: Int64, blocks: Height
+  ) throws {
+    var chain = try sparingChain(absentees: [1])
+    (chain.blockTime, chain.minimumEpoch) = (pace * Duration64.millisecond, seconds * Duration64.second)
+    chain.silent = [0: 0]
+    try chain.block(next: replaced)
+    try chain.run(through: chain.height + blocks - 1)
+    var late = chain
+    try late.block()
+    #expect(late.schedule.running?.phase == .dealing)
+    chain.silent = [:]
+    #expect(try chain.nextSteps() == ([.adopted], 4))
+    #expect(chain.schedule.active?.publicShares.contains(nil) == false)
+  }
+
+  @Test func `CHANGE-11: a holder that the last resharing left out gets the medium wait`() throws {
+    var chain = try sparingChain(absentees: [])
+    chain.silent = [0: 0]
+    #expect(try chain.attempt(replaced) == ([.adopted], 64 + 4 + 2))
+    #expect(try chain.attempt([0, 1, 2, 3]) == ([.adopted], 16 + 4 + 2))
+  }
+
+  @Test func `CHANGE-11: a second silent member does not shorten a holder's time to complain`() throws {
+    var chain = try sparingChain(absentees: [])
+    chain.silent = [0: 2, 1: 2]
+    #expect(try chain.attempt(replaced) == ([.handoverFailed(absent: chain.keys(0, 1))], 2 + 64 + 32))
   }
 
   // MARK: Taking over

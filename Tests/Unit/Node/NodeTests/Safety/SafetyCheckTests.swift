@@ -119,6 +119,14 @@ import Testing
     #expect(check(seats, needs: []).verdict(onChangingTo: seats.dropLast() + [newcomer]).obstacles.isEmpty)
   }
 
+  @Test func `GUARD-2 Voters are warned of a member that stays and is down`() {
+    var seats = four()
+    seats[3].presence = .notVoting
+    let verdict = check(seats).verdict(onChangingTo: seats.dropFirst() + [seat(4)])
+    #expect(verdict.obstacles.isEmpty && kinds(verdict.warnings) == ["proofs"])
+    #expect(check(seats).verdict(onChangingTo: seats.dropLast() + [seat(4)]) == SafetyVerdict())
+  }
+
   @Test(arguments: [Seat.Presence.disconnected, .unknown])
   func `GUARD-2 A newcomer that cannot be seen is no obstacle, and a warning if its prices are needed`(
     presence: Seat.Presence
