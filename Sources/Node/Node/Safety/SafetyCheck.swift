@@ -58,6 +58,17 @@ public struct SafetyCheck: Sendable {
     return verdict
   }
 
+  /// GUARD-2 for a change that waits behind others. It leads to `after` if those take effect, and to `alone` if they are dropped.
+  public func verdict(onChangingTo after: [Seat], orElseTo alone: [Seat]) -> SafetyVerdict {
+    var merged = verdict(onChangingTo: after)
+    let known = merged.obstacles
+    for var obstacle in verdict(onChangingTo: alone).obstacles where !known.contains(obstacle) {
+      obstacle.reason = "if the approved changes before this one are dropped, " + obstacle.reason
+      merged.obstacles.append(obstacle)
+    }
+    return merged
+  }
+
   /// GUARD-3: whether this node could fill any seat.
   public func verdict(onStandby standby: Seat) -> SafetyVerdict {
     SafetyVerdict(obstacles: defects(of: standby), warnings: unservedGateways(of: standby))

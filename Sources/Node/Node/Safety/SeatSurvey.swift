@@ -58,15 +58,24 @@ public struct SeatSurvey {
     return document
   }
 
-  /// GUARD-2: the change comes after those that are approved already. Nil for one that moves no seat, or does not fit.
+  /// GUARD-2: the change comes after those that are approved already, any of which may still be dropped. Nil for one that moves
+  /// no seat, or does not fit.
   public func verdict(on change: ValidatorChange) -> SafetyVerdict? {
     guard change.newKey != nil || change.leaver != nil else { return nil }
-    var after = members
+    var expected = members
     for earlier in changes where earlier.approvedAt != nil && earlier.change != change {
-      _ = after.take(earlier.change)
+      _ = expected.take(earlier.change)
     }
+    let alone = seatsAfter(change, in: members)
+    guard let after = seatsAfter(change, in: expected) ?? alone else { return nil }
+    return check.verdict(onChangingTo: after, orElseTo: alone ?? after)
+  }
+
+  /// Nil if the change does not fit that set.
+  private func seatsAfter(_ change: ValidatorChange, in validators: [Validator]) -> [Seat]? {
+    var after = validators
     guard after.take(change) == nil else { return nil }
-    return check.verdict(onChangingTo: after.map(seat))
+    return after.map { seat(of: $0) }
   }
 
   /// GUARD-5: why this node must not take the seat that healing is giving it. Nil if it may, or if there is no such change.

@@ -100,6 +100,19 @@ import Testing
     #expect(check(five).verdict(onChangingTo: Array(five.dropFirst())) == SafetyVerdict())
   }
 
+  /// An approved change gives the seat of node3, which has no prices, to node4. The next one gives that of node0 to node5.
+  @Test func `GUARD-2 A change must also be safe if the approved ones before it are dropped`() {
+    let seats = four(unfed: 1)
+    let unfed = seat(5, prices: [])
+    let after: [Seat] = [unfed, seats[1], seats[2], seat(4)]
+    let alone: [Seat] = [unfed, seats[1], seats[2], seats[3]]
+    #expect(check(seats).verdict(onChangingTo: after).obstacles.isEmpty)
+    let obstacles = check(seats).verdict(onChangingTo: after, orElseTo: alone).obstacles
+    #expect(kinds(obstacles) == ["prices"])
+    #expect(obstacles.first?.reason.hasPrefix("if the approved changes before this one are dropped") == true)
+    #expect(check(seats).verdict(onChangingTo: alone, orElseTo: alone) == check(seats).verdict(onChangingTo: alone))
+  }
+
   @Test func `GUARD-2 Option prices hold up a change, because it lasts`() {
     var seats = four()
     seats[3].prices = Self.indices
