@@ -151,7 +151,7 @@ public struct SafetyCheck: Sendable {
   }
 
   private func unknownPrices(of newcomer: Seat, among seats: [Seat], quorum: Int) -> [SafetyConcern] {
-    guard newcomer.prices == nil, !newcomer.isOut else { return [] }
+    guard newcomer.knownPrices == nil, !newcomer.isOut else { return [] }
     let dependent = shortages(among: seats.filter { $0.key != newcomer.key }, quorum: quorum)
     guard !dependent.isEmpty else { return [] }
     let reason =

@@ -35,9 +35,13 @@ public struct Seat: Sendable {
     self.gateways = gateways
   }
 
-  /// Whether it is known not to vote. A new node that is not connected yet may still start, and has a check of its own.
-  var isOut: Bool { presence == .notVoting || presence == .catchingUp || presence == .notOffering }
+  /// Whether it is known not to vote. A new node that is not connected or not in sync yet may still be in time. It has a check
+  /// of its own, and gets no seat before it follows the chain.
+  var isOut: Bool { presence == .notVoting || presence == .notOffering }
+
+  /// A node that catches up reports the prices for a market of the past.
+  var knownPrices: Set<PriceNeed>? { presence == .catchingUp ? nil : prices }
 
   /// Whether it is known not to publish these prices. The last observations of a validator that has just died are still fresh.
-  func lacks(_ need: PriceNeed) -> Bool { isOut || prices?.contains(need) == false }
+  func lacks(_ need: PriceNeed) -> Bool { isOut || knownPrices?.contains(need) == false }
 }

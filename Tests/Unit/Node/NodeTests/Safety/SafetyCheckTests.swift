@@ -120,16 +120,23 @@ import Testing
     #expect(kinds(check(seats).verdict(onChangingTo: Array(after)).obstacles) == ["prices"])
   }
 
-  @Test(arguments: [Seat.Presence.catchingUp, .notOffering])
-  func `GUARD-2 With a validator down, a newcomer must be able to vote`(presence: Seat.Presence) {
+  @Test func `GUARD-2 With a validator down, a newcomer must be able to vote`() {
     var seats = four()
-    let newcomer = seat(4, presence)
+    let newcomer = seat(4, .notOffering)
     let spare = check(seats, needs: []).verdict(onChangingTo: seats + [newcomer])
     #expect(spare.obstacles.isEmpty && kinds(spare.warnings) == ["blocks"])
     seats[3].presence = .notVoting
     let obstacles = check(seats, needs: []).verdict(onChangingTo: seats + [newcomer]).obstacles
     #expect(kinds(obstacles) == ["blocks"] && obstacles[0].reason.hasSuffix("node3, node4)"))
     #expect(check(seats, needs: []).verdict(onChangingTo: seats.dropLast() + [newcomer]).obstacles.isEmpty)
+  }
+
+  @Test func `GUARD-2 A newcomer that is catching up is only a warning, even where it is needed`() {
+    var seats = four()
+    seats[3].presence = .notVoting
+    let verdict = check(seats).verdict(onChangingTo: seats + [seat(4, .catchingUp, prices: [])])
+    #expect(verdict.obstacles.isEmpty && kinds(verdict.warnings) == ["proofs", "blocks", "prices"])
+    #expect(verdict.warnings.contains(SafetyConcern(.blocks, "node4 is still catching up")))
   }
 
   @Test func `GUARD-2 Voters are warned of a member that stays and is down`() {
