@@ -121,7 +121,7 @@ public struct SeatSurvey {
     if node.key != host.identityKey {
       guard Self.seesPeers(readiness) else { return untold(.unknown) }
       guard let peer = Ed25519.agreementKey(of: node.key).flatMap(host.observer) else { return untold(.disconnected) }
-      guard !host.predatesSeatReports(peer) else { return untold(.unknown) }
+      guard !host.predatesSeatReports(peer) else { return untold(.earlierRelease) }
       report = host.seats.report(of: peer, at: now)
     }
     guard let report else { return untold(.notOffering) }
