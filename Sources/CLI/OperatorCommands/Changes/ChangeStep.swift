@@ -223,11 +223,10 @@ struct ChangeStep {
     // Other operators' approvals may have come since the node was asked.
     let isOvertaken = submission.rejection == .changeClosed || submission.rejection == .unknownChange
     if isOvertaken, try await reportsLateApproval(wait: wait) { return }
-    let merged = submission.failure == nil && submission.rejection == nil ? await mergeDuplicate(by: sender) : nil
-    let pending = try await report(submission, of: approved ?? merged, wait: wait) {
-      if let merged {
-        signing.next("Change \(merged) came first and is the same, so you have approved that one instead.")
-      }
+    let merged: Merge? =
+      submission.failure == nil && submission.rejection == nil ? await mergeDuplicate(by: sender) : nil
+    let pending = try await report(submission, of: approved ?? merged?.first, wait: wait) {
+      if let merged { explain(merged) }
       guard let approved else { return }
       signing.next("You approved change \(approved)\(described.map { ": " + printable($0.text("summary")) } ?? "").")
     }
@@ -250,18 +249,37 @@ struct ChangeStep {
     return true
   }
 
-  /// Operators who propose the same in one moment each make a change. All but the first then move their vote to that one, whose
-  /// number this returns. The proposal stands as it is if any of this fails.
-  private func mergeDuplicate(by sender: VoteSender) async -> ChangeID? {
+  /// The change that came first, this operator's equal one, and how far the vote has moved between them.
+  private struct Merge {
+    let first: ChangeID
+    let own: ChangeID
+    let move: VoteMove
+  }
+
+  /// Operators who propose the same in one moment each make a change. All but the first then move their vote to that one. Nil if
+  /// the proposal stands as it is.
+  private func mergeDuplicate(by sender: VoteSender) async -> Merge? {
     guard approved == nil, !signing.submit.noWait else { return nil }
     var later = self
     guard (try? await later.askNode()) != nil, let first = later.equalChanges.first,
-      let own = later.equalChanges.dropFirst().last(where: \.isOwn),
-      // The approval is refused if the first change has its quorum by now, and the withdrawal is still wanted then.
-      let moved = try? await sender.submit([.approveChange(first.id), .withdrawChange(own.id)], mode: .bestEffort),
-      moved.failure == nil
+      let own = later.equalChanges.dropFirst().last(where: \.isOwn)
     else { return nil }
-    return first.id
+    func send(_ step: Action) async -> VoteMove.Approval {
+      guard let answer = try? await sender.submit([step]) else { return .failed }
+      if answer.rejection == .changeClosed { return .closed }
+      return answer.failure == nil && answer.rejection == nil ? .accepted : .failed
+    }
+    let move = await VoteMove.perform(
+      approve: { await send(.approveChange(first.id)) }, withdraw: { await send(.withdrawChange(own.id)) == .accepted })
+    guard let move else { return nil }
+    return Merge(first: first.id, own: own.id, move: move)
+  }
+
+  private func explain(_ merge: Merge) {
+    let result = merge.move.hasApproved ? "so you have approved that one instead" : "and needs no further vote from you"
+    signing.next("Change \(merge.first) came first and is the same, \(result).")
+    guard !merge.move.hasWithdrawn else { return }
+    Terminal.warn("your change \(merge.own) may still be pending; `novation validator withdraw \(merge.own)` ends it")
   }
 
   /// Prints the receipt, and returns the change's entry in the list of pending changes if it has one after the step.

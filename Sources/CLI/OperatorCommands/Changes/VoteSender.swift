@@ -20,7 +20,8 @@ struct VoteSender {
     account = try signing.principal.account(socket: options.socket.socket, key: key.publicKey)
   }
 
-  func submit(_ actions: [Action], mode: TransactionMode = .allOrNothing) async throws -> NodeAPI.Submission {
-    try await options.submit(actions, key: key, account: account, mode: mode, clientID: nil, terms: terms, seal: nil)
+  func submit(_ actions: [Action]) async throws -> NodeAPI.Submission {
+    try await options.submit(
+      actions, key: key, account: account, mode: .allOrNothing, clientID: nil, terms: terms, seal: nil)
   }
 }
