@@ -103,7 +103,8 @@ public struct MisfitScenario: Hashable, Sendable {
       try stage.reach("an upgrade is approved") { host.process?.replica.clearing.upgrade != nil }
     }
     if isNeeded { simulation.crash(stage.hosts[casualty]) }
-    simulation.misfits.afflict(host, with: misfit, friend: leaver, simulation)
+    // A member that stays has to follow the new set too, so its firewall admits another one that stays.
+    simulation.misfits.afflict(host, with: misfit, friend: victim == .stayer ? 0 : leaver, simulation)
     let height = simulation.checker.height
     try stage.reach("the machine follows the chain") { misfit == .dead || host.isUp && host.toldHeight > height }
 
