@@ -103,10 +103,10 @@ extension NetworkTests {
       network.expectSigning(by: [0, 1, 3, 4])
     }
 
-    /// Under version 4 the new shares wait for the end of the epoch, which leaves time for two restarts. The repair of a member
-    /// that stays needs the newcomer's help.
+    /// Under version 4 the new shares wait for the end of the epoch, and 800 blocks leave 80 s for two restarts. The repair of
+    /// a member that stays needs the newcomer's help.
     @Test func `SHARE-9 the successors' shares are repaired before they take over`() throws {
-      let network = try ChangingNetwork(["--protocol-version", "4"] + Self.shortWaits)
+      let network = try ChangingNetwork(["--protocol-version", "4", "--epoch-blocks", "800"])
       let devnet = network.devnet
       try network.decide(["add"] + network.candidate(4))
       let isReady = Moment.wait(4 * Timeout.hang) { network.validators()["changes"][0]["state"].text == "ready" }
