@@ -4,6 +4,10 @@ novation_validators:
     beta: {ansible_host: 192.0.2.11}
     gamma: {ansible_host: 192.0.2.12}
     delta: {ansible_host: 192.0.2.13}
+  children:
+    novation_standbys:
+      hosts:
+        spare: {ansible_host: 192.0.2.20}
   vars:
     novation_gateways: [gateway]
     novation_feeder_settings:

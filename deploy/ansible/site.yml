@@ -23,3 +23,14 @@
       ansible.builtin.import_role:
         name: novation
         tasks_from: reconfigure
+
+- name: Enlist the standbys, and say what is left to do
+  hosts: novation_validators:novation_observers
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Finish
+      ansible.builtin.import_role:
+        name: novation
+        tasks_from: finish

@@ -2,7 +2,7 @@
 # The controller is a network namespace of this machine. Its folder, `desk`, is laid out like the checkout that the manual assumes.
 # shellcheck shell=bash
 
-declare -A leaders machines
+declare -A leaders machines venue_servers
 bridge=nva$$
 desk=$(mktemp -d "${TMPDIR:-/tmp}/novation-desk.XXXXXX")
 roots+=("$desk")
@@ -65,6 +65,13 @@ start_host() {
   connect "$leader" "$2"
   leaders[$1]=$leader
 }
+
+# lose_host NAME ADDRESS cuts its power for good. A later start_host gives it an empty disk.
+lose_host() {
+  kill -KILL "${leaders[$1]}" "${venue_servers[$1]}"
+  ssh -F /dev/null -O exit -S "$desk/ssh/connection-$2" host 2>/dev/null || true
+  nsenter --target "$controller" --net -- ip neighbour flush to "$2"
+}
 on() { leader=${leaders[$1]}; }
 
 # start_venues HOST VENUE... serves those venues on the host's loopback, and names them in its variables in place of the real ones.
@@ -72,6 +79,7 @@ start_venues() {
   local host=$1 places=${machines[$1]}/root/venues venue
   nsenter --target "${leaders[$host]}" --net python3 -B Tests/EndToEnd/Venues/venues.py --certificate none --dir "$places" >>"$log" 2>&1 &
   containers+=("$!")
+  venue_servers[$host]=$!
   until_true 60 test -e "$places/venues.json"
   mkdir -p "$desk/host_vars/$host"
   {
@@ -83,7 +91,7 @@ start_venues() {
 # Runs a command line at the desk, and leaves what it printed in `output`.
 at_desk() {
   local status=0
-  nsenter --target "$controller" --net -- env -C "$desk" bash -euo pipefail -c "$1" </dev/null >"$output" 2>&1 || status=$?
+  nsenter --target "$controller" --net -- env -C "$desk" bash -euo pipefail -c 'scp() { command scp -F ssh/config "$@"; }; '"$1" </dev/null >"$output" 2>&1 || status=$?
   cat "$output" >>"$log"
   return "$status"
 }

@@ -58,6 +58,8 @@ check_the_sources() {
   at_desk "ansible-lint --offline --strict deploy/ansible" || refuse "ansible-lint fails"
   block "ansible-inventory" >"$desk/inventory.yml"
   cmp "$desk/inventory.yml" deploy/ansible/inventory.example.yml
+  # A standby would take the seat of the host that this test breaks. test-lost-disk.sh has one.
+  sed -i '/^  children:/,/spare:/d' "$desk/inventory.yml"
   expect "the variables of the reference" \
     "$(sed -n 's/^| `\(novation_[a-z_]*\)`.*/\1/p' docs/spec/operations/ansible.md | xargs)" \
     "$(grep -o '^novation_[a-z_]*' deploy/ansible/roles/novation/defaults/main.yml | xargs)"
@@ -73,6 +75,8 @@ mistype_the_inventory() {
   printed "novation_found.insurence is unknown. Did you mean insurance?"
   printed "delta: gamma also has the address 192.0.2.12:7470."
   printed "The gateway gateway is neither a host nor a public key."
+  sed 's/insurance: /&0/' "$desk/inventory.yml" >"$desk/mistyped.yml"
+  fails_with "novation_found.insurance is 0100000, which YAML reads as 32768" "${site/inventory.yml/mistyped.yml}"
   fails_with "The inventory has no host" "${upgrade/inventory.yml/missing.yml}"
 }
 
@@ -101,6 +105,7 @@ found_the_network() {
   expect "the roles" "$(each field $socket role)" "validator validator validator validator observer"
   has_package() { if inside dpkg --status novation >/dev/null 2>&1; then echo deb; else echo tarball; fi; }
   expect "the formats" "$(each has_package)" "deb deb deb tarball tarball"
+  printed "No standby is ready"
   on alpha
   inside systemctl is-active --quiet novation-backup.timer
   inside grep -q "^gateways = .*$(grep -o '[0-9a-f]\{64\}' "$desk/public-keys/gateway")" /etc/novation/novation.toml

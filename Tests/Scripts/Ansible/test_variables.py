@@ -31,7 +31,7 @@ def surface() -> set[str]:
         *variables((ROLE / "defaults/main.yml").read_text()),
         *(f"novation_found.{key}: {type(example).__name__}" for key, example in checks["FOUNDING_TERMS"].items()),
         *(f"novation_found.{key} = {default}" for key, default in switches),
-        *(f"group {checks[group]}" for group in ("VALIDATORS", "OBSERVERS")),
+        *(f"group {checks[group]}" for group in ("VALIDATORS", "STANDBYS", "OBSERVERS")),
     }
 
 

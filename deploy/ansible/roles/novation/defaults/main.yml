@@ -18,5 +18,6 @@ novation_backup: true
 novation_timeout: 300
 novation_allow_stall: false
 novation_allow_rollback: false
+novation_allow_new_key: false
 
 ansible_pipelining: true

@@ -1,6 +1,7 @@
 """A filter that lists the mistakes in an inventory. Novation itself checks the keys and values of the settings."""
 
 import difflib
+import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
@@ -8,6 +9,8 @@ from typing import Any
 
 VALIDATORS = "novation_validators"
 OBSERVERS = "novation_observers"
+# A child of VALIDATORS, so that a standby has the settings of the seat that it may take.
+STANDBYS = "novation_standbys"
 # The keys of novation_found, each with a value of its type.
 FOUNDING_TERMS: dict[str, Any] = {
     "name": "",
@@ -24,6 +27,9 @@ FOUNDING_TERMS: dict[str, Any] = {
 # One inventory describes one network.
 SHARED_VARIABLES = ("novation_found", "novation_genesis", "novation_chain")
 KEY = re.compile("[0-9a-fA-F]{64}")
+OCTAL = re.compile(r"""(\w+)["']?\s*:\s+(0[0-7][0-7_]*)(?![\w.:])""")
+# The spelling of each number with a leading zero, by its key and the value that YAML gives it.
+Octals = Mapping[tuple[str, int], str]
 
 
 def suggestion(name: str, known: Iterable[str], cutoff: float = 0.6) -> str:
@@ -52,6 +58,24 @@ def mistakes_of_form(given: Mapping[str, Any], examples: Mapping[str, Any], pref
             yield f"{prefix}{name} must be {expected}."
 
 
+def octals_in(sources: Iterable[str]) -> Octals:
+    """YAML reads 0100000 as 32,768, and Ansible keeps only the result. So the spelling is sought in the files."""
+    places = {Path(source) for source in sources if os.path.exists(source)}
+    places |= {place.parent / name for place in places if place.is_file() for name in ("group_vars", "host_vars")}
+    files = [place for place in places if place.is_file()]
+    files += [Path(top, name) for place in places for top, _, names in os.walk(place) for name in names]
+    texts = [file.read_text(errors="replace") for file in files if file.is_file() and os.access(file, os.R_OK)]
+    return {(key, int(number.replace("_", ""), 8)): number for text in texts for key, number in OCTAL.findall(text)}
+
+
+def mistakes_in_numbers(given: Mapping[str, Any], octals: Octals, prefix: str = "") -> Iterator[str]:
+    for name, value in given.items():
+        if isinstance(value, Mapping):
+            yield from mistakes_in_numbers(value, octals, f"{prefix}{name}.")
+        elif isinstance(value, int) and value > 7 and (written := octals.get((name, value))):
+            yield f"{prefix}{name} is {written}, which YAML reads as {value}. Leave out the leading zero, or quote it."
+
+
 def mistakes_in_settings(name: str, sections: Mapping[str, Any]) -> Iterator[str]:
     for section, values in sections.items():
         if not isinstance(values, Mapping):
@@ -62,12 +86,13 @@ def mistakes_in_settings(name: str, sections: Mapping[str, Any]) -> Iterator[str
                 yield f"{name}.{section}.{key} must be a string, a number, true, false or a list."
 
 
-def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str]]) -> Iterator[str]:
+def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str]], octals: Octals) -> Iterator[str]:
     yield from mistakes_of_form(terms, FOUNDING_TERMS, "novation_found.")
+    yield from mistakes_in_numbers(terms, octals, "novation_found.")
     if "name" not in terms:
         yield "novation_found needs a name."
-    if not groups.get(VALIDATORS):
-        yield f"novation_found needs hosts in the group {VALIDATORS}."
+    if not set(groups.get(VALIDATORS, [])) - set(groups.get(STANDBYS, [])):
+        yield f"novation_found needs hosts in the group {VALIDATORS} that are no standbys."
     authorities = [term for term in ("custodian", "listing_authority") if term in terms]
     for term in authorities:
         if not KEY.fullmatch(str(terms[term])):
@@ -75,14 +100,20 @@ def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str
     if "key_host" not in terms and len(authorities) < 2:
         yield "novation_found needs the public keys custodian and listing_authority, or a key_host that makes them."
     if "key_host" in terms and terms["key_host"] not in nodes(groups):
-        yield f"novation_found.key_host is {terms['key_host']}, which is no validator or observer of the inventory."
+        yield (
+            f"novation_found.key_host is {terms['key_host']}, which is no validator or observer of the inventory. "
+            "If the network is founded already, copy /etc/novation/genesis.json from a host to the controller."
+        )
 
 
-def mistakes_in_network(values: Mapping[str, Any], folder: str, groups: Mapping[str, list[str]]) -> Iterator[str]:
+def mistakes_in_network(
+    values: Mapping[str, Any], folder: str, groups: Mapping[str, list[str]], octals: Octals
+) -> Iterator[str]:
     genesis, chain = Path(folder, Path(values["novation_genesis"]).expanduser()), values["novation_chain"]
-    if values["novation_found"]:
-        yield from mistakes_in_founding(values["novation_found"], groups)
-    elif genesis.exists() and not chain:
+    # Once there is a genesis, the terms have done their work, and the hosts that they name may go.
+    if values["novation_found"] and not genesis.exists():
+        yield from mistakes_in_founding(values["novation_found"], groups, octals)
+    if not values["novation_found"] and genesis.exists() and not chain:
         yield f"Set novation_chain to the chain ID of {genesis}, as the network's operators confirm it."
     if chain and not KEY.fullmatch(chain):
         yield "novation_chain must be a chain ID of 64 hexadecimal digits."
@@ -108,8 +139,13 @@ def mistakes_in_groups(groups: Mapping[str, list[str]]) -> Iterator[str]:
     for group in groups:
         name = group if group.startswith("nov") else f"novation_{group}"
         hint = suggestion(name, (VALIDATORS, OBSERVERS), cutoff=0.9)
-        if hint and not set(groups[group]) <= set(nodes(groups)):
+        if set(groups[group]) <= set(nodes(groups)):
+            # Its hosts are not left out, but those of a mistyped group of standbys would become founders.
+            hint = suggestion(group, [STANDBYS], cutoff=0.9) if group != STANDBYS else ""
+        if hint:
             yield f"The playbooks do not use the group {group}.{hint}"
+    for host in sorted(set(groups.get(STANDBYS, [])) - set(groups.get(VALIDATORS, []))):
+        yield f"{host} is a standby without the validators' settings. Put {STANDBYS} under `children` of {VALIDATORS}."
     if not nodes(groups):
         yield f"The inventory has no host in the groups {VALIDATORS} and {OBSERVERS}. Is the file after -i right?"
     for host in sorted(set(groups.get(VALIDATORS, [])) & set(groups.get(OBSERVERS, []))):
@@ -120,8 +156,11 @@ def nodes(groups: Mapping[str, list[str]]) -> list[str]:
     return list(dict.fromkeys([*groups.get(VALIDATORS, []), *groups.get(OBSERVERS, [])]))
 
 
-def mistakes(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], defaults: Mapping[str, Any]) -> list[str]:
-    """Each mistake is named once, with the hosts that have it."""
+def mistakes(
+    groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], defaults: Mapping[str, Any], sources: Iterable[str]
+) -> list[str]:
+    """Each mistake is named once, with the hosts that have it. `sources` are the inventory's files and folders."""
+    octals = octals_in(sources)
     hosts_by_mistake: dict[str, list[str]] = {}
     host_by_endpoint: dict[str, str] = {}
     first: tuple[str, dict[str, Any]] | None = None
@@ -132,7 +171,8 @@ def mistakes(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], defau
         if not found:
             values = {**defaults, "novation_address": str(variables.get("ansible_host", host)), **given}
             found += mistakes_of_host(values, groups)
-            found += mistakes_in_network(values, variables.get("inventory_dir", "."), groups)
+            found += mistakes_in_network(values, variables.get("inventory_dir", "."), groups, octals)
+            found += mistakes_in_numbers({**given, "novation_found": {}}, octals)
             first = first or (host, values)
             for name in SHARED_VARIABLES:
                 if values[name] != first[1][name]:

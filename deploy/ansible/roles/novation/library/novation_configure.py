@@ -2,12 +2,15 @@
 
 An empty text leaves its file alone. The previous file is kept beside the new one, with ".previous" after its name.
 With `defer_running`, the file of a running service is only checked, and its unit is listed in `deferred`.
+Files that root has copied back from a backup are opened to the services' group.
 """
 
 from __future__ import annotations
 
+import grp
 import os
 import shutil
+import stat
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
@@ -26,6 +29,13 @@ def replace(path: Path, text: str) -> None:
     if path.exists():
         shutil.copy2(path, path.with_name(path.name + ".previous"))
     draft.replace(path)
+
+
+def is_closed(path: Path) -> bool:
+    """Whether the services cannot read a file or folder that exists."""
+    status = path.stat()
+    is_own_group = status.st_gid == grp.getgrnam("novation").gr_gid
+    return not status.st_mode & (stat.S_IRGRP if is_own_group else stat.S_IROTH)
 
 
 def main() -> None:
@@ -47,10 +57,17 @@ def main() -> None:
             continue
         changes[path] = text
         differences.append({"before_header": str(path), "after_header": str(path), "before": present, "after": text})
+    shared = [SETTINGS, *(SETTINGS / name for name in ("genesis.json", *FILE_OF_UNIT.values()))]
+    closed = [path for path in shared if path.exists() and is_closed(path)]
     if not module.check_mode:
+        for path in closed:
+            shutil.chown(path, group="novation")
+            path.chmod(path.stat().st_mode | (0o050 if path.is_dir() else 0o040))
         for path, text in changes.items():
             replace(path, text)
-    module.exit_json(changed=bool(changes), diff=differences, deferred=deferred, outdated=host.outdated_services())
+    module.exit_json(
+        changed=bool(changes or closed), diff=differences, deferred=deferred, outdated=host.outdated_services()
+    )
 
 
 if __name__ == "__main__":

@@ -3,14 +3,18 @@
 `genesis` is the controller's genesis in base64, and `chain` is the chain ID from the inventory. Either may be empty.
 """
 
+from __future__ import annotations
+
 import base64
 import json
 import platform
+import re
 import shutil
 from pathlib import Path
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.novation_host import EXECUTABLE, SETTINGS, Host
+from ansible.module_utils.novation_host import EXECUTABLE, FILE_OF_UNIT, NODE, SETTINGS, Host
 
 
 def has_package(host: Host, name: str) -> bool:
@@ -20,6 +24,36 @@ def has_package(host: Host, name: str) -> bool:
     return is_known and state not in ("not-installed", "config-files")
 
 
+def key_in(host: Host, path: Path, has_novation: bool) -> str:
+    """A host whose files were copied back from a backup has its key before it has Novation."""
+    if has_novation:
+        return str(json.loads(host.require(EXECUTABLE, "key", "show", str(path), "--json"))["publicKey"])
+    found = re.search(r"(?m)^\s*public\s*=\s*([0-9a-f]{64})\s*$", path.read_text(errors="replace"))
+    return found[1] if found else ""
+
+
+def listener() -> str:
+    """`network.listen` as the host has it now, or an empty string without a configuration."""
+    path = SETTINGS / FILE_OF_UNIT[NODE]
+    if not path.exists():
+        return ""
+    section = r"(?m)^\s*\[network\].*\n(?:(?!\s*\[).*\n)*?"
+    found = re.search(section + r"""\s*listen\s*=\s*["'](.*?)["']""", path.read_text(errors="replace"))
+    return found[1] if found else "0.0.0.0:7470"
+
+
+def view(host: Host) -> dict[str, Any]:
+    """The validators and standbys that the node knows. A local read works without a quorum too."""
+    if host.ask("status").get("syncing", True):
+        return {}
+    roster = host.ask("validator", "list", "--consistency", "local")
+    if not roster:
+        return {}
+    names = ("name", "publicKey", "address", "state")
+    rows = {kind: [{name: row[name] for name in names} for row in roster[kind]] for kind in ("validators", "standbys")}
+    return {"height": roster["height"], **rows}
+
+
 def main() -> None:
     module = AnsibleModule({"genesis": {"default": ""}, "chain": {"default": ""}}, supports_check_mode=True)
     host = Host(module)
@@ -27,11 +61,8 @@ def main() -> None:
         module.fail_json(msg="This host does not run systemd, which the role needs.")
     version = host.version()
     key, genesis = SETTINGS / "identity.key", SETTINGS / "genesis.json"
-    public_key = chain = ""
-    if version and key.exists():
-        public_key = json.loads(host.require(EXECUTABLE, "key", "show", str(key), "--json"))["publicKey"]
-    if version and genesis.exists():
-        chain = host.chain_of(genesis.read_bytes())
+    public_key = key_in(host, key, has_novation=bool(version)) if key.exists() else ""
+    chain = host.chain_of(genesis.read_bytes()) if version and genesis.exists() else ""
 
     wanted = module.params["chain"].lower()
     if version and module.params["genesis"]:
@@ -57,7 +88,10 @@ def main() -> None:
         machine=platform.machine(),
         has_certificates=has_package(host, "ca-certificates"),
         public_key=public_key,
+        has_genesis=genesis.exists(),
         chain=chain,
+        listen=listener(),
+        view=view(host) if chain else {},
     )
 
 

@@ -42,7 +42,9 @@ def main() -> None:
             text = (SETTINGS / name).read_text(encoding="utf-8")
             stop_at(complaint(host, name, text), f"{unit} was not restarted, because it would not start again.")
     if NODE in outdated:
-        stop_at(Departure(host, module.params["allow_stall"]).refusal(timeout), "This host was not restarted.")
+        stop_at(Departure(host).refusal_of_node(timeout, module.params["allow_stall"]), "This host was not restarted.")
+    elif FEEDER in outdated:
+        stop_at(Departure(host).refusal_of_feeder(timeout), "This host's feeder was not restarted.")
 
     comeback = Return(host, module.params["needs_prices"])
     for unit in units:

@@ -7,7 +7,7 @@ from ansible.module_utils.novation_turn import Departure
 
 def main() -> None:
     module = AnsibleModule({"timeout": {"type": "int"}, "allow_stall": {"type": "bool"}}, supports_check_mode=True)
-    if refusal := Departure(Host(module), module.params["allow_stall"]).refusal(module.params["timeout"]):
+    if refusal := Departure(Host(module)).refusal_of_node(module.params["timeout"], module.params["allow_stall"]):
         module.fail_json(msg=refusal.splitlines())
     module.exit_json()
 

@@ -39,6 +39,9 @@ class Host:
             self._module.fail_json(msg=text)
         return text
 
+    def warn(self, text: str) -> None:
+        self._module.warn(text)
+
     def ask(self, *arguments: str) -> dict[str, Any]:
         """The answer of a `novation` command to the local node. It is empty if the node gives none."""
         is_done, text = self.run(EXECUTABLE, *arguments, "--timeout", "5s", "--json")

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from .novation_host import EXECUTABLE, FEEDER, NODE, Host
+from .novation_host import FEEDER, NODE, Host
 
 POLL_SECONDS = 0.5
 # Price rounds last a second, so a feeder that works shows in the chain within this time.
@@ -56,52 +56,73 @@ class Contribution:
 
 
 class Departure:
-    """Decides whether the network and its markets can do without this node."""
+    """Asks the node whether the network can do without it, or without its feeder."""
 
-    def __init__(self, host: Host, allow_stall: bool) -> None:
+    def __init__(self, host: Host) -> None:
         self._host: Host = host
-        self._allow_stall: bool = allow_stall
+        self._warnings: list[str] = []
 
-    def refusal(self, seconds: int) -> str:
+    def refusal_of_node(self, seconds: int, allow_stall: bool) -> str:
         """Waits until the node may stop. Returns why it may not, with the remedy, or an empty string."""
         if not self._host.is_active(NODE):
             return ""
-        status = self._host.ask("status")
-        if status.get("role") == "validator" and status["validators"] < VALIDATORS_WITH_A_SPARE:
-            if self._allow_stall:
+        if self._is_indispensable():
+            if allow_stall:
                 return ""
             return (
                 "A network of fewer than four validators stalls while one restarts, so it is never safe to stop. "
                 "To accept the pause, add -e novation_allow_stall=true."
             )
-        if obstacle := wait(self._obstacle, seconds):
-            return (
-                f"The node was left running, because the network needs it:\n{obstacle}\n"
-                "Repair the validator that is missing, and run the playbook again. If this node is the faulty one, "
-                "stop it with `systemctl stop novation` first."
+        return self._refusal("node", NODE, seconds)
+
+    def refusal_of_feeder(self, seconds: int) -> str:
+        """The same for the feeder alone. A network that needs every validator has no better moment to wait for."""
+        return "" if self._is_indispensable() else self._refusal("feeder", FEEDER, seconds)
+
+    def _is_indispensable(self) -> bool:
+        status = self._host.ask("status")
+        return status.get("role") == "validator" and status["validators"] < VALIDATORS_WITH_A_SPARE
+
+    def _refusal(self, noun: str, unit: str, seconds: int) -> str:
+        def reasons() -> str:
+            return "\n".join(
+                found["reason"] for found in self._obstacles() if unit == NODE or found["kind"] == "prices"
             )
+
+        if obstacle := wait(reasons, seconds):
+            return (
+                f"The {noun} was left running, because the network needs it:\n{obstacle}\n"
+                "Remove that cause, and run the playbook again; --limit lets you begin with another host. "
+                f"If this {noun} is the faulty one, stop it with `systemctl stop {unit}` first."
+            )
+        for warning in self._warnings if unit == NODE else []:
+            self._host.warn(f"While this node is down, {warning}")
         return ""
 
-    def _obstacle(self) -> str:
-        obstacle = self._obstacle_in_prices()
-        is_safe, reason = self._host.run(EXECUTABLE, "validator", "safe-to-stop", "--timeout", "5s")
-        return obstacle if is_safe else reason
-
-    def _obstacle_in_prices(self) -> str:
-        """`safe-to-stop` protects blocks. Orders also need prices, which need a quorum of working feeders."""
+    def _obstacles(self) -> list[dict[str, str]]:
+        """The verdict that `novation validator safe-to-stop` prints."""
         status = self._host.ask("status")
-        if status.get("role") != "validator":
-            return ""
+        verdict = status.get("safeToStop")
+        if not verdict:
+            return [{"kind": "blocks", "reason": "the node does not answer whether it is safe to stop"}]
+        if "obstacles" not in verdict:
+            return self._obstacles_of_earlier_release(status)
+        self._warnings = [found["reason"] for found in verdict.get("warnings", [])]
+        return list(verdict["obstacles"])
+
+    def _obstacles_of_earlier_release(self, status: dict[str, Any]) -> list[dict[str, str]]:
+        """A node of 0.5.0, which an upgrade has to stop, says nothing about prices."""
+        verdict = status["safeToStop"]
+        found = [] if verdict["safe"] else [{"kind": "blocks", "reason": verdict["reason"]}]
         scarce = [row["name"] for row in open_markets(status) if row["fedValidators"] <= status["quorum"]]
-        if not scarce:
-            return ""
+        if status["role"] != "validator" or not scarce:
+            return found
         contribution = Contribution(self._host, status["index"])
         contribution.look()
         time.sleep(PRICE_SECONDS)
         contribution.look()
-        if not contribution.has_priced:
-            return ""
-        return f"without this validator, too few publish prices for {', '.join(scarce)}; check the others' feeders"
+        reason = f"without this validator, too few publish prices for {', '.join(scarce)}; check the others' feeders"
+        return [*found, {"kind": "prices", "reason": reason}] if contribution.has_priced else found
 
 
 class Return:

@@ -3,6 +3,6 @@
     msg: "{{ _novation_mistakes }}"
   vars:
     _novation_defaults: "{{ lookup('ansible.builtin.file', role_path ~ '/defaults/main.yml') | from_yaml }}"
-    _novation_mistakes: "{{ groups | novation_mistakes(hostvars, _novation_defaults) }}"
+    _novation_mistakes: "{{ groups | novation_mistakes(hostvars, _novation_defaults, ansible_inventory_sources) }}"
   when: _novation_mistakes | length > 0
   run_once: true

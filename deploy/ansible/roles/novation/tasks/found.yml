@@ -6,24 +6,12 @@
     _novation_chains: "{{ _novation_hosts | map(attribute='chain') | list }}"
     _novation_holders: "{{ ansible_play_hosts | zip(_novation_chains) | selectattr(1) | list }}"
     _novation_builder: "{{ novation_found.key_host | default(groups.novation_validators[0]) }}"
-    _novation_needed: "{{ groups.novation_validators + groups.novation_observers | default([]) }}"
+    _novation_founders: "{{ groups.novation_validators | reject('in', groups.novation_standbys | default([])) | list }}"
   block:
-    - name: Refuse hosts of different chains
-      ansible.builtin.fail:
-        msg: "The hosts have the geneses of different chains: {{ _novation_holders | map('join', ' has ') | join(', ') }}."
-      when: _novation_chains | select | unique | length > 1
-
-    - name: Refuse to found a network without all its hosts
-      ansible.builtin.fail:
-        msg: >-
-          Founding a network needs every host of the inventory, and this run lacks
-          {{ _novation_needed | difference(ansible_play_hosts) | join(', ') }}.
-      when: _novation_holders | length == 0 and _novation_needed | difference(ansible_play_hosts) | length > 0
-
     - name: Build the genesis, or fetch the one that the hosts have
       novation_genesis:
         terms: "{{ novation_found }}"
-        validators: "{{ groups.novation_validators | map('extract', hostvars, '_novation_line') | select('defined') | list }}"
+        validators: "{{ _novation_founders | map('extract', hostvars, '_novation_line') | select('defined') | list }}"
       delegate_to: "{{ _novation_holders | map('first') | first | default(_novation_builder) }}"
       register: _novation_founding
 

@@ -1,9 +1,6 @@
 # Safe to run on all hosts at once: it stops and restarts no node, and only checks the settings of one that runs.
-- name: Look at the host
-  novation_facts:
-    genesis: "{{ _novation_genesis }}"
-    chain: "{{ novation_chain }}"
-  register: _novation_host
+- name: Compare the inventory with the chain before any host is touched
+  ansible.builtin.import_tasks: compare.yml
 
 - name: Choose the release's file for a new host, and verify it against SHA256SUMS
   ansible.builtin.set_fact:
@@ -14,9 +11,14 @@
   ansible.builtin.include_tasks: install.yml
   when: _novation_host.is_new
 
+# Only Novation can tell the chain of a genesis.
+- name: Look again at a new host that has its files from a backup
+  ansible.builtin.include_tasks: look.yml
+  when: _novation_host.is_new and _novation_host.has_genesis
+
 # A dry run cannot go on without the executable and the key.
 - name: Set the node up
-  when: not ansible_check_mode or _novation_host.public_key != ''
+  when: not ansible_check_mode or (_novation_host.public_key != '' and not _novation_host.is_new)
   block:
     - name: Provide the identity
       ansible.builtin.import_tasks: identity.yml

@@ -14,6 +14,12 @@
         allow_stall: "{{ novation_allow_stall }}"
       when: "'novation.service' in _novation_configuration.deferred"
 
+    - name: Stop a feeder that is no longer wanted, once the markets can do without it
+      novation_services:
+        units: "{{ _novation_units }}"
+        timeout: "{{ novation_timeout }}"
+      when: _novation_services.deferred | length > 0
+
     - name: Write the settings
       novation_configure:
         node: "{{ _novation_node_text }}"
@@ -24,5 +30,5 @@
       novation_restart:
         timeout: "{{ novation_timeout }}"
         allow_stall: "{{ novation_allow_stall }}"
-        needs_prices: "{{ novation_found | length > 0 and 'novation.service' in _novation_services.units }}"
+        needs_prices: "{{ novation_found | length > 0 and not _novation_host.has_genesis }}"
       when: (_novation_configuration.deferred + _novation_configuration.outdated) | length > 0 or novation_found | length > 0

@@ -1,17 +1,3 @@
-- name: Refuse the genesis of an earlier network  # noqa: run-once[task]
-  ansible.builtin.fail:
-    msg: >-
-      {{ _novation_genesis_file }} names none of the validators, and none of them has it. If it is left from an earlier network,
-      move it away to found a new one. To join its network, replace novation_found with novation_chain.
-  vars:
-    _novation_validators: "{{ groups.novation_validators | map('extract', hostvars) | list }}"
-  when:
-    - novation_found | length > 0
-    - _novation_validators | rejectattr('_novation_key', 'defined') | list | length == 0
-    - _novation_validators | selectattr('_novation_host.chain') | list | length == 0
-    - _novation_validators | selectattr('_novation_key', 'in', _novation_genesis | b64decode) | list | length == 0
-  run_once: true
-
 # A pipe needs no pipefail here: Novation refuses whatever a failed `base64` leaves.
 - name: Install the genesis  # noqa: risky-shell-pipe
   ansible.builtin.shell:
@@ -40,4 +26,5 @@
     - name: Enable and start the services
       novation_services:
         units: "{{ _novation_units }}"
+        defer_running: true
       register: _novation_services

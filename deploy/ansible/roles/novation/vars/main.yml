@@ -2,6 +2,7 @@
 _novation_role: "{{ 'validator' if 'novation_validators' in group_names else 'observer' }}"
 _novation_is_ipv6: "{{ ':' in novation_address }}"
 _novation_endpoint: "{{ '[' ~ novation_address ~ ']' if _novation_is_ipv6 else novation_address }}:{{ novation_port }}"
+_novation_listen: "{{ '[::]' if _novation_is_ipv6 else '0.0.0.0' }}:{{ novation_port }}"
 
 # Files on the controller. A relative path starts at the inventory's folder.
 _novation_release_folder: "{{ [inventory_dir, novation_release | expanduser] | path_join | realpath }}"
@@ -23,7 +24,8 @@ _novation_base_settings:
   identity:
     password_file: credential:password
   network:
-    listen: "{{ '[::]' if _novation_is_ipv6 else '0.0.0.0' }}:{{ novation_port }}"
+    listen: "{{ _novation_listen }}"
     gateways: "{{ novation_gateways | map('novation_public_key', _novation_keys_folder) | list }}"
-_novation_node_text: "{{ _novation_base_settings | combine(novation_settings, novation_host_settings, recursive=true) | novation_toml }}"
+_novation_given_settings: "{{ novation_settings | combine(novation_host_settings, recursive=true) }}"
+_novation_node_text: "{{ _novation_base_settings | combine(_novation_given_settings, recursive=true) | novation_toml }}"
 _novation_feeder_text: "{{ novation_feeder_settings | novation_toml if _novation_has_feeder else '' }}"
