@@ -233,6 +233,8 @@ import Testing
     "u0w.b34umpd43k.b3izoof9q8.3pl70r03m4xz4.5ovr2ylad7nb713yum756p",
     // Above the allowance, a forced fill is better than the mark by more than its liquidation fee.
     "7wj.8bcj0yvj7k.802in20w.2rrvthqrru.2rrvthny89.2rrvthnyul.hh4tmydyi9t.rdfej2vkrojk.uifbg8czj976farxswld",
+    // A fully collateralised account pays a charge and stays covered. Its order then fills, and a tear-up takes its puts.
+    "qv4.8bie59xe68.b34umpd43k.b356gw4934.2rrvthnz8a.2rrvthny89.1e2jlk6c2xg0pb9dyqcdtt.dy7tlb54xy9t6p.b8n31ln37cx.2m8l1frcsu9.uhuq4fyzgj.60z0xffgcoxfw6bcortptt",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

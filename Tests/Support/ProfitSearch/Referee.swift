@@ -289,7 +289,7 @@ struct Referee {
         hedges.wake(party)
         // A charge can take the cash that W2 needs. Until its cure, such an account is judged by its margin.
         let awaitsCure =
-          steps.hasPaid(party)
+          steps.hasPaid(party) && prices.uncoveredAmount(holdings[party]) > 0
           && later.contains { if case .liquidation(let turn) = $0.kind { turn.account == party.id } else { false } }
         let isRepaid =
           steps.hasPaid(party) && change.forced != nil && prices.uncoveredLoss(Holdings(of: party, in: venue)) <= 0

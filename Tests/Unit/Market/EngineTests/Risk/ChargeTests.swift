@@ -35,6 +35,32 @@ struct ChargeTests: RiskSuite {
     #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
   }
 
+  @Test func `CHARGE-2, REDUCE-1: a fully collateralised account cannot spend an open gain on a closing fill`() throws {
+    let call = Market.option(100_000)
+    let (short, long) = (Market.option(4_000, .put, underlying: 1), Market.option(3_000, .put, underlying: 1))
+    let venue = RiskMarket(funds: [1_000_000, 20_000], listing: [call, short, long])
+    venue.act(bob, .setMarginMode(collateralised: true))
+    venue.trade(bob, 1_000, call)
+    venue.trade(bob, 10_000, long)
+    venue.trade(bob, -10_000, short)
+
+    // Bob sells his call with a gain of more than 15,000 USD, while the price of BTC is in doubt.
+    venue.disputed = [FeedKey(0)]
+    venue.price(120_000)
+    venue.trade(bob, -1_000, call)
+    let cash = try #require(venue.market.account(bob)).cash / usd(1)
+    #expect(cash > 35_000)
+
+    // He could pay an accomplice all of his cash for the short puts, and still be fully collateralised.
+    #expect(venue.order(alice, -10_000, short, at: cash / 10) == nil)
+    venue.order(bob, 10_000, short, at: cash / 10)
+    #expect(venue.held(bob, short) == -10_000)
+
+    // The money that he had before the step is his to spend.
+    #expect(venue.order(alice, -10_000, short, at: 1_900) == nil)
+    #expect(venue.order(bob, 10_000, short, at: 1_900) == nil && venue.held(bob, short) == 0)
+  }
+
   @Test func `CHARGE-1, STOP-10: a winner is charged in the grace, before it can trade or leave`() {
     let venue = RiskMarket(funds: [20_000, 30_000, 100_000])
     venue.trade(alice, 1_000, btc, with: bob)
