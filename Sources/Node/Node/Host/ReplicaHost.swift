@@ -217,7 +217,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   var listener: (port: Int, isReached: Bool)? { network.map { ($0.configuration.listenPort, $0.hasInboundSession) } }
   /// Whether a connected peer runs a release that sends no seat reports.
   func predatesSeatReports(_ peer: ValidatorIndex) -> Bool {
-    network?.newestVersion(of: Int(peer)).map { $0 < SeatReport.minimumVersion } ?? false
+    network?.newestVersion(of: Int(peer)).map { $0 < PeerSeatReport.minimumVersion } ?? false
   }
   public var traffic: [PeerTraffic] { network?.traffic ?? [] }
   public var observerTraffic: PeerTraffic { network?.observerTraffic ?? PeerTraffic() }
@@ -258,7 +258,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   public func peerConnected(_ peer: ValidatorIndex) {
     seats.forget(peer)
     if let report = seats.own, Int(peer) < network?.validatorCount ?? 0 {
-      network?.send(report.wireBytes, to: Int(peer), minimumVersion: SeatReport.minimumVersion)
+      network?.send(report.wireBytes, to: Int(peer), minimumVersion: PeerSeatReport.minimumVersion)
     }
     feed(.connected(peer))
   }
@@ -275,10 +275,10 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   }
 
   /// GUARD-4, on the loop. A report promises nothing, so it passes the replica and the journal by.
-  func announce(_ report: SeatReport?) {
+  func announce(_ report: PeerSeatReport?) {
     seats.own = report
     guard let report, isStarted, !isHalted else { return }
-    network?.broadcast(report.wireBytes, minimumVersion: SeatReport.minimumVersion)
+    network?.broadcast(report.wireBytes, minimumVersion: PeerSeatReport.minimumVersion)
     scheduleTurn()
   }
 

@@ -8,14 +8,15 @@ public struct SeatBoard {
   private static let lifetime: Instant = 3 * Duration64.second
 
   /// Nil on a node that may not take a seat.
-  var own: SeatReport?
-  private var reports: [ValidatorIndex: (report: SeatReport, at: Instant)] = [:]
+  var own: PeerSeatReport?
+  private var reports: [ValidatorIndex: (report: PeerSeatReport, at: Instant)] = [:]
 
   public init() {}
 
   /// Returns false for any other message. That includes a malformed report, which the replica then holds against its sender.
   public mutating func take(_ message: [UInt8], from peer: ValidatorIndex, at now: Instant) -> Bool {
-    guard message.first == SeatReport.kind, let report = try? WireReader.decode(SeatReport.self, from: message) else {
+    guard message.first == PeerSeatReport.kind, let report = try? WireReader.decode(PeerSeatReport.self, from: message)
+    else {
       return false
     }
     reports[peer] = (report, now)
@@ -25,7 +26,7 @@ public struct SeatBoard {
   /// Call it when a session begins or gets another number, because the number may have been another node's.
   public mutating func forget(_ peer: ValidatorIndex) { reports[peer] = nil }
 
-  public func report(of peer: ValidatorIndex, at now: Instant) -> SeatReport? {
+  public func report(of peer: ValidatorIndex, at now: Instant) -> PeerSeatReport? {
     reports[peer].flatMap { now - $0.at <= Self.lifetime ? $0.report : nil }
   }
 }

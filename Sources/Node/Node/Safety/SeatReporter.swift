@@ -15,7 +15,7 @@ public final class SeatReporter: @unchecked Sendable {
 
   /// Nil for a node in the observer role, which can never take a seat.
   public init?(host: ReplicaHost, publisher: PricePublisher, setup: NodeSetup) {
-    guard setup.configuration.node.role == .validator, setup.newestVersion >= SeatReport.minimumVersion else {
+    guard setup.configuration.node.role == .validator, setup.newestVersion >= PeerSeatReport.minimumVersion else {
       return nil
     }
     self.host = host
@@ -31,7 +31,7 @@ public final class SeatReporter: @unchecked Sendable {
   private func tick() {
     let (isSeated, isBehind) = host.withReplica { ($0.index != nil, $0.isBehind) }
     let served = gateways.filter { !isSeated || host.observer($0.session) != nil }
-    let report = SeatReport(
+    let report = PeerSeatReport(
       isInSync: host.isStarted && !isBehind, prices: isSeated ? [] : publisher.offeredPrices,
       gateways: served.map(\.identity), gatewayRate: gatewayRate)
     // A validator without gateways has nothing to tell that the others do not see.

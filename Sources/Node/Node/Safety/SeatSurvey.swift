@@ -131,7 +131,7 @@ public struct SeatSurvey {
   }
 }
 
-extension SeatReport {
+extension PeerSeatReport {
   fileprivate var grants: [PublicKey: UInt32] {
     Dictionary(gateways.map { ($0, gatewayRate) }) { first, _ in first }
   }

@@ -42,7 +42,7 @@ import Wire
 }
 
 @Suite struct SeatBoardTests {
-  private let report: SeatReport = SeatReport(
+  private let report: PeerSeatReport = PeerSeatReport(
     isInSync: true, prices: [PriceNeed(1), PriceNeed(0, isSurface: true)], gateways: [key(2), key(1)],
     gatewayRate: 5_000)
 
@@ -67,8 +67,9 @@ import Wire
   }
 
   @Test func `GUARD-4 A node with very many gateways still sends a report that can be read`() throws {
-    let long = SeatReport(isInSync: true, prices: [], gateways: (0..<200).map { key($0) }, gatewayRate: 100)
-    #expect(try WireReader.decode(SeatReport.self, from: long.wireBytes).gateways.count == SeatReport.gatewaysMax)
+    let long = PeerSeatReport(isInSync: true, prices: [], gateways: (0..<200).map { key($0) }, gatewayRate: 100)
+    #expect(
+      try WireReader.decode(PeerSeatReport.self, from: long.wireBytes).gateways.count == PeerSeatReport.gatewaysMax)
   }
 }
 

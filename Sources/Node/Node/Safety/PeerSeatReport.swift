@@ -24,7 +24,7 @@ public struct PriceNeed: Hashable, Comparable, Sendable {
 }
 
 /// A node's own word, which nothing verifies. It informs operators, and never reaches the replica or the state.
-public struct SeatReport: Equatable, Sendable, WireCodable {
+public struct PeerSeatReport: Equatable, Sendable, WireCodable {
   /// The first byte of the peer message. `PeerMessage` does not use it.
   static let kind: UInt8 = 40
   /// VER-9. A report changes no state, so nodes that run this version send it on a chain of any version.
