@@ -235,6 +235,8 @@ import Testing
     "7wj.8bcj0yvj7k.802in20w.2rrvthqrru.2rrvthny89.2rrvthnyul.hh4tmydyi9t.rdfej2vkrojk.uifbg8czj976farxswld",
     // A fully collateralised account pays a charge and stays covered. Its order then fills, and a tear-up takes its puts.
     "qv4.8bie59xe68.b34umpd43k.b356gw4934.2rrvthnz8a.2rrvthny89.1e2jlk6c2xg0pb9dyqcdtt.dy7tlb54xy9t6p.b8n31ln37cx.2m8l1frcsu9.uhuq4fyzgj.60z0xffgcoxfw6bcortptt",
+    // A cure in a grace leaves Bob above his stop level. Alice's bid for the rest has to wait, and a second gap follows.
+    "g.e13wu1vk.eqrbark0.2rrvthny13.le.ngsrn9uva5pb0h.n73.rpqu6wnegx",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

@@ -62,6 +62,11 @@ struct GraceWatch {
     for party in Party.all where block.progress[party].lags(behind: progress[party]) && isInGrace(party, block) {
       isTurnHeldBack = true
     }
+    for party in block.commands.flatMap(\.bidTargets).compactMap(Party.init) where isInGrace(party, block) {
+      if Self.lotsTaken(from: party, in: events) > Self.lotsTaken(from: party, in: block.result.events) {
+        isTurnHeldBack = true
+      }
+    }
     stopOrderOwners.formUnion(events.compactMap { Self.ownerOfStopOrderInGrace($0.kind, block.prices) })
     holdings = block.holdings
     hasDiverged = holdings != holdingsWithout
@@ -75,6 +80,14 @@ struct GraceWatch {
   private func isInGrace(_ party: Party, _ block: Twin.Block) -> Bool {
     let heldBefore = holdings.isEmpty ? [] : holdings[party].held
     return (heldBefore + block.holdings[party].held).contains { block.prices.isInGrace[$0] }
+  }
+
+  /// A bidder's takeover is part of a liquidation too, although no turn announces it.
+  private static func lotsTaken(from party: Party, in events: [Event]) -> Quantity {
+    events.reduce(0) { sum, event in
+      guard case .positionMoved(party.id, _, _, let lots, _, _) = event.kind else { return sum }
+      return sum + abs(lots)
+    }
   }
 
   private static func ownerOfStopOrderInGrace(_ event: EventKind, _ prices: Prices) -> Party? {
