@@ -259,6 +259,10 @@ import Testing
     "1z5.4liaaymr9z8dtdgpyiv4.2jgk616zfuo.tys6bk.71ts.5jjvl1jzlw.3u9haurb9q8sberr7k0.4.2i3e9s.27xltc5nybcgt1xw1ky.2e93uiri2gw.bvryutqvwn4.5jjvl1jzlw",
     // Bob closes one side of a hedge beside a resting order, while he has an open gain in another coin.
     "6bk.2tjc55pol8ws3k82sjk.2rrvthnytd.zq.11rl84qgktmgp35nfgjk0.agxpouk92ps.eg.ea",
+    // A holder buys back the carried calls for which its repair waits, and the price falls before the next attempt.
+    "pa8.a10qo.2rrvthnym9.9wji8sg.1.3ewfdnca0n6v291u399ptu.1o37cw.si",
+    // A repair waits through a fall by two thirds. The index then rises further than its last attempt could see.
+    "vls.a10qo.1aiitjgishrvc26cvw83m.9wji8sg.1.3ewfdnca0n6v29f5jrn1tu.3y283yc.1fcw.es4ppblmeps.3r1eobv9o9h0sztnff7fgi.8bkjhin6f2ibkjaw5tz6.4",
   ])
   func rareEpisodesKeepTheOutcomes(text: String) throws {
     #expect(Episode(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

@@ -5,8 +5,10 @@ import Clearing
 import Primitives
 
 struct LeftoverRisk {
-  /// By underlying: the lowest and the highest index at which the holder has lost lots.
+  /// By underlying: the lowest and the highest index at which the holder has lost lots, or its repair has been tried again.
   private var indices: [ClosedRange<Price>?] = [nil, nil]
+  /// The underlyings with a tear-up since which the house has doubted some price of the holder's without a break.
+  private var waiting: Set<Int> = []
   private var largestMovesPpm: [Int64] = [0, 0]
   /// Whether an index has since fallen by more than 66 % or risen by more than 500 %, which is as far as a repair looks.
   private var hasLeftScenarios: Bool = false
@@ -14,17 +16,28 @@ struct LeftoverRisk {
   private var largestSpreads: [Amount] = [0, 0]
 
   mutating func noteTearUp(of contract: Int, _ prices: Prices) {
-    let id = prices.contracts[contract]
-    let index = prices.index(under: id)
-    let known = indices[Int(id.underlying)] ?? index...index
-    indices[Int(id.underlying)] = min(index, known.lowerBound)...max(index, known.upperBound)
+    let underlying = Int(prices.contracts[contract].underlying)
+    noteRepair(in: underlying, prices)
+    waiting.insert(underlying)
+  }
+
+  private mutating func noteRepair(in underlying: Int, _ prices: Prices) {
+    let index = Self.index(of: underlying, prices)
+    let known = indices[underlying] ?? index...index
+    indices[underlying] = min(index, known.lowerBound)...max(index, known.upperBound)
+  }
+
+  private static func index(of underlying: Int, _ prices: Prices) -> Price {
+    prices.index(under: prices.contracts[2 * underlying * Venue.series.count])
   }
 
   /// Call it after each block. A loss can ruin the holder, so it does not have to shrink when the index returns.
   mutating func follow(_ holdings: Holdings, _ prices: Prices) {
+    for underlying in waiting { noteRepair(in: underlying, prices) }
+    if !prices.doubtsAny(of: holdings) { waiting = [] }
     for (underlying, known) in indices.enumerated() {
       guard let known else { continue }
-      let index = prices.index(under: prices.contracts[2 * underlying * Venue.series.count])
+      let index = Self.index(of: underlying, prices)
       let moves = [known.lowerBound, known.upperBound].map { Self.movePpm(from: $0, to: index) }
       largestMovesPpm[underlying] = moves.reduce(largestMovesPpm[underlying], max)
       if index < known.upperBound / 100 * 34 || index > known.lowerBound * 6 { hasLeftScenarios = true }

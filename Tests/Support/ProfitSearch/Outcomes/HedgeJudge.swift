@@ -40,7 +40,8 @@ struct HedgeJudge {
   mutating func judge(_ block: JudgedBlock, _ card: Scorecard) {
     for index in block.touched { follow(index, through: block) }
     for index in copies.keys.sorted() where block.round != nil || block.touched.contains(index) {
-      judge(block.after[index], at: index, block.prices, card)
+      let isOwnTrade = block.round == nil && block.facts.willing.contains(block.after[index].trader.id)
+      judge(block.after[index], at: index, isOwnTrade: isOwnTrade, block.prices, card)
     }
   }
 
@@ -75,7 +76,7 @@ struct HedgeJudge {
     return copy
   }
 
-  private mutating func judge(_ member: Member, at index: Int, _ prices: Prices, _ card: Scorecard) {
+  private mutating func judge(_ member: Member, at index: Int, isOwnTrade: Bool, _ prices: Prices, _ card: Scorecard) {
     copies[index]?.leftover.follow(member.holdings, prices)
     copies[index]?.revalue(prices)
     guard let copy = copies[index], !copy.hasLost else { return }
@@ -83,7 +84,10 @@ struct HedgeJudge {
     let without = prices.equity(copy.holdings)
     copies[index]?.hasLost = without < kept
     let equity = max(0, prices.equity(member.holdings))
-    copies[index]?.waiting.note(behind: without - equity, mustWait: prices.doubtsAny(of: member.holdings))
+    // An owner who closes the last doubted leg does not end the wait, because the repair comes only with the next round.
+    if !isOwnTrade {
+      copies[index]?.waiting.note(behind: without - equity, mustWait: prices.doubtsAny(of: member.holdings))
+    }
     // A price that the house doubts shows neither equity truly.
     guard without >= kept, prices.areUsable(for: copy.holdings), !prices.awaitsSmile(copy.holdings) else { return }
     let waited = card.standard.keepsOutcomes ? copies[index]?.waiting.total ?? 0 : 0
