@@ -1,4 +1,8 @@
-"""A filter that lists the mistakes in an inventory. Novation itself checks the keys and values of the settings."""
+"""Filters that list the mistakes in an inventory. Novation itself checks the keys and values of the settings.
+
+A *mistake* ends the run. A *doubt* is only a warning, because release 0.5.0 accepted such an inventory, and a network
+may be running on it.
+"""
 
 import difflib
 import os
@@ -68,10 +72,10 @@ def octals_in(sources: Iterable[str]) -> Octals:
     return {(key, int(number.replace("_", ""), 8)): number for text in texts for key, number in OCTAL.findall(text)}
 
 
-def mistakes_in_numbers(given: Mapping[str, Any], octals: Octals, prefix: str = "") -> Iterator[str]:
+def misread_numbers(given: Mapping[str, Any], octals: Octals, prefix: str = "") -> Iterator[str]:
     for name, value in given.items():
         if isinstance(value, Mapping):
-            yield from mistakes_in_numbers(value, octals, f"{prefix}{name}.")
+            yield from misread_numbers(value, octals, f"{prefix}{name}.")
         elif isinstance(value, int) and value > 7 and (written := octals.get((name, value))):
             yield f"{prefix}{name} is {written}, which YAML reads as {value}. Leave out the leading zero, or quote it."
 
@@ -88,7 +92,8 @@ def mistakes_in_settings(name: str, sections: Mapping[str, Any]) -> Iterator[str
 
 def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str]], octals: Octals) -> Iterator[str]:
     yield from mistakes_of_form(terms, FOUNDING_TERMS, "novation_found.")
-    yield from mistakes_in_numbers(terms, octals, "novation_found.")
+    # A genesis cannot be corrected later.
+    yield from misread_numbers(terms, octals, "novation_found.")
     if "name" not in terms:
         yield "novation_found needs a name."
     if not set(groups.get(VALIDATORS, [])) - set(groups.get(STANDBYS, [])):
@@ -139,21 +144,32 @@ def mistakes_in_groups(groups: Mapping[str, list[str]]) -> Iterator[str]:
     for group in groups:
         name = group if group.startswith("nov") else f"novation_{group}"
         hint = suggestion(name, (VALIDATORS, OBSERVERS), cutoff=0.9)
-        if set(groups[group]) <= set(nodes(groups)):
-            # Its hosts are not left out, but those of a mistyped group of standbys would become founders.
-            hint = suggestion(group, [STANDBYS], cutoff=0.9) if group != STANDBYS else ""
-        if hint:
+        if hint and not set(groups[group]) <= set(nodes(groups)):
             yield f"The playbooks do not use the group {group}.{hint}"
-    for host in sorted(set(groups.get(STANDBYS, [])) - set(groups.get(VALIDATORS, []))):
-        yield f"{host} is a standby without the validators' settings. Put {STANDBYS} under `children` of {VALIDATORS}."
     if not nodes(groups):
         yield f"The inventory has no host in the groups {VALIDATORS} and {OBSERVERS}. Is the file after -i right?"
     for host in sorted(set(groups.get(VALIDATORS, [])) & set(groups.get(OBSERVERS, []))):
         yield f"{host} is both a validator and an observer."
 
 
+def doubts_about_standbys(groups: Mapping[str, list[str]]) -> Iterator[str]:
+    for group in groups:
+        if group != STANDBYS and (hint := suggestion(group, [STANDBYS], cutoff=0.9)):
+            yield f"The group {group} makes no host a standby.{hint}"
+    for host in sorted(set(groups.get(STANDBYS, [])) - set(groups.get(VALIDATORS, []))):
+        yield f"{host} does not become a standby. Put {STANDBYS} under `children` of {VALIDATORS}."
+
+
 def nodes(groups: Mapping[str, list[str]]) -> list[str]:
     return list(dict.fromkeys([*groups.get(VALIDATORS, []), *groups.get(OBSERVERS, [])]))
+
+
+def own_variables(variables: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: variables[name] for name in variables if name.startswith("novation_")}
+
+
+def with_hosts(hosts_by_text: Mapping[str, list[str]]) -> list[str]:
+    return [f"{', '.join(hosts)}: {text}" for text, hosts in hosts_by_text.items()]
 
 
 def mistakes(
@@ -166,13 +182,12 @@ def mistakes(
     first: tuple[str, dict[str, Any]] | None = None
     for host in nodes(groups):
         variables = hostvars[host]
-        given = {name: variables[name] for name in variables if name.startswith("novation_")}
+        given = own_variables(variables)
         found = list(mistakes_of_form(given, defaults))
         if not found:
             values = {**defaults, "novation_address": str(variables.get("ansible_host", host)), **given}
             found += mistakes_of_host(values, groups)
             found += mistakes_in_network(values, variables.get("inventory_dir", "."), groups, octals)
-            found += mistakes_in_numbers({**given, "novation_found": {}}, octals)
             first = first or (host, values)
             for name in SHARED_VARIABLES:
                 if values[name] != first[1][name]:
@@ -182,9 +197,19 @@ def mistakes(
                 found.append(f"{host_by_endpoint[endpoint]} also has the address {endpoint}.")
         for mistake in found:
             hosts_by_mistake.setdefault(mistake, []).append(host)
-    return [*mistakes_in_groups(groups), *(f"{', '.join(hosts)}: {text}" for text, hosts in hosts_by_mistake.items())]
+    return [*mistakes_in_groups(groups), *with_hosts(hosts_by_mistake)]
+
+
+def doubts(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], sources: Iterable[str]) -> list[str]:
+    """The same for the doubts."""
+    octals = octals_in(sources)
+    hosts_by_doubt: dict[str, list[str]] = {}
+    for host in nodes(groups):
+        for doubt in misread_numbers(own_variables(hostvars[host]), octals):
+            hosts_by_doubt.setdefault(doubt, []).append(host)
+    return [*doubts_about_standbys(groups), *with_hosts(hosts_by_doubt)]
 
 
 class FilterModule:
     def filters(self) -> dict[str, Any]:
-        return {"novation_mistakes": mistakes}
+        return {"novation_mistakes": mistakes, "novation_doubts": doubts}

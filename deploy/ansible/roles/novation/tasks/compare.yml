@@ -6,7 +6,7 @@
   ansible.builtin.set_fact:
     _novation_node:
       name: "{{ inventory_hostname }}"
-      role: "{{ 'standby' if 'novation_standbys' in group_names else _novation_role }}"
+      role: "{{ 'standby' if inventory_hostname in _novation_standbys else _novation_role }}"
       address: "{{ _novation_endpoint }}"
       listen: "{{ _novation_given_settings.network.listen | default(_novation_listen) }}"
       allows_new_key: "{{ novation_allow_new_key | bool }}"

@@ -6,7 +6,7 @@
     _novation_chains: "{{ _novation_hosts | map(attribute='chain') | list }}"
     _novation_holders: "{{ ansible_play_hosts | zip(_novation_chains) | selectattr(1) | list }}"
     _novation_builder: "{{ novation_found.key_host | default(groups.novation_validators[0]) }}"
-    _novation_founders: "{{ groups.novation_validators | reject('in', groups.novation_standbys | default([])) | list }}"
+    _novation_founders: "{{ groups.novation_validators | reject('in', _novation_standbys) | list }}"
   block:
     - name: Build the genesis, or fetch the one that the hosts have
       novation_genesis:

@@ -1,5 +1,6 @@
 # What the tasks derive from the inventory.
 _novation_role: "{{ 'validator' if 'novation_validators' in group_names else 'observer' }}"
+_novation_standbys: "{{ groups.novation_standbys | default([]) | select('in', groups.novation_validators | default([])) | list }}"
 _novation_is_ipv6: "{{ ':' in novation_address }}"
 _novation_endpoint: "{{ '[' ~ novation_address ~ ']' if _novation_is_ipv6 else novation_address }}:{{ novation_port }}"
 _novation_listen: "{{ '[::]' if _novation_is_ipv6 else '0.0.0.0' }}:{{ novation_port }}"
