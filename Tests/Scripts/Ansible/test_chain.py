@@ -49,6 +49,7 @@ class ChainTests(unittest.TestCase):
                 "view": self.view,
             }
         founders = [{"name": name, "key": KEYS[name], "address": address(name)} for name in NAMES[:4]]
+        self.founds = True
         self.genesis = base64.b64encode(json.dumps({"validators": founders}).encode()).decode()
 
     def reinstall(self, *names: str) -> None:
@@ -63,7 +64,7 @@ class ChainTests(unittest.TestCase):
         """An empty text means that there must be nothing of that kind."""
         network = {
             "hosts": list(self.hosts),
-            "founds": True,
+            "founds": self.founds,
             "genesis": self.genesis,
             "genesis_file": "genesis.json",
             "keys_folder": str(self.folder),
@@ -146,6 +147,10 @@ class ChainTests(unittest.TestCase):
         self.hosts["gateway"].update(key=KEYS["delta"], role="validator")
         self.expect(refusal="delta and gateway have the same identity key", note="Peers dial gateway")
 
+    def test_a_key_without_a_seat_on_two_hosts_is_only_noted(self) -> None:
+        self.hosts["clone"] = {**self.hosts["gateway"], "name": "clone", "address": "192.0.2.99:7470"}
+        self.expect(note="gateway and clone have the same identity key")
+
     def test_a_validator_cannot_become_an_observer(self) -> None:
         self.hosts["delta"]["role"] = "observer"
         self.expect(refusal="`novation validator propose remove delta`")
@@ -155,6 +160,17 @@ class ChainTests(unittest.TestCase):
         self.expect(refusal="`novation validator propose address beta 192.0.2.11:7471`")
         self.view["validators"][1]["address"] = "192.0.2.11:7471"
         self.expect()
+
+    def test_a_new_port_is_refused_even_if_no_node_can_be_asked(self) -> None:
+        self.hosts["beta"].update(view={}, listen="0.0.0.0:7471")
+        self.expect(refusal="`novation validator propose address`", limit=["beta"])
+        self.hosts["beta"].update(present_listen="0.0.0.0:7471", listen="0.0.0.0:7470")
+        self.expect(limit=["beta"])
+
+    def test_a_host_that_waits_for_its_genesis_may_change_its_port(self) -> None:
+        self.founds, self.genesis = False, ""
+        self.hosts["beta"].update(chain="", has_genesis=False, view={}, listen="0.0.0.0:7471")
+        self.expect(limit=["beta"])
 
     def test_the_newest_view_counts(self) -> None:
         self.hosts["alpha"]["view"] = {"height": 5, "validators": [member("beta")], "standbys": []}
@@ -190,6 +206,10 @@ class ChainTests(unittest.TestCase):
         self.expect()
         self.expect(refusal="this run lacks spare, gateway", limit=NAMES[:4])
 
-    def test_hosts_of_two_chains_are_refused(self) -> None:
-        self.hosts["gateway"]["chain"] = "d" * 64
+    def test_hosts_of_two_chains_are_refused_only_if_the_inventory_founds_one(self) -> None:
+        self.genesis = ""
+        other = {"height": 500, "validators": [{**member("alpha"), "publicKey": NEW_KEY}], "standbys": []}
+        self.hosts["gateway"].update(chain="d" * 64, view=other)
         self.expect(refusal="different chains")
+        self.founds = False
+        self.expect(note="different chains")

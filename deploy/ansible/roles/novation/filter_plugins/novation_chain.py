@@ -60,6 +60,12 @@ class Node(NamedTuple):
         """How the commands of every release name a newcomer."""
         return f"{self.name} {self.key} {self.address}"
 
+    @property
+    def moves_listener(self) -> bool:
+        """Whether this run would change the port or the address family of a node that has joined its chain."""
+        before, after = ((port(text), text.startswith("[")) for text in (self.present_listen, self.listen))
+        return self.has_genesis and self.present_listen != "" and before != after
+
 
 def port(address: str) -> str:
     return address.rpartition(":")[2]
@@ -108,38 +114,51 @@ class Comparison:
         self._network: Mapping[str, Any] = network
         self._saved: dict[str, str] = saved_keys(network["keys_folder"], network["hosts"])
         self._founders: list[Member] = founders_of(network["genesis"])
-        views = [node.view for node in nodes if node.view]
+        self._is_mixed: bool = len({node.chain for node in nodes if node.chain}) > 1
+        views = [node.view for node in nodes if node.view and not self._is_mixed]
         # None if no node of this run can tell.
         self._members: list[Member] | None = members_of(max(views, key=lambda view: view["height"])) if views else None
 
     def run(self) -> None:
-        self.refusals += self._mixed_chains()
-        self.refusals += self._shared_keys()
-        is_blank = not any(node.has_genesis for node in self._nodes)
-        if self._network["founds"] and is_blank and not self._network["genesis"]:
+        self._compare_chains()
+        self._compare_keys()
+        is_founding = self._network["founds"] and not any(node.has_genesis for node in self._nodes)
+        if is_founding and not self._network["genesis"]:
             self.refusals += self._absent_founders()
             return
-        if self._network["founds"] and is_blank:
-            self.refusals += self._earlier_network()
+        if is_founding and (found := list(self._earlier_network())):
+            # Every host would also be told that it has lost its key.
+            self.refusals += found
+            return
         for node in self._nodes:
             self._compare(node)
         self.notes += self._lack_of_standby()
 
     # The network as a whole.
 
-    def _mixed_chains(self) -> Iterator[str]:
-        if len({node.chain for node in self._nodes if node.chain}) > 1:
-            holders = ", ".join(f"{node.name} has {node.chain}" for node in self._nodes if node.chain)
-            yield f"The hosts have the geneses of different chains: {holders}."
+    def _compare_chains(self) -> None:
+        """Where the controller has a genesis, `novation_facts` has already refused the hosts of other chains."""
+        if not self._is_mixed:
+            return
+        holders = ", ".join(f"{node.name} has {node.chain}" for node in self._nodes if node.chain)
+        text = f"The hosts have the geneses of different chains: {holders}. Give each chain an inventory of its own."
+        (self.refusals if self._network["founds"] else self.notes).append(text)
 
-    def _shared_keys(self) -> Iterator[str]:
+    def _compare_keys(self) -> None:
+        """A run starts every node, so it must not find a key that may have a seat on two hosts."""
         for key in dict.fromkeys(node.key for node in self._nodes if node.key):
-            holders = [node.name for node in self._nodes if node.key == key]
-            if len(holders) > 1:
-                yield (
-                    f"{' and '.join(holders)} have the same identity key, and a key that runs twice can be slashed. "
+            holders = [node for node in self._nodes if node.key == key]
+            if len(holders) == 1:
+                continue
+            text = f"{' and '.join(node.name for node in holders)} have the same identity key"
+            may_be_listed = self._members is None or any(member.key == key for member in self._members)
+            if may_be_listed and any(node.role != "observer" for node in holders):
+                self.refusals.append(
+                    f"{text}, and a key that runs twice can be slashed. "
                     "Stop the node on all but one of these hosts, and take those out of the inventory."
                 )
+            else:
+                self.notes.append(f"{text}, so their peers cannot tell them apart.")
 
     def _absent_hosts(self) -> list[str]:
         return [name for name in self._network["hosts"] if all(node.name != name for node in self._nodes)]
@@ -196,6 +215,13 @@ class Comparison:
             self.refusals.append(
                 f"{node.name} no longer has the identity key {lost}, and no node of this run can tell whether "
                 f"that key has a seat. To restore it, {RESTORE}. To go on with a new key, add {ALLOW}."
+            )
+        is_as_founded = any(one.key == node.key and answers_at(node.listen, one.address) for one in self._founders)
+        if node.moves_listener and not is_as_founded:
+            self.refusals.append(
+                f"{node.name} would listen on {node.listen} instead of {node.present_listen}, and no node of this run "
+                "can tell where its peers dial it. Start its node, or include a host whose node is in sync. "
+                "A validator can move only after `novation validator propose address`."
             )
 
     def _former_self(self, node: Node, members: Sequence[Member], is_listed: bool) -> Member | None:
@@ -263,8 +289,7 @@ class Comparison:
         else:
             vote = f"a quorum runs `novation validator dismiss {own.key}`, so that it can be nominated again"
         # A port that differs already may be forwarded, so only a change of the listener is refused.
-        before, after = ((port(text), text.startswith("[")) for text in (node.present_listen, node.listen))
-        if not is_reached and node.has_genesis and node.present_listen and before != after:
+        if not is_reached and node.moves_listener:
             self.refusals.append(
                 f"{node.name} would listen on {node.listen}, but its peers dial {own.address}. To move it, {vote}. "
                 f"Then run the playbook with --limit {node.name}, before you move the next host."
