@@ -4,10 +4,12 @@ Each of the two waits lasts at most `timeout` seconds. With `needs_prices`, the 
 feeder's prices even if no market was open before.
 """
 
+import time
+
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.novation_host import FEEDER, FILE_OF_UNIT, NODE, SETTINGS, Host
 from ansible.module_utils.novation_settings import complaint
-from ansible.module_utils.novation_turn import Departure, Return, wait
+from ansible.module_utils.novation_turn import LAPSE_SECONDS, Departure, Return, wait
 
 ADVICE = (
     "The hosts after this one were not touched. Look at `novation status` and `journalctl -u novation` here, "
@@ -49,6 +51,9 @@ def main() -> None:
     comeback = Return(host, module.params["needs_prices"])
     for unit in units:
         stop_at(host.restart(unit), "This host did not come back.")
+    if FEEDER in outdated:
+        # The former feeder's prices must not pass for those of the new one.
+        time.sleep(LAPSE_SECONDS)
     stop_at(wait(comeback.obstacle, timeout), f"This host did not come back within {timeout} s.")
     module.exit_json(changed=bool(units), units=units)
 

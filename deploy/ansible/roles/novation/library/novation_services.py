@@ -8,7 +8,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.novation_host import FEEDER, Host
-from ansible.module_utils.novation_turn import PRICE_SECONDS, Departure
+from ansible.module_utils.novation_turn import LAPSE_SECONDS, Departure
 
 
 def main() -> None:
@@ -43,7 +43,7 @@ def main() -> None:
             host.require("systemctl", "disable", "--now", unit)
         if ends_prices:
             # Until its last prices lapse, the next host's node would count on them.
-            time.sleep(PRICE_SECONDS + 1)
+            time.sleep(LAPSE_SECONDS)
     module.exit_json(changed=bool(changed), units=changed, deferred=deferred)
 
 

@@ -11,6 +11,8 @@ from .novation_host import FEEDER, NODE, Host
 POLL_SECONDS = 0.5
 # Price rounds last a second, so a feeder that works shows in the chain within this time.
 PRICE_SECONDS = 3
+# A feeder that has stopped counts for up to six seconds more, because its node still publishes its last line.
+LAPSE_SECONDS = 7
 # A smaller network needs every validator for each block.
 VALIDATORS_WITH_A_SPARE = 4
 # A node runs on without a listener whose port is taken, and has a warning that begins like this.
