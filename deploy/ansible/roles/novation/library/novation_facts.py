@@ -77,10 +77,12 @@ def main() -> None:
         )
 
     is_half_installed = Path("/var/cache/novation-release").exists()
+    # A key alone may come from a backup.
+    was_set_up = key.exists() and Path("/var/lib/novation").exists()
     is_debian = Path("/etc/debian_version").exists()
     module.exit_json(
         version=version,
-        is_new=not version or (is_half_installed and not key.exists()),
+        is_new=not version or (is_half_installed and not was_set_up),
         is_half_installed=is_half_installed,
         # A host keeps the format that it was installed from.
         installed_format="deb" if has_package(host, "novation") else "tarball" if version else "",
