@@ -2,7 +2,7 @@
 # The controller is a network namespace of this machine. Its folder, `desk`, is laid out like the checkout that the manual assumes.
 # shellcheck shell=bash
 
-declare -A leaders machines venue_servers
+declare -A leaders machines started venue_servers
 bridge=nva$$
 desk=$(mktemp -d "${TMPDIR:-/tmp}/novation-desk.XXXXXX")
 roots+=("$desk")
@@ -64,11 +64,13 @@ start_host() {
   boot "$root" --network-bridge="$bridge"
   connect "$leader" "$2"
   leaders[$1]=$leader
+  started[$1]=$container
 }
 
 # lose_host NAME ADDRESS cuts its power for good. A later start_host gives it an empty disk.
 lose_host() {
   kill -KILL "${leaders[$1]}" "${venue_servers[$1]}"
+  reap "${started[$1]}" "${venue_servers[$1]}"
   ssh -F /dev/null -O exit -S "$desk/ssh/connection-$2" host 2>/dev/null || true
   nsenter --target "$controller" --net -- ip neighbour flush to "$2"
 }

@@ -93,6 +93,17 @@ boot() {
   done
 }
 
+# reap PROCESS... waits for those of `containers`, and forgets them, because their numbers may be given to others.
+reap() {
+  local process place
+  for process in "$@"; do
+    wait "$process" 2>/dev/null || true
+    for place in "${!containers[@]}"; do
+      if [ "${containers[$place]}" = "$process" ]; then unset 'containers[place]'; fi
+    done
+  done
+}
+
 # In the machine whose init is $leader.
 inside() { nsenter --target "$leader" --all -- /usr/bin/env -i -C /root PATH=/usr/sbin:/usr/bin HOME=/root "$@"; }
 

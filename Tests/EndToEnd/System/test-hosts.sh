@@ -92,7 +92,7 @@ say "the network of four hosts makes blocks $(since "$began") after the first in
 say "delta loses its power"
 on 3
 kill -KILL "$leader"
-wait "${started[3]}" 2>/dev/null || true
+reap "${started[3]}"
 on 0
 height=$(field $socket height)
 until_true 20 above "$((height + 3))"
@@ -112,7 +112,7 @@ runbook host-backup
 say "delta loses its disk, and root copies its files to a new one"
 former=${machines[3]}
 kill -KILL "$leader"
-wait "${started[3]}" 2>/dev/null || true
+reap "${started[3]}"
 install_host 3
 cp -r "$former/etc/novation" "$root/root/copy"
 cp -r "$former/var/lib/novation-backup" "$root/root/backups"

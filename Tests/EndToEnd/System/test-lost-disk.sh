@@ -24,6 +24,14 @@ saved_key() { grep -o '[0-9a-f]\{64\}' "$desk/public-keys/$1"; }
 process() { on "$1" && inside systemctl show --value --property=InvocationID novation; }
 has_no_note() { if grep -A 3 'Say what is left to do' "$output" | grep -q msg; then refuse "the playbook left something to do"; fi; }
 
+failed() {
+  tail -n 40 "$output" | cut -c 1-1000
+  [ -n "${leaders[alpha]:-}" ] || return 0
+  on alpha
+  inside novation validator status --consistency local
+  inside novation status
+}
+
 # As alpha sees them: the validators that are connected and hold their shares, and after a slash the standbys that are ready.
 roster() {
   on alpha
@@ -32,7 +40,8 @@ found = json.load(sys.stdin)
 seated = [row["name"] for row in found["validators"] if row["health"] in ("self", "good") and row["shareState"] == "held"]
 print(*sorted(seated), "/", *sorted(row["name"] for row in found["standbys"] if row["state"] == "ready"))'
 }
-roster_is() { [[ $(roster) =~ ^$1$ ]]; }
+# Self-healing takes minutes, in which asking without a pause would slow the nodes down.
+roster_is() { sleep 1 && [[ $(roster) =~ ^$1$ ]]; }
 # All four vote and publish prices, or alpha could not be spared.
 await_four() {
   until_true "$1" roster_is "$2"
@@ -41,14 +50,19 @@ await_four() {
   say "  after $SECONDS s: $(roster)"
 }
 
-# approve_on HOST... approves the newest change.
+# vote_on HOST COMMAND... runs the command there, and leaves what it printed in `output`.
+vote_on() {
+  on "$1"
+  "${@:2}" >"$output" 2>&1 || refuse "this failed on $1: ${*:2}"
+  cat "$output" >>"$log"
+}
+
+# approve_on HOST... approves the change whose number the last proposal has printed.
 approve_on() {
   local change host
-  change=$(inside novation validator status --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["changes"][-1]["id"])')
-  for host in "$@"; do
-    on "$host"
-    runbook lost-approve "CHANGE=$change" >>"$log"
-  done
+  change=$(sed -n 's/.*novation validator approve \([0-9][0-9]*\).*/\1/p' "$output")
+  [ -n "$change" ] || refuse "the proposal did not print the number of its change"
+  for host in "$@"; do vote_on "$host" runbook lost-approve "CHANGE=$change"; done
 }
 
 # refused_with TEXT COMMAND... also requires that no host and no saved key has changed.
@@ -79,8 +93,7 @@ found_the_network() {
 
 move_a_port() {
   refused_with "novation validator propose address beta 192.0.2.11:7471" "$site -e novation_port=7471"
-  on alpha
-  inside novation validator propose address beta 192.0.2.11:7471 "${signed[@]}" >>"$log" 2>&1
+  vote_on alpha inside novation validator propose address beta 192.0.2.11:7471 "${signed[@]}"
   approve_on gamma delta
   echo 'novation_port: 7471' >"$desk/host_vars/beta/port.yml"
   succeeds "$site --limit beta"
@@ -101,7 +114,7 @@ keep_the_market_open() {
   on beta
   inside systemctl stop novation-oracle
   on alpha
-  is_needed() { ! inside novation validator safe-to-stop; }
+  is_needed() { [[ $(inside novation validator safe-to-stop 2>&1) == *"check the feeder of beta"* ]]; }
   until_true 30 is_needed
   echo 'novation_host_settings: {limits: {streams: 10}}' >"$desk/host_vars/alpha/settings.yml"
   refused_with "check the feeder of beta" "$site --limit alpha -e novation_timeout=1"
@@ -122,8 +135,7 @@ replace_a_key() {
   succeeds "$(block "lost-new-key") $others"
   printed "novation validator propose replace gamma gamma $(saved_key gamma) 192.0.2.12:7470"
   refused_with "Until then, the playbook needs" "$site $others"
-  on alpha
-  runbook lost-propose NAME=gamma "LINE=$(cat "$desk/public-keys/gamma")" >>"$log"
+  vote_on alpha runbook lost-propose NAME=gamma "LINE=$(cat "$desk/public-keys/gamma")"
   approve_on beta spare
   await_four 120 "alpha beta gamma spare /"
 }
@@ -131,10 +143,7 @@ replace_a_key() {
 enlist_a_new_standby() {
   local host key
   key=$(saved_key delta)
-  for host in alpha beta spare; do
-    on "$host"
-    runbook lost-dismiss "KEY=$key" >>"$log"
-  done
+  for host in alpha beta spare; do vote_on "$host" runbook lost-dismiss "KEY=$key"; done
   sed -i '/^    delta:/d; s/^\( *\)spare:.*/&\n\1delta: {ansible_host: 192.0.2.13}/' "$desk/inventory.yml"
   succeeds "$site"
   has_no_note
