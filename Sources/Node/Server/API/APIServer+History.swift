@@ -176,10 +176,10 @@ extension APIServer {
   }
 
   /// Nil if its bytes are pruned or out of reach (PROOF-2). Only `storedReceipt` says whether it executed.
-  func storedTransaction(_ hash: Digest) throws -> Transaction? {
-    guard let place = try host.store.place(of: hash), let block = try host.store.block(at: place.height) else {
-      return nil
-    }
+  func storedTransaction(_ hash: Digest, in view: LedgerView?) throws -> Transaction? {
+    let ledger: any LedgerStore = view ?? host.store
+    guard let place = try ledger.place(of: hash), let block = try ledger.block(at: place.height) else { return nil }
+    let receipts = ReceiptReader(store: ledger, underlyings: info.genesis.market.underlyings)
     return try receipts.bytes(of: hash, in: block).flatMap { try? WireReader.decode(Transaction.self, from: $0) }
   }
 

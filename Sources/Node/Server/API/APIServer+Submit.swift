@@ -48,12 +48,7 @@ extension APIServer {
     var view: LedgerView?
     if input.signatureValid, host.haveBlocksStopped { view = try? await finalLedger() }
     // ANSWER-1: what has executed gets its receipt, however late it comes again.
-    if input.signatureValid, let known = try storedReceipt(input.hash, in: view) {
-      guard let first = known.duplicateOf.flatMap({ Digest(hex: $0) }) else {
-        return try await respond(known, wait: wait)
-      }
-      return try await respond(try await firstReceipt(first, repeatedBy: input) ?? known, wait: wait)
-    }
+    if let known = try await earlierAnswer(to: input, in: view) { return try await respond(known, wait: wait) }
     // An envelope that has joined the queue gets its receipt whether or not it has expired since.
     if let pending = try await pendingEnvelope(input) {
       if wait == .accepted || wait == .queued { return try await conclude(.queued(pending), of: input, wait: wait) }
@@ -77,7 +72,7 @@ extension APIServer {
       // The ledger's time is read before the receipt, so that a transaction without one is in no block up to that time.
       let ledgerTime: Timestamp = try host.store.head()?.timestamp ?? .min
       let isQueued: Bool = try storedEnvelope(input.hash) != nil
-      if input.signatureValid, let known = try storedReceipt(input.hash, in: try? await finalLedger()) {
+      if input.signatureValid, let known = try await earlierAnswer(to: input, in: try? await finalLedger()) {
         return try await respond(known, wait: wait)
       }
       if try await mayExecute(input, after: ledgerTime) || isQueued { throw APIError.unknown(input.hash) }
@@ -133,7 +128,7 @@ extension APIServer {
     case .refused(let refusal): throw APIError(refusal)
     case .unknown:
       // ANSWER-2: it may have reached the ledger between the look there and the submission, or be final above it (ANSWER-4).
-      guard let known = try storedReceipt(input.hash, in: try? await finalLedger()) else {
+      guard let known = try await earlierAnswer(to: input, in: try? await finalLedger()) else {
         throw APIError.unknown(input.hash)
       }
       return try await respond(known, wait: wait)
@@ -193,14 +188,23 @@ extension APIServer {
       hint: "Query that transaction on a node with more history.")
   }
 
+  /// ANSWER-3: the receipt of a transaction that has executed, or of the request that it repeated under the same client ID.
+  private func earlierAnswer(to input: TransactionInput, in view: LedgerView?) async throws -> ReceiptDocument? {
+    guard input.signatureValid, let known = try storedReceipt(input.hash, in: view) else { return nil }
+    guard let first = known.duplicateOf.flatMap({ Digest(hex: $0) }) else { return known }
+    return try await firstReceipt(first, repeatedBy: input, in: view) ?? known
+  }
+
   /// A client id was used before: what the transaction did that used it, if that asked for the same. Nil when it did not, or
   /// is not in the ledger in time.
-  private func firstReceipt(_ hash: Digest, repeatedBy input: TransactionInput) async throws -> ReceiptDocument? {
+  private func firstReceipt(_ hash: Digest, repeatedBy input: TransactionInput, in view: LedgerView? = nil) async throws
+    -> ReceiptDocument?
+  {
     // No two envelopes are alike, and this node cannot read a refused one.
-    guard input.transaction?.envelope == nil, try storedEnvelope(hash) == nil,
-      let known = try await findInLedger(within: 2 * Duration64.second, { try storedReceipt(hash) }),
+    guard input.transaction?.envelope == nil, try storedEnvelope(hash, in: view) == nil,
+      let known = try await findInLedger(within: 2 * Duration64.second, { try storedReceipt(hash, in: view) }),
       known.sealed == nil,
-      try storedTransaction(hash)?.asksTheSame(as: input.transaction) == true
+      try storedTransaction(hash, in: view)?.asksTheSame(as: input.transaction) == true
     else { return nil }
     return known
   }
