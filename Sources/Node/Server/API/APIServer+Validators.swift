@@ -33,8 +33,9 @@ extension APIServer {
       try await read(try ReadOptions(request)) { [host, info, isPublic] replica, point in
         let now = Clock.monotonic
         let own = replica.index.map(Int.init)
-        let members = replica.members
-        let count = members.count
+        let count = replica.members.count
+        // RECONF-2: the state names a new set a moment before the replica joins it. The answer follows the state.
+        let committee = Committee(of: replica.clearing)
         let led = host.recent.led(by: count)
         let votes = host.recent.voted(by: count)
         let traffic = host.traffic
@@ -45,23 +46,33 @@ extension APIServer {
         let seats = ConcentrationReport(of: replica.clearing)
         let disconnected = Self.disconnected(replica, host)
         return ValidatorsDocument(
-          validators: members.enumerated().map { index, validator in
+          validators: replica.clearing.validators.enumerated().map { index, validator in
             let standing = replica.clearing.standing(of: validator.key)
-            let heard = traffic.indices.contains(index) ? traffic[index].heardAt.map { now - $0 } : nil
-            let health = Self.health(isOwn: index == own, isConnected: host.isConnected(index), silence: heard)
-            let share: ShareState = shares?[index] ?? .unknown
+            // What this node has measured is numbered by the replica's committee.
+            let place = replica.committee.keys.firstIndex(of: validator.key)
+            func entry<Value>(in list: [Value]) -> Value? { place.flatMap { $0 < list.count ? list[$0] : nil } }
+            let isOwn = place != nil && place == own
+            let isConnected = place.map { host.isConnected($0) } ?? false
+            let heard: Int64? = entry(in: traffic)?.heardAt.map { now - $0 }
+            let roundTrip: Int64? = entry(in: roundTrips) ?? nil
+            let paths: [Int64?] = place.map { replica.roundTrips(of: $0) } ?? []
+            let health = Self.health(isOwn: isOwn, isConnected: isConnected, silence: heard)
+            let share: ShareState = entry(in: shares ?? []) ?? .unknown
             let wasDealt: Bool? = keys.active.map { $0.publicShare(of: Participant(index) + 1) != nil }
             return .init(
               index: index, name: validator.name, publicKey: validator.key.hex,
               address: SocketAddressText(host: validator.host, port: validator.port).description,
               operatorName: validator.data.operatorName, network: validator.data.network,
               country: validator.data.country, version: validator.data.version,
-              protocolVersion: host.newestVersion(of: index, own: replica.index), state: "active",
-              connected: index == own || host.isConnected(index), health: health.rawValue,
+              protocolVersion: place.flatMap { host.newestVersion(of: $0, own: replica.index) }, state: "active",
+              connected: isOwn || isConnected, health: health.rawValue,
               silentMilliseconds: isPublic ? nil : heard.map(milliseconds),
-              roundTripMilliseconds: roundTrips.indices.contains(index) ? roundTrips[index].map(milliseconds) : nil,
-              pathsMilliseconds: replica.roundTrips(of: index).map { isPublic ? nil : $0.map(milliseconds) },
-              leader: Int(leader) == index, proposed: led.each[index], votes: votes[index],
+              roundTripMilliseconds: roundTrip.map(milliseconds),
+              pathsMilliseconds: committee.keys.map { key in
+                let peer = replica.committee.keys.firstIndex(of: key)
+                return isPublic || paths.isEmpty ? nil : peer.flatMap { paths[$0] }.map(milliseconds)
+              },
+              leader: Int(leader) == place, proposed: entry(in: led.each) ?? 0, votes: entry(in: votes) ?? 0,
               share: share == .unknown ? wasDealt : share == .held, shareState: share.rawValue,
               record: .init(of: validator.key, in: replica.clearing),
               bond: money(standing.bond), jailed: standing.isJailed, jailedThrough: standing.jailedThrough,
@@ -69,12 +80,11 @@ extension APIServer {
               attestationKey: replica.clearing.attestationKey(of: validator.key)?.hex)
           },
           standbys: replica.clearing.standbys.map { .init($0, in: replica.clearing, seats: seats) },
-          epoch: replica.committee.epoch,
+          epoch: committee.epoch,
           changes: ChangeReport(of: replica).documents.map { $0.naming(disconnected: disconnected) },
           neededProtocolVersion: replica.clearing.upgrade?.version ?? replica.clearing.protocolVersion,
           view: replica.consensus.view,
-          quorum: replica.committee.quorum,
-          fastQuorum: replica.committee.fastQuorum, faulty: replica.committee.f, slow: replica.committee.p,
+          quorum: committee.quorum, fastQuorum: committee.fastQuorum, faulty: committee.f, slow: committee.p,
           keys: .init(keys), window: led.of, height: point.height, stateRoot: point.stateRoot,
           consistency: point.consistency, outcomes: Self.outcomes(in: replica.clearing, founders: info.genesis.members),
           concentratedOperators: seats.concentratedOperators)
