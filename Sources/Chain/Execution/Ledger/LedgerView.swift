@@ -42,8 +42,11 @@ public final class LedgerView: LedgerStore {
 
   public func head() throws(StoreError) -> LedgerHead? {
     guard let stored = try base.head() else { return nil }
-    let height = min(ceiling, max(stored.height, added.last?.height ?? 0))
-    return height == stored.height ? stored : try block(at: height).map(LedgerHead.init)
+    if stored.height > ceiling { return try base.block(at: ceiling).map(LedgerHead.init) }
+    guard let last = added.last, last.height > stored.height else { return stored }
+    return LedgerHead(
+      height: last.height, hash: last.hash, timestamp: last.proposal.header.timestamp,
+      stateRoot: last.executed.stateRoot)
   }
 
   public func firstHeight() throws(StoreError) -> Height? { try base.firstHeight() }

@@ -104,4 +104,11 @@ extension LedgerCommit {
     guard !blocks.isEmpty else { return }
     meta[StateUndo.note] = (try? StateUndo(after: self, in: store))?.wireBytes ?? []
   }
+
+  /// Takes that note out again, for a ledger that has no room for it. Returns whether there was one.
+  public mutating func forgoCertifiedState() -> Bool {
+    guard meta[StateUndo.note]?.isEmpty == false else { return false }
+    meta[StateUndo.note] = []
+    return true
+  }
 }

@@ -83,12 +83,15 @@ public final class LedgerWriter: @unchecked Sendable {
   /// A ledger that was full when retention was turned on has to be pruned first; then this returns false.
   private func write(_ commit: LedgerCommit, _ holds: Holds) throws(StoreError) -> Bool {
     let cutOffs = cutOffs(of: commit)
+    var commit = commit
     var steps: Int = 0
     while true {
       do throws(StoreError) {
         try store.commit(commit, cutOffs: cutOffs)
         return steps == 0
       } catch {
+        // PROOF-3: the note needs neighbouring free pages, and a node must not stop for its sake.
+        if error.kind == .full, commit.forgoCertifiedState() { continue }
         ageDue = 0
         steps += 1
         guard error.kind == .full, steps <= 64, try prune(holds, ageSteps: .max) else { throw error }
