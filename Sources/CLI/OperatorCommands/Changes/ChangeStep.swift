@@ -217,11 +217,13 @@ struct ChangeStep {
 
   /// Sends a proposal or an approval, and then follows the change or says what it needs next.
   func vote(wait: Bool) async throws {
-    if refusal?.isTooLate == true, try await reportsLateApproval(wait: wait) { return }
+    // The chain does not refuse every repeated proposal: that of an address would make a change without effect.
+    if approved == nil || refusal?.isTooLate == true, try await reportsLateApproval(wait: wait) { return }
     let sender = try await open()
     let submission = try await sender.submit([action])
     // Other operators' approvals may have come since the node was asked.
-    let isOvertaken = submission.rejection == .changeClosed || submission.rejection == .unknownChange
+    let isClosed = submission.rejection == .changeClosed || submission.rejection == .unknownChange
+    let isOvertaken = approved == nil ? submission.rejection != nil : isClosed
     if isOvertaken, try await reportsLateApproval(wait: wait) { return }
     let merged: Merge? =
       submission.failure == nil && submission.rejection == nil ? await mergeDuplicate(by: sender) : nil
@@ -244,9 +246,18 @@ struct ChangeStep {
   }
 
   private func reportsLateApproval(wait: Bool) async throws -> Bool {
-    guard let approved, let late = try await LateApproval(of: approved, signing: signing) else { return false }
+    guard let id = await votedChange(), let late = try await LateApproval(of: id, signing: signing) else {
+      return false
+    }
     try await late.report(wait: wait, signing: signing)
     return true
+  }
+
+  /// The change that this step approves, or the one in force that asked for the same as this proposal.
+  private func votedChange() async -> ChangeID? {
+    if let approved { return approved }
+    guard let change, change.isOfCommittee, let document = try? await signing.validators() else { return nil }
+    return await RecentChanges(document, signing: signing).id(repeatedBy: change)
   }
 
   /// The change that came first, this operator's equal one, and how far the vote has moved between them.

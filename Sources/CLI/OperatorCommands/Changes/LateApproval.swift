@@ -36,6 +36,7 @@ struct LateApproval {
     let summary = printable(entry.text("summary"))
     if hasQuorum {
       signing.next("Change \(id) is already approved, and needs no further vote: \(summary).")
+      if !wait, entry.text("state") == "inForce" { signing.next("It is in force since block \(entry.height).") }
     } else {
       signing.next("You have already approved change \(id): \(summary).")
       if !wait { signing.next("It waits for \(printable(entry.text("waitsFor"))).") }

@@ -60,6 +60,19 @@ struct ProposalOptions: ParsableArguments {
     return key
   }
 
+  /// Like `key(of:in:)`, but also finds a key that a recent vote has taken out, so that a repeated command is recognised. The node
+  /// refuses any other change about that key.
+  func keyOfLeaver(_ choice: String, in document: JSONValue) async throws -> PublicKey {
+    do {
+      return try key(of: choice, in: document)
+    } catch {
+      guard !dryRun, let former = await RecentChanges(document, signing: signing).formerKey(named: choice) else {
+        throw error
+      }
+      return former
+    }
+  }
+
   /// - Parameter needsNode: only where a new validator's node is there and follows.
   func propose(_ change: ValidatorChange, _ document: JSONValue, needsNode: Bool = false) async throws {
     var step = try await ChangeStep.proposal(of: change, in: Roster(document), signing: signing, withImpact: dryRun)

@@ -30,7 +30,7 @@ extension ValidatorCommand {
         throw CommandFailure(.failed, "refused: \(reason)", hint: "nothing was sent")
       }
       for warning in objections.warnings { Terminal.warn(warning) }
-      try await signing.send { _ in [.standby(.nominate(new))] }
+      guard try await StandbyVote(step: .nominate(new), signing: signing).send() else { return }
       signing.next(
         """
         The candidate becomes a standby once a quorum has submitted identical nominations; see `novation \
@@ -62,7 +62,7 @@ extension ValidatorCommand {
 
     func run() async throws {
       let key = try PublicKey(argument: publicKey)
-      try await signing.send { _ in [.standby(.dismiss(key))] }
+      try await StandbyVote(step: .dismiss(key), signing: signing).send()
     }
   }
 
@@ -78,7 +78,7 @@ extension ValidatorCommand {
     func run() async throws {
       try signing.submit.socket.requireSocket()
       try await Progress.awaitingNode("rejoin", waitForNode)
-      try await signing.send { _ in [.standby(.rejoin)] }
+      try await StandbyVote(step: .rejoin, signing: signing).send()
       for concern in await concerns() { Terminal.warn(concern) }
       signing.next("The node will fill the next vacancy; see `novation validator status`.")
     }

@@ -16,7 +16,8 @@ extension ValidatorCommand {
       abstract:
         "Propose a change of the validators, the protocol or the market, with a validator's voting key.",
       discussion: """
-        If an equal change is pending, this approves that one. So every operator may run the same command.
+        If an equal change is pending, this approves that one. If an equal change of the validators has just taken \
+        effect, it sends nothing. So every operator may run the same command.
 
           novation validator propose replace frankfurt1 LINE --key identity.key --wait
           novation validator propose add frankfurt2 PUBLICKEY 10.0.0.7:7001 --key identity.key
@@ -64,8 +65,8 @@ extension ValidatorCommand {
       func run() async throws {
         let new = try newcomer.validator()
         let document = try await options.validators()
-        try await options.propose(
-          .replace(options.key(of: validator, in: document), by: new), document, needsNode: !unseen)
+        let former = try await options.keyOfLeaver(validator, in: document)
+        try await options.propose(.replace(former, by: new), document, needsNode: !unseen)
       }
     }
 
@@ -81,7 +82,8 @@ extension ValidatorCommand {
 
       func run() async throws {
         let document = try await options.validators()
-        try await options.propose(.remove(options.key(of: validator, in: document)), document)
+        let former = try await options.keyOfLeaver(validator, in: document)
+        try await options.propose(.remove(former), document)
       }
     }
 
@@ -98,7 +100,7 @@ extension ValidatorCommand {
 
       func run() async throws {
         let document = try await options.validators()
-        let former = try options.key(of: validator, in: document)
+        let former = try await options.keyOfLeaver(validator, in: document)
         try await options.propose(rotation.change(of: former, in: Roster(document)), document)
       }
     }

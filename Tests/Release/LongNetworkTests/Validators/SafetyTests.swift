@@ -91,12 +91,70 @@ extension NetworkTests {
       }
       #expect(network.members == [0, 1, 2, 5])
 
+      // The change is in force, and the set no longer has the name. The second form is that of a newcomer who took the old name.
+      for words in [proposal, ["propose", "replace", "node5"] + parts] {
+        let late = try network.vote(words + ["--wait"], by: 0).json
+        #expect(late["status"].text == "alreadyApproved" && late["changeId"].integer == 1, "\(late.rendered)")
+        #expect(late["outcome"]["state"].text == "inForce", "\(late.rendered)")
+      }
+      for words in [["propose", "remove", "node33"], ["propose", "replace", "node3"] + network.candidate(4)] {
+        let other = vote(words, by: 0, in: devnet)
+        #expect(other.code == 1, other.summary)
+      }
+
       // Proposals that cross on their way end in one change too.
       let crossing = (0..<3).map { node in
         Thread.detached { [self] in vote(["propose", "data", "node0", "--country", "FI"], by: node, in: devnet) }
       }
       #expect(crossing.map { $0().code } == [0, 0, 0])
       #expect(Moment.wait { network.validators()["validators"][0]["country"].text == "FI" }, devnet.logs())
+      let again = try network.vote(["propose", "data", "node0", "--country", "FI"], by: 5).json
+      #expect(again["status"].text == "alreadyApproved", "\(again.rendered)")
+      #expect(network.validators()["changes"].list.isEmpty)
+
+      try expectRepetitionsOfStandbyVotes(in: network)
+      try expectRepetitionsOfChanges(in: network)
+    }
+
+    /// The validators are node0, node1, node2 and node5.
+    private func expectRepetitionsOfStandbyVotes(in network: ChangingNetwork) throws {
+      func status(_ words: [String], by node: Int) throws -> String {
+        try network.vote(words, by: node).json["status"].text
+      }
+      let nomination = ["nominate"] + network.candidate(4)
+      let dismissal = ["dismiss", network.candidate(4)[1]]
+      let nominations = try [0, 0, 1, 2, 5].map { try status(nomination, by: $0) }
+      #expect(nominations == ["final", "alreadyDone", "final", "final", "alreadyDone"])
+      #expect(vote(nomination + ["--operator", "Other"], by: 5, in: network.devnet).code == 1)
+      // The standby's node may have declared itself ready first.
+      try network.vote(["rejoin"], by: 4)
+      #expect(try status(["rejoin"], by: 4) == "alreadyDone")
+      let dismissals = try [0, 0, 1, 2].map { try status(dismissal, by: $0) }
+      #expect(dismissals == ["final", "alreadyDone", "final", "final"])
+      // The chain keeps no record of a dismissed standby.
+      #expect(vote(dismissal, by: 5, in: network.devnet).code == 1)
+    }
+
+    /// Adds node4 to the same four, and removes it again.
+    private func expectRepetitionsOfChanges(in network: ChangingNetwork) throws {
+      func enact(_ words: [String], by voters: [Int]) throws -> Int {
+        var id = 0
+        for node in voters { id = try network.vote(words, by: node).json["changeId"].integer }
+        let outcome = try network.outcome(of: id)
+        try #require(outcome["state"].text == "inForce", "\(outcome.rendered)")
+        return id
+      }
+      func expectRepetition(_ words: [String], by node: Int, of id: Int) throws {
+        let late = try network.vote(words, by: node).json
+        #expect(late["status"].text == "alreadyApproved" && late["changeId"].integer == id, "\(late.rendered)")
+      }
+      let addition = ["propose", "add"] + network.candidate(4)
+      let added = try enact(addition, by: [0, 1, 2])
+      try expectRepetition(addition, by: 5, of: added)
+      let removal = ["propose", "remove", "node4"]
+      let removed = try enact(removal, by: [0, 1, 2, 5])
+      try expectRepetition(removal, by: 0, of: removed)
+      try expectRepetition(["retire"], by: 4, of: removed)
       #expect(network.validators()["changes"].list.isEmpty)
     }
 
@@ -166,6 +224,8 @@ extension NetworkTests {
 
       try network.decide(["address", "node3", moved])
       #expect(Moment.wait { warning(3) == nil }, devnet.logs())
+      let again = try network.vote(["propose", "address", "node3", moved], by: 3)
+      #expect(again.json["status"].text == "alreadyApproved", again.summary)
     }
   }
 }
