@@ -12,6 +12,8 @@ struct Roster {
     let attestationKey: PublicKey?
     /// The newest protocol version that its node runs, if that is known.
     let newestVersion: Int64?
+    /// How the asked node sees a validator: self, good, silent or disconnected. Empty for a standby.
+    let health: String
 
     fileprivate init?(_ entry: JSONValue) {
       guard let key = PublicKey(hex: entry.text("publicKey")) else { return nil }
@@ -23,6 +25,7 @@ struct Roster {
       operatorKey = PublicKey(hex: entry.text("operatorKey"))
       attestationKey = PublicKey(hex: entry.text("attestationKey"))
       newestVersion = entry["protocolVersion"]?.integer
+      health = entry.text("health")
     }
 
     var name: String { printable(validator.name) }

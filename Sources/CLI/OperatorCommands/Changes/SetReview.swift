@@ -22,6 +22,7 @@ struct SetReview {
     // A change that does not fit yet may follow another one, and the chain decides that.
     guard after.take(change) == nil else { return found }
     guard after != roster.validators else { return found + .warning("this changes nothing") }
+    if case .address(let key, _, _) = change { found = found + stall(whileMoving: key) }
     return found + concentration(in: after)
   }
 
@@ -124,6 +125,21 @@ struct SetReview {
   }
 
   // MARK: The resulting set
+
+  /// A move restarts a node but keeps its seat, so the node's safety check has no verdict on it (GUARD-2). An observer need not be
+  /// connected to every validator, and therefore cannot tell.
+  private func stall(whileMoving key: PublicKey) -> Objections {
+    guard roster.seated.contains(where: { $0.health == "self" }), let moved = roster.member(key) else {
+      return Objections()
+    }
+    let others = roster.seated.filter { $0.validator.key != key && ["self", "good"].contains($0.health) }
+    guard others.count < roster.quorum else { return Objections() }
+    return .warning(
+      """
+      the set has no validator to spare, so the chain stalls while \(moved.name) restarts or cannot be reached at its \
+      new address
+      """)
+  }
 
   /// HEAL-2 binds only the rules, so a quorum may decide this.
   private func concentration(in after: [Validator]) -> Objections {

@@ -108,7 +108,10 @@ extension ValidatorCommand {
     struct Address: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
         commandName: "address", abstract: "Change a validator's address.",
-        discussion: "Its node should listen there first, because the change applies with its last approval.")
+        discussion: """
+          The change applies with its last approval. Restart the node at the new address before or after that, and \
+          move one validator at a time. In between, others cannot dial it, but it dials them.
+          """)
       @Argument(help: "Name, index or public key.", transform: IDArgument.read) var validator: String
       @Argument(help: "Address at which peers reach the validator: HOST:PORT.") var address: AddressArgument
       @OptionGroup var options: ProposalOptions
