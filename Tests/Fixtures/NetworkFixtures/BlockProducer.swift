@@ -35,12 +35,14 @@ struct BlockProducer {
     }
   }
 
-  func transfer() -> [UInt8] {
+  func transfer() -> [UInt8] { signed([.transfer(to: payee, amount: 1)], by: payer) }
+
+  func signed(_ actions: [Action], by key: SigningKey) -> [UInt8] {
     let now: Timestamp = Timestamp(Date().timeIntervalSince1970 * 1e9) + clockAhead
     var transaction: Transaction = Transaction(
-      chain: chain, signer: payer.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
-      expiry: now + 60 * Duration64.second, actions: [.transfer(to: payee, amount: 1)])
-    transaction.signature = payer.sign(transaction.signingBytes)
+      chain: chain, signer: key.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
+      expiry: now + 60 * Duration64.second, actions: actions)
+    transaction.signature = key.sign(transaction.signingBytes)
     return transaction.wireBytes
   }
 }

@@ -1,5 +1,6 @@
 // Two of four validators are lost under load. The survivors find, prove and export what came before (ANSWER-4, PROOF-3, RESUME-11).
 
+import Clearing
 import Consensus
 import Foundation
 import Glibc
@@ -15,10 +16,13 @@ import Wire
 
 extension NetworkTests {
   @Suite(.serialized) struct HaltedNetworkTests {
+    /// One transaction that requests a withdrawal and revokes a delegated key.
     private struct Payment {
       let bytes: [UInt8]
       let hash: String
       let height: Int
+      let withdrawal: String
+      let revokedKey: String
     }
 
     private static let type: String = "application/octet-stream"
@@ -83,6 +87,11 @@ extension NetworkTests {
       for result in exports { try #require(result.code == 0, result.summary) }
       #expect(exports[0].json["height"].integer >= payment.height && exports[0].json["votes"].integer == 0)
       #expect(exports[0].json["stateRoot"] == exports[1].json["stateRoot"])
+      for result in exports {
+        #expect(subjects("openWithdrawals", in: result).contains(payment.withdrawal), result.summary)
+        #expect(!subjects("delegatedKeys", in: result).contains(payment.revokedKey), result.summary)
+        #expect(!subjects("undecided", in: result).contains(payment.hash), result.summary)
+      }
       let verified = devnet.run([
         "verify", devnet.home(0) + "/state", "--chain", devnet.chain, "--config", configuration(1),
       ])
@@ -103,6 +112,14 @@ extension NetworkTests {
       ])
       #expect(undecided.code == 0 && undecided.error.contains("may never have become final"), undecided.summary)
       #expect(!verified.error.contains("may never have become final"), verified.summary)
+
+      // A node that never saw the payment become final cannot keep it, and lists it instead.
+      let unsure: Program.Result = export(0, to: "unsure")
+      #expect(unsure.code == 0 && unsure.json["height"].integer < payment.height, unsure.summary)
+      #expect(subjects("undecided", in: unsure).contains(payment.hash), unsure.summary)
+      #expect(!subjects("openWithdrawals", in: unsure).contains(payment.withdrawal), unsure.summary)
+      #expect(subjects("delegatedKeys", in: unsure).contains(payment.revokedKey), unsure.summary)
+      #expect(subjects("dropped", in: unsure).contains(payment.revokedKey), unsure.summary)
     }
 
     @Test func clock4_allNodesExportTheSameEarlierState() throws {
@@ -124,9 +141,14 @@ extension NetworkTests {
 
     private func configuration(_ node: Int) -> String { devnet.home(node) + "/novation.toml" }
 
-    private func export(_ node: Int, _ options: [String] = []) -> Program.Result {
-      devnet.run(
-        ["export-state", "--config", configuration(node), "--out", devnet.home(node) + "/state", "--json"] + options)
+    private func export(_ node: Int, _ options: [String] = [], to name: String = "state") -> Program.Result {
+      let path: String = devnet.home(node) + "/" + name
+      return devnet.run(["export-state", "--config", configuration(node), "--out", path, "--json"] + options)
+    }
+
+    /// What one list of an export's report is about.
+    private func subjects(_ list: String, in export: Program.Result) -> [String] {
+      export.json["resumption"][list].list.map { $0["subject"].text }
     }
 
     /// Takes the certificates out of a stopped node's journal, as if it had crashed before it wrote them.
@@ -148,16 +170,28 @@ extension NetworkTests {
     private func haltAboveTheLedger() throws -> Payment {
       let producer = try BlockProducer(directory: devnet.directory)
       let (api, paused) = (devnet.api(0), [2, 3].compactMap { devnet.pid($0) })
+      // Each attempt leaves an open withdrawal, of which an owner may have 16.
+      let owners: [SigningKey] = try ["bob", "maker1", "maker2", "alice"].map {
+        try SigningKey.read(devnet.keyPath($0))
+      }
       var halted: Payment?
       for attempt in 0..<60 where halted == nil {
+        let owner: SigningKey = owners[attempt % owners.count]
+        let key: PublicKey = SigningKey.generate().publicKey
+        let delegation = Delegation(key: key, scope: .cancel, until: Height(api.height + 10_000))
+        let granted = api.post("/v1/transactions", type: Self.type, producer.signed([.delegate(delegation)], by: owner))
+        try #require(granted.json["status"].text == "final", granted.summary)
         try #require(producer.reaches(api.height + 20 + attempt % 7), devnet.logs())
-        let bytes = producer.transfer()
+        let bytes = producer.signed([.withdraw(amount: 100_000_000, destination: [0x42]), .revoke(key)], by: owner)
         let receipt = api.post("/v1/transactions", type: Self.type, bytes).json
         for pid in paused { kill(pid, SIGSTOP) }
         usleep(700_000)
+        #expect(receipt["status"].text == "final", "\(receipt.rendered)")
         let (status, height) = (api.status, receipt["height"].integer)
         if status["storedHeight"].integer < height, status["certifiedHeight"].integer < status["storedHeight"].integer {
-          halted = Payment(bytes: bytes, hash: receipt["transaction"].text, height: height)
+          halted = Payment(
+            bytes: bytes, hash: receipt["transaction"].text, height: height,
+            withdrawal: String(receipt["withdrawals"][0].integer), revokedKey: key.hex)
         } else {
           for pid in paused { kill(pid, SIGCONT) }
         }

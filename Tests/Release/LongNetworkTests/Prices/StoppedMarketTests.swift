@@ -28,6 +28,10 @@ extension NetworkTests {
       try submit(#"{"type": "list", "instruments": [{"instrument": "\#(future)", "tick": "1", "lot": "0.001"}]}"#)
       try expect("BTC is disputed: the validators have disagreed", feeding: [97_000, 99_000, 101_000, 103_000])
       try expectOpen()
+      // GUARD-3: this is no test network, so the missing standby gets a warning of its own.
+      #expect(
+        Moment.wait { feed(Self.agreed) && show("status").output.contains("warning: no standby is ready") },
+        show("status").summary)
       try submit(#"{"type": "setState", "instrument": "\#(future)", "state": "halted"}"#)
       try expect("BTC is halted: the listing authority", feeding: Self.agreed)
       try submit(#"{"type": "setState", "instrument": "\#(future)", "state": "open"}"#)

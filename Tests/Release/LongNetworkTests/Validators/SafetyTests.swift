@@ -167,7 +167,9 @@ extension NetworkTests {
       #expect(
         healing()["warning"].text.hasPrefix("no standby is ready")
           && devnet.api(0).metric("novation_standbys_ready") == 0)
-      #expect(devnet.run(["status", "--socket", devnet.socket(0)]).output.contains(/standbys +none ready/))
+      let screen = devnet.run(["status", "--socket", devnet.socket(0)])
+      #expect(screen.output.contains(/standbys +none ready/), screen.summary)
+      #expect(!screen.output.contains("warning: no standby"), screen.summary)
       // HEAL-2 then lets the standby take only the seat of node0.
       #expect(try network.outcome(of: network.decide(["data", "node0", "--operator", "A"]))["state"].text == "inForce")
       for node in 0..<3 { try network.vote(["nominate"] + network.candidate(4) + ["--operator", "A"], by: node) }
