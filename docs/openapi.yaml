@@ -2196,7 +2196,7 @@ components:
       name: proof
       in: query
       required: false
-      description: "Add a proof for every record in the response, or the certificate for a block or transaction. The request waits until it is available."
+      description: "Add a proof for every record in the response, or the certificate for a block or transaction. The request waits until it is available. After a halt, a local or causal read proves records in the last certified state, whose height the answer gives."
       schema:
         type: string
         enum: ["true", "false", "1", "0"]
@@ -2310,7 +2310,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
     Unavailable:
-      description: "The node cannot reach a quorum (noQuorum), is below atLeast (tooOld), has no certificate yet (notCertified), did not learn the outcome in time (unknown), is not a validator (noLane), is not ready (notReady), or is stopping."
+      description: "The node cannot reach a quorum (noQuorum), is below atLeast or is still recovering the blocks in its journal after a restart (tooOld), has no certificate yet (notCertified), did not learn the outcome in time (unknown), is not a validator (noLane), is not ready (notReady), or is stopping."
       content:
         application/json:
           schema:

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs or upgrades Novation from the unpacked tarball that holds this script, on any Linux host with systemd.
+# Installs or upgrades Novation from the unpacked tarball that holds this script, on any Linux host with systemd 250 or newer.
 #
 #   sudo ./install.sh
 #
