@@ -134,11 +134,7 @@ struct SetReview {
     }
     let others = roster.seated.filter { $0.validator.key != key && ["self", "good"].contains($0.health) }
     guard others.count < roster.quorum else { return Objections() }
-    return .warning(
-      """
-      the set has no validator to spare, so the chain stalls while \(moved.name) restarts or cannot be reached at its \
-      new address
-      """)
+    return .warning("the set has no validator to spare, so the chain stalls while \(moved.name) restarts")
   }
 
   /// HEAL-2 binds only the rules, so a quorum may decide this.

@@ -218,8 +218,8 @@ extension NetworkTests {
       func warning(_ node: Int) -> String? { devnet.api(node).warnings.first { $0.contains("published port") } }
       try #require(devnet.signal(SIGTERM, 3))
       func warnsOfStall(moving name: String) -> Bool {
-        vote(["propose", "address", name, moved, "--dry-run"], by: 0, in: devnet).error.contains(
-          "no validator to spare")
+        let rehearsal = vote(["propose", "address", name, moved, "--dry-run"], by: 0, in: devnet)
+        return rehearsal.error.contains("no validator to spare")
       }
       #expect(Moment.wait { warnsOfStall(moving: "node2") && !warnsOfStall(moving: "node3") }, devnet.logs())
       try devnet.configure(3, "listen = \"\(network.candidate(3)[2])\"", "listen = \"\(moved)\"")
