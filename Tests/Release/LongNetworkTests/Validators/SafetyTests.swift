@@ -91,12 +91,70 @@ extension NetworkTests {
       }
       #expect(network.members == [0, 1, 2, 5])
 
+      // The change is in force, and the set no longer has the name. The second form is that of a newcomer who took the old name.
+      for words in [proposal, ["propose", "replace", "node5"] + parts] {
+        let late = try network.vote(words + ["--wait"], by: 0).json
+        #expect(late["status"].text == "alreadyApproved" && late["changeId"].integer == 1, "\(late.rendered)")
+        #expect(late["outcome"]["state"].text == "inForce", "\(late.rendered)")
+      }
+      for words in [["propose", "remove", "node33"], ["propose", "replace", "node3"] + network.candidate(4)] {
+        let other = vote(words, by: 0, in: devnet)
+        #expect(other.code == 1, other.summary)
+      }
+
       // Proposals that cross on their way end in one change too.
       let crossing = (0..<3).map { node in
         Thread.detached { [self] in vote(["propose", "data", "node0", "--country", "FI"], by: node, in: devnet) }
       }
       #expect(crossing.map { $0().code } == [0, 0, 0])
       #expect(Moment.wait { network.validators()["validators"][0]["country"].text == "FI" }, devnet.logs())
+      let again = try network.vote(["propose", "data", "node0", "--country", "FI"], by: 5).json
+      #expect(again["status"].text == "alreadyApproved", "\(again.rendered)")
+      #expect(network.validators()["changes"].list.isEmpty)
+
+      try expectRepetitionsOfStandbyVotes(in: network)
+      try expectRepetitionsOfChanges(in: network)
+    }
+
+    /// The validators are node0, node1, node2 and node5.
+    private func expectRepetitionsOfStandbyVotes(in network: ChangingNetwork) throws {
+      func status(_ words: [String], by node: Int) throws -> String {
+        try network.vote(words, by: node).json["status"].text
+      }
+      let nomination = ["nominate"] + network.candidate(4)
+      let dismissal = ["dismiss", network.candidate(4)[1]]
+      let nominations = try [0, 0, 1, 2, 5].map { try status(nomination, by: $0) }
+      #expect(nominations == ["final", "alreadyDone", "final", "final", "alreadyDone"])
+      #expect(vote(nomination + ["--operator", "Other"], by: 5, in: network.devnet).code == 1)
+      // The standby's node may have declared itself ready first.
+      try network.vote(["rejoin"], by: 4)
+      #expect(try status(["rejoin"], by: 4) == "alreadyDone")
+      let dismissals = try [0, 0, 1, 2].map { try status(dismissal, by: $0) }
+      #expect(dismissals == ["final", "alreadyDone", "final", "final"])
+      // The chain keeps no record of a dismissed standby.
+      #expect(vote(dismissal, by: 5, in: network.devnet).code == 1)
+    }
+
+    /// Adds node4 to the same four, and removes it again.
+    private func expectRepetitionsOfChanges(in network: ChangingNetwork) throws {
+      func enact(_ words: [String], by voters: [Int]) throws -> Int {
+        var id = 0
+        for node in voters { id = try network.vote(words, by: node).json["changeId"].integer }
+        let outcome = try network.outcome(of: id)
+        try #require(outcome["state"].text == "inForce", "\(outcome.rendered)")
+        return id
+      }
+      func expectRepetition(_ words: [String], by node: Int, of id: Int) throws {
+        let late = try network.vote(words, by: node).json
+        #expect(late["status"].text == "alreadyApproved" && late["changeId"].integer == id, "\(late.rendered)")
+      }
+      let addition = ["propose", "add"] + network.candidate(4)
+      let added = try enact(addition, by: [0, 1, 2])
+      try expectRepetition(addition, by: 5, of: added)
+      let removal = ["propose", "remove", "node4"]
+      let removed = try enact(removal, by: [0, 1, 2, 5])
+      try expectRepetition(removal, by: 0, of: removed)
+      try expectRepetition(["retire"], by: 4, of: removed)
       #expect(network.validators()["changes"].list.isEmpty)
     }
 
@@ -109,7 +167,9 @@ extension NetworkTests {
       #expect(
         healing()["warning"].text.hasPrefix("no standby is ready")
           && devnet.api(0).metric("novation_standbys_ready") == 0)
-      #expect(devnet.run(["status", "--socket", devnet.socket(0)]).output.contains(/standbys +none ready/))
+      let screen = devnet.run(["status", "--socket", devnet.socket(0)])
+      #expect(screen.output.contains(/standbys +none ready/), screen.summary)
+      #expect(!screen.output.contains("warning: no standby"), screen.summary)
       // HEAL-2 then lets the standby take only the seat of node0.
       #expect(try network.outcome(of: network.decide(["data", "node0", "--operator", "A"]))["state"].text == "inForce")
       for node in 0..<3 { try network.vote(["nominate"] + network.candidate(4) + ["--operator", "A"], by: node) }
@@ -157,6 +217,11 @@ extension NetworkTests {
       let moved = "127.0.0.1:\(Socket.freePort())"
       func warning(_ node: Int) -> String? { devnet.api(node).warnings.first { $0.contains("published port") } }
       try #require(devnet.signal(SIGTERM, 3))
+      func warnsOfStall(moving name: String) -> Bool {
+        let rehearsal = vote(["propose", "address", name, moved, "--dry-run"], by: 0, in: devnet)
+        return rehearsal.error.contains("no validator to spare")
+      }
+      #expect(Moment.wait { warnsOfStall(moving: "node2") && !warnsOfStall(moving: "node3") }, devnet.logs())
       try devnet.configure(3, "listen = \"\(network.candidate(3)[2])\"", "listen = \"\(moved)\"")
       try network.restart(3)
       #expect(Moment.wait { warning(3)?.contains("propose address node3 \(moved)") == true }, devnet.logs())
@@ -166,6 +231,8 @@ extension NetworkTests {
 
       try network.decide(["address", "node3", moved])
       #expect(Moment.wait { warning(3) == nil }, devnet.logs())
+      let again = try network.vote(["propose", "address", "node3", moved], by: 3)
+      #expect(again.json["status"].text == "alreadyApproved", again.summary)
     }
   }
 }
