@@ -48,6 +48,9 @@ final class ChangeStage: ScriptedRun {
 
   var members: [Validator] { front.process?.replica.members ?? [] }
 
+  /// The set as the state has it. Unlike `members`, it also shows changes that make no new committee.
+  var validators: Set<Validator> { Set(front.process?.replica.clearing.validators ?? []) }
+
   /// The honest members that are up.
   var voters: [SimulatedHost] { simulation.honest.filter { $0.process?.replica.index != nil } }
 
@@ -67,17 +70,17 @@ final class ChangeStage: ScriptedRun {
 
   // MARK: Voting
 
+  /// The number that the next change gets, whether a validator proposes it or a rule decides it.
+  var nextChange: ChangeID { front.process?.replica.clearing.statistics.nextChange ?? 0 }
+
   /// Proposes the changes, and has all voters approve each in one transaction, so that all are approved in the same block. Returns
   /// their numbers as soon as the approvals are sent.
   @discardableResult func decide(_ changes: ValidatorChange...) throws -> [ChangeID] {
     let proposer = voters[0]
-    let first = front.process?.replica.clearing.statistics.nextChange ?? 0
+    let first = nextChange
     let ids = changes.indices.map { first + ChangeID($0) }
     simulation.submit(simulation.transaction(by: proposer.signer, changes.map(Action.proposeChange)), to: proposer)
-    try reach("the changes are proposed") {
-
-      front.process?.replica.clearing.statistics.nextChange == first + ChangeID(changes.count)
-    }
+    try reach("the changes are proposed") { nextChange == first + ChangeID(changes.count) }
     for voter in voters.dropFirst() {
       simulation.submit(simulation.transaction(by: voter.signer, ids.map(Action.approveChange)), to: voter)
     }
@@ -119,6 +122,18 @@ final class ChangeStage: ScriptedRun {
     }
     try awaitFollowers(of: id)
     return end
+  }
+
+  /// Waits until the change has left the queue of every node that is up. Before version 5, no outcome marks its end.
+  func awaitDeparture(of id: ChangeID) throws {
+    try reach("a change ends", seconds: 300) {
+      simulation.honest.allSatisfy { host in
+        guard let clearing = host.process?.replica.clearing else { return true }
+        return clearing.statistics.nextChange > id && !clearing.changes.contains(where: { $0.id == id })
+      }
+    }
+    // The block that ended it may not be final yet.
+    try hurry(until: simulation.checker.height + 8)
   }
 
   private func awaitFollowers(of id: ChangeID) throws {
