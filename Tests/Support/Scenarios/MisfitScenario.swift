@@ -1,5 +1,5 @@
-// Every change that makes a new set, combined with every fault of one of its members (CHANGE-8 to CHANGE-10 and RECONF-7). In each
-// case the chain has to go on: with the new set if that can vote, and otherwise with the old one.
+// Every change of the validators, combined with every fault of a member of the old or the new set (CHANGE-8 to CHANGE-10, H10 and
+// RECONF-7). In each case the chain has to go on: with the new set if that can vote, and otherwise with the old one.
 
 import Clearing
 import Governance
@@ -8,13 +8,24 @@ import Replica
 public import Simulator
 
 public struct MisfitScenario: Hashable, Sendable {
-  public enum Change: CaseIterable, Sendable { case add, replace, rotate, remove }
-  public enum Victim: CaseIterable, Sendable { case newcomer, stayer }
+  public enum Change: CaseIterable, Sendable {
+    case add, replace, rotate, rotateAndMove, move, remove
+    /// A member dies, and a rule gives its seat to the standby.
+    case heal
+  }
+
+  public enum Victim: CaseIterable, Sendable {
+    case newcomer, stayer
+    /// The member that gives up its seat, its key or its address.
+    case leaver
+  }
+
+  private static let curedMachineJoins: String = "CHANGE-8: a machine that is cured joins"
 
   let change: Change
   let misfit: Misfit
   let victim: Victim
-  /// Whether another member that stays is dead, so that the new set has no quorum without the victim.
+  /// Whether another member that stays is dead, so that the new set needs all its other members for a quorum.
   let isNeeded: Bool
   let version: ProtocolVersion
 
@@ -29,8 +40,10 @@ public struct MisfitScenario: Hashable, Sendable {
     self.version = version
   }
 
-  /// Under the newest version, and under version 5, which has the same protection without the reasons.
-  public static let all: [MisfitScenario] = [newestProtocolVersion, 5].flatMap { version in
+  /// Version 5 has the same protection without the reasons. Version 4 changes the set once an epoch, and keeps no outcomes.
+  private static let versions: [ProtocolVersion] = [newestProtocolVersion, 5, 4]
+
+  public static let all: [MisfitScenario] = versions.flatMap { version in
     Change.allCases.flatMap { change in
       Misfit.allCases.flatMap { misfit in
         Victim.allCases.flatMap { victim in
@@ -41,7 +54,8 @@ public struct MisfitScenario: Hashable, Sendable {
   }
   .filter(\.isPossible)
 
-  /// One case for each fault and each change, in which the chain would halt if the new set took over regardless.
+  /// Covers each change that makes a new set, each victim and each version. In the cases that need the victim, the chain would halt
+  /// if the new set took over regardless.
   public static let sample: [MisfitScenario] = [
     MisfitScenario(.add, .wiped, .newcomer, isNeeded: true),
     MisfitScenario(.replace, .wiped, .newcomer, isNeeded: true, version: 5),
@@ -50,34 +64,54 @@ public struct MisfitScenario: Hashable, Sendable {
     MisfitScenario(.rotate, .firewalled, .newcomer, isNeeded: true),
     MisfitScenario(.add, .outdated, .newcomer, isNeeded: true),
     MisfitScenario(.remove, .clockBehind, .stayer, isNeeded: true),
+    MisfitScenario(.rotateAndMove, .dead, .newcomer, isNeeded: true),
+    MisfitScenario(.heal, .observerRole, .newcomer, isNeeded: false),
+    MisfitScenario(.replace, .firewalled, .leaver, isNeeded: false),
+    MisfitScenario(.add, .clockBehind, .newcomer, isNeeded: true, version: 4),
   ]
 
-  /// A removal has no newcomer. A validator that is configured as an observer does not start, and so is dead. Four validators
-  /// make no blocks with two faults, so only the six of a removal can need a faulty member that stays.
+  private var rules: ProtocolRules { ProtocolRules(version: version) }
+
+  /// A validator that is configured as an observer does not start, and so is dead. Four validators make no blocks with two faults.
+  /// So only the six of a removal can bear a faulty member beside a dead one, and healing has its one fault in the dead leaver.
   private var isPossible: Bool {
-    switch victim {
-    case .newcomer: change != .remove
-    case .stayer: misfit != .observerRole && (change == .remove || !isNeeded)
-    }
+    // CHANGE-1 came with version 5.
+    if change == .replace || change == .rotateAndMove, !rules.changesValidatorsPromptly { return false }
+    if change == .heal { return victim == .newcomer && !isNeeded }
+    if victim == .newcomer { return change != .remove && change != .move }
+    if victim == .leaver, change == .add { return false }
+    return misfit != .observerRole && (change == .remove || !isNeeded)
   }
 
-  // The last validator leaves, unless the change is an addition. Six validators have the same quorum as five.
+  // The last validator leaves or moves, unless the change is an addition. Six validators have the same quorum as five.
   private var validators: Int { change == .remove ? 6 : 4 }
   private var leaver: Int { validators - 1 }
   private var casualty: Int { validators - 2 }
   private var newcomer: Int { validators }
-  private var afflicted: Int { victim == .newcomer ? newcomer : 1 }
+
+  private var afflicted: Int {
+    switch victim {
+    case .newcomer: newcomer
+    case .stayer: 1
+    case .leaver: leaver
+    }
+  }
+
+  /// The one machine that a firewall admits. A member has to follow the new set too, and in healing the leaver is dead.
+  private var friend: Int { victim == .newcomer && change != .heal ? leaver : 0 }
 
   /// Whether the change has to be dropped. A member that stays may be left out, but a newcomer may not.
   private var isRefused: Bool {
-    guard victim == .newcomer else { return isNeeded }
-    return misfit == .outdated ? isNeeded : misfit != .wiped
+    switch victim {
+    case .newcomer: misfit == .outdated ? isNeeded : misfit != .wiped
+    case .stayer: isNeeded
+    case .leaver: false
+    }
   }
 
-  /// What the afflicted machine can tell the chain. A validator behind a firewall may not get through at all.
+  /// Why the afflicted machine withholds its proof. A validator behind a firewall may not get that far.
   private var obstacle: VotingObstacle? {
-    guard ProtocolRules(version: version).recordsSeatRefusals else { return nil }
-    return switch misfit {
+    switch misfit {
     case .observerRole: .observerRole
     case .clockAhead, .clockBehind: .wrongClock
     case .firewalled: victim == .newcomer ? .tooFewLinks : nil
@@ -97,40 +131,83 @@ public struct MisfitScenario: Hashable, Sendable {
   }
 
   private func play(on stage: ChangeStage) throws {
+    try prepare(stage)
+    let before = stage.validators
+    var after = Array(before)
+    try stage.require(after.take(proposal(on: stage)) == nil, "the scenario's change fits the set")
+
+    var end = try attempt(on: stage)
+    if isRefused {
+      try stage.require(stage.validators == before, "CHANGE-8: the old set goes on", String(describing: end))
+      try requireReason(end, on: stage)
+      guard victim == .newcomer else { return }
+      end = try attemptAfterCure(on: stage)
+    }
+    let rule = isRefused ? Self.curedMachineJoins : "CHANGE-8: a set that can vote takes over"
+    let isInForce = end == nil || end == .inForce
+    try stage.require(isInForce && stage.validators == Set(after), rule, String(describing: end))
+  }
+
+  private func prepare(_ stage: ChangeStage) throws {
     let (simulation, host) = (stage.simulation, stage.hosts[afflicted])
     if misfit == .outdated {
       try stage.decide(.upgrade(Upgrade(version: version + 1, from: 1_000_000)))
       try stage.reach("an upgrade is approved") { host.process?.replica.clearing.upgrade != nil }
     }
+    if change == .heal { try stage.standBy(newcomer) }
     if isNeeded { simulation.crash(stage.hosts[casualty]) }
-    // A member that stays has to follow the new set too, so its firewall admits another one that stays.
-    simulation.misfits.afflict(host, with: misfit, friend: victim == .stayer ? 0 : leaver, simulation)
+    let isAfflicted = simulation.misfits.afflict(host, with: misfit, friend: friend, simulation)
+    try stage.require(isAfflicted, "the machine gets its fault")
     let height = simulation.checker.height
     try stage.reach("the machine follows the chain") { misfit == .dead || host.isUp && host.toldHeight > height }
+  }
 
-    let end = try stage.end(of: try stage.decide(proposal(on: stage))[0])
-    guard isRefused else {
-      return try stage.require(end == .inForce, "CHANGE-8: a set that can vote takes over", "\(end)")
+  /// Brings the change about and waits for its end. Returns its last outcome, or nil under a version that keeps none.
+  private func attempt(on stage: ChangeStage) throws -> ChangeOutcome.State? {
+    let id = stage.nextChange
+    if change == .heal {
+      stage.simulation.crash(stage.hosts[leaver])
+    } else {
+      try stage.decide(proposal(on: stage))
     }
+    if rules.changesValidatorsPromptly { return try stage.end(of: id) }
+    try stage.awaitDeparture(of: id)
+    return nil
+  }
+
+  /// Healing tries again by itself (H10). It may have begun before the cure, so no single outcome is returned for it.
+  private func attemptAfterCure(on stage: ChangeStage) throws -> ChangeOutcome.State? {
+    stage.simulation.misfits.cure(stage.hosts[newcomer], stage.simulation)
+    guard change == .heal else { return try attempt(on: stage) }
+    try stage.reach(Self.curedMachineJoins, seconds: 300) { stage.isMember(newcomer) }
+    return nil
+  }
+
+  /// Before version 6 only the node itself knows its obstacle, and before version 5 the chain does not even name the node.
+  private func requireReason(_ end: ChangeOutcome.State?, on stage: ChangeStage) throws {
+    if let obstacle, !rules.recordsSeatRefusals {
+      let known = stage.hosts[afflicted].process?.replica.obstacleToVoting
+      try stage.require(known == obstacle, "CHANGE-8: a node knows why it cannot vote", String(describing: known))
+    }
+    guard let end else { return }
     try stage.require(
       isTrue(end, of: stage.key(afflicted)), "CHANGE-9: the change is dropped with its reason", "\(end)")
-    guard victim == .newcomer else { return }
-
-    simulation.misfits.cure(host, simulation)
-    let second = try stage.end(of: try stage.decide(proposal(on: stage))[0])
-    try stage.require(second == .inForce, "CHANGE-8: a machine that is cured joins", "\(second)")
   }
 
   private func isTrue(_ end: ChangeOutcome.State, of key: PublicKey) -> Bool {
     guard case .dropped(let failure) = end else { return false }
-    return obstacle.map { failure == .cannotVote(key, $0) } ?? failure.absentees.contains(key)
+    guard let obstacle, rules.recordsSeatRefusals else { return failure.absentees.contains(key) }
+    return failure == .cannotVote(key, obstacle)
   }
 
+  /// What the operators propose, or what healing amounts to.
   private func proposal(on stage: ChangeStage) -> ValidatorChange {
     switch change {
     case .add: .add(stage.simulation.validator(stage.hosts[newcomer]))
-    case .replace: stage.replacement(of: leaver, by: newcomer)
+    case .replace, .heal: stage.replacement(of: leaver, by: newcomer)
     case .rotate: .replaceKey(stage.key(leaver), by: stage.key(newcomer))
+    case .rotateAndMove: .replaceKeyAndAddress(stage.key(leaver), by: stage.key(newcomer), host: "elsewhere", port: 1)
+    case .move: .address(stage.key(leaver), host: "elsewhere", port: 1)
     case .remove: .remove(stage.key(leaver))
     }
   }
