@@ -15,10 +15,13 @@ extension MutantTests {
       (.changeSilencesValidators, .change(.quietNewcomer), "CHANGE-7: an honest, running validator is not healed away"),
       (.unfitMemberProves, Mutant.unfitMemberProves.arena, "CHANGE-8: a newcomer can vote"),
       (.refusalUnsigned, .change(.saboteur(.refusalForger)), "CHANGE-6: an outcome gives a true reason"),
+      (.stayerLeftOutAtOnce, .change(.slowStayer), "CHANGE-10: a member that answers within the wait is not left out"),
       (.restartCountsAsDeath, .change(.heldApproval), "CHANGE-11: a member that restarts is not left out"),
       (.healingIgnoresOperators, .change(.healing), "HEAL-2: healing gives no operator more than f seats"),
+      (.replayedKeyEndsDoubt, .change(.wipedAfterVoting), "RECONF-7: a node that replays its own admission"),
+      (.successorsUnrepaired, .change(.lostSuccessorShares), "SHARE-9: a successor's share is repaired"),
     ] as [(Mutant, Arena, String)])
-  func `CHANGE-3 to CHANGE-11, HEAL-2: the checker names the broken promise`(
+  func `CHANGE-3 to CHANGE-11, HEAL-2, RECONF-7, SHARE-9: the violation names the broken promise`(
     mutant: Mutant, arena: Arena, rule: String
   ) {
     let violation = arena.violation(seed: 3, with: mutant)
