@@ -29,6 +29,8 @@ struct Referee {
   /// Accounts that another's tear-up or debt has reached in this block, and those of them that were sound before it.
   private var torn: Set<Party> = []
   private var victims: Set<Party> = []
+  /// Those that were reached in an earlier block, and whose cure is still waiting.
+  private var waitingVictims: Set<Party> = []
   /// What each account's repairs, and its cures as a victim, have cost it in the whole run.
   private var repairCosts: [Party: Amount] = [:]
   /// Those that were not sound, even if the first leg of a tear-up made them so.
@@ -452,8 +454,12 @@ struct Referee {
     hedges.endBlock(holdings, charges: debts.charges, lot: venue.lot, prices, card)
     if hasPrices { steps.lengthen(forDebtsOf: holdings, prices, card) }
     if hasPrices, card.standard.judgesAll, card.standard.protectsBystanders { checkCures(in: venue) }
-    // A victim's cure waits while it holds an option whose smile is pending (STOP-12).
-    torn = torn.filter { card.standard.protectsBystanders && prices.awaitsSmile(holdings[$0]) }
+    // A victim's cure waits while it holds an option whose smile is pending (STOP-12). A round in doubt does not end that wait.
+    torn = torn.filter { party in
+      let isStillWaiting = waitingVictims.contains(party) && !prices.areUsable(for: holdings[party])
+      return card.standard.protectsBystanders && (prices.awaitsSmile(holdings[party]) || isStillWaiting)
+    }
+    waitingVictims = torn
     carry.endBlock()
     curing = nil
     (victims, unsound, raised, cured) = ([], [], [], [:])
