@@ -137,7 +137,7 @@ extension Model {
     let former = old.equity - party.openGain - min(0, deferred(party.id))
     guard stepEquity(party.id) >= min(0, former) else { return code }
     old.equity -= max(0, party.openGain)
-    new.equity -= max(0, gain)
+    new.equity -= max(0, gain, keepsOutcomes ? party.openGain : 0)
     guard new.isNoWorse(than: old) else { return code }
     if withRaise { (old.initial, new.initial) = (old.initial + old.raise, new.initial + new.raise) }
     return new.isNoWorse(than: old) ? nil : code

@@ -237,6 +237,10 @@ import Testing
     "qv4.8bie59xe68.b34umpd43k.b356gw4934.2rrvthnz8a.2rrvthny89.1e2jlk6c2xg0pb9dyqcdtt.dy7tlb54xy9t6p.b8n31ln37cx.2m8l1frcsu9.uhuq4fyzgj.60z0xffgcoxfw6bcortptt",
     // A cure in a grace leaves Bob above his stop level. Alice's bid for the rest has to wait, and a second gap follows.
     "g.e13wu1vk.eqrbark0.2rrvthny13.le.ngsrn9uva5pb0h.n73.rpqu6wnegx",
+    // A victim's cure waits for a smile, and a round in doubt comes before the one that confirms it.
+    "sg.zik6n0g.2rrvthnymf.1n4iut4upn9c2.8bqk4vsd1c.2rrvthnxtz.a223h5msga0c1t.qhoasxz98l7k75",
+    // Bob lacks margin and has an open gain. He offers much more than the mark for a few of his short calls.
+    "1kw.b34309sb9c.b3hobxpx4w.2rrvthny15.mlno2j91lnytxd.2h1hl0jgb6j28",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

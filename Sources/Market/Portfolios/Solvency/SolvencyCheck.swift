@@ -39,7 +39,7 @@ public struct SolvencyCheck {
     /// Its gap risk before the change. It is nil for supposed fills, since the account itself then still shows that risk.
     var risk: GapRisk?
     /// How it stood before the change. It is nil for supposed fills too, and where only the initial margin will do.
-    var before: (cover: Cover, stepEquity: Amount)?
+    var before: (cover: Cover, gain: Amount, stepEquity: Amount)?
     /// Its fees, which are negative for a rebate, and the part of them that the house does not pass on as a rebate.
     var feePaid: Amount = 0
     var feeKept: Amount = 0
@@ -66,7 +66,8 @@ public struct SolvencyCheck {
     var party = Party(account: account, role: role, fills: fills, payment: payment, countsPrice: countsPrice)
     if fills.isEmpty, all.marks.countsGaps { party.risk = all.gapRisk(of: account, equity: all.equity(account)) }
     if fills.isEmpty, role == .uncovered {
-      party.before = (all.cover(account).reserving(all.openGain(account)), all.stepEquity(account))
+      let gain = all.openGain(account)
+      party.before = (all.cover(account).reserving(gain), gain, all.stepEquity(account))
     }
     parties.append(party)
   }
@@ -100,8 +101,9 @@ public struct SolvencyCheck {
 
   /// Whether a party is no worse covered after the change, if its open `gain` is no collateral (CHARGE-2).
   private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
-    if let (cover, stepEquity) = party.before {
-      return all.cover(party.account).reserving(gain).isNoWorse(than: cover, withRaise: countsRaise)
+    if let (cover, formerGain, stepEquity) = party.before {
+      let reserve = all.reserve(forGain: gain, formerly: formerGain)
+      return all.cover(party.account).reserving(reserve).isNoWorse(than: cover, withRaise: countsRaise)
         && all.stepEquity(party.account) >= min(0, stepEquity)
     }
     // Among supposed changes, only a single fill of a contract can pass in this way.
@@ -113,9 +115,10 @@ public struct SolvencyCheck {
     guard !party.countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
       return false
     }
+    let reserve = all.reserve(forGain: gain.saturatingAdding(edge), formerly: gain)
     func coverIfNoWorse(findsStop: Bool) -> Cover? {
       let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
-      let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(gain.saturatingAdding(edge))
+      let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(reserve)
       return after.isNoWorse(than: before, withRaise: countsRaise) ? after : nil
     }
     // The stop level is costly to find, and matters only to an account below its maintenance margin.
@@ -204,6 +207,13 @@ extension Cover {
 }
 
 extension Portfolios {
+  /// What an account must set aside after a change, if it is to be no worse covered. A bad price lowers its open gain, but must
+  /// not free any of it. Otherwise the account could give that whole gain to an accomplice for one lot (CHARGE-2).
+  fileprivate func reserve(forGain gain: Amount, formerly former: Amount) -> Amount {
+    guard marks.era.keepsOutcomes else { return gain }
+    return max(gain, former)
+  }
+
   /// A shortcut for the usual fill, which allocates nothing. If each of so many covered `parties` has one fill, and this
   /// holds for all of them, then a `SolvencyCheck` would pass. Otherwise that check has to decide.
   public mutating func isClearlySolvent(_ account: AccountIndex, after fill: Hypothesis, parties: Int) -> Bool {

@@ -35,6 +35,24 @@ struct ChargeTests: RiskSuite {
     #expect(venue.equity(alice) == 0 && venue.withdraw(bob, 30_000) == nil)
   }
 
+  @Test(arguments: [5, newestProtocolVersion])
+  func `CHARGE-2: an account that lacks margin cannot give its open gain away for one lot`(version: ProtocolVersion) {
+    let venue = RiskMarket(version: version)
+    venue.trade(alice, 1_000, btc)
+    venue.price(95_000)
+    venue.disputed = [FeedKey(0)]
+    venue.price(96_000)
+
+    // One lot frees about 18 USD of margin, and this price costs about 95.
+    #expect(venue.order(bob, 1, btc, at: 1_000) == nil)
+    venue.order(alice, -1, btc, at: 1_000)
+    let left: Quantity = version == 5 ? 999 : 1_000
+    #expect(venue.held(alice, btc) == left)
+
+    #expect(venue.order(bob, 500, btc, at: 95_000) == nil)
+    #expect(venue.order(alice, -500, btc, at: 95_000) == nil && venue.held(alice, btc) == left - 500)
+  }
+
   @Test func `CHARGE-2, REDUCE-1: a fully collateralised account cannot spend an open gain on a closing fill`() throws {
     let call = Market.option(100_000)
     let (short, long) = (Market.option(4_000, .put, underlying: 1), Market.option(3_000, .put, underlying: 1))
