@@ -35,13 +35,15 @@ struct BlockProducer {
     }
   }
 
-  func transfer() -> [UInt8] { signed([.transfer(to: payee, amount: 1)], by: payer) }
+  func transfer(clientID: UInt64? = nil) -> [UInt8] {
+    signed([.transfer(to: payee, amount: 1)], by: payer, clientID: clientID)
+  }
 
-  func signed(_ actions: [Action], by key: SigningKey) -> [UInt8] {
+  func signed(_ actions: [Action], by key: SigningKey, clientID: UInt64? = nil) -> [UInt8] {
     let now: Timestamp = Timestamp(Date().timeIntervalSince1970 * 1e9) + clockAhead
     var transaction: Transaction = Transaction(
       chain: chain, signer: key.publicKey, nonce: Nonce.make(time: now, random: SecureRandom.uint64()),
-      expiry: now + 60 * Duration64.second, actions: actions)
+      expiry: now + 60 * Duration64.second, clientID: clientID, actions: actions)
     transaction.signature = key.sign(transaction.signingBytes)
     return transaction.wireBytes
   }

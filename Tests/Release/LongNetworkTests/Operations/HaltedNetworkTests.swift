@@ -2,6 +2,7 @@
 
 import Clearing
 import Consensus
+import Execution
 import Foundation
 import Glibc
 import Primitives
@@ -120,6 +121,32 @@ extension NetworkTests {
       #expect(!subjects("openWithdrawals", in: unsure).contains(payment.withdrawal), unsure.summary)
       #expect(subjects("delegatedKeys", in: unsure).contains(payment.revokedKey), unsure.summary)
       #expect(subjects("dropped", in: unsure).contains(payment.revokedKey), unsure.summary)
+    }
+
+    /// A rejection would tell the client that it may pay again (ANSWER-3).
+    @Test func aRepeatedRequestAboveTheLedgerGetsItsFirstReceipt() throws {
+      defer { devnet.tearDown() }
+      let producer = try BlockProducer(directory: devnet.directory)
+      let (api, paused) = (devnet.api(0), [2, 3].compactMap { devnet.pid($0) })
+      for clientID in UInt64(1)...100 {
+        try #require(producer.reaches(api.height + 2), devnet.logs())
+        let first = api.post("/v1/transactions", type: Self.type, producer.transfer(clientID: clientID)).json
+        try #require(Moment.wait { api.status["storedHeight"].integer >= first["height"].integer })
+        let repeated = producer.transfer(clientID: clientID)
+        _ = api.post("/v1/transactions", type: Self.type, repeated)
+        for pid in paused { kill(pid, SIGSTOP) }
+        defer { for pid in paused { kill(pid, SIGCONT) } }
+        let rejected = api.get("/v1/transactions/\(TransactionCheck.hash(of: repeated).hex)?consistency=local").json
+        guard api.status["storedHeight"].integer < rejected["height"].integer else { continue }
+
+        // The node notices the halt after two seconds, so it answers these in different ways.
+        for _ in 0..<4 {
+          let answer = api.post("/v1/transactions?timeout=1", type: Self.type, repeated)
+          #expect(answer.status == 200 && answer.json["transaction"] == first["transaction"], answer.summary)
+        }
+        return
+      }
+      Issue.record("no halt fell between a receipt and the votes on its state")
     }
 
     @Test func clock4_allNodesExportTheSameEarlierState() throws {

@@ -75,6 +75,24 @@ import Testing
     #expect((200...215).contains(height - (try #require(try store.firstHeight()))))
   }
 
+  @Test func `PROOF-3: a ledger without room for the way back to its certificate still commits`() throws {
+    let store = try open(limit: 16 << 20)
+    let writer = LedgerWriter(store: store, policy: RetentionPolicy())
+    func commit(_ value: [UInt8]?, isCertified: Bool) throws {
+      let block = StoredBlock(
+        height: height, hash: hash("\(height)"), timestamp: 0, stateRoot: .zero, proposal: [1], batches: [],
+        certificates: [2], transactions: [], receipts: [])
+      let changes = (0..<150).map { RecordChange(table: TableID(1), key: [UInt8($0)], value: value) }
+      let certificates = isCertified ? [StoredCertificate(height: height, bytes: [4])] : []
+      try writer.commit(LedgerCommit(blocks: [block], changes: changes, certificates: certificates))
+      height += 1
+    }
+    // The records take more than half of the map, and so would their former values.
+    try commit(Self.noise, isCertified: true)
+    try commit(nil, isCertified: false)
+    #expect(try store.head()?.height == 1 && store.recordCount() == 0 && store.meta("undo") == [])
+  }
+
   @Test func aSmallMapIsHonouredAndRetentionRevivesAFullOne() throws {
     let store: LMDBStore = try open(limit: 16 << 20)
     let error: StoreError? = #expect(throws: StoreError.self) {
