@@ -261,6 +261,8 @@ import Testing
     "6bk.2tjc55pol8ws3k82sjk.2rrvthnytd.zq.11rl84qgktmgp35nfgjk0.agxpouk92ps.eg.ea",
     // A holder buys back the carried calls for which its repair waits, and the price falls before the next attempt.
     "pa8.a10qo.2rrvthnym9.9wji8sg.1.3ewfdnca0n6v291u399ptu.1o37cw.si",
+    // The same, but the risk manager then doubts the index on which the calls were carried.
+    "pa8.a10qo.2rrvthnym9.9wji8sg.1.3ewfdnca0n6v291u399ptu.1o37cw.8.2",
     // A repair waits through a fall by two thirds. The index then rises further than its last attempt could see.
     "vls.a10qo.1aiitjgishrvc26cvw83m.9wji8sg.1.3ewfdnca0n6v29f5jrn1tu.3y283yc.1fcw.es4ppblmeps.3r1eobv9o9h0sztnff7fgi.8bkjhin6f2ibkjaw5tz6.4",
   ])

@@ -65,8 +65,12 @@ final class Prices {
         isTraded =
           (isAveraged || abs(index(under: contract) - quoted) <= quoted / 200)
           && venue.read { $0.pricesPermit(.trade, for: contract) }
-        // A carried price has to be as good as its index, whatever the engine thinks of it (CARRY-2).
-        if origin(of: number).isCarried { isTraded = feedLog.isFresh(Venue.expiry(of: number), at: time) }
+        // A carried price has to be as good as its index, whatever the engine thinks of it (CARRY-2). A measure can doubt
+        // an index on which all validators agree (HALT-12).
+        if origin(of: number).isCarried {
+          let isIndexInDoubt = feeds[FeedKey(contract.underlying)]?.isInDoubt == true
+          isTraded = feedLog.isFresh(Venue.expiry(of: number), at: time) && !isIndexInDoubt
+        }
         isFresh = isTraded && (rules.protectsBystanders || venue.read { $0.pricesPermit(.liquidation, for: contract) })
         hasGrace = venue.read { $0.priceStanding(of: contract) }?.graceUntil ?? .min > time
       }
