@@ -1,6 +1,7 @@
 // A ledger as it would be a few blocks later or earlier. Nothing is copied or written.
 
 import Clearing
+import Consensus
 public import Ledger
 public import Primitives
 
