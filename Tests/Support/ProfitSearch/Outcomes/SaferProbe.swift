@@ -101,13 +101,14 @@ struct SaferProbe {
       return card.breach("outcome 3: a refusal of a safer trade names no deposit", text(of: trade))
     }
     card.record(.namedDeposit, about: nil, loss: deposit)
+    let rest = rest(of: trade, in: refusal.venue)
     func attempt(afterDepositOf amount: Amount, cancels: Bool = false)
       -> (isAccepted: Bool, outcome: TransactionOutcome?)
     {
       let trial = Venue(copying: refusal.venue)
       trial.apply([Trader.bank.sends(.transfer(to: member.trader.id, amount: amount))])
       if cancels { trial.apply([member.trader.sends(.cancel(.all))]) }
-      return trade.attempt(in: trial, prices)
+      return rest.attempt(in: trial, prices)
     }
     let (isAccepted, outcome) = attempt(afterDepositOf: deposit)
     guard !isAccepted else { return }
@@ -118,7 +119,21 @@ struct SaferProbe {
     }
     // Once she has her initial margin again, a negotiated trade must leave her resting orders covered too (COVER-3).
     if trade.means == .firmQuote, attempt(afterDepositOf: deposit, cancels: true).isAccepted { return }
-    card.breach("outcome 3: the named deposit is not enough", text(of: trade) + ", after paying in \(dollars(deposit))")
+    let codes = (outcome?.errors.map(\.code) ?? []) + (outcome?.orders.compactMap(\.error) ?? [])
+    let more = outcome?.namedDeposit.map { ", and needs \(dollars($0)) more" } ?? ""
+    card.breach(
+      "outcome 3: the named deposit is not enough",
+      text(of: trade) + ", after paying in \(dollars(deposit)): it gets \(codes)" + more)
+  }
+
+  /// A cheaper order in the book may have filled a part before the refusal. The deposit is named for what is left.
+  private func rest(of trade: Trade, in venue: Venue) -> Trade {
+    guard trade.legs.count == 1, let (contract, lots) = trade.legs.first else { return trade }
+    let left = own.lots[contract] + lots - Holdings(of: member.trader.id, in: venue).lots[contract]
+    var rest = trade
+    rest.legs = [(contract, left)]
+    rest.gift = trade.gift / lots * left
+    return left == lots ? trade : rest
   }
 
   /// Nil unless the trade fails now and passes with a larger allowance.

@@ -12,7 +12,7 @@ struct Trade {
 
   let taker: Trader
   let maker: Trader
-  let legs: [Leg]
+  var legs: [Leg]
   var means: Means
   /// What the taker gives the maker beyond the marks: a worse price, or cash that goes with a transfer.
   var gift: Amount = 0
