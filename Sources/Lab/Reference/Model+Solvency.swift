@@ -128,7 +128,8 @@ extension Model {
       guard cost(fill) + edge(fill) <= max(0, stepEquity(party.id)) else { return code }
       gain += edge(fill)
     }
-    var (old, new) = (cover(party.before), cover(held(by: party.id), after: fill).paying(fill.map(cost) ?? 0))
+    let old = cover(party.before)
+    var new = cover(held(by: party.id), after: fill).paying(fill.map(cost) ?? 0)
     if let fill, new.collateral != nil {
       var after = filled(held(by: party.id), fill, fill.remaining)
       after.cash += Int128(fill.remaining) * feePerLot(fill.instrument.underlying) - cost(fill) - edge(fill)
@@ -136,11 +137,16 @@ extension Model {
     }
     let former = old.equity - party.openGain - min(0, deferred(party.id))
     guard stepEquity(party.id) >= min(0, former) else { return code }
-    old.equity -= max(0, party.openGain)
-    new.equity -= max(0, gain, keepsOutcomes ? party.openGain : 0)
-    guard new.isNoWorse(than: old) else { return code }
-    if withRaise { (old.initial, new.initial) = (old.initial + old.raise, new.initial + new.raise) }
-    return new.isNoWorse(than: old) ? nil : code
+    func isNoWorse(reserving reserve: Int128, formerly formerReserve: Int128) -> Bool {
+      var (old, new) = (old, new)
+      old.equity -= max(0, formerReserve)
+      new.equity -= max(0, reserve)
+      guard new.isNoWorse(than: old) else { return false }
+      if withRaise { (old.initial, new.initial) = (old.initial + old.raise, new.initial + new.raise) }
+      return new.isNoWorse(than: old)
+    }
+    if keepsOutcomes, gain < party.openGain, !isNoWorse(reserving: 0, formerly: 0) { return code }
+    return isNoWorse(reserving: gain, formerly: party.openGain) ? nil : code
   }
 
   // MARK: Gaps

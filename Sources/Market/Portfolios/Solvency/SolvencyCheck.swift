@@ -29,6 +29,9 @@ public struct SolvencyCheck {
 
   public typealias Failure = (account: AccountIndex, code: RejectionCode)
 
+  /// A cover at the marks, with the open gain that its equity includes.
+  typealias Standing = (cover: Cover, gain: Amount)
+
   struct Party {
     let account: AccountIndex
     let role: Role
@@ -39,7 +42,7 @@ public struct SolvencyCheck {
     /// Its gap risk before the change. It is nil for supposed fills, since the account itself then still shows that risk.
     var risk: GapRisk?
     /// How it stood before the change. It is nil for supposed fills too, and where only the initial margin will do.
-    var before: (cover: Cover, gain: Amount, stepEquity: Amount)?
+    var before: (standing: Standing, stepEquity: Amount)?
     /// Its fees, which are negative for a rebate, and the part of them that the house does not pass on as a rebate.
     var feePaid: Amount = 0
     var feeKept: Amount = 0
@@ -66,8 +69,7 @@ public struct SolvencyCheck {
     var party = Party(account: account, role: role, fills: fills, payment: payment, countsPrice: countsPrice)
     if fills.isEmpty, all.marks.countsGaps { party.risk = all.gapRisk(of: account, equity: all.equity(account)) }
     if fills.isEmpty, role == .uncovered {
-      let gain = all.openGain(account)
-      party.before = (all.cover(account).reserving(gain), gain, all.stepEquity(account))
+      party.before = ((all.cover(account), all.openGain(account)), all.stepEquity(account))
     }
     parties.append(party)
   }
@@ -101,10 +103,9 @@ public struct SolvencyCheck {
 
   /// Whether a party is no worse covered after the change, if its open `gain` is no collateral (CHARGE-2).
   private func isNoWorse(_ party: Party, reserving gain: Amount, _ all: inout Portfolios) -> Bool {
-    if let (cover, formerGain, stepEquity) = party.before {
-      let reserve = all.reserve(forGain: gain, formerly: formerGain)
-      return all.cover(party.account).reserving(reserve).isNoWorse(than: cover, withRaise: countsRaise)
-        && all.stepEquity(party.account) >= min(0, stepEquity)
+    if let (before, stepEquity) = party.before {
+      let after: Standing = (all.cover(party.account), gain)
+      return isNoWorse(after, than: before, in: all.marks.era) && all.stepEquity(party.account) >= min(0, stepEquity)
     }
     // Among supposed changes, only a single fill of a contract can pass in this way.
     guard party.fills.count == 1, let fill = party.fills.first, !all.marks.lots[fill.instrument].isCombo else {
@@ -115,15 +116,26 @@ public struct SolvencyCheck {
     guard !party.countsPrice || all.marks.cost(of: fill) &+ edge <= max(0, all.stepEquity(party.account)) else {
       return false
     }
-    let reserve = all.reserve(forGain: gain.saturatingAdding(edge), formerly: gain)
     func coverIfNoWorse(findsStop: Bool) -> Cover? {
-      let before = all.cover(party.account, findsStop: findsStop).reserving(gain)
-      let after = all.cover(party.account, filling: fill, findsStop: findsStop).reserving(reserve)
-      return after.isNoWorse(than: before, withRaise: countsRaise) ? after : nil
+      let before: Standing = (all.cover(party.account, findsStop: findsStop), gain)
+      let after: Standing = (all.cover(party.account, filling: fill, findsStop: findsStop), gain.saturatingAdding(edge))
+      return isNoWorse(after, than: before, in: all.marks.era) ? after.cover.reserving(after.gain) : nil
     }
     // The stop level is costly to find, and matters only to an account below its maintenance margin.
     guard let after = coverIfNoWorse(findsStop: false) else { return false }
     return after.equity >= after.maintenance || coverIfNoWorse(findsStop: true) != nil
+  }
+
+  /// A bad price lowers the equity and the open gain alike, and so would pass if that gain were only set aside. The account could
+  /// then give all of it to an accomplice for one lot. So such a change must also leave it no worse covered at the marks.
+  private func isNoWorse(_ after: Standing, than before: Standing, in era: Era) -> Bool {
+    guard era.keepsOutcomes else { return isNoWorseWithoutGain(after, than: before) }
+    return isNoWorseWithoutGain(after, than: before)
+      && (after.gain >= before.gain || after.cover.isNoWorse(than: before.cover, withRaise: countsRaise))
+  }
+
+  private func isNoWorseWithoutGain(_ after: Standing, than before: Standing) -> Bool {
+    after.cover.reserving(after.gain).isNoWorse(than: before.cover.reserving(before.gain), withRaise: countsRaise)
   }
 
   /// Whether a party covers its initial margin after the change, with `gain` to spare.
@@ -207,13 +219,6 @@ extension Cover {
 }
 
 extension Portfolios {
-  /// What an account must set aside after a change, if it is to be no worse covered. A bad price lowers its open gain, but must
-  /// not free any of it. Otherwise the account could give that whole gain to an accomplice for one lot (CHARGE-2).
-  fileprivate func reserve(forGain gain: Amount, formerly former: Amount) -> Amount {
-    guard marks.era.keepsOutcomes else { return gain }
-    return max(gain, former)
-  }
-
   /// A shortcut for the usual fill, which allocates nothing. If each of so many covered `parties` has one fill, and this
   /// holds for all of them, then a `SolvencyCheck` would pass. Otherwise that check has to decide.
   public mutating func isClearlySolvent(_ account: AccountIndex, after fill: Hypothesis, parties: Int) -> Bool {

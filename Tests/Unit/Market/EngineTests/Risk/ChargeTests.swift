@@ -38,7 +38,7 @@ struct ChargeTests: RiskSuite {
   @Test(arguments: [5, newestProtocolVersion])
   func `CHARGE-2: an account that lacks margin cannot give its open gain away for one lot`(version: ProtocolVersion) {
     let venue = RiskMarket(version: version)
-    venue.trade(alice, 1_000, btc)
+    venue.trade(alice, 1_000, btc, with: bob)
     venue.price(95_000)
     venue.disputed = [FeedKey(0)]
     venue.price(96_000)
@@ -51,6 +51,16 @@ struct ChargeTests: RiskSuite {
 
     #expect(venue.order(bob, 500, btc, at: 95_000) == nil)
     #expect(venue.order(alice, -500, btc, at: 95_000) == nil && venue.held(alice, btc) == left - 500)
+  }
+
+  @Test func `CHARGE-2: an account can close at the firm mark, however far the doubted one lies above it`() {
+    let venue = RiskMarket()
+    venue.trade(alice, 1_000, btc, with: bob)
+    venue.price(95_000)
+    venue.disputed = [FeedKey(0)]
+    venue.price(112_000)
+    #expect(venue.order(bob, 1_000, btc, at: 95_000) == nil && venue.order(alice, -1_000, btc, at: 95_000) == nil)
+    #expect(venue.held(alice, btc) == 0 && venue.equity(alice) == usd(15_000))
   }
 
   @Test func `CHARGE-2, REDUCE-1: a fully collateralised account cannot spend an open gain on a closing fill`() throws {
