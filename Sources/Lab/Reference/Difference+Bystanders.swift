@@ -66,9 +66,11 @@ extension TearUps: WireEncodable {
       }
     }
     writer.write(UInt32(earlierExcess.count))
-    for (expiry, slot, share) in earlierExcess.map({ ($0.key.expiry ?? 0, $0.key.slot, $0.value) }).sorted(by: <) {
+    let excesses = earlierExcess.map { ($0.key.expiry ?? 0, $0.key.slot, $0.key.strike ?? 0, $0.value) }
+    for (expiry, slot, strike, share) in excesses.sorted(by: <) {
       writer.write(expiry)
       writer.write(UInt8(slot))
+      writer.write(strike)
       writer.write(Int64(share))
     }
     writer.write(Int64(cost))

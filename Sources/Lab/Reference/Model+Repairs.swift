@@ -20,10 +20,11 @@ struct TearUps {
   var triedAt: Height = 0
 }
 
-/// A scenario in which either everything moves or only one expiry.
+/// A scenario in which either everything moves or only one expiry. With a strike, that expiry settles there.
 struct RepairScenario: Hashable {
   let slot: Int
   var expiry: Timestamp?
+  var strike: Price?
 }
 
 extension Model {
@@ -65,9 +66,21 @@ extension Model {
 
   // MARK: The excess
 
-  private func losses(_ lots: Lots) -> [Scenario: Int128] {
+  /// Each expiry settles at the strikes of its sixteen largest long options.
+  private func settlements(for lots: Lots) -> Set<Scenario> {
+    let longs = lots.filter { $0.value > 0 && $0.key.kind != .future }.map {
+      (expiry: $0.key.series.expiry, rank: -$0.value, strike: Terms($0.key)?.strike ?? 0)
+    }
+    let largest = Dictionary(grouping: longs, by: \.expiry).values.flatMap { $0.sorted(by: <).prefix(16) }
+    return Set(largest.map { Scenario(slot: 40, expiry: $0.expiry, strike: $0.strike) })
+  }
+
+  private func losses(_ lots: Lots, _ settlements: Set<Scenario>) -> [Scenario: Int128] {
     var losses: [Scenario: Int128] = [:]
     for (id, quantity) in lots {
+      for scenario in settlements where scenario.expiry == id.series.expiry {
+        losses[scenario, default: 0] -= Int128(quantity) * (Int128(payoff(id, scenario.strike ?? 0)) - mark(id))
+      }
       for (slot, change) in (state.values[id]?.changes ?? []).enumerated() {
         losses[Scenario(slot: slot), default: 0] -= Int128(quantity) * Int128(change)
         guard [10, 12, 14, 16].contains(slot) else { continue }
@@ -78,10 +91,10 @@ extension Model {
   }
 
   /// For any portfolio, by how much it loses more in each scenario than is allowed there, or than nothing.
-  private func excesses(over allowed: [Scenario: Int128]) -> (Lots) -> Excesses {
+  private func excesses(over allowed: [Scenario: Int128], _ settlements: Set<Scenario>) -> (Lots) -> Excesses {
     { lots in
       var excesses: Excesses = [:]
-      for (scenario, loss) in losses(lots) {
+      for (scenario, loss) in losses(lots, settlements) {
         let limit = max(0, allowed[scenario, default: 0])
         if loss > limit { excesses[scenario] = loss - limit }
       }
@@ -92,13 +105,16 @@ extension Model {
   /// The holder may lose what it could before, or what it would lose unrepaired less what the tear-ups have caused of that.
   private func excesses(of lots: Lots, _ record: TearUps, _ holder: AccountID) -> (Lots) -> Excesses {
     let earlier = record.earlierExcess.mapValues { -$0 * tolerance(holder) / 1_000_000 }
-    func allowed(_ lots: Lots) -> [Scenario: Int128] { losses(unexpired(lots)).merging(earlier, uniquingKeysWith: +) }
+    let settlements = settlements(for: lots)
+    func allowed(_ lots: Lots) -> [Scenario: Int128] {
+      losses(unexpired(lots), settlements).merging(earlier, uniquingKeysWith: +)
+    }
     let unrepaired = unexpired(minus(lots, record.traded))
     var inherited: Lots = [:]
     for (id, quantity) in unrepaired { inherited[id] = [0, quantity, record.left[id] ?? 0].sorted()[1] }
-    let caused = excesses(over: allowed(plus(inherited, record.taken)))(inherited)
-    let chosen = losses(unrepaired).merging(caused, uniquingKeysWith: -)
-    return excesses(over: allowed(record.former).merging(chosen, uniquingKeysWith: max))
+    let caused = excesses(over: allowed(plus(inherited, record.taken)), settlements)(inherited)
+    let chosen = losses(unrepaired, settlements).merging(caused, uniquingKeysWith: -)
+    return excesses(over: allowed(record.former).merging(chosen, uniquingKeysWith: max), settlements)
   }
 
   /// The record, without its lots if the excess is tolerable.
@@ -113,7 +129,7 @@ extension Model {
   func wouldWait(_ holder: AccountID, losing quantity: Quantity, of id: InstrumentID) -> Bool {
     let now = lots((holder, id.underlying))
     guard keepsOutcomes, !now.keys.allSatisfy(isTrusted) else { return false }
-    return excesses(over: losses(now))(plus(now, [id: -quantity])).count > 0
+    return excesses(over: losses(now, []), [])(plus(now, [id: -quantity])).count > 0
   }
 
   // MARK: The record

@@ -267,6 +267,10 @@ import Testing
     "pa8.a10qo.2rrvthnym9.9wji8sg.1.3ewfdnca0n6v291u399ptu.1o37cw.si",
     // The same, but the risk manager then doubts the index on which the calls were carried.
     "pa8.a10qo.2rrvthnym9.9wji8sg.1.3ewfdnca0n6v291u399ptu.1o37cw.8.2",
+    // A conversion loses its short calls just above their strike, and the price then falls to that strike.
+    "pao.a10jk.2rrvthnyf5.20f3gg0.xhyowoa8athg4rapo5xc.blktugkgxs2.zl.4ozl59ldrvvkdfi578qq",
+    // A maker's quote fills a part of Carol's hedge before the allowance refuses the rest.
+    "1kx.arkpsde67w1bhfp2ludc.146qbdnt7oxs.1012hndn85c.zl.e8.4hb26nvv5e1lsxd64002.zk.tyt4w.zl.gbk7do0z7r9",
     // A repair waits through a fall by two thirds. The index then rises further than its last attempt could see.
     "vls.a10qo.1aiitjgishrvc26cvw83m.9wji8sg.1.3ewfdnca0n6v29f5jrn1tu.3y283yc.1fcw.es4ppblmeps.3r1eobv9o9h0sztnff7fgi.8bkjhin6f2ibkjaw5tz6.4",
   ])

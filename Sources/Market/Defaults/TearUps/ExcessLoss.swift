@@ -5,15 +5,23 @@
 //
 // The margin scenarios move all expiries together, so a future of one would seem to replace that of another. Each expiry therefore
 // has four more scenarios, in which only its own forward or its own volatility moves.
+//
+// Long options lose most at their strikes, which can lie between two scenarios. So an expiry also settles at each such strike.
 
 import Ledger
 import Primitives
 
 struct ExcessLoss {
-  struct Scenario: Hashable {
+  struct Scenario: Hashable, Comparable {
     /// The expiry that moves alone, or zero if all move.
     let expiry: Timestamp
     let slot: UInt8
+    /// The price at which that expiry settles, or zero for a scenario of the margin.
+    var strike: Price = 0
+
+    static func < (first: Scenario, second: Scenario) -> Bool {
+      (first.expiry, first.slot, first.strike) < (second.expiry, second.slot, second.strike)
+    }
   }
 
   /// The portfolios that say what a holder may lose. No trade of the repair changes them, so its attempts cannot drift.
@@ -43,6 +51,8 @@ struct ExcessLoss {
   private static let stepsMax: Int = 16
   /// No excess counts for more than this, which is 72 billion USD, so that a sum of squares cannot overflow.
   private static let excessMax: Int128 = 1 << 56
+  /// An expiry settles at the strikes of so many long options, which bounds the work for each leg.
+  private static let settlementsMax: Int = 16
 
   private var scenarios: [Scenario] = (0..<Marks.scenarios).map { Scenario(expiry: 0, slot: UInt8($0)) }
   private var losses: [Int128] = Array(repeating: 0, count: Marks.scenarios)
@@ -50,11 +60,18 @@ struct ExcessLoss {
   private var limits: [Int128] = []
   /// For each expiry, the first of the scenarios in which it moves alone.
   private var firstScenarios: [Timestamp: Int] = [:]
+  /// For each expiry, the scenarios in which it settles.
+  private var settlements: [Timestamp: Range<Int>] = [:]
   /// The legs that have been valued so far, for the block's budget (STOP-8).
   private(set) var work: Int = 0
 
-  /// - Parameter earlier: The excesses that earlier tear-ups had left in the former portfolio.
-  init(of held: [Portfolios.Lots], over baseline: Baseline, earlier: [Scenario: Amount], in market: MarketState) {
+  /// - Parameters:
+  ///   - earlier: The excesses that earlier tear-ups had left in the former portfolio.
+  ///   - settles: Whether the expiries also settle at the strikes of the long options in `held`.
+  init(
+    of held: [Portfolios.Lots], over baseline: Baseline, earlier: [Scenario: Amount], settles: Bool,
+    in market: MarketState
+  ) {
     for leg in held + baseline.taken {
       let expiry = market.marks[leg.of].id.expiry
       guard firstScenarios[expiry] == nil else { continue }
@@ -62,6 +79,7 @@ struct ExcessLoss {
       scenarios += Marks.singleMoveSlots.map { Scenario(expiry: expiry, slot: UInt8($0)) }
       losses += Marks.singleMoveSlots.map { _ in 0 }
     }
+    if settles { addSettlements(atStrikesOf: held, in: market) }
     losses = losses(of: held, in: market)
 
     let former = losses(of: baseline.former, in: market)
@@ -164,10 +182,30 @@ struct ExcessLoss {
 
   // MARK: Scenarios
 
+  /// The largest positions count, and of two equal ones that with the lower strike.
+  private mutating func addSettlements(atStrikesOf held: [Portfolios.Lots], in market: MarketState) {
+    var longs: [Timestamp: [(lots: Quantity, strike: Price)]] = [:]
+    for leg in held where leg.lots > 0 && market.marks[leg.of].kind.isOption {
+      let id = market.marks[leg.of].id
+      longs[id.expiry, default: []].append((leg.lots, id.strike))
+    }
+    for (expiry, options) in longs.sorted(by: { $0.key < $1.key }) {
+      let largest = options.sorted { (-$0.lots, $0.strike) < (-$1.lots, $1.strike) }.prefix(Self.settlementsMax)
+      let strikes = Set(largest.map(\.strike)).sorted()
+      settlements[expiry] = scenarios.count..<scenarios.count + strikes.count
+      scenarios += strikes.map { Scenario(expiry: expiry, slot: UInt8(Marks.scenarios), strike: $0) }
+    }
+  }
+
   private func gains(of number: InstrumentIndex, in market: MarketState) -> Gains {
     var gains: Gains = (0..<Marks.scenarios).map { ($0, Int128(market.marks.lots.change(of: number, in: $0))) }
-    guard let first = firstScenarios[market.marks[number].id.expiry] else { return gains }
+    let expiry = market.marks[number].id.expiry
+    guard let first = firstScenarios[expiry] else { return gains }
     for (place, slot) in Marks.singleMoveSlots.enumerated() { gains.append((first + place, gains[slot].gain)) }
+    for index in settlements[expiry] ?? 0..<0 {
+      let payoff = market.payoff(of: number, at: scenarios[index].strike)
+      gains.append((index, Int128(payoff) - Int128(market.marks[number].mark ?? 0)))
+    }
     return gains
   }
 

@@ -55,10 +55,10 @@ struct RepairRecord: TableRecord {
       }
     }
     writer.write(UInt32(earlierExcess.count))
-    for (scenario, sharePpm) in earlierExcess.sorted(by: { ($0.key.expiry, $0.key.slot) < ($1.key.expiry, $1.key.slot) }
-    ) {
+    for (scenario, sharePpm) in earlierExcess.sorted(by: { $0.key < $1.key }) {
       writer.write(scenario.expiry)
       writer.write(scenario.slot)
+      writer.write(scenario.strike)
       writer.write(sharePpm)
     }
     writer.write(cost)
@@ -72,7 +72,7 @@ struct RepairRecord: TableRecord {
     traded = try Self.readPositions(from: &reader)
     left = try Self.readPositions(from: &reader)
     for _ in 0..<(try reader.readCount(limit: Limits.maxInstruments)) {
-      let scenario = ExcessLoss.Scenario(expiry: try reader.read(), slot: try reader.read())
+      let scenario = ExcessLoss.Scenario(expiry: try reader.read(), slot: try reader.read(), strike: try reader.read())
       let sharePpm: Int64 = try reader.read()
       earlierExcess[scenario] = sharePpm
     }

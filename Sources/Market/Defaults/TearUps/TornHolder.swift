@@ -88,7 +88,7 @@ struct TornHolder {
     let baseline = ExcessLoss.Baseline(
       former: Self.unexpired(record.former, trading: trading, market),
       taken: Self.unexpired(record.taken, trading: trading, market), unrepaired: unrepaired, inherited: inherited)
-    return ExcessLoss(of: held, over: baseline, earlier: earlier, in: market)
+    return ExcessLoss(of: held, over: baseline, earlier: earlier, settles: true, in: market)
   }
 
   func held(trading: Trading, in market: MarketState) -> [Portfolios.Lots] {
@@ -113,7 +113,8 @@ struct TornHolder {
     let held = positions(of: holder, in: market.marks[lost.of].id.underlying, trading: trading, market)
     guard held.contains(where: { !trading.mayRepair(with: $0.of, in: market) }) else { return false }
     let baseline = ExcessLoss.Baseline(former: held)
-    return ExcessLoss(of: held + [(-lost.lots, lost.of)], over: baseline, earlier: [:], in: market).worst > 0
+    let left = held + [(-lost.lots, lost.of)]
+    return ExcessLoss(of: left, over: baseline, earlier: [:], settles: false, in: market).worst > 0
   }
 
   // MARK: Lots

@@ -53,6 +53,27 @@ struct RepairTests: RiskSuite {
 
   // MARK: The former risk
 
+  /// Selling most of her futures would end her loss in every scenario of the margin, but leave a straddle.
+  @Test func `STOP-16: a repair leaves no loss at a strike between two scenarios`() {
+    let (call, put) = (Market.option(100_000, expiry: soon), Market.option(100_000, .put, expiry: soon))
+    let future = Market.future(expiry: soon)
+    let venue = RiskMarket(listing: [future, call, put])
+    venue.price(103_000)
+    venue.trade(carol, 10_000, future)
+    venue.trade(carol, 10_000, put)
+    venue.act(maker, .transfer(to: AccountID(alice), amount: usd(1_000_000)))
+    venue.trade(alice, 10_000, call, with: carol)
+    venue.trade(alice, 10_000, eth)
+    venue.setEquity(of: carol, to: 31_500)
+    venue.setEquity(of: alice, to: 45_000)
+    venue.isReplayed = true
+    venue.price(103_000, eth: 100)
+    #expect(venue.held(carol, call) > -5_000)
+
+    venue.price(100_000, eth: 100)
+    #expect(venue.equity(carol) >= usd(31_500 - 315), "\(venue.equity(carol))")
+  }
+
   @Test(arguments: [5, 6] as [ProtocolVersion])
   func `STOP-16: a maker with conversions and dust keeps nine tenths through twelve cures`(version: ProtocolVersion) {
     let longs = (0..<12).map { key(12 + $0) }
