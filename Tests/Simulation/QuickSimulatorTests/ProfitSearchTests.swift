@@ -241,6 +241,8 @@ import Testing
     "sg.zik6n0g.2rrvthnymf.1n4iut4upn9c2.8bqk4vsd1c.2rrvthnxtz.a223h5msga0c1t.qhoasxz98l7k75",
     // Bob lacks margin and has an open gain. He offers much more than the mark for a few of his short calls.
     "1kw.b34309sb9c.b3hobxpx4w.2rrvthny15.mlno2j91lnytxd.2h1hl0jgb6j28",
+    // A turn sells carried calls, the waiting repair then closes futures, and a victim's cure follows it.
+    "sg1.fcgnjdvk.2p4wgxgum8.1fasxg5c.foau7pq8.unofz3ulaqyq.2rrvthnxtz.377wf1mreilc6n8bnwn5.4ureq9sq5tq3kwcb3jbuv5",
   ])
   func rareSequencesKeepThePromises(text: String) throws {
     #expect(Run(try #require(Plan(text)), version: newestProtocolVersion).breaches == [])

@@ -322,7 +322,11 @@ struct Referee {
       let cost = prices.equity(change.before[party]) - prices.equity(holdings[party])
       repairCosts[party, default: 0] += max(change.slippage, cost)
     }
-    guard !change.isRepair else { return checkRepair(of: party) }
+    guard !change.isRepair else {
+      // A repair that has waited comes in a later block than its tear-up, and the cure that follows it is still a victim's.
+      torn.insert(party)
+      return checkRepair(of: party)
+    }
     if !torn.contains(party), prices.isRiskless(change.before[party]) { hedges.wake(party) }
     slippage[party, default: 0] += change.slippage
     let paid = defaults[party].paidByOthers
