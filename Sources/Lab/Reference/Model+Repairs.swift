@@ -66,9 +66,13 @@ extension Model {
 
   // MARK: The excess
 
-  /// Each expiry settles at the strikes of its sixteen largest long options.
+  /// Each expiry settles at the strikes of its sixteen largest long options within the price range.
   private func settlements(for lots: Lots) -> Set<Scenario> {
-    let longs = lots.filter { $0.value > 0 && $0.key.kind != .future }.map {
+    func isInRange(_ id: InstrumentID) -> Bool {
+      let index = Int128(state.feeds[Series(underlying: id.underlying)]?.price ?? 0)
+      return abs(Int128(Terms(id)?.strike ?? 0) - index) * 1_000_000 <= index * Int128(priceRange(id.underlying))
+    }
+    let longs = lots.filter { $0.value > 0 && $0.key.kind != .future && isInRange($0.key) }.map {
       (expiry: $0.key.series.expiry, rank: -$0.value, strike: Terms($0.key)?.strike ?? 0)
     }
     let largest = Dictionary(grouping: longs, by: \.expiry).values.flatMap { $0.sorted(by: <).prefix(16) }

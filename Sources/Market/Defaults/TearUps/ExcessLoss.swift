@@ -6,7 +6,7 @@
 // The margin scenarios move all expiries together, so a future of one would seem to replace that of another. Each expiry therefore
 // has four more scenarios, in which only its own forward or its own volatility moves.
 //
-// Long options lose most at their strikes, which can lie between two scenarios. So an expiry also settles at each such strike.
+// Long options lose most at their strikes, which can lie between two scenarios. So an expiry also settles at such strikes.
 
 import Ledger
 import Primitives
@@ -182,11 +182,15 @@ struct ExcessLoss {
 
   // MARK: Scenarios
 
-  /// The largest positions count, and of two equal ones that with the lower strike.
+  /// The largest positions count, and of two equal ones that with the lower strike. A strike beyond the price range does not,
+  /// because one lot of a far option would then outweigh the scenarios that are likely.
   private mutating func addSettlements(atStrikesOf held: [Portfolios.Lots], in market: MarketState) {
     var longs: [Timestamp: [(lots: Quantity, strike: Price)]] = [:]
     for leg in held where leg.lots > 0 && market.marks[leg.of].kind.isOption {
       let id = market.marks[leg.of].id
+      let index = market.marks.rates[Int(id.underlying)].price
+      let reach = Int128(index) * Int128(market.priceRange(id.underlying)) / Int128(Ppm.whole)
+      guard Int128(abs(id.strike - index)) <= reach else { continue }
       longs[id.expiry, default: []].append((leg.lots, id.strike))
     }
     for (expiry, options) in longs.sorted(by: { $0.key < $1.key }) {
