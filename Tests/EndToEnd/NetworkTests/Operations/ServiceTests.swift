@@ -75,6 +75,11 @@ extension NetworkTests {
     func everyMetricThatIsWatchedExists(_ file: String) throws {
       // A new chain has no estimate for its first few seconds.
       #expect(Moment.wait { devnet.api(0).metric("novation_ledger_days_left") != nil })
+      // Backups have no age until the first attempt.
+      let backup = devnet.run([
+        "backup", "--config", devnet.home(0) + "/novation.toml", "--into", devnet.folder.path("backups"),
+      ])
+      #expect(Moment.wait { devnet.api(0).metric("novation_backup_age_seconds") != nil }, backup.summary)
       let text = Package.text(file)
       let page = try metrics()
       let served = Set(page.families.keys).union(page.families.values.flatMap { $0.samples.map(\.name) })

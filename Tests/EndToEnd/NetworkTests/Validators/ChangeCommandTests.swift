@@ -201,6 +201,8 @@ extension NetworkTests {
         #expect(result.code == 1 && result.error.contains("needs protocol version 5"), result.summary)
         #expect(result.error.contains(advice), result.summary)
       }
+      // A chain has no pace until it has made a few blocks.
+      try #require(Moment.wait { devnet.api(0).status["storedHeight"].integer >= 10 })
       let far = try must("propose upgrade 5 --from 1800000000 --dry-run", on: devnet)
       #expect(far.error.contains("more than a year away") && far.output.contains("alone decides"), far.summary)
       let moved = try must("propose data node0 --country FI --wait", on: devnet)

@@ -46,7 +46,7 @@ extension NetworkTests {
 
     @Test func theStatusLeavesOutWhatConcernsOperators() throws {
       let (own, remote) = (devnet.api(0).status, try RemoteClient(devnet, from: 3).ask("/v1/status").json)
-      #expect(own.keys.subtracting(remote.keys) == ["shares", "safeToStop", "healing", "ledger"])
+      #expect(own.keys.subtracting(remote.keys) == ["shares", "safeToStop", "ledger"])
       #expect(remote["chainId"].text == devnet.chain && remote["warnings"] == .array([]))
     }
 
