@@ -201,10 +201,12 @@ extension NetworkTests {
         #expect(result.code == 1 && result.error.contains("needs protocol version 5"), result.summary)
         #expect(result.error.contains(advice), result.summary)
       }
-      // A chain has no pace until it has made a few blocks.
-      try #require(Moment.wait { devnet.api(0).status["storedHeight"].integer >= 10 })
-      let far = try must("propose upgrade 5 --from 1800000000 --dry-run", on: devnet)
-      #expect(far.error.contains("more than a year away") && far.output.contains("alone decides"), far.summary)
+      // The warning rests on the pace of the latest blocks, and a new chain's first ones come at once.
+      let isWarned = Moment.wait {
+        let far = run("propose upgrade 5 --from 1800000000 --dry-run", on: devnet)
+        return far.code == 0 && far.error.contains("more than a year away") && far.output.contains("alone decides")
+      }
+      #expect(isWarned)
       let moved = try must("propose data node0 --country FI --wait", on: devnet)
       #expect(moved.output.contains("is in force") && !moved.output.contains("others"), moved.summary)
       #expect(devnet.api(0).get("/v1/validators").json["validators"][0]["country"].text == "FI")
