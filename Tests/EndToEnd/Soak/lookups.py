@@ -126,12 +126,17 @@ class Lookups:
 
     def _request(self, validator: Validator, path: str) -> tuple[int, bytes] | None:
         healthy_since, deadline = validator.healthy_since, time.monotonic() + self.PATIENCE
+        is_repeated = False
         while validator.is_healthy:
             status, body = validator.request(path, seconds=self.PATIENCE)
             if validator.healthy_since != healthy_since:
                 break
             if status not in (0, 429, 503):
+                if is_repeated:
+                    with self._lock:
+                        self.tally.note_repetition()
                 return status, body
+            is_repeated = True
             require(time.monotonic() < deadline, f"{validator.name} still answers {path} with {status}: {body!r}")
             time.sleep(0.1)
         return None

@@ -77,12 +77,17 @@ class Tally:
     def __init__(self) -> None:
         self._kept: Counter[Occasion] = Counter()
         self._broken: Counter[Occasion] = Counter()
+        self._repeated = 0
 
     def note(self, occasion: Occasion, is_kept: bool) -> int:
         """Returns how often this has now happened on such an occasion."""
         counts = self._kept if is_kept else self._broken
         counts[occasion] += 1
         return counts[occasion]
+
+    def note_repetition(self) -> None:
+        """A running validator was too busy for a lookup, and answered a later try."""
+        self._repeated += 1
 
     def verdicts(self, acknowledged: int) -> list[Verdict]:
         """A check that never ran fails, and so does an acknowledged transaction that was not proven."""
@@ -93,4 +98,6 @@ class Tally:
                 broken = max(broken, acknowledged - kept)
             rows.append(Verdict(occasion.value, kept, None))
             rows.append(Verdict("  failures", broken if kept or broken else None, 0))
+        lookups = self._kept.total() + self._broken.total()
+        rows.append(Verdict("lookups that a busy validator put off", self._repeated, lookups // 10_000))
         return rows

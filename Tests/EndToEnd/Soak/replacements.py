@@ -82,8 +82,8 @@ class ReplacementSoak:
             Verdict("losses of quorum", len(self._recoveries), None),
             Verdict("slowest recovery", max(self._recoveries, default=None), RECOVERY_LIMIT, "s"),
             Verdict("errors and accusations in the logs", len(alarms), 0),
-            # Orders are rejected after each halt, while prices are stale. Transfers are half of the load.
-            Verdict("transactions rejected", self._load.rejected, self._load.executed // 2),
+            # Orders are rejected after each halt, while prices are stale.
+            Verdict("transactions rejected", self._load.rejected, self._load.executed // 20),
             *self._lookups.tally.verdicts(len(self._lookups.acknowledged)),
         ]
 

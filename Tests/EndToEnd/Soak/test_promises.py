@@ -82,3 +82,10 @@ class TallyTests(unittest.TestCase):
 
     def test_a_transaction_that_nobody_proved_fails(self) -> None:
         self.assertEqual(self.failed(self.kept(list(Occasion)), acknowledged=2), [Occasion.PROVEN.value])
+
+    def test_only_one_lookup_in_ten_thousand_may_be_put_off(self) -> None:
+        tally = self.kept(list(Occasion) * 2_000)
+        tally.note_repetition()
+        self.assertTrue(tally.verdicts(1)[-1].passed)
+        tally.note_repetition()
+        self.assertFalse(tally.verdicts(1)[-1].passed)
