@@ -101,7 +101,7 @@ inside curl -fsS --unix-socket /run/novation/novation.sock http://node/metrics |
   refuse "the node does not know of the backup"
 
 say "removal leaves no retry behind"
-drop_in novation-backup.service broken '[Service]\nExecStart=\nExecStart=sleep infinity\nExecPaths=/\n'
+drop_in novation-backup.service broken '[Service]\nExecStart=\nExecStart=/bin/sleep infinity\nExecPaths=/\n'
 inside rm /run/systemd/system/novation-backup-retry.timer.d/soon.conf
 inside systemctl start --no-block novation-backup
 until_true 10 is novation-backup activating
