@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-once package dist docs format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private demo-vault check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-once package dist docs contract format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -17,6 +17,10 @@ demo-interchain: executable ## a spread moves between two networks, and a shard'
 
 demo-private: executable ## a private book: 1,000 off-chain trades in one proof, an expiry, a refused batch and a closure
 	@deploy/dev/demo-private.py
+
+demo-vault: executable ## USDC goes from a wallet through the vault and a trade to another wallet, on a local Ethereum
+	@deploy/dev/vault-tools.sh
+	@.build/vault-python/bin/python deploy/dev/demo-vault.py
 
 ##@ A working day (docs/contributing.md); FILTER=REGEX selects tests by name, in every tier
 
@@ -102,6 +106,10 @@ install: ## executable, units, user and configuration into this system (root)
 
 docs: ## write the reference tables of docs/spec from the sources
 	@deploy/dev/reference.py
+
+contract: ## compile the vault's contract into the Python package
+	@deploy/dev/vault-tools.sh
+	@.build/vault-python/bin/python deploy/dev/contract.py
 
 clean: ## forget what was built here, not the fetched packages
 	@rm -rf .build/novation .build/quick .build/bin .build/builds/*/*/release .build/builds/*/*/debug
