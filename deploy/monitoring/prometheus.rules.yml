@@ -450,7 +450,8 @@ groups:
         annotations:
           summary: "Half of the time for a duty of {{ $labels.instance }} is gone"
       - alert: NovationServiceLowFunds
-        expr: novation_service_problems{kind="funds"} > 0
+        # A vault's attester reports a shortfall under this kind, and that has an alert of its own.
+        expr: novation_service_problems{kind="funds"} > 0 unless ignoring (kind) novation_vault_surplus_usd < 0
         labels: { severity: page }
         annotations:
           summary: "The key of {{ $labels.instance }} cannot pay for its duty"
@@ -467,8 +468,67 @@ groups:
         annotations:
           summary: "One of the nodes of {{ $labels.instance }} is down or stale"
       - alert: NovationServicePartlyBlocked
-        expr: novation_service_problems{kind="external",job="novation-service"} > 0
+        # Three problems of a vault's attester have alerts of their own, so it counts here only if it has more than those.
+        expr: |
+          novation_service_problems{kind="external",job="novation-service"} > 0
+          unless ignoring (kind) (
+            novation_service_problems{kind="external"} <= ignoring (kind)
+            novation_vault_frozen + novation_vault_change_announced + (novation_vault_finalized_age_seconds > bool 1800)
+          )
         for: 10m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} cannot serve a link or reach a source; see its log"
+
+  # Scrape each `novation vault attest` as the job `novation-service` too. All of them see the same vault, so a fact about it
+  # raises one alert, on the word of any attester.
+  - name: novation-vault
+    rules:
+      - alert: NovationVaultShortfall
+        expr: -min by (job) (novation_vault_surplus_usd) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "The vault holds {{ $value }} USD less than the books say"
+          description: "Freeze the vault. Then compare `novation vault status` on several operators' Ethereum nodes."
+      - alert: NovationVaultFrozen
+        expr: max by (job) (novation_vault_frozen) == 1
+        labels: { severity: page }
+        annotations:
+          summary: "The vault is frozen, and neither takes deposits nor pays"
+          description: "A watcher's log says why it froze the vault. Only the guardian can thaw it."
+      - alert: NovationVaultChangeAnnounced
+        # It pages, because this is the only warning that the guardian's keys were stolen.
+        expr: max by (job) (novation_vault_change_announced) == 1
+        labels: { severity: page }
+        annotations:
+          summary: "The vault's guardian has announced a change"
+          description: "`novation vault status` shows it. If the operators did not agree on it, all funds are at risk when its notice ends."
+      - alert: NovationVaultFinalityStalled
+        # Ethereum's newest finalized block is normally 13 to 19 minutes old.
+        expr: novation_vault_finalized_age_seconds > 1800
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The newest finalized Ethereum block at {{ $labels.instance }} is {{ $value }} s old"
+          description: "Its attestations wait. If other attesters see newer blocks, repair this one's Ethereum node."
+      - alert: NovationVaultDepositsWaiting
+        # A quorum credits a finalized deposit within seconds.
+        expr: max by (job) (novation_vault_deposits_waiting) > 0
+        for: 10m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} finalized deposits have not been credited"
+          description: "No quorum attests them. Check each validator's attester, its Ethereum node and its attestation key."
+      - alert: NovationVaultWithdrawalsWaiting
+        # A busy network always has some that wait, so this needs two hours in which their number never fell.
+        expr: |
+          max by (job) (
+            novation_vault_withdrawals_waiting > 0
+            unless resets(novation_vault_withdrawals_waiting[10m]) > 0
+            unless novation_vault_frozen == 1
+          )
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} authorised withdrawals are unpaid, and none has been paid for two hours"
+          description: "Check the payer, its ether and its limits, and the vault's allowance. Owners can use `novation vault claim`."

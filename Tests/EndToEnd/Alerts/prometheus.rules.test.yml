@@ -1,5 +1,6 @@
 # A firing and a quiet case for every alert: promtool test rules Tests/EndToEnd/Alerts/prometheus.rules.test.yml
 # AlertTests checks that no alert lacks either, and that a real node or feeder exports every series here with these labels.
+# It looks the vault's series up in the reference of metrics, and test-vault.sh finds them on a real attester.
 rule_files: [../../../deploy/monitoring/prometheus.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -1172,3 +1173,129 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, job: novation-service, instance: a, kind: external }
             exp_annotations: { summary: "a cannot serve a link or reach a source; see its log" }
+
+  - name: two attesters find a shortfall, which raises one alert at once
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_surplus_usd{job="novation-service",instance="a"}', values: '5 0 -250 -250' }
+      - { series: 'novation_vault_surplus_usd{job="novation-service",instance="b"}', values: '5 0 0 -250' }
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="funds"}', values: '0 0 1 1' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationVaultShortfall, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationVaultShortfall
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service }
+            exp_annotations:
+              summary: "The vault holds 250 USD less than the books say"
+              description: "Freeze the vault. Then compare `novation vault status` on several operators' Ethereum nodes."
+      - eval_time: 3m
+        alertname: NovationVaultShortfall
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service }
+            exp_annotations:
+              summary: "The vault holds 250 USD less than the books say"
+              description: "Freeze the vault. Then compare `novation vault status` on several operators' Ethereum nodes."
+      - { eval_time: 3m, alertname: NovationServiceLowFunds, exp_alerts: [] }
+
+  - name: a shortfall does not hide that another service lacks funds
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_surplus_usd{job="novation-service",instance="a"}', values: '-250x3' }
+      - { series: 'novation_service_problems{job="novation-service",instance="b",kind="funds"}', values: '1x3' }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: NovationServiceLowFunds
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service, instance: b, kind: funds }
+            exp_annotations: { summary: "The key of b cannot pay for its duty" }
+
+  - name: the vault is frozen, a change is announced and finality stalls, each with one alert
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_frozen{job="novation-service",instance="a"}', values: '0 0 1x60' }
+      - { series: 'novation_vault_change_announced{job="novation-service",instance="a"}', values: '0x19 1x42' }
+      - { series: 'novation_vault_finalized_age_seconds{job="novation-service",instance="a"}', values: '900x24 960+60x37' }
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="external"}', values: '0 0 1x17 2x19 3x22' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationVaultFrozen, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: NovationVaultFrozen
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service }
+            exp_annotations:
+              summary: "The vault is frozen, and neither takes deposits nor pays"
+              description: "A watcher's log says why it froze the vault. Only the guardian can thaw it."
+      - { eval_time: 19m, alertname: NovationVaultChangeAnnounced, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: NovationVaultChangeAnnounced
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service }
+            exp_annotations:
+              summary: "The vault's guardian has announced a change"
+              description: "`novation vault status` shows it. If the operators did not agree on it, all funds are at risk when its notice ends."
+      - { eval_time: 44m, alertname: NovationVaultFinalityStalled, exp_alerts: [] }
+      - eval_time: 45m
+        alertname: NovationVaultFinalityStalled
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-service, instance: a }
+            exp_annotations:
+              summary: "The newest finalized Ethereum block at a is 2160 s old"
+              description: "Its attestations wait. If other attesters see newer blocks, repair this one's Ethereum node."
+      - { eval_time: 19m, alertname: NovationServicePartlyBlocked, exp_alerts: [] }
+      - { eval_time: 39m, alertname: NovationServicePartlyBlocked, exp_alerts: [] }
+      - { eval_time: 60m, alertname: NovationServicePartlyBlocked, exp_alerts: [] }
+
+  - name: a frozen vault does not hide that its group key is not the network's
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_frozen{job="novation-service",instance="a"}', values: '1x15' }
+      - { series: 'novation_vault_change_announced{job="novation-service",instance="a"}', values: '0x15' }
+      - { series: 'novation_vault_finalized_age_seconds{job="novation-service",instance="a"}', values: '900x15' }
+      - { series: 'novation_service_problems{job="novation-service",instance="a",kind="external"}', values: '2x15' }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: NovationServicePartlyBlocked
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-service, instance: a, kind: external }
+            exp_annotations: { summary: "a cannot serve a link or reach a source; see its log" }
+
+  - name: deposits are credited at once, and later wait although one attester sees none
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_deposits_waiting{job="novation-service",instance="a"}', values: '0 3 0 0 2 0 0 4x15' }
+      - { series: 'novation_vault_deposits_waiting{job="novation-service",instance="b"}', values: '0x22' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: NovationVaultDepositsWaiting, exp_alerts: [] }
+      - { eval_time: 16m, alertname: NovationVaultDepositsWaiting, exp_alerts: [] }
+      - eval_time: 17m
+        alertname: NovationVaultDepositsWaiting
+        exp_alerts:
+          - exp_labels: { severity: page, job: novation-service }
+            exp_annotations:
+              summary: "4 finalized deposits have not been credited"
+              description: "No quorum attests them. Check each validator's attester, its Ethereum node and its attestation key."
+
+  - name: some withdrawals always wait on a busy network, and then the payer stops
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_withdrawals_waiting{job="novation-service",instance="a"}', values: '3x59 2x59 4x29 3x139' }
+      - { series: 'novation_vault_frozen{job="novation-service",instance="a"}', values: '0x289' }
+    alert_rule_test:
+      - { eval_time: 149m, alertname: NovationVaultWithdrawalsWaiting, exp_alerts: [] }
+      - { eval_time: 275m, alertname: NovationVaultWithdrawalsWaiting, exp_alerts: [] }
+      - eval_time: 285m
+        alertname: NovationVaultWithdrawalsWaiting
+        exp_alerts:
+          - exp_labels: { severity: ticket, job: novation-service }
+            exp_annotations:
+              summary: "3 authorised withdrawals are unpaid, and none has been paid for two hours"
+              description: "Check the payer, its ether and its limits, and the vault's allowance. Owners can use `novation vault claim`."
+
+  - name: withdrawals that wait for a frozen vault raise no second alert
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_withdrawals_waiting{job="novation-service",instance="a"}', values: '3x130' }
+      - { series: 'novation_vault_frozen{job="novation-service",instance="a"}', values: '1x130' }
+    alert_rule_test:
+      - { eval_time: 130m, alertname: NovationVaultWithdrawalsWaiting, exp_alerts: [] }

@@ -14,6 +14,8 @@ extension NetworkTests {
     private static let cases: String = "Tests/EndToEnd/Alerts/prometheus.rules.test.yml"
     private static let hasPromtool: Bool = Program.runTool(["promtool", "--version"]).code == 0
     private static let noPromtool: Comment = "no promtool: run deploy/dev/test-tools.sh"
+    /// Only a vault's attester exports these series, and it needs an Ethereum node. test-vault.sh scrapes a real one.
+    private static let vaultPrefix: String = "novation_vault_"
 
     @Test func everyAlertHasAFiringCaseAndAQuietCase() {
       let alerts: Set<Substring> = Set(Package.text(Self.rules).matches(of: /- alert: (\w+)/).map(\.1))
@@ -21,6 +23,14 @@ extension NetworkTests {
       #expect(!alerts.isEmpty)
       #expect(Set(cases.matches(of: /alertname: (\w+)\n +exp_alerts:\n +-/).map(\.1)) == alerts)
       #expect(Set(cases.matches(of: /alertname: (\w+), exp_alerts: \[\]/).map(\.1)) == alerts)
+    }
+
+    /// The reference is generated from the sources.
+    @Test func everyWatchedSeriesOfTheVaultIsInTheReference() {
+      let reference: String = Package.text("docs/spec/operations/metrics.md")
+      let names: [String] = Package.text(Self.rules).matches(of: /novation_vault_\w+/).map { String($0.0) }
+      #expect(!names.isEmpty)
+      for name in names { #expect(reference.contains("| `\(name)` | gauge |"), "\(name)") }
     }
 
     @Test(.enabled(if: hasPromtool, noPromtool)) func theCasesPass() {
@@ -99,10 +109,10 @@ extension NetworkTests {
     private func expectOnlyRealSeries(in pages: Exposition...) {
       let samples = pages.flatMap(\.families.values).flatMap(\.samples)
       let names: Set<String> = Set(Package.text(Self.rules).matches(of: /novation_\w+/).map { String($0.0) })
-      #expect(names.subtracting(samples.map(\.name)) == [])
+      #expect(names.subtracting(samples.map(\.name)).filter { !$0.hasPrefix(Self.vaultPrefix) }.sorted() == [])
       let inputs = Package.text(Self.cases).matches(of: /series: '(novation_\w+)\{(.*)\}'/)
       #expect(Set(inputs.map { String($0.1) }).isSuperset(of: names))
-      for input in inputs {
+      for input in inputs where !input.1.hasPrefix(Self.vaultPrefix) {
         var labels: [String: String] = [:]
         for label in input.2.matches(of: /(\w+)="([^"]*)"/) { labels[String(label.1)] = String(label.2) }
         let keys: Set<String> = Set(labels.keys).subtracting(["job", "instance"])

@@ -30,7 +30,12 @@ extension NetworkTests {
       "novation-report.service", "novation-report@.service",
       "novation-oracle.service", "novation-relay@.service", "novation-shard-sign@.service",
       "novation-shard-attest@.service", "novation-watch@.service", "novation-prove@.service",
+      "novation-vault-attest.service",
     ]
+    /// The units of the vault's Python programs, which an operator installs by hand.
+    private static let sampleUnits: [String] = ["novation-vault-watch.service", "novation-vault-pay.service"]
+    private static let unitPaths: [String] =
+      units.map { "systemd/\($0)" } + sampleUnits.map { "deploy/examples/\($0)" }
 
     @Test(arguments: units.dropFirst(6)) func aServiceIsWatchedLimitedAndAlwaysRestarted(_ unit: String) {
       let text = Package.text("systemd/\(unit)")
@@ -48,6 +53,13 @@ extension NetworkTests {
       #expect(text.contains(/\nOnFailure=novation-\w+-retry(@%i)?\.timer\n/) == isJob)
     }
 
+    /// The URL may hold an API key, and every user can read a command line.
+    @Test(arguments: unitPaths.filter { $0.contains("vault") }) func noUnitPassesTheEthereumURL(_ path: String) {
+      let settings = Package.text(path).split(separator: "\n").filter { !$0.hasPrefix("#") }
+      #expect(settings.contains { $0.hasPrefix("EnvironmentFile=/etc/novation/vault-") })
+      #expect(!settings.contains { $0.lowercased().contains("ethereum") })
+    }
+
     @Test func noTwoSamplesListenOnOnePort() throws {
       let samples = try FileManager.default.contentsOfDirectory(atPath: Package.path("deploy/examples"))
       let ports = samples.filter { $0 != "nginx.conf" }.flatMap { sample in
@@ -56,11 +68,10 @@ extension NetworkTests {
       #expect(ports.count >= 8 && Set(ports).count == ports.count, "\(ports)")
     }
 
-    @Test(.enabled(if: access(analyze, X_OK) == 0, "no systemd-analyze on this machine"), arguments: units)
-    func theSandboxIsTight(_ unit: String) throws {
+    @Test(.enabled(if: access(analyze, X_OK) == 0, "no systemd-analyze on this machine"), arguments: unitPaths)
+    func theSandboxIsTight(_ path: String) throws {
       // The threshold is in tenths.
-      let result = try run(
-        Self.analyze, ["security", "--offline=true", "--threshold=10", Package.path("systemd/\(unit)")])
+      let result = try run(Self.analyze, ["security", "--offline=true", "--threshold=10", Package.path(path)])
       #expect(result.code == 0, "\(result.output.suffix(3000))")
     }
 
@@ -72,7 +83,12 @@ extension NetworkTests {
       for unit in Self.units + Self.timers {
         folder.write(unit, Package.text("systemd/\(unit)").replacingOccurrences(of: "/usr/bin/novation", with: program))
       }
-      let instances = (Self.units + Self.timers).map {
+      for unit in Self.sampleUnits {
+        let text = Package.text("deploy/examples/\(unit)")
+        folder.write(unit, text.replacingOccurrences(of: "/opt/novation-vault/bin/novation-vault", with: program))
+      }
+      let names: [String] = Self.units + Self.timers + Self.sampleUnits
+      let instances = names.map {
         folder.path($0.replacingOccurrences(of: "@.", with: "@a."))
       }
       let result = try run(Self.analyze, ["verify", "--man=no"] + instances)

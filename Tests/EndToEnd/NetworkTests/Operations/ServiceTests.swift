@@ -85,9 +85,9 @@ extension NetworkTests {
       let served = Set(page.families.keys).union(page.families.values.flatMap { $0.samples.map(\.name) })
       let watched = Set(text.matches(of: /\b(?:novation|process)_[a-z0-9_]+/).map { String($0.output) })
       #expect(watched.count > 10)
-      // LiveFeedTests and ServiceRuntimeTests look for the services' metrics.
+      // LiveFeedTests, ServiceRuntimeTests and AlertTests look for the services' metrics.
       let missing = watched.subtracting(served).filter {
-        !$0.hasPrefix("novation_feeder_") && $0 != "novation_service_problems"
+        !$0.hasPrefix("novation_feeder_") && !$0.hasPrefix("novation_vault_") && $0 != "novation_service_problems"
       }
       #expect(missing.sorted() == [], "watched in \(file), and not served")
     }
