@@ -22,6 +22,7 @@ novation_observers:
 all:
   vars:
     ansible_user: root
-    novation_found: {name: example, insurance: 100000, house_capital: 5000, key_host: gateway}
+    # A network that is founded without a vault can never get one.
+    novation_found: {name: example, insurance: 100000, house_capital: 5000, key_host: gateway, vault: false}
     novation_settings:
       ledger: {history: pruned, keep_size: 200GiB}

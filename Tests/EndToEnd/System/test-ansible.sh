@@ -97,6 +97,15 @@ refuse_a_damaged_release() {
   expect "the changed hosts" "$(changed_hosts)" ""
 }
 
+# This needs a release from before the vault.
+refuse_a_release_without_a_vault() {
+  [[ $("$(deploy/dev/release.sh "$old")" vault attest --help) != *--ethereum* ]] || return 0
+  offer_release "$old_files"
+  sed 's/vault: false/vault: true/' "$desk/inventory.yml" >"$desk/with-vault.yml"
+  fails_with 'which lacks `novation vault`' "${site/inventory.yml/with-vault.yml}"
+  [ ! -e "$desk/genesis.json" ] || refuse "a network was founded without the vault that its terms name"
+}
+
 found_the_network() {
   offer_release "$old_files"
   succeeds "$site -vvv"
@@ -291,6 +300,7 @@ mistype_the_inventory
 say "five empty hosts reach a first trade on release $old"
 start_hosts
 refuse_a_damaged_release
+refuse_a_release_without_a_vault
 found_the_network
 make_a_first_trade
 say "a second run changes nothing, and no secret has left its host"

@@ -1,5 +1,6 @@
 """Mistakes that the playbooks find without a host. This calls the role's filter, and does not need Ansible."""
 
+import json
 import runpy
 import tempfile
 import unittest
@@ -18,7 +19,12 @@ DEFAULTS: dict[str, Any] = {
     "novation_settings": {},
     "novation_host_settings": {},
     "novation_feeder_settings": {},
+    "novation_vault": "",
+    "novation_ethereum": "",
+    "novation_ethereum_chain": 1,
+    "novation_vault_options": "",
 }
+VAULT: dict[str, Any] = {"novation_vault": "0x" + "12" * 20, "novation_ethereum": "http://127.0.0.1:8545"}
 
 
 class InventoryTests(unittest.TestCase):
@@ -27,7 +33,7 @@ class InventoryTests(unittest.TestCase):
         self.source = self.folder / "inventory.yml"
         self.source.touch()
         self.groups = {"novation_validators": ["alpha", "spare"], "novation_standbys": ["spare"]}
-        self.found: dict[str, Any] = {"name": "example", "key_host": "alpha"}
+        self.found: dict[str, Any] = {"name": "example", "key_host": "alpha", "vault": False}
 
     def hostvars(self, variables: dict[str, Any]) -> dict[str, Any]:
         values = {"inventory_dir": str(self.folder), "novation_found": self.found, **variables}
@@ -41,6 +47,9 @@ class InventoryTests(unittest.TestCase):
         """Also requires that the inventory is accepted."""
         self.assertEqual(self.mistakes(**variables), "")
         return "\n".join(FILTER["doubts"](self.groups, self.hostvars(variables), [str(self.source)]))
+
+    def save_genesis(self, *sources: str) -> None:
+        (self.folder / "genesis.json").write_text(json.dumps({"custody": {"sources": sources}}))
 
     def test_the_founding_terms_bind_only_until_there_is_a_genesis(self) -> None:
         self.assertEqual(self.mistakes(), "")
@@ -80,3 +89,53 @@ class InventoryTests(unittest.TestCase):
         self.source.write_text("# insurance: 0100000\ninsurance: 100000\nhouse_capital: 00\n")
         self.found.update(insurance=100000, house_capital=0)
         self.assertEqual(self.doubts(), "")
+
+    def test_a_founder_who_says_nothing_of_a_vault_is_warned(self) -> None:
+        self.assertEqual(self.doubts(), "")
+        del self.found["vault"]
+        self.assertIn("founded without a vault, and can never get one", self.doubts())
+        self.save_genesis()
+        self.assertEqual(self.doubts(), "")
+
+    def test_a_vault_must_be_among_the_founding_terms(self) -> None:
+        self.assertIn("novation_found lacks `vault: true`", self.mistakes(**VAULT))
+        self.found["vault"] = True
+        self.assertEqual(self.doubts(**VAULT), "")
+        self.save_genesis()
+        self.assertIn("novation_found.vault comes too late", self.doubts())
+        self.assertIn("this network can never have a vault", self.mistakes(**VAULT))
+        self.save_genesis("usdc-vault")
+        self.assertEqual(self.doubts(**VAULT), "")
+
+    def test_a_bad_address_of_the_vault_is_refused(self) -> None:
+        self.save_genesis("usdc-vault")
+        for address in ("12" * 20, "0x" + "12" * 19, "0x" + "00" * 20, "0x" + "1g" * 20, "0x" + "12" * 20 + "\n"):
+            self.assertIn("0x and 40 hexadecimal digits", self.mistakes(**VAULT | {"novation_vault": address}))
+        self.assertIn("in quotes", self.mistakes(novation_vault=0x1212121212121212121212121212121212121212))
+        self.assertIn("put `vault: true` into novation_found", self.mistakes(novation_vault=True))
+
+    def test_a_bad_url_is_refused_and_not_repeated(self) -> None:
+        self.save_genesis("usdc-vault")
+        starts = ("node:8545/", "ws://node/", "http:///", "http://node:port/", "http://node:0/", "http://[::1/")
+        ends = ("a b", "a'b", 'a"b', "a\\b", "a\nOPTIONS=b", "é")
+        for url in (*(f"{start}secret" for start in starts), *(f"https://node/secret{end}" for end in ends)):
+            found = self.mistakes(**VAULT | {"novation_ethereum": url})
+            self.assertIn("novation_ethereum must be an http or https URL", found, url)
+            self.assertNotIn("secret", found)
+        for url in ("https://user:a%24$@node.invalid/v3/key?a=b&c", "http://[::1]:8545", "http://node\n"):
+            self.assertEqual(self.mistakes(**VAULT | {"novation_ethereum": url}), "", url)
+
+    def test_validators_and_standbys_need_a_url_and_observers_none(self) -> None:
+        self.save_genesis("usdc-vault")
+        self.groups["novation_observers"] = ["gateway"]
+        found = self.mistakes(novation_vault=VAULT["novation_vault"])
+        self.assertTrue(found.startswith("alpha, spare: novation_ethereum is missing."), found)
+
+    def test_the_attesters_options_leave_the_roles_own_alone(self) -> None:
+        self.save_genesis("usdc-vault")
+        self.assertEqual(self.mistakes(**VAULT, novation_vault_options="--metrics-listen [::1]:7487"), "")
+        for options in ("--ethereum http://node/secret", "--every 2s --ethereum=http://node/secret"):
+            found = self.mistakes(**VAULT, novation_vault_options=options)
+            self.assertIn("must not hold --ethereum,", found)
+            self.assertNotIn("secret", found)
+        self.assertIn("without quotation marks", self.mistakes(**VAULT, novation_vault_options="--every '2s'"))

@@ -15,6 +15,11 @@ novation_feeder: true
 novation_feeder_settings: {}
 novation_backup: true
 
+novation_vault: ""
+novation_ethereum: ""
+novation_ethereum_chain: 1
+novation_vault_options: ""
+
 novation_timeout: 300
 novation_allow_stall: false
 novation_allow_rollback: false

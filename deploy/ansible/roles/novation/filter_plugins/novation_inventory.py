@@ -5,11 +5,13 @@ may be running on it.
 """
 
 import difflib
+import json
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 VALIDATORS = "novation_validators"
 OBSERVERS = "novation_observers"
@@ -24,13 +26,19 @@ FOUNDING_TERMS: dict[str, Any] = {
     "underlyings": [],
     "protected": True,
     "sealing": True,
+    "vault": True,
     "custodian": "",
     "listing_authority": "",
     "key_host": "",
 }
 # One inventory describes one network.
-SHARED_VARIABLES = ("novation_found", "novation_genesis", "novation_chain")
+SHARED_VARIABLES = ("novation_found", "novation_genesis", "novation_chain", "novation_vault", "novation_ethereum_chain")
 KEY = re.compile("[0-9a-fA-F]{64}")
+ETHEREUM_ADDRESS = re.compile("0x(?!0{40})[0-9a-fA-F]{40}")
+# Printable ASCII without quotation marks and backslashes, which an environment file of systemd would interpret.
+PLAIN_TEXT = re.compile(r"""(?:(?!["'\\])[ -~])*""")
+# The role sets these from its own variables, and the URL must stay out of the command line.
+OWN_ATTESTER_OPTIONS = ("--vault", "--ethereum", "--ethereum-chain", "--key", "--password-file", "--check", "--json")
 OCTAL = re.compile(r"""(\w+)["']?\s*:\s+(0[0-7][0-7_]*)(?![\w.:])""")
 # The spelling of each number with a leading zero, by its key and the value that YAML gives it.
 Octals = Mapping[tuple[str, int], str]
@@ -58,6 +66,11 @@ def mistakes_of_form(given: Mapping[str, Any], examples: Mapping[str, Any], pref
     for name, value in given.items():
         if name not in examples:
             yield f"{prefix}{name} is unknown.{suggestion(str(name), examples)}"
+        elif name == "novation_vault" and not isinstance(value, str):
+            yield (
+                "novation_vault must be the vault's address in quotes, because YAML reads 0x... as a number. "
+                "To found a network with a vault, put `vault: true` into novation_found."
+            )
         elif expected := expected_type(value, examples[name], takes_text=not prefix):
             yield f"{prefix}{name} must be {expected}."
 
@@ -111,10 +124,69 @@ def mistakes_in_founding(terms: Mapping[str, Any], groups: Mapping[str, list[str
         )
 
 
+def has_sources(genesis: str | Path) -> bool | None:
+    """Whether the genesis in this file names a custody source. None if that cannot be read, which the hosts report."""
+    try:
+        return bool((json.loads(Path(genesis).read_bytes()).get("custody") or {}).get("sources"))
+    except (OSError, ValueError, AttributeError):
+        return None
+
+
+def genesis_file(variables: Mapping[str, Any], folder: str) -> Path:
+    return Path(folder, Path(variables.get("novation_genesis", "genesis.json")).expanduser())
+
+
+def is_ethereum_url(text: str) -> bool:
+    try:
+        parts = urlsplit(text)
+        is_complete = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
+    except ValueError:
+        return False
+    return is_complete and " " not in text and bool(PLAIN_TEXT.fullmatch(text))
+
+
+def mistakes_in_vault(values: Mapping[str, Any], genesis: Path, is_validator: bool) -> Iterator[str]:
+    """No message repeats the URL, which may hold an API key. The attester itself checks the address's checksum."""
+    if not values["novation_vault"]:
+        return
+    if not ETHEREUM_ADDRESS.fullmatch(values["novation_vault"]):
+        yield "novation_vault must be the vault's address: 0x and 40 hexadecimal digits, not all zero."
+    if has_sources(genesis) is False:
+        yield f"novation_vault is set, but {genesis} has no custody source, so this network can never have a vault."
+    if values["novation_found"] and not genesis.exists() and not values["novation_found"].get("vault"):
+        yield "novation_vault is set, but novation_found lacks `vault: true`, so the network could never have a vault."
+    if int(values["novation_ethereum_chain"]) == 0:
+        yield "novation_ethereum_chain must be the ID of an Ethereum chain, such as 1 for the main one."
+    if not is_validator:
+        return
+    url, options = values["novation_ethereum"].strip(), values["novation_vault_options"].strip()
+    if not url:
+        yield "novation_ethereum is missing. An attester needs the URL of its operator's own Ethereum node."
+    elif not is_ethereum_url(url):
+        yield "novation_ethereum must be an http or https URL in ASCII, without spaces, quotation marks or backslashes."
+    if not PLAIN_TEXT.fullmatch(options):
+        yield "novation_vault_options must be one line in ASCII, without quotation marks or backslashes."
+    for option in OWN_ATTESTER_OPTIONS:
+        if any(word.partition("=")[0] == option for word in options.split()):
+            yield f"novation_vault_options must not hold {option}, which the role decides."
+
+
+def doubts_about_vault(terms: Mapping[str, Any], genesis: Path) -> Iterator[str]:
+    if not terms:
+        return
+    if not genesis.exists() and "vault" not in terms:
+        yield (
+            "This network is founded without a vault, and can never get one. "
+            "To decide that yourself, put `vault: true` or `vault: false` into novation_found."
+        )
+    if terms.get("vault") and has_sources(genesis) is False:
+        yield f"novation_found.vault comes too late: {genesis} has no custody source, and its network never gets one."
+
+
 def mistakes_in_network(
     values: Mapping[str, Any], folder: str, groups: Mapping[str, list[str]], octals: Octals
 ) -> Iterator[str]:
-    genesis, chain = Path(folder, Path(values["novation_genesis"]).expanduser()), values["novation_chain"]
+    genesis, chain = genesis_file(values, folder), values["novation_chain"]
     # Once there is a genesis, the terms have done their work, and the hosts that they name may go.
     if values["novation_found"] and not genesis.exists():
         yield from mistakes_in_founding(values["novation_found"], groups, octals)
@@ -165,7 +237,9 @@ def nodes(groups: Mapping[str, list[str]]) -> list[str]:
 
 
 def own_variables(variables: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: variables[name] for name in variables if name.startswith("novation_")}
+    """A value from `ansible-vault encrypt_string` is no string until it is decrypted."""
+    own = {name: variables[name] for name in variables if name.startswith("novation_")}
+    return {name: str(value) if hasattr(value, "__ENCRYPTED__") else value for name, value in own.items()}
 
 
 def with_hosts(hosts_by_text: Mapping[str, list[str]]) -> list[str]:
@@ -187,7 +261,9 @@ def mistakes(
         if not found:
             values = {**defaults, "novation_address": str(variables.get("ansible_host", host)), **given}
             found += mistakes_of_host(values, groups)
-            found += mistakes_in_network(values, variables.get("inventory_dir", "."), groups, octals)
+            folder = variables.get("inventory_dir", ".")
+            found += mistakes_in_network(values, folder, groups, octals)
+            found += mistakes_in_vault(values, genesis_file(values, folder), host in groups.get(VALIDATORS, []))
             first = first or (host, values)
             for name in SHARED_VARIABLES:
                 if values[name] != first[1][name]:
@@ -205,11 +281,13 @@ def doubts(groups: Mapping[str, list[str]], hostvars: Mapping[str, Any], sources
     octals = octals_in(sources)
     hosts_by_doubt: dict[str, list[str]] = {}
     for host in nodes(groups):
-        for doubt in misread_numbers(own_variables(hostvars[host]), octals):
+        given = own_variables(hostvars[host])
+        genesis = genesis_file(given, hostvars[host].get("inventory_dir", "."))
+        for doubt in (*misread_numbers(given, octals), *doubts_about_vault(given.get("novation_found", {}), genesis)):
             hosts_by_doubt.setdefault(doubt, []).append(host)
     return [*doubts_about_standbys(groups), *with_hosts(hosts_by_doubt)]
 
 
 class FilterModule:
     def filters(self) -> dict[str, Any]:
-        return {"novation_mistakes": mistakes, "novation_doubts": doubts}
+        return {"novation_mistakes": mistakes, "novation_doubts": doubts, "novation_has_sources": has_sources}

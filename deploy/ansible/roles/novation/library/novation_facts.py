@@ -82,6 +82,7 @@ def main() -> None:
     is_debian = Path("/etc/debian_version").exists()
     module.exit_json(
         version=version,
+        supports_vault=bool(version) and host.supports_vault(),
         is_new=not version or (is_half_installed and not was_set_up),
         is_half_installed=is_half_installed,
         # A host keeps the format that it was installed from.

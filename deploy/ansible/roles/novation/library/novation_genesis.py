@@ -1,20 +1,20 @@
 """Returns, in base64, the genesis that this host has, or else a new one with these `terms` and `validators`.
 
 The custodian's and the listing authority's keys are made on this host unless the terms give their public keys.
+`remarks` are the lines in which Novation names what a new genesis settles for good.
 """
 
 from __future__ import annotations
 
 import base64
 import json
-import os
-import secrets
 import tempfile
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.novation_host import EXECUTABLE, SETTINGS, Host
+from ansible.module_utils.novation_settings import provide_password
 
 PASSWORD = Path("/root/novation.password")
 
@@ -23,15 +23,12 @@ def public_key(host: Host, name: str) -> str:
     """The public key with this name in root's keystore. The key is made if it is missing."""
     show = (EXECUTABLE, "key", "show", name, "--json")
     if not host.run(*show)[0]:
-        if not PASSWORD.exists():
-            with open(os.open(PASSWORD, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w") as file:
-                print(secrets.token_hex(32), file=file, flush=True)
-                os.fsync(file)
+        provide_password(PASSWORD)
         host.require(EXECUTABLE, "key", "new", name, "--password-file", str(PASSWORD))
     return str(json.loads(host.require(*show))["publicKey"])
 
 
-def build(host: Host, terms: dict[str, Any], validators: list[str]) -> bytes:
+def options_of(host: Host, terms: dict[str, Any], validators: list[str]) -> list[str]:
     options = [
         f"--custodian={terms.get('custodian') or public_key(host, 'custodian')}",
         f"--listing-authority={terms.get('listing_authority') or public_key(host, 'listing')}",
@@ -45,10 +42,9 @@ def build(host: Host, terms: dict[str, Any], validators: list[str]) -> bytes:
         options.append("--protected")
     if terms.get("sealing", False):
         options.append("--sealing")
-    with tempfile.TemporaryDirectory() as folder:
-        path = Path(folder, "genesis.json")
-        host.require(EXECUTABLE, "genesis", "create", str(path), *options)
-        return path.read_bytes()
+    if terms.get("vault", False):
+        options.append("--vault")
+    return options
 
 
 def main() -> None:
@@ -56,8 +52,19 @@ def main() -> None:
     host = Host(module)
     installed = SETTINGS / "genesis.json"
     is_new = not installed.exists()
-    genesis = build(host, module.params["terms"], module.params["validators"]) if is_new else installed.read_bytes()
-    module.exit_json(changed=is_new, is_new=is_new, genesis=base64.b64encode(genesis).decode())
+    if is_new:
+        options = options_of(host, module.params["terms"], module.params["validators"])
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "genesis.json")
+            is_done, output, remarks = host.capture(EXECUTABLE, "genesis", "create", str(path), *options)
+            if not is_done:
+                module.fail_json(msg=remarks or output)
+            genesis = path.read_bytes()
+    else:
+        genesis, remarks = installed.read_bytes(), ""
+    module.exit_json(
+        changed=is_new, is_new=is_new, genesis=base64.b64encode(genesis).decode(), remarks=remarks.splitlines()
+    )
 
 
 if __name__ == "__main__":

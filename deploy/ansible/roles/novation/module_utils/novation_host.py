@@ -16,7 +16,11 @@ EXECUTABLE = "/usr/bin/novation"
 SETTINGS = Path("/etc/novation")
 NODE = "novation.service"
 FEEDER = "novation-oracle.service"
+ATTESTER = "novation-vault-attest.service"
 FILE_OF_UNIT = {NODE: "novation.toml", FEEDER: "oracle.toml"}
+# A service reads these only at its start, so it is outdated once one of them is newer.
+READ_AT_START = {unit: [name] for unit, name in FILE_OF_UNIT.items()}
+READ_AT_START[ATTESTER] = ["vault-attest.env", "attestation.key"]
 # The role does not set these up, but they run the same executable, so an upgrade restarts them.
 OTHER_SERVICES = [f"novation-{name}@*.service" for name in ("prove", "relay", "shard-sign", "shard-attest", "watch")]
 
@@ -25,12 +29,17 @@ class Host:
     def __init__(self, module: Any) -> None:
         self._module: Any = module
 
-    def run(self, *command: str, environment: dict[str, str] | None = None) -> tuple[bool, str]:
-        """Whether the command succeeded, with its output if it did, and with its complaint if it did not."""
+    def capture(self, *command: str, environment: dict[str, str] | None = None) -> tuple[bool, str, str]:
+        """Whether the command succeeded, with its standard output and its standard error."""
         code, output, errors = self._module.run_command(
             list(command), environ_update=environment, expand_user_and_vars=False
         )
-        return code == 0, (output if code == 0 else errors or output).strip()
+        return code == 0, output.strip(), errors.strip()
+
+    def run(self, *command: str, environment: dict[str, str] | None = None) -> tuple[bool, str]:
+        """Whether the command succeeded, with its output if it did, and with its complaint if it did not."""
+        is_done, output, errors = self.capture(*command, environment=environment)
+        return is_done, output if is_done else errors or output
 
     def require(self, *command: str) -> str:
         """The output of a command. Its failure ends the module."""
@@ -51,6 +60,10 @@ class Host:
         """The installed release, which a running node need not have yet. It is empty if there is none."""
         is_done, text = self.run(EXECUTABLE, "--version") if os.path.exists(EXECUTABLE) else (False, "")
         return text if is_done else ""
+
+    def supports_vault(self) -> bool:
+        """An earlier release answers an unknown command's --help with its general help, and without an error."""
+        return "--ethereum" in self.run(EXECUTABLE, "vault", "attest", "--help")[1]
 
     def chain_of(self, genesis: bytes) -> str:
         """The chain ID of the genesis with this content."""
@@ -82,7 +95,7 @@ class Host:
         The host itself tells this, so a run that was interrupted before a restart leaves nothing to remember.
         """
         listing = self.require(
-            "systemctl", "list-units", "--plain", "--no-legend", "--state=active", NODE, FEEDER, *OTHER_SERVICES
+            "systemctl", "list-units", "--plain", "--no-legend", "--state=active", *READ_AT_START, *OTHER_SERVICES
         )
         units = [line.split()[0] for line in listing.splitlines()]
         return sorted(filter(self._is_outdated, units), key=lambda unit: unit != NODE)
@@ -92,7 +105,7 @@ class Host:
         try:
             if os.readlink(f"/proc/{process}/exe").endswith(" (deleted)"):
                 return True
-            changed_at = (SETTINGS / FILE_OF_UNIT[unit]).stat().st_mtime
+            changed_at = max((SETTINGS / name).stat().st_mtime for name in READ_AT_START[unit])
         except (FileNotFoundError, KeyError):
             return False
         start = self.require(

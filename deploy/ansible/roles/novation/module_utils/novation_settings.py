@@ -1,9 +1,13 @@
-"""Runs the commands that need the node's key: the check of a configuration that is not in use yet, and votes."""
+"""Runs the commands that need a key of the host: the check of a configuration that is not in use yet, and votes."""
 
 from __future__ import annotations
 
+import os
+import secrets
 import shutil
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from .novation_host import EXECUTABLE, SETTINGS, Host
@@ -12,17 +16,32 @@ RUNTIME = Path("/run/novation")
 CHECKS = {"novation.toml": ("start", "--check"), "oracle.toml": ("oracle", "feed", "--check")}
 
 
-def run_with_key(host: Host, *arguments: str) -> str:
-    """Offers the key and its password as systemd does. Returns the command's complaint, or an empty string."""
+def provide_password(path: Path) -> None:
+    """Makes up a password that only root can read, unless the file exists."""
+    if not path.exists():
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w") as file:
+            print(secrets.token_hex(32), file=file, flush=True)
+            os.fsync(file)
+
+
+@contextmanager
+def key_credentials(host: Host, name: str, credential: str = "key") -> Iterator[dict[str, str]]:
+    """An environment that offers the key NAME.key and its password as systemd does."""
     # This folder is in memory, and only root can enter it.
-    with tempfile.TemporaryDirectory(dir="/run") as folder:
-        Path(folder, "identity").symlink_to(SETTINGS / "identity.key")
-        password, encrypted = SETTINGS / "identity.password", SETTINGS / "identity.password.cred"
+    with tempfile.TemporaryDirectory(dir=RUNTIME.parent) as folder:
+        Path(folder, credential).symlink_to(SETTINGS / f"{name}.key")
+        password, encrypted = SETTINGS / f"{name}.password", SETTINGS / f"{name}.password.cred"
         if encrypted.exists() and not password.exists():
             host.require("systemd-creds", "decrypt", "--name=password", str(encrypted), f"{folder}/password")
         else:
             Path(folder, "password").symlink_to(password)
-        is_done, answer = host.run(EXECUTABLE, *arguments, environment={"CREDENTIALS_DIRECTORY": folder})
+        yield {"CREDENTIALS_DIRECTORY": folder}
+
+
+def run_with_key(host: Host, *arguments: str) -> str:
+    """Runs a command that needs the identity key. Returns its complaint, or an empty string."""
+    with key_credentials(host, "identity", credential="identity") as environment:
+        is_done, answer = host.run(EXECUTABLE, *arguments, environment=environment)
         return "" if is_done else answer or "The command failed without a message."
 
 

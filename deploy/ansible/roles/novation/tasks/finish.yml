@@ -17,6 +17,10 @@
         timeout: "{{ novation_timeout }}"
       when: inventory_hostname in _novation_standbys
 
+# A standby can name its attestation key only once it is enlisted.
+- name: Serve the vault
+  ansible.builtin.import_tasks: vault.yml
+
 # A host whose node did not run before can be compared only now.
 - name: Compare the inventory with the chain again
   ansible.builtin.import_tasks: compare.yml

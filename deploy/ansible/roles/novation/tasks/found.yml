@@ -15,6 +15,11 @@
       delegate_to: "{{ _novation_holders | map('first') | first | default(_novation_builder) }}"
       register: _novation_founding
 
+    - name: Show what the genesis settles for good
+      ansible.builtin.debug:
+        msg: "{{ _novation_founding.remarks }}"
+      when: _novation_founding.remarks | default([]) | length > 0
+
     - name: Save the genesis on the controller
       ansible.builtin.import_tasks: save.yml
       vars:

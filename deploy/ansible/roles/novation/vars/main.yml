@@ -13,6 +13,9 @@ _novation_genesis: "{{ _novation_genesis_file | novation_file_in_base64 }}"
 _novation_keys_folder: "{{ inventory_dir }}/public-keys"
 
 _novation_has_feeder: "{{ _novation_role == 'validator' and novation_feeder | bool }}"
+_novation_has_attester: "{{ _novation_role == 'validator' and novation_vault != '' }}"
+_novation_founds_vault: "{{ novation_found.vault | default(false) and _novation_genesis_file is not exists }}"
+_novation_needs_vault: "{{ _novation_has_attester or _novation_founds_vault }}"
 _novation_units:
   novation.service: true
   novation-oracle.service: "{{ _novation_has_feeder }}"
