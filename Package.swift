@@ -152,14 +152,16 @@ area("System") {
   tests("Platform", "Throttle")
 }
 area("SDK") {
-  // The folder "Python" is no module: it holds the Python package.
+  // The folders "Python" and "Contract" are no modules: they hold the Python package and the vault's contract.
 
   // JSON documents
   module("APIModel", uses: ["ChainModel", "CommitteeKey", "Outage", "Platform"])
   // Offline proof verification
   module("Verifier", uses: ["APIModel"], .unoptimised)
+  // Ethereum's hash, addresses, call data and JSON-RPC replies
+  module("Ethereum", uses: ["Platform"])
   // The HTTP and TLS client, and signing
-  module("Client", uses: ["Networking", "NIOHTTP1", "NIOHTTPCompression", "NIOSSL", "NIOTLS", "Verifier"])
+  module("Client", uses: ["Ethereum", "Networking", "NIOHTTP1", "NIOHTTPCompression", "NIOSSL", "NIOTLS", "Verifier"])
   // The openings and signed states that a member and its clients keep, and batch building
   module("BookWallet", uses: ["Client"], .unoptimised)
   // The types that both library products share
@@ -191,7 +193,9 @@ area("Services") {
   module("Feeder", uses: ["Clearing", "ServiceRuntime", "SmileFit"], .unoptimised)
   // The relayer; a shard's signer, attester and watcher
   module("InterchainServices", uses: ["Segments", "ServiceRuntime"], .unoptimised)
-  tests("Runtime", "Feeder", "ShardServices", uses: ["BlockSimulator", "Node"])
+  // The vault's attester, its reserves, and the calls for a trader's wallet
+  module("VaultServices", uses: ["ServiceRuntime"], .unoptimised)
+  tests("Runtime", "Feeder", "ShardServices", "Vault", uses: ["BlockSimulator", "Node"])
 }
 area("Lab") {
   // Socket polling for `Benchmarks`, in C
@@ -218,8 +222,8 @@ area("CLI") {
   // Parsing, exit codes, signing and sending, and the options and views that commands share
   module("CommandKit", uses: ["ArgumentParser", "ServiceRuntime", "Shards", "UnixSignals"], .unoptimised)
   let shared = ["CommandKit", "Maintenance", "Server"]
-  // Orders, accounts, keys, queries, swaps, links, shards and private books
-  module("TraderCommands", uses: shared + ["BookWallet", "InterchainServices"], .unoptimised)
+  // Orders, accounts, keys, queries, swaps, links, shards, private books and the vault
+  module("TraderCommands", uses: shared + ["BookWallet", "InterchainServices", "VaultServices"], .unoptimised)
   // Nodes, validators, risk, maintenance, devnets and benchmarks
   module("OperatorCommands", uses: shared + ["Benchmarks", "Feeder", "Reports"], .unoptimised)
   // The entry point and the manual pages
@@ -260,7 +264,7 @@ testFolder("Fixtures") {
 testFolder("Fuzz") {
   let decoders = ["Channel", "History", "Reliability", "Replica", "Statements", "Storage"]
   module("FuzzTargets", uses: decoders + ["BlockSimulator"], .unoptimised)
-  let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server"]
+  let readers = ["DevTools", "Feeder", "Maintenance", "NovationClient", "NovationVerifier", "Server", "VaultServices"]
   module("TextFuzzTargets", uses: readers + ["FuzzTargets", "ProofFixtures"], .unoptimised)
   module("Fuzz", uses: ["TextFuzzTargets"], as: .executable)
   tests("TextFuzz", uses: ["TextFuzzTargets"])

@@ -4,7 +4,8 @@ package import ArgumentParser
 package enum TraderMenu {
   package static let trade: [any ParsableCommand.Type] = [
     OrderCommand.self, CancelCommand.self, ComboCommand.self, QuoteCommand.self, RFQCommand.self, LeaseCommand.self,
-    SubmitCommand.self, AccountCommand.self, TransferCommand.self, WithdrawCommand.self, SwapCommand.self,
+    SubmitCommand.self, AccountCommand.self, TransferCommand.self, WithdrawCommand.self, VaultCommand.self,
+    SwapCommand.self,
     LinkCommand.self, ShardCommand.self, PrivateCommand.self, LiquidationCommand.self, FundCommand.self,
     KeyCommand.self,
   ]

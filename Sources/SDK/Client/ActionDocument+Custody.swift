@@ -15,13 +15,12 @@ extension ActionDocument {
     switch entry["type"]?.string {
     case "withdraw":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "amount", "destination", "source"])
-      let destination = Array(try fields.text("destination").utf8)
-      guard (1...Limits.maxDestination).contains(destination.count) else {
+      let destination = try fields.text("destination")
+      guard (1...Limits.maxDestination).contains(destination.utf8.count) else {
         throw fields.refusal("destination", "expected 1 to \(Limits.maxDestination) bytes")
       }
-      return .withdraw(
-        amount: try fields.money("amount"), destination: destination,
-        source: try terms.source(try fields.optionalText("source")))
+      return try terms.withdrawal(
+        of: try fields.money("amount"), to: destination, source: try fields.optionalText("source"))
     case "cancelWithdrawal":
       let fields = try JSONFields(entry, at: place, allowed: ["type", "withdrawal"])
       return .cancelWithdrawal(number: try number(fields, "withdrawal"))

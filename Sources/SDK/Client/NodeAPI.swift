@@ -43,6 +43,18 @@ public struct NodeAPI: Sendable {
     try await document(.get(Self.limited(path, timeout)), timeout)
   }
 
+  /// The same as one of the API's types.
+  public func read<Document: Decodable>(_ type: Document.Type, at path: RequestPath, timeout: Duration)
+    async throws(CommandFailure) -> Document
+  {
+    let bytes = try await body(.get(Self.limited(path, timeout)), timeout)
+    do {
+      return try JSONText.read(type, bytes)
+    } catch {
+      throw Self.failure(.malformed("\(error)"))
+    }
+  }
+
   /// What the node answers to a document.
   public func ask(
     _ path: RequestPath, _ question: JSONValue, timeout: Duration

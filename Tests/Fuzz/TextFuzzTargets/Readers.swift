@@ -28,7 +28,7 @@ func sure<Value>(_ make: () throws -> Value) -> Value {
 
 extension FuzzTarget {
   public static let readers: [FuzzTarget] =
-    words + tables + csv + documents + recordMessages + venues + serviceSettings + [agentReplies]
+    words + tables + csv + documents + recordMessages + venues + ethereum + serviceSettings + [agentReplies]
 
   /// `read` throws where it refuses. It must take every seed, or a change of a format would leave its target blind.
   static func reader(

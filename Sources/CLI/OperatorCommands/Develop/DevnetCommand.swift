@@ -82,6 +82,8 @@ struct DevnetCommand: AsyncParsableCommand {
     @Flag(help: "Disable the asynchronous fallback on a new network.") var noFallback: Bool = false
     @Flag(help: "Enable production safeguards: price bands, fitted volatility surfaces and an insurance fund.")
     var protected = false
+    @Flag(help: "Give a new network a vault in place of the custodian. You deploy it, and run its attesters.")
+    var vault: Bool = false
     @Flag(help: "Give each node of a new network a dashboard on a free port.") var dashboard = false
     @Flag(help: "Give each node of a new network a trading listener on a free port, for --node.")
     var trading: Bool = false
@@ -165,7 +167,8 @@ struct DevnetCommand: AsyncParsableCommand {
       if chosen || clockStart != nil || clockRate != nil || noInstruments || epochBlocks != nil || accounts != nil
         || protocolVersion != nil || heartbeat != nil || minimumBlockInterval != nil
         || tuning != nil || tuningModel != nil
-        || protected || noSealing || noFallback || like != nil || sharding.conflicts(with: devnet.document.shardPlan)
+        || protected || vault || noSealing || noFallback || like != nil
+        || sharding.conflicts(with: devnet.document.shardPlan)
         || (dashboard && devnet.document.nodes.allSatisfy { $0.listener == nil })
         || (trading && devnet.document.nodes.allSatisfy { $0.url == nil })
         || seed.map({ $0 != devnet.document.seed }) ?? false
@@ -201,6 +204,7 @@ struct DevnetCommand: AsyncParsableCommand {
       options.allowsSealing = !noSealing
       options.allowsFallback = !noFallback
       options.isProtected = protected
+      options.hasVault = vault
       options.hasDashboard = dashboard
       options.hasTradingListener = trading
       options.model = try like.map(Devnet.init(at:))

@@ -104,6 +104,9 @@ struct GenesisResume: ParsableCommand {
       // The former genesis has confirmed the chain. Its validators may have been replaced, so they vouch for nothing.
       for warning in try trust.verify(state, name: from, chain: state.chain).warnings { Terminal.warn(warning) }
       try made.save(to: file, replacing: force)
+      if made.hasVault {
+        Terminal.warn("freeze the vault before the new chain starts, or it goes on paying the former chain's proofs")
+      }
       return ResumptionReport(state)
     }
     Terminal.error.line(

@@ -40,7 +40,12 @@ struct GenesisCommand: ParsableCommand {
       help: "Symbol of an underlying, such as SOL, or SHIB1M for a million coins per contract; repeat for more.")
     var underlyings: [String] =
       ["BTC", "ETH"]
-    @Option(help: "Who credits deposits: a public key, a name in the keystore, or agent:NAME.") var custodian: String
+    @Option(help: "Who credits deposits, unless there is a vault: a public key, a name in the keystore, or agent:NAME.")
+    var custodian: String?
+    @Flag(
+      help:
+        "Keep the money in a USDC vault on Ethereum, with withdrawal limits. It cannot be added later. (experimental)")
+    var vault: Bool = false
     @Option(help: "Who lists instruments: a public key, a name in the keystore, or agent:NAME.") var listingAuthority:
       String
     @Option(
@@ -50,9 +55,9 @@ struct GenesisCommand: ParsableCommand {
     var validators: [GenesisFile.Validator] = []
     @Flag(help: "Set the recommended price limits, trading band, surface checks, custody limits and listing rules.")
     var protected: Bool = false
-    @Option(help: ArgumentHelp("Opening balance of the insurance fund; the custodian must hold it.", valueName: "usd"))
+    @Option(help: ArgumentHelp("Opening balance of the insurance fund, which must be paid in.", valueName: "usd"))
     var insurance: MoneyArgument?
-    @Option(help: ArgumentHelp("Opening capital of the house; the custodian must hold it.", valueName: "usd"))
+    @Option(help: ArgumentHelp("Opening capital of the house, which must be paid in.", valueName: "usd"))
     var houseCapital: MoneyArgument?
     @Flag(help: "Enable sealed orders.") var sealing: Bool = false
     @Option(
@@ -62,7 +67,10 @@ struct GenesisCommand: ParsableCommand {
     var sealingWindow: String?
     @Flag(help: "Replace an existing file.") var force = false
 
-    func validate() throws { _ = try sealingTerms() }
+    func validate() throws {
+      if custodian == nil, !vault { throw ValidationError("Give --custodian, or --vault for a network without one.") }
+      _ = try sealingTerms()
+    }
 
     @Sendable private static func validator(_ text: String) throws -> GenesisFile.Validator {
       guard let at = text.lastIndex(of: "@"), let equals = text[..<at].lastIndex(of: "=") else {
@@ -103,12 +111,18 @@ struct GenesisCommand: ParsableCommand {
         var created = try GenesisFile.create(
           name: name, network: network, time: time?.value ?? Clock.wall / second * second,
           clockStart: clockStart?.value, clockRate: clockRate, underlyings: underlyings.map { $0.uppercased() },
-          custodian: PublicKey.spelledOut(custodian), listingAuthority: PublicKey.spelledOut(listingAuthority))
+          // A genesis names a custodian even where that key can do nothing (CUSTODY-1).
+          custodian: PublicKey.spelledOut(custodian ?? listingAuthority),
+          listingAuthority: PublicKey.spelledOut(listingAuthority))
         created.sealing = try sealingTerms()
         if protected {
           created.protectPrices()
           created.protectWithdrawals()
           created.listingRules = created.underlyings.map(ListingRuleDocument.recommended)
+        }
+        if vault {
+          created.protectWithdrawals()
+          created.custody?.sources = [NetworkTerms.vaultSource]
         }
         if insurance != nil || houseCapital != nil {
           created.liquidation = .init(insurance: insurance?.description, houseCapital: houseCapital?.description)
@@ -116,6 +130,7 @@ struct GenesisCommand: ParsableCommand {
         try created.checkUnfinished()
         for validator in validators { try created.add(validator) }
         try created.save(to: file, replacing: force)
+        LastingChoices.show(of: created)
         GenesisCommand.warn(about: created)
         if !validators.isEmpty { Terminal.output.line(try created.genesis().chain.hex) }
       }

@@ -48,7 +48,8 @@ struct WithdrawCommand: AsyncParsableCommand {
     discussion: """
       The amount is debited immediately. Once the withdrawal is authorised, `novation query withdrawal NUMBER \
       --proof --json` prints the proof that the custodian needs to pay it. Large withdrawals are authorised after \
-      a delay. An unpaid withdrawal is refunded.
+      a delay. An unpaid withdrawal is refunded. If the network has a vault, the destination is an Ethereum \
+      address; see `novation vault claim`.
 
         novation withdraw --amount 500 --destination "DE02 1203 0000 0000 2020 51" --key alice
         novation withdraw cancel 7 --key alice
@@ -73,7 +74,7 @@ struct WithdrawCommand: AsyncParsableCommand {
 
     func run() async throws {
       try await signing.send(clientID: clientId) { terms in
-        [.withdraw(amount: amount.value, destination: Array(destination.utf8), source: try terms.source(source))]
+        [try terms.withdrawal(of: amount.value, to: destination, source: source)]
       }
     }
   }

@@ -47,6 +47,8 @@ public struct DevnetOptions: Sendable {
   public var accounts = 0
   /// Price bands with volatility auctions, fitted surfaces and an insurance fund.
   public var isProtected = false
+  /// The money is kept in a vault, which whoever starts the network has to deploy.
+  public var hasVault: Bool = false
   /// Each node serves its reads and the dashboard on a free port of the loopback interface.
   public var hasDashboard = false
   /// Each node has a trading listener on a free port of the loopback interface.
@@ -160,6 +162,10 @@ public struct Devnet: Sendable {
     if options.isProtected { file.protectPrices() }
     if options.isProtected, ProtocolRules(version: options.protocolVersion).limitsLoneCustodian {
       file.protectWithdrawals()
+    }
+    if options.hasVault {
+      file.protectWithdrawals()
+      file.custody?.sources = [NetworkTerms.vaultSource]
     }
     // EPOCH-1: a length that was given in blocks has no minimum in time, even where it equals the default.
     if options.epochBlocks != nil, ProtocolRules(version: options.protocolVersion).epochsHaveMinimumLength {

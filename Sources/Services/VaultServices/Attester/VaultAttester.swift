@@ -1,0 +1,112 @@
+// `novation vault attest` from start to stop.
+//
+// The attester tells the network what the vault has done: which deposits have arrived, and which withdrawals were paid or
+// never can be. It keeps no state. Each pass reads the vault and the books again and sends what is missing, so it may be killed
+// at any moment. A pass that cannot read everything sends nothing.
+
+import Client
+import Ethereum
+import Logging
+public import Platform
+public import Primitives
+import ServiceKit
+public import ServiceRuntime
+
+public struct VaultAttester: Sendable {
+  private static let name: String = "vault attester"
+  private static let subject: String = "vault"
+  /// How often an idle attester looks at its key's seat and at the group key.
+  private static let standingInterval: Instant = Duration64.minute
+  /// With very many open withdrawals a pass burdens the node. The pause is therefore this many times as long as its reads took.
+  private static let restFactor: Instant = 4
+  private static let restMax: Instant = Duration64.minute
+  private static let passTimeMax: Instant = 10 * Duration64.minute
+
+  private let vault: VaultContract
+  private let nodes: NodePool
+  private let key: any KeyHolder
+  private let interval: Instant
+
+  /// `interval` is the pause between two passes.
+  public init(vault: VaultContract, nodes: NodePool, key: any KeyHolder, interval: Instant) {
+    self.vault = vault
+    self.nodes = nodes
+    self.key = key
+    self.interval = interval
+  }
+
+  /// Runs until the task is cancelled. Nothing that a node says ends it.
+  public func run(_ settings: ServiceRuntime.Settings) async throws {
+    let runtime = ServiceRuntime(Self.name, using: [nodes], settings)
+    try await runtime.run {
+      runtime.announceStart(["vault": "\(vault.address)", "key": "\(key.publicKey.hex)"])
+      try await work(in: runtime)
+    }
+  }
+
+  public func check() async -> ServiceCheck {
+    await ServiceCheck([nodes]) { health in
+      let api = nodes.api
+      do {
+        _ = try await Standing.hasSeat(key.publicKey, at: api)
+        health.clear("key")
+      } catch {
+        health.report("key", error)
+      }
+      let pass = try await AttesterPass(vault, api)
+      raiseWarnings(about: pass.survey, groupKey: try await Standing.groupKey(at: api), health)
+    }
+  }
+
+  private func work(in runtime: ServiceRuntime) async throws {
+    var sender = AttestationSender(key: key, log: runtime.log)
+    var groupKey: PublicKey?
+    var hasSeat = false
+    var nextStandingCheck: Instant = 0
+    let retries = min(interval, Duration64.second)...interval
+    try await runtime.loop(Self.subject, needing: [nodes], retries: retries, stuckAfter: Self.passTimeMax) {
+      var pass: AttesterPass?
+      defer {
+        runtime.publish(
+          status: Self.status(after: pass, hasSeat: hasSeat), metrics: VaultMetrics.text(of: pass, sent: sender.counts))
+      }
+      let api = nodes.api
+      let began = Clock.monotonic
+      let found = try await AttesterPass(vault, api)
+      let rest = min(Self.restFactor * (Clock.monotonic - began), Self.restMax)
+      pass = found
+
+      // A key that is not the vault's is read again in each pass, because the guardian may just have named the next.
+      let isDue = Clock.monotonic >= nextStandingCheck
+      if isDue || groupKey != found.survey.report.network.groupKey { groupKey = try await Standing.groupKey(at: api) }
+      raiseWarnings(about: found.survey, groupKey: groupKey, runtime.health)
+      if isDue || !found.attestations.isEmpty {
+        nextStandingCheck = 0
+        hasSeat = try await Standing.hasSeat(key.publicKey, at: api)
+        nextStandingCheck = Clock.monotonic + Self.standingInterval
+      }
+      if hasSeat { try await sender.send(found.attestations, terms: found.survey.terms, to: api) }
+      return .after(max(interval, rest))
+    }
+  }
+
+  /// None of them stops the attester. The books can only become right again if it goes on.
+  private func raiseWarnings(about survey: VaultSurvey, groupKey: PublicKey?, _ health: ServiceHealth) {
+    let warnings = VaultWarning.all(in: survey, finalizedSeconds: survey.start.seconds, groupKey: groupKey)
+    for subject in VaultWarning.Subject.allCases {
+      guard let warning = warnings.first(where: { $0.subject == subject }) else {
+        health.clear(subject.rawValue)
+        continue
+      }
+      health.report(
+        subject.rawValue, subject == .shortfall ? .funds : .external, warning.reason, detail: warning.advice)
+    }
+  }
+
+  private static func status(after pass: AttesterPass?, hasSeat: Bool) -> String {
+    guard let pass else { return "the vault has not been read" }
+    guard hasSeat else { return "waiting for a seat" }
+    return "at Ethereum's block \(pass.survey.start.number); \(pass.waitingDeposits) deposits and "
+      + "\(pass.survey.unpaidCount) withdrawals wait"
+  }
+}

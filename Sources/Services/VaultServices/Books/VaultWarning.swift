@@ -1,0 +1,95 @@
+// What operators must hear about a vault that is otherwise readable. `vault status` prints these, and the attester raises them
+// as problems. Pure.
+
+import APIModel
+import Ethereum
+import Platform
+public import Primitives
+
+public struct VaultWarning: Equatable, Sendable {
+  public enum Subject: String, CaseIterable, Sendable {
+    case shortfall = "reserves"
+    case behind = "Ethereum's newest block"
+    case finality = "Ethereum's finality"
+    case frozen = "payments"
+    case announcement = "guardian"
+    case groupKey = "group key"
+  }
+
+  /// Twice the usual time to finality.
+  private static let finalityAgeMax: Timestamp = 30 * Duration64.minute
+
+  public let subject: Subject
+  public let reason: String
+  public let advice: String
+
+  private init(_ subject: Subject, _ reason: String, _ advice: String) {
+    self.subject = subject
+    self.reason = reason
+    self.advice = advice
+  }
+
+  /// - Parameters:
+  ///   - finalizedSeconds: The time of Ethereum's finalized block.
+  ///   - groupKey: The network's, if it has one.
+  public static func all(in survey: VaultSurvey, finalizedSeconds: Int64, groupKey: PublicKey?) -> [VaultWarning] {
+    let report = survey.report
+    var found: [VaultWarning] = []
+    if let surplus = survey.reserves?.surplus, surplus < 0 {
+      let missing = HumanText.decimal(money(Amount(clamping: -surplus)))
+      found.append(
+        VaultWarning(
+          .shortfall, "the vault lacks \(missing) USD of what the books hold", "freeze it, and see docs/vault.md"))
+    }
+    if survey.reserves == nil, report.successor == nil {
+      let age = HumanText.duration(survey.age(ofSeconds: survey.latest.seconds))
+      found.append(
+        VaultWarning(
+          .behind, "the Ethereum node is \(age) behind", "the reserves cannot be checked until it catches up"))
+    }
+    let finalizedAge = survey.age(ofSeconds: finalizedSeconds)
+    if finalizedAge > finalityAgeMax {
+      found.append(
+        VaultWarning(
+          .finality, "the last finalized block is \(HumanText.duration(finalizedAge)) old",
+          "deposits and the closing of withdrawals wait for finality"))
+    }
+    if let successor = report.successor {
+      found.append(
+        VaultWarning(.frozen, "the funds have moved to \(successor)", "this vault only closes what is still open"))
+    } else if report.isFrozen {
+      found.append(VaultWarning(.frozen, "the vault is frozen", "only its guardian can thaw it"))
+    }
+    if let announcement = report.announcement { found.append(warning(about: announcement, report)) }
+    if let groupKey, groupKey != report.network.groupKey {
+      found.append(
+        VaultWarning(
+          .groupKey, "the network signs with \(groupKey.hex), which is not the vault's key",
+          "payouts wait until the guardian has named it"))
+    }
+    return found
+  }
+
+  private static func warning(about announcement: VaultReport.Announcement, _ report: VaultReport) -> VaultWarning {
+    var changes: [String] = []
+    if announcement.network.chain != report.network.chain { changes.append("chain \(announcement.network.chain.hex)") }
+    if announcement.network.groupKey != report.network.groupKey {
+      changes.append("the group key \(announcement.network.groupKey.hex)")
+    }
+    if announcement.dailyLimit != report.dailyLimit {
+      changes.append("a daily limit of \(HumanText.decimal(money(announcement.dailyLimit))) USD")
+    }
+    if let successor = announcement.successor { changes.append("a move of all funds to \(successor)") }
+    let what = changes.isEmpty ? "the present terms" : changes.joined(separator: ", and ")
+    return VaultWarning(
+      .announcement, "the guardian has announced \(what)",
+      "it can be enacted from \(HumanText.time(ISO8601.format(announcement.due)))")
+  }
+}
+
+extension VaultSurvey {
+  /// How long before the books' time an Ethereum block was made.
+  public func age(ofSeconds seconds: Int64) -> Timestamp {
+    Timestamp(clamping: max(0, Int128(holdings.time) - Int128(seconds) * Int128(Duration64.second)))
+  }
+}
