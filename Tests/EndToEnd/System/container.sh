@@ -130,7 +130,10 @@ until_true() {
   local seconds=$1 deadline=$((SECONDS + $1))
   shift
   until "$@" >/dev/null 2>&1; do
-    [ "$SECONDS" -lt "$deadline" ] || refuse "not within $seconds s: $*"
+    if [ "$SECONDS" -ge "$deadline" ]; then
+      "$@" || true
+      refuse "not within $seconds s: $*"
+    fi
     sleep 0.1
   done
 }

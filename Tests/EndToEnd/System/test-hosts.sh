@@ -26,6 +26,7 @@ start_host() {
   started[$1]=$container
 }
 on() { leader=${leaders[$1]}; }
+failed() { for leader in "${leaders[@]}"; do inside journalctl --no-pager -n 15 -o cat -u 'novation*'; done; }
 socket=/run/novation/novation.sock
 in_sync() { [ "$(field $socket syncing)" = false ] && [ "$(field $socket peers)" = "$1" ]; }
 above() { [ "$(field $socket height)" -gt "$1" ]; }
@@ -38,7 +39,7 @@ use_local_venues() {
   containers+=("$!")
   until_true 30 test -e "$files/root/venues/venues.json"
   for venue in coinbase kraken bitstamp gemini deribit okx bybit; do
-    sed -i "s|^$venue = .*|$(grep -o "\"$venue\": \"[^\"]*\"" "$files/root/venues/venues.json" | sed 's/:/ =/')|" \
+    sed -i "s|^\"*$venue\"* = .*|$(grep -o "\"$venue\": \"[^\"]*\"" "$files/root/venues/venues.json" | sed 's/:/ =/')|" \
       "$files/etc/novation/oracle.toml"
   done
   if grep -q 'https://' "$files/etc/novation/oracle.toml"; then refuse "host $1 would ask a real venue"; fi

@@ -196,7 +196,10 @@ say "transfers through node a, itself restarted once: $done_count final, $error_
 
 # MARK: what an upgrade and all the rest must not have done
 
-for node in a b c d; do expect "roots" "$(inside novation status --socket "$(socket $node)" --json | grep -c warnings)" 1; done
+for node in a b c d; do
+  expect "the warnings of node $node" "$(inside novation status --socket "$(socket $node)" --json |
+    python3 -c 'import json, sys; print(*json.load(sys.stdin)["warnings"])')" ""
+done
 for secret in $(inside sh -c 'cat /etc/novation/*.password') $(inside sh -c "sed -n 's/^\(secret\|ciphertext\) = //p' /etc/novation/*.key /root/keys/alice.key"); do
   if inside journalctl --no-pager -q | grep -qF "$secret"; then refuse "a secret is in the journal"; fi
   if inside grep -rqF "$secret" /var/lib/novation /var/lib/novation-backup /run/log /tmp; then refuse "a secret is on disk"; fi
