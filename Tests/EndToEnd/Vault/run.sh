@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# The tests of the vault. Arguments that end in .py name files of this folder, by default all, and the others go to unittest:
-#   Tests/EndToEnd/Vault/run.sh test_contract_payments.py -v -k freeze
+# Usage: run.sh [contract] [FILE.py...] [OPTION...]
+# The tests of the vault, by default all. `contract` stands for the files that start no nodes: those of the contract, and of
+# the local Ethereum. The options go to unittest: Tests/EndToEnd/Vault/run.sh test_contract_payments.py -v -k freeze
+# With NOVATION_TEST_FULL=1, the hashes and the signatures are each checked on 10,000 inputs.
 source "$(dirname "${BASH_SOURCE[0]}")/../../../deploy/dev/common.sh"
 
 if [ ! -f .build/vault-python/pins ]; then
@@ -12,7 +14,9 @@ folder=Tests/EndToEnd/Vault
 modules=()
 options=()
 for argument in "$@"; do
-  if [[ $argument != *.py ]]; then
+  if [ "$argument" = contract ] && [ ${#options[@]} -eq 0 ]; then
+    for file in "$folder"/test_{adapter,contract}*.py; do modules+=("$(basename "$file" .py)"); done
+  elif [[ $argument != *.py ]]; then
     options+=("$argument")
   else
     [ -f "$folder/${argument##*/}" ] || refuse "$folder has no file ${argument##*/}"

@@ -123,8 +123,8 @@ def log_filter(value: object) -> Filter:
     if block_hash is not None and (value.get("fromBlock") or value.get("toBlock")):
         raise ValueError("cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other")
     return Filter(
-        first=_member(value, "fromBlock", block_number, "latest"),
-        last=_member(value, "toBlock", block_number, "latest"),
+        first=block_number(value.get("fromBlock") or "latest"),
+        last=block_number(value.get("toBlock") or "latest"),
         block_hash=block_hash,
         addresses=[address(entry) for entry in _listed(value.get("address"))],
         topics=[[word(entry) for entry in _listed(position)] for position in _listed(value.get("topics"))],

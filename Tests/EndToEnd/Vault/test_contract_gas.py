@@ -1,0 +1,76 @@
+"""Whole payments as signed transactions, on py-evm's Prague rules and again on the specification's Osaka rules.
+
+With NOVATION_MEASURE set, it prints the gas of each step.
+"""
+
+import os
+import unittest
+
+import artifacts
+from contract_case import ACCOUNT, DISPUTE_PERIOD, NETWORK, USD, creation_arguments, withdrawal_at
+from local_chain import ETHER, LocalChain
+from osaka_chain import OsakaChain
+from web3.contract.contract import Contract, ContractFunction
+
+PAYOUT_GAS_MAX: int = 750_000
+# A vault's first payout fills the most empty slots. A path of 25 hashes is usual among 30 million records.
+PATH_LENGTHS: dict[str, int] = {"first": 12, "later": 25}
+# A payee without tokens costs the most.
+PAYEES: dict[str, str] = {"first": "0x" + "ab" * 20, "later": "0x" + "cd" * 20}
+
+
+class GasTests(unittest.TestCase):
+    def setUp(self) -> None:
+        self.chain: LocalChain = self.enterContext(LocalChain(block_seconds=None))
+        # The number of the block in which each step was taken.
+        self.steps: dict[str, int] = {}
+
+    def take(self, step: str, function: ContractFunction) -> None:
+        self.steps[step] = self.chain.transact(self.chain.issuer, function)["blockNumber"]
+
+    def deploy_and_deposit(self) -> Contract:
+        chain = self.chain
+        addresses = [account.address for account in chain.accounts]
+        arguments = creation_arguments(chain.token.address, guardian=addresses[0], freezers=addresses[1:5])
+        vault = chain.deploy(chain.issuer, artifacts.released_vault(), *arguments)
+        self.steps["deployment"] = chain.node.head.number
+        chain.mint(chain.issuer.address, 10_000 * USD)
+        chain.transact(chain.issuer, chain.token.functions.approve(vault.address, 10_000 * USD))
+        for step in ("first deposit", "later deposit"):
+            self.take(step, vault.functions.deposit(NETWORK.chain_id, ACCOUNT, 1000 * USD))
+        return vault
+
+    def pay_out(self, vault: Contract, name: str, number: int) -> None:
+        withdrawal = withdrawal_at(self.chain.node.now(), number, destination=PAYEES[name].encode())
+        self.take(f"{name} request", vault.functions.request(NETWORK.prove(withdrawal, path_length=PATH_LENGTHS[name])))
+        self.chain.warp(DISPUTE_PERIOD)
+        self.take(f"{name} pay", vault.functions.pay(withdrawal.id))
+        self.assertEqual(self.chain.token_balance(PAYEES[name]), withdrawal.amount)
+
+    def replay_on_osaka(self) -> dict[int, int]:
+        """The gas of each block. Every transaction must succeed with the same logs, the token's transfers included."""
+        osaka = OsakaChain(self.chain.chain_id, {bytes.fromhex(self.chain.issuer.address[2:]): ETHER})
+        gas: dict[int, int] = {}
+        for block in self.chain.node.canonical:
+            for entry in block.included:
+                receipt = osaka.execute(entry.transaction.encode(), block.timestamp, block.base_fee)
+                self.assertTrue(receipt.succeeded)
+                self.assertEqual(
+                    [(log.address, [int.from_bytes(topic) for topic in log.topics], log.data) for log in receipt.logs],
+                    [(log.address, list(log.topics), log.data) for log in entry.receipt.logs],
+                )
+                gas[block.number] = int(receipt.cumulative_gas_used)
+        return gas
+
+    def test_payouts_succeed_within_their_gas_under_both_rules(self) -> None:
+        vault = self.deploy_and_deposit()
+        for number, name in enumerate(PATH_LENGTHS, start=1):
+            self.pay_out(vault, name, number)
+        prague = {block.number: block.header.gas_used for block in self.chain.node.canonical}
+        for rules, blocks in (("Prague", prague), ("Osaka", self.replay_on_osaka())):
+            gas = {step: blocks[number] for step, number in self.steps.items()}
+            if "NOVATION_MEASURE" in os.environ:
+                print(rules, gas)
+            for name in PATH_LENGTHS:
+                with self.subTest(rules=rules, payout=name):
+                    self.assertLessEqual(gas[f"{name} request"] + gas[f"{name} pay"], PAYOUT_GAS_MAX)
