@@ -32,7 +32,10 @@ if [ ${#python_files[@]} -gt 0 ] && command -v mypy >/dev/null; then
   # The Ansible role imports from Ansible, which has no types and need not be installed. test-ansible.sh runs ansible-lint.
   mapfile -t role_files < <(printf '%s\n' "${python_files[@]}" | grep ^deploy/ansible/)
   mapfile -t other_files < <(printf '%s\n' "${python_files[@]}" | grep -v ^deploy/ansible/)
-  mypy --strict --no-error-summary --cache-dir .build/mypy "${other_files[@]}"
+  # The vault's code imports packages that only its own Python has.
+  deploy/dev/vault-tools.sh
+  vault_packages=$(.build/vault-python/bin/python -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
+  PYTHONPATH=$vault_packages mypy --strict --no-error-summary --cache-dir .build/mypy "${other_files[@]}"
   mypy --strict --no-error-summary --cache-dir .build/mypy --explicit-package-bases --ignore-missing-imports "${role_files[@]}"
 fi
 say "format and lint: clean"

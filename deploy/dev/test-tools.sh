@@ -151,6 +151,8 @@ if ! has_python_packages; then
   run_pip install --constraint <(printf '%s\n' "${wheels[@]}") "${python_packages[@]}" || true
   hash -r
 fi
+has_vault_tools=yes
+deploy/dev/vault-tools.sh || has_vault_tools=''
 
 missing=()
 for row in "${installed[@]}" "${unpacked[@]}"; do
@@ -160,6 +162,7 @@ done
 ! is_root || [ -d .build/nss ] || missing+=("Debian's NSS modules: the name resolution tests check less")
 has_python_packages || missing+=("${python_packages[*]} (pip, python3-venv): the proof, quoting, swap and margin tests may skip")
 has_wheels || missing+=("the Python package's dependencies (pip, python3-venv): its tests skip")
+[ -n "$has_vault_tools" ] || missing+=("the packages of deploy/dev/vault-tools.sh (pip, python3-venv): the vault's tests skip")
 [ ${#missing[@]} -gt 0 ] || exit 0
 
 if has apt-get; then

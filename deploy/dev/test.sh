@@ -16,6 +16,21 @@ for tested in EndToEnd/Soak Scripts/Ansible Scripts/Runner Scripts/Bench Scripts
   scripts+=(--script "python3 -B -m unittest discover --start-directory Tests/$tested")
 done
 
+# A file's name decides the tier of the vault's tests. Those of the contract and the adapter start no nodes, and are one job.
+# Every other file is a job of its own, so that they run side by side.
+vault=Tests/EndToEnd/Vault
+vault_networks=()
+vault_faults=()
+for tested in "$vault"/test_*.py; do
+  case ${tested##*/} in
+  test_adapter* | test_contract*) ;;
+  test_faults* | test_random*) vault_faults+=(--network-script "$vault/run.sh ${tested##*/}") ;;
+  *) vault_networks+=(--network-script "$vault/run.sh ${tested##*/}") ;;
+  esac
+done
+quick_vault=(--script "$vault/run.sh contract" "${vault_networks[@]}")
+whole_vault=(--script "env NOVATION_TEST_FULL=1 $vault/run.sh contract" "${vault_networks[@]}" "${vault_faults[@]}")
+
 # compile BUILD TARGETS
 compile() {
   say "building the tests ($1 build)"
@@ -50,7 +65,7 @@ quick() {
   deploy/build.sh quick
   compile quick "$(quick_targets)"
   NOVATION_EXECUTABLE=$PWD/.build/quick/novation run --suites "$(nproc)" \
-    "${python_package[@]}" "${scripts[@]}" "$@"
+    "${python_package[@]}" "${quick_vault[@]}" "${scripts[@]}" "$@"
 }
 
 compile_checked() { compile checked "$(checked_targets)"; }
@@ -66,7 +81,7 @@ release() {
   deploy/build.sh
   compile quick "NetworkTests $(release_targets)"
   NOVATION_EXECUTABLE=$PWD/.build/novation run "${python_package[@]}" "${released_python[@]}" \
-    "${debian_package[@]}" "$@"
+    "${whole_vault[@]}" "${debian_package[@]}" "$@"
 }
 
 full() {
@@ -78,7 +93,7 @@ full() {
     export NOVATION_TAKER
   fi
   NOVATION_EXECUTABLE=$PWD/.build/novation run --full . "${python_package[@]}" "${released_python[@]}" \
-    "${debian_package[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
+    "${whole_vault[@]}" "${debian_package[@]}" "${scripts[@]}" "${margin_search[@]}" "$@"
 }
 
 case ${1:-} in
