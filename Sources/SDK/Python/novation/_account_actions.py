@@ -32,7 +32,10 @@ class Transfer(Action):
 
 @dataclass(frozen=True)
 class Withdraw(Action):
-    """Requests a payout. `source` is an index in `custody.sources` of the genesis."""
+    """Requests a payout. `source` is an index in `custody.sources` of the genesis.
+
+    If that source is a vault, `destination` must be an Ethereum address. One in mixed case must have its checksum.
+    """
 
     amount: Amount
     destination: str

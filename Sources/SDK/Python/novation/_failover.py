@@ -25,6 +25,8 @@ class Pool:
     def __init__(self, nodes: Sequence[Node], chain_id: str | None, timeout: float) -> None:
         self.chain_id: str | None = chain_id
         self.timeout: float = timeout
+        # The names of the custody sources, on the word of the nodes whose chain has been checked.
+        self.sources: list[str] = []
         self._nodes: list[Node] = list(nodes)
         self._checked: set[Node] = set()
 
@@ -47,6 +49,7 @@ class Pool:
             with malformed_as(ReadError, f"{node.name}: the genesis"):
                 genesis = parse(await node.fetch(Request("/v1/genesis", {"consistency": "local"}), seconds))
                 chain_id = hex32(genesis["chainId"], "chainId").hex()
+                sources = list(map(str, (genesis.get("custody") or {}).get("sources", ())))
         except ReadError as error:
             raise Failure(str(error), error.code, is_temporary=False, is_unsent=True) from None
         except Failure as failure:
@@ -58,6 +61,8 @@ class Pool:
             message = f"{node.name} serves the chain {chain_id}, not {self.chain_id}"
             raise Failure(message, "wrongChain", is_temporary=False, is_unsent=True)
         self._checked.add(node)
+        # A network only adds sources, so a shorter list is from a node that is behind.
+        self.sources = max(self.sources, sources, key=len)
 
 
 class Attempts:

@@ -36,14 +36,15 @@ class Key:
     @classmethod
     def load(cls, path: FilePath, *, password: str | None = None, password_file: FilePath | None = None) -> Self:
         """Reads a key file. An encrypted one needs `password`, or `password_file` with it on the first line."""
-        lines = (line.partition("=") for line in _read(path).splitlines() if not line.lstrip().startswith("#"))
+        text = read_secret_file(path)
+        lines = (line.partition("=") for line in text.splitlines() if not line.lstrip().startswith("#"))
         fields = {name.strip(): value.strip() for name, _, value in lines}
         if fields.get("format") != _FORMAT:
             raise InvalidInput(f"{path} is not a Novation key file")
         if "secret" not in fields and password is None:
             if password_file is None:
                 raise InvalidInput(f"{path} is encrypted: give password or password_file")
-            password = re.split("[\r\n]", _read(password_file))[0]
+            password = re.split("[\r\n]", read_secret_file(password_file))[0]
         try:
             key = cls(bytes.fromhex(fields["secret"]) if "secret" in fields else _decrypt(fields, password or ""))
         except (KeyError, ValueError):
@@ -66,10 +67,10 @@ class Key:
         return self._key.sign(message).signature
 
 
-def _read(path: FilePath) -> str:
+def read_secret_file(path: FilePath) -> str:
     # Messages quote the path, so a key's text or seed must not pass for one.
     name = os.fspath(path) if isinstance(path, str | os.PathLike) else "\0"
-    if "\0" in name or "\n" in name or (re.fullmatch("[0-9a-fA-F]{64}", name) and not os.path.exists(name)):
+    if "\0" in name or "\n" in name or (re.fullmatch("(0x)?[0-9a-fA-F]{64}", name) and not os.path.exists(name)):
         raise InvalidInput("give the path of a key file or password file, not its contents")
     try:
         with open(path, "rb") as file:

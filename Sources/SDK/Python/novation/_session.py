@@ -6,6 +6,7 @@ import re
 import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import TypeVar
 
 from ._calls import operation
@@ -190,6 +191,9 @@ class Session:
             return read(await node.fetch(request, seconds))
 
         return await Attempts(self._pool).read(ask, is_prunable=bool(_PRUNABLE.match(request.path)))
+
+    async def _read_sources(self) -> None:
+        await Attempts(self._pool).read(partial(self._pool.check_chain, again=True))
 
     async def _read_underlyings(self) -> list[str]:
         """With the list in another order, a node could have an order signed for another underlying."""

@@ -9,10 +9,12 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
+from ._account_actions import Withdraw
 from ._actions import Action, Amend, CreateCombo, MassQuote, Side, encode_actions
 from ._address import account_bytes
 from ._calls import Asynchronous, Blocking, finished, operation, run_blocking
 from ._client import AsyncClient, Client
+from ._destinations import check_destinations
 from ._documents import Account, Document, Receipt
 from ._errors import InvalidInput, NotSent, ProofError, ReadError, advise, malformed_as
 from ._guard import PriceGuard
@@ -77,6 +79,8 @@ class Trading:
         await self._look_for_market_stops(actions)
         completed = await self._with_present_prices(actions, sealed=sealed)
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
+        await self._look_for_new_sources(actions)
+        check_destinations(actions, self._client._pool.sources)
         if self._needs_check(client_id, allow_far_price):
             guard = self._guard(client_id)
             await (guard.check_sealed(actions) if sealed else guard.check(actions))
@@ -125,6 +129,10 @@ class Trading:
             advise("the protocol version is unknown, so this stop has a fixed limit; call client.status() first")
         completed = run_blocking(self._with_present_prices(actions, sealed=False)) if is_blocking else actions
         encoded = encode_actions(self._with_known_stops(completed), self._client._names)
+        if is_blocking:
+            with suppress(NotSent):
+                run_blocking(self._look_for_new_sources(actions))
+        check_destinations(actions, self._client._pool.sources)
         if self._needs_check(client_id, allow_far_price):
             self._guard(client_id).check_from_memory(actions)
         return self._header(best_effort, client_id, _LIFETIME_SECONDS if lifetime is None else lifetime).sign(encoded)
@@ -223,6 +231,15 @@ class Trading:
         if self._with_known_stops(actions) != list(actions):
             try:
                 await finished(self._client.status())
+            except ReadError as error:
+                raise NotSent(str(error), error.code) from None
+
+    async def _look_for_new_sources(self, actions: Sequence[Action]) -> None:
+        """A source that the network has added since the client connected may be a vault."""
+        known = max(1, len(self._client._pool.sources))
+        if any(isinstance(action, Withdraw) and action.source >= known for action in actions):
+            try:
+                await self._client._read_sources()
             except ReadError as error:
                 raise NotSent(str(error), error.code) from None
 
