@@ -1,0 +1,151 @@
+"""The command `novation-vault`. Its exit codes are those of `novation`."""
+
+import json
+import time
+from argparse import Namespace
+from collections.abc import Callable
+
+from .._client import Client
+from .._errors import NovationError, ReadError
+from .._wire import DOLLARS, from_units
+from ._contract import Contract
+from ._deployment import Plan, deploy
+from ._errors import OutcomeUnknown
+from ._ethereum import Ethereum
+from ._events import payouts
+from ._freezer import Freezer
+from ._health import Health
+from ._log import describe, log
+from ._options import parse_options
+from ._payable import dollars
+from ._payer import Payer, PayerOptions
+from ._sending import POLL_SECONDS
+from ._service import Duty, serve
+from ._wallet import Wallet, create_key_file
+from ._watcher import Watcher
+
+_FAILED: int = 1
+_UNREACHABLE: int = 3
+_UNKNOWN_OUTCOME: int = 4
+_FREEZE_SECONDS: int = 600
+
+
+def main() -> int:
+    options = parse_options()
+    commands: dict[str, Callable[[Namespace], None]] = {
+        "new-key": _new_key,
+        "deploy": _deploy,
+        "pay": _pay,
+        "watch": _watch,
+        "freeze": _freeze,
+        "payouts": _payouts,
+    }
+    try:
+        commands[options.command](options)
+    except KeyboardInterrupt as interrupt:
+        # A note names the transaction that was waiting for a block.
+        notes = getattr(interrupt, "__notes__", None)
+        log(f"error: {notes[0] if notes else 'interrupted'}")
+        return _UNKNOWN_OUTCOME if notes else _FAILED
+    except Exception as error:
+        log(f"error: {describe(error)}")
+        if isinstance(error, OutcomeUnknown):
+            return _UNKNOWN_OUTCOME
+        return _UNREACHABLE if isinstance(error, ReadError) and error.code == "unreachable" else _FAILED
+    return 0
+
+
+def _new_key(options: Namespace) -> None:
+    print(create_key_file(options.file, options.password_file).address)
+
+
+def _deploy(options: Namespace) -> None:
+    wallet = _wallet(options)
+    plan = Plan(
+        token=options.token,
+        source=options.source,
+        overflow_account=options.overflow_account,
+        guardian=options.guardian,
+        freezers=options.freezer,
+        daily_limit=options.daily_limit,
+        dispute_period=options.dispute_period,
+        notice_period=options.notice_period,
+    )
+    with Client(options.node, chain_id=options.chain, group_key=options.group_key) as client:
+        done = deploy(plan, client, _ethereum(options), wallet)
+    chain_id, group_key, owed = done.network.chain_id, done.network.group_key, str(from_units(done.owed, DOLLARS))
+    if options.json:
+        print(json.dumps({"vault": done.vault, "chainId": chain_id, "groupKey": group_key, "owed": owed}))
+    else:
+        print(f"vault      {done.vault}\nchain ID   {chain_id}\ngroup key  {group_key}\nowed       {owed} USD")
+    log("Before anybody sends tokens, have the other operators confirm the chain ID and the group key.")
+    if done.owed > 0:
+        log(f"Pay {dollars(done.owed)} to the vault by a plain transfer before a watcher starts, or it will freeze it.")
+
+
+def _pay(options: Namespace) -> None:
+    health = Health()
+    choices = PayerOptions(options.least, options.highest_gas_price, options.every)
+    payer = Payer(_contract(options), options.node, _wallet(options), choices, health)
+    serve("vault-pay", [Duty("payments", payer.make_pass, options.every)], health, options.metrics_listen)
+
+
+def _watch(options: Namespace) -> None:
+    health = Health()
+    watcher = Watcher(_contract(options), options.node, _wallet(options), health)
+    serve("vault-watch", watcher.duties(options.every), health, options.metrics_listen)
+
+
+def _freeze(options: Namespace) -> None:
+    contract = _contract(options)
+    freezer = Freezer(contract, _wallet(options))
+    contract.check()
+    deadline = time.monotonic() + _FREEZE_SECONDS
+    reason = "no block has it yet"
+    try:
+        while time.monotonic() < deadline:
+            try:
+                if block := freezer.attempt():
+                    print(f"the vault is frozen in block {block.number}")
+                    return
+            except NovationError as error:
+                # Once a transaction may be on its way, only the vault's state can tell the outcome.
+                if freezer.transaction is None:
+                    raise
+                reason = str(error)
+            time.sleep(POLL_SECONDS)
+    except KeyboardInterrupt:
+        if freezer.transaction is None:
+            raise
+        reason = "the wait was interrupted"
+    raise OutcomeUnknown("the vault's freeze", str(freezer.transaction), reason)
+
+
+def _payouts(options: Namespace) -> None:
+    contract = _contract(options)
+    contract.check()
+    final, latest = contract.ethereum.finalized(), contract.ethereum.block()
+    found = [payout for payout in payouts(contract, latest) if payout.number >= options.from_number]
+    if contract.paid_total(latest) != (contract.paid_total(final) if final else 0):
+        log("warning: Ethereum has not finalized the latest payments, so list them again before you book them")
+    rows = [
+        {"number": payout.number, "account": payout.account, "amount": str(from_units(payout.amount, DOLLARS))}
+        for payout in sorted(found, key=lambda payout: payout.number)
+    ]
+    if options.json:
+        print(json.dumps({"payouts": rows}))
+    else:
+        for row in rows:
+            print(*row.values())
+
+
+def _wallet(options: Namespace) -> Wallet:
+    return Wallet.load(options.key, password_file=options.password_file)
+
+
+def _ethereum(options: Namespace) -> Ethereum:
+    return Ethereum(options.ethereum, options.ethereum_chain)
+
+
+def _contract(options: Namespace) -> Contract:
+    return Contract(_ethereum(options), options.vault)

@@ -1,0 +1,143 @@
+"""VAULT-1: creates a vault. Most of its terms can never be changed, so they are checked before and after."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from .._client import Client
+from .._destinations import VAULT_SOURCE, checksummed, is_vault
+from .._documents import Document
+from .._errors import InvalidInput, NovationError, ReadError
+from ._contract import Contract, Network, Terms, creation, is_reserved
+from ._errors import Refused
+from ._ethereum import Ethereum, data
+from ._ledger import Custody, Ledger
+from ._log import log
+from ._payable import dollars
+from ._sending import transact
+from ._token import Token
+from ._wallet import Wallet
+
+DISPUTE_SECONDS: int = 600
+NOTICE_SECONDS: int = 7 * 86_400
+
+_DECIMALS: int = 6
+_TIMEOUT_SECONDS: int = 600
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The operator's choices. Addresses have their checksums, and the other units are those of `Terms`."""
+
+    token: str
+    source: str
+    overflow_account: str
+    guardian: str
+    freezers: Sequence[str]
+    daily_limit: int
+    dispute_period: int
+    notice_period: int
+
+
+@dataclass(frozen=True)
+class Deployment:
+    vault: str
+    network: Network
+    # What the books held beforehand, in millionths of a dollar. No deposit stands for it.
+    owed: int
+
+
+def deploy(plan: Plan, client: Client, ethereum: Ethereum, wallet: Wallet) -> Deployment:
+    ledger = Ledger(client)
+    custody = ledger.custody()
+    terms = _terms(plan, client, custody)
+    books = ledger.books(terms.source)
+    # Another vault would number its deposits from 1 again, and the network would never credit those.
+    if (books.next_deposit, books.executed, books.paid_by_source) != (1, 0, 0):
+        raise InvalidInput(f"the source {plan.source} has been used, and a new vault needs a new one")
+    ethereum.check_chain()
+    _check_token(ethereum, plan.token)
+
+    log(f"chain ID {terms.network.chain_id}")
+    log(f"group key {terms.network.group_key}")
+    for warning in _warnings(plan, custody, ethereum):
+        log(f"warning: {warning}")
+    address = transact(ethereum, wallet, creation(terms, plan.freezers), _created_address, _TIMEOUT_SECONDS)
+    # If the next reads fail, the operator still needs the address.
+    log(f"created the contract {address}")
+    _verify(Contract(ethereum, address), terms, plan.freezers)
+    return Deployment(address, terms.network, books.held)
+
+
+def _terms(plan: Plan, client: Client, custody: Custody) -> Terms:
+    if plan.source not in custody.sources:
+        raise InvalidInput(f"the network has no such custody source; it has {', '.join(custody.sources) or 'none'}")
+    if not is_vault(plan.source):
+        raise InvalidInput(f"clients check destinations only for a source named {VAULT_SOURCE} or {VAULT_SOURCE}-...")
+    if custody.payment_period <= plan.dispute_period:
+        raise InvalidInput(f"the dispute period must be shorter than the payment period of {custody.payment_period} s")
+    # A client with a pinned key has verified a proof under it.
+    group_key = client._group_key or client.group_keys().group_key
+    if group_key is None:
+        raise NovationError("the validators have not generated the group key yet")
+    _check_overflow_account(client, plan.overflow_account)
+    return Terms(
+        token=plan.token,
+        source=custody.sources.index(plan.source),
+        network=Network(client.chain_id, group_key.lower()),
+        overflow_account=plan.overflow_account,
+        guardian=plan.guardian,
+        daily_limit=plan.daily_limit,
+        dispute_period=plan.dispute_period,
+        notice_period=plan.notice_period,
+    )
+
+
+def _check_overflow_account(client: Client, account: str) -> None:
+    """VAULT-8: it is needed exactly when the house can open no more accounts."""
+    if is_reserved(bytes.fromhex(account)):
+        raise InvalidInput("the overflow account is one of the network's own, which take no deposits")
+    try:
+        client.account(account)
+    except ReadError as error:
+        if error.code != "notFound":
+            raise
+        raise InvalidInput("the overflow account does not exist: name one that the network has") from None
+
+
+def _check_token(ethereum: Ethereum, token: str) -> None:
+    if not ethereum.code(token):
+        raise InvalidInput(f"{ethereum.name} knows no contract at the token's address {token}")
+    try:
+        decimals = Token(ethereum, token).decimals()
+    except Refused:
+        raise InvalidInput(f"the contract at {token} is not a token") from None
+    if decimals != _DECIMALS:
+        raise InvalidInput(f"the token {token} has {decimals} decimals, not {_DECIMALS}")
+
+
+def _warnings(plan: Plan, custody: Custody, ethereum: Ethereum) -> list[str]:
+    warnings = []
+    if not ethereum.code(plan.guardian):
+        warnings.append("the guardian is no multi-signature wallet: it has no code, so one key can take all funds")
+    if plan.daily_limit < custody.network_daily:
+        limit = dollars(custody.network_daily)
+        warnings.append(f"the daily limit is below custody.networkDaily of {limit}, so withdrawals may return unpaid")
+    if plan.dispute_period < DISPUTE_SECONDS:
+        warnings.append(f"the dispute period is under {DISPUTE_SECONDS} s, which leaves watchers little time")
+    if plan.notice_period < NOTICE_SECONDS:
+        warnings.append(f"the notice period is under {NOTICE_SECONDS} s, which leaves traders little time to withdraw")
+    return warnings
+
+
+def _created_address(receipt: Document) -> str:
+    address = data(receipt["contractAddress"])
+    if len(address) != 20:
+        raise ValueError("the contract's address does not have 20 bytes")
+    return checksummed("0x" + address.hex())
+
+
+def _verify(contract: Contract, terms: Terms, freezers: Sequence[str]) -> None:
+    contract.check()
+    report = contract.report()
+    if report.terms != terms or report.is_frozen or not all(map(contract.is_freezer, freezers)):
+        raise NovationError(f"the contract {contract.address} reports other terms than it was given: do not use it")

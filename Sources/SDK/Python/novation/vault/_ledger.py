@@ -1,0 +1,187 @@
+"""What the vault's programs read from a Novation node. docs/spec/cryptography/proofs.md has the records' layouts.
+
+Records and lists are read linearizably: they reflect all that the network had made final when the read began.
+"""
+
+import struct
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Self
+
+from .._calls import run_blocking
+from .._client import Client
+from .._documents import Document
+from .._errors import ReadError
+from .._node import Request
+from .._wire import DOLLARS, Reader, counted, hex32, sized, to_units
+from ._library import keccak
+
+NANOSECONDS: int = 10**9
+
+_TOTALS_TABLE: int = 1
+_WITHDRAWALS_TABLE: int = 8
+_SOURCES_TABLE: int = 51
+_RECORDS_PER_READ: int = 4096
+_WITHDRAWALS_PER_PAGE: int = 1000
+# A node waits this long for a quorum. A client waits longer for the node, and so learns why there is no answer.
+_QUORUM_SECONDS: int = 3
+_SERVICE_TIMEOUT_SECONDS: int = 2 * _QUORUM_SECONDS
+
+# The contract's `Proof`: header, state root, signature, number, record and path.
+Proof = tuple[bytes, bytes, tuple[bytes, bytes], int, bytes, list[bytes]]
+
+
+@dataclass(frozen=True)
+class Withdrawal:
+    """An open withdrawal at one moment of the ledger. `amount` is in millionths of a dollar."""
+
+    number: int
+    id: bytes
+    amount: int
+    destination: str
+    source: int
+    is_authorised: bool
+    # The last second of Unix time in which it may be paid.
+    payable_until: int
+
+    @classmethod
+    def read(cls, number: int, record: bytes, time: int) -> Self:
+        """`time` is the ledger's, in nanoseconds."""
+        reader = Reader(record)
+        amount, destination = reader.integer("32xq"), reader.sized()
+        source, payable_from, payable_until = reader.fields("8xB8xqq")
+        return cls(
+            number=number,
+            # The ID leaves out the payment period, which a resumed chain gives anew.
+            id=keccak(_key(number) + record[:-16]),
+            amount=amount,
+            destination=destination.decode(errors="replace"),
+            source=source,
+            is_authorised=time >= payable_from,
+            payable_until=payable_until // NANOSECONDS,
+        )
+
+
+@dataclass(frozen=True)
+class Books:
+    """What the house should hold, and which of a source's deposits that includes (CUSTODY-3)."""
+
+    # In seconds of Unix time.
+    time: int
+    held: int
+    # All deposits below this number are credited. Bit i of `executed` says whether number `next_deposit + i` is.
+    next_deposit: int
+    executed: int
+    paid_by_source: int
+
+
+@dataclass(frozen=True)
+class Custody:
+    """The network's terms for withdrawals. A network without any has no sources, and zeros here."""
+
+    sources: list[str]
+    network_daily: int
+    # In seconds.
+    payment_period: int
+
+
+class Ledger:
+    def __init__(self, client: Client) -> None:
+        self.client: Client = client
+
+    def custody(self) -> Custody:
+        """The terms in force, on the node's word."""
+
+        def read(genesis: Document) -> Custody:
+            if not (terms := genesis.get("custody")):
+                return Custody([], 0, 0)
+            network_daily = to_units(terms["networkDaily"], DOLLARS, "networkDaily")
+            return Custody(list(map(str, terms["sources"])), network_daily, int(terms["lifetimeSeconds"]))
+
+        return run_blocking(self.client._read("/v1/genesis", {}, read))
+
+    def withdrawals(self, numbers: Sequence[int]) -> tuple[dict[int, Withdrawal], int]:
+        """Those of up to 4,096 numbers that are open, and the ledger's time in seconds."""
+
+        def read(answer: bytes) -> tuple[dict[int, Withdrawal], int]:
+            time, records = _values(answer)
+            pairs = zip(numbers, records, strict=True)
+            found = {number: Withdrawal.read(number, record, time) for number, record in pairs if record is not None}
+            return found, time // NANOSECONDS
+
+        return run_blocking(self.client._fetch(_request([(_WITHDRAWALS_TABLE, _key(n)) for n in numbers]), read))
+
+    def open_withdrawals(self, source: int) -> list[Withdrawal]:
+        """Oldest first. One that closes meanwhile may be missing."""
+        numbers: list[int] = []
+        first = 0
+        while True:
+            page = self.client.withdrawals(from_=first, consistency="linearizable", timeout=_QUORUM_SECONDS)
+            numbers += [row.withdrawal for row in page if row.source == source]
+            if len(page) < _WITHDRAWALS_PER_PAGE:
+                break
+            if page[-1].withdrawal < first:
+                raise ReadError("the node repeats a page of withdrawals", "badResponse")
+            first = page[-1].withdrawal + 1
+        # An ID needs the record's bytes, which the list lacks.
+        found: list[Withdrawal] = []
+        for start in range(0, len(numbers), _RECORDS_PER_READ):
+            found += self.withdrawals(numbers[start : start + _RECORDS_PER_READ])[0].values()
+        return found
+
+    def books(self, source: int) -> Books:
+        def read(answer: bytes) -> Books:
+            time, (totals, record) = _values(answer)
+            deposits, withdrawals = Reader(totals or b"").fields("52xqq")
+            # A source has no record before its first deposit or payment.
+            next_deposit, executed, paid = (1, 0, 0) if record is None else Reader(record).fields("QQ8xq")
+            return Books(time // NANOSECONDS, deposits - withdrawals, next_deposit, executed, paid)
+
+        request = _request([(_TOTALS_TABLE, b"\0"), (_SOURCES_TABLE, bytes([source]))])
+        return run_blocking(self.client._fetch(request, read))
+
+    def proof(self, withdrawal: Withdrawal) -> Proof:
+        """Only the vault verifies it, so simulate the request before sending it."""
+        number = withdrawal.number
+
+        def read(document: Document) -> Proof:
+            certificate, (row,) = document["proof"]["certificate"], document["proof"]["records"]
+            record, path = bytes.fromhex(row["value"]), Reader(bytes.fromhex(row["path"]))
+            if Withdrawal.read(number, record, 0).id != withdrawal.id:
+                raise ValueError("this is the proof of another withdrawal")
+            header, root = bytes.fromhex(certificate["header"]), hex32(certificate["stateRoot"], "stateRoot")
+            signature = struct.unpack("32s32s", bytes.fromhex(certificate["signature"]))
+            return header, root, signature, number, record, [path.take(32) for _ in path.count()]
+
+        parameters = {"proof": True, "timeout": _QUORUM_SECONDS}
+        return run_blocking(self.client._read(f"/v1/withdrawals/{number}", parameters, read))
+
+
+@contextmanager
+def ledger_of(node: str, chain_id: str) -> Iterator[Ledger]:
+    """A connection for one step of a service. Believe what it has read only once the `with` block has ended.
+
+    A node can restart under another genesis at any time, and records do not name their chain. So the chain is checked
+    at both ends. Otherwise every request would look forged, and the vault would be frozen by mistake.
+    """
+    with Client(node, chain_id=chain_id, timeout=_SERVICE_TIMEOUT_SECONDS) as client:
+        yield Ledger(client)
+        if client.genesis().chain_id != chain_id:
+            raise ReadError(f"the node no longer serves the chain {chain_id}", "wrongChain")
+
+
+def _key(number: int) -> bytes:
+    return struct.pack("<Q", number)
+
+
+def _request(names: Sequence[tuple[int, bytes]]) -> Request:
+    body = counted([bytes([table]) + sized(key) for table, key in names])
+    return Request("/v1/records", {"consistency": "linearizable", "timeout": str(_QUORUM_SECONDS)}, body)
+
+
+def _values(answer: bytes) -> tuple[int, list[bytes | None]]:
+    """The ledger's time in nanoseconds, and each record that was asked for."""
+    reader = Reader(answer)
+    time = reader.integer("8xq32x")
+    return time, [reader.sized() if reader.integer("B") else None for _ in reader.count()]

@@ -1,0 +1,114 @@
+"""VAULT-12: compares the vault's waiting requests with the ledger of the operator's own node.
+
+A valid signature proves little, because a past committee may have kept its shares. So nothing that a proof claims is
+believed. The ledger is read linearizably after the request was seen, and must therefore have any real withdrawal.
+"""
+
+import time
+from collections.abc import Callable
+
+from ._contract import Contract, Request
+from ._ethereum import Block
+from ._health import Health
+from ._ledger import Withdrawal, ledger_of
+
+
+def mismatch(request: Request, withdrawal: Withdrawal | None) -> str | None:
+    """Why the ledger's open withdrawal with the request's number does not justify it. None if it does."""
+    if withdrawal is None:
+        return "the ledger has no such open withdrawal"
+    if withdrawal.id != request.id:
+        return "the ledger's withdrawal has other terms"
+    if not withdrawal.is_authorised:
+        return "the ledger has not authorised it"
+    if withdrawal.payable_until != request.payable_until:
+        return "the ledger gives it another payment period"
+    return None
+
+
+def payable(requests: list[Request], block: Block) -> list[Request]:
+    """Those that a block after this one could still pay."""
+    return [request for request in requests if block.time < request.payable_until]
+
+
+class RequestCheck:
+    """A flood of sound requests cannot starve it. A pass ends with the requests of one block, the oldest come first
+    because they can be paid first, and a page of 256 takes one read of the ledger, or none if it was judged before.
+    """
+
+    def __init__(self, contract: Contract, node: str, health: Health, freeze: Callable[[str], None]) -> None:
+        self._contract: Contract = contract
+        self._node: str = node
+        self._health: Health = health
+        self._freeze: Callable[[str], None] = freeze
+        # No request up to this number needs another look, whatever is reorganised.
+        self._cursor: int = 0
+        # The requests that were found sound, each with the chain ID of the ledger that said so.
+        self._sound: set[tuple[str, Request]] = set()
+        # The oldest request that has been seen and not judged.
+        self._unjudged: Request | None = None
+        self._dispute_period: int = 0
+        self._latest_time: int = 0
+
+    def make_pass(self) -> None:
+        try:
+            self._contract.check()
+            self._dispute_period = self._dispute_period or self._contract.dispute_period()
+            block = self._contract.ethereum.block()
+            self._latest_time = block.time
+            chain_id = self._contract.network(block).chain_id
+            after, count = self._cursor, self._contract.request_count(block)
+            while after < count:
+                after = self._judge_page(chain_id, after, block)
+            self._unjudged = None
+        finally:
+            self._note_deadline()
+        self._advance_cursor(chain_id)
+
+    def _judge_page(self, chain_id: str, after: int, block: Block) -> int:
+        """Returns the `after` of the next page."""
+        page, end = self._contract.unpaid_requests(after, block)
+        requests = [request for request in payable(page, block) if (chain_id, request) not in self._sound]
+        if not requests:
+            return end
+        self._unjudged = requests[0]
+        with ledger_of(self._node, chain_id) as ledger:
+            withdrawals, ledger_time = ledger.withdrawals(list({request.number for request in requests}))
+        faults = {request: mismatch(request, withdrawals.get(request.number)) for request in requests}
+        self._sound.update((chain_id, request) for request, fault in faults.items() if fault is None)
+        if any(faults.values()):
+            self._freeze_if_still_waiting(faults, after, ledger_time)
+        return end
+
+    def _freeze_if_still_waiting(self, faults: dict[Request, str | None], after: int, ledger_time: int) -> None:
+        """A real withdrawal leaves the ledger only after it was paid or has expired, which a newer block then shows."""
+        block = self._contract.ethereum.block()
+        self._contract.ethereum.require_recent(block, ledger_time)
+        if self._contract.request_count(block) <= after:
+            return
+        for request in payable(self._contract.unpaid_requests(after, block)[0], block):
+            if fault := faults.get(request):
+                self._freeze(f"the request for withdrawal {request.number} is forged: {fault}")
+                return
+
+    def _advance_cursor(self, chain_id: str) -> None:
+        """This reads the finalized block. The latest one hides requests whose freeze or payment may yet be undone."""
+        final = self._contract.ethereum.finalized()
+        if final is None:
+            return
+        count = self._contract.request_count(final)
+        while self._cursor < count:
+            page, end = self._contract.unpaid_requests(self._cursor, final)
+            if any((chain_id, request) not in self._sound for request in payable(page, final)):
+                break
+            self._cursor = end
+        self._sound = {entry for entry in self._sound if final.time < entry[1].payable_until}
+
+    def _note_deadline(self) -> None:
+        problem = None
+        if request := self._unjudged:
+            # The clock goes on when the Ethereum node does not.
+            left = request.ready_at - max(self._latest_time, int(time.time()))
+            if 2 * left <= self._dispute_period:
+                problem = f"withdrawal {request.number} could not be checked, and can be paid in {max(0, left)} s"
+        self._health.note("dispute period", "deadline", problem)

@@ -1,0 +1,85 @@
+"""VAULT-12: freezes the vault if a request is forged, or if the reserves fall short.
+
+A failure to read is never a reason to freeze. It only raises an alert.
+"""
+
+import threading
+
+from ._contract import Contract
+from ._ethereum import Block, Ethereum
+from ._freezer import FREEZE_GAS, Freezer
+from ._health import Health
+from ._log import log
+from ._payable import dollars
+from ._requests import RequestCheck
+from ._reserves import read_surplus
+from ._sending import GWEI, POLL_SECONDS, ether
+from ._service import Duty
+from ._wallet import Wallet
+
+# A freeze may be needed just when gas is dear, so the key should be able to pay at least this price.
+_GAS_PRICE_RESERVED: int = 100 * GWEI
+
+
+class Watcher:
+    def __init__(self, contract: Contract, node: str, wallet: Wallet, health: Health) -> None:
+        self._contract: Contract = contract
+        self._ethereum: Ethereum = contract.ethereum
+        self._node: str = node
+        self._wallet: Wallet = wallet
+        self._health: Health = health
+        self._requests: RequestCheck = RequestCheck(contract, node, health, self._demand_freeze)
+        self._freezer: Freezer = Freezer(contract, wallet)
+        # It stays set until the vault is frozen, even if the evidence disappears or the node stops answering.
+        self._must_freeze: threading.Event = threading.Event()
+        # A block in which the vault was frozen after that, until it is final.
+        self._frozen_in: Block | None = None
+
+    def duties(self, pause: float) -> list[Duty]:
+        return [
+            Duty("requests", self._requests.make_pass, pause),
+            Duty("reserves", self._check_reserves, pause),
+            Duty("key", self._check_key, pause),
+            Duty("freezing", self._freeze_if_demanded, POLL_SECONDS),
+        ]
+
+    def _check_reserves(self) -> None:
+        self._contract.check()
+        block = self._ethereum.block()
+        first = self._contract.report(block)
+        self._health.note("vault", "external", "it is frozen" if first.is_frozen else None)
+        surplus, last = read_surplus(self._contract, self._node, block, first)
+        problem = None
+        if surplus is not None and surplus < 0:
+            problem = f"the vault holds {dollars(-surplus)} less than the books say"
+            if not last.is_frozen:
+                self._demand_freeze(problem)
+        self._health.note("shortfall", "funds", problem)
+
+    def _check_key(self) -> None:
+        self._contract.check()
+        needed = FREEZE_GAS * max(_GAS_PRICE_RESERVED, self._freezer.urgent_fees(self._ethereum.block()).most)
+        problem = f"{self._wallet.address} has less than the {ether(needed)} that a freeze can cost"
+        self._health.note("gas", "funds", problem if self._ethereum.balance(self._wallet.address) < needed else None)
+        self._freezer.check_key()
+
+    def _demand_freeze(self, reason: str) -> None:
+        is_new = not self._must_freeze.is_set()
+        self._must_freeze.set()
+        if is_new:
+            log(f"freezing the vault: {reason}")
+
+    def _freeze_if_demanded(self) -> None:
+        if self._must_freeze.is_set():
+            if block := self._freezer.attempt():
+                self._must_freeze.clear()
+                self._frozen_in = block
+                log(f"the vault is frozen in block {block.number}")
+            self._health.note("freeze", "duty", None if block else "the vault must be frozen, and is not yet")
+        elif block := self._frozen_in:
+            # This follows the block and not the vault's state, so that the guardian's thaw is respected.
+            final = self._ethereum.finalized()
+            if not self._ethereum.is_canonical(block):
+                self._demand_freeze("a reorganisation has removed the block in which it was frozen")
+            elif final and final.number >= block.number:
+                self._frozen_in = None

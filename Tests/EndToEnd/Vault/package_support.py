@@ -1,0 +1,213 @@
+"""What the tests of the Python extra share: a network of one validator, a vault, and the command in this process."""
+
+import atexit
+import contextlib
+import functools
+import io
+import itertools
+import json
+import os
+import shutil
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import warnings
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, NamedTuple, TypeVar
+from unittest.mock import patch
+
+from artifacts import released_vault
+from local_chain import USD, LocalChain
+from novation import Client, Key, ReadError, Trader, Withdraw
+from novation._wire import digest, tagged
+from novation.vault import Vault, Wallet
+from novation.vault._command import main
+from novation.vault._contract import Contract
+from novation.vault._ethereum import Ethereum
+from novation.vault._health import Health
+from novation.vault._ledger import Ledger
+
+T = TypeVar("T")
+
+PATIENCE: int = 120
+DISPUTE_SECONDS: int = 100
+DAILY_LIMIT: int = 1_000 * USD
+# A source belongs to one vault, so each test takes the next. The first one only funds the tests' accounts.
+SOURCES: list[str] = ["bank", "usdc-vault", *(f"usdc-vault-{number}" for number in range(2, 16))]
+PAYEE: str = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed"
+
+
+def until(find: Callable[[], T | None], what: str) -> T:
+    deadline = time.monotonic() + PATIENCE
+    while not (found := find()):
+        if time.monotonic() > deadline:
+            raise AssertionError(f"gave up waiting for {what}")
+        time.sleep(0.05)
+    return found
+
+
+def without_resource_warnings() -> contextlib.AbstractContextManager[None]:
+    """httpcore leaves the socket of a failed connection to the garbage collector, whose warning would be in a log."""
+    return warnings.catch_warnings(action="ignore", category=ResourceWarning)
+
+
+class Outcome(NamedTuple):
+    code: int
+    output: str
+    errors: str
+
+
+def command(*arguments: object, **environment: str) -> Outcome:
+    """Runs `novation-vault` without a new process, because importing web3 takes a second."""
+    output, errors = io.StringIO(), io.StringIO()
+    with (
+        patch.object(sys, "argv", ["novation-vault", *map(str, arguments)]),
+        patch.dict(os.environ, environment, clear=True),
+        contextlib.redirect_stdout(output),
+        contextlib.redirect_stderr(errors),
+        without_resource_warnings(),
+    ):
+        try:
+            code = main()
+        except SystemExit as end:
+            code = int(end.code or 0)
+    return Outcome(code, output.getvalue(), errors.getvalue())
+
+
+def write_key(path: Path, secret: bytes) -> Path:
+    path.touch(mode=0o600)
+    path.write_text(secret.hex())
+    return path
+
+
+class Network:
+    """Its one validator is a quorum, so a single attestation counts."""
+
+    def __init__(self) -> None:
+        self.folder: Path = Path(tempfile.mkdtemp(prefix="novation-vault-"))
+        atexit.register(shutil.rmtree, self.folder)
+        self.socket: str = f"{self.folder}/node/novation.sock"
+        self.unused_sources: list[int] = list(range(1, len(SOURCES)))
+        self._bank_deposits: itertools.count[int] = itertools.count(1)
+        with socket.create_server(("127.0.0.1", 0)) as probe:
+            address = f"127.0.0.1:{probe.getsockname()[1]}"
+        key = json.loads(self._run("init", "--home=node", "--unencrypted", f"--listen={address}", "--json"))[
+            "publicKey"
+        ]
+        roles = (f"--custodian={key}", f"--listing-authority={key}", f"--validator=solo={key}@{address}")
+        self._run("genesis", "create", "genesis.json", "--name=solo", "--network=test", *roles)
+        genesis = self.folder / "genesis.json"
+        genesis.write_text(json.dumps(json.loads(genesis.read_text()) | {"custody": {"sources": SOURCES}}))
+        self._run("genesis", "install", "genesis.json", "--home=node")
+
+        start = [os.environ["NOVATION_EXECUTABLE"], "start", f"--config={self.folder}/node/novation.toml"]
+        process = subprocess.Popen(start, stderr=subprocess.DEVNULL, stdout=subprocess.DEVNULL, env={})
+        atexit.register(process.wait)
+        atexit.register(process.kill)
+        self.client: Client = until(self._connect, "the node")
+        self.group_key: str = until(lambda: self.client.status().group_key, "the group key")
+
+    def attest(self, *arguments: object) -> None:
+        self._run("attest", *map(str, arguments), "--key=node/keys/identity.key", f"--socket={self.socket}")
+
+    def credit(self, source: int, number: int, account: str, dollars: int) -> None:
+        terms = (f"--source={SOURCES[source]}", f"--number={number}", f"--account={account}", f"--amount={dollars}")
+        self.attest("deposit", *terms)
+
+    def new_trader(self, dollars: int) -> Trader:
+        trader = Trader(self.client, Key(os.urandom(32)))
+        self.credit(0, next(self._bank_deposits), trader.account, dollars)
+        return trader
+
+    def _connect(self) -> Client | None:
+        with contextlib.suppress(ReadError):
+            return Client(self.socket, timeout=PATIENCE)
+        return None
+
+    def _run(self, *arguments: str) -> str:
+        line = [os.environ["NOVATION_EXECUTABLE"], *arguments]
+        environment = {"HOME": str(self.folder)}
+        done = subprocess.run(line, capture_output=True, text=True, timeout=PATIENCE, cwd=self.folder, env=environment)
+        if done.returncode != 0:
+            raise AssertionError(f"{arguments} ended with {done.returncode}: {done.stderr}")
+        return done.stdout
+
+
+@functools.cache
+def shared_network() -> Network:
+    return Network()
+
+
+class VaultCase(unittest.TestCase):
+    """Each test has an Ethereum of its own, which makes and finalizes blocks only when it is told to."""
+
+    def setUp(self) -> None:
+        self.enterContext(without_resource_warnings())
+        self.network: Network = shared_network()
+        if not self.network.unused_sources:
+            shared_network.cache_clear()
+            self.network = shared_network()
+        self.source: int = self.network.unused_sources.pop(0)
+        self.trader: Trader = self.network.new_trader(200_000)
+        self.folder: Path = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.chain: LocalChain = self.enterContext(LocalChain(block_seconds=None))
+        self.chain.stall_finality()
+        self.guardian, self.freezer, self.user, self.payer = self.chain.accounts[:4]
+        self.wallet: Wallet = Wallet(bytes(self.user.key))
+        self.health: Health = Health()
+        self.log: io.StringIO = self.enterContext(contextlib.redirect_stderr(io.StringIO()))
+
+    def create_vault(self, group_key: str | None = None) -> None:
+        """It holds exactly what the books do."""
+        network = (bytes.fromhex(self.network.client.chain_id), bytes.fromhex(group_key or self.network.group_key))
+        roles = (bytes.fromhex(self.trader.account), self.guardian.address, [self.freezer.address])
+        terms = (self.chain.token.address, self.source, network, *roles, DAILY_LIMIT, DISPUTE_SECONDS, 60)
+        self.vault: Any = self.chain.deploy(self.guardian, released_vault(), *terms)
+        self.chain.mint(self.vault.address, Ledger(self.network.client).books(self.source).held)
+        self.chain.finalize()
+        self.contract: Contract = Contract(Ethereum(self.chain.url, self.chain.chain_id), self.vault.address)
+
+    def connect(self, timeout: float = PATIENCE) -> Vault:
+        client, chain = self.network.client, self.chain
+        return Vault(client, chain.url, self.vault.address, ethereum_chain=chain.chain_id, timeout=timeout)
+
+    def ethereum_options(self) -> list[str]:
+        return [f"--ethereum={self.chain.url}/v3/private-api-key", f"--ethereum-chain={self.chain.chain_id}"]
+
+    def mine_each_transaction(self) -> None:
+        def mine(request: dict[str, Any], reply: dict[str, Any]) -> dict[str, Any]:
+            if request["method"] == "eth_sendRawTransaction":
+                self.chain.mine()
+            return reply
+
+        self.chain.endpoint.alter = mine
+
+    def withdraw(self, dollars: int, destination: str = PAYEE) -> int:
+        return self.trader.submit(Withdraw(dollars, destination, self.source), lifetime=PATIENCE).withdrawals[0]
+
+    def record(self, number: int) -> bytes:
+        proof = self.network.client.get(f"/v1/withdrawals/{number}", proof=True)["proof"]
+        return bytes.fromhex(proof["records"][0]["value"])
+
+    def request_as(self, committee: Key, number: int, record: bytes) -> None:
+        """Signs a state that has only this record, as a past committee could, and has the vault accept it."""
+        chain_id = bytes.fromhex(self.network.client.chain_id)
+        header = struct.pack("<136xq64xBI62x", 2**62, 1, 6)
+        root = digest(b"\x10", digest(b"\x08", struct.pack("<Q", number)), digest(record))
+        statement = chain_id + header[:24] + tagged("novation/header/v1", chain_id, header) + root
+        signature = committee.sign(tagged("novation/final64/v1", statement))
+        proof = (header, root, [signature[:32], signature[32:]], number, record, ())
+        # A fixed limit saves the slow estimate.
+        data = self.vault.encode_abi("request", [proof])
+        self.chain.transact(self.user, {"to": self.vault.address, "data": data, "gas": 1_000_000})
+
+    def is_frozen(self) -> bool:
+        return bool(self.vault.functions.frozen().call())
+
+    def problems(self) -> set[str]:
+        return {kind for kind, count in self.health.counts().items() if count}

@@ -1,0 +1,170 @@
+"""Deployment, and a trader's deposits, withdrawals and claims, with a real node and the real contract."""
+
+import json
+from typing import Any
+
+from artifacts import released_vault
+from eth_typing import HexStr
+from local_chain import USD
+from novation import InvalidInput, Key, NotSent, ReadError, Withdraw
+from novation.vault import OutcomeUnknown, Refused, Wallet
+from novation.vault._ledger import Ledger
+from package_support import DISPUTE_SECONDS, PAYEE, SOURCES, Outcome, VaultCase, command, write_key
+
+
+class DeploymentTests(VaultCase):
+    def deploy(self, *options: str) -> Outcome:
+        return command(
+            "deploy",
+            *self.ethereum_options(),
+            f"--node={self.network.socket}",
+            f"--key={write_key(self.folder / 'key', bytes(self.user.key))}",
+            f"--token={self.chain.token.address}",
+            f"--guardian={self.guardian.address}",
+            *("--freezer", self.freezer.address, PAYEE),
+            "--daily-limit=5000.5",
+            f"--overflow-account={self.trader.account}",
+            f"--source={SOURCES[self.source]}",
+            *options,
+        )
+
+    def test_it_refuses_wrong_terms_before_it_spends_gas_and_reports_what_is_owed(self) -> None:
+        self.mine_each_transaction()
+        for option, words in (
+            ("--source=usdc-vault-99", "no such custody source"),
+            ("--source=bank", "only for a source named usdc-vault"),
+            (f"--overflow-account={'ab' * 32}", "does not exist"),
+            (f"--overflow-account={'00' * 31}01", "network's own"),
+            (f"--token={PAYEE}", "knows no contract"),
+            (f"--chain={'ab' * 32}", "serves the chain"),
+            (f"--group-key={Key(bytes(32)).public}", "not signed by this group key"),
+        ):
+            outcome = self.deploy(option)
+            self.assertEqual((outcome.code, outcome.errors.count("\n")), (1, 1), outcome.errors)
+            self.assertIn(words, outcome.errors)
+        self.assertEqual(self.deploy(f"--node={self.folder}/absent.sock").code, 3)
+        self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 0)
+
+        outcome = self.deploy(f"--group-key={self.network.group_key}", "--dispute-period=5", "--json")
+        self.assertEqual(outcome.code, 0, outcome.errors)
+        document = json.loads(outcome.output)
+        self.assertEqual(
+            (document["chainId"], document["groupKey"]), (self.network.client.chain_id, self.network.group_key)
+        )
+        self.assertEqual(float(document["owed"]) * USD, Ledger(self.network.client).books(self.source).held)
+        vault = self.chain.contract(document["vault"], released_vault()).functions
+        self.assertEqual((vault.SOURCE().call(), vault.daily_limit().call()), (self.source, 5_000_500_000))
+        self.assertTrue(vault.freezers(PAYEE).call())
+        for words in ("guardian is no multi-signature", "below custody.networkDaily", "dispute period is under"):
+            self.assertIn(words, outcome.errors)
+        self.assertNotIn("notice period", outcome.errors)
+
+        self.assertIn("is not a token", self.deploy(f"--token={document['vault']}").errors)
+        self.network.credit(self.source, 1, self.trader.account, 10)
+        self.assertIn("has been used", self.deploy().errors)
+
+
+class TraderTests(VaultCase):
+    def test_a_vault_with_another_group_key_is_refused(self) -> None:
+        self.create_vault(Key(bytes(32)).public)
+        with self.assertRaisesRegex(ReadError, "pays under the group key"):
+            self.connect()
+
+    def test_a_deposit_approves_exactly_and_what_would_fail_costs_no_gas(self) -> None:
+        self.create_vault()
+        self.mine_each_transaction()
+        vault, account = self.connect(), self.trader.account
+        self.chain.mint(self.wallet.address, 100 * USD)
+        for recipient, amount in ((account, "9.999999"), (account, 10.5), ("00" * 31 + "01", 10), (PAYEE, 10)):
+            with self.assertRaises(InvalidInput):
+                vault.deposit(self.wallet, recipient, amount)  # type: ignore[arg-type]
+        with self.assertRaisesRegex(Refused, "holds only 100"):
+            vault.deposit(self.wallet, account, 101)
+        self.chain.mint((penniless := Wallet(b"\1" * 32)).address, 10 * USD)
+        with self.assertRaisesRegex(NotSent, "needs 0.0"):
+            vault.deposit(penniless, account, 10)
+        self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 0)
+
+        self.assertEqual([vault.deposit(self.wallet, account, amount).number for amount in (10, "20.5")], [1, 2])
+        self.assertEqual(self.vault.functions.report(2, []).call()[1], [(bytes.fromhex(account), 20_500_000)])
+        self.assertEqual(self.chain.token.functions.allowance(self.wallet.address, vault.address).call(), 0)
+
+        self.chain.set_blacklisted(self.wallet.address)
+        with self.assertRaisesRegex(Refused, "blacklisted"):
+            vault.deposit(self.wallet, account, 10)
+        key = write_key(self.folder / "key", bytes(self.freezer.key))
+        freeze = ("freeze", *self.ethereum_options(), f"--vault={vault.address}", f"--key={key}")
+        self.assertIn("the vault is frozen", command(*freeze).output)
+        with self.assertRaisesRegex(Refused, "frozen"):
+            vault.deposit(self.wallet, account, 10)
+        self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 5)
+
+    def test_a_deposit_whose_outcome_is_unknown_names_its_hash_and_blocks_a_second(self) -> None:
+        self.create_vault()
+        vault = self.connect(timeout=1)
+        self.chain.mint(self.wallet.address, 100 * USD)
+        self.chain.transact(self.user, self.chain.token.functions.approve(vault.address, 100 * USD))
+        self.chain.endpoint.alter = lambda request, reply: b"" if "Raw" in request["method"] else reply
+        with self.assertRaisesRegex(OutcomeUnknown, "0x[0-9a-f]{64} .the vault's deposit. is unknown") as caught:
+            vault.deposit(self.wallet, self.trader.account, 10)
+        with self.assertRaisesRegex(NotSent, "still waiting"):
+            vault.deposit(self.wallet, self.trader.account, 10)
+        self.chain.mine()
+        self.assertEqual(self.chain.web3.eth.get_transaction_receipt(HexStr(caught.exception.hash))["status"], 1)
+        self.assertEqual(self.vault.functions.deposit_count().call(), 1)
+
+    def test_a_withdrawal_is_claimed_once_although_a_payer_races_and_the_claim_is_repeated(self) -> None:
+        self.create_vault()
+        vault = self.connect()
+        for amount, address in (
+            (1_001, PAYEE),
+            (10, vault.address),
+            (10, vault.token),
+            (10, PAYEE.replace("aA", "Aa")),
+        ):
+            with self.assertRaises(InvalidInput):
+                vault.withdraw(self.trader, amount, address)
+        with self.assertRaisesRegex(Refused, "not authorised"):
+            vault.claim(self.wallet, self.withdraw(100_000))
+        self.trader = self.network.new_trader(100)
+        with self.assertRaisesRegex(Refused, "another source"):
+            vault.claim(self.wallet, self.trader.submit(Withdraw(10, "iban")).withdrawals[0])
+        number = vault.withdraw(self.trader, "25.5", PAYEE)
+        withdrawal_id = Ledger(self.network.client).withdrawals([number])[0][number].id
+
+        def race(request: dict[str, Any], reply: dict[str, Any]) -> dict[str, Any]:
+            """The dispute period passes at once, and a payer's payment comes just before the trader's."""
+            if request["method"] == "eth_estimateGas" and self.vault.functions.request_count().call():
+                self.chain.transact(self.payer, self.vault.functions.pay(withdrawal_id))
+            if request["method"] == "eth_sendRawTransaction":
+                self.chain.mine()
+                self.chain.warp(DISPUTE_SECONDS)
+            return reply
+
+        self.chain.endpoint.alter = race
+        vault.claim(self.wallet, number)
+        vault.claim(self.wallet, number)
+        self.network.attest("payment", number)
+        vault.claim(self.wallet, number)
+        self.assertEqual(self.chain.token_balance(PAYEE), 25_500_000)
+        self.assertEqual(self.chain.endpoint.counts["eth_sendRawTransaction"], 2)
+        with self.assertRaisesRegex(ReadError, "no open withdrawal"):
+            vault.claim(self.wallet, 10**9)
+        self.check_payouts(number)
+
+    def check_payouts(self, number: int) -> None:
+        def limit_range(request: dict[str, Any], reply: dict[str, Any]) -> dict[str, Any]:
+            if request["method"] != "eth_getLogs" or len({request["params"][0][end] for end in ends}) == 1:
+                return reply
+            return {"error": {"code": -32005, "message": "the range is too wide"}}
+
+        ends = ("fromBlock", "toBlock")
+        payouts = ("payouts", *self.ethereum_options(), f"--vault={self.vault.address}", "--from-number")
+        self.chain.endpoint.alter = limit_range
+        outcome = command(*payouts, number)
+        self.assertEqual(outcome.output, f"{number} {self.trader.account} 25.500000\n")
+        self.assertIn("not finalized", outcome.errors)
+        self.chain.finalize()
+        self.assertEqual(command(*payouts, number + 1, "--json"), (0, '{"payouts": []}\n', ""))
+        self.chain.endpoint.alter = lambda request, reply: {"result": []} if "Logs" in request["method"] else reply
+        self.assertIn("do not add up", command(*payouts, number).errors)
