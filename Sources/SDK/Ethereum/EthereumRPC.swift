@@ -42,7 +42,8 @@ public enum EthereumRPC {
 
   /// Requests and replies are paired by their connection, so one ID will do.
   private static let id: JSONValue = 1
-  private static let revertCode: Int64 = 3
+  /// The specification's code for a revert, and that of older releases of Nethermind.
+  private static let revertCodes: [Int64] = [3, -32015]
   private static let textLengthMax: Int = 200
   /// A later time would not fit a count of nanoseconds.
   private static let secondsMax: UInt64 = UInt64(Int64.max / Duration64.second)
@@ -100,7 +101,8 @@ public enum EthereumRPC {
 
   private static func fault(_ error: JSONValue) -> Fault {
     let message = error["message"]?.string ?? error.string ?? "an error without a message"
-    guard error["code"]?.integer == revertCode || message.lowercased().hasPrefix("execution reverted") else {
+    guard revertCodes.contains(error["code"]?.integer ?? 0) || message.lowercased().hasPrefix("execution reverted")
+    else {
       return .refused(shown(message))
     }
     return .reverted(bytes(in: error["data"]).flatMap(revertReason).map(shown))
@@ -115,7 +117,12 @@ public enum EthereumRPC {
     return String(decoding: data.dropFirst(prefix.count + reader.position).prefix(length), as: UTF8.self)
   }
 
-  private static func shown(_ text: String) -> String { printable(String(text.unicodeScalars.prefix(textLengthMax))) }
+  /// A long text ends with a whole word, so that the caller can still recognise a secret in it.
+  private static func shown(_ text: String) -> String {
+    let start = text.unicodeScalars.prefix(textLengthMax)
+    guard start.endIndex != text.unicodeScalars.endIndex else { return printable(text) }
+    return printable(String(start[..<(start.lastIndex(of: " ") ?? start.startIndex)])) + "..."
+  }
 
   private static func bytes(in value: JSONValue?) -> [UInt8]? { digits(in: value).flatMap(Hex.decode) }
 

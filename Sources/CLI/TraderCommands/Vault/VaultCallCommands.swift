@@ -11,6 +11,7 @@ import Ledger
 import Platform
 import Primitives
 import VaultServices
+import Wire
 
 /// One transaction to send, with no ether.
 private struct CallDocument: Encodable {
@@ -105,8 +106,13 @@ extension VaultCommand {
       try report.requireOpen()
       // This fails while the network has no quorum, and could not credit the deposit.
       let head = try await api.head(timeout: patience)
-      let name = RecordName(ClearingTable.accounts, AccountKey(id))
-      let isNew = try await api.records([name], atLeast: head.height, timeout: patience).values[0] == nil
+      let names = [RecordName(ClearingTable.accounts, AccountKey(id)), .totals]
+      let values = try await api.records(names, atLeast: head.height, timeout: patience).values
+      let isNew = values[0] == nil
+      let totals = values[1].flatMap { try? WireReader.decode(TotalsRecord.self, from: $0) }
+      if isNew, let totals, totals.nextAccount >= Limits.maxAccounts {
+        throw CommandFailure(.failed, "the network can open no more accounts", hint: "deposit to an existing one")
+      }
       progress.finish()
       if isNew { Terminal.warn("the deposit opens a new account, so make sure that you have the key of \(id.address)") }
       return (terms.chain, report.token)

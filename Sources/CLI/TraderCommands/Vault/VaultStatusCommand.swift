@@ -16,7 +16,8 @@ extension VaultCommand {
       commandName: "status", abstract: "Compare the vault's reserves with the network's books.",
       discussion: """
         Allows for deposits that are not yet credited, and payments that are not yet booked. Exits with 1 if the \
-        vault has less than the books hold.
+        vault has less than the books hold, if the books have a deposit that the vault lacks, or if the Ethereum \
+        node is too far behind to tell.
         """)
 
     @OptionGroup var vault: VaultOptions
@@ -27,17 +28,16 @@ extension VaultCommand {
       let contract = try vault.open()
       let (survey, warnings) = try await compare(contract)
       let document = VaultStatusDocument(contract.address, survey, warnings)
+      let failure = warnings.first { $0.subject.isGrave || $0.subject == .behind }
       if json.json {
         Terminal.output.line(JSONText.render(document))
       } else {
         Terminal.output.show(document.facts.render(style: Terminal.output.style))
-        for warning in warnings where warning.subject != .shortfall {
+        for warning in warnings where warning != failure {
           Terminal.warn(HumanText.advise(warning.reason, warning.advice))
         }
       }
-      if let shortfall = warnings.first(where: { $0.subject == .shortfall }) {
-        throw CommandFailure(.failed, shortfall.reason, hint: shortfall.advice)
-      }
+      if let failure { throw CommandFailure(.failed, failure.reason, hint: failure.advice) }
     }
 
     private func compare(_ contract: VaultContract) async throws -> (VaultSurvey, [VaultWarning]) {
@@ -47,7 +47,7 @@ extension VaultCommand {
       api.suggestsLocalReads = false
       let survey = try await VaultSurvey(contract, api, from: .latest) { progress.update("\($0) withdrawals") }
       let warnings = VaultWarning.all(
-        in: survey, finalizedSeconds: try await contract.block(.finalized).seconds,
+        in: survey, finalizedSeconds: try? await contract.block(.finalized).seconds,
         groupKey: try await Standing.groupKey(at: api))
       return (survey, warnings)
     }
@@ -67,6 +67,7 @@ private struct VaultStatusDocument: Encodable {
   let source: String
   let token: String
   let guardian: String
+  let overflowAccount: String
   /// The network whose proofs the vault accepts.
   let chainId: String
   let groupKey: String
@@ -97,6 +98,7 @@ private struct VaultStatusDocument: Encodable {
     source = printable(survey.terms.sources.dropFirst(Int(report.source)).first ?? "")
     token = report.token.description
     guardian = report.guardian.description
+    overflowAccount = report.overflowAccount.hex
     chainId = report.network.chain.hex
     groupKey = report.network.groupKey.hex
     frozen = report.isFrozen
@@ -142,6 +144,7 @@ private struct VaultStatusDocument: Encodable {
     facts.add("dispute period", HumanText.duration(disputeSeconds * Duration64.second))
     facts.add("guardian's notice", HumanText.duration(noticeSeconds * Duration64.second))
     facts.add("guardian", guardian)
+    facts.add("overflow account", overflowAccount)
     facts.add("token", token)
     facts.add("source", source)
     return facts

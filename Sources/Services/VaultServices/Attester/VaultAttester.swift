@@ -54,7 +54,8 @@ public struct VaultAttester: Sendable {
         health.report("key", error)
       }
       let pass = try await AttesterPass(vault, api)
-      raiseWarnings(about: pass.survey, groupKey: try await Standing.groupKey(at: api), health)
+      raiseWarnings(
+        about: pass.survey, finalized: pass.survey.start, groupKey: try await Standing.groupKey(at: api), health)
     }
   }
 
@@ -65,21 +66,32 @@ public struct VaultAttester: Sendable {
     var nextStandingCheck: Instant = 0
     let retries = min(interval, Duration64.second)...interval
     try await runtime.loop(Self.subject, needing: [nodes], retries: retries, stuckAfter: Self.passTimeMax) {
+      var survey: VaultSurvey?
       var pass: AttesterPass?
       defer {
-        runtime.publish(
-          status: Self.status(after: pass, hasSeat: hasSeat), metrics: VaultMetrics.text(of: pass, sent: sender.counts))
+        let metrics = VaultMetrics.text(of: survey, pass, sent: sender.counts)
+        runtime.publish(status: Self.status(after: pass, hasSeat: hasSeat), metrics: metrics)
       }
       let api = nodes.api
       let began = Clock.monotonic
-      let found = try await AttesterPass(vault, api)
+      let found: AttesterPass
+      do {
+        found = try await AttesterPass(vault, api)
+      } catch {
+        // A node drops the state of the finalized block when finality is late. Nothing can be attested then, but a shortfall or
+        // an announcement must still raise its alert.
+        survey = try? await VaultSurvey(vault, api, from: .latest)
+        if let survey { raiseWarnings(about: survey, finalized: nil, groupKey: groupKey, runtime.health) }
+        throw error
+      }
       let rest = min(Self.restFactor * (Clock.monotonic - began), Self.restMax)
+      survey = found.survey
       pass = found
 
       // A key that is not the vault's is read again in each pass, because the guardian may just have named the next.
       let isDue = Clock.monotonic >= nextStandingCheck
       if isDue || groupKey != found.survey.report.network.groupKey { groupKey = try await Standing.groupKey(at: api) }
-      raiseWarnings(about: found.survey, groupKey: groupKey, runtime.health)
+      raiseWarnings(about: found.survey, finalized: found.survey.start, groupKey: groupKey, runtime.health)
       if isDue || !found.attestations.isEmpty {
         nextStandingCheck = 0
         hasSeat = try await Standing.hasSeat(key.publicKey, at: api)
@@ -91,20 +103,22 @@ public struct VaultAttester: Sendable {
   }
 
   /// None of them stops the attester. The books can only become right again if it goes on.
-  private func raiseWarnings(about survey: VaultSurvey, groupKey: PublicKey?, _ health: ServiceHealth) {
-    let warnings = VaultWarning.all(in: survey, finalizedSeconds: survey.start.seconds, groupKey: groupKey)
+  private func raiseWarnings(
+    about survey: VaultSurvey, finalized: EthereumBlock?, groupKey: PublicKey?, _ health: ServiceHealth
+  ) {
+    let warnings = VaultWarning.all(in: survey, finalizedSeconds: finalized?.seconds, groupKey: groupKey)
     for subject in VaultWarning.Subject.allCases {
       guard let warning = warnings.first(where: { $0.subject == subject }) else {
         health.clear(subject.rawValue)
         continue
       }
       health.report(
-        subject.rawValue, subject == .shortfall ? .funds : .external, warning.reason, detail: warning.advice)
+        subject.rawValue, subject.isGrave ? .funds : .external, warning.reason, detail: warning.advice)
     }
   }
 
   private static func status(after pass: AttesterPass?, hasSeat: Bool) -> String {
-    guard let pass else { return "the vault has not been read" }
+    guard let pass else { return "the finalized block has not been read" }
     guard hasSeat else { return "waiting for a seat" }
     return "at Ethereum's block \(pass.survey.start.number); \(pass.waitingDeposits) deposits and "
       + "\(pass.survey.unpaidCount) withdrawals wait"

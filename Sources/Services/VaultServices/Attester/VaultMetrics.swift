@@ -8,16 +8,19 @@ enum VaultMetrics {
   private static let unitsPerDollar: Double = 1e6
 
   /// Nothing but the counters is given while the vault cannot be read, so that no alert rests on an old figure.
-  static func text(of pass: AttesterPass?, sent: [AttestationSender.Kind: Int]) -> PrometheusText {
+  /// `pass` is nil if only the newest block could be read.
+  static func text(of survey: VaultSurvey?, _ pass: AttesterPass?, sent: [AttestationSender.Kind: Int])
+    -> PrometheusText
+  {
     var text = PrometheusText()
     text.add(
       .counter(
         "novation_vault_attestations_total",
         "Attestations of this process that the network accepted, by `kind`: deposit, paid or unpaid."),
       AttestationSender.Kind.allCases.map { ([("kind", $0.rawValue)], Double(sent[$0] ?? 0)) })
-    guard let pass else { return text }
-    let report = pass.survey.report
-    if let reserves = pass.survey.reserves {
+    guard let survey else { return text }
+    let report = survey.report
+    if let reserves = survey.reserves {
       text.add(
         .gauge(
           "novation_vault_surplus_usd",
@@ -32,15 +35,16 @@ enum VaultMetrics {
     text.add(
       .gauge("novation_vault_change_announced", "1 while the guardian has announced a change."),
       report.announcement == nil ? 0 : 1)
+    guard let pass else { return text }
     text.add(
       .gauge("novation_vault_finalized_age_seconds", "Age of Ethereum's finalized block, by the network's time."),
-      Double(pass.survey.age(ofSeconds: pass.survey.start.seconds) / Duration64.second))
+      Double(survey.age(ofSeconds: survey.start.seconds) / Duration64.second))
     text.add(
       .gauge("novation_vault_deposits_waiting", "Deposits that are finalized but not credited."),
       Double(pass.waitingDeposits))
     text.add(
       .gauge("novation_vault_withdrawals_waiting", "Authorised withdrawals without a finalized payment."),
-      Double(pass.survey.unpaidCount))
+      Double(survey.unpaidCount))
     return text
   }
 }

@@ -8,7 +8,7 @@ public enum Verdicts {
   /// The deposits that are not yet credited. `report` begins at the books' lowest open number.
   ///
   /// A number that the house cannot credit would block all deposits 64 places behind it. So an account in `unopenable` is
-  /// replaced by the vault's overflow account, and a quorum can correct the booking later.
+  /// replaced by the vault's overflow account, whose owner pays the money back.
   public static func deposits(in report: VaultReport, holdings: Holdings, unopenable: Set<AccountID>) -> [Attestation] {
     holdings.openDeposits(in: report).map { number, deposit in
       let account = unopenable.contains(deposit.account) ? report.overflowAccount : deposit.account

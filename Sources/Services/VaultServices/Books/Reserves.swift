@@ -29,6 +29,9 @@ public struct Holdings: Sendable {
     self.time = time
   }
 
+  /// The highest deposit number that is credited or closed, or 0.
+  var lastDeposit: UInt64 { deposits.next &- 1 &+ UInt64(UInt64.bitWidth - deposits.executed.leadingZeroBitCount) }
+
   /// Those that are not credited, among the deposits of a report that begins at the lowest open number.
   public func openDeposits(in report: VaultReport) -> [(number: UInt64, deposit: VaultReport.Deposit)] {
     report.deposits.enumerated().map { (number: deposits.next &+ UInt64($0), deposit: $1) }
@@ -46,6 +49,9 @@ public struct Reserves: Equatable, Sendable {
   /// Paid by the vault, but not yet booked.
   public let payoutsUnderWay: Int128
   public let held: Int128
+  /// How far the books' deposit numbers are ahead of the vault's. Only false attestations can do that. A real deposit that
+  /// gets such a number is never credited, and with the amount 0 they show as no shortfall.
+  public let numbersAhead: UInt64
 
   /// Negative for a shortfall.
   public var surplus: Int128 { balance - depositsUnderWay + payoutsUnderWay - held }
@@ -64,5 +70,6 @@ public struct Reserves: Equatable, Sendable {
     depositsUnderWay = Int128(report.depositedSince) - listed + listedOpen
     payoutsUnderWay = paidOpen + Int128(report.paidTotal) - Int128(paidBefore)
     held = holdings.held
+    numbersAhead = holdings.lastDeposit - min(report.depositCount, holdings.lastDeposit)
   }
 }

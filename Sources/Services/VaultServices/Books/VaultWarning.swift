@@ -9,11 +9,16 @@ public import Primitives
 public struct VaultWarning: Equatable, Sendable {
   public enum Subject: String, CaseIterable, Sendable {
     case shortfall = "reserves"
+    case numbersAhead = "deposit numbers"
     case behind = "Ethereum's newest block"
     case finality = "Ethereum's finality"
     case frozen = "payments"
     case announcement = "guardian"
     case groupKey = "group key"
+    case fullHouse = "accounts"
+
+    /// Whether it shows that somebody has cheated, so that the vault should be frozen.
+    public var isGrave: Bool { self == .shortfall || self == .numbersAhead }
   }
 
   /// Twice the usual time to finality.
@@ -30,9 +35,9 @@ public struct VaultWarning: Equatable, Sendable {
   }
 
   /// - Parameters:
-  ///   - finalizedSeconds: The time of Ethereum's finalized block.
+  ///   - finalizedSeconds: The time of Ethereum's finalized block, if that is known.
   ///   - groupKey: The network's, if it has one.
-  public static func all(in survey: VaultSurvey, finalizedSeconds: Int64, groupKey: PublicKey?) -> [VaultWarning] {
+  public static func all(in survey: VaultSurvey, finalizedSeconds: Int64?, groupKey: PublicKey?) -> [VaultWarning] {
     let report = survey.report
     var found: [VaultWarning] = []
     if let surplus = survey.reserves?.surplus, surplus < 0 {
@@ -41,14 +46,20 @@ public struct VaultWarning: Equatable, Sendable {
         VaultWarning(
           .shortfall, "the vault lacks \(missing) USD of what the books hold", "freeze it, and see docs/vault.md"))
     }
+    if let ahead = survey.reserves?.numbersAhead, ahead > 0 {
+      found.append(
+        VaultWarning(
+          .numbersAhead,
+          "the books have used deposit \(report.depositCount + ahead), but the vault has only \(report.depositCount)",
+          "the next real deposits would not be credited; freeze the vault, and see docs/vault.md"))
+    }
     if survey.reserves == nil, report.successor == nil {
       let age = HumanText.duration(survey.age(ofSeconds: survey.latest.seconds))
       found.append(
         VaultWarning(
           .behind, "the Ethereum node is \(age) behind", "the reserves cannot be checked until it catches up"))
     }
-    let finalizedAge = survey.age(ofSeconds: finalizedSeconds)
-    if finalizedAge > finalityAgeMax {
+    if let finalizedAge = finalizedSeconds.map(survey.age(ofSeconds:)), finalizedAge > finalityAgeMax {
       found.append(
         VaultWarning(
           .finality, "the last finalized block is \(HumanText.duration(finalizedAge)) old",
@@ -66,6 +77,12 @@ public struct VaultWarning: Equatable, Sendable {
         VaultWarning(
           .groupKey, "the network signs with \(groupKey.hex), which is not the vault's key",
           "payouts wait until the guardian has named it"))
+    }
+    if survey.holdings.isFull {
+      found.append(
+        VaultWarning(
+          .fullHouse, "the house can open no more accounts",
+          "deposits for new ones go to the overflow account, whose owner must pay them back"))
     }
     return found
   }

@@ -7,6 +7,8 @@ public struct EthereumURL: Sendable, CustomStringConvertible {
     public let description: String
   }
 
+  private static let secretLengthMin: Int = 6
+
   /// Without a path.
   let server: Endpoint
   /// The path and the query.
@@ -31,4 +33,10 @@ public struct EthereumURL: Sendable, CustomStringConvertible {
   }
 
   public var description: String { server.description }
+
+  /// A provider may repeat the API key in its error. Parts of the path that are too short for a key stay, such as "v3".
+  public func hidingSecrets(in text: String) -> String {
+    let secrets = target.split { "/?&=".contains($0) }.filter { $0.count >= Self.secretLengthMin }
+    return secrets.reduce(text) { $0.replacing($1, with: "...") }
+  }
 }

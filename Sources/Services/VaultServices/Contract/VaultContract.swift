@@ -70,7 +70,7 @@ public struct VaultContract: Sendable {
       _ = try EthereumRPC.callResult(status: reply.status, body: reply.body)
       return nil
     } catch {
-      if case .reverted(let reason) = error { return reason ?? "no reason given" }
+      if case .reverted(let reason) = error { return url.hidingSecrets(in: reason ?? "no reason given") }
       throw failure(error, "cannot try the call")
     }
   }
@@ -99,14 +99,15 @@ public struct VaultContract: Sendable {
     let cause: String
     switch fault {
     case .noBlock: cause = ""
-    case .refused(let message): cause = ": \(message)"
-    case .reverted(let reason): cause = ": \(reason ?? "the call was reverted")"
+    case .refused(let message): cause = ": \(url.hidingSecrets(in: message))"
+    case .reverted(let reason): cause = ": \(url.hidingSecrets(in: reason ?? "the call was reverted"))"
     case .malformed(let reason):
       return CommandFailure(
         .failed, "the reply from \(url) is malformed: \(reason)", hint: "--ethereum must be a node's JSON-RPC endpoint")
     }
     return CommandFailure(
-      .failed, "the Ethereum node at \(url) \(what)\(cause)", hint: "check that it and its consensus client are in sync"
+      .failed, "the Ethereum node at \(url) \(what)\(cause)",
+      hint: "it and its consensus client must be in sync, and it must keep the state of the finalized block"
     )
   }
 

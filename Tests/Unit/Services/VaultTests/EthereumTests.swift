@@ -52,6 +52,16 @@ import VaultServices
     #expect(Hex.encode(ABIValue.call("approve(address,uint256)", [])) == "095ea7b3")
   }
 
+  @Test func aProvidersErrorCannotRepeatTheKey() throws {
+    let key = "0123456789abcdef"
+    let url = try EthereumURL("https://node.example/v3/\(key)?token=\(key.uppercased())")
+    #expect(url.hidingSecrets(in: "v3: \(key), \(key.uppercased())") == "v3: ..., ...")
+    // The key stands across the place at which a long message is cut.
+    let body = #"{"error":{"message":"\#(String(repeating: "x", count: 190)) \#(key)"}}"#
+    let fault = #expect(throws: EthereumRPC.Fault.self) { try EthereumRPC.block(status: 401, body: Array(body.utf8)) }
+    #expect(fault == .refused(String(repeating: "x", count: 190) + "..."))
+  }
+
   @Test func aURLShowsOnlyItsServer() throws {
     #expect(try EthereumURL("https://node.example/v3/secret?key=secret").description == "https://node.example")
     #expect(try EthereumURL("http://127.0.0.1:8545?key=secret").description == "http://127.0.0.1:8545")
@@ -116,7 +126,7 @@ import VaultServices
   }
 
   @Test func aNodesMessageCannotDriveATerminal() {
-    let message = #"\u001b[2J\n"# + String(repeating: "x", count: 10_000)
+    let message = #"\u001b[2J\n"# + String(repeating: " x", count: 10_000)
     let fault = #expect(throws: EthereumRPC.Fault.self) {
       try EthereumRPC.callResult(status: 500, body: reply(#""error":{"code":1,"message":"\#(message)"}"#))
     }

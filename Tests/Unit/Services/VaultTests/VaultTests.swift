@@ -194,6 +194,15 @@ import VaultServices
     #expect(try surplus(&world, moves: false, using: &generator) == -1)
   }
 
+  @Test func `VAULT-9: a number that the vault has not reached is noticed, also without an amount`() throws {
+    for (credited, ahead) in [([], 0), ([1, 2], 0), ([2], 0), ([1, 2, 3], 1), ([1, 65], 63)] as [([UInt64], UInt64)] {
+      let books = holdings(credited: credited)
+      let report = try ModelVault(deposits: [10, 20], balance: 30).report(from: books.deposits.next)
+      let reserves = Reserves(paidBefore: 0, paidOpen: 0, holdings: books, report: report, block: block(at: 0))
+      #expect(reserves?.numbersAhead == ahead)
+    }
+  }
+
   @Test func `VAULT-9: there is no verdict from a node that is behind, or on a vault that has been replaced`() throws {
     func reserves(_ vault: ModelVault, booksAt seconds: Int64) throws -> Reserves? {
       Reserves(
