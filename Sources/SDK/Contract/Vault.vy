@@ -189,6 +189,8 @@ def __init__(
     OVERFLOW_ACCOUNT = overflow_account
     DISPUTE_PERIOD = dispute_period
     NOTICE_PERIOD = notice_period
+    # The guardian opens the vault once it is watched. That also shows that the guardian can act.
+    self.frozen = True
     self.network = network
     self.daily_limit = daily_limit
     self.level_at = block.timestamp
@@ -278,6 +280,8 @@ def pay(id: bytes32):
     assert index != PAID, "already paid"
     assert index > self.voided_count, "not requested"
     request: Request = self._load(index)
+    # Both always hold. They make sure that what is paid here is what `unpaid_requests` has shown.
+    assert index <= self.request_count and request.id == id, "not requested"
     assert block.timestamp >= request.ready_at, "in dispute"
     # After this the network returns the money to the trader's account.
     assert block.timestamp <= request.payable_until, "too late"

@@ -75,6 +75,7 @@ class VaultCase(unittest.TestCase):
     def open_vault(self, token: Deployed, **changes: Any) -> None:
         self.token: Deployed = token
         self.vault: Deployed = self.deploy(**changes)
+        self.vault("thaw", sender=GUARDIAN)
         token("mint", self.vault.address, FUNDS)
         token("mint", DEPOSITOR, 3 * AMOUNT_MAX)
 

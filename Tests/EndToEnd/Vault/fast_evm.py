@@ -72,6 +72,10 @@ class Evm:
             self._machine.set_balance(sender, value)
         return bytes(self._run(lambda: self._machine.message_call(sender, address, calldata, value)))
 
+    def store(self, address: str, slot: int, word: int) -> None:
+        """Writes storage from outside, as the code that creates a contract could."""
+        self._machine.insert_account_storage(address, slot, word)
+
     def logs(self, address: str) -> list[tuple[list[bytes], bytes]]:
         """The topics and the data of what this contract logged in the latest call."""
         result = self._machine.result

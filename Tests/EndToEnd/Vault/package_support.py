@@ -168,6 +168,7 @@ class VaultCase(unittest.TestCase):
         roles = (bytes.fromhex(self.trader.account), self.guardian.address, [self.freezer.address])
         terms = (self.chain.token.address, self.source, network, *roles, DAILY_LIMIT, DISPUTE_SECONDS, 60)
         self.vault: Any = self.chain.deploy(self.guardian, released_vault(), *terms)
+        self.chain.transact(self.guardian, self.vault.functions.thaw())
         self.chain.mint(self.vault.address, Ledger(self.network.client).books(self.source).held)
         self.chain.finalize()
         self.contract: Contract = Contract(Ethereum(self.chain.url, self.chain.chain_id), self.vault.address)

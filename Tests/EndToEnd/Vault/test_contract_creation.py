@@ -13,11 +13,17 @@ from contract_case import (
     NOBODY,
     NOTICE_PERIOD,
     OVERFLOW_ACCOUNT,
+    PAYEE,
     SOURCE,
     USD,
     VaultCase,
 )
+from eth_utils.crypto import keccak
 from fast_evm import ANYBODY
+
+# As `vyper -f layout` gives them.
+REQUESTS_SLOT: int = 14
+REQUEST_OF_SLOT: int = 15
 
 
 class CreationTests(VaultCase):
@@ -31,7 +37,7 @@ class CreationTests(VaultCase):
             "NOTICE_PERIOD": NOTICE_PERIOD,
             "network": {"chain_id": NETWORK.chain_id, "group_key": NETWORK.identity[1]},
             "daily_limit": DAILY_LIMIT,
-            "frozen": False,
+            "frozen": True,
             "successor": NOBODY,
             "announced_for": 0,
             "deposit_count": 0,
@@ -39,7 +45,34 @@ class CreationTests(VaultCase):
             "voided_count": 0,
             "paid_total": 0,
         }
-        self.assertEqual({name: self.vault(name) for name in expected}, expected)
+        vault = self.deploy()
+        self.assertEqual({name: vault(name) for name in expected}, expected)
+
+    def test_a_request_that_the_deployer_planted_where_no_watcher_looks_is_not_paid(self) -> None:
+        def slot(table: int, key: int) -> int:
+            return int.from_bytes(keccak(table.to_bytes(32) + key.to_bytes(32)))
+
+        def plant(identifier: int, index: int) -> None:
+            self.evm.store(self.vault.address, slot(REQUEST_OF_SLOT, identifier), index)
+
+        def plant_request(identifier: int, index: int) -> None:
+            plant(identifier, index)
+            for offset, word in enumerate((identifier, int(PAYEE, 16), USD << 128 | 2**63)):
+                self.evm.store(self.vault.address, slot(REQUESTS_SLOT, index) + offset, word)
+
+        for _ in range(2):
+            self.requested()
+        self.evm.now += DISPUTE_PERIOD
+        plant_request(7, 2**200)
+        plant(8, 1)
+        for identifier in (7, 8):
+            with self.refused("not requested"):
+                self.vault("pay", identifier.to_bytes(32))
+
+        # One that watchers do see is paid, which shows that these are the right slots.
+        plant_request(9, 2)
+        self.vault("pay", (9).to_bytes(32))
+        self.assertEqual(self.balance(PAYEE), USD)
 
     def test_each_of_64_freezers_is_stored_and_logged(self) -> None:
         freezers = [f"0x{number:040x}" for number in range(1000, 1065)]

@@ -31,9 +31,10 @@ class GasTests(unittest.TestCase):
     def deploy_and_deposit(self) -> Contract:
         chain = self.chain
         addresses = [account.address for account in chain.accounts]
-        arguments = creation_arguments(chain.token.address, guardian=addresses[0], freezers=addresses[1:5])
+        arguments = creation_arguments(chain.token.address, guardian=chain.issuer.address, freezers=addresses[1:5])
         vault = chain.deploy(chain.issuer, artifacts.released_vault(), *arguments)
         self.steps["deployment"] = chain.node.head.number
+        chain.transact(chain.issuer, vault.functions.thaw())
         chain.mint(chain.issuer.address, 10_000 * USD)
         chain.transact(chain.issuer, chain.token.functions.approve(vault.address, 10_000 * USD))
         for step in ("first deposit", "later deposit"):

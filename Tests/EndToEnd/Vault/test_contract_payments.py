@@ -205,6 +205,7 @@ class TokenTests(VaultCase):
 
     def test_a_vault_without_the_funds_pays_nothing(self) -> None:
         self.vault = self.deploy()
+        self.vault("thaw", sender=GUARDIAN)
         self.token("mint", self.vault.address, 300 * USD - 1)
         self.assert_payment_fails_without_a_trace(self.ready(), "token: balance too low")
 

@@ -126,7 +126,8 @@ class Chains:
 
     def report(self, first_deposit: int) -> Report:
         deposits = self.deposits[first_deposit - 1 :]
-        return Report(TERMS, False, None, 0, self.balance, sum(self.payments), sum(deposits), deposits[:64])
+        totals = (self.balance, sum(self.payments), sum(deposits))
+        return Report(TERMS, False, None, 0, *totals, deposits[:64], len(self.deposits))
 
     def measure(self, steps_between_reads: int) -> int:
         first, paid = self.report(1), list(self.payments)

@@ -231,6 +231,12 @@ class WatcherTests(VaultCase):
         self.assertTrue(self.is_frozen())
         self.assertIn("freezing the vault: the vault holds 10.000000 USD less", self.log.getvalue())
 
+    def test_a_deposit_number_that_is_closed_in_advance_freezes_the_vault(self) -> None:
+        self.network.credit(self.source, 40, self.trader.account, 0)
+        self.perform()
+        self.assertTrue(self.is_frozen())
+        self.assertIn("the books have used deposit 40, but the vault has only 0", self.log.getvalue())
+
 
 class ProcessTests(VaultCase):
     def start(self, name: str, secret: bytes) -> tuple[subprocess.Popen[bytes], httpx.Client]:

@@ -8,6 +8,7 @@ from eth_typing import HexStr
 from local_chain import USD
 from novation import InvalidInput, Key, NotSent, ReadError, Withdraw
 from novation.vault import OutcomeUnknown, Refused, Wallet
+from novation.vault._ethereum import Ethereum
 from novation.vault._ledger import Ledger
 from package_support import DISPUTE_SECONDS, PAYEE, SOURCES, Outcome, VaultCase, command, write_key
 
@@ -51,7 +52,8 @@ class DeploymentTests(VaultCase):
         self.assertEqual(
             (document["chainId"], document["groupKey"]), (self.network.client.chain_id, self.network.group_key)
         )
-        self.assertEqual(float(document["owed"]) * USD, Ledger(self.network.client).books(self.source).held)
+        held = Ledger(self.network.client).books(self.source).held
+        self.assertEqual(float(document["owed"]) * USD, held if SOURCES[self.source] == "usdc-vault" else 0)
         vault = self.chain.contract(document["vault"], released_vault()).functions
         self.assertEqual((vault.SOURCE().call(), vault.daily_limit().call()), (self.source, 5_000_500_000))
         self.assertTrue(vault.freezers(PAYEE).call())
@@ -62,6 +64,30 @@ class DeploymentTests(VaultCase):
         self.assertIn("is not a token", self.deploy(f"--token={document['vault']}").errors)
         self.network.credit(self.source, 1, self.trader.account, 10)
         self.assertIn("has been used", self.deploy().errors)
+
+    def verify(self, vault: str, transaction: str) -> Outcome:
+        return command("verify", *self.ethereum_options(), f"--vault={vault}", f"--transaction={transaction}")
+
+    def test_only_a_vault_that_this_release_s_code_created_is_verified(self) -> None:
+        self.mine_each_transaction()
+        honest = json.loads(self.deploy("--json").output)
+        outcome = self.verify(honest["vault"], honest["transaction"])
+        self.assertEqual(outcome.code, 0, outcome.errors)
+        self.assertRegex(outcome.output, f"(?s)guardian +{self.guardian.address}.*freezer +{PAYEE}.*5000.500000 USD")
+
+        # This creation code stores a word, and then returns the honest vault's code, which follows its 16 bytes.
+        code = Ethereum(self.chain.url, self.chain.chain_id).code(honest["vault"])
+        planting = bytes.fromhex(f"6001606355 61{len(code):04x} 80 610010 5f39 5ff3") + code
+        receipt = self.chain.transact(self.user, {"data": planting, "gas": 8_000_000})
+        twin, creation = str(receipt["contractAddress"]), receipt["transactionHash"].to_0x_hex()
+        for transaction, words in (
+            (creation, "was not created by this release's code"),
+            (honest["transaction"], "has not created"),
+            ("0x" + "ab" * 32, "knows no such transaction"),
+        ):
+            outcome = self.verify(twin, transaction)
+            self.assertEqual((outcome.code, outcome.output), (1, ""))
+            self.assertIn(words, outcome.errors)
 
 
 class TraderTests(VaultCase):

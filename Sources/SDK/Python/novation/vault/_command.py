@@ -9,7 +9,7 @@ from .._client import Client
 from .._errors import NovationError, ReadError
 from .._wire import DOLLARS, from_units
 from ._contract import Contract
-from ._deployment import Plan, deploy
+from ._deployment import Plan, deploy, verify_creation
 from ._errors import OutcomeUnknown
 from ._ethereum import Ethereum
 from ._events import payouts
@@ -35,6 +35,7 @@ def main() -> int:
     commands: dict[str, Callable[[Namespace], None]] = {
         "new-key": _new_key,
         "deploy": _deploy,
+        "verify": _verify,
         "pay": _pay,
         "watch": _watch,
         "freeze": _freeze,
@@ -75,12 +76,39 @@ def _deploy(options: Namespace) -> None:
         done = deploy(plan, client, _ethereum(options), wallet)
     chain_id, group_key, owed = done.network.chain_id, done.network.group_key, str(from_units(done.owed, DOLLARS))
     if options.json:
-        print(json.dumps({"vault": done.vault, "chainId": chain_id, "groupKey": group_key, "owed": owed}))
+        network = {"chainId": chain_id, "groupKey": group_key}
+        print(json.dumps({"vault": done.vault, "transaction": done.transaction, **network, "owed": owed}))
     else:
-        print(f"vault      {done.vault}\nchain ID   {chain_id}\ngroup key  {group_key}\nowed       {owed} USD")
-    log("Before anybody sends tokens, have the other operators confirm the chain ID and the group key.")
+        facts = {"vault": done.vault, "transaction": done.transaction, "chain ID": chain_id, "group key": group_key}
+        _print_facts([*facts.items(), ("owed", dollars(done.owed))])
+    log("The vault is frozen until its guardian thaws it. First have every operator run `novation-vault verify`.")
     if done.owed > 0:
-        log(f"Pay {dollars(done.owed)} to the vault by a plain transfer before a watcher starts, or it will freeze it.")
+        log(f"After the thaw, and before a watcher starts, pay {dollars(done.owed)} to the vault by a plain transfer.")
+
+
+def _verify(options: Namespace) -> None:
+    terms, freezers = verify_creation(_contract(options), options.transaction)
+    _print_facts(
+        [
+            ("token", terms.token),
+            ("source", str(terms.source)),
+            ("chain ID", terms.network.chain_id),
+            ("group key", terms.network.group_key),
+            ("overflow account", terms.overflow_account),
+            ("guardian", terms.guardian),
+            *(("freezer", freezer) for freezer in freezers),
+            ("daily limit", dollars(terms.daily_limit)),
+            ("dispute period", f"{terms.dispute_period} s"),
+            ("notice period", f"{terms.notice_period} s"),
+        ]
+    )
+    log("This release's code created the vault with these terms. Compare them with what the operators agreed on.")
+
+
+def _print_facts(facts: list[tuple[str, str]]) -> None:
+    width = max(len(name) for name, _ in facts)
+    for name, value in facts:
+        print(f"{name:{width}}  {value}")
 
 
 def _pay(options: Namespace) -> None:

@@ -13,7 +13,7 @@ from .._destinations import checksummed, ethereum_address
 from .._documents import Document
 from ._errors import EthereumError
 from ._ethereum import Block, Call, Ethereum
-from ._library import decode_results, encode_arguments, selector
+from ._library import decode_arguments, decode_results, encode_arguments, selector
 
 T = TypeVar("T")
 
@@ -25,6 +25,7 @@ PAID: int = 2**256 - 1
 
 _COMPILED: Document = json.loads(files("novation.vault").joinpath("Vault.json").read_text())
 _FUNCTIONS: Document = {entry.get("name", entry["type"]): entry for entry in _COMPILED["abi"]}
+_CREATION_CODE: bytes = bytes.fromhex(_COMPILED["bytecode"].removeprefix("0x"))
 _RUNTIME_CODE: bytes = bytes.fromhex(_COMPILED["runtimeBytecode"].removeprefix("0x"))
 # Vyper appends a word to the code for each immutable value.
 _IMMUTABLE_BYTES: int = 6 * 32
@@ -66,6 +67,7 @@ class Report:
     # The sum of the deposits from the first one that was asked for, and the amounts of up to 64 of them.
     deposited_since: int
     deposits: list[int]
+    deposit_count: int
 
 
 @dataclass(frozen=True)
@@ -160,8 +162,20 @@ def creation(terms: Terms, freezers: Sequence[str]) -> Call:
         terms.dispute_period,
         terms.notice_period,
     )
-    code = bytes.fromhex(_COMPILED["bytecode"].removeprefix("0x"))
-    return Call("the vault's creation", None, code + encode_arguments(_FUNCTIONS["constructor"], arguments))
+    return Call("the vault's creation", None, _CREATION_CODE + encode_arguments(_FUNCTIONS["constructor"], arguments))
+
+
+def read_creation(data: bytes) -> tuple[Terms, list[str]] | None:
+    """The arguments of `creation` that give exactly this data, if there are any."""
+    try:
+        arguments = decode_arguments(_FUNCTIONS["constructor"], data[len(_CREATION_CODE) :])
+    except ValueError:
+        return None
+    token, source, network, overflow_account, guardian, freezers, *numbers = arguments
+    terms = Terms(
+        checksummed(token), source, _network(network), overflow_account.hex(), checksummed(guardian), *numbers
+    )
+    return (terms, list(map(checksummed, freezers))) if creation(terms, freezers).data == data else None
 
 
 def is_reserved(account: bytes) -> bool:
@@ -194,4 +208,5 @@ def _report(summary: tuple[Any, ...], deposits: Sequence[tuple[bytes, int]], _pr
         paid_total=fields["paid_total"],
         deposited_since=fields["deposited_since"],
         deposits=[amount for _, amount in deposits],
+        deposit_count=fields["deposit_count"],
     )

@@ -7,8 +7,8 @@ from .._client import Client
 from .._destinations import VAULT_SOURCE, checksummed, is_vault
 from .._documents import Document
 from .._errors import InvalidInput, NovationError, ReadError
-from ._contract import Contract, Network, Terms, creation, is_reserved
-from ._errors import Refused
+from ._contract import Contract, Network, Terms, creation, is_reserved, read_creation
+from ._errors import EthereumError, Refused
 from ._ethereum import Ethereum, data
 from ._ledger import Custody, Ledger
 from ._log import log
@@ -41,8 +41,11 @@ class Plan:
 @dataclass(frozen=True)
 class Deployment:
     vault: str
+    # The hash of the transaction that created it.
+    transaction: str
     network: Network
-    # What the books held beforehand, in millionths of a dollar. No deposit stands for it.
+    # What the books held beforehand, in millionths of a dollar. No deposit stands for it. A successor is owed nothing,
+    # because it gets the former vault's tokens.
     owed: int
 
 
@@ -61,11 +64,35 @@ def deploy(plan: Plan, client: Client, ethereum: Ethereum, wallet: Wallet) -> De
     log(f"group key {terms.network.group_key}")
     for warning in _warnings(plan, custody, ethereum):
         log(f"warning: {warning}")
-    address = transact(ethereum, wallet, creation(terms, plan.freezers), _created_address, _TIMEOUT_SECONDS)
+    address, transaction = transact(ethereum, wallet, creation(terms, plan.freezers), _created, _TIMEOUT_SECONDS)
     # If the next reads fail, the operator still needs the address.
-    log(f"created the contract {address}")
+    log(f"created the contract {address} in transaction {transaction}")
     _verify(Contract(ethereum, address), terms, plan.freezers)
-    return Deployment(address, terms.network, books.held)
+    is_successor = any(map(is_vault, custody.sources[: terms.source]))
+    return Deployment(address, transaction, terms.network, 0 if is_successor else books.held)
+
+
+def verify_creation(contract: Contract, transaction: str) -> tuple[Terms, list[str]]:
+    """Returns the terms and freezers that the vault was created with, if that transaction ran this release's code.
+
+    The code at an address proves too little. Other creation code could leave the same code there, together with
+    storage of its deployer's choice, such as a request that no watcher sees.
+    """
+
+    def read(found: Document | None) -> bytes | None:
+        return data(found["input"]) if found and found.get("to") is None else None
+
+    contract.check()
+    ethereum = contract.ethereum
+    sent = ethereum.ask("eth_getTransactionByHash", [transaction], read)
+    if sent is None:
+        raise EthereumError(f"{ethereum.name} knows no such transaction that creates a contract", "notFound")
+    created = ethereum.ask("eth_getTransactionReceipt", [transaction], lambda receipt: receipt and _created(receipt)[0])
+    if created != contract.address:
+        raise NovationError(f"that transaction has not created {contract.address}")
+    if (arguments := read_creation(sent)) is None:
+        raise NovationError(f"{contract.address} was not created by this release's code: do not use it")
+    return arguments
 
 
 def _terms(plan: Plan, client: Client, custody: Custody) -> Terms:
@@ -129,15 +156,16 @@ def _warnings(plan: Plan, custody: Custody, ethereum: Ethereum) -> list[str]:
     return warnings
 
 
-def _created_address(receipt: Document) -> str:
+def _created(receipt: Document) -> tuple[str, str]:
+    """The new contract's address, and the transaction's hash."""
     address = data(receipt["contractAddress"])
     if len(address) != 20:
         raise ValueError("the contract's address does not have 20 bytes")
-    return checksummed("0x" + address.hex())
+    return checksummed("0x" + address.hex()), "0x" + data(receipt["transactionHash"]).hex()
 
 
 def _verify(contract: Contract, terms: Terms, freezers: Sequence[str]) -> None:
     contract.check()
     report = contract.report()
-    if report.terms != terms or report.is_frozen or not all(map(contract.is_freezer, freezers)):
+    if report.terms != terms or not all(map(contract.is_freezer, freezers)):
         raise NovationError(f"the contract {contract.address} reports other terms than it was given: do not use it")

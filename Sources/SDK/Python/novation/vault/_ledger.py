@@ -1,6 +1,6 @@
 """What the vault's programs read from a Novation node. docs/spec/cryptography/proofs.md has the records' layouts.
 
-Records and lists are read linearizably: they reflect all that the network had made final when the read began.
+Unless it says otherwise, a read is linearizable: it reflects all that the network had made final when it began.
 """
 
 import struct
@@ -19,7 +19,9 @@ from ._library import keccak
 
 NANOSECONDS: int = 10**9
 
+_ACCOUNTS_MAX: int = 4_000_000
 _TOTALS_TABLE: int = 1
+_ACCOUNTS_TABLE: int = 2
 _WITHDRAWALS_TABLE: int = 8
 _SOURCES_TABLE: int = 51
 _RECORDS_PER_READ: int = 4096
@@ -74,6 +76,13 @@ class Books:
     next_deposit: int
     executed: int
     paid_by_source: int
+    # Whether the house can open no more accounts.
+    is_full: bool = False
+
+    @property
+    def last_deposit(self) -> int:
+        """The highest deposit number that is used, or 0."""
+        return self.next_deposit - 1 + self.executed.bit_length()
 
 
 @dataclass(frozen=True)
@@ -101,8 +110,11 @@ class Ledger:
 
         return run_blocking(self.client._read("/v1/genesis", {}, read))
 
-    def withdrawals(self, numbers: Sequence[int]) -> tuple[dict[int, Withdrawal], int]:
-        """Those of up to 4,096 numbers that are open, and the ledger's time in seconds."""
+    def withdrawals(self, numbers: Sequence[int], *, is_local: bool = False) -> tuple[dict[int, Withdrawal], int]:
+        """Those of up to 4,096 numbers that are open, and the ledger's time in seconds.
+
+        A local read needs no quorum. Its state is final too, but may be old.
+        """
 
         def read(answer: bytes) -> tuple[dict[int, Withdrawal], int]:
             time, records = _values(answer)
@@ -110,7 +122,16 @@ class Ledger:
             found = {number: Withdrawal.read(number, record, time) for number, record in pairs if record is not None}
             return found, time // NANOSECONDS
 
-        return run_blocking(self.client._fetch(_request([(_WITHDRAWALS_TABLE, _key(n)) for n in numbers]), read))
+        names = [(_WITHDRAWALS_TABLE, _key(number)) for number in numbers]
+        return run_blocking(self.client._fetch(_request(names, "local" if is_local else "linearizable"), read))
+
+    def has_company(self) -> bool:
+        """Whether the node is connected to another validator, and knows of no blocks that it lacks."""
+        return run_blocking(self.client._read("/v1/status", {}, lambda node: node["peers"] > 0 and not node["syncing"]))
+
+    def has_account(self, account: bytes) -> bool:
+        request = _request([(_ACCOUNTS_TABLE, account)])
+        return run_blocking(self.client._fetch(request, lambda answer: _values(answer)[1] != [None]))
 
     def open_withdrawals(self, source: int) -> list[Withdrawal]:
         """Oldest first. One that closes meanwhile may be missing."""
@@ -133,10 +154,11 @@ class Ledger:
     def books(self, source: int) -> Books:
         def read(answer: bytes) -> Books:
             time, (totals, record) = _values(answer)
-            deposits, withdrawals = Reader(totals or b"").fields("52xqq")
+            accounts, deposits, withdrawals = Reader(totals or b"").fields("48xIqq")
             # A source has no record before its first deposit or payment.
             next_deposit, executed, paid = (1, 0, 0) if record is None else Reader(record).fields("QQ8xq")
-            return Books(time // NANOSECONDS, deposits - withdrawals, next_deposit, executed, paid)
+            is_full = accounts >= _ACCOUNTS_MAX
+            return Books(time // NANOSECONDS, deposits - withdrawals, next_deposit, executed, paid, is_full)
 
         request = _request([(_TOTALS_TABLE, b"\0"), (_SOURCES_TABLE, bytes([source]))])
         return run_blocking(self.client._fetch(request, read))
@@ -175,9 +197,9 @@ def _key(number: int) -> bytes:
     return struct.pack("<Q", number)
 
 
-def _request(names: Sequence[tuple[int, bytes]]) -> Request:
+def _request(names: Sequence[tuple[int, bytes]], consistency: str = "linearizable") -> Request:
     body = counted([bytes([table]) + sized(key) for table, key in names])
-    return Request("/v1/records", {"consistency": "linearizable", "timeout": str(_QUORUM_SECONDS)}, body)
+    return Request("/v1/records", {"consistency": consistency, "timeout": str(_QUORUM_SECONDS)}, body)
 
 
 def _values(answer: bytes) -> tuple[int, list[bytes | None]]:

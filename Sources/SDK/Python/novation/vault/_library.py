@@ -41,6 +41,10 @@ def encode_arguments(function: Signature, arguments: Sequence[object]) -> bytes:
     return bytes(eth_abi.abi.encode(eth_utils.abi.get_abi_input_types(function), arguments))
 
 
+def decode_arguments(function: Signature, data: bytes) -> tuple[Any, ...]:
+    return decode(eth_utils.abi.get_abi_input_types(function), data)
+
+
 def decode_results(function: Signature, data: bytes) -> tuple[Any, ...]:
     return decode(eth_utils.abi.get_abi_output_types(function), data)
 

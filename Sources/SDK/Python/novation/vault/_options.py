@@ -58,6 +58,10 @@ def _parser() -> _Parser:
     _add_key(deploy, "pays for the creation, and has no rights afterwards")
     _add_terms(deploy)
 
+    verify = command("verify", "Check that this release's code created the vault, and print its first terms.")
+    _add_vault(verify)
+    _add(verify, "--transaction", "HASH", _transaction_hash, "the transaction that created it, as `deploy` printed it")
+
     pay = command("pay", "Request and pay the network's authorised withdrawals, until stopped.")
     _add_vault(pay)
     _add_key(pay, "pays the gas; nothing else should use it")
@@ -188,6 +192,12 @@ def _decimal(places: int, least: int, most: int) -> Callable[[str], int]:
 
 def _address(text: str) -> str:
     return ethereum_address(text, "it")
+
+
+def _transaction_hash(text: str) -> str:
+    if not re.fullmatch("0x[0-9a-fA-F]{64}", text):
+        raise InvalidInput("it must be 0x and 64 hexadecimal digits")
+    return text.lower()
 
 
 def _ethereum_url(text: str) -> str:

@@ -2,11 +2,15 @@
 
 A valid signature proves little, because a past committee may have kept its shares. So nothing that a proof claims is
 believed. The ledger is read linearizably after the request was seen, and must therefore have any real withdrawal.
+
+That read needs a quorum, and forgers who still have seats can withhold it. A request that the node's last state does
+not confirm during such a halt therefore freezes the vault too, before it can be paid.
 """
 
 import time
 from collections.abc import Callable
 
+from .._errors import ReadError
 from ._contract import Contract, Request
 from ._ethereum import Block
 from ._health import Health
@@ -72,15 +76,40 @@ class RequestCheck:
         if not requests:
             return end
         self._unjudged = requests[0]
-        with ledger_of(self._node, chain_id) as ledger:
-            withdrawals, ledger_time = ledger.withdrawals(list({request.number for request in requests}))
-        faults = {request: mismatch(request, withdrawals.get(request.number)) for request in requests}
-        self._sound.update((chain_id, request) for request, fault in faults.items() if fault is None)
-        if any(faults.values()):
-            self._freeze_if_still_waiting(faults, after, ledger_time)
+        try:
+            faults, ledger_time = self._compare(chain_id, requests, is_local=False)
+        except ReadError as error:
+            if error.code != "noQuorum" or not self._judge_without_quorum(chain_id, requests, after):
+                raise
+            return end
+        if faults:
+            self._freeze_if_still_waiting({key: f"is forged: {why}" for key, why in faults.items()}, after, ledger_time)
         return end
 
-    def _freeze_if_still_waiting(self, faults: dict[Request, str | None], after: int, ledger_time: int) -> None:
+    def _compare(self, chain_id: str, requests: list[Request], *, is_local: bool) -> tuple[dict[Request, str], int]:
+        """Notes the sound requests. Returns what is wrong with the others, and the ledger's time."""
+        with ledger_of(self._node, chain_id) as ledger:
+            withdrawals, ledger_time = ledger.withdrawals(list({one.number for one in requests}), is_local=is_local)
+        faults = {one: fault for one in requests if (fault := mismatch(one, withdrawals.get(one.number)))}
+        self._sound.update((chain_id, request) for request in requests if request not in faults)
+        return faults, ledger_time
+
+    def _judge_without_quorum(self, chain_id: str, requests: list[Request], after: int) -> bool:
+        """Returns whether all are sound. An old state can confirm a request, because an authorisation is final."""
+        faults, ledger_time = self._compare(chain_id, requests, is_local=True)
+        if not faults:
+            return True
+        self._unjudged = next(iter(faults))
+        if overdue := [request for request in faults if self._is_overdue(request)]:
+            with ledger_of(self._node, chain_id) as ledger:
+                is_halt = ledger.has_company()
+            # A node that is cut off cannot tell a halt from its own fault, and the other watchers can judge.
+            if is_halt:
+                reason = "is unknown to the ledger, and the network has no quorum"
+                self._freeze_if_still_waiting(dict.fromkeys(overdue, reason), after, ledger_time)
+        return False
+
+    def _freeze_if_still_waiting(self, faults: dict[Request, str], after: int, ledger_time: int) -> None:
         """A real withdrawal leaves the ledger only after it was paid or has expired, which a newer block then shows."""
         block = self._contract.ethereum.block()
         self._contract.ethereum.require_recent(block, ledger_time)
@@ -88,7 +117,7 @@ class RequestCheck:
             return
         for request in payable(self._contract.unpaid_requests(after, block)[0], block):
             if fault := faults.get(request):
-                self._freeze(f"the request for withdrawal {request.number} is forged: {fault}")
+                self._freeze(f"the request for withdrawal {request.number} {fault}")
                 return
 
     def _advance_cursor(self, chain_id: str) -> None:
@@ -106,9 +135,15 @@ class RequestCheck:
 
     def _note_deadline(self) -> None:
         problem = None
-        if request := self._unjudged:
-            # The clock goes on when the Ethereum node does not.
-            left = request.ready_at - max(self._latest_time, int(time.time()))
-            if 2 * left <= self._dispute_period:
-                problem = f"withdrawal {request.number} could not be checked, and can be paid in {max(0, left)} s"
+        if (request := self._unjudged) and self._is_overdue(request):
+            left = max(0, self._seconds_left(request))
+            problem = f"withdrawal {request.number} could not be checked, and can be paid in {left} s"
         self._health.note("dispute period", "deadline", problem)
+
+    def _is_overdue(self, request: Request) -> bool:
+        """Whether half of its dispute period is gone."""
+        return 2 * self._seconds_left(request) <= self._dispute_period
+
+    def _seconds_left(self, request: Request) -> int:
+        # The clock goes on when the Ethereum node does not.
+        return request.ready_at - max(self._latest_time, int(time.time()))

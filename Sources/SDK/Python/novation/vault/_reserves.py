@@ -3,6 +3,7 @@
 from ._contract import PAID, Contract, Report
 from ._ethereum import Block
 from ._ledger import Books, ledger_of
+from ._payable import dollars
 
 
 def surplus(first: Report, paid_open: int, books: Books, last: Report) -> int:
@@ -17,11 +18,21 @@ def surplus(first: Report, paid_open: int, books: Books, last: Report) -> int:
     return last.token_balance - uncredited + paid_meanwhile + paid_open - books.held
 
 
-def read_surplus(contract: Contract, node: str, block: Block, first: Report) -> tuple[int | None, Report]:
-    """Also returns the vault's newest report. There is no surplus once the funds have moved to a successor.
+def discrepancy(first: Report, paid_open: int, books: Books, last: Report) -> str | None:
+    """What shows that somebody has cheated, if anything does. The arguments are those of `surplus`."""
+    if (spare := surplus(first, paid_open, books, last)) < 0:
+        return f"the vault holds {dollars(-spare)} less than the books say"
+    # A number that was attested with the amount 0 is no shortfall, but the real deposit that gets it is never credited.
+    if books.last_deposit > last.deposit_count:
+        return f"the books have used deposit {books.last_deposit}, but the vault has only {last.deposit_count}"
+    return None
+
+
+def read_discrepancy(contract: Contract, node: str, block: Block, first: Report) -> tuple[str | None, Report]:
+    """Also returns the vault's newest report. Nothing is compared once the funds have moved to a successor.
 
     `first` is the report after `block`. The two chains cannot be read at one instant, but in this order whatever
-    happens between two reads can only raise the result:
+    happens between two reads can only raise the surplus:
 
     1. A payment up to `block` is either still in the list of open withdrawals, or has left the books before they are
        read. One that closes in between counts twice.
@@ -38,4 +49,4 @@ def read_surplus(contract: Contract, node: str, block: Block, first: Report) -> 
     last = contract.report(last_block, books.next_deposit)
     if last.successor or last.terms.network.chain_id != first.terms.network.chain_id:
         return None, last
-    return surplus(first, paid_open, books, last), last
+    return discrepancy(first, paid_open, books, last), last

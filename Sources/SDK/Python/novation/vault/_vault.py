@@ -69,8 +69,12 @@ class Vault:
             raise InvalidInput("account is one of the network's own, which take no deposits")
         if not DEPOSIT_MIN <= units <= AMOUNT_MAX:
             raise InvalidInput(f"a deposit must be from {dollars(DEPOSIT_MIN)} to {dollars(AMOUNT_MAX)}")
-        if self._report().is_frozen:
+        report, ledger = self._report(), Ledger(self._client)
+        if report.is_frozen:
             raise Refused("the vault is frozen, and takes no deposits", "frozen")
+        # The attesters would credit the overflow account (VAULT-8).
+        if ledger.books(report.terms.source).is_full and not ledger.has_account(recipient):
+            raise Refused("the network can open no more accounts: deposit to an existing one", "full")
 
         ethereum = self._contract.ethereum
         token = Token(ethereum, self.token)

@@ -1,6 +1,6 @@
 """VAULT-12: freezes the vault if a request is forged, or if the reserves fall short.
 
-A failure to read is never a reason to freeze. It only raises an alert.
+A node that is down, behind or alone is never a reason to freeze. It only raises an alert.
 """
 
 import threading
@@ -10,9 +10,8 @@ from ._ethereum import Block, Ethereum
 from ._freezer import FREEZE_GAS, Freezer
 from ._health import Health
 from ._log import log
-from ._payable import dollars
 from ._requests import RequestCheck
-from ._reserves import read_surplus
+from ._reserves import read_discrepancy
 from ._sending import GWEI, POLL_SECONDS, ether
 from ._service import Duty
 from ._wallet import Wallet
@@ -48,12 +47,9 @@ class Watcher:
         block = self._ethereum.block()
         first = self._contract.report(block)
         self._health.note("vault", "external", "it is frozen" if first.is_frozen else None)
-        surplus, last = read_surplus(self._contract, self._node, block, first)
-        problem = None
-        if surplus is not None and surplus < 0:
-            problem = f"the vault holds {dollars(-surplus)} less than the books say"
-            if not last.is_frozen:
-                self._demand_freeze(problem)
+        problem, last = read_discrepancy(self._contract, self._node, block, first)
+        if problem and not last.is_frozen:
+            self._demand_freeze(problem)
         self._health.note("shortfall", "funds", problem)
 
     def _check_key(self) -> None:
