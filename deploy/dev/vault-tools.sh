@@ -29,6 +29,8 @@ pins="${packages[*]} ${dependencies[*]}"
 is_up_to_date() { [ -x $environment/bin/python ] && [ "$(cat $environment/pins 2>/dev/null)" = "$pins" ]; }
 is_up_to_date && exit 0
 
+command -v python3 >/dev/null || refuse "the vault's tools need Python 3.11 or later"
+
 # A second run waits for the first, and then finds nothing left to do.
 mkdir -p .build
 exec 9>$environment.lock
