@@ -61,6 +61,7 @@ test-systemd: dist ## the package, the tarball and the Ansible role on a real sy
 	@Tests/EndToEnd/System/test-tarball.sh
 	@Tests/EndToEnd/System/test-ansible.sh
 	@Tests/EndToEnd/System/test-lost-disk.sh
+	@Tests/EndToEnd/System/test-vault.sh
 
 ##@ Long searches and benchmarks
 
