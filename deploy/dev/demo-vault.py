@@ -60,9 +60,10 @@ class Demo:
         devnet: Any = ask("devnet", "up", "--vault", "--detach", "--dir", self.network.directory, progress=True)
         await_condition("the group key", lambda: bool(self.network.ask("status").get("groupKey")))
 
-        say("the operators deploy the vault, and pay in the funds of the genesis")
+        say("the operators deploy the vault, open it, and pay in the funds of the genesis")
         made: Any = self.deploy()
         self.vault = os.environ["NOVATION_VAULT"] = made["vault"]
+        self.chain.transact(self.guardian, self.chain.contract(self.vault, released_vault()).functions.thaw())
         self.chain.mint(self.vault, int(Decimal(made["owed"]) * USD))
         self.chain.finalize()
         print(f"the vault is {self.vault}, and gets {Decimal(made['owed']):,.0f} USDC")

@@ -50,7 +50,9 @@ def deploy(chain: LocalChain, folder: Path, node: str, overflow_account: str) ->
         "--overflow-account": overflow_account,
     }
     output = novation_vault("deploy", "--json", *(f"{name}={value}" for name, value in options.items()))
-    return str(json.loads(output)["vault"])
+    vault = str(json.loads(output)["vault"])
+    chain.transact(guardian, chain.contract(vault, released_vault()).functions.thaw())
+    return vault
 
 
 def deposit(chain: LocalChain, vault: str, chain_id: str, account: str, amount: int) -> None:

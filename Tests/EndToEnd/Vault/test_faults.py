@@ -6,7 +6,7 @@ from typing import ClassVar
 
 from local_chain import USD
 from signed_proofs import little
-from vault_ethereum import PAID, held_clock, new_wallet
+from vault_ethereum import PAID, new_wallet
 from vault_network import VaultNetwork
 from vault_processes import Service, eventually
 
@@ -130,10 +130,7 @@ class OrdinaryFaultTests(unittest.TestCase):
             self.watcher.wait_for_problem("stale")
             # A trader who has not saved the proof gets it from a survivor.
             self.assertEqual(json.loads(net.command("claim", number, "--json").stdout)["state"], "unrequested")
-            with held_clock(net.chain):
-                net.vault.request(proof)
-                self.watcher.wait_for_problem("deadline")
-            net.vault.pay(proof)
+            net.vault.request_and_pay(proof)
             self.assertEqual(net.chain.token_balance(wallet), 60 * USD)
 
             refused = net.command("deposit", "--account", "alice", "--amount", 15, "--timeout", "2s")

@@ -87,9 +87,12 @@ class MoveTests(unittest.TestCase):
         funds = net.chain.token_balance(old.address)
 
         house.decide("parameter", "custody.sources", "usdc-vault,usdc-vault-2")
-        new, _ = net.deploy("usdc-vault-2")
+        new, owed = net.deploy("usdc-vault-2")
+        self.assertEqual((owed, new.is_frozen()), (0, True))
         old.announce(house.identity(), successor=new.address)
         old_attester.wait_for_metric("novation_vault_change_announced", 1)
+        net.freeze()
+        self.assertEqual([float(net.status()[key]) for key in ("depositsUnderWay", "payoutsUnderWay")], [0, 0])
         old.enact()
         self.assertEqual([net.chain.token_balance(one.address) for one in (old, new)], [0, funds])
         status = net.status()
@@ -101,6 +104,7 @@ class MoveTests(unittest.TestCase):
         net.start_attester(house.node)
         watcher = net.start_watcher()
         net.start_payer()
+        new.thaw()
         net.fund("bob", 70)
         with held_clock(net.chain):
             proof = house.proof(house.withdraw("bob", 30, wallet, "--source", "usdc-vault-2"))

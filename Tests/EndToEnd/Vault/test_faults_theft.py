@@ -90,6 +90,23 @@ class TheftTests(unittest.TestCase):
         self.assertEqual(forgery.id, withdrawal_id(proof))
         self.assert_never_paid(forgery, "another payment period")
 
+    def test_a_retired_committee_s_forgery_is_never_paid_while_the_network_has_no_quorum(self) -> None:
+        net, house, vault = self.net, self.net.house, self.net.vault
+        real, real_proof = self.real_withdrawal(20, new_wallet())
+        forged_proof = self.retired.prove(replace(real, number=888))
+        stopped = house.validators[-2:]
+        # The real request is the older one, so the watcher would name that if it doubted both.
+        with self.watcher_that_freezes("withdrawal 888 is unknown to the ledger, and the network has no quorum"):
+            for member in stopped:
+                member.kill()
+            vault.request(real_proof)
+            vault.request(forged_proof)
+        for member in stopped:
+            member.start()
+        house.wait_until_ready()
+        vault.thaw()
+        self.assertEqual(vault.pay_refusal(forged_proof), "not requested")
+
     def test_without_a_watcher_a_retired_committee_s_forgery_is_paid(self) -> None:
         net, wallet, thief = self.net, new_wallet(), new_wallet()
         real, proof = self.real_withdrawal(20, wallet)
@@ -117,7 +134,8 @@ class TheftTests(unittest.TestCase):
         self.assertEqual(net.surplus(), 0)
         net.vault.thaw()
 
-        # The number stays used, so the attesters skip the real deposit that gets it. It takes a second correction.
+        # The number stays used, so the operators use it up with a deposit of their own, and correct that.
+        self.assertIn(f"the books have used deposit {number}", " ".join(net.status()["warnings"]))
         net.vault.deposit(house.account("operators"), 10)
         net.fund("alice", 10)
         self.assertEqual(net.surplus(), 10)

@@ -85,9 +85,11 @@ class ManualTests(unittest.TestCase):
             ACCOUNT=net.house.account("operators"),
         )
         self.assertRegex(output, rf"owed +{GENESIS_FUNDS}(\.0+)? USD")
-        (address,) = re.findall(r"0x[0-9a-fA-F]{40}", output)
+        address, transaction = re.findall(r"0x[0-9a-fA-F]+", output)
         self.runbook.variables["NOVATION_VAULT"] = address
         net.vault = DeployedVault(net.chain, address)
+        self.assertRegex(self.runbook.run("vault-verify", TRANSACTION=transaction), f"freezer +{freezer}")
+        net.vault.thaw()
         self.assertEqual(net.surplus(), -GENESIS_FUNDS)
         net.chain.mint(address, GENESIS_FUNDS * USD)
         net.chain.finalize()

@@ -69,6 +69,7 @@ class VaultNetwork:
     def _set_up_vault(self) -> None:
         self.vault: DeployedVault
         self.vault, owed = self.deploy()
+        self.vault.thaw()
         self.chain.mint(self.vault.address, int(owed * USD))
         self.chain.finalize()
         for member in self.house.validators:
@@ -183,12 +184,13 @@ class VaultNetwork:
         return self.novation.attempt("vault", *words, *self.options(), "--socket", self.house.node.socket)
 
     def status(self) -> Any:
-        """The document of `vault status`, whose exit code must say whether there is a shortfall."""
+        """The document of `vault status`, whose exit code must say whether the books are ahead of the vault."""
         done = self.command("status", "--json")
         require(done.stdout, f"vault status failed: {done.stderr}")
         document = json.loads(done.stdout)
         is_short = (document["surplus"] or "").startswith("-")
-        require(done.returncode == int(is_short), f"vault status ended with {done.returncode}: {done.stdout}")
+        is_grave = is_short or document["nextDeposit"] > document["depositCount"] + 1
+        require(done.returncode == int(is_grave), f"vault status ended with {done.returncode}: {done.stdout}")
         return document
 
     def surplus(self) -> Decimal:

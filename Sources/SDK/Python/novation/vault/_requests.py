@@ -78,8 +78,9 @@ class RequestCheck:
         self._unjudged = requests[0]
         try:
             faults, ledger_time = self._compare(chain_id, requests, is_local=False)
-        except ReadError as error:
-            if error.code != "noQuorum" or not self._judge_without_quorum(chain_id, requests, after):
+        except ReadError:
+            # A node that is down, or on another chain, fails the local read too.
+            if not self._judge_without_quorum(chain_id, requests, after):
                 raise
             return end
         if faults:
