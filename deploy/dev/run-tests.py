@@ -42,6 +42,8 @@ LONGEST: tuple[str, ...] = (
     "SimulatorTests",
     "ReplicaTests",
     "EngineTests",
+    "test_random.py",
+    "test_faults_periods.py",
     "/ValidatorTests",
     "/SessionTests",
     "/ThresholdTests",

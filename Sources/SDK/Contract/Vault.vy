@@ -362,7 +362,8 @@ def enact():
     if change.network.chain_id != self.network.chain_id or change.network.group_key != self.network.group_key:
         self.voided_count = self.request_count
     self.network = change.network
-    self.level = self._level()
+    # A level above a lowered limit would take more than a day to drain.
+    self.level = min(self._level(), change.daily_limit)
     self.level_at = block.timestamp
     self.daily_limit = change.daily_limit
     log Enacted(change=change)
@@ -412,7 +413,7 @@ def report(
         announced=self.announced,
         announced_for=self.announced_for,
         daily_limit=self.daily_limit,
-        allowance=self.daily_limit - min(self._level(), self.daily_limit),
+        allowance=self.daily_limit - self._level(),
         token_balance=staticcall TOKEN.balanceOf(self),
         paid_total=self.paid_total,
         deposit_count=self.deposit_count,

@@ -158,12 +158,16 @@ def _address(text: Bytes[DESTINATION_BYTES]) -> address:
     """
     assert slice(text, 0, 2) == b"0x", "bad destination"
     number: uint256 = 0
-    for i: uint256 in range(2, DESTINATION_BYTES):
-        character: uint256 = convert(slice(text, i, 1), uint256)
-        if 48 <= character and character <= 57:  # "0" to "9"
-            number = (number << 4) | (character - 48)
-        else:
-            lower_case: uint256 = character | 32
-            assert 97 <= lower_case and lower_case <= 102, "bad destination"  # "a" to "f"
-            number = (number << 4) | (lower_case - 87)
+    for half: uint256 in [convert(slice(text, 2, 20), uint256), convert(slice(text, 22, 20), uint256)]:
+        # The first of its 20 characters goes to the top of the word.
+        rest: uint256 = half << 96
+        for _: uint256 in range(20):
+            character: uint256 = rest >> 248
+            rest = rest << 8
+            if 48 <= character and character <= 57:  # "0" to "9"
+                number = (number << 4) | (character - 48)
+            else:
+                lower_case: uint256 = character | 32
+                assert 97 <= lower_case and lower_case <= 102, "bad destination"  # "a" to "f"
+                number = (number << 4) | (lower_case - 87)
     return convert(number, address)

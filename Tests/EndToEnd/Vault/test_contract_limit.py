@@ -80,10 +80,10 @@ class LimitTests(VaultCase):
         self.assertEqual(self.allowance(), DAILY_LIMIT + HOUR * USD + 20 * USD)
 
     def test_a_limit_below_what_was_just_paid_leaves_no_allowance(self) -> None:
-        self.change_an_hour_after_the_limit_was_used_up(DAILY_LIMIT // 2)
+        self.change_an_hour_after_the_limit_was_used_up(DAILY_LIMIT // 1000)
         self.assertEqual(self.allowance(), 0)
-        self.evm.now += 2 * DAY
-        self.assertEqual(self.allowance(), DAILY_LIMIT // 2)
+        self.evm.now += DAY
+        self.assertEqual(self.allowance(), DAILY_LIMIT // 1000)
 
     def test_no_interval_pays_more_than_the_limit_and_its_refill(self) -> None:
         for seed in range(6):
