@@ -6,6 +6,7 @@ from argparse import Namespace
 from collections.abc import Callable
 
 from .._client import Client
+from .._destinations import VAULT_SOURCE
 from .._errors import NovationError, ReadError
 from .._wire import DOLLARS, from_units
 from ._contract import Contract
@@ -79,7 +80,9 @@ def _deploy(options: Namespace) -> None:
     else:
         print(f"vault      {done.vault}\nchain ID   {chain_id}\ngroup key  {group_key}\nowed       {owed} USD")
     log("Before anybody sends tokens, have the other operators confirm the chain ID and the group key.")
-    if done.owed > 0:
+    if options.source != VAULT_SOURCE:
+        log("If this vault succeeds another, pay nothing in: the move brings the funds. Start its watchers afterwards.")
+    elif done.owed > 0:
         log(f"Pay {dollars(done.owed)} to the vault by a plain transfer before a watcher starts, or it will freeze it.")
 
 
