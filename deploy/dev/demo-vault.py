@@ -22,6 +22,8 @@ from eth_account.signers.local import LocalAccount
 from local_chain import USD, LocalChain
 
 DEPOSIT: int = 10_000
+CALL: str = "BTC-22APR26-100000-C"
+PREMIUM: int = 3_150
 DISPUTE_SECONDS: int = 3
 VAULT_PROGRAM: tuple[str, ...] = (sys.executable, "-B", "-m", "novation.vault")
 
@@ -37,6 +39,7 @@ class Demo:
         ]
         self.on_chain: tuple[str, ...] = ("--ethereum-chain", str(chain.chain_id))
         self.vault: str = ""
+        self.services: list[subprocess.Popen[bytes]] = []
         # Both programs take the vault and the Ethereum node from the environment.
         os.environ.update(NOVATION_ETHEREUM=chain.url, PYTHONPATH=str(ROOT / "Sources/SDK/Python"))
 
@@ -50,14 +53,16 @@ class Demo:
         self.network.show("vault", "status", *self.on_chain)
         status: Any = self.status()
         check(status["balance"] == status["held"], "the vault has exactly what the books hold")
-        check(not status["frozen"], "the watcher has found nothing wrong")
+        are_running: bool = all(service.poll() is None for service in self.services)
+        check(are_running and not status["frozen"], "every service still runs, and the watcher has frozen nothing")
 
     # The operators
 
     def set_up(self) -> None:
         say(f"four validators, and an Ethereum with a stand-in for USDC, under {self.folder}")
         print("Finality and the dispute period take seconds here. In production they take 15 and 10 minutes.")
-        devnet: Any = ask("devnet", "up", "--vault", "--detach", "--dir", self.network.directory, progress=True)
+        options: tuple[str, ...] = ("--vault", "--clock-start", "2026-03-25T09:00Z", "--detach")
+        devnet: Any = ask("devnet", "up", *options, "--dir", self.network.directory, progress=True)
         await_condition("the group key", lambda: bool(self.network.ask("status").get("groupKey")))
 
         say("the operators deploy the vault, and pay in the funds of the genesis")
@@ -103,6 +108,7 @@ class Demo:
     def start(self, name: str, *command: object) -> None:
         with (self.folder / f"{name}.log").open("w") as log:
             process = subprocess.Popen([*map(str, command), *self.on_chain], stdout=log, stderr=log)
+        self.services.append(process)
         self.cleanup.callback(process.wait)
         self.cleanup.callback(process.kill)
 
@@ -133,25 +139,13 @@ class Demo:
     def trade(self) -> Decimal:
         """Returns what Bob has received, after his fee."""
         say("she buys a call from bob")
-        await_condition("prices", lambda: self.call_at_the_money() is not None)
-        call: Any = self.call_at_the_money()
-        # A price is a multiple of the tick of 5 USD.
-        price: int = 5 * round(Decimal(call["mark"]) / 5)
         before: Decimal = self.network.cash("bob")
-        self.network.trade("carol", "bob", "0.5", call["instrument"], str(price))
-        premium: Decimal = self.network.cash("bob") - before
-        check(self.network.positions("carol") == {call["instrument"]: Decimal("0.5")}, "she holds the call")
-        is_paid: bool = 0 < premium <= Decimal(price) / 2 <= DEPOSIT - self.network.cash("carol")
-        check(is_paid, f"bob has her premium, which is {premium:,} USD after his fee")
-        return premium
-
-    def call_at_the_money(self) -> Any:
-        """That of the last expiry, or None until it has a price."""
-        expiry: Any = self.network.ask("chain", "BTC")["expiries"][-1]
-        if not expiry["forward"]:
-            return None
-        row: Any = min(expiry["rows"], key=lambda row: abs(Decimal(row["strike"]) - Decimal(expiry["forward"])))
-        return row["call"] if row["call"]["mark"] else None
+        self.network.trade("carol", "bob", "0.5", CALL, str(2 * PREMIUM))
+        received: Decimal = self.network.cash("bob") - before
+        check(self.network.positions("carol") == {CALL: Decimal("0.5")}, "she holds the call")
+        is_paid: bool = 0 < received <= PREMIUM <= DEPOSIT - self.network.cash("carol")
+        check(is_paid, f"she has paid {PREMIUM:,} USD for it, of which bob has {received:,} after his fee")
+        return received
 
     def withdraw(self, amount: Decimal) -> None:
         say("bob withdraws the premium to his own wallet")

@@ -87,7 +87,8 @@ class MoveTests(unittest.TestCase):
         funds = net.chain.token_balance(old.address)
 
         house.decide("parameter", "custody.sources", "usdc-vault,usdc-vault-2")
-        new, _ = net.deploy("usdc-vault-2")
+        new, advice = net.deploy("usdc-vault-2")
+        self.assertIn("pay nothing in", advice)
         old.announce(house.identity(), successor=new.address)
         old_attester.wait_for_metric("novation_vault_change_announced", 1)
         old.enact()

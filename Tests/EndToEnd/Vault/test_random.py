@@ -10,7 +10,7 @@ import unittest
 from collections.abc import Callable
 
 from local_chain import USD
-from network import require, say
+from network import Failure, require, say
 from vault_ethereum import PAID, advance_clock, held_clock, new_wallet
 from vault_network import SHORT_PERIOD, VaultNetwork
 from vault_oracle import Oracle, Order
@@ -107,6 +107,7 @@ class Run:
     def stall_finality(self) -> None:
         self._move_money_without_finality()
         self.net.chain.resume_finality()
+        self.net.chain.finalize()
 
     def _move_money_without_finality(self) -> None:
         self.net.chain.stall_finality()
@@ -164,6 +165,7 @@ class Run:
         net = self.net
         self.withdraw()
         survivor = self._generator.choice(net.house.validators[1:])
+        survivor.root(net.house.node.height())
         survivor.terminate()
         self.deposit()
         net.house.wait_until_closed(self._have_one_paid())
@@ -206,3 +208,12 @@ class RandomTests(unittest.TestCase):
             service.check_running()
             # A reorganisation could have removed a freeze from the chain, but not from the log.
             self.assertNotIn("freezing the vault", service.log.read_text(), service.name)
+        self.assert_oracle_notices_a_false_deposit(run)
+
+    def assert_oracle_notices_a_false_deposit(self, run: Run) -> None:
+        house = run.net.house
+        deposit = ["--number", len(run.net.vault.logs("Deposited")) + 1, "--account", "alice", "--amount", 1]
+        for member in house.quorum():
+            member.vote("attest", "deposit", *deposit)
+        with self.assertRaisesRegex(Failure, "credited twice, or before finality"):
+            run.oracle.check()

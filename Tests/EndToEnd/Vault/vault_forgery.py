@@ -53,7 +53,7 @@ class GroupKey(SigningKey):
         self._scalar: int = secret
         self.public: bytes = _times_base(secret)
 
-    def sign(self, message: bytes, encoder: type[encoding.Encoder] = encoding.RawEncoder) -> SignedMessage:
+    def sign(self, message: bytes, encoder: encoding.Encoder = encoding.RawEncoder) -> SignedMessage:
         nonce = 1 + secrets.randbelow(ORDER - 1)
         commitment = _times_base(nonce)
         challenge = int.from_bytes(sha512(commitment + self.public + message).digest(), "little")

@@ -24,7 +24,7 @@ from eth_account.signers.local import LocalAccount
 from local_chain import USD, Endpoint, LocalChain
 from network import Program, require
 from vault_ethereum import DeployedVault
-from vault_house import House
+from vault_house import GENESIS_FUNDS, House
 from vault_processes import EXECUTABLE, Member, Service, eventually, install_vault_program
 
 DISPUTE_SECONDS: int = 2
@@ -68,8 +68,8 @@ class VaultNetwork:
 
     def _set_up_vault(self) -> None:
         self.vault: DeployedVault
-        self.vault, owed = self.deploy()
-        self.chain.mint(self.vault.address, int(owed * USD))
+        self.vault, _ = self.deploy()
+        self.chain.mint(self.vault.address, GENESIS_FUNDS * USD)
         self.chain.finalize()
         for member in self.house.validators:
             self.enlist(member)
@@ -95,19 +95,20 @@ class VaultNetwork:
 
     # Setting up
 
-    def deploy(self, source: str = "usdc-vault") -> tuple[DeployedVault, Decimal]:
-        """Also returns what the command says is owed to the new vault."""
-        made = self.vault_program.ask(
-            *("deploy", "--node", self.house.node.socket, "--key", self.key_file(self.deployer_key)),
+    def deploy(self, source: str = "usdc-vault") -> tuple[DeployedVault, str]:
+        """Also returns the command's advice."""
+        done = self.vault_program.attempt(
+            *("deploy", "--json", "--node", self.house.node.socket, "--key", self.key_file(self.deployer_key)),
             *("--ethereum", self.chain.url, "--ethereum-chain", self.chain.chain_id, "--source", source),
             *("--token", self.chain.token.address, "--guardian", self.chain.accounts[0].address),
             *("--freezer", self.watcher_key.address, "--freezer", self.freeze_key.address),
             *("--daily-limit", self._daily_limit, "--overflow-account", self.house.account("operators")),
             *("--dispute-period", DISPUTE_SECONDS, "--notice-period", NOTICE_SECONDS),
         )
-        vault = DeployedVault(self.chain, made["vault"])
+        require(done.returncode == 0, f"the deployment failed: {done.stderr}")
+        vault = DeployedVault(self.chain, json.loads(done.stdout)["vault"])
         vault.admit_deposits()
-        return vault, Decimal(made["owed"])
+        return vault, done.stderr
 
     def key_file(self, wallet: LocalAccount) -> Path:
         path = self.folder / f"{wallet.address}.key"

@@ -43,7 +43,8 @@ class Oracle:
         """The chain has resumed from that block, which this oracle must have read."""
         require(height <= self._height, f"the oracle has not read block {height}")
         self._events = [event for event in self._events if event["height"] <= height]
-        self._height = height
+        # The next block is the new chain's genesis, which has no events.
+        self._height = height + 1
 
     def numbers(self, kind: str) -> list[int]:
         return [int(event["detail"]) for event in self._events if event["type"] == kind]
