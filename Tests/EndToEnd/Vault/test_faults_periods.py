@@ -87,8 +87,9 @@ class MoveTests(unittest.TestCase):
         funds = net.chain.token_balance(old.address)
 
         house.decide("parameter", "custody.sources", "usdc-vault,usdc-vault-2")
-        new, owed = net.deploy("usdc-vault-2")
-        self.assertEqual((owed, new.is_frozen()), (0, True))
+        new, advice = net.deploy("usdc-vault-2")
+        self.assertIn("pay nothing in", advice)
+        self.assertTrue(new.is_frozen())
         old.announce(house.identity(), successor=new.address)
         old_attester.wait_for_metric("novation_vault_change_announced", 1)
         net.freeze()

@@ -6,6 +6,7 @@ from argparse import Namespace
 from collections.abc import Callable
 
 from .._client import Client
+from .._destinations import VAULT_SOURCE
 from .._errors import NovationError, ReadError
 from .._wire import DOLLARS, from_units
 from ._contract import Contract
@@ -82,6 +83,8 @@ def _deploy(options: Namespace) -> None:
         facts = {"vault": done.vault, "transaction": done.transaction, "chain ID": chain_id, "group key": group_key}
         _print_facts([*facts.items(), ("owed", dollars(done.owed))])
     log("The vault is frozen until its guardian thaws it. First have every operator run `novation-vault verify`.")
+    if options.source != VAULT_SOURCE:
+        log("If this vault succeeds another, pay nothing in: the move brings the funds. Thaw it only after that.")
     if done.owed > 0:
         log(f"After the thaw, and before a watcher starts, pay {dollars(done.owed)} to the vault by a plain transfer.")
 
