@@ -12,6 +12,9 @@ BLOCKS_MAX: constant(uint256) = 5
 COMPRESS: constant(address) = 0x0000000000000000000000000000000000000009
 TWELVE_ROUNDS: constant(bytes4) = 0x0000000c
 ZEROS: constant(bytes32) = empty(bytes32)
+# The flag of a message's last block, and the count of bytes in the form that `digest` computes.
+LAST: constant(bytes1) = 0x01
+COUNTER_OF_65: constant(bytes16) = 0x41000000000000000000000000000000
 
 # The eight words of the RFC's section 2.6, each little-endian. The first has been xored with the
 # parameters 0x01010020: sequential mode, no key, and 32 bytes of output (section 3.3).
@@ -29,10 +32,22 @@ def digest(message: Bytes[MESSAGE_BYTES_MAX]) -> bytes32:
         is_last: bool = hashed == len(message)
         # The count of bytes so far is a little-endian number of 16 bytes, of which two are in use.
         counter: bytes16 = convert(convert(endian.reversed(hashed, 2) << 112, uint128), bytes16)
-        flag: bytes1 = 0x01 if is_last else 0x00
+        flag: bytes1 = LAST if is_last else 0x00
         arguments: Bytes[213] = concat(TWELVE_ROUNDS, state, slice(padded, 128 * index, 128), counter, flag)
         state = raw_call(COMPRESS, arguments, max_outsize=64, is_static_call=True)
         if is_last:
             break
     # This reverts if a chain lacks the precompile, whose answer is then empty.
     return extract32(state, 0)
+
+
+@internal
+@view
+def digest_of_pair(tag: bytes1, left: bytes32, right: bytes32) -> bytes32:
+    """
+    @notice The `digest` of these 65 bytes, for half of its gas. A path has one in each step.
+    """
+    arguments: Bytes[213] = concat(
+        TWELVE_ROUNDS, INITIAL_LOW, INITIAL_HIGH, tag, left, right, ZEROS, empty(bytes31), COUNTER_OF_65, LAST
+    )
+    return extract32(raw_call(COMPRESS, arguments, max_outsize=32, is_static_call=True), 0)

@@ -114,13 +114,13 @@ def _root(number: uint64, record: Bytes[RECORD_BYTES], path: DynArray[bytes32, P
             at each depth whether the way from the root goes left (0) or right (1).
     """
     position: bytes32 = blake2b.digest(concat(WITHDRAWALS_TABLE, self._key(number)))
-    node: bytes32 = blake2b.digest(concat(LEAF_TAG, position, blake2b.digest(record)))
+    node: bytes32 = blake2b.digest_of_pair(LEAF_TAG, position, blake2b.digest(record))
     for step: uint256 in range(len(path), bound=PATH_LENGTH_MAX):
         depth: uint256 = len(path) - 1 - step
         if (convert(position, uint256) >> (255 - depth)) & 1 == 1:
-            node = blake2b.digest(concat(BRANCH_TAG, path[depth], node))
+            node = blake2b.digest_of_pair(BRANCH_TAG, path[depth], node)
         else:
-            node = blake2b.digest(concat(BRANCH_TAG, node, path[depth]))
+            node = blake2b.digest_of_pair(BRANCH_TAG, node, path[depth])
     return node
 
 

@@ -14,7 +14,7 @@ from web3.contract.contract import Contract, ContractFunction
 
 PAYOUT_GAS_MAX: int = 750_000
 # A vault's first payout fills the most empty slots. A path of 25 hashes is usual among 30 million records.
-PATH_LENGTHS: dict[str, int] = {"first": 12, "later": 25}
+PATH_LENGTHS: dict[str, int] = {"first": 25, "later": 25}
 # A payee without tokens costs the most.
 PAYEES: dict[str, str] = {"first": "0x" + "ab" * 20, "later": "0x" + "cd" * 20}
 

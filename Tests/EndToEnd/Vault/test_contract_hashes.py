@@ -46,6 +46,13 @@ class HashTests(unittest.TestCase):
             message[generator.randrange(len(message))] ^= 1 << generator.randrange(8)
             self.assert_both_agree(bytes(message))
 
+    def test_a_tag_with_two_hashes(self) -> None:
+        generator = random.Random(3)
+        for _ in range(RANDOM_CASES):
+            parts = [generator.randbytes(length) for length in (1, 32, 32)]
+            expected = bindings.crypto_generichash_blake2b_salt_personal(b"".join(parts), digest_size=32)
+            self.assertEqual(self.harness("hash_pair", *parts), expected)
+
     def test_a_longer_message_is_refused_and_not_cut(self) -> None:
         for name, length in (("hash_sha512", SHA512_BYTES_MAX), ("hash_blake2b", BLAKE2B_BYTES_MAX)):
             with self.subTest(name), self.assertRaises(Reverted):

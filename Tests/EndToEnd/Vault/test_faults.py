@@ -117,7 +117,7 @@ class OrdinaryFaultTests(unittest.TestCase):
         house.ask("withdraw", "cancel", number, "--key", "whale")
         self.assertEqual(house.cash("whale"), 200_000)
         self.assertEqual(net.vault.request_refusal(proof), "not authorised")
-        self.assertIn(f"no open withdrawal {number}", net.command("claim", number).stderr)
+        self.assertIn(f"no open withdrawal {number}; it has been paid or returned", net.command("claim", number).stderr)
 
     def test_a_halted_network_s_proof_is_paid_and_the_watcher_only_alerts(self) -> None:
         net, house, wallet = self.net, self.net.house, new_wallet()

@@ -98,6 +98,9 @@ struct DevnetCommand: AsyncParsableCommand {
       if sharding.shards != nil, let protocolVersion, !ProtocolRules(version: protocolVersion).connectsNetworks {
         throw ValidationError("--shards needs protocol version 2 or later.")
       }
+      if vault, accounts ?? 0 > 0 {
+        throw ValidationError("--accounts needs a custodian to fund them, so it cannot be combined with --vault.")
+      }
       if like != nil, clockStart != nil || clockRate != nil || seed != nil || noInstruments || accounts != nil {
         throw ValidationError(
           "--like cannot be combined with --clock-start, --clock-rate, --seed, --no-instruments or --accounts.")

@@ -191,7 +191,13 @@ extension VaultCommand {
     /// A local read, because a node that has lost its quorum can still prove what was certified before (PROOF-3).
     private func authorisedProof() async throws -> WithdrawalProof {
       let path = RequestPath("withdrawals", String(number)).with("consistency", "local").with("proof", "true")
-      let document = try await socket.api.read(WithdrawalDocument.self, at: path, timeout: timeout.timeout.duration)
+      let document: WithdrawalDocument
+      do {
+        document = try await socket.api.read(WithdrawalDocument.self, at: path, timeout: timeout.timeout.duration)
+      } catch {
+        guard error.message.hasPrefix("there is no open withdrawal") else { throw error }
+        throw CommandFailure(.failed, error.message, hint: "it has been paid or returned, or the number is wrong")
+      }
       guard document.withdrawal == number, let proof = WithdrawalProof(document) else {
         throw NodeAPI.failure(.malformed("it has no proof of the withdrawal"))
       }

@@ -30,3 +30,9 @@ def hash_sha512(message: Bytes[sha512.MESSAGE_BYTES_MAX]) -> uint256[2]:
 @view
 def hash_blake2b(message: Bytes[blake2b.MESSAGE_BYTES_MAX]) -> bytes32:
     return blake2b.digest(message)
+
+
+@external
+@view
+def hash_pair(tag: bytes1, left: bytes32, right: bytes32) -> bytes32:
+    return blake2b.digest_of_pair(tag, left, right)
