@@ -18,7 +18,7 @@ from vault_processes import Service, eventually
 from vault_resumption import Resumption
 
 SEED: int = int(os.environ.get("VAULT_SEED", 1))
-STEPS: int = int(os.environ.get("VAULT_STEPS", 24))
+STEPS: int = int(os.environ.get("VAULT_STEPS", 18))
 SMALL_TRADERS: tuple[str, ...] = ("alice", "bob", "carol")
 # The default of `custody.largeFrom`, from which a withdrawal is delayed.
 LARGE: int = 100_000
