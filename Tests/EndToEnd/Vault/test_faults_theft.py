@@ -115,6 +115,7 @@ class TheftTests(unittest.TestCase):
         house.decide("correction", "--number", number, "--account", name, "--amount", amount, "--new-amount", 0)
         house.wait_for_cash(name, 0)
         self.assertEqual(net.surplus(), 0)
+        self.assertIn(f"the books have used deposit {number}", " ".join(net.status()["warnings"]))
         net.vault.thaw()
 
         # The number stays used, so the attesters skip the real deposit that gets it. It takes a second correction.
@@ -127,7 +128,7 @@ class TheftTests(unittest.TestCase):
     def test_the_watcher_freezes_the_vault_when_stolen_attestation_keys_invent_a_deposit(self) -> None:
         net, house = self.net, self.net.house
         number = net.status()["nextDeposit"]
-        with self.watcher_that_freezes("holds 3,?000.* less than the books"):
+        with self.watcher_that_freezes("the books"):
             for member in house.quorum():
                 deposit = ["--number", number, "--account", "bob", "--amount", 3_000]
                 house.ask("attest", "deposit", *deposit, "--key", member.attestation_key)
@@ -142,7 +143,7 @@ class TheftTests(unittest.TestCase):
         DeployedVault(lie, net.vault.address).deposit(house.account("carol"), 2_000)
         lie.finalize()
         deceived = [net.endpoints[member] for member in house.quorum()]
-        with self.watcher_that_freezes("holds 2,?000.* less than the books"):
+        with self.watcher_that_freezes("the books"):
             for endpoint in deceived:
                 endpoint.node = lie.node
             house.wait_for_cash("carol", 2_000)

@@ -155,6 +155,7 @@ class CommandTests(unittest.TestCase):
             "source": "usdc-vault",
             "token": net.chain.token.address,
             "guardian": net.vault.guardian.address,
+            "overflowAccount": net.house.account("operators"),
             "chainId": chain_id.hex(),
             "groupKey": group_key.hex(),
             "frozen": False,

@@ -184,12 +184,14 @@ class VaultNetwork:
         return self.novation.attempt("vault", *words, *self.options(), "--socket", self.house.node.socket)
 
     def status(self) -> Any:
-        """The document of `vault status`, whose exit code must say whether there is a shortfall."""
+        """The document of `vault status`, whose exit code must say whether the books have more than the vault."""
         done = self.command("status", "--json")
         require(done.stdout, f"vault status failed: {done.stderr}")
         document = json.loads(done.stdout)
         is_short = (document["surplus"] or "").startswith("-")
-        require(done.returncode == int(is_short), f"vault status ended with {done.returncode}: {done.stdout}")
+        is_ahead = document["nextDeposit"] > document["depositCount"] + 1
+        expected = int(is_short or is_ahead)
+        require(done.returncode == expected, f"vault status ended with {done.returncode}: {done.stdout}")
         return document
 
     def surplus(self) -> Decimal:
