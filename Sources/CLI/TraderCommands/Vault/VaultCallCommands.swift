@@ -93,6 +93,7 @@ extension VaultCommand {
       Terminal.output.line("Send these from your wallet on Ethereum's chain \(contract.ethereumChain), with no ether.")
       approval.show(step: 1, "Let the vault take \(amount) USDC.")
       deposit.show(step: 2, "Deposit them for \(id.address).")
+      Terminal.output.line("\nThe account is credited about 15 minutes later, once Ethereum has finalized the deposit.")
     }
 
     private func prepare(_ contract: VaultContract, for id: AccountID) async throws -> (Digest, EthereumAddress) {
@@ -225,11 +226,9 @@ extension VaultCommand {
       guard let pay = document.calls.last else { return Terminal.output.line("The vault has paid \(payment).") }
       Terminal.output.line("Send from any wallet on Ethereum's chain \(pay.chainId), with no ether.")
       if document.calls.count > 1 { document.calls[0].show(step: 1, "Prove withdrawal \(number).") }
-      let from = document.readyAt.map { "From \(HumanText.time($0))" }
-      let until = HumanText.time(ISO8601.format(record.payableUntil))
-      pay.show(
-        step: document.calls.count,
-        "\(from ?? HumanText.duration(report.disputePeriod) + " later"), and by \(until), pay \(payment).")
+      let from = document.readyAt.map(HumanText.time) ?? "\(HumanText.duration(report.disputePeriod)) after step 1"
+      let until = HumanText.time(ISO8601.format(record.payableUntil / Duration64.second * Duration64.second))
+      pay.show(step: document.calls.count, "Pay \(payment).\nThis works from \(from), and until \(until).")
     }
   }
 }

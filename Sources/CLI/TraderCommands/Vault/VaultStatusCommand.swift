@@ -147,6 +147,8 @@ private struct VaultStatusDocument: Encodable {
     facts.add("overflow account", overflowAccount)
     facts.add("token", token)
     facts.add("source", source)
+    facts.add("chain", chainId)
+    facts.add("group key", groupKey)
     return facts
   }
 }
