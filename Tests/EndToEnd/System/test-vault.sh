@@ -55,7 +55,7 @@ deploy_the_vault() {
   keys=${machines[solo]}/root/ethereum
   mkdir "$keys"
   PYTHONPATH=Tests/EndToEnd/Vault:Sources/SDK/Python nsenter --target "$leader" --net -- env no_proxy='*' "$python" -B \
-    Tests/EndToEnd/System/vault_ethereum.py "$keys" --node "/proc/$leader/root$socket" --chain "$(field $socket chainId)" \
+    Tests/EndToEnd/System/deployed_vault.py "$keys" --node "/proc/$leader/root$socket" --chain "$(field $socket chainId)" \
     --overflow-account "$(public_key custodian)" --account "$alice" --amount 500 >>"$log" 2>&1 &
   server=$!
   containers+=("$server")

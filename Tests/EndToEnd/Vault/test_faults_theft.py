@@ -91,7 +91,7 @@ class TheftTests(unittest.TestCase):
         self.assert_never_paid(forgery, "another payment period")
 
     def test_a_retired_committee_s_forgery_is_never_paid_while_the_network_has_no_quorum(self) -> None:
-        net, house, vault = self.net, self.net.house, self.net.vault
+        house, vault = self.net.house, self.net.vault
         real, real_proof = self.real_withdrawal(20, new_wallet())
         forged_proof = self.retired.prove(replace(real, number=888))
         stopped = house.validators[-2:]
