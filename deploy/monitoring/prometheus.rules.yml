@@ -450,8 +450,8 @@ groups:
         annotations:
           summary: "Half of the time for a duty of {{ $labels.instance }} is gone"
       - alert: NovationServiceLowFunds
-        # A vault's attester reports a shortfall under this kind, and that has an alert of its own.
-        expr: novation_service_problems{kind="funds"} > 0 unless ignoring (kind) novation_vault_surplus_usd < 0
+        # A vault's attester reports two signs of theft under this kind, and those have alerts of their own.
+        expr: novation_service_problems{kind="funds"} > 0 unless ignoring (kind) (novation_vault_surplus_usd < 0 or novation_vault_deposit_numbers_ahead > 0)
         labels: { severity: page }
         annotations:
           summary: "The key of {{ $labels.instance }} cannot pay for its duty"
@@ -490,6 +490,12 @@ groups:
         annotations:
           summary: "The vault holds {{ $value }} USD less than the books say"
           description: "Freeze the vault. Then compare `novation vault status` on several operators' Ethereum nodes."
+      - alert: NovationVaultDepositNumbersAhead
+        expr: max by (job) (novation_vault_deposit_numbers_ahead) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "The books have used {{ $value }} deposit numbers that the vault has not reached"
+          description: "Freeze the vault. Somebody has attested deposits that never happened."
       - alert: NovationVaultFrozen
         expr: max by (job) (novation_vault_frozen) == 1
         labels: { severity: page }

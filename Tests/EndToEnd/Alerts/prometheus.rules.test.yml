@@ -1198,6 +1198,23 @@ tests:
               description: "Freeze the vault. Then compare `novation vault status` on several operators' Ethereum nodes."
       - { eval_time: 3m, alertname: NovationServiceLowFunds, exp_alerts: [] }
 
+  - name: deposit numbers ahead of the vault are not taken for a lack of funds
+    interval: 1m
+    input_series:
+      - { series: 'novation_vault_deposit_numbers_ahead{job="vault",instance="a"}', values: "0 0 3 3" }
+      - { series: 'novation_vault_surplus_usd{job="vault",instance="a"}', values: "0 0 0 0" }
+      - { series: 'novation_service_problems{job="vault",instance="a",kind="funds"}', values: "0 0 1 1" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: NovationVaultDepositNumbersAhead, exp_alerts: [] }
+      - { eval_time: 3m, alertname: NovationServiceLowFunds, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: NovationVaultDepositNumbersAhead
+        exp_alerts:
+          - exp_labels: { severity: page, job: vault }
+            exp_annotations:
+              summary: "The books have used 3 deposit numbers that the vault has not reached"
+              description: "Freeze the vault. Somebody has attested deposits that never happened."
+
   - name: a shortfall does not hide that another service lacks funds
     interval: 1m
     input_series:

@@ -270,6 +270,27 @@ class CommandTests(unittest.TestCase):
         endpoint.alter = lambda request, _: {"jsonrpc": "2.0", "id": request["id"], "error": refusal}
         self.assert_fails(self.attempt("status", ethereum=f"{endpoint.url}/v3/{SECRET}"), FAILED, "unknown project")
 
+    def test_without_the_finalized_state_the_attester_waits_but_still_shows_an_announcement(self) -> None:
+        net, chain, vault = self.net, self.net.chain, self.net.vault
+        cash = net.house.cash("bob")
+        chain.stall_finality()
+        try:
+            chain.node.kept_states = 30
+            for _ in range(31):
+                chain.mine()
+            self.attester.wait_for_problem("duty")
+            vault.deposit(net.house.account("bob"), 10)
+            vault.announce(net.house.identity())
+            self.attester.wait_for_metric("novation_vault_change_announced", 1)
+            self.assertIn("novation_vault_finalized_age_seconds", self.attester.metrics())
+            self.assertEqual(net.house.cash("bob"), cash)
+            chain.transact(vault.guardian, vault.functions.withdraw_announcement())
+        finally:
+            chain.node.kept_states = None
+            chain.resume_finality()
+        net.house.wait_for_cash("bob", cash + 10)
+        self.attester.wait_until_untroubled()
+
     def test_withdraw_and_submit_refuse_a_mistyped_destination(self) -> None:
         net = self.net
         net.fund("whale", 100)

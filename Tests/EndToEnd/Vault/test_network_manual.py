@@ -88,6 +88,7 @@ class ManualTests(unittest.TestCase):
         address, transaction = re.findall(r"0x[0-9a-fA-F]+", output)
         self.runbook.variables["NOVATION_VAULT"] = address
         net.vault = DeployedVault(net.chain, address)
+        net.chain.finalize()
         self.assertRegex(self.runbook.run("vault-verify", TRANSACTION=transaction), f"freezer +{freezer}")
         net.vault.thaw()
         self.assertEqual(net.surplus(), -GENESIS_FUNDS)

@@ -10,11 +10,14 @@ from eth_utils.crypto import keccak
 from novation._destinations import address_fault, checksummed
 from novation._keccak import keccak256
 from novation.vault._contract import PAID, UNREQUESTED, Network, Report, Request, Terms
-from novation.vault._ledger import Books, Withdrawal
+from novation.vault._freezer import within
+from novation.vault._ledger import Books, Position, Withdrawal
 from novation.vault._payable import payment_fault
 from novation.vault._payer import Retries, due_step
 from novation.vault._requests import mismatch
 from novation.vault._reserves import surplus
+from novation.vault._sending import Fees
+from novation.vault._standstill import Standstill
 
 VAULT, TOKEN, PAYEE = ("0x" + digits * 20 for digits in ("ab", "cd", "ef"))
 TERMS = Terms(TOKEN, 0, Network("11" * 32, "22" * 32), "33" * 32, PAYEE, 1_000, 600, 86_400)
@@ -61,6 +64,25 @@ class VerdictTests(unittest.TestCase):
             (withdrawal(end=9_001), "another payment period"),
         ):
             self.assertIn(words, mismatch(request, other) or "")
+
+
+class FreezeTests(unittest.TestCase):
+    def test_only_a_connected_node_that_gets_no_further_stands_still(self) -> None:
+        standstill = Standstill()
+        stuck, alone = Position(7, None, True), Position(7, None, False)
+        fetching = [Position(7, percent, True) for percent in (10, 20)]
+        seen = [stuck, stuck, alone, alone, stuck, stuck, *fetching, Position(8, None, True)]
+        stood = [standstill.seconds(position, 100 * step) for step, position in enumerate(seen, start=1)]
+        self.assertEqual(stood, [0, 100, 0, 0, 0, 100, 0, 0, 0])
+
+    def test_each_offer_can_replace_the_last_until_the_tip_is_all_that_the_key_has(self) -> None:
+        for first_most in range(3, 110):
+            offers = [within(Fees(2, first_most), 100)]
+            while offers[-1].most < 100:
+                offers.append(within(offers[0].outbidding(offers[-1]), 100))
+                self.assertGreaterEqual(10 * offers[-1].tip, 11 * offers[-2].tip)
+                self.assertGreaterEqual(10 * offers[-1].most, 11 * offers[-2].most)
+            self.assertEqual(offers[-1], Fees(100, 100))
 
 
 class PayerChoiceTests(unittest.TestCase):

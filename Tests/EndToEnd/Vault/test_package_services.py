@@ -9,7 +9,7 @@ from typing import Any
 
 import httpx
 from local_chain import GWEI, USD
-from novation import Key, NovationError, RawAction
+from novation import Key, NovationError, RawAction, Withdraw
 from novation.vault import Wallet
 from novation.vault._payer import Payer, PayerOptions
 from novation.vault._watcher import Watcher
@@ -22,8 +22,8 @@ COMMITTEE = Key(bytes(32))
 
 
 class PayerTests(VaultCase):
-    def start_payer(self) -> None:
-        options = PayerOptions(least=15 * USD, highest_gas_price=20 * GWEI, pause=0)
+    def start_payer(self, pause: float = 0) -> None:
+        options = PayerOptions(least=15 * USD, highest_gas_price=20 * GWEI, pause=pause)
         self.service = Payer(self.contract, self.network.socket, Wallet(bytes(self.payer.key)), options, self.health)
 
     def sent_in_a_pass(self) -> list[tuple[str, int]]:
@@ -35,6 +35,15 @@ class PayerTests(VaultCase):
             self.health.note_failure("payments", error)
         lines = re.findall(r"^sent (\w+) for withdrawal (\d+)", self.log.getvalue()[start:], re.MULTILINE)
         return [(step, int(number)) for step, number in lines]
+
+    def test_a_whole_batch_of_unpayable_withdrawals_does_not_starve_a_later_one(self) -> None:
+        self.create_vault()
+        self.start_payer(pause=1e-9)
+        self.chain.set_blacklisted(OTHER_PAYEE)
+        spoiler = self.network.new_trader(1_000)
+        spoiler.submit(*[Withdraw(20, OTHER_PAYEE, self.source)] * 16)
+        number = self.withdraw(20)
+        self.assertEqual([self.sent_in_a_pass(), self.sent_in_a_pass()], [[], [("request", number)]])
 
     def test_bad_withdrawals_cost_no_gas_and_block_no_others(self) -> None:
         self.create_vault()
@@ -230,6 +239,16 @@ class WatcherTests(VaultCase):
         self.perform()
         self.assertTrue(self.is_frozen())
         self.assertIn("freezing the vault: the vault holds 10.000000 USD less", self.log.getvalue())
+
+    def test_a_waiting_request_that_is_booked_as_paid_freezes_the_vault(self) -> None:
+        number = self.request_sound()
+        self.chain.finalize()
+        self.perform()
+        self.assertFalse(self.is_frozen())
+        self.network.attest("payment", number)
+        self.perform()
+        self.assertTrue(self.is_frozen())
+        self.assertIn("the ledger has no such open withdrawal", self.log.getvalue())
 
     def test_a_deposit_number_that_is_closed_in_advance_freezes_the_vault(self) -> None:
         self.network.credit(self.source, 40, self.trader.account, 0)

@@ -71,6 +71,8 @@ class DeploymentTests(VaultCase):
     def test_only_a_vault_that_this_release_s_code_created_is_verified(self) -> None:
         self.mine_each_transaction()
         honest = json.loads(self.deploy("--json").output)
+        self.assertIn("has not finalized", self.verify(honest["vault"], honest["transaction"]).errors)
+        self.chain.finalize()
         outcome = self.verify(honest["vault"], honest["transaction"])
         self.assertEqual(outcome.code, 0, outcome.errors)
         self.assertRegex(outcome.output, f"(?s)guardian +{self.guardian.address}.*freezer +{PAYEE}.*5000.500000 USD")
@@ -79,6 +81,7 @@ class DeploymentTests(VaultCase):
         code = Ethereum(self.chain.url, self.chain.chain_id).code(honest["vault"])
         planting = bytes.fromhex(f"6001606355 61{len(code):04x} 80 610010 5f39 5ff3") + code
         receipt = self.chain.transact(self.user, {"data": planting, "gas": 8_000_000})
+        self.chain.finalize()
         twin, creation = str(receipt["contractAddress"]), receipt["transactionHash"].to_0x_hex()
         for transaction, words in (
             (creation, "was not created by this release's code"),

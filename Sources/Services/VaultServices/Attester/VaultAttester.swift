@@ -67,9 +67,10 @@ public struct VaultAttester: Sendable {
     let retries = min(interval, Duration64.second)...interval
     try await runtime.loop(Self.subject, needing: [nodes], retries: retries, stuckAfter: Self.passTimeMax) {
       var survey: VaultSurvey?
+      var finalized: EthereumBlock?
       var pass: AttesterPass?
       defer {
-        let metrics = VaultMetrics.text(of: survey, pass, sent: sender.counts)
+        let metrics = VaultMetrics.text(of: survey, finalized: finalized, pass: pass, sent: sender.counts)
         runtime.publish(status: Self.status(after: pass, hasSeat: hasSeat), metrics: metrics)
       }
       let api = nodes.api
@@ -81,11 +82,15 @@ public struct VaultAttester: Sendable {
         // A node drops the state of the finalized block when finality is late. Nothing can be attested then, but a shortfall or
         // an announcement must still raise its alert.
         survey = try? await VaultSurvey(vault, api, from: .latest)
-        if let survey { raiseWarnings(about: survey, finalized: nil, groupKey: groupKey, runtime.health) }
+        guard let survey else { throw error }
+        finalized = try? await vault.block(.finalized)
+        raiseWarnings(about: survey, finalized: finalized, groupKey: groupKey, runtime.health)
+        try await Task.sleep(for: .nanoseconds(Self.rest(since: began)))
         throw error
       }
-      let rest = min(Self.restFactor * (Clock.monotonic - began), Self.restMax)
+      let rest = Self.rest(since: began)
       survey = found.survey
+      finalized = found.survey.start
       pass = found
 
       // A key that is not the vault's is read again in each pass, because the guardian may just have named the next.
@@ -101,6 +106,8 @@ public struct VaultAttester: Sendable {
       return .after(max(interval, rest))
     }
   }
+
+  private static func rest(since began: Instant) -> Instant { min(restFactor * (Clock.monotonic - began), restMax) }
 
   /// None of them stops the attester. The books can only become right again if it goes on.
   private func raiseWarnings(

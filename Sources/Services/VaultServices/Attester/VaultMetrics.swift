@@ -9,7 +9,9 @@ enum VaultMetrics {
 
   /// Nothing but the counters is given while the vault cannot be read, so that no alert rests on an old figure.
   /// `pass` is nil if only the newest block could be read.
-  static func text(of survey: VaultSurvey?, _ pass: AttesterPass?, sent: [AttestationSender.Kind: Int])
+  static func text(
+    of survey: VaultSurvey?, finalized: EthereumBlock?, pass: AttesterPass?, sent: [AttestationSender.Kind: Int]
+  )
     -> PrometheusText
   {
     var text = PrometheusText()
@@ -26,6 +28,11 @@ enum VaultMetrics {
           "novation_vault_surplus_usd",
           "What the vault has beyond the books, allowing for money under way. Negative for a shortfall."),
         Double(reserves.surplus) / unitsPerDollar)
+      text.add(
+        .gauge(
+          "novation_vault_deposit_numbers_ahead",
+          "Deposit numbers that the books have used and the vault has not reached."),
+        Double(reserves.numbersAhead))
     }
     text.add(.gauge("novation_vault_balance_usd", "The vault's tokens."), Double(report.balance) / unitsPerDollar)
     text.add(
@@ -35,10 +42,11 @@ enum VaultMetrics {
     text.add(
       .gauge("novation_vault_change_announced", "1 while the guardian has announced a change."),
       report.announcement == nil ? 0 : 1)
-    guard let pass else { return text }
+    guard let finalized else { return text }
     text.add(
       .gauge("novation_vault_finalized_age_seconds", "Age of Ethereum's finalized block, by the network's time."),
-      Double(survey.age(ofSeconds: survey.start.seconds) / Duration64.second))
+      Double(survey.age(ofSeconds: finalized.seconds) / Duration64.second))
+    guard let pass else { return text }
     text.add(
       .gauge("novation_vault_deposits_waiting", "Deposits that are finalized but not credited."),
       Double(pass.waitingDeposits))

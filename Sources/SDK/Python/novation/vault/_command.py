@@ -86,7 +86,7 @@ def _deploy(options: Namespace) -> None:
     if options.source != VAULT_SOURCE:
         log("If this vault succeeds another, pay nothing in: the move brings the funds. Thaw it only after that.")
     if done.owed > 0:
-        log(f"After the thaw, and before a watcher starts, pay {dollars(done.owed)} to the vault by a plain transfer.")
+        log(f"Then pay {dollars(done.owed)} to the vault by a plain transfer, and start the watchers before the thaw.")
 
 
 def _verify(options: Namespace) -> None:
@@ -160,7 +160,12 @@ def _payouts(options: Namespace) -> None:
     if contract.paid_total(latest) != (contract.paid_total(final) if final else 0):
         log("warning: Ethereum has not finalized the latest payments, so list them again before you book them")
     rows = [
-        {"number": payout.number, "account": payout.account, "amount": str(from_units(payout.amount, DOLLARS))}
+        {
+            "number": payout.number,
+            "account": payout.account,
+            "amount": str(from_units(payout.amount, DOLLARS)),
+            "payee": payout.payee,
+        }
         for payout in sorted(found, key=lambda payout: payout.number)
     ]
     if options.json:

@@ -9,7 +9,7 @@ from .._documents import Document
 from .._errors import InvalidInput, NovationError, ReadError
 from ._contract import Contract, Network, Terms, creation, is_reserved, read_creation
 from ._errors import EthereumError, Refused
-from ._ethereum import Ethereum, data
+from ._ethereum import Ethereum, data, quantity
 from ._ledger import Custody, Ledger
 from ._log import log
 from ._payable import dollars
@@ -82,14 +82,21 @@ def verify_creation(contract: Contract, transaction: str) -> tuple[Terms, list[s
     def read(found: Document | None) -> bytes | None:
         return data(found["input"]) if found and found.get("to") is None else None
 
+    def read_receipt(receipt: Document | None) -> tuple[str | None, int]:
+        return (_created(receipt)[0], quantity(receipt["blockNumber"])) if receipt else (None, 0)
+
     contract.check()
     ethereum = contract.ethereum
     sent = ethereum.ask("eth_getTransactionByHash", [transaction], read)
     if sent is None:
         raise EthereumError(f"{ethereum.name} knows no such transaction that creates a contract", "notFound")
-    created = ethereum.ask("eth_getTransactionReceipt", [transaction], lambda receipt: receipt and _created(receipt)[0])
+    # After a reorganisation, another transaction could create the same address. So finality is read first.
+    final = ethereum.finalized()
+    created, block_number = ethereum.ask("eth_getTransactionReceipt", [transaction], read_receipt)
     if created != contract.address:
         raise NovationError(f"that transaction has not created {contract.address}")
+    if final is None or final.number < block_number:
+        raise NovationError("Ethereum has not finalized that transaction yet: try again in 15 minutes")
     if (arguments := read_creation(sent)) is None:
         raise NovationError(f"{contract.address} was not created by this release's code: do not use it")
     return arguments

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from .._destinations import checksummed
 from .._documents import Document
 from .._errors import ReadError
 from ._contract import Contract
@@ -21,6 +22,7 @@ class Payout:
     account: str
     # In millionths of a dollar.
     amount: int
+    payee: str
 
 
 def deposit_number(contract: Contract, receipt: Document) -> int:
@@ -37,18 +39,18 @@ def payouts(contract: Contract, at: Block) -> Iterator[Payout]:
     lost some events causes an error instead of a short list.
     """
     missing = contract.paid_total(at)
-    # The amounts of the payments whose request, which names the account, is further back.
-    amounts: dict[bytes, int] = {}
+    # The amounts and payees of the payments whose request, which names the account, is further back.
+    payments: dict[bytes, tuple[int, str]] = {}
     events = _events_backwards(contract, at.number)
-    while missing or amounts:
+    while missing or payments:
         if (event := next(events, None)) is None:
             raise ReadError(f"the events of {contract.ethereum.name} do not add up to what was paid", "badResponse")
-        (kind, withdrawal_id, number, account), first_word = event
+        (kind, withdrawal_id, number, party), first_word = event
         if kind == _PAID:
-            amounts[withdrawal_id] = first_word
+            payments[withdrawal_id] = first_word, checksummed("0x" + party[-20:].hex())
             missing -= first_word
-        elif withdrawal_id in amounts:
-            yield Payout(int.from_bytes(number), account.hex(), amounts.pop(withdrawal_id))
+        elif withdrawal_id in payments:
+            yield Payout(int.from_bytes(number), party.hex(), *payments.pop(withdrawal_id))
 
 
 def _events_backwards(contract: Contract, last: int) -> Iterator[tuple[tuple[bytes, ...], int]]:

@@ -12,6 +12,11 @@ FREEZE_GAS: int = 150_000
 _TIP_MIN: int = 2 * GWEI
 
 
+def within(fees: Fees, affordable: int) -> Fees:
+    """A replacement must raise both fees. So the last offer that the key can make puts all that it has into the tip."""
+    return fees if fees.most <= affordable * 4 // 5 else Fees(affordable, affordable)
+
+
 class Freezer:
     def __init__(self, contract: Contract, wallet: Wallet) -> None:
         self._contract: Contract = contract
@@ -51,10 +56,10 @@ class Freezer:
         affordable = self._ethereum.balance(self._wallet.address) // FREEZE_GAS
         while True:
             try:
-                self._send(nonce, fees.capped(affordable), block)
+                self._send(nonce, within(fees, affordable), block)
                 return None
             except NotSent as refusal:
-                if refusal.code != "underpriced" or fees.tip >= affordable:
+                if refusal.code != "underpriced" or within(fees, affordable).tip >= affordable:
                     raise
                 fees = Fees(2 * fees.tip + 1, 2 * fees.most + 1)
 

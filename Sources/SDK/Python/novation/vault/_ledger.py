@@ -86,6 +86,16 @@ class Books:
 
 
 @dataclass(frozen=True)
+class Position:
+    """How far a node has got, by its own status."""
+
+    height: int
+    # The percentage that it has of a state that it is fetching.
+    fetched: object
+    has_peers: bool
+
+
+@dataclass(frozen=True)
 class Custody:
     """The network's terms for withdrawals. A network without any has no sources, and zeros here."""
 
@@ -125,9 +135,11 @@ class Ledger:
         names = [(_WITHDRAWALS_TABLE, _key(number)) for number in numbers]
         return run_blocking(self.client._fetch(_request(names, "local" if is_local else "linearizable"), read))
 
-    def has_company(self) -> bool:
-        """Whether the node is connected to another validator, and knows of no blocks that it lacks."""
-        return run_blocking(self.client._read("/v1/status", {}, lambda node: node["peers"] > 0 and not node["syncing"]))
+    def position(self) -> Position:
+        def read(status: Document) -> Position:
+            return Position(status["height"], (status.get("sync") or {}).get("statePercent"), status["peers"] > 0)
+
+        return run_blocking(self.client._read("/v1/status", {}, read))
 
     def has_account(self, account: bytes) -> bool:
         request = _request([(_ACCOUNTS_TABLE, account)])

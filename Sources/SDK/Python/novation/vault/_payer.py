@@ -62,6 +62,11 @@ class Retries:
     def allows(self, number: int, step: Step, now: float) -> bool:
         return (number, step) not in self._delays or now >= self._delays[number, step][1]
 
+    def delay(self, number: int) -> float:
+        """The longer of the two steps' last delays, or 0 for a withdrawal that has not been tried."""
+        steps: tuple[Step, ...] = ("request", "pay")
+        return max(self._delays.get((number, step), (0, 0))[0] for step in steps)
+
     def note_attempt(self, number: int, step: Step, now: float) -> None:
         earlier = self._delays.get((number, step))
         delay = min(2 * earlier[0], _RETRY_SECONDS_MAX) if earlier else self._first_delay
@@ -157,7 +162,8 @@ class Payer:
         # A simulation sees none of the batch's earlier payments, so their sum is counted here.
         available = min(report.allowance, report.token_balance)
         attempts = 0
-        for withdrawal, progress in unpaid:
+        # What has failed most often comes last, or many unpayable withdrawals would take up every batch.
+        for withdrawal, progress in sorted(unpaid, key=lambda pair: self._retries.delay(pair[0].number)):
             step = due_step(withdrawal, progress, report.terms, block.time, available)
             if step is None or not self._retries.allows(withdrawal.number, step, time.monotonic()):
                 continue

@@ -3,8 +3,11 @@
 A valid signature proves little, because a past committee may have kept its shares. So nothing that a proof claims is
 believed. The ledger is read linearizably after the request was seen, and must therefore have any real withdrawal.
 
-That read needs a quorum, and forgers who still have seats can withhold it. A request that the node's last state does
-not confirm during such a halt therefore freezes the vault too, before it can be paid.
+A waiting request is compared again in every pass. Stolen attestation keys could otherwise book it as paid, credit the
+surplus that this leaves to a thief, and still have it paid later.
+
+A linearizable read needs a quorum, and forgers who still have seats can withhold it. A request that the node's last
+state does not confirm during such a halt therefore freezes the vault too, before it can be paid.
 """
 
 import time
@@ -15,6 +18,7 @@ from ._contract import Contract, Request
 from ._ethereum import Block
 from ._health import Health
 from ._ledger import Withdrawal, ledger_of
+from ._standstill import Standstill
 
 
 def mismatch(request: Request, withdrawal: Withdrawal | None) -> str | None:
@@ -37,7 +41,7 @@ def payable(requests: list[Request], block: Block) -> list[Request]:
 
 class RequestCheck:
     """A flood of sound requests cannot starve it. A pass ends with the requests of one block, the oldest come first
-    because they can be paid first, and a page of 256 takes one read of the ledger, or none if it was judged before.
+    because they can be paid first, and a page of 256 takes one read of the ledger.
     """
 
     def __init__(self, contract: Contract, node: str, health: Health, freeze: Callable[[str], None]) -> None:
@@ -47,8 +51,7 @@ class RequestCheck:
         self._freeze: Callable[[str], None] = freeze
         # No request up to this number needs another look, whatever is reorganised.
         self._cursor: int = 0
-        # The requests that were found sound, each with the chain ID of the ledger that said so.
-        self._sound: set[tuple[str, Request]] = set()
+        self._standstill: Standstill = Standstill()
         # The oldest request that has been seen and not judged.
         self._unjudged: Request | None = None
         self._dispute_period: int = 0
@@ -67,12 +70,12 @@ class RequestCheck:
             self._unjudged = None
         finally:
             self._note_deadline()
-        self._advance_cursor(chain_id)
+        self._advance_cursor()
 
     def _judge_page(self, chain_id: str, after: int, block: Block) -> int:
         """Returns the `after` of the next page."""
         page, end = self._contract.unpaid_requests(after, block)
-        requests = [request for request in payable(page, block) if (chain_id, request) not in self._sound]
+        requests = payable(page, block)
         if not requests:
             return end
         self._unjudged = requests[0]
@@ -88,26 +91,30 @@ class RequestCheck:
         return end
 
     def _compare(self, chain_id: str, requests: list[Request], *, is_local: bool) -> tuple[dict[Request, str], int]:
-        """Notes the sound requests. Returns what is wrong with the others, and the ledger's time."""
+        """Returns what is wrong with each request that the ledger does not confirm, and the ledger's time."""
         with ledger_of(self._node, chain_id) as ledger:
             withdrawals, ledger_time = ledger.withdrawals(list({one.number for one in requests}), is_local=is_local)
         faults = {one: fault for one in requests if (fault := mismatch(one, withdrawals.get(one.number)))}
-        self._sound.update((chain_id, request) for request in requests if request not in faults)
         return faults, ledger_time
 
     def _judge_without_quorum(self, chain_id: str, requests: list[Request], after: int) -> bool:
         """Returns whether all are sound. An old state can confirm a request, because an authorisation is final."""
+        with ledger_of(self._node, chain_id) as ledger:
+            stood_for = self._standstill.seconds(ledger.position(), time.monotonic())
         faults, ledger_time = self._compare(chain_id, requests, is_local=True)
         if not faults:
             return True
         self._unjudged = next(iter(faults))
-        if overdue := [request for request in faults if self._is_overdue(request)]:
-            with ledger_of(self._node, chain_id) as ledger:
-                is_halt = ledger.has_company()
-            # A node that is cut off cannot tell a halt from its own fault, and the other watchers can judge.
-            if is_halt:
-                reason = "is unknown to the ledger, and the network has no quorum"
-                self._freeze_if_still_waiting(dict.fromkeys(overdue, reason), after, ledger_time)
+
+        def is_forged(request: Request) -> bool:
+            """The node may only be behind, unless its state is later than the request or the network has halted."""
+            patience = self._dispute_period / 4
+            is_later = ledger_time >= request.ready_at - self._dispute_period + patience
+            return is_later or (stood_for >= patience and self._is_overdue(request))
+
+        if forged := list(filter(is_forged, faults)):
+            reason = "is unknown to the ledger, and the network has no quorum"
+            self._freeze_if_still_waiting(dict.fromkeys(forged, reason), after, ledger_time)
         return False
 
     def _freeze_if_still_waiting(self, faults: dict[Request, str], after: int, ledger_time: int) -> None:
@@ -121,7 +128,7 @@ class RequestCheck:
                 self._freeze(f"the request for withdrawal {request.number} {fault}")
                 return
 
-    def _advance_cursor(self, chain_id: str) -> None:
+    def _advance_cursor(self) -> None:
         """This reads the finalized block. The latest one hides requests whose freeze or payment may yet be undone."""
         final = self._contract.ethereum.finalized()
         if final is None:
@@ -129,10 +136,9 @@ class RequestCheck:
         count = self._contract.request_count(final)
         while self._cursor < count:
             page, end = self._contract.unpaid_requests(self._cursor, final)
-            if any((chain_id, request) not in self._sound for request in payable(page, final)):
+            if payable(page, final):
                 break
             self._cursor = end
-        self._sound = {entry for entry in self._sound if final.time < entry[1].payable_until}
 
     def _note_deadline(self) -> None:
         problem = None
