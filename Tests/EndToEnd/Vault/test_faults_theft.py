@@ -91,14 +91,25 @@ class TheftTests(unittest.TestCase):
         self.assert_never_paid(forgery, "another payment period")
 
     def test_a_retired_committee_s_forgery_is_never_paid_while_the_network_has_no_quorum(self) -> None:
+        self.forge_without_a_quorum(is_after_last_block=True)
+
+    def test_a_forgery_from_before_the_last_block_is_never_paid_while_the_network_has_no_quorum(self) -> None:
+        self.forge_without_a_quorum(is_after_last_block=False)
+
+    def forge_without_a_quorum(self, is_after_last_block: bool) -> None:
         house, vault = self.net.house, self.net.vault
         real, real_proof = self.real_withdrawal(20, new_wallet())
         forged_proof = self.retired.prove(replace(real, number=888))
         stopped = house.validators[-2:]
         # The real request is the older one, so the watcher would name that if it doubted both.
         with self.watcher_that_freezes("withdrawal 888 is unknown to the ledger, and the network has no quorum"):
+            # Ethereum's clock is held, so the ledger gets ahead of it with each block.
+            for _ in range(3):
+                house.node.height_above(house.node.height())
             for member in stopped:
                 member.kill()
+            if is_after_last_block:
+                advance_clock(self.net.chain, int(time.time()) + 1)
             vault.request(real_proof)
             vault.request(forged_proof)
         for member in stopped:

@@ -191,7 +191,7 @@ class TraderTests(VaultCase):
         payouts = ("payouts", *self.ethereum_options(), f"--vault={self.vault.address}", "--from-number")
         self.chain.endpoint.alter = limit_range
         outcome = command(*payouts, number)
-        self.assertEqual(outcome.output, f"{number} {self.trader.account} 25.500000\n")
+        self.assertEqual(outcome.output, f"{number} {self.trader.account} 25.500000 {PAYEE}\n")
         self.assertIn("not finalized", outcome.errors)
         self.chain.finalize()
         self.assertEqual(command(*payouts, number + 1, "--json"), (0, '{"payouts": []}\n', ""))
