@@ -46,8 +46,9 @@ extension NetworkTests {
       }
       try #require(genesis.ranges(of: "@127.0.0.1:").count == genesis.count { $0 == "@" })
       #expect(try shell.run(commands("keys")[0]).matches(of: /encrypted +yes/).count == 4)
-      let chain = try shell.run(genesis)
-      try #require(chain.wholeMatch(of: /\w{64}\n/) != nil, "a protected genesis gets no warning: \(chain)")
+      let created = try shell.run(genesis)
+      let answer = created.wholeMatch(of: /these choices can never be changed:\n(?:\w+  .+\n){4}(\w{64}\n)/)
+      let chain = try #require(answer, "a protected genesis gets no warning: \(created)").1
       shell.setting += "CHAIN=\(chain)" + (try commands("home-socket")[0]) + "\n"
       for host in Self.hosts {
         for command in try commands("home-start") { try shell.run(command.replacing("alpha", with: host)) }
