@@ -59,7 +59,7 @@ struct CommandSuggestions {
     }
     // Without a noun, the word itself says what the command is about.
     if found.isEmpty, path.isEmpty { found = Self.shallowest(named) + Self.synonym(of: forms) }
-    guard found.isEmpty else { return Array(found.prefix(3)) }
+    guard found.isEmpty else { return Array(found.prefix(4)) }
 
     let siblings = commands.filter { $0.dropLast() == path[...] }.compactMap(\.last)
     // A word that means something is no slip: `key delete` is not `key delegate`.
