@@ -1,0 +1,131 @@
+// `GET /v1/accounts/{id}/risk`: all that a screen shows of one account. Amounts and prices are decimal strings in USD.
+
+public struct AccountRiskDocument: Codable, Sendable {
+  /// The Greeks of a whole position: those of one long contract, times the signed quantity.
+  public struct Greeks: Codable, Sendable {
+    /// In units of the underlying.
+    public var delta: String
+    /// The change of `delta` when the price rises by one USD.
+    public var gamma: String
+    public var vegaPerPoint: String
+    public var thetaPerDay: String
+  }
+
+  public struct Position: Codable, Sendable {
+    public var instrument: String
+    /// Negative if it is short.
+    public var quantity: String
+    public var averagePrice: String
+    /// Null, like `unrealised`, before the instrument's first price.
+    @Nullable public var markPrice: String?
+    @Nullable public var unrealised: String?
+    /// Null without a price, and after the expiry.
+    @Nullable public var greeks: Greeks?
+  }
+
+  /// The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index.
+  public struct Profit: Codable, Sendable {
+    public var realised: String
+    public var fees: String
+    public var liquidation: String
+    /// Realised and unrealised P&L and `liquidation`, less `fees`.
+    public var net: String
+    /// The time from which the totals count, or null if that is the genesis.
+    @Nullable public var since: String?
+  }
+
+  public enum LevelName: String, Codable, Sendable, CaseIterable { case initial, maintenance, stop }
+
+  public struct Level: Codable, Sendable {
+    public var level: LevelName
+    public var amount: String
+    /// Equity less `amount`. It is negative if the account is below the level.
+    public var buffer: String
+  }
+
+  /// A price of the index, and its distance from the present one as a fraction: "-0.06" is a fall of 6 %.
+  public struct Move: Codable, Sendable {
+    public var price: String
+    public var change: String
+  }
+
+  /// The nearest moves that take equity below a level. A side is null if no move from -99 % to +900 % does so. Both are
+  /// null if equity is below the level already.
+  public struct Limit: Codable, Sendable {
+    public var level: LevelName
+    @Nullable public var fall: Move?
+    @Nullable public var rise: Move?
+  }
+
+  /// The outcome that sets the initial margin, with the worst of the open orders filled.
+  public struct Scenario: Codable, Sendable {
+    /// move, tail, skew, termStructure, dayPasses, basis, smileShapes, between or premiums
+    public var kind: String
+    /// A clause in lower case, such as "BTC rises by 18% and volatility rises".
+    public var description: String
+    /// The loss as it counts in the margin.
+    public var loss: String
+  }
+
+  /// The account's cash and marked positions at one price of the index.
+  public struct Point: Codable, Sendable {
+    public var price: String
+    public var value: String
+  }
+
+  /// What a move of this underlying alone would do. It takes long to compute, so it can be some seconds old.
+  public struct Outlook: Codable, Sendable {
+    /// Null if no scenario loses, and for a fully collateralised account.
+    @Nullable public var scenario: Scenario?
+    /// In the order of `levels`.
+    public var limits: [Limit]
+    /// Ascending by price, like `atExpiry`.
+    public var today: [Point]
+    /// The first expiry of the positions, such as 27MAR26. It is null, and `atExpiry` empty, if there are only orders.
+    @Nullable public var expiry: String?
+    public var atExpiry: [Point]
+    /// The state that it was computed from.
+    public var height: UInt64
+    /// True if the account or the prices have changed since, and the node is still computing the next outlook.
+    public var isOutdated: Bool
+  }
+
+  /// An underlying in which the account has positions or orders.
+  public struct Underlying: Codable, Sendable {
+    public var symbol: String
+    /// Null before its first price.
+    @Nullable public var index: String?
+    /// Whether a price that values the positions is missing, in doubt or more than 3 s old.
+    public var isPriceStale: Bool
+    /// The sums over its positions, or null if it has none with a price.
+    @Nullable public var greeks: AccountGreeksDocument.Total?
+    /// Null without an index, and while the node computes the first outlook.
+    @Nullable public var outlook: Outlook?
+  }
+
+  /// A market maker has thousands of orders, so only this many of each kind are listed.
+  public static let ordersMax: Int = 200
+
+  public var account: String
+  public var cash: String
+  /// Cash and all positions at their marks. It differs from `margin.equity` only if the account is fully collateralised.
+  public var value: String
+  public var margin: MarginDocument
+  /// From the highest down. Before protocol version 4 there is no stop level.
+  public var levels: [Level]
+  /// The sum over the positions that have a mark.
+  public var unrealised: String
+  /// Null while the node's history index is off or behind.
+  @Nullable public var profit: Profit?
+  public var underlyings: [Underlying]
+  public var positions: [Position]
+  /// The oldest `ordersMax` of `orderCount`, without `totalFilled`.
+  public var orders: [OrderDocument]
+  public var orderCount: Int
+  /// The oldest `ordersMax` of `triggerCount` stops and take-profits.
+  public var triggers: [TriggerDocument]
+  public var triggerCount: Int
+  public var height: UInt64
+  public var stateRoot: String
+  public var consistency: String
+}
