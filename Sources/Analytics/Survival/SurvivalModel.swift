@@ -117,8 +117,8 @@ private struct SurvivalModel {
       for (risk, moves) in zip(risks, moves) {
         let years: Double = max(1, horizon(of: risk, above: level, waiting: bucket)) * yearsPerNanosecond
         let deviation: Double = volatilityFactor * risk.market.volatility * years.squareRoot()
-        touches += 2 * StudentTail.probability(above: (moves.up ?? BufferCurve.limitUp) / deviation)
-        touches += 2 * StudentTail.probability(above: (moves.down.map { -$0 } ?? BufferCurve.limitDown) / deviation)
+        touches += 2 * StudentTail.probability(above: (moves.up ?? MoveSearches.limitUp) / deviation)
+        touches += 2 * StudentTail.probability(above: (moves.down.map { -$0 } ?? MoveSearches.limitDown) / deviation)
       }
       sum += min(1, touches) * Double(bucket.count)
     }

@@ -242,6 +242,8 @@ public struct BlockExecutor: Sendable {
     clearing.account(id, withLimits: withLimits)
   }
 
+  public mutating func valuation(of id: AccountID) -> AccountValuation? { AccountValuation(of: id, in: &clearing) }
+
   public mutating func accountSummary(_ number: Int) -> AccountSummary? {
     AccountSummary(number: number, in: &clearing)
   }

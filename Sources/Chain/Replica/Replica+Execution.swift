@@ -36,6 +36,9 @@ extension Replica {
     executor.account(id, withLimits: withLimits)
   }
 
+  /// Likewise, with all that its P&L and Greeks need.
+  public mutating func valuation(of id: AccountID) -> AccountValuation? { executor.valuation(of: id) }
+
   /// Likewise, by the account's number.
   public mutating func accountSummary(_ number: Int) -> AccountSummary? { executor.accountSummary(number) }
 

@@ -9,6 +9,13 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var gamma: String
     public var vegaPerPoint: String
     public var thetaPerDay: String
+
+    public init(delta: String, gamma: String, vegaPerPoint: String, thetaPerDay: String) {
+      self.delta = delta
+      self.gamma = gamma
+      self.vegaPerPoint = vegaPerPoint
+      self.thetaPerDay = thetaPerDay
+    }
   }
 
   public struct Position: Codable, Sendable {
@@ -21,6 +28,18 @@ public struct AccountRiskDocument: Codable, Sendable {
     @Nullable public var unrealised: String?
     /// Null without a price, and after the expiry.
     @Nullable public var greeks: Greeks?
+
+    public init(
+      instrument: String, quantity: String, averagePrice: String, markPrice: String?, unrealised: String?,
+      greeks: Greeks?
+    ) {
+      self.instrument = instrument
+      self.quantity = quantity
+      self.averagePrice = averagePrice
+      self.markPrice = markPrice
+      self.unrealised = unrealised
+      self.greeks = greeks
+    }
   }
 
   /// The totals of `/v1/accounts/{id}/pnl`, which come from the node's history index.
@@ -32,6 +51,14 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var net: String
     /// The time from which the totals count, or null if that is the genesis.
     @Nullable public var since: String?
+
+    public init(realised: String, fees: String, liquidation: String, net: String, since: String?) {
+      self.realised = realised
+      self.fees = fees
+      self.liquidation = liquidation
+      self.net = net
+      self.since = since
+    }
   }
 
   public enum LevelName: String, Codable, Sendable, CaseIterable { case initial, maintenance, stop }
@@ -41,12 +68,23 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var amount: String
     /// Equity less `amount`. It is negative if the account is below the level.
     public var buffer: String
+
+    public init(level: LevelName, amount: String, buffer: String) {
+      self.level = level
+      self.amount = amount
+      self.buffer = buffer
+    }
   }
 
   /// A price of the index, and its distance from the present one as a fraction: "-0.06" is a fall of 6 %.
   public struct Move: Codable, Sendable {
     public var price: String
     public var change: String
+
+    public init(price: String, change: String) {
+      self.price = price
+      self.change = change
+    }
   }
 
   /// The nearest moves that take equity below a level. A side is null if no move from -99 % to +900 % does so. Both are
@@ -55,6 +93,12 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var level: LevelName
     @Nullable public var fall: Move?
     @Nullable public var rise: Move?
+
+    public init(level: LevelName, fall: Move?, rise: Move?) {
+      self.level = level
+      self.fall = fall
+      self.rise = rise
+    }
   }
 
   /// The outcome that sets the initial margin, with the worst of the open orders filled.
@@ -65,12 +109,23 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var description: String
     /// The loss as it counts in the margin.
     public var loss: String
+
+    public init(kind: String, description: String, loss: String) {
+      self.kind = kind
+      self.description = description
+      self.loss = loss
+    }
   }
 
   /// The account's cash and marked positions at one price of the index.
   public struct Point: Codable, Sendable {
     public var price: String
     public var value: String
+
+    public init(price: String, value: String) {
+      self.price = price
+      self.value = value
+    }
   }
 
   /// What a move of this underlying alone would do. It takes long to compute, so it can be some seconds old.
@@ -88,6 +143,19 @@ public struct AccountRiskDocument: Codable, Sendable {
     public var height: UInt64
     /// True if the account or the prices have changed since, and the node is still computing the next outlook.
     public var isOutdated: Bool
+
+    public init(
+      scenario: Scenario?, limits: [Limit], today: [Point], expiry: String?, atExpiry: [Point], height: UInt64,
+      isOutdated: Bool
+    ) {
+      self.scenario = scenario
+      self.limits = limits
+      self.today = today
+      self.expiry = expiry
+      self.atExpiry = atExpiry
+      self.height = height
+      self.isOutdated = isOutdated
+    }
   }
 
   /// An underlying in which the account has positions or orders.
@@ -101,6 +169,16 @@ public struct AccountRiskDocument: Codable, Sendable {
     @Nullable public var greeks: AccountGreeksDocument.Total?
     /// Null without an index, and while the node computes the first outlook.
     @Nullable public var outlook: Outlook?
+
+    public init(
+      symbol: String, index: String?, isPriceStale: Bool, greeks: AccountGreeksDocument.Total?, outlook: Outlook?
+    ) {
+      self.symbol = symbol
+      self.index = index
+      self.isPriceStale = isPriceStale
+      self.greeks = greeks
+      self.outlook = outlook
+    }
   }
 
   /// A market maker has thousands of orders, so only this many of each kind are listed.
@@ -128,4 +206,27 @@ public struct AccountRiskDocument: Codable, Sendable {
   public var height: UInt64
   public var stateRoot: String
   public var consistency: String
+
+  public init(
+    account: String, cash: String, value: String, margin: MarginDocument, levels: [Level], unrealised: String,
+    profit: Profit?, underlyings: [Underlying], positions: [Position], orders: [OrderDocument], orderCount: Int,
+    triggers: [TriggerDocument], triggerCount: Int, height: UInt64, stateRoot: String, consistency: String
+  ) {
+    self.account = account
+    self.cash = cash
+    self.value = value
+    self.margin = margin
+    self.levels = levels
+    self.unrealised = unrealised
+    self.profit = profit
+    self.underlyings = underlyings
+    self.positions = positions
+    self.orders = orders
+    self.orderCount = orderCount
+    self.triggers = triggers
+    self.triggerCount = triggerCount
+    self.height = height
+    self.stateRoot = stateRoot
+    self.consistency = consistency
+  }
 }

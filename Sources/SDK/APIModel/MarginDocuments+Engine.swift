@@ -5,7 +5,7 @@ import Pricing
 public import Primitives
 
 extension MarginDocument {
-  init(_ account: AccountView, underlyings: [UnderlyingTerms]) {
+  public init(_ account: AccountView, underlyings: [UnderlyingTerms]) {
     let view = account.margin
     self.init(
       mode: view.mode.rawValue, equity: money(view.equity), initial: money(view.initial),

@@ -45,15 +45,35 @@ extension ClearingHouse {
 
   /// Nil if there is no such account.
   public func greeks(of account: AccountID) -> AccountGreeks? {
-    guard let number = market.portfolios.find(account) else { return nil }
-    var positions: [AccountGreeks.Position] = []
-    for holding in market.portfolios.positions(of: number) {
-      guard let greeks = greeks(market.marks[holding.instrument].id) else { continue }
-      positions.append(.init(quantity: holding.quantity, greeks: greeks))
+    market.portfolios.find(account).map { GreeksInputs(of: $0, in: self).greeks }
+  }
+}
+
+/// An account's positions and their markets. Copying those out is quick, and the Greeks can then be computed on any thread.
+struct GreeksInputs: Sendable {
+  private var positions: [(id: InstrumentID, quantity: Quantity)] = []
+  private var markets: [FeedKey: ExpiryMarket] = [:]
+  private let indexes: [Price]
+
+  init(of account: AccountIndex, in house: borrowing ClearingHouse) {
+    indexes = house.market.marks.rates.map(\.price)
+    for holding in house.market.portfolios.positions(of: account) {
+      let id = house.market.marks[holding.instrument].id
+      guard house.trading.tables.instruments[id]?.state.hasExpired == false else { continue }
+      positions.append((id, holding.quantity))
+      let key = FeedKey(id.underlying, id.expiry)
+      if markets[key] == nil { markets[key] = house.market.expiryMarket(key) }
     }
-    positions.sort { $0.greeks.instrument < $1.greeks.instrument }
-    let underlyings = Set(positions.map(\.greeks.instrument.underlying)).sorted()
-    return AccountGreeks(positions: positions, totals: underlyings.map { total(of: $0, positions) })
+  }
+
+  var greeks: AccountGreeks {
+    let priced = positions.sorted { $0.id < $1.id }.compactMap { id, quantity in
+      markets[FeedKey(id.underlying, id.expiry)]?.greeks(id).map {
+        AccountGreeks.Position(quantity: quantity, greeks: $0)
+      }
+    }
+    let underlyings = Set(priced.map(\.greeks.instrument.underlying)).sorted()
+    return AccountGreeks(positions: priced, totals: underlyings.map { total(of: $0, priced) })
   }
 
   private func total(of underlying: UnderlyingID, _ positions: [AccountGreeks.Position]) -> PortfolioGreeks {
@@ -63,7 +83,7 @@ extension ClearingHouse {
       return Int64(clamping: lots / Int128(Limits.lotsPerContract))
     }
     let delta = sum(\.delta)
-    let index = market.marks.rates[Int(underlying)].price
+    let index = indexes[Int(underlying)]
     return PortfolioGreeks(
       underlying: underlying, delta: delta, gamma: sum(\.gamma), vegaPerPoint: sum(\.vegaPerPoint),
       thetaPerDay: sum(\.thetaPerDay),

@@ -30,6 +30,17 @@ public struct Portfolio: Sendable {
     public let maintenance: Amount
   }
 
+  /// The whole account's equity and its three levels of margin, as a query would show them.
+  public struct Levels: Hashable, Sendable {
+    /// Cash and all positions at their marks. The `equity` of a fully collateralised account counts only its cash.
+    public let value: Amount
+    public let equity: Amount
+    public let initial: Amount
+    public let maintenance: Amount
+    /// Nil before version 4.
+    public let stop: Amount?
+  }
+
   /// The volatility shocks of the margin scenarios (rule 21).
   public enum VolatilityShift: CaseIterable, Sendable {
     case up, down
@@ -37,7 +48,9 @@ public struct Portfolio: Sendable {
 
   public let equity: Amount
   public let maintenance: Amount
-  /// Ascending by underlying. Empty if no price can change the account's equity or maintenance margin.
+  /// All in which the account has positions or orders, ascending.
+  public let underlyings: [Exposure]
+  /// The same, but empty if no price can change the account's equity or maintenance margin.
   public let exposures: [Exposure]
 
   /// The scratch engine of an `AccountExcerpt`, and the account's index in it.
@@ -65,6 +78,7 @@ public struct Portfolio: Sendable {
     maintenance = requirement.maintenance
     // The equity of a fully collateralised account is its cash (W2), unless it has lost a hedge (W4).
     let isRiskless = house.market.portfolios.isCollateralised(account) && maintenance == 0
+    underlyings = exposures
     self.exposures = isRiskless ? [] : exposures
     feeds = []
     for key in house.market.oracle.tables.feeds.sortedKeys() {
@@ -74,9 +88,37 @@ public struct Portfolio: Sendable {
     self.account = account
   }
 
-  /// The standing after the index and all forwards have moved by `spot`, which is in parts per million and limited to
-  /// `WhatIf.spotRange`. The smile moves with the forward, as in a what-if query.
+  /// At the prices of the last move, or at the present ones before any.
+  public var greeks: AccountGreeks { GreeksInputs(of: account, in: house).greeks }
+
+  /// The scenario that sets the initial margin in one underlying, at its present prices. It is nil if none loses, and if
+  /// the account has full collateral, because its margin then comes from no scenario.
+  public mutating func scenario(of exposure: Exposure) -> MarginScenario? {
+    guard !exposures.isEmpty else { return nil }
+    move(exposure, by: 0)
+    return house.market.portfolios.marginScenario(account, in: Int(exposure.underlying), range: exposure.priceRange)
+  }
+
+  /// The standing after a move of one underlying by `spot`, which is in parts per million.
   public mutating func standing(of exposure: Exposure, spot: Int64) -> Standing {
+    move(exposure, by: spot)
+    let charge = house.market.portfolios.margin(account, in: Int(exposure.underlying))
+    let maintenance = maintenanceMargin(in: exposure.underlying, ofScenarios: charge.maintenance)
+    return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: maintenance))
+  }
+
+  /// The levels after such a move. The other underlyings stay wherever this copy has last moved them.
+  public mutating func levels(of exposure: Exposure, spot: Int64) -> Levels {
+    move(exposure, by: spot)
+    let statement = house.market.portfolios.statement(account)
+    return Levels(
+      value: house.market.portfolios.equity(account), equity: statement.equity, initial: statement.initial,
+      maintenance: statement.maintenance, stop: statement.stop)
+  }
+
+  /// Moves the index and all forwards away from their present prices, at most to the ends of `WhatIf.spotRange`. The smile
+  /// moves with the forward, as in a what-if query.
+  private mutating func move(_ exposure: Exposure, by spot: Int64) {
     let spotPpm = min(max(spot, WhatIf.spotRange.lowerBound), WhatIf.spotRange.upperBound)
     for (key, record) in feeds where key.underlying == exposure.underlying {
       var moved = record
@@ -84,9 +126,6 @@ public struct Portfolio: Sendable {
       house.market.oracle.supposeRound(moved, of: key)
     }
     house.market.refreshMarks()
-    let charge = house.market.portfolios.margin(account, in: Int(exposure.underlying))
-    let maintenance = maintenanceMargin(in: exposure.underlying, ofScenarios: charge.maintenance)
-    return Standing(value: Int64(clamping: charge.value), maintenance: Int64(clamping: maintenance))
   }
 
   /// The maintenance margin that a review would ask for, which can differ from that of the scenarios alone (COVER-1).
@@ -163,7 +202,7 @@ extension ClearingHouse {
 }
 
 extension Portfolio.Exposure {
-  fileprivate static func all(of account: AccountIndex, in market: MarketState) -> [Self] {
+  static func all(of account: AccountIndex, in market: MarketState) -> [Self] {
     // An underlying with orders only has an empty list, and one without holdings has none.
     var positions: [[InstrumentID]?] = Array(repeating: nil, count: market.terms.underlyings.count)
     for holding in market.portfolios.holdings(of: account) {

@@ -61,6 +61,12 @@ struct CellSums: Equatable, Sendable {
   /// The risk between expiries.
   var term: TermRisk = TermRisk()
 
+  /// The value of the options and the premiums of the orders. It is nil unless the cell can hold only long options,
+  /// whichever of its orders fill.
+  @inline(__always) var premiumsAtRisk: Int128? {
+    charges.short | charges.futures == 0 ? Int128(optionValue) + Int128(orderPremium) : nil
+  }
+
   /// Adds signed lots to the positions, but not to the charges. `paid` is their entry value.
   @inline(__always)
   mutating func hold(_ lots: Quantity, paid: Amount, _ lot: LotRisk) {

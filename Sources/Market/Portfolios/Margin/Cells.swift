@@ -178,6 +178,12 @@ struct RiskCells: Sendable {
     return (0..<Marks.scenarios).min { positionRisk[start + $0] < positionRisk[start + $1] } ?? 0
   }
 
+  /// What the positions and the losing orders lose in one scenario.
+  func lossWithOrders(of cell: Int, in slot: Int) -> Amount {
+    let place = cell * Marks.scenarios + slot
+    return 0 &- positionRisk[place] &- orderRisk[place]
+  }
+
   /// The worst loss between the scenarios (MARGIN-1 to MARGIN-3).
   ///
   /// The candidates are the price intervals, and after them the moves of single expiries. Each has a cheap upper bound:

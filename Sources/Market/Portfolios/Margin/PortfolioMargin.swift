@@ -172,6 +172,15 @@ struct PortfolioMargin: Sendable {
   /// The first scenario in which the positions of a built cell lose most.
   func worstSlot(of entry: Int) -> Int { cells.worstSlot(of: Int(entries[entry].cell)) }
 
+  /// The scenario that sets the initial margin of a built cell. See `RiskCells.worstScenario`.
+  mutating func worstScenario(
+    of entry: Int, setting margin: CellMargin, range: Int64, shapes: SmileShapeScope, lines: [MarginLine],
+    _ marks: inout Marks
+  ) -> MarginScenario? {
+    let cell = Int(entries[entry].cell)
+    return cells.worstScenario(of: cell, setting: margin, range: range, shapes: shapes, lines: lines, &marks)
+  }
+
   // MARK: Margin
 
   /// The margin of a built cell, as it is or as it would be after a change.

@@ -38,9 +38,7 @@ public struct CellMargin {
   /// A buyer of options cannot lose more than they are worth. So if the cell can hold only long options, whichever of
   /// its orders fill, it needs no more than their value and the premiums of its orders (MARGIN-4).
   mutating func limitToPremiums(of sums: CellSums) {
-    let hasOnlyLongOptions = sums.charges.short | sums.charges.futures == 0
-    guard hasOnlyLongOptions, !Mutant.has(.longOptionsUncapped) else { return }
-    let lossMax = Int128(sums.optionValue) + Int128(sums.orderPremium)
+    guard let lossMax = sums.premiumsAtRisk, !Mutant.has(.longOptionsUncapped) else { return }
     risk = min(risk, lossMax)
     raise = min(raise, lossMax - risk)
     outageAddOn = min(outageAddOn, lossMax - risk - raise)

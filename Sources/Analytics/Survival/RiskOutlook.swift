@@ -1,0 +1,107 @@
+// What a move of one underlying's price would do to an account, if volatilities and all other prices stayed as they are.
+//
+// Example. An account with an equity of 20,000 is long one future at 100,000. Its outlook says that a fall of 18 % sets its
+// margin, and that it lacks its initial margin below about 98,830, its maintenance margin below 94,030, and its stop level
+// below 84,190. The margins fall with the price, so those are a little lower than the present buffers suggest.
+//
+// Every figure for today comes from the margin engine, which revalues a copy of the account at each price.
+
+public import Clearing
+import Glibc
+import Pricing
+public import Primitives
+
+public struct RiskOutlook: Sendable {
+  /// The levels of margin, from the highest down.
+  public enum Level: String, CaseIterable, Sendable { case initial, maintenance, stop }
+
+  /// The nearest prices of the index at which equity falls below a level. A side is nil if no move within
+  /// `WhatIf.spotRange` gets there. Both are nil if equity is below the level already.
+  public struct Limit: Hashable, Sendable {
+    public let level: Level
+    public let fall: Price?
+    public let rise: Price?
+  }
+
+  /// The account's cash and marked positions at one price of the index.
+  public struct Point: Hashable, Sendable {
+    public let price: Price
+    public let value: Amount
+  }
+
+  /// The curves have this many equal steps on either side of the index.
+  private static let stepsEachWay: Int64 = 12
+  /// They reach this far, in 1e-6, or to the end of the price range if that is further.
+  private static let reachMin: Int64 = 300_000
+
+  public let underlying: UnderlyingID
+  public let index: Price
+  /// Nil if no scenario loses, and for a fully collateralised account.
+  public let scenario: MarginScenario?
+  /// A level that the protocol version in force does not have is left out.
+  public let limits: [Limit]
+  /// Ascending by price.
+  public let today: [Point]
+  /// The first expiry of the positions, or nil if there are only orders.
+  public let expiry: Timestamp?
+  /// The value at that expiry. Later contracts keep their present volatilities and their present premium over the first
+  /// forward. The points include the strikes at which the line bends.
+  public let atExpiry: [Point]
+
+  /// One for each underlying in which the account has positions or orders, and which has an index price. Each takes up to
+  /// some 300 revaluations of the positions in it.
+  public static func all(of portfolio: Portfolio) -> [RiskOutlook] {
+    let positions = portfolio.greeks.positions
+    return portfolio.underlyings.filter { $0.index > 0 }.map { exposure in
+      RiskOutlook(portfolio, exposure, positions.filter { $0.greeks.instrument.underlying == exposure.underlying })
+    }
+  }
+
+  private init(_ portfolio: Portfolio, _ exposure: Portfolio.Exposure, _ positions: [AccountGreeks.Position]) {
+    var moved = portfolio
+    underlying = exposure.underlying
+    index = exposure.index
+    scenario = moved.scenario(of: exposure)
+
+    var known: [Int64: Portfolio.Levels] = [:]
+    func levels(afterSpot spot: Int64) -> Portfolio.Levels {
+      let levels = known[spot] ?? moved.levels(of: exposure, spot: spot)
+      known[spot] = levels
+      return levels
+    }
+    let searches = MoveSearches(portfolio, exposure)
+    limits = Level.allCases.compactMap { level in
+      guard let buffer = levels(afterSpot: 0).buffer(above: level) else { return nil }
+      guard buffer >= 0 else { return Limit(level: level, fall: nil, rise: nil) }
+      let moves = searches.nearest { levels(afterSpot: MoveSearches.spot(of: $0)).buffer(above: level) ?? 0 }
+      func price(after move: Double) -> Price { Self.price(exposure.index, afterSpot: MoveSearches.spot(of: move)) }
+      return Limit(level: level, fall: moves.down.map(price), rise: moves.up.map(price))
+    }
+
+    let reach = min(-WhatIf.spotRange.lowerBound, max(Self.reachMin, exposure.priceRange))
+    today = (-Self.stepsEachWay...Self.stepsEachWay).map { step in
+      let spot = reach * step / Self.stepsEachWay
+      return Point(price: Self.price(exposure.index, afterSpot: spot), value: levels(afterSpot: spot).value)
+    }
+
+    let payoff = ExpiryPayoff(positions, valueNow: levels(afterSpot: 0).value)
+    expiry = payoff?.expiry
+    atExpiry = payoff?.points(atAndBetween: today.map(\.price)) ?? []
+  }
+
+  private static func price(_ index: Price, afterSpot spot: Int64) -> Price {
+    Price(clamping: Int128(index) * Int128(1_000_000 + spot) / 1_000_000)
+  }
+}
+
+extension Portfolio.Levels {
+  fileprivate func buffer(above level: RiskOutlook.Level) -> Double? {
+    let amount: Amount? =
+      switch level {
+      case .initial: initial
+      case .maintenance: maintenance
+      case .stop: stop
+      }
+    return amount.map { Double(equity) - Double($0) }
+  }
+}
