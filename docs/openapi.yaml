@@ -26,9 +26,10 @@ paths:
   /:
     get:
       operationId: getDashboard
-      x-listeners: [readOnly]
+      x-listeners: [readOnly, trading]
       tags: [operation]
       summary: "The dashboard"
+      description: "At trading.listen there is no dashboard. There this path leads to the account page, and exists only with that page."
       responses:
         "200":
           description: "An HTML page."
@@ -36,8 +37,53 @@ paths:
             "text/html; charset=utf-8":
               schema:
                 type: string
+        "302":
+          description: "The Location header names the account page."
         "404":
           $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /account:
+    get:
+      operationId: getAccountPage
+      x-listeners: [readOnly, trading]
+      tags: [reads]
+      summary: "A page with an account's positions, P&L and margin, and an option chain"
+      description: "It exists only if api.account_page is on. It shows the node's own final state, and its script fetches it again every second."
+      parameters:
+        - name: address
+          in: query
+          description: "An account's address or ID. Without it, the page asks for one."
+          schema:
+            type: string
+        - name: chain
+          in: query
+          description: "The expiry whose chain is shown, such as BTC-27MAR26. The default is the first in which the account has a position."
+          schema:
+            type: string
+      responses:
+        "200":
+          description: "An HTML page."
+          content:
+            "text/html; charset=utf-8":
+              schema:
+                type: string
+        "400":
+          description: "The page, which says what is wrong with the address."
+          content:
+            "text/html; charset=utf-8":
+              schema:
+                type: string
+        "404":
+          description: "The page, which says that there is no such account."
+          content:
+            "text/html; charset=utf-8":
+              schema:
+                type: string
         "429":
           $ref: "#/components/responses/SlowDown"
         "500":
@@ -321,6 +367,35 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AccountGreeks"
+        "400":
+          $ref: "#/components/responses/Malformed"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        "429":
+          $ref: "#/components/responses/SlowDown"
+        "500":
+          $ref: "#/components/responses/Internal"
+        "503":
+          $ref: "#/components/responses/Unavailable"
+  /v1/accounts/{id}/risk:
+    get:
+      operationId: getAccountRisk
+      x-listeners: [socket, readOnly, trading]
+      tags: [reads]
+      summary: "An account's positions, P&L, Greeks, orders and margin levels, and what a move of each price would do"
+      description: "It reads only final state. See docs/spec/market/account-risk.md."
+      parameters:
+        - $ref: "#/components/parameters/AccountId"
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/ReadTimeout"
+        - $ref: "#/components/parameters/AtLeast"
+      responses:
+        "200":
+          description: "All figures are from one height, except each underlying's outlook."
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccountRisk"
         "400":
           $ref: "#/components/responses/Malformed"
         "404":
@@ -5794,6 +5869,227 @@ components:
         consistency:
           type: string
           description: "linearizable or local"
+    AccountRisk:
+      type: object
+      required: [account, cash, value, margin, levels, unrealised, profit, underlyings, positions, orders, orderCount, triggers, triggerCount, height, stateRoot, consistency]
+      properties:
+        account:
+          $ref: "#/components/schemas/Hash"
+        cash:
+          $ref: "#/components/schemas/Decimal"
+        value:
+          description: "Cash and all positions at their marks. It differs from margin.equity only for a fully collateralised account."
+          $ref: "#/components/schemas/Decimal"
+        margin:
+          $ref: "#/components/schemas/Margin"
+        levels:
+          description: "From the highest down. Before protocol version 4 there is no stop level."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskLevel"
+        unrealised:
+          description: "The sum over the positions that have a mark."
+          $ref: "#/components/schemas/Decimal"
+        profit:
+          description: "Null while the history index is off or behind, and for a pool."
+          oneOf:
+            - $ref: "#/components/schemas/RiskProfit"
+            - type: "null"
+        underlyings:
+          description: "Those in which the account has positions or orders."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskUnderlying"
+        positions:
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskPosition"
+        orders:
+          description: "The oldest 200, without totalFilled."
+          type: array
+          items:
+            $ref: "#/components/schemas/Order"
+        orderCount:
+          type: integer
+        triggers:
+          description: "The oldest 200 stops and take-profits."
+          type: array
+          items:
+            $ref: "#/components/schemas/Trigger"
+        triggerCount:
+          type: integer
+        height:
+          type: integer
+        stateRoot:
+          $ref: "#/components/schemas/Hash"
+        consistency:
+          type: string
+    RiskLevel:
+      type: object
+      required: [level, amount, buffer]
+      properties:
+        level:
+          type: string
+          enum: [initial, maintenance, stop]
+        amount:
+          $ref: "#/components/schemas/Decimal"
+        buffer:
+          description: "Equity less the amount. Negative if the account is below the level."
+          $ref: "#/components/schemas/Decimal"
+    RiskProfit:
+      type: object
+      required: [realised, fees, liquidation, net, since]
+      properties:
+        realised:
+          $ref: "#/components/schemas/Decimal"
+        fees:
+          $ref: "#/components/schemas/Decimal"
+        liquidation:
+          $ref: "#/components/schemas/Decimal"
+        net:
+          description: "Realised and unrealised P&L and liquidation, less fees."
+          $ref: "#/components/schemas/Decimal"
+        since:
+          description: "The time from which the totals count, or null if that is the genesis."
+          type: [string, "null"]
+    RiskPosition:
+      type: object
+      required: [instrument, quantity, averagePrice, markPrice, unrealised, greeks]
+      properties:
+        instrument:
+          type: string
+        quantity:
+          $ref: "#/components/schemas/Decimal"
+        averagePrice:
+          $ref: "#/components/schemas/Decimal"
+        markPrice:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        unrealised:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        greeks:
+          description: "Null without a price, and after the expiry."
+          oneOf:
+            - $ref: "#/components/schemas/PositionGreeks"
+            - type: "null"
+    PositionGreeks:
+      type: object
+      description: "Those of one long contract, times the signed quantity."
+      required: [delta, gamma, vegaPerPoint, thetaPerDay]
+      properties:
+        delta:
+          $ref: "#/components/schemas/Decimal"
+        gamma:
+          $ref: "#/components/schemas/Decimal"
+        vegaPerPoint:
+          $ref: "#/components/schemas/Decimal"
+        thetaPerDay:
+          $ref: "#/components/schemas/Decimal"
+    RiskUnderlying:
+      type: object
+      required: [symbol, index, isPriceStale, greeks, outlook]
+      properties:
+        symbol:
+          type: string
+        index:
+          oneOf:
+            - $ref: "#/components/schemas/Decimal"
+            - type: "null"
+        isPriceStale:
+          description: "Whether a price that values the positions is missing, in doubt or more than 3 s old."
+          type: boolean
+        greeks:
+          oneOf:
+            - $ref: "#/components/schemas/GreeksTotal"
+            - type: "null"
+        outlook:
+          description: "Null without an index, and while the node computes the first one."
+          oneOf:
+            - $ref: "#/components/schemas/RiskOutlook"
+            - type: "null"
+    RiskOutlook:
+      type: object
+      description: "What a move of this underlying alone would do."
+      required: [scenario, limits, today, expiry, atExpiry, height, isOutdated]
+      properties:
+        scenario:
+          description: "Null if no scenario loses, and for a fully collateralised account."
+          oneOf:
+            - $ref: "#/components/schemas/RiskScenario"
+            - type: "null"
+        limits:
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskLimit"
+        today:
+          description: "The account's value against the index, ascending by price."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskPoint"
+        expiry:
+          description: "The first expiry of the positions, such as 27MAR26. Null if there are only orders."
+          type: [string, "null"]
+        atExpiry:
+          description: "The value at that expiry, against its settlement price."
+          type: array
+          items:
+            $ref: "#/components/schemas/RiskPoint"
+        height:
+          description: "The state that it was computed from."
+          type: integer
+        isOutdated:
+          description: "Whether the account or the prices have changed since, and the next outlook is not ready."
+          type: boolean
+    RiskScenario:
+      type: object
+      description: "The outcome that sets the initial margin, with the worst of the open orders filled."
+      required: [kind, description, loss]
+      properties:
+        kind:
+          type: string
+          enum: [move, tail, skew, termStructure, dayPasses, basis, smileShapes, between, premiums]
+        description:
+          description: "A clause in English, which may change between releases."
+          type: string
+        loss:
+          description: "As it counts in the margin."
+          $ref: "#/components/schemas/Decimal"
+    RiskLimit:
+      type: object
+      description: "The nearest moves that take equity below a level. A side is null if no move from -99 % to +900 % does so. Both are null if equity is below the level already."
+      required: [level, fall, rise]
+      properties:
+        level:
+          type: string
+          enum: [initial, maintenance, stop]
+        fall:
+          oneOf:
+            - $ref: "#/components/schemas/RiskMove"
+            - type: "null"
+        rise:
+          oneOf:
+            - $ref: "#/components/schemas/RiskMove"
+            - type: "null"
+    RiskMove:
+      type: object
+      required: [price, change]
+      properties:
+        price:
+          $ref: "#/components/schemas/Decimal"
+        change:
+          description: "The distance from the present index, as a fraction of it."
+          $ref: "#/components/schemas/Decimal"
+    RiskPoint:
+      type: object
+      required: [price, value]
+      properties:
+        price:
+          $ref: "#/components/schemas/Decimal"
+        value:
+          $ref: "#/components/schemas/Decimal"
     Survival:
       type: object
       required: [account, reactionMilliseconds, hedge, liquidation, reason, markets, latency, height, stateRoot, consistency]

@@ -263,7 +263,10 @@ public struct Devnet: Sendable {
     if let gateway { configuration.network.gateways = [gateway.hex] }
     configuration.api.socket = layout.socket(node)
     configuration.api.listen = listener ?? ""
-    if let trading { (configuration.trading.listen, configuration.trading.trustedProxies) = (trading, ["127.0.0.1"]) }
+    if let trading {
+      (configuration.trading.listen, configuration.trading.trustedProxies) = (trading, ["127.0.0.1"])
+      configuration.api.accountPage = .on
+    }
     // Block 0 of a crowded network does not follow from its genesis: whoever joins has to begin with a state.
     if options.accounts > 0 { (configuration.ledger.history, configuration.ledger.keepBlocks) = (.pruned, 100) }
     // The default would cap the reads that `novation bench` measures.

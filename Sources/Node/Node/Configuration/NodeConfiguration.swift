@@ -44,6 +44,8 @@ public struct NodeConfiguration: Sendable, Equatable {
     public var gatewayTransactionsPerSecond: Int64 = 5_000
   }
 
+  public enum Switch: String, Sendable, CaseIterable { case off, on }
+
   public struct API: Sendable, Equatable {
     public var socket = "/run/novation/novation.sock"
     /// Octal permissions of the socket.
@@ -53,6 +55,8 @@ public struct NodeConfiguration: Sendable, Equatable {
     /// Read-only listener; empty for none.
     public var listen = ""
     public var accountHistory: AccountHistory = .auto
+    /// Whether the read-only and the trading listener serve the page of an account.
+    public var accountPage: Switch = .off
   }
 
   public struct Consensus: Sendable, Equatable {

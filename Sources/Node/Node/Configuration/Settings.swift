@@ -97,6 +97,10 @@ extension Setting<NodeConfiguration> {
         "api", "account_history", .choice(\.api.accountHistory),
         "When to index orders and P&L: \"auto\" from the first request, \"always\" from the start, or \"off\"."
       ).commentedByDefault,
+      setting(
+        "api", "account_page", .choice(\.api.accountPage),
+        "\"on\" serves a page for any account's positions and margin at /account, on api.listen and trading.listen."
+      ).commentedByDefault,
     ]
   }
 

@@ -159,6 +159,8 @@ struct ReadOptions {
   /// How long a quorum may take to answer, in nanoseconds.
   var timeout = APIServer.readTimeout
 
+  init(consistency: ReadConsistency) { self.consistency = consistency }
+
   /// - Parameter hasProof: whether what is read can be proven.
   init(_ request: Request, hasProof: Bool = false) throws(APIError) {
     let query = request.uri.queryParameters

@@ -19,15 +19,21 @@ final class Listener: Sendable {
   let survival: SurvivalRoute
   let stress: StressRoute
   let accounts: AccountListRoute
-  let dashboard: DashboardCache = DashboardCache()
-  private let kind: Kind
+  let risk: AccountRiskRoute
+  let accountPage: AccountPageRoute
+  let dashboard: SecondCache<DashboardPage> = SecondCache()
+  let kind: Kind
 
   init(_ kind: Kind, api: APIServer, screen: @escaping Screen = { _, _ in }) {
     self.kind = kind
     self.api = api
     self.screen = screen
     streamsMax = Int(api.limits.streams) / (kind == .socket ? 1 : 2)
-    survival = SurvivalRoute(api, restFactor: kind == .socket ? 0 : 3)
+    // Strangers get at most a quarter of a core for each kind of long computation.
+    let restFactor: Int64 = kind == .socket ? 0 : 3
+    survival = SurvivalRoute(api, restFactor: restFactor)
+    risk = AccountRiskRoute(api, restFactor: restFactor)
+    accountPage = AccountPageRoute(api, risk: risk)
     stress = StressRoute(api)
     accounts = AccountListRoute(api)
   }
@@ -38,7 +44,9 @@ final class Listener: Sendable {
     let router = Router(options: .autoGenerateHeadEndpoints)
     router.middlewares.add(FrontMiddleware(gate: gate, metrics: api.metrics, log: api.log))
     if let trading { router.middlewares.add(trading) }
-    for route in Route.all where route.exists(on: kind, isTestNetwork: api.info.genesis.market.network == "test") {
+    let isTestNetwork = api.info.genesis.market.network == "test"
+    let hasAccountPage = api.info.configuration.api.accountPage == .on
+    for route in Route.all where route.exists(on: kind, isTestNetwork: isTestNetwork, hasAccountPage: hasAccountPage) {
       router.on(RouterPath(route.path), method: route.method) { [self, handler = route.handler] request, context in
         try await handler(Route.Call(listener: self, request: request, context: context))
       }

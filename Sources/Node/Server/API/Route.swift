@@ -10,8 +10,10 @@ struct Route: Sendable {
     case socket
     /// The Unix socket of a test network only.
     case testNetworkSocket
-    /// The read-only listener only.
-    case readOnlyListener
+    /// The read-only listener, and the trading listener if the operator has turned the account page on.
+    case frontPage
+    /// Those two listeners, and only if the operator has turned the account page on.
+    case accountPage
     /// The socket and the read-only listener. The trading listener answers 403.
     case operators
     /// The socket, the read-only listener and the trading listener.
@@ -62,12 +64,13 @@ struct Route: Sendable {
   }
 
   /// Whether the listener's router knows this route. The read-only listener has only GET routes, whatever their exposure.
-  func exists(on listener: Listener.Kind, isTestNetwork: Bool) -> Bool {
+  func exists(on listener: Listener.Kind, isTestNetwork: Bool, hasAccountPage: Bool) -> Bool {
     if listener == .readOnly, method != .get { return false }
     return switch exposure {
     case .socket: listener == .socket
     case .testNetworkSocket: listener == .socket && isTestNetwork
-    case .readOnlyListener: listener == .readOnly
+    case .frontPage: listener == .readOnly || (listener == .trading && hasAccountPage)
+    case .accountPage: listener != .socket && hasAccountPage
     case .operators, .everyone: true
     }
   }
@@ -79,7 +82,11 @@ struct Route: Sendable {
 
   /// The trading listener's allow-list, by path. A path whose methods differ in exposure is left out.
   static let costs: [String: Cost] = Dictionary(grouping: all, by: \.path).compactMapValues { routes in
-    guard case .everyone(let cost) = routes[0].exposure else { return nil }
-    return routes.allSatisfy { $0.exposure == .everyone(cost) } ? cost : nil
+    guard routes.allSatisfy({ $0.exposure == routes[0].exposure }) else { return nil }
+    return switch routes[0].exposure {
+    case .everyone(let cost): cost
+    case .frontPage, .accountPage: .read
+    case .socket, .testNetworkSocket, .operators: nil
+    }
   }
 }

@@ -29,6 +29,9 @@ extension Route {
     Route(.get, "/v1/accounts/{id}/greeks", .everyone(.read)) {
       try await $0.api.accountGreeks($0.request, $0.context)
     },
+    Route(.get, "/v1/accounts/{id}/risk", .everyone(.read)) {
+      try await $0.listener.risk.answer($0.request, $0.context)
+    },
     Route(.get, "/v1/accounts/{id}/survival", .everyone(.scan), query: "reaction") {
       try await $0.listener.survival.answer($0.request, $0.context)
     },
@@ -134,8 +137,12 @@ extension Route {
     Route(.post, "/v1/oracle/lines") { try await $0.api.feed($0.request) },
     Route(.post, "/v1/duties") { try await DutiesRoute(api: $0.api).answer($0.request) },
     Route(.post, "/v1/test/observations", .testNetworkSocket) { try await $0.api.observe($0.request) },
-    Route(.get, "/", .readOnlyListener) {
-      try await $0.api.dashboard($0.listener.dashboard, stress: $0.listener.stress)
+    Route(.get, "/", .frontPage) {
+      guard $0.listener.kind == .readOnly else { return AccountPageRoute.redirect }
+      return try await $0.api.dashboard($0.listener.dashboard, stress: $0.listener.stress)
+    },
+    Route(.get, "/account", .accountPage, query: "address chain") {
+      try await $0.listener.accountPage.answer($0.request)
     },
   ]
 }

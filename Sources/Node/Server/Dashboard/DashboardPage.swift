@@ -14,9 +14,13 @@ struct DashboardPage {
   private let prices: String
   private let markets: String
   private let waterfall: String
+  private let accountLink: String
 
-  init(_ data: DashboardData, reliability: ReliabilityDocument, stress: StressReport, history: DashboardPrices.History)
-  {
+  init(
+    _ data: DashboardData, reliability: ReliabilityDocument, stress: StressReport, history: DashboardPrices.History,
+    hasAccountPage: Bool
+  ) {
+    accountLink = hasAccountPage ? "<a href=account>Look up an account</a>" : ""
     self.data = data
     self.reliability = ReliabilitySections.html(reliability)
     prices = DashboardPrices(data: data, history: history).html
@@ -28,13 +32,10 @@ struct DashboardPage {
     let status = data.status
     let raises = (status.underlyings ?? []).flatMap { $0.measures ?? [] }.filter { !$0.restrictsTrading }.map(\.summary)
     return """
-      <!doctype html><html lang=en><head><meta charset=utf-8><title>\(escaped(status.name)) · Novation</title>
-      <meta name=viewport content="width=device-width, initial-scale=1"><meta name=color-scheme content="light dark">
-      <noscript><meta http-equiv=refresh content=5></noscript>
-      <style nonce=\(nonce)>\(DashboardAssets.style)</style></head><body>
-      \(Self.alerts(status.marketWarnings ?? [], id: "halts"))
-      <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p></header>
-      <main>\(Self.alerts(raises + (status.priceWarnings ?? []) + status.warnings, id: "warnings"))
+      \(HTML.head(title: status.name, style: DashboardAssets.style, nonce: nonce))
+      \(HTML.alerts(status.marketWarnings ?? [], id: "halts"))
+      <header id=head><h1>\(escaped(status.name))</h1><p>\(headline)</p>\(accountLink)</header>
+      <main>\(HTML.alerts(raises + (status.priceWarnings ?? []) + status.warnings, id: "warnings"))
       \(prices)\(tiles)
       \(markets)
       <div class=two>\(HTML.section("funds", "Margin and funds", funds))\(HTML.section("trades", "Latest trades", trades))</div>
@@ -61,11 +62,6 @@ struct DashboardPage {
       + "<span id=live class=quiet role=status></span>"
   }
 
-  private static func alerts(_ sentences: [String], id: String) -> String {
-    let list = sentences.map { "<li>\(escaped($0))</li>" }.joined()
-    return "<div id=\(id)>" + (list.isEmpty ? "" : "<ul class=warnings role=alert>\(list)</ul>") + "</div>"
-  }
-
   private var tiles: String {
     let status = data.status
     func milliseconds(_ value: Double?) -> String { value.map { HTML.point($0) + " ms" } ?? "none yet" }
@@ -84,9 +80,7 @@ struct DashboardPage {
       ("Open interest", HTML.contracts(data.openInterest), "contracts"),
       ("Open orders", HumanText.count(Int64(status.totals.openOrders)), "\(status.totals.accounts) accounts"),
     ]
-    return "<div id=tiles class=tiles>"
-      + tiles.map { "<div><span>\($0.0)</span><strong>\(escaped($0.1))</strong><small>\(escaped($0.2))</small></div>" }
-      .joined() + "</div>"
+    return HTML.tiles(tiles.map(HTML.Tile.init))
   }
 
   private var fallbackTile: (String, String, String) {

@@ -24,6 +24,21 @@ enum HTML {
     var title: String
     /// Of cells and heading: "n" for numbers.
     var style = ""
+
+    static func number(_ title: String) -> Column { Column(title: title, style: "n") }
+  }
+
+  /// A headline figure, with its name above it and a note below.
+  struct Tile {
+    let name: String
+    let figure: String
+    let note: String
+
+    init(_ name: String, _ figure: String, _ note: String) {
+      self.name = name
+      self.figure = figure
+      self.note = note
+    }
   }
 
   struct Cell {
@@ -62,6 +77,18 @@ enum HTML {
 
   static func section(_ id: String, _ title: String, _ body: String) -> String {
     "<section id=\(id) aria-labelledby=\(id)-h><h2 id=\(id)-h>\(escaped(title))</h2>\(body)</section>"
+  }
+
+  static func tiles(_ tiles: [Tile]) -> String {
+    let boxes = tiles.map {
+      "<div><span>\(escaped($0.name))</span><strong>\(escaped($0.figure))</strong><small>\(escaped($0.note))</small></div>"
+    }
+    return "<div id=tiles class=tiles>\(boxes.joined())</div>"
+  }
+
+  static func alerts(_ sentences: [String], id: String) -> String {
+    let list = sentences.map { "<li>\(escaped($0))</li>" }.joined()
+    return "<div id=\(id)>" + (list.isEmpty ? "" : "<ul class=warnings role=alert>\(list)</ul>") + "</div>"
   }
 
   static func nothing(_ text: String) -> String { "<p class=quiet>\(escaped(text))</p>" }

@@ -41,7 +41,7 @@ import Testing
   /// `x-listeners` is the only place that says so, and follows from the route's exposure.
   @Test func namesTheListenersOfEachRoute() throws {
     let served: [Substring: [String]] = [
-      "socket": ["socket"], "testNetworkSocket": ["socket"], "readOnlyListener": ["readOnly"],
+      "socket": ["socket"], "testNetworkSocket": ["socket"], "frontPage": ["readOnly", "trading"], "accountPage": ["readOnly", "trading"],
       "operators": ["socket", "readOnly"], "everyone": ["socket", "readOnly", "trading"],
     ]
     let routes = Package.text("Sources/Node/Server/API/Routes.swift")
@@ -109,6 +109,7 @@ extension NetworkTests {
         ("/v1/accounts/{id}", "/v1/accounts/\(devnet.account("bob"))?proof=true"),
         ("/v1/accounts/{id}", "/v1/accounts/\(devnet.account("bob"))?proof=true&instrument=\(future.name)"),
         ("/v1/accounts/{id}/greeks", "/v1/accounts/\(devnet.account("bob"))/greeks"),
+        ("/v1/accounts/{id}/risk", "/v1/accounts/\(devnet.account("bob"))/risk"),
         ("/v1/accounts/{id}/survival", "/v1/accounts/\(devnet.account("bob"))/survival?reaction=250"),
         ("/v1/instruments/{name}/greeks", "/v1/instruments/\(future.name)/greeks"),
         ("/v1/orders/{id}", "/v1/orders/\(receipt["orders"][0]["id"].text)?atLeast=1"),
@@ -137,6 +138,8 @@ extension NetworkTests {
         ("/v1/instruments/{name}/greeks", "/v1/instruments/BTC-1JAN70/greeks", 404),
         ("/v1/accounts/{id}/greeks", "/v1/accounts/\(zero)/greeks", 404),
         ("/v1/accounts/{id}/greeks", "/v1/accounts/alice/greeks", 400),
+        ("/v1/accounts/{id}/risk", "/v1/accounts/\(zero)/risk", 404),
+        ("/v1/accounts/{id}/risk", "/v1/accounts/alice/risk", 400),
         ("/v1/accounts/{id}/survival", "/v1/accounts/\(zero)/survival", 404),
         ("/v1/accounts/{id}/survival", "/v1/accounts/alice/survival", 400),
         ("/v1/books/{name}", "/v1/books/NONE", 404), ("/v1/books/{name}", "/v1/books/NONE?depth=0", 404),
