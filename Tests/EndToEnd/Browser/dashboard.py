@@ -81,7 +81,8 @@ class Browser:
             self.call("Browser.close")
             self.process.wait(HANG_SECONDS)
         finally:
-            self.process.kill()
+            with self.process:
+                self.process.kill()
 
 
 def check(browser: Browser, pid: int, restart: list[str], screenshots: Path | None) -> None:

@@ -7,4 +7,5 @@ if [ ! -f .build/python/wheels/pins ] || ! python3 -c 'import httpx, nacl, impor
   exit 77
 fi
 export NOVATION_EXECUTABLE=${NOVATION_EXECUTABLE:-$PWD/.build/bin/novation}
-PYTHONPATH=$PWD/Sources/SDK/Python exec python3 -B -m unittest discover --start-directory Tests/EndToEnd/Python "$@"
+export PYTHONPATH=$PWD/Sources/SDK/Python:$PWD/Tests/EndToEnd/Browser
+exec python3 -B -m unittest discover --start-directory Tests/EndToEnd/Python "$@"

@@ -29,7 +29,7 @@ final class Listener: Sendable {
     self.api = api
     self.screen = screen
     streamsMax = Int(api.limits.streams) / (kind == .socket ? 1 : 2)
-    // Strangers get at most a quarter of a core for each kind of long computation.
+    // Over TCP, each thread for long computations works for at most a quarter of the time.
     let restFactor: Int64 = kind == .socket ? 0 : 3
     survival = SurvivalRoute(api, restFactor: restFactor)
     risk = AccountRiskRoute(api, restFactor: restFactor)

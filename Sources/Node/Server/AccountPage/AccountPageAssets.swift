@@ -18,7 +18,8 @@ enum AccountPageAssets {
     nav a{padding:2px 8px;border:1px solid var(--rule);border-radius:6px;text-decoration:none;font-size:12px}
     nav a[aria-current]{background:var(--s0);color:var(--card)}
     @media (max-width:760px){input{font-size:16px}.value{padding-left:62px;padding-right:16px}.value .curve{height:190px}
-    .tiles{grid-template-columns:1fr 1fr}#levels tr>:last-child{display:none}.limits td{white-space:normal}
+    .tiles{grid-template-columns:1fr 1fr}.tiles>:first-child{grid-column:1/3}
+    #levels tr>:last-child{display:none}.limits td{white-space:normal}
     #positions tr,#orders tr,#stops tr{display:grid;grid-template-columns:repeat(12,1fr);padding:2px 0;
     border-bottom:1px solid var(--rule)}
     #positions tr>*,#orders tr>*,#stops tr>*{border:0;min-width:0;padding:0 2px;white-space:normal;overflow-wrap:anywhere;

@@ -94,6 +94,7 @@ struct AccountSections {
 
   private var stops: String {
     guard !risk.triggers.isEmpty else { return HTML.nothing("No stops or take-profits.") }
+    let isAnyWaiting = risk.triggers.contains { Double($0.quantity) == 0 }
     let rows = risk.triggers.map { trigger -> [HTML.Cell] in
       let condition = "\(trigger.source) \(trigger.when == "atOrAbove" ? "≥" : "≤") \(PageNumber.price(trigger.level))"
       return [
@@ -106,7 +107,7 @@ struct AccountSections {
       [.init(title: "Instrument"), .init(title: "Side"), .number("Contracts"), .number("Price"), .number("Trigger")],
       rows,
       caption: Self.caption(shown: rows.count, of: risk.triggerCount, "stop")
-        + " An exit has 0 contracts until its entry fills.")
+        + (isAnyWaiting ? " An exit has 0 contracts until its entry fills." : ""))
   }
 
   private static func side(_ side: String) -> HTML.Cell { HTML.Cell(side, side == "buy" ? "good" : "bad") }

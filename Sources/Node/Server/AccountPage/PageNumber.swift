@@ -6,7 +6,8 @@ import Platform
 enum PageNumber {
   /// The API has no more decimals than this for a price.
   private static let pricePlacesMax: Int = 6
-  private static let gammaPlacesMax: Int = 10
+  /// More would not fit on a phone, and a smaller gamma changes no delta that is shown.
+  private static let gammaPlacesMax: Int = 7
 
   static func usd(_ text: String) -> String { grouped(Double(text) ?? 0, places: 2) }
 

@@ -43,7 +43,7 @@ struct UnderlyingSections {
       return [HTML.Cell(limit.level.title)] + moves
     }
     return HTML.table(
-      [.init(title: "Equity meets the"), .number("On a fall to"), .number("On a rise to")], rows,
+      [.init(title: "Level reached"), .number("On a fall to"), .number("On a rise to")], rows,
       caption: "If only this price moves, by at most -99% or +900%, and no stop fires.", style: "limits")
   }
 

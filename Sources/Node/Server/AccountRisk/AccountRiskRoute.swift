@@ -24,12 +24,18 @@ final class AccountRiskRoute: Sendable {
   /// A history index that is further behind than this is not waited for, and the answer has no `profit`.
   private static let historyPatience: Int64 = 200 * Duration64.millisecond
 
+  /// An account with more positions and orders than this is large.
+  private static let smallItemsMax: Int = 64
+
   private let api: APIServer
-  private let outlooks: OutlookCache
+  /// Small accounts have a thread of their own, so that their outlooks never wait for those of market makers.
+  private let smallOutlooks: OutlookCache
+  private let largeOutlooks: OutlookCache
 
   init(_ api: APIServer, restFactor: Int64) {
     self.api = api
-    outlooks = OutlookCache(restFactor: restFactor)
+    smallOutlooks = OutlookCache(restFactor: restFactor)
+    largeOutlooks = OutlookCache(restFactor: restFactor)
   }
 
   func answer(_ request: Request, _ context: BasicRequestContext) async throws -> Response {
@@ -57,7 +63,7 @@ final class AccountRiskRoute: Sendable {
     let reading = try await read(id, consistency: options.consistency, profit: hasHistory ? profitFound : nil)
     var profit: RealisedProfit?
     if hasHistory { profit = await profits.first { _ in true } }
-    let outlook = await outlooks.answer(to: reading.outlook)
+    let outlook = await outlooks(for: reading.valuation).answer(to: reading.outlook)
 
     let (response, spent) = try await offLoop {
       let began = Clock.threadTime
@@ -71,11 +77,15 @@ final class AccountRiskRoute: Sendable {
     return response
   }
 
+  private func outlooks(for account: AccountValuation) -> OutlookCache {
+    account.view.positions.count + account.view.orders.count > Self.smallItemsMax ? largeOutlooks : smallOutlooks
+  }
+
   /// Reads the final state, and has `profit` answered by the history at the same height.
   private func read(_ id: AccountID, consistency: ReadConsistency, profit: AsyncStream<RealisedProfit>.Continuation?)
     async throws -> Reading
   {
-    try await api.host.readLocal { [api, outlooks] replica in
+    try await api.host.readLocal { [self] replica in
       guard let valuation = replica.valuation(of: id) else { throw APIError.noAccount(id, in: replica.clearing) }
       let point = ReadPoint(replica.point(consistency))
       if let profit {
@@ -86,7 +96,9 @@ final class AccountRiskRoute: Sendable {
           profit.finish()
         }
       }
-      let outlook = outlooks.lookUp(OutlookBasis(valuation), at: point.height) { replica.clearing.portfolio(of: id) }
+      let outlook = outlooks(for: valuation).lookUp(OutlookBasis(valuation), at: point.height) {
+        replica.clearing.portfolio(of: id)
+      }
       return Reading(
         valuation: valuation, underlyings: replica.clearing.terms.underlyings, point: point,
         readAt: api.host.clock.wall, outlook: outlook)

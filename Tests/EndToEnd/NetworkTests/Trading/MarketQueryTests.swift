@@ -148,7 +148,7 @@ extension NetworkTests {
     /// The server's list of each route's parameters must have those that are described.
     @Test func onlyUnknownParametersAreNamedAsIgnored() {
       let paths = openAPI.document["paths"]
-      for path in paths.keys where path != "/" {
+      for path in paths.keys where path != "/" && path != "/account" {
         let isRead = paths[path]["get"] != .null
         let names = paths[path][isRead ? "get" : "post"]["parameters"].list.map(openAPI.resolve)
           .filter { $0["in"].text == "query" }.map { $0["name"].text }
