@@ -119,7 +119,7 @@ area("Chain") {
 area("Analytics") {
   // Probe schedule and log, intervals and latency prediction
   module("Reliability", uses: ["Consensus", "Governance"])
-  // The chance that a margin buffer outlasts the network's delays
+  // The price moves that exhaust a margin buffer, and the chance that it outlasts the network's delays
   module("Survival", uses: ["Clearing"])
   // Uncovered losses after market moves, and their way down the waterfall
   module("Stress", uses: ["Clearing"])
@@ -178,7 +178,7 @@ area("Node") {
   // The replica's host, configuration, metrics and price publishing
   module(
     "Node", uses: ["APIModel", "History", "Reliability", "Replica", "ServiceKit", "Statements", "Storage", "Transport"])
-  // Routes, streams, the dashboard and process assembly
+  // Routes, streams, the dashboard, the account page and process assembly
   module("Server", uses: ["HTTPServing", "Node", "ServiceLifecycle", "Stress", "Survival"])
   // Daily reports
   module("Reports", uses: ["Node"])

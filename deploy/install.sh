@@ -17,7 +17,7 @@ put 0644 systemd/novation.sysusers /usr/lib/sysusers.d/novation.conf
 put 0644 systemd/novation.tmpfiles /usr/lib/tmpfiles.d/novation.conf
 for sample in deploy/examples/* deploy/monitoring/*; do put 0644 "$sample" "/usr/share/doc/novation/${sample##*/}"; done
 # The manual keeps the repository's layout, so that its relative links work.
-for page in README.md SECURITY.md docs/*.{md,svg,yaml} docs/examples/*.py \
+for page in README.md SECURITY.md docs/*.{md,png,svg,yaml} docs/examples/*.py \
   docs/spec/{README.md,*/*.md,*/*.json,market/clearing/*.md} \
   docs/examples/taker/{Package.swift,Sources/taker/*.swift} deploy/examples/{nginx.conf,relay.env,prove.env} \
   deploy/examples/{vault-*.env,novation-vault-*.service}; do

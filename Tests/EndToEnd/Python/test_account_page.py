@@ -63,7 +63,10 @@ class Prices:
         expiries = {row.expiry.isoformat() for row in self._client.instruments(underlying="BTC")}
         while not self._is_over.wait(0.3):
             forward: dict[str, object] = {"forward": str(self.price), "volatilities": ["0.6"] * 9}
-            rows: list[dict[str, object]] = [{"price": str(self.price)}, *({"expiry": at, **forward} for at in expiries)]
+            rows: list[dict[str, object]] = [
+                {"price": str(self.price)},
+                *({"expiry": at, **forward} for at in expiries),
+            ]
             lines = (json.dumps({"underlying": "BTC", "time": time.time_ns() // 10**6, **row}) for row in rows)
             command = (os.environ["NOVATION_EXECUTABLE"], "oracle", "publish", "--socket", self._net.socket)
             run(*command, input="\n".join(lines))
@@ -140,7 +143,9 @@ class AccountPageTests(unittest.TestCase):
         page, api = self.page_and_api(account)
         margin, totals = api["account"]["margin"], api["pnl"]["totals"]
         tiles = {"Equity": margin["equity"], "Withdrawable": margin["withdrawable"], "Net P&L": totals["net"]}
-        for name, exact in (tiles | {"Unrealised P&L": totals["unrealised"], "Realised P&L": totals["realised"]}).items():
+        for name, exact in (
+            tiles | {"Unrealised P&L": totals["unrealised"], "Realised P&L": totals["realised"]}
+        ).items():
             self.assert_rounded(page["tiles"][name], exact)
         self.assertEqual([row[0] for row in page["levels"]], list(LEVELS))
         for name, amount, buffer, _ in page["levels"]:
@@ -217,7 +222,9 @@ class AccountPageTests(unittest.TestCase):
     def test_it_shows_500_positions(self) -> None:
         require_optimised()
         strikes = range(70_000, 133_000, 500)
-        names = [f"BTC-{expiry}-{strike}-{kind}" for expiry in ("1APR26", "22APR26") for strike in strikes for kind in "CP"]
+        names = [
+            f"BTC-{expiry}-{strike}-{kind}" for expiry in ("1APR26", "22APR26") for strike in strikes for kind in "CP"
+        ]
         listed = {row.name for row in self.client.instruments()}
         signer = ("--key", self.net.key_file("authority"), "--socket", self.net.socket)
         self.net.command("instrument", "add", *sorted(set(names) - listed), "--tick=5", "--lot=0.01", *signer)

@@ -2,7 +2,6 @@
 
 import asyncio
 import contextlib
-import json
 import multiprocessing
 import re
 import selectors
@@ -12,18 +11,16 @@ from concurrent.futures import Executor, ProcessPoolExecutor
 from datetime import date, timedelta
 from pathlib import Path
 
-from house_phases import CANCELS_PER_SECOND, Figures
-from novation import Cancel, Place
-from pacing import paced, percentiles, wait_for
-from population import Population, encode
+from house_phases import Figures
+from pacing import percentiles, wait_for
+from population import Population
 from systems import BenchError, say
+from timed_cancels import WINDOWS, TimedCancels
 
 SUBSCRIBERS: int = 50
 OPTIONS: int = 1450
 EXPIRIES: int = 10
 WINDOW_SECONDS: int = 4
-# This order cancels the machine's drift.
-WINDOWS: tuple[bool, ...] = (False, True, True, False) * 2
 # Subscribers come so much before a window, and stay so much longer.
 MARGIN_SECONDS: float = 1
 EVENT: re.Pattern[bytes] = re.compile(rb'"expiry":"([^"]+)","forward":"([^"]+)","instruments":(.*)\n\n')
@@ -92,24 +89,12 @@ class ChainGreeks:
         return f"{count} instruments have no mark" if count else ""
 
     async def _window(self, pool: Executor | None) -> list[float]:
-        house, node = self._house, self._house.nodes[0]
-        key, bids = house.keys["bob"], encode(Place("ETH-22APR26", "buy", "0.001", 3000)) * 10
-        cancels: list[list[bytes]] = []
-        latencies: list[float] = []
-        while len(cancels) < WINDOW_SECONDS * CANCELS_PER_SECOND:
-            orders = json.loads(await house.send(key, bids))["orders"]
-            cancels += [encode(Cancel(order=int(order["id"]))) for order in orders]
-
-        async def cancel(number: int) -> None:
-            # From the due time, the timer's millisecond would count too, and flatter the ratio.
-            began = time.monotonic()
-            await house.send(key, cancels[number])
-            latencies.append((time.monotonic() - began) * 1000)
-
+        node = self._house.nodes[0]
+        cancels = await TimedCancels.prepare(self._house, WINDOW_SECONDS)
         reading = pool.submit(subscribe, node.socket, WINDOW_SECONDS + 2 * MARGIN_SECONDS) if pool else None
         await asyncio.sleep(MARGIN_SECONDS)
         first = (await node.read("/v1/status"))["height"]
-        await paced(CANCELS_PER_SECOND, cancel, lambda number: number < len(cancels))
+        latencies = await cancels.send(node)
         last = (await node.read("/v1/status"))["height"]
         if reading:
             await self._check(await asyncio.wrap_future(reading), first, last)

@@ -1,8 +1,9 @@
-"""One node of a devnet: its API socket and its process.
+"""One node of a devnet: its API socket, its trading listener and its process.
 
 The Python package's client needs a thread for each request under way, and would take processor time from the nodes.
 """
 
+import abc
 import asyncio
 import contextlib
 import json
@@ -13,6 +14,7 @@ import time
 from collections.abc import AsyncGenerator
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from systems import BenchError
 
@@ -23,16 +25,18 @@ IDLE_SECONDS: int = 30
 REPLY_SECONDS: int = 150
 
 
-class DevnetNode:
-    def __init__(self, home: Path) -> None:
-        self.home: Path = home
-        self.socket: Path = home / "novation.sock"
+class Listener(abc.ABC):
+    """HTTP requests over connections that are kept open."""
+
+    def __init__(self, name: str, headers: str = "") -> None:
+        self._name: str = name
+        self._headers: str = headers
         self._idle: list[tuple[asyncio.StreamReader, asyncio.StreamWriter, float]] = []
         self._slots: asyncio.Semaphore = asyncio.Semaphore(CONNECTIONS)
 
     async def request(self, path: str, body: bytes = b"", kind: str = "octet-stream") -> tuple[int, bytes]:
         """The status and body of a GET, or of a POST of `body`."""
-        head = f"{'POST' if body else 'GET'} {path} HTTP/1.1\r\nHost: node\r\n"
+        head = f"{'POST' if body else 'GET'} {path} HTTP/1.1\r\nHost: node\r\n{self._headers}"
         if body:
             head += f"Content-Type: application/{kind}\r\nContent-Length: {len(body)}\r\n"
         async with self._slots, asyncio.timeout(REPLY_SECONDS):
@@ -48,7 +52,7 @@ class DevnetNode:
         """The body of a request that has to succeed."""
         status, reply = await self.request(path, body, kind)
         if status != 200:
-            raise BenchError(f"{self.home.name} answered {path} with {status}: {reply[:400].decode()}")
+            raise BenchError(f"{self._name} answered {path} with {status}: {reply[:400].decode()}")
         return reply
 
     async def read(self, path: str, *parameters: str) -> Any:
@@ -62,7 +66,7 @@ class DevnetNode:
             with contextlib.closing(writer):
                 writer.write(f"GET /v1/stream?topics={topic} HTTP/1.0\r\nLast-Event-ID: {cursor}\r\n\r\n".encode())
                 if b" 200 " not in (status := await reader.readline()):
-                    raise BenchError(f"{self.home.name} refused the stream of {topic}: {status.decode()}")
+                    raise BenchError(f"{self._name} refused the stream of {topic}: {status.decode()}")
                 async for line in reader:
                     if line.startswith(b"id:"):
                         cursor = line[3:].strip().decode()
@@ -77,6 +81,31 @@ class DevnetNode:
             if time.monotonic() - since < IDLE_SECONDS and not reader.at_eof():
                 return reader, writer
             writer.close()
+        return await self._connect()
+
+    @abc.abstractmethod
+    async def _connect(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]: ...
+
+
+class TradingListener(Listener):
+    """A devnet trusts the loopback address as a proxy, so each `client` address gets limits of its own."""
+
+    def __init__(self, url: str, client: str) -> None:
+        super().__init__(url, f"X-Forwarded-For: {client}\r\n")
+        self._url: str = url
+
+    async def _connect(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        address = urlsplit(self._url)
+        return await asyncio.open_connection(address.hostname, address.port)
+
+
+class DevnetNode(Listener):
+    def __init__(self, home: Path) -> None:
+        super().__init__(home.name)
+        self.home: Path = home
+        self.socket: Path = home / "novation.sock"
+
+    async def _connect(self) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
         connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
         while True:
             try:

@@ -17,12 +17,13 @@ from chain_greeks import ChainGreeks
 from continents import Continents
 from house_opening import Opening
 from house_phases import Figures, HousePhases
+from open_pages import OpenPages
 from population import CLOCK_START, Population
 from systems import BenchError, say
 
 PHASES: tuple[str, ...] = ("steady", "report", "ranking", "fall", "restart", "expiry")
 # Each of these needs a house to itself.
-LONE_PHASES: tuple[str, ...] = ("outage", "continents", "greeks")
+LONE_PHASES: tuple[str, ...] = ("outage", "continents", "greeks", "pages")
 
 
 def parse_options() -> argparse.Namespace:
@@ -34,7 +35,8 @@ def parse_options() -> argparse.Namespace:
         default=",".join(phase for phase in PHASES if phase not in ("report", "ranking")),
         help=f"some of {','.join(PHASES)}, in this order (default: all but report and ranking); "
         "or outage, an expiry soon after a restart, with margin calls open; "
-        "or continents, on four validators; or greeks, with subscribers to an option chain",
+        "or continents, on four validators; or greeks, with subscribers to an option chain; "
+        "or pages, with open account pages on an observer",
     )
     parser.add_argument("--protected", action="store_true", help="start the devnet with --protected")
     parser.add_argument("--scrape", action="store_true", help="read /metrics, and so Cover 2, while cancels are timed")
@@ -101,14 +103,26 @@ async def measure_greeks(house: Population) -> Figures:
         return shown(await chain.measure())
 
 
+async def measure_pages(house: Population) -> Figures:
+    await ChainGreeks(house).list_options()
+    async with house.priced():
+        say(f"    opening {house.accounts:,} accounts")
+        await house.build()
+        return shown(await OpenPages(house).measure())
+
+
 def measure(options: argparse.Namespace) -> Figures:
     if options.phases == ["continents"]:
         validators, phase = 4, measure_continents
     elif options.phases == ["greeks"]:
         validators, phase = 1, measure_greeks
+    elif options.phases == ["pages"]:
+        validators, phase = 1, measure_pages
     else:
         return measure_stored(options)
     words = [f"--validators={validators}", f"--clock-start={CLOCK_START}"]
+    if options.phases == ["pages"]:
+        words += ["--observers=1", "--trading"]
     if options.protected:
         words.append("--protected")
     with systems.devnet(options.executable, options.dir, *words) as directory:

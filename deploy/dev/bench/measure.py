@@ -318,6 +318,7 @@ HOUSES: tuple[House, ...] = (
     House("protectedSmall", "steady", ("steadyP99",), "--protected --scrape", accounts=2000),
     House("protected", LARGE_PHASES, LARGE_FIGURES, "--protected --scrape"),
     House("greeks", "greeks", ("readP50", "unreadP50"), accounts=1000),
+    House("pages", "pages", ("watchedP99", "unwatchedP99"), accounts=1000),
     House("distant", "continents", ("roundTripsP99", "finalityP99", "readP99"), accounts=20_000),
     House("million", LARGE_PHASES, LARGE_FIGURES, scale=10),
 )

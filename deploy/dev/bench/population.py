@@ -15,7 +15,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import systems
-from devnet_node import DevnetNode
+from devnet_node import DevnetNode, Listener
 from novation import Action, Cancel, Key, Place
 from novation._actions import Side, encode_actions
 from novation._names import Names
@@ -53,10 +53,10 @@ def encode(*actions: Action) -> list[bytes]:
     return encode_actions(actions, Names(["BTC", "ETH"]))
 
 
-def deposit(key: Key, dollars: int) -> bytes:
-    """The custodian's action. The account's ID is also the deposit's reference."""
+def deposit(key: Key, dollars: int, number: int = 0) -> bytes:
+    """The custodian's action. Its reference is the account's ID, changed by the `number` of a further deposit."""
     account = bytes.fromhex(key.public)
-    return b"\3" + account + money(dollars, "amount") + account
+    return b"\3" + account + money(dollars, "amount") + bytes([account[0] ^ number]) + account[1:]
 
 
 class Population:
@@ -64,7 +64,9 @@ class Population:
 
     def __init__(self, executable: Path, directory: Path, accounts: int, has_history: bool) -> None:
         document = json.loads((directory / "devnet.json").read_text())
-        self.nodes: list[DevnetNode] = [DevnetNode(Path(node["home"])) for node in document["nodes"]]
+        validators = [node for node in document["nodes"] if not node["name"].startswith("observer")]
+        self.nodes: list[DevnetNode] = [DevnetNode(Path(node["home"])) for node in validators]
+        self.observer_urls: list[str] = [node["url"] for node in document["nodes"] if node not in validators]
         self.keys: dict[str, Key] = {key["name"]: Key.load(key["path"]) for key in document["keys"]}
         self.accounts: int = accounts
         self.index: int = INDEX
@@ -152,13 +154,16 @@ class Population:
         await self._command("instrument", "add", *names, "--tick=5", "--lot=0.01", *signer)
 
     async def send(self, key: Key, actions: Sequence[bytes], node: int = 0) -> bytes:
+        return await self.send_through(self.nodes[node], key, actions)
+
+    async def send_through(self, listener: Listener, key: Key, actions: Sequence[bytes]) -> bytes:
         """The receipt of a transaction that has to execute. A stall makes prices stale, so that is tried again."""
         deadline = time.monotonic() + 60
         while True:
             now = time.time_ns() + self._ahead_seconds * 10**9
             nonce = now // 10**6 << 20 | next(self._nonces) % 2**20
             header = Header(self._chain, key, bytes.fromhex(key.public), nonce, now + 120 * 10**9, None, False)
-            status, receipt = await self.nodes[node].request(SUBMIT, header.sign(actions).data)
+            status, receipt = await listener.request(SUBMIT, header.sign(actions).data)
             if status == 200:
                 return receipt
             if b'"stalePrice"' not in receipt or time.monotonic() > deadline:

@@ -170,6 +170,9 @@ TARGETS: tuple[Target, ...] = with_previous_release(
     against_own("expiries", "  observer's cores against 50", "cores500", "cores50", "<=", Fraction(10)),
     against_own("expiries", "  observer's MB against 50", "memory500", "memory50", "<=", Fraction(10)),
     against_own("greeks", "cancel p50, Greeks read or not", "greeks.readP50", "greeks.unreadP50", "<=", Fraction(5, 4)),
+    against_own(
+        "pages", "cancel p99, 100 pages or none", "pages.watchedP99", "pages.unwatchedP99", "<=", Fraction(6, 5)
+    ),
     against_own("gateway", "tx/s, gateway against direct", "gateway", "direct", ">=", Fraction(7, 10)),
     Target("python", "Python: cores for 1,450 requotes/s", ("requoteCores", "new"), None, "<=", Fraction(1, 2)),
     Target("python", "  options requoted/s", ("requotes", "new"), None, ">=", Fraction(1450)),
