@@ -172,7 +172,7 @@ class AccountPageTests(unittest.TestCase):
         return page
 
     def assert_limits_hold(self, page: Any, account: str, index: int) -> None:
-        """A what-if query finds the account above a level just before the price that the page names, and below it after."""
+        """What-if queries find the account above each level just before the price that is named, and then below."""
         for name, *moves in page["limits"]:
             for shown in set(moves) - {"never", "below now"}:
                 change = number(shown.split()[0]) / index - 1
