@@ -12,21 +12,13 @@ from typing import Any
 from unittest.mock import patch
 
 import ccxt  # type: ignore[import-untyped]
-from ccxt_support import TwoTraders, Validated, new_id, patiently
+from ccxt_support import TwoTraders, Validated, ids, new_id, patiently, pick
 from local_network import ROOT, execute, until
 from novation import Delegate, Key, Place, TransferPositions, address
 from novation.ccxt import Novation
 from novation.ccxt._symbols import name_of, symbol_of
 from novation.ccxt.pro import AsyncNovation
 from test_public_api import surface
-
-
-def pick(structure: dict[str, Any], keys: str) -> tuple[Any, ...]:
-    return tuple(structure[key] for key in keys.split())
-
-
-def ids(rows: list[dict[str, Any]]) -> list[str]:
-    return [row["id"] for row in rows]
 
 
 class CcxtPackageTests(unittest.TestCase):
@@ -55,9 +47,9 @@ class CcxtPackageTests(unittest.TestCase):
                     and "expired" not in name
                 ):
                     with self.subTest(name):
-                        self.assertEqual(
-                            *(list(inspect.signature(f).parameters) for f in (method, getattr(base, name)))
-                        )
+                        # Only the classes of ccxt's venues have the methods for settlements.
+                        model = getattr(ccxt.bybit if "settlement" in name else base, name)
+                        self.assertEqual(*(list(inspect.signature(f).parameters) for f in (method, model)))
                         claims = [key for key in exchange.has if key.lower() == name.replace("_", "")]
                         self.assertEqual([exchange.has[key] for key in claims], [True])
                         self.assertIs(getattr(type(exchange), claims[0]), method)
@@ -82,15 +74,15 @@ class CcxtMarketTests(TwoTraders):
         self.offer(symbol, 1, price)
         of_symbol = "ticker tickers order_book l2_order_book trades my_trades orders open_orders closed_orders"
         tests: dict[str, list[str]] = {name: [] for name in ("after_construct", "features", "load_markets")}
-        tests |= {"fetch_balance": [], "fetch_positions": [symbol]}
+        tests |= {"fetch_balance": [], "fetch_status": [], "fetch_trading_fees": [], "fetch_positions": [symbol]}
         tests |= {f"fetch_{name}": [symbol] for name in of_symbol.split()}
         for name, arguments in tests.items():
             with self.subTest(name):
                 test = getattr(importlib.import_module(f"ccxt.test.exchange.sync.test_{name}"), f"test_{name}")
                 test(self.maker.unchecked, {}, *arguments)
-        # This one expects candles from two days ago, when this network did not exist.
+        # This one expects no candle later than `limit` intervals after `since`, even if none lies before.
         candles = importlib.import_module("ccxt.test.exchange.sync.test_fetch_ohlcv")
-        candles.test_fetch_ohlcv(self.maker.unchecked, {"compareAmountToZero": True}, symbol)
+        candles.test_fetch_ohlcv(self.maker.unchecked, {"compareTimestampToLimit": True}, symbol)
 
     def test_markets_have_the_contracts_terms(self) -> None:
         markets = self.maker.load_markets()
@@ -217,7 +209,7 @@ class CcxtOrderTests(TwoTraders):
         cases: list[tuple[type[Exception], dict[str, Any]]] = [
             *((ccxt.InvalidOrder, {"amount": bad}) for bad in (0, -1, 0.001, "x", True, float("nan"), 1e300, [1])),
             *((ccxt.InvalidOrder, {"price": bad}) for bad in (0, 0.03, float("inf"), "1e-999999999")),
-            *((ccxt.InvalidOrder, {"params": {"clientOrderId": bad}}) for bad in ("abc", "007", -1, 2**64, 1.5, "")),
+            *((ccxt.InvalidOrder, {"params": {"clientOrderId": bad}}) for bad in ("x" * 257, -1, 2**64, 1.5, "")),
             *((ccxt.BadSymbol, {"symbol": bad}) for bad in ("ETH/USD", f"{symbol[:-6]}1-P", "X/USD:USD-260401", 7)),
             (ccxt.BadSymbol, {"symbol": "ETH/USD:USD-260231"}),
             (ccxt.ArgumentsRequired, {"price": None}),

@@ -1,33 +1,15 @@
 """The asyncio ccxt class and its streams on a real node. `ccxt_support` hands every result to ccxt's validators."""
 
 import asyncio
-import unittest
-from typing import Any
 
 import ccxt  # type: ignore[import-untyped]
-from ccxt_support import TwoTraders, Validated, new_id, patiently
+from ccxt_support import Watchers, new_id, patiently
 from faulty_proxy import FaultyProxy
 from local_network import PATIENCE, execute
 from novation import TransferPositions
-from novation.ccxt.pro import AsyncNovation
 
 
-class CcxtWatchTests(TwoTraders, unittest.IsolatedAsyncioTestCase):
-    async def asyncSetUp(self) -> None:
-        asyncio.get_running_loop().set_debug(False)
-
-    def exchange(self, name: str = "maker1", node: str | None = None, **settings: Any) -> Any:
-        exchange = AsyncNovation(self.settings(name, node or self.net.urls[0], **settings))
-        self.addAsyncCleanup(exchange.close)
-        return Validated(exchange)
-
-    async def collect(self, watch: Any, symbol: str, count: int, **options: Any) -> list[Any]:
-        rows: list[Any] = []
-        async with asyncio.timeout(PATIENCE):
-            while len(rows) < count:
-                rows += await watch(symbol, **options)
-        return rows
-
+class CcxtWatchTests(Watchers):
     async def test_every_read_gives_what_the_blocking_class_gives(self) -> None:
         symbol, price = self.contract("-3150-P")
         order = self.offer(symbol, 2, price)
@@ -114,6 +96,18 @@ class CcxtWatchTests(TwoTraders, unittest.IsolatedAsyncioTestCase):
         (fill,) = await self.collect(exchange.watch_my_trades, symbol, 1, since=taken["timestamp"])
         self.assertEqual(fill["order"], taken["id"])
 
+    async def test_a_restarted_program_sees_what_became_of_orders_from_before_its_since(self) -> None:
+        symbol, price = self.contract("-2100-P")
+        order = self.offer(symbol, 1, price + 1)
+        stopped = self.maker.fetch_order(order["id"])["timestamp"] + 1
+        self.take(symbol, 1)
+        for has_new_updates in (True, False):
+            exchange = self.exchange(newUpdates=has_new_updates)
+            # Watching the balance first must not fix the start of the orders.
+            await exchange.watch_balance()
+            (seen,) = await self.collect(exchange.watch_orders, symbol, 1, since=stopped)
+            self.assertEqual((seen["id"], seen["status"]), (order["id"], "closed"))
+
     async def test_a_watch_resumes_after_no_node_has_served_it(self) -> None:
         symbol, price = self.contract("-2450-P")
         proxy = FaultyProxy(self.net.socket)
@@ -151,10 +145,12 @@ class CcxtWatchTests(TwoTraders, unittest.IsolatedAsyncioTestCase):
         before = asyncio.all_tasks()
         exchange = self.exchange()
         await exchange.watch_order_book(symbol)
-        watches = asyncio.gather(exchange.watch_order_book(symbol), exchange.watch_orders(), return_exceptions=True)
+        await exchange.watch_positions([symbol])
+        calls = exchange.watch_order_book(symbol), exchange.watch_trades(symbol), exchange.watch_positions([symbol])
+        watches = asyncio.gather(*calls, exchange.watch_orders(), return_exceptions=True)
         await exchange.fetch_balance()
         await exchange.close()
-        self.assertEqual([type(result) for result in await watches], [ccxt.ExchangeClosedByUser] * 2)
+        self.assertEqual([type(result) for result in await watches], [ccxt.ExchangeClosedByUser] * 4)
         self.assertEqual(asyncio.all_tasks(), before)
         with self.assertRaises(ccxt.ExchangeClosedByUser):
             await exchange.fetch_ticker(symbol)

@@ -1,18 +1,21 @@
 """The unified methods that read an account."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 from .._calls import finished, operation
 from .._documents import Account
-from .._errors import ReadError, malformed_as
-from ..models.accounts import AccountOrder, OpenOrder, WaitingTrigger
-from ._arguments import flag, known, order_reference
-from ._description import OWN_TRADES_DAYS, PAGE_ROWS
+from .._errors import NovationError, ReadError
+from ..models.accounts import AccountOrder, LedgerEvent, OpenOrder, WaitingTrigger
+from ._arguments import flag, order_reference
+from ._description import PAGE_ROWS
 from ._errors import as_ccxt_errors
+from ._ledger_search import LedgerSearch, Search
 from ._library import Params, Structure, ccxt
 from ._own_trades import LEDGER_TYPES, OwnTrade, OwnTrades
-from ._paging import Pages, Period, moment_of
+from ._paging import Pages, Period
+from ._parameters import PAGING, is_selected, market_type, read_params
 from ._shared import Shared
 from ._symbols import order_instrument_of
 
@@ -20,22 +23,24 @@ OPEN_STATES: tuple[str, ...] = ("open", "waiting")
 _CANCELED_STATES: tuple[str, ...] = ("cancelled", "expired", "rejected")
 # The most blocks that a node searches for one page of events.
 _PAGE_BLOCKS: int = 2000
+# `fetch_order` is polled, so it reads at most this many pages for an order's trades.
+_ORDER_PAGES_MAX: int = 25
 
 
 class AccountData(Shared):
     @operation
     async def fetch_balance(self, params: Params = None) -> Structure:
-        known(params)
+        read_params(params)
         await self._load_markets_once()
         return self._structures.balance(await self._account())
 
     @operation
     async def fetch_positions(self, symbols: list[str] | None = None, params: Params = None) -> list[Structure]:
-        known(params)
+        wanted = market_type(read_params(params))
         await self._load_markets_once()
         names, account = await self._names(symbols), await self._account()
         held = [row for row in account.details.positions if row.quantity and (not names or row.instrument in names)]
-        return [self._structures.position(position, account) for position in held]
+        return [self._structures.position(row, account) for row in held if is_selected(row.instrument, wanted)]
 
     @operation
     async def fetch_position(self, symbol: str, params: Params = None) -> Structure | None:
@@ -45,24 +50,45 @@ class AccountData(Shared):
 
     @operation
     async def fetch_order(self, id: str | None, symbol: str | None = None, params: Params = None) -> Structure:
-        """An order in any state, by its ID or by `clientOrderId`."""
-        given = known(params, "clientOrderId", "trigger", "stop")
-        order = await self._find_order(*order_reference(id, given), symbol)
-        return await self._with_flags(order)
+        """An order in any state, by its ID or by `clientOrderId`, with its `trades`."""
+        given = read_params(params, "clientOrderId", "trigger", "stop")
+        order = await self._find_order(*self._reference(id, given), symbol)
+        structure = await self._with_flags(order)
+        # The order is worth having even from a node that cannot give its trades.
+        with suppress(NovationError):
+            trades = await self._ledger.trades_of(order, _ORDER_PAGES_MAX)
+            structure["trades"] = list(map(self._structures.own_trade, trades or []))
+        return structure
+
+    @operation
+    async def fetch_order_trades(
+        self,
+        id: str | None,
+        symbol: str | None = None,
+        since: int | None = None,
+        limit: int | None = None,
+        params: Params = None,
+    ) -> list[Structure]:
+        given = read_params(params, "clientOrderId", *PAGING)
+        period = Period.of(since, limit, given)
+        order = await self._find_order(*self._reference(id, given), symbol)
+        trades = [trade for trade in await self._ledger.trades_of(order) or [] if period.holds(trade.time)]
+        return list(map(self._structures.own_trade, period.cut(trades)))
 
     @operation
     async def fetch_open_orders(
         self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
         """Resting orders and waiting triggers, or with the parameter `trigger` only one kind. Without `limit`, all."""
-        given = known(params, "trigger", "stop")
+        given = read_params(params, "trigger", "stop", *PAGING)
         wants_triggers = flag(given, "trigger" if "trigger" in given else "stop")
         period = Period.of(since, limit, given)
         name = await self._optional_name(symbol)
         live = await self._live_orders(name)
+        ids = {number for number, order in live.items() if is_selected(order.instrument, market_type(given))}
         orders = [
             order
-            for order in await self._recorded(set(live), name)
+            for order in await self._recorded(ids, name)
             if period.holds(order.placed) and wants_triggers in (None, isinstance(live[order.id], WaitingTrigger))
         ]
         return [self._structures.order(row, live[row.id]) for row in (orders if limit is None else period.cut(orders))]
@@ -71,40 +97,69 @@ class AccountData(Shared):
     async def fetch_orders(
         self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
-        return await self._past_orders(None, symbol, Period.of(since, limit, known(params, "until")))
+        return await self._past_orders(None, symbol, since, limit, params)
 
     @operation
     async def fetch_closed_orders(
         self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
         """Those that have been filled completely."""
-        return await self._past_orders(["filled"], symbol, Period.of(since, limit, known(params, "until")))
+        return await self._past_orders(["filled"], symbol, since, limit, params)
 
     @operation
     async def fetch_canceled_orders(
         self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
-        return await self._past_orders(_CANCELED_STATES, symbol, Period.of(since, limit, known(params, "until")))
+        return await self._past_orders(_CANCELED_STATES, symbol, since, limit, params)
+
+    @operation
+    async def fetch_canceled_and_closed_orders(
+        self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
+    ) -> list[Structure]:
+        return await self._past_orders(["filled", *_CANCELED_STATES], symbol, since, limit, params)
 
     @operation
     async def fetch_my_trades(
         self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
-        """The node reads every block of the period. Without `since`, that is the day before `until` or now."""
-        period = Period.of(since, limit, known(params, "until"))
+        """Every change of a position, also by an expiry. Without `since`, the last day's, or else the latest ones."""
+        given = read_params(params, *PAGING)
+        period, wanted = Period.of(since, limit, given), market_type(given)
         name = await self._optional_name(symbol)
-        if period.is_empty:
-            return []
-        heights = await self._heights(period)
-        starts = heights[::_PAGE_BLOCKS]
-        trades: list[OwnTrade] = []
-        for start in reversed(starts) if period.since is None else starts:
-            found = await self._trades_between(start, min(start + _PAGE_BLOCKS - 1, heights[-1]))
-            found = [trade for trade in found if name in (None, trade.instrument) and period.holds(trade.time)]
-            trades = found + trades if period.since is None else trades + found
-            if len(trades) >= period.limit:
-                break
-        return list(map(self._structures.own_trade, period.cut(trades)))
+
+        def is_wanted(instrument: str) -> bool:
+            return name in (None, instrument) and is_selected(instrument, wanted)
+
+        def read(events: list[LedgerEvent]) -> list[OwnTrade]:
+            return list(map(OwnTrades().of_event, (event for event in events if is_wanted(event.instrument or ""))))
+
+        async def may_exist() -> bool:
+            with suppress(ReadError):
+                return any(map(is_wanted, await self._ever_held()))
+            return True
+
+        with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
+            trades = await self._ledger.rows(Search(LEDGER_TYPES, read, ("trades", name, wanted)), period, may_exist)
+        return list(map(self._structures.own_trade, trades))
+
+    @property
+    def _ledger(self) -> LedgerSearch:
+        return LedgerSearch(self._client, self._history, self._connection.account, _PAGE_BLOCKS, self._findings)
+
+    def _reference(self, order: object, given: Mapping[str, Any]) -> tuple[int | None, int | None]:
+        """The ID or the client ID by which a call names its order."""
+        text = given.get("clientOrderId")
+        return order_reference(order, None if text is None else self._client_ids.number(text))
+
+    async def _ever_held(self) -> list[str]:
+        """The contracts in which the account has had a position since the node's index began."""
+        names: list[str] = []
+        cursor = None
+        while True:
+            page = await self._history(self._client.pnl, self._connection.account, cursor=cursor)
+            names += [position.instrument for position in page.positions]
+            if not (cursor := page.next):
+                return names
 
     async def _account(self, instrument: str | None = None) -> Account:
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
@@ -126,16 +181,16 @@ class AccountData(Shared):
         if found is None and may_arrive:
             raise self._still_unknown(client_id)
         if found is None:
-            wanted = f"with the clientOrderId {client_id}" if order is None else order
+            wanted = order if client_id is None else f"with the clientOrderId {self._client_ids.text(client_id)}"
             raise ccxt.OrderNotFound(f"novation the node's history of this account has no order {wanted}")
         if name not in (None, found.instrument):
             raise ccxt.BadRequest(f"novation order {found.id} is in {found.instrument}, not in {name}")
         return found
 
-    @staticmethod
-    def _still_unknown(client_id: int | None) -> Exception:
+    def _still_unknown(self, client_id: int | None) -> Exception:
+        text = None if client_id is None else self._client_ids.text(client_id)
         error: Exception = ccxt.RequestTimeout(
-            f"novation an earlier order with the clientOrderId {client_id} may still execute: ask again"
+            f"novation an earlier order with the clientOrderId {text} may still execute: ask again"
         )
         return error
 
@@ -182,39 +237,19 @@ class AccountData(Shared):
         orders = [order for order in found.values() if order and order.state in OPEN_STATES]
         return sorted(orders, key=lambda order: (order.placed, order.id))
 
-    async def _past_orders(self, states: Sequence[str] | None, symbol: str | None, period: Period) -> list[Structure]:
+    async def _past_orders(
+        self, states: Sequence[str] | None, symbol: str | None, since: int | None, limit: int | None, params: Params
+    ) -> list[Structure]:
+        given = read_params(params, *PAGING)
+        period, wanted = Period.of(since, limit, given), market_type(given)
         account, name = self._connection.account, await self._optional_name(symbol)
+        filters = {"instrument": name, "state": states, "kind": wanted and [wanted]}
 
         async def read(**paging: Any) -> tuple[Sequence[AccountOrder], str | None]:
-            page = await self._history(self._client.orders, account, instrument=name, state=states, **paging)
+            page = await self._history(self._client.orders, account, **filters, **paging)
             return page.orders, page.next
 
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
             orders = await Pages(read, lambda order: order.placed).rows(period)
         live = await self._live_orders(name) if any(order.state in OPEN_STATES for order in orders) else {}
         return [self._structures.order(order, live.get(order.id)) for order in orders]
-
-    async def _heights(self, period: Period) -> range:
-        """The blocks of the period that the node has kept."""
-        # This read waits for everything that any node has acknowledged, which a search of the ledger does not.
-        last = (await self._account()).height
-        end = self.milliseconds()
-        if period.until is not None:
-            end = min(end, period.until)
-            last = (await self._history(self._client.height_at, moment_of(period.until + 1))).found or last
-        start = max(0, end - OWN_TRADES_DAYS * 86_400_000) if period.since is None else period.since
-        first = (await self._history(self._client.height_at, moment_of(start))).found
-        return range(0) if first is None else range(first, last + 1)
-
-    async def _trades_between(self, first: int, last: int) -> list[OwnTrade]:
-        reader = OwnTrades()
-        trades: list[OwnTrade] = []
-        start: int | None = first
-        while start is not None:
-            page = await self._history(
-                self._client.events, from_=start, to=last, account=self._connection.account, types=LEDGER_TYPES
-            )
-            with malformed_as(ReadError, "the page of events"):
-                trades += map(reader.of_event, page.events)
-            start = page.next
-        return trades

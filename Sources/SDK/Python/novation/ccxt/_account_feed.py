@@ -1,96 +1,23 @@
 """An account's stream for `watch_orders` and `watch_my_trades`.
 
 The client's stream misses and repeats nothing when it changes nodes. To keep that promise up to the caller, updates
-wait here in a queue until a call returns them, so none is lost between two calls or by a cancelled one.
+wait in a queue until a call returns them, so none is lost between two calls or by a cancelled one.
 """
 
 import asyncio
 import time
-from collections.abc import Callable, Mapping
-from itertools import islice
+from collections.abc import Callable
 
 from .._client import AsyncClient
-from .._errors import NovationError
+from .._errors import NovationError, advise
 from .._stream import AsyncStream
 from ..models.accounts import AccountFill, AccountOrder
 from ._feed import Feed
 from ._library import Structure, ccxt
 from ._own_trades import OwnTrades
-from ._paging import moment_of
+from ._paging import milliseconds, moment_of
 from ._structures import Structures
-
-# This bounds the memory of a program that has stopped calling one of the two methods.
-_WAITING_MAX: int = 20_000
-_RECENT_MAX: int = 1000
-
-
-class _Queue:
-    """The updates that wait for the calls with one symbol, or with none. An order's update replaces its last one."""
-
-    def __init__(self, rows: Mapping[str, Structure], capacity: int) -> None:
-        self._capacity: int = capacity
-        self.rows: dict[str, Structure] = dict(rows)
-        self.lost: int = 0
-        # The latest time of an update that was lost.
-        self.lost_until: int = -1
-        # Concurrent calls all get the same batch, as in ccxt.
-        self.batches: int = 0
-        self.batch: list[Structure] = []
-
-    def add(self, row: Structure) -> None:
-        self.rows[row["id"]] = row
-        if len(self.rows) > self._capacity:
-            self.lost_until = max(self.lost_until, self.rows.pop(next(iter(self.rows)))["timestamp"])
-            self.lost += 1
-
-    def drop_before(self, since: int) -> None:
-        self.rows = {key: row for key, row in self.rows.items() if row["timestamp"] >= since}
-
-    def take(self, limit: int | None) -> None:
-        self.batch = [self.rows.pop(key) for key in list(islice(self.rows, limit))]
-        self.batches += 1
-
-
-class Updates:
-    """The orders or the trades of a stream. `on_row` sees each as it arrives."""
-
-    def __init__(self, feed: Feed, on_row: Callable[[Structure], None]) -> None:
-        self._feed: Feed = feed
-        self._on_row: Callable[[Structure], None] = on_row
-        # For a symbol's first call, which may come long after the stream has started.
-        self._recent: _Queue = _Queue({}, _RECENT_MAX)
-        self._queues: dict[str | None, _Queue] = {}
-
-    def add(self, row: Structure) -> None:
-        self._on_row(row)
-        for queue in (self._recent, self._queues.get(None), self._queues.get(row["symbol"])):
-            if queue:
-                queue.add(row)
-
-    def subscribe(self, symbol: str | None, since: int | None) -> None:
-        if symbol not in self._queues:
-            recent = {key: row for key, row in self._recent.rows.items() if symbol in (None, row["symbol"])}
-            self._queues[symbol] = _Queue(recent, _WAITING_MAX)
-            if since is not None and since <= self._recent.lost_until:
-                self._queues[symbol].lost = self._recent.lost
-
-    async def next_batch(self, symbol: str | None, since: int | None, limit: int | None) -> list[Structure]:
-        """At most `limit` updates, oldest first. The rest wait for the next call."""
-        queue = self._queues[symbol]
-        batches = queue.batches
-
-        def is_ready() -> bool:
-            if since is not None:
-                queue.drop_before(since)
-            return queue.batches > batches or bool(queue.rows)
-
-        await self._feed.until(is_ready)
-        if queue.lost:
-            lost, queue.lost = queue.lost, 0
-            raise ccxt.ExchangeError(f"novation dropped {lost} updates that no call came for: fetch them instead")
-        if queue.batches == batches:
-            queue.take(limit)
-        return sorted(map(dict, queue.batch), key=lambda row: row["timestamp"])
+from ._updates import Updates
 
 
 class AccountFeed:
@@ -161,8 +88,8 @@ class AccountFeed:
         async for event in self._stream:
             if isinstance(value := event.value, AccountOrder):
                 self.orders.add(self._structures.order(value))
-            elif isinstance(value, AccountFill) and (trade := self._own_trades.of_fill(value)):
-                self.trades.add(self._structures.own_trade(trade))
+            elif isinstance(value, AccountFill):
+                self.trades.add(self._structures.own_trade(self._own_trades.of_fill(value)))
             self._feed.notify()
 
     async def _start(self) -> int:
@@ -170,5 +97,7 @@ class AccountFeed:
         history = await self._client.orders(self._account, limit=1)
         if self._since is None:
             return history.height
+        if not history.coverage.complete and self._since < milliseconds(history.coverage.from_time):
+            advise(f"novation the node's history begins at {history.coverage.from_time}, and so does the stream")
         first = (await self._client.height_at(moment_of(self._since))).found
         return history.height if first is None else max(first, history.coverage.from_height, 1) - 1

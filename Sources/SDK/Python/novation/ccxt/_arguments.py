@@ -1,11 +1,11 @@
-"""Checks what a program passes to a unified method. Nothing is ignored: a mistyped `postOnly` must not trade."""
+"""Checks the values that a program passes to a unified method. `_parameters` says which of its `params` count."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from decimal import Decimal, InvalidOperation
 from typing import Any
 
-from ._library import Params, ccxt
+from ._library import ccxt
 
 # Far above any price or quantity that the network takes, and within what ccxt can round.
 _AMOUNT_MAX: int = 10**12
@@ -13,25 +13,25 @@ _AMOUNT_MAX: int = 10**12
 TIMESTAMP_MAX: int = 7_289_654_399_999
 
 
-def known(params: Params, *names: str) -> dict[str, Any]:
-    """A copy of the parameters that are not None. Raises `BadRequest` for any but `names`."""
-    if params is not None and not isinstance(params, Mapping):
-        raise ccxt.BadRequest(f"novation params must be a dict, not {type(params).__name__}")
-    given = {name: value for name, value in (params or {}).items() if value is not None}
-    for name in given:
-        if name not in names:
-            raise ccxt.BadRequest(
-                f"novation this call has no parameter {name!r}; it takes {', '.join(names) or 'none'}"
-            )
-    return given
+def plain(value: object) -> object:
+    """A scalar of numpy as Python's own. Programs that work with data frames pass those without knowing it."""
+    scalar: Any = value
+    return scalar.item() if type(value).__module__ == "numpy" and getattr(value, "ndim", None) == 0 else value
+
+
+def listed(values: object, name: str) -> list[Any]:
+    """A list, or anything else that holds several values, such as a column of a data frame."""
+    if isinstance(values, str | bytes) or not isinstance(values, Iterable):
+        raise ccxt.BadRequest(f"novation {name} must be a list")
+    return list(values)
 
 
 def flag(params: Mapping[str, Any], name: str) -> bool | None:
     """Only a bool will do, because the text "false" would count as true."""
-    value = params.get(name)
-    if value is not None and not isinstance(value, bool):
-        raise ccxt.BadRequest(f"novation {name} must be True or False, not {value!r}")
-    return value
+    value = plain(params.get(name))
+    if value is None or isinstance(value, bool):
+        return value
+    raise ccxt.BadRequest(f"novation {name} must be True or False, not {value!r}")
 
 
 def one_of(value: object, name: str, *choices: str) -> str:
@@ -55,19 +55,38 @@ def positive(value: object, name: str) -> Decimal:
     return number
 
 
+def in_millionths(price: object, name: str) -> Decimal:
+    """A trigger's level or a reference price need not be on a tick."""
+    return round(positive(price, name), 6)
+
+
+def rounded_amount(exchange: Any, symbol: str, amount: object) -> Decimal:
+    """Cut to whole lots, as by every ccxt exchange."""
+    return Decimal(exchange.amount_to_precision(symbol, f"{positive(amount, 'amount'):f}"))
+
+
+def rounded_price(exchange: Any, symbol: str, price: object) -> Decimal:
+    """On the nearest tick, as by every ccxt exchange."""
+    return Decimal(exchange.price_to_precision(symbol, f"{positive(price, 'price'):f}"))
+
+
+def is_identifier(text: str) -> bool:
+    """Whether it is a 64-bit number. With leading zeros it would not come back as it was given."""
+    return bool(re.fullmatch("0|[1-9][0-9]{0,19}", text)) and int(text) < 2**64
+
+
 def identifier(value: object, name: str) -> int:
-    """An order's ID or client ID. With leading zeros it would not come back as it was given."""
-    if not re.fullmatch("0|[1-9][0-9]{0,19}", str(value)) or int(str(value)) >= 2**64:
+    if not is_identifier(str(value)):
         raise ccxt.InvalidOrder(
             f"novation {name} must be a whole number from 0 to {2**64 - 1} without leading zeros, not {value!r}"
         )
     return int(str(value))
 
 
-def order_reference(order: object, params: Mapping[str, Any]) -> tuple[int | None, int | None]:
+def order_reference(order: object, client_id: int | None) -> tuple[int | None, int | None]:
     """The order's ID and its client ID, of which one is None. As on other venues, a client ID takes precedence."""
-    if "clientOrderId" in params:
-        return None, identifier(params["clientOrderId"], "clientOrderId")
+    if client_id is not None:
+        return None, client_id
     if order is None or order == "":
         raise ccxt.ArgumentsRequired("novation needs an order's id, or its clientOrderId in params")
     return identifier(order, "id"), None
@@ -76,14 +95,17 @@ def order_reference(order: object, params: Mapping[str, Any]) -> tuple[int | Non
 def timestamp(value: object, name: str) -> int | None:
     if value is None:
         return None
+    value = plain(value)
     if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= TIMESTAMP_MAX:
         raise ccxt.BadRequest(f"novation {name} must be in milliseconds since 1970, not {value!r}")
     return int(value)
 
 
-def count(limit: object, default: int) -> int:
-    if limit is None:
+def count(value: object, default: int, name: str = "limit") -> int:
+    """A float will do if it is whole, as the result of dividing a period by a timeframe is."""
+    if value is None:
         return default
-    if isinstance(limit, bool) or not isinstance(limit, int) or limit < 1:
-        raise ccxt.BadRequest(f"novation limit must be a positive int, not {limit!r}")
-    return limit
+    value = plain(value)
+    if isinstance(value, bool) or not isinstance(value, int | float) or value < 1 or value % 1 != 0:
+        raise ccxt.BadRequest(f"novation {name} must be a positive whole number, not {value!r}")
+    return int(value)

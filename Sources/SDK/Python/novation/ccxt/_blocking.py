@@ -3,14 +3,17 @@
 from .._calls import Blocking, run_blocking
 from .._client import Client
 from .._trader import Trader
+from ._batches import Batches
 from ._connection import Connection
 from ._description import description
+from ._fees import TradingFees
+from ._frameworks import register
 from ._library import Params, Structure, ccxt
 from ._market_data import MarketData
-from ._orders import Orders
+from ._statements import Statements
 
 
-class Novation(MarketData, Orders, Blocking, ccxt.Exchange):  # type: ignore[misc]
+class Novation(MarketData, Batches, Statements, TradingFees, Blocking, ccxt.Exchange):  # type: ignore[misc]
     """ccxt's unified methods on a `Client`, which connects at the first call.
 
     For example: `Novation({"urls": {"api": [first_node, second_node]}, "options": {"keyFile": "alice.key"}})`.
@@ -23,6 +26,15 @@ class Novation(MarketData, Orders, Blocking, ccxt.Exchange):  # type: ignore[mis
     def describe(self) -> Structure:
         described: Structure = self.deep_extend(super().describe(), description(can_watch=False))
         return described
+
+    @classmethod
+    def register(cls, settings: Params = None) -> None:
+        """Adds `ccxt.novation`, which has these settings by default, and lists it in `ccxt.exchanges`."""
+        register(cls, ["ccxt"], settings)
+
+    def load_markets(self, reload: bool = False, params: Params = None) -> dict[str, Structure]:
+        markets: dict[str, Structure] = super().load_markets(reload or self._are_markets_foreign, params)
+        return markets
 
     def close(self, clean_instance_data: bool = False) -> None:
         """Closes the connections. Orders stay open, and a later call connects again."""

@@ -2,7 +2,7 @@
 
 import os
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Hashable
 from typing import Any
 
 from .._address import account_bytes
@@ -21,7 +21,7 @@ _PROXY_SETTING: re.Pattern[str] = re.compile(r"(aiohttp_|https?_?|socks_?|wss?_?
 
 
 class Connection:
-    """Reads the settings when they are first needed, because ccxt programs may assign them after construction."""
+    """Reads the settings whenever they are needed, because ccxt programs may assign them at any time."""
 
     def __init__(
         self, exchange: Any, make_client: Callable[..., AnyClient], make_trader: Callable[..., Trading]
@@ -29,18 +29,27 @@ class Connection:
         self._exchange: Any = exchange
         self._make_client: Callable[..., AnyClient] = make_client
         self._make_trader: Callable[..., Trading] = make_trader
-        self._client: AnyClient | None = None
+        # By `network`. A client stays open when the settings change, because a call may still be using it.
+        self._clients: dict[tuple[object, ...], AnyClient] = {}
         # With the settings that it came from. Decrypting a key file is too slow to repeat.
         self._key: tuple[tuple[Any, ...], Key] | None = None
+
+    @property
+    def network(self) -> tuple[object, ...]:
+        """The settings that say where requests go."""
+        return (self._nodes, *(self._exchange.options.get(name) for name in ("chainId", "groupKey", "caFile")))
 
     @property
     def client(self) -> AnyClient:
         # Only ccxt's class for asyncio stays closed.
         if getattr(self._exchange, "closed_by_user", False):
             raise ccxt.ExchangeClosedByUser("novation the exchange was closed")
-        if self._client is None:
-            self._client = self._new_client()
-        return self._client
+        network = self.network
+        if not all(isinstance(setting, Hashable) for setting in (*self._nodes, *network[1:])):
+            raise ccxt.BadRequest("novation urls.api must be a node's URL or socket, or a list of them")
+        client = self._clients.get(network) or self._clients.setdefault(network, self._new_client())
+        client._pool.timeout = self._timeout
+        return client
 
     @property
     def account(self) -> str:
@@ -62,24 +71,33 @@ class Connection:
         return bool(self._exchange.privateKey or self._exchange.options.get("keyFile"))
 
     async def close(self) -> None:
-        client, self._client = self._client, None
-        if client is not None:
+        clients, self._clients = self._clients, {}
+        for client in clients.values():
             await finished(client.close())
+
+    @property
+    def _nodes(self) -> tuple[object, ...]:
+        nodes = self._exchange.urls.get("api") or ()
+        return tuple(nodes) if isinstance(nodes, list | tuple) else (nodes,)
+
+    @property
+    def _timeout(self) -> float:
+        """In seconds."""
+        return max(1, duration(self._exchange.timeout, "timeout") / 1000)
 
     def _new_client(self) -> AnyClient:
         exchange = self._exchange
-        nodes = exchange.urls.get("api")
-        if not nodes:
+        if not self._nodes:
             raise ccxt.ArgumentsRequired("novation needs urls.api: a node's URL or socket, or a list of them")
         for name, value in vars(exchange).items():
             if value and _PROXY_SETTING.match(name):
                 raise ccxt.InvalidProxySettings(f"novation does not use {name}: set the variable https_proxy instead")
         return self._make_client(
-            *(nodes if isinstance(nodes, list | tuple) else [nodes]),
+            *self._nodes,
             chain_id=exchange.options.get("chainId"),
             group_key=exchange.options.get("groupKey"),
             ca_file=exchange.options.get("caFile"),
-            timeout=max(1, duration(exchange.timeout, "timeout") / 1000),
+            timeout=self._timeout,
         )
 
     def _signing_key(self) -> Key:

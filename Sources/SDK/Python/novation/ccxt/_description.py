@@ -5,20 +5,28 @@ from ._library import Structure, ccxt
 TIMEFRAMES: tuple[str, ...] = ("1m", "5m", "15m", "30m", "1h", "4h", "1d")
 # The most rows of a node's page, and the `limit` of a call that gives none.
 PAGE_ROWS: int = 1000
-# Without `since`, own trades are searched for this far back, because the node has to read every block for them.
-OWN_TRADES_DAYS: int = 1
+CURRENCY: str = "USD"
+# The most actions of one transaction.
+_BATCH_ORDERS_MAX: int = 1024
 
 _SUPPORTED: str = """
-    future option cancelAllOrders cancelAllOrdersAfter cancelOrder cancelOrderWithClientOrderId
-    createLimitBuyOrder createLimitSellOrder createMarketBuyOrder createMarketSellOrder createOrder
-    createPostOnlyOrder createReduceOnlyOrder createStopLimitOrder createStopLossOrder createStopMarketOrder
-    createStopOrder createTakeProfitOrder createTriggerOrder editOrder editOrderWithClientOrderId
-    fetchAllGreeks fetchBalance fetchCanceledOrders fetchClosedOrders fetchGreeks fetchIndexOHLCV fetchMarkets
-    fetchMyTrades fetchOHLCV fetchOpenOrders fetchOption fetchOptionChain fetchOrder fetchOrderBook
-    fetchOrderWithClientOrderId fetchOrders fetchPosition fetchPositions fetchTicker fetchTickers fetchTrades
+    future option cancelAllOrders cancelAllOrdersAfter cancelOrder cancelOrderWithClientOrderId cancelOrders
+    cancelOrdersForSymbols cancelOrdersWithClientOrderId createLimitBuyOrder createLimitSellOrder createMarketBuyOrder
+    createMarketSellOrder createOrder createOrderWithTakeProfitAndStopLoss createOrders createPostOnlyOrder
+    createReduceOnlyOrder createStopLimitOrder createStopLossOrder createStopMarketOrder createStopOrder
+    createTakeProfitOrder createTriggerOrder editOrder editOrderWithClientOrderId editOrders fetchAllGreeks fetchBalance
+    fetchBidsAsks fetchCanceledAndClosedOrders fetchCanceledOrders fetchClosedOrders fetchGreeks fetchIndexOHLCV
+    fetchLedger fetchMarkPrice fetchMarkPrices fetchMarkets fetchMySettlementHistory fetchMyTrades fetchOHLCV
+    fetchOpenInterest fetchOpenInterests fetchOpenOrders fetchOption fetchOptionChain fetchOrder fetchOrderBook
+    fetchOrderTrades fetchOrderWithClientOrderId fetchOrders fetchPosition fetchPositions fetchSettlementHistory
+    fetchStatus fetchTicker fetchTickers fetchTime fetchTrades fetchTradingFee fetchTradingFees
 """
-_WATCHED: str = "ws watchMyTrades watchOrderBook watchOrders unWatchOrderBook"
-_UNSUPPORTED: str = "spot margin swap sandbox cancelOrders createOrders fetchCurrencies"
+_WATCHED: str = """
+    ws watchBalance watchMyTrades watchOHLCV watchOrderBook watchOrders watchPositions watchTicker watchTickers
+    watchTrades unWatchOHLCV unWatchOrderBook unWatchPositions unWatchTicker unWatchTickers unWatchTrades
+"""
+# An exchange has a sandbox only if its settings name one.
+_UNSUPPORTED: str = "spot margin swap sandbox fetchCurrencies"
 
 
 def description(*, can_watch: bool) -> Structure:
@@ -60,7 +68,10 @@ def _features() -> Structure:
             "triggerDirection": True,
             "stopLossPrice": True,
             "takeProfitPrice": True,
-            "attachedStopLossTakeProfit": None,
+            "attachedStopLossTakeProfit": {
+                "triggerPriceType": {"mark": True, "index": True, "last": False},
+                "price": True,
+            },
             "timeInForce": {"GTC": True, "IOC": True, "FOK": True, "PO": True, "GTD": False},
             "hedged": False,
             "trailing": False,
@@ -70,7 +81,7 @@ def _features() -> Structure:
             "selfTradePrevention": False,
             "iceberg": False,
         },
-        "createOrders": None,
+        "createOrders": {"max": _BATCH_ORDERS_MAX},
         "fetchMyTrades": dict(history),
         "fetchOrder": dict(lookup),
         "fetchOpenOrders": {**lookup, "limit": None},

@@ -1,7 +1,7 @@
 """The unified methods that need no account."""
 
 import time
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from datetime import datetime
 from decimal import Decimal
 from typing import Any
@@ -13,11 +13,12 @@ from .._instrument import Instrument
 from .._stream import AsyncStream, Stream
 from ..models.events import ExpiryGreeks, Mark
 from ..models.market import Candle, Ticker, Trade
-from ._arguments import count, known
+from ._arguments import count
 from ._description import PAGE_ROWS, TIMEFRAMES
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
-from ._paging import Pages, Period
+from ._paging import Pages, Period, milliseconds
+from ._parameters import PAGING, is_selected, market_type, read_params
 from ._shared import Shared
 from ._symbols import symbol_of, underlying_of
 
@@ -27,32 +28,60 @@ _EXPIRED_STATES: frozenset[str] = frozenset({"settling", "settled"})
 
 class MarketData(Shared):
     @operation
+    async def fetch_time(self, params: Params = None) -> int:
+        """The time of the latest block. Orders, trades and candles are on this clock."""
+        read_params(params)
+        return milliseconds((await finished(self._client.block())).timestamp)
+
+    @operation
+    async def fetch_status(self, params: Params = None) -> Structure:
+        """`maintenance` while the node is catching up, or while no underlying is open for trading."""
+        read_params(params)
+        return self._structures.status(await finished(self._client.status()))
+
+    @operation
     async def fetch_markets(self, params: Params = None) -> list[Structure]:
         """Futures and options. Their fees are those of the first tier, as a fraction of the index."""
-        known(params)
+        read_params(params)
         terms = await finished(self._client.parameters())
         values = {parameter.name: parameter.value for parameter in terms.market.parameters}
         with malformed_as(ReadError, "the list of parameters"):
-            taker, maker = (Decimal(values[name]) / 10**6 for name in ("fees.takerPpm", "fees.makerPpm"))
-        return [self._structures.market(contract, taker, maker) for contract in await self._contracts(None)]
+            rates = [Decimal(values[f"fees.{name}Ppm"]) / 10**6 for name in ("taker", "maker", "premiumCap")]
+        return [self._structures.market(contract, *rates) for contract in await self._contracts(None)]
 
     @operation
     async def fetch_ticker(self, symbol: str, params: Params = None) -> Structure:
-        known(params)
+        read_params(params)
         contract = await self._contract(symbol)
         return self._structures.ticker(contract, await self._day(contract))
 
     @operation
     async def fetch_tickers(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
         """Takes one more request for each contract that has ever traded."""
-        known(params)
-        contracts = await self._contracts(await self._names(symbols))
+        contracts = await self._selected(symbols, params)
         return {symbol_of(row.name): self._structures.ticker(row, await self._day(row)) for row in contracts}
+
+    @operation
+    async def fetch_bids_asks(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
+        """Tickers without the figures of the last day, and so in one request."""
+        return {symbol_of(row.name): self._structures.prices(row) for row in await self._selected(symbols, params)}
+
+    @operation
+    async def fetch_mark_prices(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
+        """The same as `fetch_bids_asks`, since each of its tickers has the mark and the index."""
+        return await finished(self.fetch_bids_asks(symbols, params))
+
+    @operation
+    async def fetch_open_interests(
+        self, symbols: list[str] | None = None, params: Params = None
+    ) -> dict[str, Structure]:
+        contracts = await self._selected(symbols, params)
+        return {symbol_of(row.name): self._structures.open_interest(row) for row in contracts}
 
     @operation
     async def fetch_order_book(self, symbol: str, limit: int | None = None, params: Params = None) -> Structure:
         """The best 100 levels by default. The `nonce` is the height of the block."""
-        known(params)
+        read_params(params)
         depth = count(limit, _BOOK_LEVELS)
         name = (await self._market(symbol))["id"]
         with as_ccxt_errors(missing=ccxt.BadSymbol):
@@ -62,7 +91,7 @@ class MarketData(Shared):
     async def fetch_trades(
         self, symbol: str, since: int | None = None, limit: int | None = None, params: Params = None
     ) -> list[Structure]:
-        period = Period.of(since, limit, known(params, "until"))
+        period = Period.of(since, limit, read_params(params, *PAGING))
         name = await self._listed_or_expired(symbol)
 
         async def read(**paging: Any) -> tuple[Sequence[Trade], str | None]:
@@ -81,16 +110,17 @@ class MarketData(Shared):
         limit: int | None = None,
         params: Params = None,
     ) -> list[list[Any]]:
-        """An interval without trades has no candle. `{"price": "index"}` gives those of the underlying's index."""
-        given = known(params, "until", "price")
+        """`{"price": "index"}` gives the candles of the underlying's index.
+
+        An interval without trades has no candle, and does not count towards `limit`. So a program that pages through
+        history gets the next candles that exist, and an empty list only at the end.
+        """
+        given = read_params(params, "price", *PAGING)
         period = Period.of(since, limit, given)
         if timeframe not in TIMEFRAMES:
             raise ccxt.BadRequest(f"novation has the timeframes {', '.join(TIMEFRAMES)}, not {timeframe!r}")
         if given.get("price", "index") != "index":
             raise ccxt.NotSupported(f"novation has candles of trades and of the index, not of {given['price']!r}")
-        if period.since is not None and limit is not None:
-            # For candles, ccxt counts the intervals from `since` on, whether they have a candle or not.
-            period = period.within(period.limit * self.parse_timeframe(timeframe) * 1000)
         name = await self._listed_or_expired(symbol)
         subject = underlying_of(name) if "price" in given else name
 
@@ -103,7 +133,7 @@ class MarketData(Shared):
 
     @operation
     async def fetch_option(self, symbol: str, params: Params = None) -> Structure:
-        known(params)
+        read_params(params)
         contract = await self._contract(symbol)
         if contract.kind == "future":
             raise ccxt.BadSymbol(f"novation {symbol} is not an option")
@@ -114,7 +144,7 @@ class MarketData(Shared):
     @operation
     async def fetch_option_chain(self, code: str, params: Params = None) -> dict[str, Structure]:
         """All unexpired options on an underlying such as BTC. It takes as many requests as `fetch_tickers`."""
-        known(params)
+        read_params(params)
         underlyings = [underlying.name for underlying in (await finished(self._client.status())).underlyings]
         if code not in underlyings:
             raise ccxt.BadSymbol(f"novation has no underlying {code!r}, only {', '.join(underlyings)}")
@@ -128,7 +158,7 @@ class MarketData(Shared):
     @operation
     async def fetch_greeks(self, symbol: str, params: Params = None) -> Structure:
         """Of one long contract. The volatility is a fraction, and `underlyingPrice` is the expiry's forward."""
-        known(params)
+        read_params(params)
         contract = await self._contract(symbol)
         greeks = await finished(self._client.greeks(contract.name))
         return self._structures.greeks(contract, greeks, greeks.forward)
@@ -136,7 +166,7 @@ class MarketData(Shared):
     @operation
     async def fetch_all_greeks(self, symbols: list[str] | None = None, params: Params = None) -> dict[str, Structure]:
         """Of the given contracts, or of all unexpired options."""
-        known(params)
+        read_params(params)
         names = await self._names(symbols)
         contracts = [row for row in _unexpired(await self._contracts(names)) if names or row.kind != "future"]
         marks = await self._marks(contracts)
@@ -149,12 +179,22 @@ class MarketData(Shared):
     async def _contract(self, symbol: str) -> Instrument:
         name = (await self._market(symbol))["id"]
         with as_ccxt_errors(missing=ccxt.BadSymbol):
-            return await finished(self._client.instrument(name))
+            contract = await finished(self._client.instrument(name))
+        self._note_indices([contract])
+        return contract
 
-    async def _contracts(self, names: set[str] | None) -> list[Instrument]:
+    async def _contracts(self, names: Set[str] | None) -> list[Instrument]:
         underlyings = None if names is None else sorted(set(map(underlying_of, names)))
         contracts = await finished(self._client.instruments(underlying=underlyings))
+        self._note_indices(contracts)
         return [contract for contract in contracts if names is None or contract.name in names]
+
+    async def _selected(self, symbols: list[str] | None, params: Params) -> list[Instrument]:
+        wanted = market_type(read_params(params))
+        return [row for row in await self._contracts(await self._names(symbols)) if is_selected(row.name, wanted)]
+
+    def _note_indices(self, contracts: list[Instrument]) -> None:
+        self._indices.update({contract.underlying: contract.index for contract in contracts if contract.index})
 
     async def _day(self, contract: Instrument) -> Ticker | None:
         return await self._history(self._client.ticker, contract.name) if contract.volume else None

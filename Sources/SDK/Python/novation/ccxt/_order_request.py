@@ -7,31 +7,29 @@ from typing import Any, cast
 
 from .._actions import Place, Side, TimeInForce
 from .._instrument import Instrument
-from .._triggers import Source, Stop, TakeProfit, Trigger
+from .._triggers import OneTriggersOther, Source, Stop, TakeProfit, Trigger
 from ..models.accounts import AccountOrder
-from ._arguments import flag, identifier, known, one_of, positive
-from ._library import Params, ccxt
+from ._arguments import flag, in_millionths, one_of, positive, rounded_amount, rounded_price
+from ._client_ids import ClientIds
+from ._exits import EXIT_NAMES, Exit
+from ._library import ccxt
 
 _LEVELS: tuple[str, ...] = ("triggerPrice", "stopPrice", "stopLossPrice", "takeProfitPrice")
 _TRIGGER_OPTIONS: tuple[str, ...] = ("triggerDirection", "triggerPriceType")
 _OPTIONS: tuple[str, ...] = ("clientOrderId", "postOnly", "reduceOnly", "timeInForce", "slippage", "allowFarPrice")
+ORDER_PARAMETERS: tuple[str, ...] = (*_OPTIONS, *_LEVELS, *_TRIGGER_OPTIONS, *EXIT_NAMES)
 
-
-def rounded_amount(exchange: Any, symbol: str, amount: object) -> Decimal:
-    """Cut to whole lots, as by every ccxt exchange."""
-    return Decimal(exchange.amount_to_precision(symbol, f"{positive(amount, 'amount'):f}"))
-
-
-def rounded_price(exchange: Any, symbol: str, price: object) -> Decimal:
-    """On the nearest tick, as by every ccxt exchange."""
-    return Decimal(exchange.price_to_precision(symbol, f"{positive(price, 'price'):f}"))
+NewOrder = Place | Trigger | OneTriggersOther
 
 
 class OrderRequest:
     """The constructor checks all that needs no node."""
 
-    def __init__(self, kind: str, side: str, amount: object, price: object, params: Params) -> None:
-        self._params: dict[str, Any] = known(params, *_OPTIONS, *_LEVELS, *_TRIGGER_OPTIONS)
+    def __init__(
+        self, symbol: str, kind: str, side: str, amount: object, price: object, given: dict[str, Any], ids: ClientIds
+    ) -> None:
+        self._params: dict[str, Any] = given
+        self.symbol: str = symbol
         self.kind: str = one_of(kind, "type", "limit", "market")
         self._side: Side = cast(Side, one_of(side, "side", "buy", "sell"))
         self._amount: Decimal = positive(amount, "amount")
@@ -39,13 +37,24 @@ class OrderRequest:
         self.allows_far_price: bool = bool(flag(self._params, "allowFarPrice"))
         self.is_client_id_given: bool = "clientOrderId" in self._params
         # Every order has one, so that it can be found after a timeout. JSON readers see 53 bits exactly.
-        self.client_id: int = identifier(self._params.get("clientOrderId", secrets.randbits(53)), "clientOrderId")
+        self.client_id: int = ids.number(self._params.get("clientOrderId", secrets.randbits(53)))
+        self.client_order_id: str = ids.text(self.client_id)
+        # Whether an earlier attempt with the client ID could still arrive when this one began.
+        self.may_have_rival: bool = False
         self._level_name: str | None = self._read_level_name()
         self._time_in_force: str = self._read_time_in_force()
         is_closing = self._level_name in ("stopLossPrice", "takeProfitPrice")
         self._is_reduce_only: bool = bool(flag({"reduceOnly": is_closing, **self._params}, "reduceOnly"))
         if "slippage" in self._params and self.kind != "market":
             raise ccxt.InvalidOrder("novation slippage is only for market orders")
+        self._exits: list[Exit] = [each for name in EXIT_NAMES if (each := Exit.read(name, self._params.get(name)))]
+        if self._exits and (self._level_name or self._is_reduce_only):
+            raise ccxt.InvalidOrder("novation an order with a trigger or reduceOnly takes no stopLoss or takeProfit")
+
+    @property
+    def needs_prices(self) -> bool:
+        """Whether `action` needs a contract that has just been read."""
+        return self.kind == "market" or bool(self._exits)
 
     def is_retry_of(self, order: AccountOrder, exchange: Any, market: dict[str, Any]) -> bool:
         """Whether it asks for the same as the order that has its client ID. A market order's limit moves meanwhile."""
@@ -59,12 +68,11 @@ class OrderRequest:
             return False
         return self.kind == "market" or order.price == rounded_price(exchange, market["symbol"], self._price)
 
-    def action(self, exchange: Any, symbol: str, contract: Instrument) -> Place | Trigger:
-        """A market order needs the present prices in `contract`."""
+    def action(self, exchange: Any, symbol: str, contract: Instrument) -> NewOrder:
         amount = rounded_amount(exchange, symbol, self._amount)
         slippage = str(self._params.get("slippage", "0.01"))
         source = cast(Source, one_of(self._params.get("triggerPriceType", "mark"), "triggerPriceType", "mark", "index"))
-        level = None if self._level_name is None else _in_millionths(self._params[self._level_name], self._level_name)
+        level = None if self._level_name is None else in_millionths(self._params[self._level_name], self._level_name)
         if self.kind == "limit":
             order = Place(contract.name, self._side, amount, rounded_price(exchange, symbol, self._price))
         elif level is not None and self._price is None:
@@ -80,6 +88,8 @@ class OrderRequest:
             reduce_only=self._is_reduce_only,
             client_id=self.client_id,
         )
+        if self._exits:
+            return OneTriggersOther(order, [each.trigger(exchange, symbol, contract, order) for each in self._exits])
         if level is None:
             return order
         has_own_limit = self._price is not None or "slippage" in self._params or self._time_in_force == "FOK"
@@ -88,7 +98,7 @@ class OrderRequest:
     def _reference_price(self, contract: Instrument) -> Decimal:
         """What a market order's slippage counts from. With an empty book the order is sent too, and trades nothing."""
         if self._price is not None:
-            return _in_millionths(self._price, "price")
+            return in_millionths(self._price, "price")
         price = (contract.best_ask if self._side == "buy" else contract.best_bid) or contract.mark_price
         if not price:
             raise ccxt.OrderNotFillable(f"novation {contract.name} has neither orders nor a mark: give a limit order")
@@ -126,8 +136,3 @@ class OrderRequest:
             case (True, "IOC" | "FOK") | (False, "PO"):
                 raise ccxt.InvalidOrder(f"novation postOnly contradicts a {self.kind} order that is {time_in_force}")
         return time_in_force
-
-
-def _in_millionths(price: object, name: str) -> Decimal:
-    """A trigger's level or a reference price need not be on a tick."""
-    return round(positive(price, name), 6)

@@ -4,24 +4,26 @@ Two rules hold throughout. An order that may have executed is never reported as 
 receipt, no later read can turn the call into an error.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from decimal import Decimal
+from typing import Any
 
 from .._actions import Action, Amend, Cancel, Lease
 from .._calls import finished, operation
-from .._documents import Receipt
+from .._documents import Document, OrderResult, Receipt
 from .._errors import InvalidInput, NovationError, ReadError, malformed_as
 from .._instrument import Instrument
 from .._outcomes import Rejected
 from .._trader import Trading
 from ..models.accounts import AccountOrder
 from ._account_data import OPEN_STATES, AccountData
-from ._arguments import flag, known, one_of, order_reference, positive
+from ._arguments import flag, one_of, positive, rounded_amount, rounded_price
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
-from ._order_request import OrderRequest, rounded_amount, rounded_price
+from ._order_request import ORDER_PARAMETERS, NewOrder, OrderRequest
+from ._parameters import order_params
 from ._symbols import order_instrument_of, symbol_of
 from ._unsettled import LIFETIME_SECONDS
 
@@ -44,18 +46,9 @@ class Orders(AccountData):
         After a `NetworkError` the order may have executed. The error's `client_order_id` names it, also if the call
         gave none.
         """
-        request = OrderRequest(type, side, amount, price, params)
-        earlier_may_arrive = self._unsettled.may_still_execute(request.client_id)
-        try:
-            with as_ccxt_errors(invalid=ccxt.InvalidOrder):
-                return await self._create(request, symbol)
-        except ccxt.BaseError as error:
-            is_refusal = isinstance(error, ccxt.ExchangeError) and not isinstance(error, ccxt.DuplicateOrderId)
-            # The refusal of a retry says nothing about an attempt that is still on its way.
-            if is_refusal and (earlier_may_arrive or self._unsettled.may_still_execute(request.client_id)):
-                raise _naming(self._still_unknown(request.client_id), request) from error
-            _naming(error, request)
-            raise
+        request = self._request(symbol, type, side, amount, price, params)
+        with self._placing([request]):
+            return await self._create(request)
 
     @operation
     async def edit_order(
@@ -73,102 +66,155 @@ class Orders(AccountData):
         A fill during this call counts towards `amount`, and the order ends if that fill reaches it. A network before
         protocol version 6 takes only the new remainder, so there such a fill comes on top.
         """
-        given = known(params, "clientOrderId", "allowFarPrice")
-        if amount is None and price is None:
-            raise ccxt.ArgumentsRequired("novation editOrder() needs an amount or a price")
-        order = await self._find_order(*order_reference(id, given), symbol)
-        _check_amendable(order, type, side)
-        symbol = (await self._market(order.instrument))["symbol"]
-        total = order.quantity if amount is None else rounded_amount(self, symbol, amount)
-        if total <= order.filled:
-            raise ccxt.InvalidOrder(
-                f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
-            )
-        amendment = Amend(order=order.id, price=order.price if price is None else rounded_price(self, symbol, price))
-        if total != order.quantity:
-            amendment = await self._resized(amendment, order, total)
+        given = order_params(params, self.options, "clientOrderId", "allowFarPrice")
+        amendment = await self._amendment(id, symbol, type, side, amount, price, given)
         with as_ccxt_errors(invalid=ccxt.InvalidOrder):
-            receipt = await _submit(
+            receipt = await submit(
                 self._connection.trader, amendment, allow_far_price=bool(flag(given, "allowFarPrice"))
             )
-        return await self._order_after(receipt)
+        return await self._order_after(receipt, amendment.order, None)
 
     @operation
     async def cancel_order(self, id: str | None, symbol: str | None = None, params: Params = None) -> Structure:
         """Raises `OrderNotFound` if the order is no longer open. Then `fetch_order` says whether it was filled."""
-        order, client_id = order_reference(id, known(params, "clientOrderId", "trigger", "stop"))
+        order, client_id = self._reference(id, order_params(params, self.options, "clientOrderId", "trigger", "stop"))
         if symbol is not None:
             order_instrument_of(symbol)
         may_arrive = self._unsettled.may_still_execute(client_id)
         try:
-            receipt = await _submit(self._connection.trader, Cancel(order=order, client_id=client_id))
+            receipt = await submit(self._connection.trader, Cancel(order=order, client_id=client_id))
         except Rejected as rejection:
             if may_arrive and rejection.code == "unknownOrder":
-                # Unless it has come and gone, the order can still arrive after this cancel.
-                found = await self._look_up_if_possible(client_id)
-                if found is None or found.state in OPEN_STATES:
-                    raise self._still_unknown(client_id) from rejection
+                await self._require_gone(client_id)
             raise
-        return await self._order_after(receipt)
+        return await self._order_after(receipt, order, client_id)
 
     @operation
     async def cancel_all_orders(self, symbol: str | None = None, params: Params = None) -> list[Structure]:
         """Cancels resting orders and waiting triggers in one transaction."""
-        known(params)
+        if "type" in order_params(params, self.options) and symbol is None:
+            raise ccxt.BadRequest("novation cancelAllOrders() cannot select orders by type: give a symbol, or no type")
         with as_ccxt_errors(invalid=ccxt.BadSymbol):
             cancel = Cancel(all=True) if symbol is None else Cancel(instrument=order_instrument_of(symbol))
-            receipt = await _submit(self._connection.trader, cancel)
+            receipt = await submit(self._connection.trader, cancel)
         return list(map(self._structures.changed_order, receipt.orders, receipt.document["orders"]))
 
     @operation
     async def cancel_all_orders_after(self, timeout: int, params: Params = None) -> Structure:
         """A dead man's switch: cancels all orders once the account has sent nothing for `timeout` ms. 0 ends it."""
-        known(params)
+        if "type" in order_params(params, self.options):
+            raise ccxt.BadRequest("novation cancelAllOrdersAfter() covers the orders of every type: give no type")
         seconds = None if timeout == 0 else positive(timeout, "timeout") / 1000
-        return (await _submit(self._connection.trader, Lease(seconds))).document
+        return (await submit(self._connection.trader, Lease(seconds))).document
 
     async def _before_placing(self) -> None:
         """What has to happen before an order can be filled."""
 
-    async def _create(self, request: OrderRequest, symbol: str) -> Structure:
+    def _request(
+        self, symbol: str, kind: str, side: str, amount: object, price: object, params: Params
+    ) -> OrderRequest:
+        given = order_params(params, self.options, *ORDER_PARAMETERS)
+        request = OrderRequest(symbol, kind, side, amount, price, given, self._client_ids)
+        request.may_have_rival = self._unsettled.may_still_execute(request.client_id)
+        return request
+
+    @contextmanager
+    def _placing(self, requests: Sequence[OrderRequest]) -> Iterator[None]:
+        """Surrounds all that can go wrong with new orders, and gives each error their client IDs."""
+        try:
+            with as_ccxt_errors(invalid=ccxt.InvalidOrder):
+                yield
+        except ccxt.BaseError as error:
+            is_refusal = isinstance(error, ccxt.ExchangeError) and not isinstance(error, ccxt.DuplicateOrderId)
+            for request in requests:
+                # The refusal of a retry says nothing about an attempt that is still on its way.
+                if is_refusal and self._may_still_arrive(request):
+                    raise _naming(self._still_unknown(request.client_id), requests) from error
+            _naming(error, requests)
+            raise
+
+    def _may_still_arrive(self, request: OrderRequest) -> bool:
+        return request.may_have_rival or self._unsettled.may_still_execute(request.client_id)
+
+    async def _create(self, request: OrderRequest) -> Structure:
         trader = self._connection.trader
-        # The network forgets a closed order's client ID after 211 s, and only a node's history remembers it longer.
-        is_checked = request.is_client_id_given and self.options.get("checkClientOrderIds")
-        if is_checked or self._unsettled.may_have_executed(request.client_id):
-            with _unknown_if_unreadable(request.client_id):
-                if earlier := await self._look_up(None, request.client_id):
-                    return await self._repeated(request, symbol, earlier)
-        market = await self._market(symbol)
-        if request.kind == "market":
-            contract = await finished(self._client.instrument(market["id"]))
-        else:
-            contract = Instrument.read(market["info"])
-        action = request.action(self, market["symbol"], contract)
+        if earlier := await self._earlier_attempt(request):
+            return earlier
+        action = await self._action(request)
         await self._before_placing()
         try:
             with self._unsettled.attempt(request.client_id):
-                receipt = await _submit(trader, action, allow_far_price=request.allows_far_price)
+                receipt = await submit(trader, action, allow_far_price=request.allows_far_price)
         except Rejected as rejection:
             if rejection.code != "duplicateClientId":
                 raise
-            if earlier := await self._look_up_if_possible(request.client_id):
-                with _unknown_if_unreadable(request.client_id):
-                    return await self._repeated(request, symbol, earlier)
-            message = f"novation an order with the clientOrderId {request.client_id} exists, but could not be read"
-            raise ccxt.RequestTimeout(message) from rejection
-        with malformed_as(ReadError, "the receipt of an order that has executed"):
-            return self._structures.placed_order(action, request.kind, receipt)
+            return await self._duplicate(request)
+        return self._placed(request, action, receipt)
 
-    async def _repeated(self, request: OrderRequest, symbol: str, earlier: AccountOrder) -> Structure:
+    async def _earlier_attempt(self, request: OrderRequest) -> Structure | None:
+        """The network forgets a closed order's client ID after 211 s, and only a node's history remembers it longer."""
+        is_checked = request.is_client_id_given and self.options.get("checkClientOrderIds")
+        if is_checked or self._unsettled.may_have_executed(request.client_id):
+            with unknown_if_unreadable(request):
+                if earlier := await self._look_up(None, request.client_id):
+                    return await self._repeated(request, earlier)
+        return None
+
+    async def _action(self, request: OrderRequest) -> NewOrder:
+        market = await self._market(request.symbol)
+        if request.needs_prices:
+            contract = await finished(self._client.instrument(market["id"]))
+        else:
+            contract = Instrument.read(market["info"])
+        return request.action(self, market["symbol"], contract)
+
+    def _placed(self, request: OrderRequest, action: NewOrder, receipt: Receipt) -> Structure:
+        result, row = _result_in(receipt, None, request.client_id)
+        with malformed_as(ReadError, "the receipt of an order that has executed"):
+            return self._structures.placed_order(action, request.kind, receipt, result, row)
+
+    async def _duplicate(self, request: OrderRequest) -> Structure:
+        """The answer to a request whose client ID the network has refused as taken."""
+        if earlier := await self._look_up_if_possible(request.client_id):
+            with unknown_if_unreadable(request):
+                return await self._repeated(request, earlier)
+        raise ccxt.RequestTimeout(
+            f"novation an order with the clientOrderId {request.client_order_id} exists, but could not be read"
+        )
+
+    async def _repeated(self, request: OrderRequest, earlier: AccountOrder) -> Structure:
         """The answer to a request whose client ID the `earlier` order has."""
         # A contract that has expired since is no market any more, and still must not make this a plain refusal.
         with suppress(ccxt.BadSymbol, ccxt.InvalidOrder):
-            if request.is_retry_of(earlier, self, await self._market(symbol)):
+            if request.is_retry_of(earlier, self, await self._market(request.symbol)):
                 return await self._flagged_if_possible(earlier)
         raise ccxt.DuplicateOrderId(
-            f"novation the clientOrderId {request.client_id} belongs to order {earlier.id} in "
+            f"novation the clientOrderId {request.client_order_id} belongs to order {earlier.id} in "
             f"{symbol_of(earlier.instrument)}, which has other terms and is {earlier.state}; nothing new was placed"
         )
+
+    async def _amendment(
+        self,
+        id: str | None,
+        symbol: str | None,
+        kind: str | None,
+        side: str | None,
+        amount: object,
+        price: object,
+        given: Mapping[str, Any],
+    ) -> Amend:
+        if amount is None and price is None:
+            raise ccxt.ArgumentsRequired("novation editOrder() needs an amount or a price")
+        order = await self._find_order(*self._reference(id, given), symbol)
+        _check_amendable(order, kind, side)
+        unified = (await self._market(order.instrument))["symbol"]
+        total = order.quantity if amount is None else rounded_amount(self, unified, amount)
+        if total <= order.filled:
+            raise ccxt.InvalidOrder(
+                f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
+            )
+        amendment = Amend(order=order.id, price=order.price if price is None else rounded_price(self, unified, price))
+        return amendment if total == order.quantity else await self._resized(amendment, order, total)
 
     async def _resized(self, amendment: Amend, order: AccountOrder, total: Decimal) -> Amend:
         """Adds the new total to an amendment, in the best form that the network takes."""
@@ -186,10 +232,18 @@ class Orders(AccountData):
             return await self._look_up(None, client_id)
         return None
 
-    async def _order_after(self, receipt: Receipt) -> Structure:
+    async def _require_gone(self, client_id: int | None) -> None:
+        """A cancel has missed an order that was on its way. Unless that has come and gone, it can still arrive."""
+        found = await self._look_up_if_possible(client_id)
+        if found is None or found.state in OPEN_STATES:
+            raise self._still_unknown(client_id)
+
+    def _changed(self, receipt: Receipt, order: int | None, client_id: int | None) -> Structure:
+        return self._structures.changed_order(*_result_in(receipt, order, client_id))
+
+    async def _order_after(self, receipt: Receipt, number: int | None, client_id: int | None) -> Structure:
         """The whole order that was amended or cancelled. If no node gives it, what the receipt says has to do."""
-        with malformed_as(ReadError, "the receipt of a transaction that has executed"):
-            result, row = receipt.orders[0], receipt.document["orders"][0]
+        result, row = _result_in(receipt, number, client_id)
         with suppress(NovationError, ccxt.BaseError):
             order = await self._history(self._client.order, result.id, consistency="causal", at_least=receipt.height)
             return await self._flagged_if_possible(order)
@@ -201,9 +255,13 @@ class Orders(AccountData):
         return self._structures.order(order)
 
 
-async def _submit(trader: Trading, action: Action, *, allow_far_price: bool = False) -> Receipt:
+async def submit(
+    trader: Trading, *actions: Action, best_effort: bool = False, allow_far_price: bool = False
+) -> Receipt:
     try:
-        return await finished(trader.submit(action, lifetime=LIFETIME_SECONDS, allow_far_price=allow_far_price))
+        return await finished(
+            trader.submit(*actions, best_effort=best_effort, lifetime=LIFETIME_SECONDS, allow_far_price=allow_far_price)
+        )
     except InvalidInput as error:
         # The guard's advice names the client's arguments.
         advice = str(error).replace("allow_far_price=True", "the parameter allowFarPrice")
@@ -211,7 +269,7 @@ async def _submit(trader: Trading, action: Action, *, allow_far_price: bool = Fa
 
 
 @contextmanager
-def _unknown_if_unreadable(client_id: int) -> Iterator[None]:
+def unknown_if_unreadable(request: OrderRequest) -> Iterator[None]:
     """Surrounds the search for an earlier attempt. A node that refuses to say has not refused the order."""
     try:
         with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
@@ -220,13 +278,23 @@ def _unknown_if_unreadable(client_id: int) -> Iterator[None]:
         raise
     except ccxt.ExchangeError as error:
         raise ccxt.OperationFailed(
-            f"novation cannot tell whether an order with the clientOrderId {client_id} has executed, and has placed "
-            f"no new one; ask a node that keeps history ({error})"
+            f"novation cannot tell whether an order with the clientOrderId {request.client_order_id} has executed, and "
+            f"has placed no new one; ask a node that keeps history ({error})"
         ) from error
 
 
-def _naming(error: Exception, request: OrderRequest) -> Exception:
-    vars(error)["client_order_id"] = str(request.client_id)
+def _result_in(receipt: Receipt, order: int | None, client_id: int | None) -> tuple[OrderResult, Document]:
+    """What a transaction has done to the order with this ID or client ID, and the node's own row for that."""
+    key, wanted = ("clientId", client_id) if order is None else ("id", order)
+    with malformed_as(ReadError, "the receipt of a transaction that has executed"):
+        pairs = zip(receipt.orders, receipt.document["orders"], strict=True)
+        return [(result, row) for result, row in pairs if row.get(key) == str(wanted)][0]
+
+
+def _naming(error: Exception, requests: Sequence[OrderRequest]) -> Exception:
+    vars(error)["client_order_ids"] = [request.client_order_id for request in requests]
+    if len(requests) == 1:
+        vars(error)["client_order_id"] = requests[0].client_order_id
     return error
 
 

@@ -3,13 +3,14 @@
 from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
-from decimal import Decimal
+from decimal import ROUND_DOWN, Decimal
 
 from .._model import Document
 from ..models.accounts import AccountFill, LedgerEvent
 
-# A liquidation or a transfer can move a position without a trade. A program that adds up its fills needs those too.
-LEDGER_TYPES: tuple[str, ...] = ("trade", "positionMoved")
+# A liquidation, a transfer or an expiry changes a position without a trade. A program that adds up its fills needs
+# those too, so they count as trades without an order.
+LEDGER_TYPES: tuple[str, ...] = ("trade", "positionMoved", "settlement")
 
 
 @dataclass(frozen=True)
@@ -33,17 +34,19 @@ class OwnTrades:
         self._height: int = 0
         self._moves: Counter[str] = Counter()
 
-    def of_fill(self, fill: AccountFill) -> OwnTrade | None:
-        """None for a settlement, which ccxt does not count as a trade."""
-        if fill.kind == "settlement":
-            return None
+    def of_fill(self, fill: AccountFill) -> OwnTrade:
         return self._trade(fill, fill.instrument, fill.side, fill.price, fill.quantity)
 
     def of_event(self, event: LedgerEvent) -> OwnTrade:
         if event.instrument is None or event.price is None or event.quantity is None:
             raise ValueError("a trade lacks its instrument, price or quantity")
-        side = "buy" if event.quantity > 0 else "sell"
-        return self._trade(event, event.instrument, side, event.price, abs(event.quantity))
+        change, price = event.quantity, event.price
+        if event.type == "settlement":
+            # The event has the position that ends, and the underlying's price. An option closes at its payoff.
+            change = -event.quantity
+            if event.instrument.endswith(("-C", "-P")):
+                price = abs((event.amount or Decimal(0)) / change).quantize(Decimal("0.000001"), ROUND_DOWN)
+        return self._trade(event, event.instrument, "buy" if change > 0 else "sell", price, abs(change))
 
     def _trade(
         self, source: AccountFill | LedgerEvent, instrument: str, side: str, price: Decimal, quantity: Decimal

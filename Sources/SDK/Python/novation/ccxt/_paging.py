@@ -4,14 +4,15 @@ With `since`, ccxt promises the oldest rows from then on. A node pages from the 
 oldest by its cursor could take thousands of pages. Halving the period takes a few dozen at worst, and mostly one.
 """
 
+import sys
 import time
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Generic, Self, TypeVar
 
 from .._wire import EPOCH
-from ._arguments import TIMESTAMP_MAX, count, timestamp
+from ._arguments import count, flag, timestamp
 from ._description import PAGE_ROWS
 
 T = TypeVar("T")
@@ -32,19 +33,22 @@ class Period:
     since: int | None
     until: int | None
     limit: int
+    # Whether the call asks for all of history, and not only for recent rows.
+    is_paginated: bool = False
 
     @classmethod
     def of(cls, since: object, limit: object, params: dict[str, Any]) -> Self:
-        return cls(timestamp(since, "since"), timestamp(params.get("until"), "until"), count(limit, PAGE_ROWS))
+        """With `paginate`, only `limit` or `paginationCalls` ends the list before the period does."""
+        is_paginated = bool(flag(params, "paginate"))
+        rows_max = PAGE_ROWS
+        if is_paginated:
+            rows_max = count(params.get("paginationCalls"), sys.maxsize // PAGE_ROWS, "paginationCalls") * PAGE_ROWS
+        ends = timestamp(since, "since"), timestamp(params.get("until"), "until")
+        return cls(*ends, count(limit, rows_max), is_paginated)
 
     @property
     def is_empty(self) -> bool:
         return self.since is not None and self.until is not None and self.until < self.since
-
-    def within(self, span: int) -> Self:
-        """Only its first `span` milliseconds."""
-        end = min((self.since or 0) + span - 1, TIMESTAMP_MAX)
-        return replace(self, until=end if self.until is None else min(end, self.until))
 
     def holds(self, moment: datetime) -> bool:
         at = milliseconds(moment)

@@ -2,15 +2,18 @@
 
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, nullcontext
-from typing import TYPE_CHECKING, Any, TypeVar
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from .._calls import finished
 from .._errors import InvalidInput, ReadError
+from ._client_ids import ClientIds
 from ._connection import AnyClient, Connection
 from ._errors import as_ccxt_errors
+from ._ledger_search import Findings
 from ._library import Structure, ccxt
 from ._structures import Structures
-from ._symbols import expiry_in, name_of, symbol_of, underlying_of
+from ._symbols import expiry_in, name_of, names_of, symbol_of, underlying_of
 from ._unsettled import UnsettledOrders
 
 T = TypeVar("T")
@@ -26,8 +29,34 @@ class Shared:
 
     def _prepare(self, connection: Connection) -> None:
         self._connection: Connection = connection
-        self._structures: Structures = Structures(self)
+        self._client_ids: ClientIds = ClientIds(self)
+        self._structures: Structures = Structures(self, self._client_ids)
         self._unsettled: UnsettledOrders = UnsettledOrders()
+        self._findings: Findings = Findings()
+        # By underlying, the index that was last read.
+        self._indices: dict[str, Decimal] = {}
+        # The `Connection.network` that the markets came from.
+        self._network_of_markets: object = None
+
+    def after_construct(self, userConfig: Structure | None = None) -> None:
+        self.has["sandbox"] = bool(self.urls.get("test"))
+        cast(Any, super()).after_construct(userConfig or {})
+
+    def set_sandbox_mode(self, enabled: bool) -> None:
+        """Sends all later calls to the nodes of `urls.test`, or again to those that `urls.api` had before."""
+        if enabled:
+            if not self.urls.get("test"):
+                raise ccxt.NotSupported("novation has no sandbox of its own: set urls.test to a test network's nodes")
+            self.urls.setdefault("apiBackup", self.urls.get("api"))
+            self.urls["api"] = self.urls["test"]
+        elif "apiBackup" in self.urls:
+            self.urls["api"] = self.urls.pop("apiBackup")
+        self.isSandboxModeEnabled = bool(enabled)
+
+    def set_markets(self, markets: object, currencies: object = None) -> dict[str, Structure]:
+        self._network_of_markets = self._connection.network
+        indexed: dict[str, Structure] = cast(Any, super()).set_markets(markets, currencies)
+        return indexed
 
     def check_required_credentials(self, error: bool = True) -> bool:
         """A key file serves in place of `privateKey`."""
@@ -55,8 +84,13 @@ class Shared:
         async with self._history_turn():
             return await finished(query(*arguments, **options))
 
+    @property
+    def _are_markets_foreign(self) -> bool:
+        """Whether the settings have named other nodes since the markets were loaded."""
+        return self._network_of_markets not in (None, self._connection.network)
+
     async def _load_markets_once(self) -> None:
-        if not self.markets:
+        if not self.markets or self._are_markets_foreign:
             await finished(self.load_markets())
 
     async def _market(self, symbol: str) -> Structure:
@@ -92,6 +126,4 @@ class Shared:
 
     async def _names(self, symbols: list[str] | None) -> set[str] | None:
         """None, like an empty list, selects all markets."""
-        if isinstance(symbols, str):
-            raise ccxt.BadRequest("novation symbols must be a list")
-        return {await self._listed_or_expired(symbol) for symbol in symbols} if symbols else None
+        return {await self._listed_or_expired(name) for name in names_of(symbols) or ()} or None

@@ -9,20 +9,23 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any
 
-from .._actions import Place
 from .._book import OrderBook
 from .._documents import Account, Fill, OrderResult, Receipt
 from .._instrument import Instrument
-from .._triggers import Trigger
-from ..models.accounts import AccountOrder, MarkedPosition, OpenOrder, WaitingTrigger
+from .._triggers import OneTriggersOther, Stop, Trigger
+from ..models.accounts import AccountOrder, FeeTier, LedgerEvent, MarkedPosition, OpenOrder, WaitingTrigger
 from ..models.events import Mark
-from ..models.market import Candle, Greeks, Ticker, Trade
+from ..models.market import Candle, Greeks, Settlement, Ticker, Trade
+from ..models.network import Status
+from ._client_ids import ClientIds
+from ._description import CURRENCY
 from ._library import Structure
+from ._order_request import NewOrder
 from ._own_trades import OwnTrade
 from ._paging import milliseconds
+from ._payments import Payment
 from ._symbols import symbol_of
 
-_CURRENCY: str = "USD"
 _QUANTITY_MAX: int = 100_000
 _PRICE_MAX: int = 1_000_000
 _INACTIVE_STATES: frozenset[str] = frozenset({"cancelOnly", "halted", "settling", "settled"})
@@ -36,19 +39,31 @@ _ORDER_KEYS: str = """
 
 
 class Structures:
-    def __init__(self, exchange: Any) -> None:
+    def __init__(self, exchange: Any, client_ids: ClientIds) -> None:
         self._exchange: Any = exchange
+        self._client_ids: ClientIds = client_ids
 
     # The market
 
-    def market(self, contract: Instrument, taker: Decimal, maker: Decimal) -> Structure:
+    def status(self, status: Status) -> Structure:
+        is_open = not status.syncing and any(underlying.condition == "open" for underlying in status.underlyings)
+        return {
+            "status": "ok" if is_open else "maintenance",
+            "updated": self._exchange.milliseconds(),
+            "eta": None,
+            "url": None,
+            "info": status.document,
+        }
+
+    def market(self, contract: Instrument, taker: Decimal, maker: Decimal, premium_cap: Decimal) -> Structure:
+        """`premiumCap` is no key of ccxt's. It is the largest share of an option's premium that its fee can be."""
         is_option = contract.kind != "future"
         expiry = milliseconds(contract.expiry)
         market = {
             "id": contract.name,
             "symbol": symbol_of(contract.name),
             **dict.fromkeys(("base", "baseId"), contract.underlying),
-            **dict.fromkeys(("quote", "quoteId", "settle", "settleId"), _CURRENCY),
+            **dict.fromkeys(("quote", "quoteId", "settle", "settleId"), CURRENCY),
             **dict.fromkeys(("spot", "margin", "swap", "inverse"), False),
             **dict.fromkeys(("contract", "linear"), True),
             "type": "option" if is_option else "future",
@@ -60,6 +75,7 @@ class Structures:
             "expiryDatetime": self._exchange.iso8601(expiry),
             "optionType": contract.kind if is_option else None,
             **self._numbers(strike=contract.strike, contractSize=1, taker=taker, maker=maker),
+            **self._numbers(premiumCap=premium_cap if is_option else None),
             "precision": self._numbers(amount=contract.lot, price=contract.tick),
             "limits": {
                 "amount": self._numbers(min=contract.lot, max=_QUANTITY_MAX),
@@ -89,6 +105,26 @@ class Structures:
             **self._numbers(markPrice=contract.mark_price, indexPrice=contract.index),
             "info": {**contract.document, "ticker": day.document if day else None},
         }
+
+    def prices(self, contract: Instrument) -> Structure:
+        """A ticker that says nothing about the last day."""
+        return {**self.ticker(contract, None), "baseVolume": None, "quoteVolume": None, "info": contract.document}
+
+    def open_interest(self, contract: Instrument) -> Structure:
+        """The value is that of the underlying which the open contracts are on."""
+        amount = contract.open_interest
+        value = None if amount is None or contract.index is None else amount * contract.index
+        return {
+            "symbol": symbol_of(contract.name),
+            **self._now(),
+            **self._numbers(openInterestAmount=amount, openInterestValue=value, baseVolume=None, quoteVolume=None),
+            "info": contract.document,
+        }
+
+    def settlement(self, name: str, settlement: Settlement) -> Structure:
+        """As on other venues, the price is the underlying's, also for an option."""
+        price = self._numbers(price=settlement.price)
+        return {"symbol": symbol_of(name), **price, **self._time(settlement.time), "info": settlement.document}
 
     def option(self, contract: Instrument, day: Ticker | None, mark: Mark | Greeks | None) -> Structure:
         ticker = self.ticker(contract, day)
@@ -145,8 +181,8 @@ class Structures:
         total = max(margin.equity, Decimal(0))
         free = min(max(margin.excess - margin.outage_add_on, Decimal(0)), total)
         amounts = self._numbers(free=free, used=total - free, total=total, debt=total - margin.equity)
-        by_kind = {kind: {_CURRENCY: amount} for kind, amount in amounts.items()}
-        return {_CURRENCY: amounts, **by_kind, **self._now(), "info": account.document}
+        by_kind = {kind: {CURRENCY: amount} for kind, amount in amounts.items()}
+        return {CURRENCY: amounts, **by_kind, **self._now(), "info": account.document}
 
     def position(self, position: MarkedPosition, account: Account) -> Structure:
         """Margin belongs to the whole portfolio, so the collateral, leverage and margin ratio rest on its equity."""
@@ -170,6 +206,46 @@ class Structures:
             "info": position.document,
         }
 
+    def closed_position(self, position: Structure) -> Structure:
+        """What becomes of a position that was open when it was last read."""
+        kept = {key: position[key] for key in ("symbol", "side", "marginMode", "hedged", "contractSize")}
+        zeros = self._numbers(contracts=0, notional=0, unrealizedPnl=0)
+        return {**dict.fromkeys(position), **kept, **zeros, **self._now(), "info": {}}
+
+    def trading_fee(self, symbol: str, tier: FeeTier) -> Structure:
+        rates = self._numbers(taker=Decimal(tier.taker_ppm) / 10**6, maker=Decimal(tier.maker_ppm) / 10**6)
+        return {"symbol": symbol, **rates, "percentage": True, "tierBased": True, "info": tier.document}
+
+    def ledger_entry(self, payment: Payment) -> Structure:
+        """The fee is not part of the amount. The node's events do not say what the balance was."""
+        event = payment.event
+        amount = event.amount or Decimal(0)
+        return {
+            "id": payment.id,
+            **self._time(event.time),
+            "type": payment.type,
+            "direction": "out" if (amount or -(event.fee or 0)) < 0 else "in",
+            "account": event.account,
+            "referenceId": _text(event.trade),
+            "referenceAccount": event.counterparty,
+            "currency": CURRENCY,
+            **self._numbers(amount=abs(amount), before=None, after=None),
+            "fee": self._fee(event.fee or Decimal(0))["fee"],
+            "status": "ok",
+            "info": event.document,
+        }
+
+    def own_settlement(self, event: LedgerEvent) -> Structure:
+        """Beside ccxt's keys, it has the position that ended, and the `amount` received, which can be negative."""
+        quantity = event.quantity or Decimal(0)
+        return {
+            "symbol": symbol_of(event.instrument or ""),
+            **self._time(event.time),
+            "side": "long" if quantity > 0 else "short",
+            **self._numbers(price=event.price, contracts=abs(quantity), amount=event.amount),
+            "info": event.document,
+        }
+
     def own_trade(self, trade: OwnTrade) -> Structure:
         return {
             **self._trade(trade.instrument, trade.side, trade.price, trade.quantity, trade.fee),
@@ -187,7 +263,7 @@ class Structures:
         return {
             **self._order(order),
             **self._time(order.placed),
-            "clientOrderId": _text(order.client_id),
+            "clientOrderId": self._client_order_id(order.client_id),
             "lastUpdateTimestamp": milliseconds(order.time),
             "type": "market" if isinstance(live, WaitingTrigger) and live.market else "limit",
             "side": order.side,
@@ -200,23 +276,30 @@ class Structures:
             "info": order.document,
         }
 
-    def placed_order(self, action: Place | Trigger, kind: str, receipt: Receipt) -> Structure:
-        """A new order from its receipt, which has the fills but no time."""
-        order, result = action.order if isinstance(action, Trigger) else action, receipt.orders[0]
-        cost = _sum(fill.price * fill.quantity for fill in receipt.fills)
+    def placed_order(
+        self, action: NewOrder, kind: str, receipt: Receipt, result: OrderResult, row: Structure
+    ) -> Structure:
+        """A new order from its receipt, which has the fills but no time. `result` and `row` are its part of that."""
+        order = action.order if isinstance(action, Trigger | OneTriggersOther) else action
+        exits = action.triggers if isinstance(action, OneTriggersOther) else ()
+        levels = {"stopLossPrice" if isinstance(each, Stop) else "takeProfitPrice": each.level for each in exits}
+        all_fills = zip(receipt.fills, receipt.document["fills"], strict=True)
+        fills = [(fill, document) for fill, document in all_fills if fill.order == result.id]
+        cost = _sum(fill.price * fill.quantity for fill, _ in fills)
         # A reduce-only order may have been cut to its position.
         amount = result.filled + result.remaining if order.reduce_only else order.quantity
         return {
-            **self.changed_order(result, receipt.document["orders"][0]),
+            **self.changed_order(result, row),
             "type": kind,
             "side": order.side,
             **_time_in_force(order.time_in_force, order.post_only),
             "reduceOnly": order.reduce_only,
             **self._trigger_price(action.level if isinstance(action, Trigger) else None),
+            **self._numbers(**levels),
             **self._numbers(price=result.price or order.price, amount=amount, filled=result.filled),
             **self._numbers(cost=cost, average=_ratio(cost, result.filled)),
-            **self._fee(_sum(fill.fee for fill in receipt.fills)),
-            "trades": list(map(self._taken, receipt.fills, receipt.document["fills"])),
+            **self._fee(_sum(fill.fee for fill, _ in fills)),
+            "trades": [self._taken(fill, document) for fill, document in fills],
             "info": receipt.document,
         }
 
@@ -224,12 +307,28 @@ class Structures:
         """An order from a receipt's `row`. That may lack the fills before an amendment, so they are left out."""
         return {
             **self._order(result),
-            "clientOrderId": _text(row.get("clientId")),
+            "clientOrderId": self._client_order_id(row.get("clientId")),
             **self._numbers(price=result.price, remaining=result.remaining),
             "info": row,
         }
 
+    def refused_order(self, order: int | None, client_id: int | None, refusal: Structure) -> Structure:
+        """The row of a batch for a request that was not carried out. It says nothing about the state of an order."""
+        return {
+            **dict.fromkeys(_ORDER_KEYS.split()),
+            "id": _text(order),
+            "clientOrderId": self._client_order_id(client_id),
+            "symbol": None,
+            "status": "rejected",
+            "trades": [],
+            "fees": [],
+            "info": refusal,
+        }
+
     # Their parts
+
+    def _client_order_id(self, number: int | str | None) -> str | None:
+        return None if number is None else self._client_ids.text(int(number))
 
     def _order(self, order: AccountOrder | OrderResult) -> Structure:
         return {
@@ -257,7 +356,7 @@ class Structures:
         return {"symbol": symbol_of(name), "type": None, "side": side, **amounts, **self._fee(fee)}
 
     def _fee(self, cost: Decimal | None) -> Structure:
-        fee = {"currency": None if cost is None else _CURRENCY, "cost": self._number(cost)}
+        fee = {"currency": None if cost is None else CURRENCY, "cost": self._number(cost)}
         return {"fee": fee, "fees": [] if cost is None else [dict(fee)]}
 
     def _prices(self, contract: Instrument) -> Structure:

@@ -8,11 +8,13 @@ import re
 from datetime import datetime
 
 from .._names import Names, expiry_of
+from ._arguments import listed
 from ._library import ccxt
 
 _MONTHS: list[str] = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split()  # noqa: SIM905
 _NAME: re.Pattern[str] = re.compile(rf"(\w+)-(\d\d?)({'|'.join(_MONTHS)})(\d\d)((?:T\d\d)?(?:-[\dd]+-[CP])?)")
 _SYMBOL: re.Pattern[str] = re.compile(r"(\w+)/USD:USD-(\d\d)(0[1-9]|1[0-2])(\d\d)((?:T\d\d)?(?:-[\d.]+-[CP])?)")
+_USUAL_HOUR: int = 8
 _COMBO: re.Pattern[str] = re.compile(r"\w+-COMBO-\d+")
 
 
@@ -38,6 +40,11 @@ def name_of(symbol: str) -> str:
     return f"{underlying}-{int(day)}{_MONTHS[int(month) - 1]}{year}{rest.replace('.', 'd')}"
 
 
+def names_of(symbols: list[str] | None) -> frozenset[str] | None:
+    """None, like an empty list, selects all markets."""
+    return None if symbols is None else frozenset(map(name_of, listed(symbols, "symbols"))) or None
+
+
 def order_instrument_of(symbol: str) -> str:
     """Like `name_of`, for an existing order. That can be in a combo, if another client of the account placed it."""
     return symbol if isinstance(symbol, str) and _COMBO.fullmatch(symbol) else name_of(symbol)
@@ -45,6 +52,12 @@ def order_instrument_of(symbol: str) -> str:
 
 def underlying_of(name: str) -> str:
     return name.partition("-")[0]
+
+
+def future_of(underlying: str, expiry: datetime) -> str:
+    """The name of an expiry's future, whether that was listed or not."""
+    hour = "" if expiry.hour == _USUAL_HOUR else f"T{expiry.hour:02}"
+    return f"{underlying}-{expiry.day}{_MONTHS[expiry.month - 1]}{expiry:%y}{hour}"
 
 
 def expiry_in(name: str) -> datetime:

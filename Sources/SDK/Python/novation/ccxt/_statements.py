@@ -1,0 +1,90 @@
+"""The unified methods that account for cash: the ledger, and what expiries have paid."""
+
+from .._calls import finished, operation
+from ..models.accounts import LedgerEvent
+from ..models.market import Settlement
+from ._account_data import AccountData
+from ._description import CURRENCY, PAGE_ROWS
+from ._errors import as_ccxt_errors
+from ._ledger_search import Search
+from ._library import Params, Structure, ccxt
+from ._paging import Period
+from ._parameters import PAGING, is_selected, market_type, read_params
+from ._payments import payments_in
+from ._symbols import expiry_in, future_of, underlying_of
+
+# The payoffs of a large expiry are booked over several blocks, each with at least this many (SETTLE-2).
+_PAYOFFS_PER_BLOCK_MIN: int = 64
+
+
+class Statements(AccountData):
+    @operation
+    async def fetch_ledger(
+        self, code: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
+    ) -> list[Structure]:
+        """Every movement of the account's cash. The amounts, less their fees, add up to its change."""
+        period = Period.of(since, limit, read_params(params, *PAGING))
+        if code not in (None, CURRENCY):
+            raise ccxt.BadRequest(f"novation accounts hold only {CURRENCY}, not {code!r}")
+        with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
+            payments = await self._ledger.rows(Search(None, payments_in, "payments"), period)
+        return list(map(self._structures.ledger_entry, payments))
+
+    @operation
+    async def fetch_settlement_history(
+        self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
+    ) -> list[Structure]:
+        """The settlement price of a contract's expiry. Without a symbol, each expiry is listed as its future."""
+        period = Period.of(since, limit, read_params(params, *PAGING))
+        if (name := await self._optional_name(symbol)) is not None:
+            rows = [(name, row) for row in await self._settlements(name)]
+        else:
+            underlyings = [underlying.name for underlying in (await finished(self._client.status())).underlyings]
+            rows = [(future_of(each, row.expiry), row) for each in underlyings for row in await self._settlements(each)]
+        rows = sorted((pair for pair in rows if period.holds(pair[1].time)), key=lambda pair: pair[1].time)
+        return [self._structures.settlement(*pair) for pair in period.cut(rows)]
+
+    @operation
+    async def fetch_my_settlement_history(
+        self, symbol: str | None = None, since: int | None = None, limit: int | None = None, params: Params = None
+    ) -> list[Structure]:
+        """The account's positions that were held to their expiry, with the settlement price and what each paid."""
+        given = read_params(params, *PAGING)
+        period, wanted = Period.of(since, limit, given), market_type(given)
+        name = await self._optional_name(symbol)
+
+        def is_wanted(instrument: str) -> bool:
+            return name in (None, instrument) and is_selected(instrument, wanted)
+
+        def read(events: list[LedgerEvent]) -> list[LedgerEvent]:
+            return [event for event in events if is_wanted(event.instrument or "")]
+
+        with as_ccxt_errors(missing=ccxt.AccountNotEnabled):
+            held = [instrument for instrument in await self._ever_held() if is_wanted(instrument)]
+        pages = await self._settlement_pages(held)
+        search = Search(["settlement"], read, ("settlements", name, wanted))
+        return list(map(self._structures.own_settlement, await self._ledger.rows_in(search, period, pages)))
+
+    async def _settlements(self, name: str) -> list[Settlement]:
+        """All of them. The node selects a period by expiry, and ccxt by the time of the settlement."""
+        rows: list[Settlement] = []
+        cursor = None
+        while True:
+            with as_ccxt_errors(missing=ccxt.BadSymbol):
+                page = await self._history(self._client.settlements, name, limit=PAGE_ROWS, cursor=cursor)
+            rows += page.settlements
+            if not (cursor := page.next):
+                return rows
+
+    async def _settlement_pages(self, names: list[str]) -> list[range]:
+        """The pages of the ledger in which these contracts were settled. No other block has to be read."""
+        ledger, expiries = self._ledger, {(underlying_of(name), expiry_in(name)) for name in names}
+        numbers: set[int] = set()
+        for underlying in {underlying for underlying, _ in expiries}:
+            for row in await self._settlements(underlying):
+                if (underlying, row.expiry) in expiries:
+                    # One more page allows for other expiries whose payoffs are booked in the same blocks.
+                    end = row.height + row.positions // _PAYOFFS_PER_BLOCK_MIN + ledger.page_blocks
+                    numbers.update(range(row.height // ledger.page_blocks, end // ledger.page_blocks + 1))
+        kept = ledger.pages(range(await ledger.first_height(), (await self._account()).height + 1))
+        return [page for page in kept if page.start // ledger.page_blocks in numbers]
