@@ -82,7 +82,7 @@ extension RiskCells {
       if loss > worst?.loss ?? 0 { worst = MarginScenario(kind: kind, loss: loss) }
     }
     let sums = sums(of: cell, after: nil, &marks)
-    if marks.era.hasMarginFloor, let premiums = sums.premiumsAtRisk, margin.risk == premiums {
+    if let premiums = sums.premiumsAtRisk, margin.risk == premiums {
       consider(.premiums, loss: Amount(clamping: premiums))
       return worst
     }

@@ -47,14 +47,14 @@ final class AccountRiskRoute: Sendable {
   func present(_ id: AccountID, _ options: ReadOptions, _ body: (AccountRiskDocument) -> Response) async throws
     -> Response
   {
-    guard !id.isReserved || id.isPool else {
-      throw APIError.malformed("the house's accounts have no margin", hint: "See /v1/accounts/\(id.hex).")
-    }
     let height = try await api.read(options) { replica, point in
       guard replica.clearing.market.portfolios.find(id) != nil else {
         throw APIError.noAccount(id, in: replica.clearing)
       }
       return point.height
+    }
+    guard !id.isReserved || id.isPool else {
+      throw APIError.malformed("the house's accounts have no margin", hint: "See /v1/accounts/\(id.hex).")
     }
     var hasHistory = false
     if !id.isReserved { hasHistory = (try? await api.history.reach(height, within: Self.historyPatience)) != nil }
