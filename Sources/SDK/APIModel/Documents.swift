@@ -340,6 +340,25 @@ public struct MarginDocument: Codable, Sendable {
   public var gaps: [AccountGapDocument]?
 }
 
+extension MarginDocument {
+  /// A version 1 node has no outage add-on, and leaves it out.
+  public init(from decoder: any Decoder) throws {
+    let members = try decoder.container(keyedBy: CodingKeys.self)
+    mode = try members.decode(String.self, forKey: .mode)
+    equity = try members.decode(String.self, forKey: .equity)
+    initial = try members.decode(String.self, forKey: .initial)
+    maintenance = try members.decode(String.self, forKey: .maintenance)
+    excess = try members.decode(String.self, forKey: .excess)
+    outageAddOn = try members.decodeIfPresent(String.self, forKey: .outageAddOn) ?? "0.000000"
+    announcedMaintenance = try members.decodeIfPresent(String.self, forKey: .announcedMaintenance)
+    noticeEnd = try members.decodeIfPresent(String.self, forKey: .noticeEnd)
+    stopLevel = try members.decodeIfPresent(String.self, forKey: .stopLevel)
+    withdrawable = try members.decodeIfPresent(String.self, forKey: .withdrawable)
+    withdrawableLimitedBy = try members.decodeIfPresent(String.self, forKey: .withdrawableLimitedBy)
+    gaps = try members.decodeIfPresent([AccountGapDocument].self, forKey: .gaps)
+  }
+}
+
 /// What an account would owe after a fall or a rise of up to a third, and what all accounts have left of the allowance.
 public struct AccountGapDocument: Codable, Sendable {
   public var underlying: String
