@@ -3153,6 +3153,9 @@ components:
         balances:
           type: object
           description: "By currency."
+          properties:
+            USD:
+              $ref: "#/components/schemas/Decimal"
           additionalProperties:
             $ref: "#/components/schemas/Decimal"
         positions:
@@ -5688,6 +5691,9 @@ components:
               $ref: "#/components/schemas/ErrorDetail"
         balances:
           type: object
+          properties:
+            USD:
+              $ref: "#/components/schemas/Decimal"
           additionalProperties:
             $ref: "#/components/schemas/Decimal"
         positions:
