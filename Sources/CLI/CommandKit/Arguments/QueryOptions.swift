@@ -12,9 +12,10 @@ package struct QueryOptions: ParsableArguments {
   @Option(
     help: """
       linearizable includes everything final before the request; causal includes everything up to --at-least; \
-      local may be stale; speculative includes executed blocks that may still be rolled back.
+      local may be stale; speculative includes executed blocks that may still be rolled back. \
+      (default: linearizable)
       """)
-  var consistency = Consistency.linearizable
+  var consistency: Consistency?
   @Option(help: "Require state at this height or later.") var atLeast: UInt64?
   @Flag(help: "Include a proof where one is available; see `novation verify`.") package var proof = false
   @OptionGroup package var timeout: TimeoutOption
@@ -36,8 +37,14 @@ package struct QueryOptions: ParsableArguments {
     try await socket.api.ask(state(path), question, timeout: timeout.timeout.duration)
   }
 
-  private func state(_ path: RequestPath) -> RequestPath {
-    path.with("consistency", consistency.rawValue).with("atLeast", atLeast.map { String($0) })
+  /// For a screen that is drawn again and again. It reads the node's own state unless told otherwise, and never waits long.
+  package func readLive<Document: Decodable>(_ type: Document.Type, at path: RequestPath) async throws -> Document {
+    try await socket.api.read(
+      type, at: state(path, standard: .local), timeout: min(timeout.timeout.duration, .seconds(5)))
+  }
+
+  private func state(_ path: RequestPath, standard: Consistency = .linearizable) -> RequestPath {
+    path.with("consistency", (consistency ?? standard).rawValue).with("atLeast", atLeast.map { String($0) })
   }
 
   /// The document as JSON, or as `render` shows it to people.
@@ -54,6 +61,15 @@ package struct QueryOptions: ParsableArguments {
   }
 
   package func print(_ document: JSONValue, _ render: (Style) -> String) { print(document) { render($1) } }
+
+  /// The same for a view of one of the API's types. The JSON keeps the members that this release does not know.
+  package func print<Document: Decodable>(
+    _ document: JSONValue, as type: Document.Type, _ render: (Document, Style) -> String
+  ) throws(CommandFailure) {
+    guard !json.json else { return Terminal.output.line(JSONText.render(document)) }
+    let typed = try document.decoded(as: type)
+    print(document) { (style: Style) -> String in render(typed, style) }
+  }
 }
 
 extension NodeAPI {

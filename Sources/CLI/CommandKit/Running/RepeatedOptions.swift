@@ -4,6 +4,25 @@ import ArgumentParser
 import Platform
 
 enum RepeatedOptions {
+  /// What is needed here of the help that ArgumentParser writes as JSON.
+  private struct Help: Decodable {
+    struct Command: Decodable {
+      var arguments: [Argument]?
+    }
+
+    struct Argument: Decodable {
+      var kind: String
+      var isRepeating: Bool
+      var names: [Name]?
+    }
+
+    struct Name: Decodable {
+      var name: String
+    }
+
+    var command: Command
+  }
+
   /// - Parameter words: A command line that `command` has parsed.
   static func warn(in words: [String], of command: any ParsableCommand.Type) {
     var values: [Substring: Set<Substring>] = [:]
@@ -12,11 +31,9 @@ enum RepeatedOptions {
       values[parts[0], default: []].insert(parts.count > 1 ? parts[1] : next[...])
     }
     guard values.values.contains(where: { $0.count > 1 }) else { return }
-    let help = JSONText.parse(JSONValue.self, Array(command._dumpHelp().utf8))
-    for option in help?["command"]?["arguments"]?.array ?? []
-    where option["kind"]?.string == "option" && option["isRepeating"] == .bool(false) {
-      for name in (option["names"]?.array ?? []).compactMap({ $0["name"]?.string })
-      where values[name[...], default: []].count > 1 {
+    let help = JSONText.parse(Help.self, Array(command._dumpHelp().utf8))
+    for option in help?.command.arguments ?? [] where option.kind == "option" && !option.isRepeating {
+      for name in (option.names ?? []).map(\.name) where values[name[...], default: []].count > 1 {
         Terminal.warn("--\(name) is given more than once, and only its last value is used")
       }
     }

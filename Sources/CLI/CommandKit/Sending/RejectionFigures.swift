@@ -1,5 +1,6 @@
 // Puts the value that was rejected, and the limit that it broke, into words. A receipt may have no figures, so this asks the node.
 
+import APIModel
 package import Clearing
 package import Client
 import Governance
@@ -68,14 +69,14 @@ package struct RejectionFigures {
       let quantity: String = HumanText.decimal(Decimal.format(order.quantity, scale: Decimal.quantityScale))
       return "The quantity is \(quantity), and the lot size is \(HumanText.decimal(lot))."
     case .insufficientMargin, .marginCall:
-      guard let margin = await read("accounts", account.hex)?["margin"] else { return nil }
-      let figures: [String] = ["equity", "initial", "excess"].map { HumanText.decimal(margin.text($0)) }
+      guard let margin = await currentMargin() else { return nil }
+      let figures: [String] = [margin.equity, margin.initial, margin.excess].map { HumanText.decimal($0) }
       let sentence: String =
         "Without this request, equity is \(figures[0]) USD, initial margin \(figures[1]) and excess \(figures[2])."
       guard name == RejectionCode.insufficientMargin.name else { return sentence }
       let answer: JSONValue? = if !isSealed, let order { await whatIf(resting: order) } else { nil }
       let addOn: String? = await outageAddOn(beside: margin, whatIf: answer)
-      let raises = await MeasuresInForce(asking: api).with("kind", "margin").sentences
+      let raises = await MeasuresInForce(asking: api).having("kind", "margin").sentences
       let requirement = Self.requirement(receipt["figures"], whatIf: answer)
       return [requirement, sentence, addOn, withdrawable(margin), Self.joined(raises)].compactMap(\.self)
         .joined(separator: " ")
@@ -92,14 +93,18 @@ package struct RejectionFigures {
 
   /// For a rule that the margin figures would not explain.
   private func limits(under rule: BindingRule?) async -> String? {
-    guard let margin = await read("accounts", account.hex)?["margin"] else { return nil }
+    guard let margin = await currentMargin() else { return nil }
     let room = rule == .gapAllowance ? LimitsView.gapSentence(margin, symbol: symbol) : nil
     let sentences = [withdrawable(margin), room].compactMap(\.self)
     return sentences.isEmpty ? nil : sentences.joined(separator: " ")
   }
 
+  private func currentMargin() async -> MarginDocument? {
+    try? await read("accounts", account.hex)?["margin"]?.decoded(as: MarginDocument.self)
+  }
+
   /// Nil unless the request is a payment.
-  private func withdrawable(_ margin: JSONValue) -> String? {
+  private func withdrawable(_ margin: MarginDocument) -> String? {
     guard amount != nil, let most = LimitsView.withdrawable(margin) else { return nil }
     return "At most \(most) USD can leave the account now."
   }
@@ -149,11 +154,13 @@ package struct RejectionFigures {
   }
 
   /// DSR-7: what the add-on has to do with a refusal for margin; nil if nothing.
-  private func outageAddOn(beside margin: JSONValue, whatIf answer: JSONValue?) async -> String? {
+  private func outageAddOn(beside margin: MarginDocument, whatIf answer: JSONValue?) async -> String? {
     if let answer {
-      guard answer["covered"]?.bool == true, answer["coversOutageAddOn"]?.bool == false else { return nil }
-      let excess: String = HumanText.decimal(answer["after"]?.text("excess") ?? "")
-      let addOn: String = OutageAddOnView.addOn(answer["after"])
+      guard answer["covered"]?.bool == true, answer["coversOutageAddOn"]?.bool == false,
+        let after = try? answer["after"]?.decoded(as: MarginDocument.self)
+      else { return nil }
+      let excess = HumanText.decimal(after.excess)
+      let addOn = OutageAddOnView.addOn(after)
       return "With it, the excess would be \(excess), below the outage add-on of \(addOn)."
     }
     if OutageAddOnView.isCharged(margin) {

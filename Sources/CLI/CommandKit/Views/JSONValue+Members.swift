@@ -1,10 +1,20 @@
 // The members of an answer, for views.
 
+import Client
 package import Platform
 
 extension JSONValue {
   /// A member as text; empty if there is none.
   package func text(_ key: String) -> String { self[key]?.scalarText ?? "" }
+
+  /// The same as one of the API's types.
+  package func decoded<Document: Decodable>(as type: Document.Type) throws(CommandFailure) -> Document {
+    do {
+      return try JSONText.read(type, Array(JSONText.render(self, pretty: false).utf8))
+    } catch {
+      throw NodeAPI.failure(.malformed("\(error)"))
+    }
+  }
 
   /// The named members and the given ones.
   package func keeping(_ names: [String], with others: [String: JSONValue] = [:]) -> JSONValue {

@@ -19,7 +19,7 @@ package struct MeasuresInForce {
   package var sentences: [String] { documents.map { printable($0.text("summary")) } }
 
   /// Those with this value; all for nil.
-  package func with(_ key: String, _ value: String?) -> MeasuresInForce {
+  package func having(_ key: String, _ value: String?) -> MeasuresInForce {
     filter { value == nil || $0.text(key) == value }
   }
 

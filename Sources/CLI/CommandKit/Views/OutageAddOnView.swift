@@ -1,22 +1,23 @@
 // The outage add-on (DSR-7) as people read it.
 
+package import APIModel
 package import Platform
 import Primitives
 
 package enum OutageAddOnView {
   package static func percent(_ ppm: Int64) -> String { HumanText.decimal(Decimal.format(ppm, scale: 4)) + " %" }
 
-  /// Whether a `margin` document has an add-on above zero.
-  package static func isCharged(_ margin: JSONValue?) -> Bool { amount(margin, "outageAddOn") > 0 }
+  /// Whether the add-on is above zero.
+  package static func isCharged(_ margin: MarginDocument) -> Bool { amount(margin.outageAddOn) > 0 }
 
-  package static func addOn(_ margin: JSONValue?) -> String { text(amount(margin, "outageAddOn")) }
+  package static func addOn(_ margin: MarginDocument) -> String { text(amount(margin.outageAddOn)) }
 
   /// The excess less the add-on: what new risk and withdrawals may use.
-  package static func available(_ margin: JSONValue?) -> String {
-    text(Amount(clamping: Int128(amount(margin, "excess")) - Int128(amount(margin, "outageAddOn"))))
+  package static func available(_ margin: MarginDocument) -> String {
+    text(Amount(clamping: Int128(amount(margin.excess)) - Int128(amount(margin.outageAddOn))))
   }
 
-  package static func add(_ margin: JSONValue?, to facts: inout Facts) {
+  package static func add(_ margin: MarginDocument, to facts: inout Facts) {
     facts.add("outage add-on", money: addOn(margin))
     guard isCharged(margin) else { return }
     let left: String = available(margin)
@@ -25,8 +26,8 @@ package enum OutageAddOnView {
       isLimit: true)
   }
 
-  private static func amount(_ margin: JSONValue?, _ key: String) -> Amount {
-    Decimal.parse(margin?.text(key) ?? "", scale: Decimal.moneyScale) ?? 0
+  private static func amount(_ text: String) -> Amount {
+    Decimal.parse(text, scale: Decimal.moneyScale) ?? 0
   }
 
   private static func text(_ amount: Amount) -> String {

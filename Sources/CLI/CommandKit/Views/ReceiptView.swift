@@ -124,33 +124,21 @@ package enum ReceiptView {
 
   private static func orders(_ receipt: JSONValue, _ style: Style) -> String {
     guard let orders = receipt["orders"]?.array, !orders.isEmpty else { return "" }
-    var columns: [TextTable.Column] = [
-      .init("ORDER"), .init("INSTRUMENT", priority: .high), .init("FILLED", .decimal),
-      .init("REMAINING", .decimal), .init("STATE", priority: .high),
+    let all: [(field: String, column: TextTable.Column, isOptional: Bool)] = [
+      ("id", .init("ORDER"), false), ("instrument", .init("INSTRUMENT", priority: .high), false),
+      ("side", .init("SIDE"), true), ("filled", .init("FILLED", .decimal), false),
+      ("remaining", .init("REMAINING", .decimal), false), ("state", .init("STATE", priority: .high), false),
+      ("price", .init("RESTING PRICE", .exactMoney), true), ("error", .init("REASON"), true),
+      ("clientId", .init("CLIENT ID", priority: .low), true),
     ]
-    var fields = ["id", "instrument", "filled", "remaining", "state"]
-    if orders.contains(where: { !$0.text("side").isEmpty }) {
-      columns.insert(.init("SIDE"), at: 2)
-      fields.insert("side", at: 2)
-    }
-    if orders.contains(where: { !$0.text("price").isEmpty }) {
-      columns.append(.init("RESTING PRICE", .exactMoney))
-      fields.append("price")
-    }
-    if orders.contains(where: { !$0.text("error").isEmpty }) {
-      columns.append(.init("REASON"))
-      fields.append("error")
-    }
-    if orders.contains(where: { !$0.text("clientId").isEmpty }) {
-      columns.append(.init("CLIENT ID", priority: .low))
-      fields.append("clientId")
-    }
+    let shown = all.filter { field, _, isOptional in !isOptional || orders.contains { !$0.text(field).isEmpty } }
     var table = TextTable(
-      columns, pipeOrder: ["ORDER", "INSTRUMENT", "FILLED", "REMAINING", "STATE", "RESTING PRICE", "REASON"])
+      shown.map(\.column),
+      pipeOrder: ["ORDER", "INSTRUMENT", "FILLED", "REMAINING", "STATE", "RESTING PRICE", "REASON"])
     for order in orders {
       // One that was refused was never given an id.
       table.add(
-        fields.map { field in
+        shown.map { field, _, _ in
           let text = order.text(field)
           switch field {
           case "id": return TextTable.Cell(text == "0" ? "-" : text)

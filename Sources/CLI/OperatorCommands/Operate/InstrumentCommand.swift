@@ -73,7 +73,7 @@ struct InstrumentCommand: AsyncParsableCommand {
     /// a repeated command leaves single halts alone.
     private func takesMeasure(_ symbol: String, _ state: InstrumentState) async throws -> Bool {
       guard let all = try await signing.measuresIfSupported() else { return false }
-      let restrictions = all.with("underlying", symbol.uppercased()).filter { $0.text("kind") != "margin" }
+      let restrictions = all.having("underlying", symbol.uppercased()).filter { $0.text("kind") != "margin" }
       guard state == .open, restrictions.documents.isEmpty else { return true }
       return try await !listed(of: symbol, in: Self.trading).isEmpty
     }

@@ -56,13 +56,13 @@ struct TuningView {
   }
 
   private func features(_ style: Style) -> String {
-    guard let measured = report["features"]?.object else {
+    guard let measured = report["features"]?.object?.compactMapValues(\.integer) else {
       return report["validator"]?.bool == true
         ? "Nothing is measured yet.\n" : "An observer measures and tunes nothing.\n"
     }
     var table: TextTable = TextTable([.init("FEATURE"), .init("VALUE", .right), .init("UNIT")])
     for feature in Feature.allCases {
-      guard let value = measured[feature.rawValue]?.integer else { continue }
+      guard let value = measured[feature.rawValue] else { continue }
       table.add([.init(feature.rawValue), .init(HumanText.count(value)), .init(Self.unit(of: feature))])
     }
     return table.render(style: style)

@@ -146,7 +146,7 @@ extension SigningOptions {
   func send(for symbol: String, _ change: (UnderlyingID) -> MeasureChange) async throws {
     try await send { terms in [.measure(change(try terms.underlying(symbol)))] }
     guard !submit.json.json, !submit.noWait else { return }
-    let measures = await MeasuresInForce(asking: submit.socket.api).with("underlying", symbol.uppercased())
+    let measures = await MeasuresInForce(asking: submit.socket.api).having("underlying", symbol.uppercased())
     Terminal.output.write(measures.render(Terminal.output.style))
   }
 }

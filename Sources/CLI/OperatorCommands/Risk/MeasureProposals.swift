@@ -35,8 +35,8 @@ extension ValidatorCommand.Propose {
     /// The chosen measure, with its document if such a one is in force from this source, or for nil from any.
     func resolve(source: String?) async throws -> (underlying: UnderlyingID, kind: Measure.Kind, inForce: JSONValue?) {
       let symbol = underlying.uppercased()
-      let found = try await options.signing.measuresInForce().with("underlying", symbol).with("source", source)
-        .with("kind", kind?.rawValue).documents
+      let found = try await options.signing.measuresInForce().having("underlying", symbol).having("source", source)
+        .having("kind", kind?.rawValue).documents
       let id = try await options.signing.terms().underlying(underlying)
       let names = kind.map { [$0.rawValue] } ?? found.map { $0.text("kind") }
       let kinds = Measure.Kind.allCases.filter { names.contains("\($0)") }

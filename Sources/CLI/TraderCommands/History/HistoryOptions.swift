@@ -54,9 +54,14 @@ struct PageOptions: ParsableArguments {
   /// Where the next page begins, and what the node lacks.
   static func footer(_ document: JSONValue, of rows: String, lacking: String? = nil, _ style: Style) -> String {
     let next = document["next"]?.string.map { "older \(rows): --cursor \(printable($0))\n" } ?? ""
-    guard let coverage = document["coverage"], coverage["complete"] == false else { return next }
-    return next + style(.yellow, "incomplete:")
-      + " this node lacks \(lacking ?? rows) before height \(printable(coverage.text("fromHeight"))), "
+    return next + incompleteness(of: document, lacking: lacking ?? rows, style)
+  }
+
+  /// Empty if the node has the whole history.
+  static func incompleteness(of document: JSONValue, lacking: String, _ style: Style) -> String {
+    guard let coverage = document["coverage"], coverage["complete"] == false else { return "" }
+    return style(.yellow, "incomplete:")
+      + " this node lacks \(lacking) before height \(printable(coverage.text("fromHeight"))), "
       + "\(printable(HumanText.time(coverage.text("fromTime"))))\n"
   }
 }

@@ -43,25 +43,33 @@ struct OrderWatchCommand: AsyncParsableCommand {
     } take: { event in
       guard var members = JSONText.parse(JSONValue.self, Array(event.data.utf8))?.object else { return true }
       if json {
-        (members["event"], members["eventId"]) = (.string(event.event ?? ""), .string(event.id ?? ""))
+        members["event"] = .string(event.event ?? "")
+        members["eventId"] = .string(event.id ?? "")
         Terminal.output.line(JSONText.render(JSONValue.object(members), pretty: false))
       } else {
-        Terminal.output.show(Self.line(.object(members), isFill: event.event == "fill") + "\n")
+        let line = event.event == "fill" ? Self.line(ofFill: .object(members)) : Self.line(ofOrder: .object(members))
+        Terminal.output.show(line + "\n")
       }
       shown += 1
       return shown < count ?? .max && !Terminal.isOutputOver
     }
   }
 
-  private static func line(_ event: JSONValue, isFill: Bool) -> String {
+  private static func line(ofFill fill: JSONValue) -> String {
+    let kind = fill.text("kind") == "trade" ? "fill" : fill.text("kind")
+    return line(fill, order: fill.text("order"), state: kind, notes: ["fee \(fill.amount("fee"))"])
+  }
+
+  private static func line(ofOrder order: JSONValue) -> String {
+    line(order, order: order.text("id"), state: order.text("state"), notes: notes(order))
+  }
+
+  private static func line(_ event: JSONValue, order: String, state: String, notes: [String]) -> String {
     let price: String = event.shownPrice.isEmpty ? "" : "at \(event.shownPrice)"
-    let order: String = event.text(isFill ? "order" : "id")
     let words: [String] = [
-      String(event.text("time").dropFirst(11).prefix(8)), order.isEmpty ? "" : "#\(order)",
-      isFill ? (event.text("kind") == "trade" ? "fill" : event.text("kind")) : event.text("state"), event.text("side"),
+      String(event.text("time").dropFirst(11).prefix(8)), order.isEmpty ? "" : "#\(order)", state, event.text("side"),
       event.amount("quantity"), event.text("instrument"), price,
     ]
-    let notes: [String] = isFill ? ["fee \(event.amount("fee"))"] : notes(event)
     return printable(([words.filter { !$0.isEmpty }.joined(separator: " ")] + notes).joined(separator: ", "))
   }
 

@@ -61,7 +61,7 @@ struct TickerQuery: AsyncParsableCommand {
         ISO8601.parse(ticker["coverage"]?.text("fromTime") ?? ""), ISO8601.parse(ticker.text("from"))
       )
       return facts.render(style: style)
-        + (known ?? 0 > from ?? 0 ? PageOptions.footer(ticker, of: "prices", style) : "")
+        + (known ?? 0 > from ?? 0 ? PageOptions.incompleteness(of: ticker, lacking: "prices", style) : "")
     }
   }
 }

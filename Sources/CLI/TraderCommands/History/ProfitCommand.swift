@@ -24,7 +24,8 @@ struct ProfitCommand: AsyncParsableCommand {
     let path: RequestPath = RequestPath("accounts", try options.accountID().hex, "pnl")
     var members: [String: JSONValue] = try await options.read(path, timeout: timeout.timeout.duration).object ?? [:]
     var positions: [JSONValue] = members["positions"]?.array ?? []
-    var next: String? = members.removeValue(forKey: "next")?.string
+    var next: String? = members["next"]?.string
+    members["next"] = nil
     let listed: Set<String> = Set(positions.map { $0.text("instrument") })
     while !open, let cursor = next {
       let page: JSONValue = try await options.read(path.with("cursor", cursor), timeout: timeout.timeout.duration)

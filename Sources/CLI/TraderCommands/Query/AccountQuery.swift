@@ -1,5 +1,6 @@
 // `novation query account`: one account, or the list of all.
 
+import APIModel
 import ArgumentParser
 import Client
 import CommandKit
@@ -41,7 +42,7 @@ struct AccountQuery: AsyncParsableCommand {
     let id = try KeyLocator(socket: query.socket.socket).account(account)
     var members = try await query.account(id.hex).object ?? [:]
     members["address"] = .string(id.address)
-    query.print(.object(members), AccountView.render)
+    try query.print(.object(members), as: AccountDocument.self) { AccountView.render($0, address: id.address, $1) }
   }
 
   private static func list(_ page: JSONValue, _ style: Style) -> String {

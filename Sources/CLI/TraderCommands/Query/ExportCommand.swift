@@ -103,10 +103,8 @@ struct ExportCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-      let columns = [
-        "height", "time", "sequence", "type", "instrument", "quantity", "price", "amount", "fee", "balance",
-        "counterparty", "trade", "order", "detail",
-      ]
+      let beforeBalance = ["height", "time", "sequence", "type", "instrument", "quantity", "price", "amount", "fee"]
+      let afterBalance = ["counterparty", "trade", "order", "detail"]
       // The balance is known now; what moved it since then leads back to every row.
       let account = try options.accountID ?? ""
       let present = try await options.socket.api.read(
@@ -126,12 +124,10 @@ struct ExportCommand: AsyncParsableCommand {
         let moved = Int128(Self.money(event["amount"]) ?? 0) - Int128(Self.money(event["fee"]) ?? 0)
         balance = Amount(clamping: Int128(balance) - moved)
       }
-      let sheet = ExportSheet("statement", columns, isJSON: options.json.json)
+      let sheet = ExportSheet("statement", beforeBalance + ["balance"] + afterBalance, isJSON: options.json.json)
       for (event, balance) in rows where (event["height"]?.integer).map({ UInt64(clamping: $0) <= last }) ?? false {
-        sheet.add(
-          columns.map {
-            $0 == "balance" ? .string(Decimal.format(balance, scale: Decimal.moneyScale)) : event[$0]
-          })
+        let cash = JSONValue.string(Decimal.format(balance, scale: Decimal.moneyScale))
+        sheet.add(beforeBalance.map { event[$0] } + [cash] + afterBalance.map { event[$0] })
       }
       sheet.end(through: last)
     }

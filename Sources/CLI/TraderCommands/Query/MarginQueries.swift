@@ -41,7 +41,7 @@ extension QueryCommand {
       question["account"] = .string(account)
       let answer = try await query.ask(RequestPath("margin", "what-if"), .object(question))
       let hasRequests = ["cash", "positions", "orders"].contains { question[$0] != nil }
-      query.print(answer) {
+      try query.print(answer, as: MarginAnswerDocument.self) {
         MarginReport.render($0, isSupposed: whatIf != nil, hasRequests: hasRequests, moves: moves, $1)
       }
     }
@@ -82,9 +82,10 @@ extension QueryCommand {
     static let configuration = CommandConfiguration(
       commandName: "greeks", abstract: "Show delta, gamma, vega and theta for an instrument or a portfolio.",
       discussion: """
+        An instrument's Greeks are those of one long contract. For an account, each position's Greeks are those times \
+        its signed quantity, and they are summed by underlying. In JSON, only the totals are multiplied. \
         Greeks use the same pricing model and volatility surface as margin. vega is per 1.00 of volatility and \
-        theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given. An account's Greeks are summed \
-        over its positions.
+        theta is per year; vegaPerPoint (0.01) and thetaPerDay are also given.
         """)
     @Argument(
       help: "An instrument such as BTC-27MAR26-100000-C, a key name or an account ID.", transform: IDArgument.read)
@@ -98,10 +99,11 @@ extension QueryCommand {
     func run() async throws {
       let keys = KeyLocator(socket: query.socket.socket)
       if let account = AccountID.resemblesAddress(subject) ? try keys.account(subject) : try? keys.account(subject) {
-        query.print(try await query.read(RequestPath("accounts", account.hex, "greeks")), GreeksView.account)
+        let document = try await query.read(RequestPath("accounts", account.hex, "greeks"))
+        try query.print(document, as: AccountGreeksDocument.self, GreeksView.account)
       } else {
         let document = try await query.read(RequestPath("instruments", subject, "greeks"))
-        query.print(document) { GreeksView.table([document["greeks"] ?? .null], $0) }
+        try query.print(document, as: InstrumentGreeksDocument.self, GreeksView.instrument)
       }
     }
   }
@@ -109,56 +111,61 @@ extension QueryCommand {
 
 enum MarginReport {
   /// Nil before protocol version 4.
-  static func stopLevel(_ margin: JSONValue?) -> String? { margin?["stopLevel"]?.string.map { HumanText.decimal($0) } }
+  static func stopLevel(_ margin: MarginDocument) -> String? { margin.stopLevel.map { HumanText.decimal($0) } }
 
   /// Nil unless a margin notice is running.
-  static func notice(_ margin: JSONValue?, _ style: Style) -> String? {
-    guard let margin, let amount = margin["announcedMaintenance"]?.string else { return nil }
-    return "maintenance \(style.money(HumanText.decimal(amount))) from \(margin.text("noticeEnd"))"
+  static func notice(_ margin: MarginDocument, _ style: Style) -> String? {
+    guard let amount = margin.announcedMaintenance else { return nil }
+    return "maintenance \(style.money(HumanText.decimal(amount))) from \(margin.noticeEnd ?? "")"
+  }
+
+  private static func figures(_ margin: MarginDocument) -> [(name: String, amount: String)] {
+    [
+      ("equity", margin.equity), ("initial", margin.initial), ("maintenance", margin.maintenance),
+      ("excess", margin.excess),
+    ]
   }
 
   /// Whether the node would accept the requests in the question. Nil if it does not tell.
-  private static func verdict(_ answer: JSONValue) -> TextTable.Cell? {
-    guard let isAccepted = answer["accepted"]?.bool else { return nil }
-    guard !isAccepted, let refusal = answer["refusal"] else { return TextTable.Cell("yes", .green) }
-    let part = refusal.text("part") + (refusal["index"]?.integer.map { "[\($0)]" } ?? "")
-    return TextTable.Cell(printable("no, because of \(part): \(refusal["error"]?.refusalMessage ?? "")"), .red)
+  private static func verdict(_ answer: MarginAnswerDocument) -> TextTable.Cell? {
+    guard let isAccepted = answer.accepted else { return nil }
+    guard !isAccepted, let refusal = answer.refusal else { return TextTable.Cell("yes", .green) }
+    let part = refusal.part + (refusal.index.map { "[\($0)]" } ?? "")
+    let message = JSONValue.object(JSONValue.members(of: refusal.error)).refusalMessage
+    return TextTable.Cell("no, because of \(part): \(message ?? "")", .red)
   }
 
-  static func render(_ answer: JSONValue, isSupposed: Bool, hasRequests: Bool, moves: [String], _ style: Style)
-    -> String
-  {
+  static func render(
+    _ answer: MarginAnswerDocument, isSupposed: Bool, hasRequests: Bool, moves: [String], _ style: Style
+  ) -> String {
     var facts = Facts(showsCents: true)
-    facts.add("account", answer["account"]?.string)
+    facts.add("account", TextTable.Cell(answer.account))
     guard isSupposed else {
-      facts.add("margin mode", answer["before"]?["mode"]?.string)
-      for name in ["equity", "initial", "maintenance", "excess"] {
-        facts.add(name, money: HumanText.decimal(answer["before"]?.text(name) ?? ""))
-      }
-      facts.add("stop level", money: stopLevel(answer["before"]))
-      OutageAddOnView.add(answer["before"], to: &facts)
-      LimitsView.add(answer["before"], to: &facts)
-      facts.add("margin notice", notice(answer["before"], style))
-      return facts.render(style: style) + LimitsView.gaps(answer["before"], onlyPressing: false, style)
+      facts.add("margin mode", TextTable.Cell(answer.before.mode))
+      for (name, amount) in figures(answer.before) { facts.add(name, money: HumanText.decimal(amount)) }
+      facts.add("stop level", money: stopLevel(answer.before))
+      OutageAddOnView.add(answer.before, to: &facts)
+      LimitsView.add(answer.before, to: &facts)
+      facts.add("margin notice", notice(answer.before, style))
+      return facts.render(style: style) + LimitsView.gaps(answer.before, onlyPressing: false, style)
     }
     for move in moves { facts.add("move", TextTable.Cell(move)) }
-    let covered = answer["covered"]?.bool == true
+    let covered = answer.covered
     facts.add(
       "covered", TextTable.Cell(covered ? "yes" : "no: equity is below the initial margin", covered ? .green : .red))
-    if covered, answer["coversOutageAddOn"]?.bool == false {
+    if covered, answer.coversOutageAddOn == false {
       facts.add("new risk", TextTable.Cell("not allowed: the excess is below the outage add-on", .red))
     }
     if hasRequests, let verdict = verdict(answer) { facts.add("accepted", verdict) }
-    facts.add("fees", money: HumanText.decimal(answer.text("fees")))
-    facts.add("margin notice", notice(answer["after"], style))
+    facts.add("fees", money: HumanText.decimal(answer.fees))
+    facts.add("margin notice", notice(answer.after, style))
     var table = TextTable([.init(""), .init("NOW", .money), .init("WHAT-IF", .money)])
-    for name in ["equity", "initial", "maintenance", "excess"] {
+    for (now, supposed) in zip(figures(answer.before), figures(answer.after)) {
       table.add([
-        TextTable.Cell(name), TextTable.Cell(HumanText.decimal(answer["before"]?.text(name) ?? "")),
-        TextTable.Cell(HumanText.decimal(answer["after"]?.text(name) ?? "")),
+        TextTable.Cell(now.name), TextTable.Cell(decimal: now.amount), TextTable.Cell(decimal: supposed.amount),
       ])
     }
-    let margins: [JSONValue?] = [answer["before"], answer["after"]]
+    let margins = [answer.before, answer.after]
     let levels = margins.compactMap(stopLevel)
     if levels.count == margins.count { table.add((["stop level"] + levels).map { TextTable.Cell($0) }) }
     if margins.contains(where: OutageAddOnView.isCharged) {
@@ -167,48 +174,8 @@ enum MarginReport {
     }
     let amounts = margins.compactMap(LimitsView.withdrawable)
     if amounts.count == margins.count { table.add((["withdrawable"] + amounts).map { TextTable.Cell($0) }) }
-    let positions = answer["positions"]?.array ?? []
     return facts.render(style: style) + "\n" + table.render(style: style)
-      + (positions.isEmpty ? "" : "\n" + AccountView.positions(positions, style))
-      + LimitsView.gaps(answer["after"], onlyPressing: true, style)
-  }
-}
-
-enum GreeksView {
-  private static let columns = ["delta", "gamma", "vegaPerPoint", "thetaPerDay"]
-
-  static func account(_ document: JSONValue, _ style: Style) -> String {
-    let positions = document["positions"]?.array ?? []
-    guard !positions.isEmpty else { return "no positions\n" }
-    var totals = TextTable([
-      .init("TOTAL"), .init("DELTA", .decimal), .init("DELTA USD", .money), .init("GAMMA", .decimal),
-      .init("VEGA/POINT", .money), .init("THETA/DAY", .money),
-    ])
-    for total in document["totals"]?.array ?? [] {
-      totals.add(
-        [TextTable.Cell(total.text("underlying"))]
-          + ["delta", "deltaValue", "gamma", "vegaPerPoint", "thetaPerDay"].map {
-            TextTable.Cell(HumanText.decimal(total.text($0)))
-          })
-    }
-    return table(positions, style) + "\n" + totals.render(style: style)
-  }
-
-  static func table(_ list: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([
-      .init("INSTRUMENT"), .init("QUANTITY", .decimal, priority: .low), .init("PRICE", .money, priority: .low),
-      .init("VOLATILITY", .decimal, priority: .low),
-      .init("DAYS", .decimal, priority: .low), .init("DELTA", .decimal), .init("GAMMA", .decimal),
-      .init("VEGA/POINT", .money),
-      .init("THETA/DAY", .money),
-    ])
-    for greeks in list {
-      table.add(
-        [TextTable.Cell(greeks.text("instrument"))]
-          + (["quantity", "price", "volatility", "days"] + columns).map {
-            TextTable.Cell(HumanText.decimal(greeks.text($0)))
-          })
-    }
-    return table.render(style: style)
+      + (answer.positions.isEmpty ? "" : "\n" + AccountView.positions(answer.positions, style))
+      + LimitsView.gaps(answer.after, onlyPressing: true, style)
   }
 }

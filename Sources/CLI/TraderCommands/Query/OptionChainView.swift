@@ -16,7 +16,8 @@ enum OptionChainView {
     for expiry in chain["expiries"]?.array ?? [] {
       text += "\n" + style(.bold, printable(expiry.text("name")))
       let forward = style.money(HumanText.decimal(expiry.text("forward")))
-      text += printable("  forward \(forward), \(expiry.text("days")) days") + "\n"
+      text += printable("  forward \(forward), \(expiry.text("days")) days")
+      text += style(.dim, "  Greeks of one long contract") + "\n"
       if let note = MarketView.carryNote(expiry) { text += style(.yellow, note) + "\n" }
       text += tables(expiry, style)
     }

@@ -10,7 +10,7 @@ struct PriceCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "price", abstract: "Calculate an option's theoretical price and Greeks.",
     discussion: """
-      Uses the undiscounted Black-76 model for one contract. vega is per 1.00 of volatility and theta is per \
+      Uses the undiscounted Black-76 model for one long contract. vega is per 1.00 of volatility and theta is per \
       365-day year; vegaPerPoint (0.01) and thetaPerDay (the price change over one day) are also given.
       """)
 
@@ -72,9 +72,15 @@ struct PriceCommand: ParsableCommand {
       let members = results.map { ($0.0, JSONValue.string($0.1)) }
       Terminal.output.line(JSONText.render(JSONValue.object(Dictionary(uniqueKeysWithValues: members))))
     } else {
-      var table = TextTable([.init(""), .init("VALUE", .decimal)])
-      for (name, text) in results { table.add([TextTable.Cell(name), TextTable.Cell(text)]) }
-      Terminal.output.write(table.render(style: Terminal.output.style))
+      let style = Terminal.output.style
+      var table = TextTable([.init(""), .init("ONE LONG CONTRACT", .decimal)])
+      for (name, text) in results {
+        let isExact = style.isPiped || name == "price"
+        table.add([
+          TextTable.Cell(name), TextTable.Cell(isExact ? text : Rounding(for: [Double(text)]).format(Double(text))),
+        ])
+      }
+      Terminal.output.write(table.render(style: style))
     }
   }
 }

@@ -1,5 +1,6 @@
 // `novation query ...`: state, from any node.
 
+import APIModel
 import ArgumentParser
 import Clearing
 import Client
@@ -35,8 +36,9 @@ struct QueryCommand: AsyncParsableCommand {
 
     func run() async throws {
       let document = try await query.account(account, instrument: instrument ?? only, filter: filter)
+      let positions = try document.decoded(as: AccountDocument.self).positions
       query.print(document.keeping(["account", "positions", "height", "stateRoot", "consistency", "proof"])) {
-        AccountView.positions($0["positions"]?.array ?? [], $1)
+        AccountView.positions(positions, $0)
       }
     }
   }
@@ -67,7 +69,7 @@ struct QueryCommand: AsyncParsableCommand {
     func run() async throws {
       guard let id else { return try await query.printOrders(of: subject, instrument: instrument, filter: filter) }
       let document = try await query.read(RequestPath("orders", String(id)))
-      query.print(document) { AccountView.orders(document["order"].map { [$0] } ?? [], $0) }
+      try query.print(document, as: OrderReadDocument.self) { AccountView.orders([$0.order], $1) }
     }
   }
 
@@ -99,7 +101,7 @@ struct QueryCommand: AsyncParsableCommand {
     func run() async throws {
       if let name {
         let document = try await query.read(RequestPath("instruments", name))
-        await show([document["instrument"] ?? document], of: document)
+        await show(document["instrument"].map { [$0] } ?? [], of: document)
       } else {
         let document = try await query.read(filter.narrow(RequestPath("instruments").with("underlying", symbol)))
         await show(document["instruments"]?.array ?? [], of: document)
@@ -259,10 +261,10 @@ extension QueryOptions {
 
   func printOrders(of name: String, instrument: String?, filter: InstrumentFilterOptions) async throws {
     let document: JSONValue = try await account(name, instrument: instrument, filter: filter)
+    let typed = try document.decoded(as: AccountDocument.self)
     print(document.keeping(["account", "orders", "triggers", "height", "stateRoot", "consistency", "proof"])) {
-      let triggers: [JSONValue] = $0["triggers"]?.array ?? []
-      return AccountView.orders($0["orders"]?.array ?? [], $1)
-        + (triggers.isEmpty ? "" : "\n" + AccountView.triggers(triggers, $1))
+      AccountView.orders(typed.orders, $0)
+        + (typed.triggers.isEmpty ? "" : "\n" + AccountView.triggers(typed.triggers, $0))
     }
   }
 }

@@ -15,194 +15,12 @@ private func time(_ document: JSONValue, _ key: String) -> TextTable.Cell {
   TextTable.Cell(HumanText.time(document.text(key)))
 }
 
-/// Buy and sell, gain and loss.
-private func sided(_ text: String) -> TextTable.Cell {
-  switch text {
-  case "buy": TextTable.Cell(text, .green)
-  case "sell": TextTable.Cell(text, .red)
-  default: TextTable.Cell(text)
-  }
-}
+extension TextTable.Cell {
+  /// A decimal without its trailing zeros; empty for nil.
+  init(decimal: String?, _ colour: Style.Colour? = nil) { self.init(HumanText.decimal(decimal ?? ""), colour) }
 
-enum AccountView {
-  static func render(_ account: JSONValue, _ style: Style) -> String {
-    var facts = Facts(showsCents: true)
-    facts.add("account", account["account"]?.string)
-    facts.add("address", account["address"]?.string)
-    if let owner = account["owner"]?.string {
-      facts.add("sub-account", "\(account.text("subAccount")) of \(owner)")
-    }
-    let own = (account["subAccounts"]?.array ?? []).map { $0.text("number") }
-    if !own.isEmpty { facts.add("sub-accounts", own.joined(separator: " ")) }
-    for (currency, amount) in (account["balances"]?.object ?? [:]).sorted(by: { $0.key < $1.key }) {
-      facts.add("balance", "\(HumanText.decimal(amount.scalarText ?? "")) \(currency)")
-    }
-    if let margin = account["margin"] {
-      facts.add("margin mode", margin["mode"]?.string)
-      for name in ["equity", "initial", "maintenance"] { facts.add(name, money: money(margin, name).text) }
-      facts.add("stop level", money: MarginReport.stopLevel(margin))
-      let excess = HumanText.decimal(margin.text("excess"))
-      facts.add("excess", money: excess, colour: excess.hasPrefix("-") ? .red : nil)
-      OutageAddOnView.add(margin, to: &facts)
-      LimitsView.add(margin, to: &facts)
-      facts.add("margin notice", MarginReport.notice(margin, style))
-    }
-    if let fees = account["fees"] {
-      facts.add(
-        "fees",
-        "tier \(fees.text("tier")): taker \(fees.text("takerPpm")), maker \(fees.text("makerPpm")) ppm of the index")
-      // Nothing is counted where the market has no tiers.
-      if HumanText.decimal(fees.text("turnover")) != "0" {
-        facts.add("fee-tier turnover", money: money(fees, "turnover").text)
-      }
-    }
-    if let lease = account["lease"], lease != .null {
-      facts.add("dead man's switch", "\(lease.text("span")), until \(HumanText.time(lease.text("until")))")
-    }
-    if let solvency = account["proof"]?["solvency"] {
-      facts.add("total liabilities", money: money(solvency, "owed").text)
-      facts.add("total assets", money: money(solvency, "held").text)
-    }
-    var text = facts.render(style: style)
-    if let list = account["positions"]?.array, !list.isEmpty { text += "\n" + positions(list, style) }
-    text += LimitsView.gaps(account["margin"], onlyPressing: true, style)
-    if let list = account["orders"]?.array, !list.isEmpty { text += "\n" + orders(list, style) }
-    if let list = account["triggers"]?.array, !list.isEmpty { text += "\n" + triggers(list, style) }
-    if let list = account["delegations"]?.array, !list.isEmpty { text += "\n" + delegations(list, style) }
-    if let list = account["acceptances"]?.array, !list.isEmpty { text += "\n" + acceptances(list, style) }
-    if let list = account["protections"]?.array, !list.isEmpty { text += "\n" + protections(list, style) }
-    return text
-  }
-
-  /// What quotes have traded of each limit, and whether they are refused.
-  static func protections(_ protections: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([
-      .init("MM PROTECTION"), .init("WINDOW"), .init("TRADED"), .init("NET DELTA"), .init("NET VEGA"), .init("FILLS"),
-      .init("STATE", priority: .high),
-    ])
-    for protection in protections {
-      func used(_ name: String) -> TextTable.Cell {
-        let used = HumanText.decimal(protection["used"]?.text(name) ?? "")
-        let limit = HumanText.decimal(protection.text(name))
-        return TextTable.Cell(limit.isEmpty ? used : "\(used) of \(limit)")
-      }
-      let isFrozen = protection["isFrozen"]?.bool == true
-      let end = protection["frozenUntil"]?.string.map { "until \(HumanText.time($0))" } ?? "until reset"
-      table.add([
-        plain(protection, "underlying"), plain(protection, "window"), used("quantity"), used("delta"), used("vega"),
-        used("trades"), isFrozen ? TextTable.Cell("frozen " + end, .red) : TextTable.Cell("active", .green),
-      ])
-    }
-    return table.render(style: style)
-  }
-
-  static func acceptances(_ acceptances: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([.init("EXPECTED TRANSFER"), .init("FROM"), .init("CASH", .exactMoney), .init("UNTIL")])
-    for acceptance in acceptances {
-      let positions = (acceptance["positions"]?.array ?? []).map { "\($0.text("quantity")) \($0.text("instrument"))" }
-      table.add([
-        TextTable.Cell(positions.joined(separator: ", ")), plain(acceptance, "from"), money(acceptance, "cash"),
-        time(acceptance, "until"),
-      ])
-    }
-    return table.render(style: style)
-  }
-
-  static func delegations(_ delegations: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([
-      .init("DELEGATED TO"), .init("SCOPE"), .init("UNTIL HEIGHT", .right), .init("UNDERLYINGS"),
-      .init("MAX NOTIONAL", .money), .init("EXPIRES"),
-    ])
-    for delegation in delegations {
-      func list(_ name: String) -> String {
-        (delegation[name]?.array ?? []).compactMap(\.string).joined(separator: ", ")
-      }
-      let traded = list("underlyings")
-      table.add([
-        plain(delegation, "key"), TextTable.Cell(list("scope")),
-        delegation["until"]?.integer == Int64(Delegation.anyHeight)
-          ? TextTable.Cell("any") : plain(delegation, "until"),
-        TextTable.Cell(traded.isEmpty ? "all" : traded), money(delegation, "orderNotional"),
-        TextTable.Cell(delegation["expiresAt"]?.string.map { HumanText.time($0) } ?? ""),
-      ])
-    }
-    return table.render(style: style)
-  }
-
-  static func positions(_ positions: [JSONValue], _ style: Style) -> String {
-    guard !positions.isEmpty else { return "no positions\n" }
-    var table = TextTable([
-      .init("POSITION"), .init("QUANTITY", .decimal), .init("AVERAGE PRICE", .money), .init("MARK", .money),
-      .init("UNREALISED P&L", .money),
-    ])
-    for position in positions {
-      table.add([
-        plain(position, "instrument"), money(position, "quantity"), money(position, "averagePrice"),
-        money(position, "markPrice"), gain(position),
-      ])
-    }
-    return table.render(style: style)
-  }
-
-  /// What closing the position at the mark would bring beyond what it was opened for, fees aside.
-  private static func gain(_ position: JSONValue) -> TextTable.Cell {
-    guard let average = Decimal.parse(position.text("averagePrice"), scale: Decimal.moneyScale),
-      let mark = Decimal.parse(position.text("markPrice"), scale: Decimal.moneyScale),
-      let lots = Decimal.parse(position.text("quantity"), scale: Decimal.quantityScale)
-    else { return "" }
-    let gain = Int64(clamping: (Int128(mark) - Int128(average)) * Int128(lots) / 1000)
-    return TextTable.Cell(
-      HumanText.decimal(Decimal.format(gain, scale: Decimal.moneyScale)), gain < 0 ? .red : gain > 0 ? .green : nil)
-  }
-
-  static func orders(_ orders: [JSONValue], _ style: Style) -> String {
-    guard !orders.isEmpty else { return "no open orders\n" }
-    // What few orders have.
-    let special = [("shown", "DISPLAYED"), ("volatility", "VOLATILITY")].filter { name, _ in
-      orders.contains { !$0.text(name).isEmpty }
-    }
-    var table = TextTable(
-      [
-        .init("ORDER"), .init("INSTRUMENT"), .init("SIDE"), .init("PRICE", .exactMoney), .init("REMAINING", .decimal),
-        .init("FILLED", .decimal), .init("UNTIL"), .init("ONLY", priority: .low),
-        .init("CLIENT ID", priority: .low), .init("LABEL", priority: .low),
-      ] + special.map { TextTable.Column($0.1, .decimal, priority: .low) })
-    for order in orders {
-      table.add(
-        [
-          plain(order, "id"), plain(order, "instrument"), sided(order.text("side")), money(order, "price"),
-          money(order, "remaining"), money(order, order["totalFilled"] == nil ? "filled" : "totalFilled"),
-          TextTable.Cell(
-            order["goodTill"]?.string.map(HumanText.time) ?? order["untilHeight"]?.integer.map { "height \($0)" }
-              ?? order.text("timeInForce")),
-          TextTable.Cell(
-            [("reduceOnly", "reduce"), ("postOnly", "post")].filter { order[$0.0]?.bool == true }.map(\.1)
-              .joined(separator: ", ")),
-          plain(order, "clientId"), plain(order, "label"),
-        ] + special.map { money(order, $0.0) })
-    }
-    return table.render(style: style)
-  }
-}
-
-extension AccountView {
-  static func triggers(_ triggers: [JSONValue], _ style: Style) -> String {
-    var table = TextTable([
-      .init("TRIGGER"), .init("INSTRUMENT"), .init("WHEN"), .init("LEVEL", .exactMoney), .init("SIDE"),
-      .init("PRICE", .exactMoney), .init("QUANTITY", .decimal), .init("LINKED TO"),
-    ])
-    for trigger in triggers {
-      let condition = "\(trigger.text("source")) \(trigger.text("when") == "atOrAbove" ? ">=" : "<=")"
-      let when = trigger["firedAt"]?.string == nil ? condition : "trying"
-      let price = trigger["market"] == .bool(true) ? TextTable.Cell("market") : money(trigger, "price")
-      let links = ["parent", "partner"].compactMap { trigger[$0]?.string }.joined(separator: ", ")
-      table.add([
-        plain(trigger, "id"), plain(trigger, "instrument"), TextTable.Cell(when), money(trigger, "level"),
-        sided(trigger.text("side")), price, money(trigger, "quantity"), TextTable.Cell(links),
-      ])
-    }
-    return table.render(style: style)
-  }
+  /// Green for "buy" and red for "sell".
+  init(side: String) { self.init(side, side == "buy" ? .green : side == "sell" ? .red : nil) }
 }
 
 enum MarketView {
@@ -289,7 +107,8 @@ enum MarketView {
     for trade in trades {
       table.add(
         [
-          time(trade, "time"), sided(trade.text("takerSide")), money(trade, "price"), money(trade, "quantity"),
+          time(trade, "time"), TextTable.Cell(side: trade.text("takerSide")), money(trade, "price"),
+          money(trade, "quantity"),
           plain(trade, "height"),
         ] + (hasLegs ? [plain(trade, "combo")] : []))
     }

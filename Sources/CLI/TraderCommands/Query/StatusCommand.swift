@@ -25,7 +25,7 @@ struct StatusCommand: AsyncParsableCommand {
 enum StatusView {
   static func render(_ status: JSONValue, style: Style) -> String {
     var warnings = MarketWarnings(status: status).render(style)
-    warnings += MeasuresInForce(status: status).with("kind", "margin").render(style)
+    warnings += MeasuresInForce(status: status).having("kind", "margin").render(style)
     for warning in ["priceWarnings", "warnings", "allowanceWarnings"].flatMap({ status[$0]?.array ?? [] }) {
       warnings += style(.yellow, "warning:") + " " + printable(warning.scalarText ?? "") + "\n"
     }

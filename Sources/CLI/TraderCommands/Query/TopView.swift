@@ -32,14 +32,14 @@ struct TopView {
     return [
       "status": look.status, "validators": look.validators, "oracle": look.oracle, "liquidations": look.liquidations,
       "perSecond": .object(
-        Dictionary(uniqueKeysWithValues: Self.counters.map { ($0.key, .number(rates($0.path).last ?? 0)) })),
+        Dictionary(uniqueKeysWithValues: Self.counters.map { ($0.key, .number(rates($0.counter).last ?? 0)) })),
     ]
   }
 
   func render(_ size: (rows: Int, columns: Int), style: Style) -> String {
     guard let look = looks.last else { return "" }
     var text = MarketWarnings(status: look.status).render(style)
-    text += MeasuresInForce(status: look.status).with("kind", "margin").render(style)
+    text += MeasuresInForce(status: look.status).having("kind", "margin").render(style)
     text += head(look.status, style) + "\n" + rates(style) + "\n" + validators(look, style)
     // Before the market's figures, which a short screen cuts off.
     for warning in ["warnings", "priceWarnings"].flatMap({ look.status[$0]?.array ?? [] }) {
@@ -51,14 +51,17 @@ struct TopView {
     return text
   }
 
-  /// What is shown as a rate, and where its number stands in the status.
-  private static let counters: [(name: String, key: String, path: [String])] = [
-    ("blocks", "blocks", ["height"]), ("transactions", "transactions", ["totals", "transactions"]),
-    ("actions", "actions", ["totals", "actions"]), ("trades", "trades", ["totals", "trades"]),
-    ("skipped views", "viewsSkipped", ["totals", "viewsSkipped"]),
+  /// Finds a growing number in a status.
+  private typealias Counter = @Sendable (JSONValue) -> JSONValue?
+
+  /// What is shown as a rate.
+  private static let counters: [(name: String, key: String, counter: Counter)] = [
+    ("blocks", "blocks", { $0["height"] }), ("transactions", "transactions", { $0["totals"]?["transactions"] }),
+    ("actions", "actions", { $0["totals"]?["actions"] }), ("trades", "trades", { $0["totals"]?["trades"] }),
+    ("skipped views", "viewsSkipped", { $0["totals"]?["viewsSkipped"] }),
   ]
 
-  private static let elected: [String] = ["fallback", "finalised"]
+  private static let elected: Counter = { $0["fallback"]?["finalised"] }
 
   // MARK: Parts
 
@@ -79,7 +82,7 @@ struct TopView {
   private func rates(_ style: Style) -> String {
     var table = TextTable([.init(""), .init("per second", .right), .init("total", .right), .init("trend")])
     let bars: Int = max(10, style.width - 46)
-    for (name, _, path) in Self.counters { table.add(row(name, path, bars: bars)) }
+    for (name, _, counter) in Self.counters { table.add(row(name, counter, bars: bars)) }
     // The screen is short, so this row appears only once there has been an elected block.
     if value(Self.elected)?.integer ?? 0 > 0 {
       table.add(row("elected blocks", Self.elected, bars: bars))
@@ -92,10 +95,10 @@ struct TopView {
     return table.render(style: style)
   }
 
-  private func row(_ name: String, _ path: [String], bars: Int) -> [TextTable.Cell] {
-    let rates: [Double] = rates(path)
+  private func row(_ name: String, _ counter: Counter, bars: Int) -> [TextTable.Cell] {
+    let rates: [Double] = rates(counter)
     return [
-      .init(name), .init(rates.last.map(tenths) ?? "-"), .init(count(value(path))),
+      .init(name), .init(rates.last.map(tenths) ?? "-"), .init(count(value(counter))),
       .init(Self.spark(rates.suffix(bars)), .cyan),
     ]
   }
@@ -139,14 +142,14 @@ struct TopView {
 
   // MARK: Numbers
 
-  private func value(_ path: [String], in look: Look? = nil) -> JSONValue? {
-    path.reduce((look ?? looks.last)?.status) { $0?[$1] }
+  private func value(_ counter: Counter, in look: Look? = nil) -> JSONValue? {
+    (look ?? looks.last).flatMap { counter($0.status) }
   }
 
   /// Growth a second between neighbouring looks.
-  private func rates(_ path: [String]) -> [Double] {
+  private func rates(_ counter: Counter) -> [Double] {
     zip(looks, looks.dropFirst()).map { before, after in
-      let grown = Int128(value(path, in: after)?.integer ?? 0) - Int128(value(path, in: before)?.integer ?? 0)
+      let grown = Int128(value(counter, in: after)?.integer ?? 0) - Int128(value(counter, in: before)?.integer ?? 0)
       return Double(max(0, grown)) * 1e9 / Double(max(1, after.at - before.at))
     }
   }

@@ -161,7 +161,8 @@ extension MarketView {
 extension JSONValue {
   /// The trade of a whole combo has no instrument or time of its own.
   fileprivate var tradedName: String { self["instrument"]?.string ?? text("combo") }
-  fileprivate var tradeTime: String { self["time"]?.string ?? self["legs"]?.array?.first?.text("time") ?? "" }
+  fileprivate var tradeTime: String { self["time"]?.string ?? legs.first?.text("time") ?? "" }
   fileprivate var isLeg: Bool { self["instrument"] != nil && self["combo"] != nil }
-  fileprivate var withLegs: [JSONValue] { [self] + (self["legs"]?.array ?? []).filter(\.isLeg) }
+  fileprivate var withLegs: [JSONValue] { [self] + legs.filter(\.isLeg) }
+  private var legs: [JSONValue] { self["legs"]?.array ?? [] }
 }

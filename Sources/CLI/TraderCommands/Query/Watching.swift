@@ -8,48 +8,20 @@ import Primitives
 
 struct WatchOptions: ParsableArguments {
   @OptionGroup var socket: SocketOption
-  @Flag(help: "Keep refreshing; press q to quit.") var watch = false
-  @Option(help: "Refresh interval, from 1s to 5m.") var interval = Seconds(value: 1)
-  @Option(help: "With --watch: exit after this many updates. (default: no limit)") var count: UInt64?
+  @OptionGroup var refresh: RefreshOptions
   @Flag(help: "Print JSON: one document, or one per line with --watch.") var json = false
 
-  var isLive: Bool { watch && !json && Terminal.output.isInteractive }
-
-  func validate() {
-    if !watch, count != nil || interval.duration != .seconds(1) {
-      Terminal.warn("--count and --interval have no effect without --watch")
-    }
-  }
+  var watch: Bool { refresh.watch }
+  var count: UInt64? { refresh.count }
+  var isLive: Bool { refresh.isLive(json: json) }
 
   /// Shows what `look` finds, once or until the end.
   func run(_ look: () async throws -> JSONValue, _ render: (JSONValue, Style) -> String) async throws {
-    guard watch else { return show(try await look(), render, pretty: true) }
     guard isLive else {
-      var shown: UInt64 = 0
-      while shown < count ?? .max, !Terminal.isOutputOver {
-        if shown > 0 { try await Task.sleep(for: interval.duration) }
-        show(try await look(), render, pretty: false)
-        shown += 1
-      }
-      return
+      guard watch else { return show(try await look(), render, pretty: true) }
+      return try await refresh.printRepeatedly(isPatient: false) { show(try await look(), render, pretty: false) }
     }
-    var last = try await look()
-    var trouble = ""
-    let screen = LiveScreen()
-    defer { screen.close() }
-    var shown: UInt64 = 0
-    while shown < count ?? .max {
-      let style = Terminal.output.style
-      screen.draw(render(last, style) + trouble)
-      shown += 1
-      if await screen.isEnded(within: interval.duration) { return }
-      do {
-        last = try await look()
-        trouble = ""
-      } catch let failure as CommandFailure {
-        trouble = style(.red, "no response:") + " " + printable(failure.message) + "\n"
-      }
-    }
+    try await refresh.drawRepeatedly(look) { document, style, _ in render(document, style) }
   }
 
   private func show(_ document: JSONValue, _ render: (JSONValue, Style) -> String, pretty: Bool) {
@@ -103,7 +75,7 @@ struct ChainCommand: AsyncParsableCommand {
     abstract: "Show the option chain: bids, asks, marks, implied volatility, open interest and Greeks.",
     discussion: """
       Implied volatility (IV) and Greeks are derived from mark prices with the model of `novation price`. Greeks \
-      are per contract, with vega per volatility point and theta per day. Open interest (OI) is in contracts. Calls and \
+      are those of one long contract, with vega per volatility point and theta per day. Open interest (OI) is in contracts. Calls and \
       puts are side by side if the terminal is wide enough.
       """)
   @Argument(help: "Underlying, such as BTC.") var underlying: String

@@ -1,0 +1,89 @@
+// The screens of `novation query greeks`.
+//
+// The node gives each instrument's Greeks for one long contract, also in an account. Every table here says whether it shows
+// those or a whole position's.
+
+import APIModel
+import Platform
+
+enum GreeksView {
+  /// Delta, gamma, vega and theta.
+  private static let titles: [String] = ["DELTA", "GAMMA", "VEGA/POINT", "THETA/DAY"]
+
+  static func instrument(_ document: InstrumentGreeksDocument, _ style: Style) -> String {
+    style.isPiped ? forScripts([document.greeks], style) : contracts([document.greeks], style)
+  }
+
+  static func account(_ document: AccountGreeksDocument, _ style: Style) -> String {
+    let list = document.positions
+    guard !list.isEmpty else { return "no positions\n" }
+    let totals = totals(document.totals, style)
+    guard !style.isPiped else { return forScripts(list, style) + "\n" + totals }
+    var table = TextTable([.init("POSITION"), .init("QUANTITY", .decimal)] + columns(titles))
+    for (greeks, figures) in zip(list, rounded(list.map(ofPosition))) {
+      table.add([TextTable.Cell(greeks.instrument), TextTable.Cell(decimal: greeks.quantity)] + figures)
+    }
+    return style(.bold, "Greeks of each whole position") + "\n" + table.render(style: style) + "\n" + totals + "\n"
+      + contracts(list, style)
+  }
+
+  /// Rows of figures, rounded column by column.
+  static func rounded(_ rows: [[Double?]]) -> [[TextTable.Cell]] {
+    let width = rows.map(\.count).min() ?? 0
+    let roundings = (0..<width).map { column in Rounding(for: rows.map { $0[column] }) }
+    return rows.map { row in zip(roundings, row).map { TextTable.Cell($0.format($1)) } }
+  }
+
+  /// The titles are short, so that a row usually fits 80 columns.
+  private static func contracts(_ list: [GreeksDocument], _ style: Style) -> String {
+    let inputs = ["PRICE", "VOL %", "DAYS"].map { TextTable.Column($0, .decimal, priority: .low) }
+    var table = TextTable([.init("INSTRUMENT")] + inputs + columns(["DELTA", "GAMMA", "VEGA", "THETA"]))
+    let rows = list.map { (greeks: GreeksDocument) -> [Double?] in
+      let percent = Double(greeks.volatility).map { $0 * 100 }
+      return [Double(greeks.price), percent, Double(greeks.days)] + ofContract(greeks).map { Double($0) }
+    }
+    for (greeks, figures) in zip(list, rounded(rows)) { table.add([TextTable.Cell(greeks.instrument)] + figures) }
+    return style(.bold, "Greeks of one long contract") + style(.dim, " (vega per volatility point, theta per day)")
+      + "\n"
+      + table.render(style: style)
+  }
+
+  private static func totals(_ totals: [AccountGreeksDocument.Total], _ style: Style) -> String {
+    var table = TextTable([.init("TOTAL")] + columns(["DELTA", "DELTA USD", "GAMMA", "VEGA/POINT", "THETA/DAY"]))
+    let exact = totals.map { [$0.delta, $0.deltaValue, $0.gamma, $0.vegaPerPoint, $0.thetaPerDay] }
+    let rows: [[TextTable.Cell]] =
+      style.isPiped
+      ? exact.map { $0.map { TextTable.Cell(decimal: $0) } } : rounded(exact.map { $0.map { Double($0) } })
+    for (total, figures) in zip(totals, rows) { table.add([TextTable.Cell(total.underlying)] + figures) }
+    return table.render(style: style)
+  }
+
+  /// Scripts read columns by their place, so the figures of one contract come first and keep all their digits.
+  private static func forScripts(_ list: [GreeksDocument], _ style: Style) -> String {
+    let hasPositions = list.contains { $0.quantity != nil }
+    let perContract = ["QUANTITY", "PRICE", "VOLATILITY", "DAYS"] + titles.map { $0 + " OF 1 LONG" }
+    let perPosition = hasPositions ? titles.map { "POSITION " + $0 } : []
+    var table = TextTable([.init("INSTRUMENT")] + columns(perContract + perPosition))
+    for (greeks, whole) in zip(list, rounded(list.map(ofPosition))) {
+      let exact = [greeks.quantity ?? "", greeks.price, greeks.volatility, greeks.days] + ofContract(greeks)
+      let cells = [TextTable.Cell(greeks.instrument)] + exact.map { TextTable.Cell(decimal: $0) }
+      table.add(hasPositions ? cells + whole : cells)
+    }
+    return table.render(style: style)
+  }
+
+  private static func columns(_ titles: [String]) -> [TextTable.Column] {
+    titles.map { TextTable.Column($0, .decimal) }
+  }
+
+  private static func ofContract(_ greeks: GreeksDocument) -> [String] {
+    [greeks.delta, greeks.gamma, greeks.vegaPerPoint, greeks.thetaPerDay]
+  }
+
+  private static func ofPosition(_ greeks: GreeksDocument) -> [Double?] {
+    ofContract(greeks).map { (text: String) -> Double? in
+      guard let figure = Double(text), let quantity = Double(greeks.quantity ?? "") else { return nil }
+      return figure * quantity
+    }
+  }
+}
