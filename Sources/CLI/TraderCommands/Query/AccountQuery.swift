@@ -15,11 +15,18 @@ struct AccountQuery: AsyncParsableCommand {
 
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "account", abstract: "Show an account's balances, positions, orders and margin, or list all accounts.",
-    discussion: "Margin use is initial margin divided by equity. A node's trading listener does not list accounts.")
+    discussion: """
+      --watch shows one account's risk live: its P&L, positions with their Greeks, orders and stops, how far the price \
+      may move before each margin level, and its value against the price. It reads local state unless --consistency is \
+      given. With --json, it prints one risk document per line.
+
+      Margin use is initial margin divided by equity. A node's trading listener does not list accounts.
+      """)
   @Argument(help: "Key name, address or account ID. (default: list all)") var account: String?
   @Option(help: "List the oldest or the highest margin use first. (default: opened)") var sort: Order?
   @Option(help: "Number of accounts to list, from 1 to 1000. (default: 200)") var limit: Int?
   @Option(help: "Continue an earlier listing at the cursor that it printed.") var cursor: String?
+  @OptionGroup var refresh: RefreshOptions
   @OptionGroup var query: QueryOptions
 
   func validate() throws {
@@ -27,6 +34,10 @@ struct AccountQuery: AsyncParsableCommand {
       throw ValidationError("--sort, --limit and --cursor apply to the list: omit the account.")
     }
     if account == nil, query.proof { throw ValidationError("--proof covers one account: name it.") }
+    if account == nil, refresh.watch { throw ValidationError("--watch shows one account: name it.") }
+    if refresh.watch, query.proof {
+      throw ValidationError("Risk is computed on request and has no proof: omit --proof.")
+    }
     if let limit, !(1...1_000).contains(limit) {
       throw ValidationError("--limit is \(limit), but must be from 1 to 1000.")
     }
@@ -40,9 +51,32 @@ struct AccountQuery: AsyncParsableCommand {
     }
     // People send money to the address, so it is not taken from the node.
     let id = try KeyLocator(socket: query.socket.socket).account(account)
+    guard !refresh.watch else { return try await watch(id) }
     var members = try await query.account(id.hex).object ?? [:]
     members["address"] = .string(id.address)
     try query.print(.object(members), as: AccountDocument.self) { AccountView.render($0, address: id.address, $1) }
+  }
+
+  private func watch(_ id: AccountID) async throws {
+    let path = RequestPath("accounts", id.hex, "risk")
+    guard !query.json.json else {
+      return try await refresh.printRepeatedly(isPatient: true) {
+        let document = try await query.readLive(JSONValue.self, at: path)
+        Terminal.output.line(JSONText.render(document, pretty: false))
+      }
+    }
+    var latest: AccountScreen?
+    func look() async throws -> AccountScreen {
+      let risk = try await query.readLive(AccountRiskDocument.self, at: path)
+      let screen = AccountScreen(risk, address: id.address, following: latest)
+      latest = screen
+      return screen
+    }
+    if refresh.isLive(json: false) { return try await refresh.drawRepeatedly(look) { $0.render($1, rows: $2) } }
+    try await refresh.printRepeatedly(isPatient: true) {
+      let screen = try await look()
+      Terminal.output.line(screen.render(Terminal.output.style, rows: nil))
+    }
   }
 
   private static func list(_ page: JSONValue, _ style: Style) -> String {

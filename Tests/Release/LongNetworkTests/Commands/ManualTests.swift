@@ -21,6 +21,7 @@ extension NetworkTests {
       try page.expect("Trades, candles and settlement prices", /last +100500\s/)
       // Alice's spread comes from the request for quote.
       try page.expect("Positions, P&L and Greeks", /BTC-22APR26-110000-C +-2\s/)
+      try page.expect("Positions, P&L and Greeks", /MARGIN +INITIAL +MAINTENANCE +STOP/)
       try page.expect("Portfolio margin", /BTC-22APR26 +-2\s/)
       try page.expect("Portfolio margin", /BTC-22APR26-100000-C +1 +7000\s/)
     }
