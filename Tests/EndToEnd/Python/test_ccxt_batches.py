@@ -28,7 +28,7 @@ def placed(exchange: Any, orders: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 
 class CcxtBatchTests(TwoTraders):
-    expiry = "260422"
+    expiry = "260624"
 
     def setUp(self) -> None:
         self.addCleanup(self.taker.cancel_all_orders)
@@ -55,6 +55,12 @@ class CcxtBatchTests(TwoTraders):
         self.assertRaises(ccxt.OrderNotFound, self.taker.cancel_orders, [bid, ask])
         self.assertEqual(self.taker.fetch_canceled_and_closed_orders(symbol), self.taker.fetch_orders(symbol))
 
+    def test_an_order_that_a_later_one_of_its_batch_has_cancelled_is_not_open(self) -> None:
+        symbol, price = self.contract("-2100-C")
+        self.offer(symbol, 0.25, price)
+        rows = placed(self.taker, [limit(symbol, side, 1, price, clientOrderId=new_id()) for side in ("buy", "sell")])
+        self.assertEqual([pick(row, "status filled") for row in rows], [("canceled", 0.25), ("open", 0)])
+
     def test_a_batch_with_a_bad_argument_or_no_accepted_order_raises_and_places_nothing(self) -> None:
         symbol, price = self.contract("-3700-C")
         good = limit(symbol, "buy", 1, price, clientOrderId="twice")
@@ -71,7 +77,7 @@ class CcxtBatchTests(TwoTraders):
         self.assertEqual((self.taker.create_orders([]), self.taker.cancel_orders([])), ([], []))
 
     def test_a_repeated_batch_places_only_what_is_missing(self) -> None:
-        symbol, price = self.contract("-3850-C")
+        symbol, price = self.contract("-4200-C")
         orders = [limit(symbol, "buy", 1, price - step, clientOrderId=f"batch {new_id()}") for step in range(3)]
         first = placed(self.taker, orders[1:])
         unchecked = Novation(self.settings("maker2"))
@@ -129,11 +135,25 @@ class CcxtExitTests(TwoTraders):
         stop, target = self.client.account(self.accounts["maker2"].account).details.triggers
         self.assertEqual((stop.when, target.when, stop.partner), ("atOrBelow", "atOrAbove", target.id))
 
+    def test_an_exit_that_fires_closes_the_position_and_cancels_the_other(self) -> None:
+        symbol, mark = self.contract("-5250-P")
+        # The entry is so cheap that the mark is already beyond its target.
+        cheap, target = mark * 8 // 10, mark * 85 // 100
+        self.offer(symbol, 1, cheap + 1, allowFarPrice=True)
+        patiently(self.maker.create_order, symbol, "limit", "buy", 1, cheap)
+        params = {"stopLoss": mark / 2, "takeProfit": {"triggerPrice": target, "price": cheap}}
+        self.assertEqual(patiently(self.taker.create_order, symbol, "market", "buy", 1, None, params)["filled"], 1)
+        until(lambda: not self.taker.fetch_position(symbol), "the exit")
+        self.assertEqual(statuses(self.taker.fetch_orders(symbol)), ["closed", "canceled", "closed"])
+
     def test_the_exits_of_a_resting_entry_grow_with_it_and_end_with_it_if_it_has_no_fill(self) -> None:
         symbol, price = self.contract("-3350-P")
         sell = self.taker.create_order_with_take_profit_and_stop_loss
         entry = patiently(sell, symbol, "limit", "sell", 1, price, price / 2, price * 2, {})
         self.assertEqual([row[1:3] for row in self.exits(symbol)], [("buy", 0)] * 2)
+        edit = (self.taker.edit_order, entry["id"], symbol, "limit", "sell")
+        self.assertEqual(patiently(*edit, 0.5)["amount"], 0.5)
+        self.assertRaisesRegex(ccxt.InvalidOrder, "linkedOrder", patiently, *edit, None, price + 1)
         self.taker.cancel_order(entry["id"])
         self.assertEqual(self.exits(symbol), [])
         params = {"stopLoss": price * 2, "takeProfit": {"triggerPrice": None}}

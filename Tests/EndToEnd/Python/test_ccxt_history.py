@@ -10,7 +10,7 @@ import ccxt  # type: ignore[import-untyped]
 from ccxt_support import TwoTraders, Validated, Watchers, ids, pick
 from faulty_proxy import FaultyProxy
 from local_network import Devnet, execute, until
-from novation import Instrument, Negotiate, Rejected, Withdraw
+from novation import Instrument, Negotiate, NotSent, Rejected, Withdraw
 from novation.ccxt import Novation
 from novation.ccxt._symbols import symbol_of
 
@@ -142,14 +142,14 @@ class CcxtExpiryTests(Watchers):
         ]
         try:
             taker.submit(*(Negotiate([quote]) for quote in quotes), allow_far_price=True)
-        except Rejected:
+        except (Rejected, NotSent):
             return None
         return bought
 
     async def test_an_expiry_leaves_a_record_that_adds_up_even_for_a_restarted_program(self) -> None:
+        execute(self.accounts["maker2"], Withdraw(100, "00" * 20))
         future, call, put = until(self.buy_before_the_next_expiry, "a trade")
         symbols = [symbol_of(row.name) for row in (future, call, put)]
-        execute(self.accounts["maker2"], Withdraw(100, "00" * 20))
         stopped = self.taker.fetch_my_trades()[0]["timestamp"] + 1
         (settled,) = until(lambda: self.taker.fetch_settlement_history(symbols[1]), "the expiry")
         price = Decimal(str(settled["price"]))

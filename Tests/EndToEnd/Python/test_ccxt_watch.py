@@ -108,6 +108,17 @@ class CcxtWatchTests(Watchers):
             (seen,) = await self.collect(exchange.watch_orders, symbol, 1, since=stopped)
             self.assertEqual((seen["id"], seen["status"]), (order["id"], "closed"))
 
+    async def test_a_since_before_the_node_s_history_warns_of_the_gap(self) -> None:
+        symbol, price = self.contract("-5250-P")
+        proxy = FaultyProxy(self.net.socket)
+        self.addCleanup(proxy.stop)
+        proxy.stream_bytes = 10**9
+        path = f"/v1/accounts/{self.accounts['maker1'].account}/orders"
+        proxy.edits[path] = lambda page: page["coverage"].update(complete=False)
+        self.offer(symbol, 1, price + 1)
+        with self.assertWarnsRegex(UserWarning, "history begins at"):
+            await self.collect(self.exchange(node=proxy.url).watch_orders, symbol, 1, since=0)
+
     async def test_a_watch_resumes_after_no_node_has_served_it(self) -> None:
         symbol, price = self.contract("-2450-P")
         proxy = FaultyProxy(self.net.socket)

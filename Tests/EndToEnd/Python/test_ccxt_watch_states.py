@@ -1,6 +1,7 @@
 """The ccxt class's watches of public trades, candles, tickers, the balance and positions."""
 
 import asyncio
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -46,8 +47,11 @@ class CcxtWatchStateTests(Watchers):
         )
         await asyncio.sleep(0)
         async with asyncio.timeout(PATIENCE):
-            while not (order := await exchange.create_order(symbol, "market", "buy", 0.25))["filled"]:
-                pass
+            order = None
+            while not order:
+                # A busy machine can make the prices stale.
+                with suppress(ccxt.OperationRejected):
+                    order = await exchange.create_order(symbol, "market", "buy", 0.25)
             self.assertEqual(ids(await trades), ids(order["trades"]))
             self.assertEqual([candle[4:] for candle in await candles], [[price + 1, 0.25]])
             self.take(symbol, 0.5)

@@ -18,6 +18,7 @@ from collections import OrderedDict
 from contextlib import suppress
 from typing import Any
 
+from .._errors import advise
 from ._arguments import identifier, is_identifier
 from ._library import ccxt
 
@@ -72,13 +73,14 @@ class ClientIds:
             self._texts.popitem(last=False)
 
     def _save(self, text: str) -> None:
+        """A full disk must not keep a trader from cancelling."""
         if not self._file:
             return
         try:
             with open(self._file, "a") as file:
                 file.write(json.dumps(text) + "\n")
         except OSError as error:
-            raise ccxt.OperationFailed(f"novation cannot write options.clientOrderIdFile: {error}") from error
+            advise(f"novation cannot write options.clientOrderIdFile, so a restart will lose this text: {error}")
 
     def _load(self) -> None:
         """A missing file or a damaged line costs only the text, and must not hide an order."""

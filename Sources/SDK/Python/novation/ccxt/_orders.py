@@ -284,11 +284,15 @@ def unknown_if_unreadable(request: OrderRequest) -> Iterator[None]:
 
 
 def _result_in(receipt: Receipt, order: int | None, client_id: int | None) -> tuple[OrderResult, Document]:
-    """What a transaction has done to the order with this ID or client ID, and the node's own row for that."""
+    """What a transaction has done to the order with this ID or client ID, and the node's own row for that.
+
+    The last row counts, because a later order of a batch can cancel an earlier one to prevent a self-trade.
+    """
     key, wanted = ("clientId", client_id) if order is None else ("id", order)
     with malformed_as(ReadError, "the receipt of a transaction that has executed"):
         pairs = zip(receipt.orders, receipt.document["orders"], strict=True)
-        return [(result, row) for result, row in pairs if row.get(key) == str(wanted)][0]
+        own = [(result, row) for result, row in pairs if row.get(key) == str(wanted)]
+        return ([(result, row) for result, row in own if result.state != "rejected"] or own)[-1]
 
 
 def _naming(error: Exception, requests: Sequence[OrderRequest]) -> Exception:
