@@ -383,7 +383,7 @@ paths:
       x-listeners: [socket, readOnly, trading]
       tags: [reads]
       summary: "An account's positions, P&L, Greeks, orders and margin levels, and what a move of each price would do"
-      description: "It reads only final state. See docs/spec/market/account-risk.md."
+      description: "It reads only final state. Over TCP it answers 403 unless api.account_page is on. See docs/spec/market/account-risk.md."
       parameters:
         - $ref: "#/components/parameters/AccountId"
         - $ref: "#/components/parameters/Consistency"
@@ -398,6 +398,8 @@ paths:
                 $ref: "#/components/schemas/AccountRisk"
         "400":
           $ref: "#/components/responses/Malformed"
+        "403":
+          $ref: "#/components/responses/OperatorOnly"
         "404":
           $ref: "#/components/responses/NotFound"
         "429":
@@ -6027,6 +6029,7 @@ components:
             - $ref: "#/components/schemas/RiskScenario"
             - type: "null"
         limits:
+          description: "An outdated outlook leaves out a level that equity was below then, and has regained since."
           type: array
           items:
             $ref: "#/components/schemas/RiskLimit"
@@ -6039,7 +6042,7 @@ components:
           description: "The first expiry of the positions, such as 27MAR26. Null if there are only orders."
           type: [string, "null"]
         atExpiry:
-          description: "The value at that expiry, against its settlement price."
+          description: "The value at that expiry, if the index goes to each price and stays there."
           type: array
           items:
             $ref: "#/components/schemas/RiskPoint"

@@ -21,6 +21,7 @@ public struct RiskOutlook: Sendable {
     public let level: Level
     public let fall: Price?
     public let rise: Price?
+    public fileprivate(set) var isBreached: Bool = false
   }
 
   /// The account's cash and marked positions at one price of the index.
@@ -44,12 +45,12 @@ public struct RiskOutlook: Sendable {
   public let today: [Point]
   /// The first expiry of the positions, or nil if there are only orders.
   public let expiry: Timestamp?
-  /// The value at that expiry. Later contracts keep their present volatilities and their present premium over the first
+  /// The value at that expiry, if the index goes to each price and stays there. Later contracts keep their present volatilities and their present premium over the first
   /// forward. The points include the strikes at which the line bends.
   public let atExpiry: [Point]
 
-  /// One for each underlying in which the account has positions or orders, and which has an index price. Each takes up to
-  /// some 300 revaluations of the positions in it.
+  /// One for each underlying in which the account has positions or orders, and which has an index price. Each takes about
+  /// 100 to 300 revaluations of the positions in it.
   public static func all(of portfolio: Portfolio) -> [RiskOutlook] {
     let positions = portfolio.greeks.positions
     return portfolio.underlyings.filter { $0.index > 0 }.map { exposure in
@@ -72,7 +73,7 @@ public struct RiskOutlook: Sendable {
     let searches = MoveSearches(portfolio, exposure)
     limits = Level.allCases.compactMap { level in
       guard let buffer = levels(afterSpot: 0).buffer(above: level) else { return nil }
-      guard buffer >= 0 else { return Limit(level: level, fall: nil, rise: nil) }
+      guard buffer >= 0 else { return Limit(level: level, fall: nil, rise: nil, isBreached: true) }
       let moves = searches.nearest { levels(afterSpot: MoveSearches.spot(of: $0)).buffer(above: level) ?? 0 }
       func price(after move: Double) -> Price { Self.price(exposure.index, afterSpot: MoveSearches.spot(of: move)) }
       return Limit(level: level, fall: moves.down.map(price), rise: moves.up.map(price))
@@ -84,7 +85,7 @@ public struct RiskOutlook: Sendable {
       return Point(price: Self.price(exposure.index, afterSpot: spot), value: levels(afterSpot: spot).value)
     }
 
-    let payoff = ExpiryPayoff(positions, valueNow: levels(afterSpot: 0).value)
+    let payoff = ExpiryPayoff(positions, index: exposure.index, valueNow: levels(afterSpot: 0).value)
     expiry = payoff?.expiry
     atExpiry = payoff?.points(atAndBetween: today.map(\.price)) ?? []
   }

@@ -55,7 +55,7 @@ public struct NodeConfiguration: Sendable, Equatable {
     /// Read-only listener; empty for none.
     public var listen = ""
     public var accountHistory: AccountHistory = .auto
-    /// Whether the read-only and the trading listener serve the page of an account.
+    /// Whether the read-only and the trading listener serve an account's page, and the document of its risk.
     public var accountPage: Switch = .off
   }
 

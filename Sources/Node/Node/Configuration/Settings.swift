@@ -99,7 +99,7 @@ extension Setting<NodeConfiguration> {
       ).commentedByDefault,
       setting(
         "api", "account_page", .choice(\.api.accountPage),
-        "\"on\" serves a page for any account's positions and margin at /account, on api.listen and trading.listen."
+        "\"on\" lets traders watch accounts through api.listen and trading.listen, in a browser or with --watch."
       ).commentedByDefault,
     ]
   }

@@ -5,6 +5,8 @@ import Replica
 public protocol ReadAllowance: Sendable {
   /// Runs `work` on the replica's loop and charges its time, or throws without running it.
   func spend<R>(_ work: () throws -> R) throws -> R
+  /// Charges `nanoseconds` of work on another thread.
+  func charge(scanning nanoseconds: Int64)
   /// Charges a stream for `nanoseconds` of reading history, and waits until it may go on.
   func rest(afterScanning nanoseconds: Int64) async throws
 }

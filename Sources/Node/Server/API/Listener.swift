@@ -32,7 +32,8 @@ final class Listener: Sendable {
     // Over TCP, each thread for long computations works for at most a quarter of the time.
     let restFactor: Int64 = kind == .socket ? 0 : 3
     survival = SurvivalRoute(api, restFactor: restFactor)
-    risk = AccountRiskRoute(api, restFactor: restFactor)
+    let isRiskShown = kind == .socket || api.info.configuration.api.accountPage == .on
+    risk = AccountRiskRoute(api, isOn: isRiskShown, restFactor: restFactor)
     accountPage = AccountPageRoute(api, risk: risk)
     stress = StressRoute(api)
     accounts = AccountListRoute(api)

@@ -33,6 +33,8 @@ struct AccountSections {
     let isCollateralised = risk.value != risk.margin.equity
     let equityNote = isCollateralised ? "value \(PageNumber.usd(risk.value))" : "cash \(PageNumber.usd(risk.cash))"
     let since = risk.profit?.since.map { "since \($0.prefix(10))" } ?? "since the account opened"
+    let liquidation = PageNumber.gain(risk.profit?.liquidation ?? "0")
+    let netNote = liquidation == "0.00" ? since : "\(since), with \(liquidation) from liquidations"
     let noHistory = "this node's history is off or behind"
     let tiles: [HTML.Tile] = [
       .init("Equity", PageNumber.usd(risk.margin.equity), equityNote),
@@ -41,7 +43,7 @@ struct AccountSections {
       .init(
         "Realised P&L", risk.profit.map { PageNumber.gain($0.realised) } ?? "-",
         risk.profit.map { "before fees of \(PageNumber.usd($0.fees))" } ?? noHistory),
-      .init("Net P&L", risk.profit.map { PageNumber.gain($0.net) } ?? "-", risk.profit == nil ? noHistory : since),
+      .init("Net P&L", risk.profit.map { PageNumber.gain($0.net) } ?? "-", risk.profit == nil ? noHistory : netNote),
     ]
     return HTML.tiles(tiles)
   }

@@ -36,12 +36,14 @@ struct UnderlyingSections {
       guard let move else { return HTML.Cell("never", "quiet") }
       return HTML.Cell("\(PageNumber.price(move.price)) (\(PageNumber.percent(move.change)))")
     }
-    let rows = outlook.limits.map { limit -> [HTML.Cell] in
-      let isBreached = risk.levels.contains { $0.level == limit.level && $0.isBreached }
-      let moves =
-        isBreached ? Array(repeating: HTML.Cell("below now", "bad"), count: 2) : [cell(limit.fall), cell(limit.rise)]
-      return [HTML.Cell(limit.level.title)] + moves
+    func cells(_ level: AccountRiskDocument.Level) -> [HTML.Cell] {
+      if level.isBreached { return Array(repeating: HTML.Cell("below now", "bad"), count: 2) }
+      guard let limit = outlook.limits.first(where: { $0.level == level.level }) else {
+        return Array(repeating: HTML.Cell("computing", "warn"), count: 2)
+      }
+      return [cell(limit.fall), cell(limit.rise)]
     }
+    let rows = risk.levels.map { [HTML.Cell($0.level.title)] + cells($0) }
     return HTML.table(
       [.init(title: "Level reached"), .number("On a fall to"), .number("On a rise to")], rows,
       caption: "If only this price moves, by at most -99% or +900%, and no stop fires.", style: "limits")

@@ -11,7 +11,7 @@ import Survival
 extension AccountRiskDocument {
   /// `now` is the real time, against which the age of the prices counts.
   init(
-    _ valuation: AccountValuation, profit: RealisedProfit?, outlook: OutlookCache.Answer?,
+    _ valuation: AccountValuation, profit: RealisedProfit?, outlook: OutlookWorker.Cache.Answer?,
     underlyings: [UnderlyingTerms], at point: ReadPoint, now: Timestamp
   ) {
     let view = valuation.view
@@ -99,10 +99,11 @@ extension AccountRiskDocument.Profit {
 
 extension AccountRiskDocument.Outlook {
   /// The outlook can be older than `exposure` and `margin`. Its prices stand, but their distances count from the present
-  /// index, and a level that equity has fallen below since has no limits.
-  fileprivate init?(of exposure: Portfolio.Exposure, symbol: String, in answer: OutlookCache.Answer, margin: MarginView)
-  {
-    guard exposure.index > 0, let outlook = answer.outlooks.first(where: { $0.underlying == exposure.underlying })
+  /// index. A level that equity has fallen below since has no limits, and one that it has regained is left out.
+  fileprivate init?(
+    of exposure: Portfolio.Exposure, symbol: String, in answer: OutlookWorker.Cache.Answer, margin: MarginView
+  ) {
+    guard exposure.index > 0, let outlook = answer.value.first(where: { $0.underlying == exposure.underlying })
     else { return nil }
     func move(to price: Price) -> AccountRiskDocument.Move {
       let changePpm = (Int128(price) - Int128(exposure.index)) * 1_000_000 / Int128(exposure.index)
@@ -111,11 +112,12 @@ extension AccountRiskDocument.Outlook {
     func points(_ curve: [RiskOutlook.Point]) -> [AccountRiskDocument.Point] {
       curve.map { AccountRiskDocument.Point(price: money($0.price), value: money($0.value)) }
     }
-    let limits = outlook.limits.map { limit in
+    let limits = outlook.limits.compactMap { limit -> AccountRiskDocument.Limit? in
       let level = AccountRiskDocument.LevelName(limit.level)
       guard margin.equity >= level.amount(in: margin) ?? .min else {
         return AccountRiskDocument.Limit(level: level, fall: nil, rise: nil)
       }
+      guard !limit.isBreached else { return nil }
       return AccountRiskDocument.Limit(
         level: level, fall: limit.fall.map { move(to: min($0, exposure.index)) },
         rise: limit.rise.map { move(to: max($0, exposure.index)) })

@@ -98,11 +98,7 @@ final class HistoryService: @unchecked Sendable {
   @discardableResult func reach(_ height: Height, in part: Part = .accounts, within timeout: Int64?) async throws
     -> HistoryCoverage
   {
-    guard configuration.api.accountHistory != .off else {
-      throw APIError(
-        .notFound, "historyOff", "this node keeps no account history",
-        hint: "Use another node, or set api.account_history = \"auto\".")
-    }
+    guard configuration.api.accountHistory != .off else { throw APIError.historyOff }
     if !inbox.withLock({ $0.isStarted }) { schedule { $0.isStarted = true } }
     let began: Instant = Clock.monotonic
     while true {
@@ -150,6 +146,22 @@ final class HistoryService: @unchecked Sendable {
     schedule { $0.reads.append((height, answer)) }
   }
 
+  /// The same for a caller that has not waited for `reach`. If the index has to catch up, the answer comes when it has.
+  func startAndRead(at height: Height, answer: @escaping Read) {
+    guard configuration.api.accountHistory != .off else { return answer(.failure(.historyOff)) }
+    let isStarted = inbox.withLock { $0.isStarted }
+    schedule {
+      $0.isStarted = true
+      $0.reads.append((height, answer))
+    }
+    if !isStarted { hurry(to: height) }
+  }
+
+  /// The blocks before the start come from the ledger, whose commit this hurries.
+  private func hurry(to height: Height) {
+    Task { _ = try? await reach(height, within: Self.fillPatience) }
+  }
+
   /// The total fills of those open orders that the history knows at this height. Call it like `read`. It waits for a second at
   /// most, and gives nil while the history is off or further behind than that. `starts`: begin the index if necessary.
   func totalFills(of orders: [OrderID], at height: Height, starts: Bool) -> EventLoopFuture<[OrderID: Quantity]>? {
@@ -162,8 +174,7 @@ final class HistoryService: @unchecked Sendable {
       $0.isStarted = true
       $0.fillReads.append(FillRead(height: height, orders: orders, deadline: now + Self.fillPatience, answer: answer))
     }
-    // The blocks before the start come from the ledger, whose commit this hurries.
-    if !isStarted { Task { _ = try? await reach(height, within: Self.fillPatience) } }
+    if !isStarted { hurry(to: height) }
     return answer.futureResult.always { _ in limit.cancel() }
   }
 
@@ -359,6 +370,10 @@ final class HistoryService: @unchecked Sendable {
 }
 
 extension APIError {
+  fileprivate static let historyOff: APIError = APIError(
+    .notFound, "historyOff", "this node keeps no account history",
+    hint: "Use another node, or set api.account_history = \"auto\".")
+
   static func historyGone(_ coverage: HistoryCoverage) -> APIError {
     APIError(
       .gone, "gone", "this node's account history starts at height \(coverage.first)",

@@ -34,8 +34,10 @@ final class ClientAllowance: ReadAllowance {
     return try work()
   }
 
+  func charge(scanning nanoseconds: Int64) { clients.charge(.scanTime, units: nanoseconds, to: client) }
+
   func rest(afterScanning nanoseconds: Int64) async throws {
-    clients.charge(.scanTime, units: nanoseconds, to: client)
+    charge(scanning: nanoseconds)
     while let wait: Int64 = scanWait() {
       try await Task.sleep(for: .nanoseconds(max(wait, 10 * Duration64.millisecond)))
     }

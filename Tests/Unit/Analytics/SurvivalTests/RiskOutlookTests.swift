@@ -66,6 +66,7 @@ import Testing
     let venue = try Venue([.future(1)])
     try venue.setBuffer(.liquidation, to: 16_000)
     #expect(try outlooks(venue)[0].limits.map { $0.fall != nil } == [false, true, true])
+    #expect(try outlooks(venue)[0].limits.map(\.isBreached) == [true, false, false])
   }
 
   @Test func `At the first expiry its options are worth their payoffs, and later ones keep a time value`() throws {
@@ -87,6 +88,16 @@ import Testing
     // Black's price of a call at the money with 23 days left, at a volatility of 80 %.
     let later = 100_000 * erf(0.8 * (23.0 / 365).squareRoot() / 8.0.squareRoot())
     #expect(peak.price == usd(100_000) && abs(Double(peak.value - calendarCash) / 1e6 - later) < 1)
+  }
+
+  @Test func `In the settlement window, a move changes only the open part of the settlement price`() throws {
+    var future = Leg.future(1)
+    future.life = Duration64.hour
+    let venue = try Venue([future], clockRate: 60)
+    while venue.house.marketTime(at: venue.time) < Venue.start + 50 * Duration64.minute { venue.publish() }
+    let outlook = try outlooks(venue)[0]
+    let (fallen, now) = (outlook.atExpiry[0], outlook.atExpiry[outlook.atExpiry.count / 2])
+    #expect(now.price - fallen.price == usd(30_000) && now.value - fallen.value == usd(10_000))
   }
 
   @Test func `Each kind of portfolio names the scenario that hurts it`() throws {
