@@ -20,7 +20,7 @@ from typing import Any
 import httpx
 from dashboard import STATUS, Browser
 from local_network import PATIENCE, Devnet, execute, require_optimised, run, until
-from novation import Move, Place, Stop, Trader
+from novation import Move, Place, Stop, Trader, Transfer
 
 FUTURE, CALL, PUT = "BTC-22APR26", "BTC-22APR26-100000-C", "BTC-1APR26-95000-P"
 LEVELS = {"Initial margin": "initial", "Maintenance margin": "maintenance", "Stop level": "stopLevel"}
@@ -219,6 +219,28 @@ class AccountPageTests(unittest.TestCase):
         requests = self.browser.evaluate("performance.getEntriesByType('resource').map(entry => entry.name)")
         self.assertEqual({request.partition("?")[0] for request in requests}, {self.url + "/account"})
 
+    def test_a_small_move_of_one_coin_renews_the_limits_of_another(self) -> None:
+        prices = self.hold_prices()
+        trader = self.net.new_account("alice", self.client, 100_000)
+        self.trade(trader, {FUTURE: Decimal(4)})
+        ether = round(self.client.instrument("ETH-22APR26").mark_price or 0)
+        execute(self.maker, Place("ETH-22APR26", "sell", 1, ether))
+        execute(trader, Place("ETH-22APR26", "buy", 1, ether))
+        execute(trader, Transfer(self.maker.account, self.client.account(trader.account).details.margin.excess - 1_000))
+
+        def fall_of_ether() -> Decimal | None:
+            outlook = self.client.account_risk(trader.account).underlyings[1].outlook
+            return (
+                outlook.limits[0].fall.change
+                if outlook and outlook.limits[0].fall and not outlook.is_outdated
+                else None
+            )
+
+        before = until(fall_of_ether, "an outlook")
+        # The 0.15 % take about half of what is left above the initial margin.
+        prices.move_to(99_850)
+        self.assertAlmostEqual(until(fall_of_ether, "an outlook") / before, Decimal("0.5"), delta=Decimal("0.15"))
+
     def test_it_shows_500_positions(self) -> None:
         require_optimised()
         strikes = range(70_000, 133_000, 500)
@@ -238,13 +260,13 @@ class AccountPageTests(unittest.TestCase):
         page = self.assert_shows_the_api(trader.account)
         self.assertEqual(len(page["positions"]), 500)
         self.assert_limits_hold(page, trader.account, 100_000)
-        self.look("large")
 
         # The reader's place in the list outlasts the updates.
         self.browser.evaluate("document.querySelector('#positions .scroll').scrollTop = 3000")
         later = self.browser.evaluate(READ_PAGE)["height"] + 3
         self.browser.expect("an update", f"Number(document.getElementById('height').textContent) > {later}")
         self.assertEqual(self.browser.evaluate("document.querySelector('#positions .scroll').scrollTop"), 3000)
+        self.look("large")
 
     def test_text_stays_text_and_a_restart_is_survived(self) -> None:
         markup = '"><img src=x id=planted><script>window.planted=1</script>'
@@ -277,6 +299,12 @@ class AccountPageTests(unittest.TestCase):
         self.assertIn("(requests)", str(refusal))
 
         restart(r"^client_requests_per_second = .*", "")
-        self.assertEqual([get(path).status_code for path in ("/", "/account")], [302, 200])
+        paths = ("/", "/account", f"/v1/accounts/{account}/risk")
+        self.assertEqual([get(path).status_code for path in paths], [302, 200, 200])
         restart(r"^account_page = .*", "")
-        self.assertEqual([get(path).status_code for path in ("/", "/account")], [404, 404])
+        self.assertEqual([get(path).status_code for path in paths], [404, 404, 403])
+
+        # Without a history index, the socket still has all figures but the realised P&L.
+        restart(r"^#? ?account_history = .*", 'account_history = "off"')
+        risk = self.client.account_risk(account)
+        self.assertEqual((risk.profit, risk.levels[0].buffer), (None, risk.cash))

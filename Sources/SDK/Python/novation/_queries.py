@@ -153,6 +153,11 @@ class Queries(Session):
         return await self._query(f"/v1/accounts/{_id(account)}/greeks", models.AccountGreeks.read, **options)
 
     @operation
+    async def account_risk(self, account: str, **options: Unpack[ReadOptions]) -> models.AccountRisk:
+        """What the account's screen shows, with the prices at which it would reach each level of margin."""
+        return await self._query(f"/v1/accounts/{_id(account)}/risk", models.AccountRisk.read, **options)
+
+    @operation
     async def survival(
         self, account: str, *, reaction: int | None = None, **options: Unpack[ReadOptions]
     ) -> models.Survival:

@@ -6,3 +6,4 @@ from .events import *
 from .interchain import *
 from .market import *
 from .network import *
+from .risk import *
