@@ -1,5 +1,6 @@
 """Several orders in one transaction of the ccxt class: batches, and an entry with its exits."""
 
+from functools import partial
 from typing import Any
 
 import ccxt  # type: ignore[import-untyped]
@@ -54,6 +55,28 @@ class CcxtBatchTests(TwoTraders):
         self.assertEqual(statuses(self.taker.cancel_orders_for_symbols([{"id": ask, "symbol": symbol}])), ["canceled"])
         self.assertRaises(ccxt.OrderNotFound, self.taker.cancel_orders, [bid, ask])
         self.assertEqual(self.taker.fetch_canceled_and_closed_orders(symbol), self.taker.fetch_orders(symbol))
+
+    def test_an_order_that_has_just_traded_does_not_hold_back_the_amendments_of_the_others(self) -> None:
+        symbol, price = self.contract("-2450-C")
+        filled, half, resting = (self.offer(symbol, 1, price + step)["id"] for step in range(3))
+        patiently(self.taker.create_order, symbol, "limit", "buy", 1.5, price + 1)
+        changes = [
+            {"id": each, "symbol": symbol, "amount": 0.5, "price": price + 5} for each in (filled, half, resting)
+        ]
+        rows = patiently(self.maker.edit_orders, changes)
+        expected = [(filled, "rejected", None), (half, "rejected", None), (resting, "open", price + 5)]
+        self.assertEqual([pick(row, "id status price") for row in rows], expected)
+        self.assertRaises(ccxt.OrderNotFound, self.maker.edit_orders, changes[:2])
+        self.assertRaises(ccxt.InvalidOrder, self.maker.edit_orders, [{**changes[1], "amount": -1}, changes[2]])
+
+    def test_a_batch_of_cancels_ignores_neither_its_ids_nor_the_parameters_of_an_order(self) -> None:
+        symbol, price = self.contract("-2800-C")
+        first = self.offer(symbol, 1, price)
+        stop = self.offer(symbol, 1, price, triggerPrice=price / 2)
+        self.assertEqual(ids(self.maker.cancel_orders([first["id"]], symbol, {"clientOrderIds": []})), [first["id"]])
+        cancel = self.maker.cancel_orders_for_symbols
+        self.assertRaises(ccxt.BadRequest, cancel, [{"id": stop["id"], "params": {"subAccount": "other"}}])
+        self.assertEqual(ids(cancel([{"params": {"clientOrderId": stop["clientOrderId"]}}])), [stop["id"]])
 
     def test_an_order_that_a_later_one_of_its_batch_has_cancelled_is_not_open(self) -> None:
         symbol, price = self.contract("-2100-C")
@@ -161,6 +184,16 @@ class CcxtExitTests(TwoTraders):
         patiently(self.maker.create_order, symbol, "market", "buy", 0.25)
         self.assertEqual(self.exits(symbol), [("market", "buy", 0.25, price * 2, True)])
 
+    def test_an_entry_does_not_inherit_the_exits_of_an_earlier_one(self) -> None:
+        symbol, price = self.contract("-4050-C")
+        buy = partial(self.taker.create_order_with_take_profit_and_stop_loss, symbol, "limit", "buy", 1, price)
+        shared: dict[str, Any] = {"postOnly": True}
+        for params in ({}, {"params": shared}):
+            patiently(buy, takeProfit=price * 2, **params)
+            entry = patiently(buy, stopLoss=price / 2, **params)
+            self.assertEqual(pick(entry, "stopLossPrice takeProfitPrice"), (price / 2, None))
+        self.assertEqual(shared, {"postOnly": True})
+
     def test_exits_that_would_not_do_what_they_say_are_refused_with_their_entry(self) -> None:
         symbol, price = self.contract("-3500-P")
         low = {"triggerPrice": price / 2}
@@ -178,3 +211,22 @@ class CcxtExitTests(TwoTraders):
             with self.subTest(params), self.assertRaisesRegex(error, "stopLoss|takeProfit"):
                 self.taker.create_order(symbol, "limit", "buy", 1, price, params)
         self.assertEqual(self.taker.fetch_orders(symbol), [])
+
+
+class CcxtWideSpreadTests(TwoTraders):
+    expiry = "260624"
+
+    def test_a_stop_that_has_been_reached_already_is_refused_with_its_entry(self) -> None:
+        symbol, mark = self.contract("-4550-P")
+        self.addCleanup(self.taker.cancel_all_orders)
+        index, ask = self.taker.fetch_ticker(symbol)["indexPrice"], mark * 12 // 10
+        self.offer(symbol, 1, ask, allowFarPrice=True)
+        buy = partial(patiently, self.taker.create_order, symbol, "limit", "buy", 1, ask)
+        # A put falls as the index rises, so its stop belongs above the index.
+        on_index = {"priceType": "index", "price": mark}
+        for stop in (mark * 1.1, {**on_index, "triggerPrice": index * 0.9}):
+            with self.subTest(stop), self.assertRaisesRegex(ccxt.InvalidOrder, "stopLoss.*at once"):
+                buy({"stopLoss": stop, "allowFarPrice": True})
+        self.assertEqual(self.taker.fetch_orders(symbol), [])
+        buy({"stopLoss": {**on_index, "triggerPrice": index * 1.1}, "allowFarPrice": True})
+        self.assertEqual([pick(row, "side amount") for row in self.taker.fetch_open_orders(symbol)], [("sell", 1)])

@@ -3,6 +3,7 @@
 import asyncio
 import importlib
 import tempfile
+from functools import partial
 from pathlib import Path
 from typing import Any
 from unittest.mock import patch
@@ -67,6 +68,42 @@ class CcxtNodeTests(Watchers):
         self.assertIs(self.destination(exchange), self.test)
         exchange.options["chainId"] = "ab" * 32
         self.assertRaisesRegex(ccxt.ExchangeNotAvailable, "chain", exchange.cancel_all_orders)
+
+    def test_a_call_that_began_in_the_sandbox_never_trades_live(self) -> None:
+        symbol, price = self.contract("-3500-C")
+        order = {"symbol": symbol, "type": "limit", "side": "sell", "amount": 1, "price": price + 1}
+        change = {**order, "id": self.offer(symbol, 1, price)["id"]}
+        calls: dict[str, dict[str, Any]] = {
+            "create_order": order,
+            "create_orders": {"orders": [{**order, "params": {"clientOrderId": new_id()}}]},
+            "edit_order": change,
+            "edit_orders": {"orders": [change]},
+        }
+        for method, arguments in calls.items():
+            exchange = self.blocking(urls={"api": self.live.url, "test": self.test.url}, sandbox=True)
+            # The proxy's thread switches while the call waits for a read.
+            for path in ("/v1/instruments", f"/v1/accounts/{self.accounts['maker1'].account}/orders"):
+                self.test.edits[path] = partial(lambda exchange, _: exchange.set_sandbox_mode(False), exchange)
+            with self.subTest(method), self.assertRaisesRegex(ccxt.OperationRejected, "nothing was sent"):
+                getattr(exchange, method)(**arguments)
+        self.assertEqual(self.live.transactions + self.test.transactions, [])
+
+    async def test_a_waiting_watch_leaves_the_live_nodes_without_another_call(self) -> None:
+        symbol, price = self.contract("-3700-C")
+        exchange = self.exchange(urls={"api": self.live.url, "test": self.test.url})
+        await exchange.watch_order_book(symbol)
+        waiting = asyncio.create_task(exchange.watch_order_book(symbol))
+        await asyncio.sleep(0)
+        exchange.set_sandbox_mode(True)
+        await asyncio.wait_for(waiting, PATIENCE)
+        self.assertGreater(self.test.streams, 0)
+
+        waiting = asyncio.create_task(exchange.watch_order_book(symbol))
+        await asyncio.sleep(0)
+        exchange.urls["api"], streams = self.live.url, self.live.streams
+        self.offer(symbol, 1, price)
+        await asyncio.wait_for(waiting, PATIENCE)
+        self.assertGreater(self.live.streams, streams)
 
     async def test_a_waiting_watch_follows_the_nodes_and_the_account(self) -> None:
         symbol, price = self.contract("-2100-C")

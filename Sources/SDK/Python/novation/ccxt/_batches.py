@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import ExitStack
 from typing import Any
 
-from .._actions import Cancel
+from .._actions import Amend, Cancel
 from .._calls import operation
 from .._documents import Receipt
 from .._errors import ReadError, malformed_as
@@ -17,7 +17,7 @@ from ._arguments import flag, listed, order_reference
 from ._errors import as_ccxt_errors
 from ._library import Params, Structure, ccxt
 from ._order_request import OrderRequest
-from ._orders import Orders, submit, unknown_if_unreadable
+from ._orders import Orders, Overtaken, submit, unknown_if_unreadable
 from ._parameters import order_params
 from ._symbols import order_instrument_of
 
@@ -45,23 +45,19 @@ class Batches(Orders):
         """Each dict has the arguments of `edit_order`, and `params` applies to all of them."""
         rows = _arguments_of(orders, params, ("id", *_ORDER_KEYS))
         given = [order_params(row["params"], self.options, "clientOrderId", "allowFarPrice") for row in rows]
-        amendments = [
+        network = self._connection.network
+        prepared = [
             await self._amendment(row["id"], row["symbol"], row["type"], row["side"], row["amount"], row["price"], own)
             for row, own in zip(rows, given, strict=True)
         ]
+        amendments = [each for each in prepared if isinstance(each, Amend)]
         if not amendments:
+            if overtaken := [each for each in prepared if isinstance(each, Overtaken)]:
+                raise overtaken[0].error
             return []
-        is_far_allowed = all(flag(own, "allowFarPrice") for own in given)
-        with as_ccxt_errors(invalid=ccxt.InvalidOrder):
-            receipt = await submit(
-                self._connection.trader, *amendments, best_effort=True, allow_far_price=is_far_allowed
-            )
-        return [
-            self._refused(receipt, index, amendment.order, None)
-            if index in receipt.refused
-            else await self._order_after(receipt, amendment.order, None)
-            for index, amendment in enumerate(amendments)
-        ]
+        self._connection.require(network)
+        sent = iter(await self._amend_all(amendments, all(flag(own, "allowFarPrice") for own in given)))
+        return [self._overtaken(each) if isinstance(each, Overtaken) else next(sent) for each in prepared]
 
     @operation
     async def cancel_orders(self, ids: list[str], symbol: str | None = None, params: Params = None) -> list[Structure]:
@@ -69,28 +65,32 @@ class Batches(Orders):
         given = order_params(params, self.options, "clientOrderIds", "trigger", "stop")
         if symbol is not None:
             order_instrument_of(symbol)
-        if "clientOrderIds" in given:
-            client_ids = listed(given["clientOrderIds"], "clientOrderIds")
+        if client_ids := listed(given.get("clientOrderIds", ()), "clientOrderIds"):
             return await self._cancel_all([(None, self._client_ids.number(each)) for each in client_ids])
-        return await self._cancel_all([order_reference(each, None) for each in listed(ids, "ids")])
+        numbers = [] if ids is None and "clientOrderIds" in given else listed(ids, "ids")
+        return await self._cancel_all([order_reference(each, None) for each in numbers])
 
     @operation
     async def cancel_orders_for_symbols(self, orders: list[Structure], params: Params = None) -> list[Structure]:
         """Each dict has an `id` or a `clientOrderId`. Those are enough to find an order in any market."""
         order_params(params, self.options, "trigger", "stop")
         rows = _arguments_of(orders, None, ("id", "clientOrderId", "symbol", "params"))
-        return await self._cancel_all([self._reference(row["id"], row) for row in rows])
+        given = [order_params(row["params"], self.options, "clientOrderId", "trigger", "stop") for row in rows]
+        return await self._cancel_all(
+            [self._reference(row["id"], {**row, **own}) for row, own in zip(rows, given, strict=True)]
+        )
 
     async def _create_all(self, requests: list[OrderRequest]) -> dict[int, Structure]:
         """The answers by client ID."""
         answers: dict[int, Structure] = {}
+        network = self._connection.network
         for request in requests:
             if earlier := await self._earlier_attempt(request):
                 answers[request.client_id] = earlier
         new = [request for request in requests if request.client_id not in answers]
         try:
             with as_ccxt_errors(invalid=ccxt.InvalidOrder):
-                await self._place_all(new, answers)
+                await self._place_all(new, answers, network)
         except ccxt.ExchangeError as error:
             # An exception would say that nothing has executed, although an earlier attempt has placed some orders.
             if not answers or isinstance(error, ccxt.DuplicateOrderId):
@@ -100,7 +100,9 @@ class Batches(Orders):
                 answers.setdefault(request.client_id, self._rejected(request, refusal))
         return answers
 
-    async def _place_all(self, requests: list[OrderRequest], answers: dict[int, Structure]) -> None:
+    async def _place_all(
+        self, requests: list[OrderRequest], answers: dict[int, Structure], network: tuple[object, ...]
+    ) -> None:
         """Adds to `answers`, also before it raises."""
         if not requests:
             return
@@ -108,6 +110,7 @@ class Batches(Orders):
         actions = [await self._action(request) for request in requests]
         is_far_allowed = all(request.allows_far_price for request in requests)
         await self._before_placing()
+        self._connection.require(network)
         try:
             with ExitStack() as attempts:
                 for request in requests:
@@ -124,7 +127,8 @@ class Batches(Orders):
                             answers[request.client_id] = await self._repeated(request, earlier)
             if requests[0].client_id not in answers:
                 raise
-            return await self._place_all([request for request in requests if request.client_id not in answers], answers)
+            rest = [request for request in requests if request.client_id not in answers]
+            return await self._place_all(rest, answers, network)
         for index, (request, action) in enumerate(zip(requests, actions, strict=True)):
             if receipt.refused.get(index) == "duplicateClientId":
                 answers[request.client_id] = await self._duplicate_in_batch(request)
@@ -147,6 +151,22 @@ class Batches(Orders):
 
     def _refused(self, receipt: Receipt, index: int, order: int | None, client_id: int | None) -> Structure:
         return self._structures.refused_order(order, client_id, _refusal(receipt, index))
+
+    def _overtaken(self, amendment: Overtaken) -> Structure:
+        refusal = {"code": amendment.code, "message": str(amendment.error)}
+        return self._structures.refused_order(amendment.order, amendment.client_id, refusal)
+
+    async def _amend_all(self, amendments: Sequence[Amend], is_far_allowed: bool) -> list[Structure]:
+        with as_ccxt_errors(invalid=ccxt.InvalidOrder):
+            receipt = await submit(
+                self._connection.trader, *amendments, best_effort=True, allow_far_price=is_far_allowed
+            )
+        return [
+            self._refused(receipt, index, amendment.order, None)
+            if index in receipt.refused
+            else await self._order_after(receipt, amendment.order, None)
+            for index, amendment in enumerate(amendments)
+        ]
 
     async def _cancel_all(self, references: Sequence[tuple[int | None, int | None]]) -> list[Structure]:
         if not references:

@@ -70,6 +70,11 @@ class Connection:
     def has_key(self) -> bool:
         return bool(self._exchange.privateKey or self._exchange.options.get("keyFile"))
 
+    def require(self, network: tuple[object, ...]) -> None:
+        """What a call has read from one network, such as an order's ID or a price, must not trade on another."""
+        if network != self.network:
+            raise ccxt.OperationRejected("novation the nodes were changed during this call, so nothing was sent")
+
     async def close(self) -> None:
         clients, self._clients = self._clients, {}
         for client in clients.values():

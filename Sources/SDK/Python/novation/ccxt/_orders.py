@@ -6,7 +6,7 @@ receipt, no later read can turn the call into an error.
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Any
 
@@ -30,6 +30,17 @@ from ._unsettled import LIFETIME_SECONDS
 _TOTALS_SINCE_VERSION: int = 6
 
 
+@dataclass(frozen=True)
+class Overtaken:
+    """An amendment that is not sent, because its order has ended or has already filled the new amount."""
+
+    order: int | None
+    client_id: int | None
+    # The nearest of the network's rejection codes.
+    code: str
+    error: Exception
+
+
 class Orders(AccountData):
     @operation
     async def create_order(
@@ -51,6 +62,23 @@ class Orders(AccountData):
             return await self._create(request)
 
     @operation
+    async def create_order_with_take_profit_and_stop_loss(
+        self,
+        symbol: str,
+        type: str,
+        side: str,
+        amount: float | Decimal | str,
+        price: float | Decimal | str | None = None,
+        takeProfit: float | Decimal | str | None = None,
+        stopLoss: float | Decimal | str | None = None,
+        params: Params = None,
+    ) -> Structure:
+        """ccxt's own method writes the exits into `params` or its shared default, so later orders would get them."""
+        terms = (symbol, type, side, amount, price)
+        own = self.set_take_profit_and_stop_loss_params(*terms, takeProfit, stopLoss, {**(params or {})})
+        return await finished(self.create_order(*terms, own))
+
+    @operation
     async def edit_order(
         self,
         id: str | None,
@@ -67,7 +95,11 @@ class Orders(AccountData):
         protocol version 6 takes only the new remainder, so there such a fill comes on top.
         """
         given = order_params(params, self.options, "clientOrderId", "allowFarPrice")
+        network = self._connection.network
         amendment = await self._amendment(id, symbol, type, side, amount, price, given)
+        if isinstance(amendment, Overtaken):
+            raise amendment.error
+        self._connection.require(network)
         with as_ccxt_errors(invalid=ccxt.InvalidOrder):
             receipt = await submit(
                 self._connection.trader, amendment, allow_far_price=bool(flag(given, "allowFarPrice"))
@@ -137,11 +169,12 @@ class Orders(AccountData):
         return request.may_have_rival or self._unsettled.may_still_execute(request.client_id)
 
     async def _create(self, request: OrderRequest) -> Structure:
-        trader = self._connection.trader
+        trader, network = self._connection.trader, self._connection.network
         if earlier := await self._earlier_attempt(request):
             return earlier
         action = await self._action(request)
         await self._before_placing()
+        self._connection.require(network)
         try:
             with self._unsettled.attempt(request.client_id):
                 receipt = await submit(trader, action, allow_far_price=request.allows_far_price)
@@ -202,17 +235,23 @@ class Orders(AccountData):
         amount: object,
         price: object,
         given: Mapping[str, Any],
-    ) -> Amend:
+    ) -> Amend | Overtaken:
         if amount is None and price is None:
             raise ccxt.ArgumentsRequired("novation editOrder() needs an amount or a price")
-        order = await self._find_order(*self._reference(id, given), symbol)
-        _check_amendable(order, kind, side)
+        reference = self._reference(id, given)
+        try:
+            order = await self._find_order(*reference, symbol)
+            _check_amendable(order, kind, side)
+            return await self._amendment_of(order, amount, price)
+        except ccxt.OrderNotFound as error:
+            return Overtaken(*reference, "unknownOrder", error)
+
+    async def _amendment_of(self, order: AccountOrder, amount: object, price: object) -> Amend | Overtaken:
         unified = (await self._market(order.instrument))["symbol"]
         total = order.quantity if amount is None else rounded_amount(self, unified, amount)
         if total <= order.filled:
-            raise ccxt.InvalidOrder(
-                f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
-            )
+            message = f"novation order {order.id} has filled {order.filled}, so its amount must be more; or cancel it"
+            return Overtaken(order.id, order.client_id, "badQuantity", ccxt.InvalidOrder(message))
         amendment = Amend(order=order.id, price=order.price if price is None else rounded_price(self, unified, price))
         return amendment if total == order.quantity else await self._resized(amendment, order, total)
 

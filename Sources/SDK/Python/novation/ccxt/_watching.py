@@ -52,19 +52,23 @@ class Watching(Shared):
             streams = self._streams = self._streams or Streams(self._connection.network)
             try:
                 with as_ccxt_errors(missing=missing):
-                    return await call(streams)
+                    answer = await call(streams)
             except ccxt.ExchangeClosedByUser:
                 if self.closed_by_user:
                     raise
+            else:
+                if not self._are_foreign(streams):
+                    return answer
 
-    def _end_foreign_streams(self) -> None:
-        """Ends the streams if the settings now name other nodes or another account."""
-        if not (streams := self._streams):
-            return
+    def _are_foreign(self, streams: Streams) -> bool:
+        """Whether the settings now name other nodes or another account."""
         is_foreign = streams.network != self._connection.network
         with suppress(ccxt.AuthenticationError):
             is_foreign = is_foreign or (streams.account is not None and streams.account != self._connection.account)
-        if is_foreign:
+        return is_foreign
+
+    def _end_foreign_streams(self) -> None:
+        if self._streams and self._are_foreign(self._streams):
             self._end_streams()
             for cache in (self.orderbooks, self.tickers, self.trades, self.ohlcvs):
                 cache.clear()

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from contextlib import AbstractAsyncContextManager
+from contextlib import AbstractAsyncContextManager, suppress
 from typing import TypeVar
 
 from ccxt.async_support import Exchange  # type: ignore[import-untyped]
@@ -45,6 +45,14 @@ class AsyncNovation(MarketWatches, AccountWatches, Batches, Statements, TradingF
     def register(cls, settings: Params = None) -> None:
         """As `Novation.register`, for `ccxt.async_support` and `ccxt.pro`."""
         register(cls, ["ccxt.async_support", "ccxt.pro"], settings)
+
+    def set_sandbox_mode(self, enabled: bool) -> None:
+        """A `watch` call that is waiting moves to the other nodes too."""
+        super().set_sandbox_mode(enabled)
+        # Outside the event loop, the next call or update ends the streams.
+        with suppress(RuntimeError):
+            asyncio.get_running_loop()
+            self._end_foreign_streams()
 
     async def load_markets(self, reload: bool = False, params: Params = None) -> dict[str, Structure]:
         markets: dict[str, Structure] = await super().load_markets(reload or self._are_markets_foreign, params)
