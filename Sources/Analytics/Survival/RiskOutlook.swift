@@ -51,14 +51,19 @@ public struct RiskOutlook: Sendable {
 
   /// One for each underlying in which the account has positions or orders, and which has an index price. Each takes about
   /// 100 to 300 revaluations of the positions in it.
-  public static func all(of portfolio: Portfolio) -> [RiskOutlook] {
+  ///
+  /// - Parameter pause: Is called after each revaluation, so that the caller can give way to more urgent work.
+  public static func all(of portfolio: Portfolio, pause: () -> Void = {}) -> [RiskOutlook] {
     let positions = portfolio.greeks.positions
     return portfolio.underlyings.filter { $0.index > 0 }.map { exposure in
-      RiskOutlook(portfolio, exposure, positions.filter { $0.greeks.instrument.underlying == exposure.underlying })
+      let held = positions.filter { $0.greeks.instrument.underlying == exposure.underlying }
+      return RiskOutlook(portfolio, exposure, held, pause: pause)
     }
   }
 
-  private init(_ portfolio: Portfolio, _ exposure: Portfolio.Exposure, _ positions: [AccountGreeks.Position]) {
+  private init(
+    _ portfolio: Portfolio, _ exposure: Portfolio.Exposure, _ positions: [AccountGreeks.Position], pause: () -> Void
+  ) {
     var moved = portfolio
     underlying = exposure.underlying
     index = exposure.index
@@ -66,8 +71,10 @@ public struct RiskOutlook: Sendable {
 
     var known: [Int64: Portfolio.Levels] = [:]
     func levels(afterSpot spot: Int64) -> Portfolio.Levels {
-      let levels = known[spot] ?? moved.levels(of: exposure, spot: spot)
+      if let levels = known[spot] { return levels }
+      let levels = moved.levels(of: exposure, spot: spot)
       known[spot] = levels
+      pause()
       return levels
     }
     let searches = MoveSearches(portfolio, exposure)

@@ -2,6 +2,7 @@
 
 import asyncio
 import multiprocessing
+import re
 import time
 from concurrent.futures import Executor, ProcessPoolExecutor
 from decimal import Decimal
@@ -18,12 +19,12 @@ PAGES: int = 100
 # So many of the watched accounts have this many positions, and the others ten.
 LARGE_ACCOUNTS: int = 5
 LARGE_POSITIONS: int = 500
-# Longer than the ten seconds after which the node computes each account's outlook again.
+# The windows with pages together outlast the time after which the node renews every outlook.
 WINDOW_SECONDS: int = 12
 # Pages open so much before a window, and stay so much longer.
 MARGIN_SECONDS: float = 2
-# The page's script waits this long after each answer.
-PAUSE_SECONDS: float = 1
+# The seconds for which the page's script waits after an answer.
+PAUSE: re.Pattern[bytes] = re.compile(rb"<span id=pause>(\d+)")
 ORDERS_AT_ONCE: int = 50
 
 
@@ -34,8 +35,9 @@ def keep_pages_open(url: str, accounts: list[str], seconds: float) -> tuple[int,
         listener, has_chart = TradingListener(url, client=f"127.1.0.{number + 1}"), []
         await asyncio.sleep(number / len(accounts))
         while time.monotonic() < deadline:
-            has_chart.append(b"<polyline" in await listener.fetch(f"/account?address={account}"))
-            await asyncio.sleep(PAUSE_SECONDS)
+            page = await listener.fetch(f"/account?address={account}")
+            has_chart.append(b"<polyline" in page)
+            await asyncio.sleep(int(PAUSE.findall(page)[0]))
         return has_chart
 
     async def watch_all() -> tuple[int, int]:
@@ -65,7 +67,7 @@ class OpenPages:
                 say(f"    window {number} of {len(WINDOWS)}, {PAGES * is_watched} pages")
                 samples[is_watched] += await self._window(pool if is_watched else None)
         # A node could spare its cancels by answering pages slowly, or without their outlook.
-        due = PAGES * sum(WINDOWS) * (WINDOW_SECONDS + 2 * MARGIN_SECONDS) / PAUSE_SECONDS
+        due = PAGES * sum(WINDOWS) * (WINDOW_SECONDS + 2 * MARGIN_SECONDS)
         if self._charts < 0.8 * due:
             raise BenchError(f"only {self._charts} of {due:.0f} pages came, with their chart")
         figures = percentiles("unwatched", samples[False]) | percentiles("watched", samples[True])
@@ -84,7 +86,7 @@ class OpenPages:
         await wait_for(unmarked, house.patience_seconds)
         await house.withdraw_quotes()
         dear = [option for option in await options() if Decimal(option["markPrice"]) > 100][:LARGE_POSITIONS]
-        keys = [key_of(number) for number in range(1, LARGE_ACCOUNTS + 1)]
+        keys = [key_of(number) for number in range(1, PAGES + 1, PAGES // LARGE_ACCOUNTS)]
         await house.send(house.keys["custodian"], [deposit(key, 1_000_000, number=1) for key in keys])
         for first in range(0, len(dear), ORDERS_AT_ONCE):
             prices = {row["name"]: round(Decimal(row["markPrice"]) / 5) * 5 for row in dear[first:][:ORDERS_AT_ONCE]}

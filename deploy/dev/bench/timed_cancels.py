@@ -12,6 +12,9 @@ from population import Population, encode
 
 # Which windows have readers. This order cancels the machine's drift.
 WINDOWS: tuple[bool, ...] = (False, True, True, False) * 2
+# Prices come once a second, and their block delays about one cancel. At a whole rate, that cancel would meet each such
+# block at the same moment, and the p99 would depend on when the window began.
+RATE: float = CANCELS_PER_SECOND + 0.38
 
 
 class TimedCancels:
@@ -24,7 +27,7 @@ class TimedCancels:
         """Places the orders that the window will cancel."""
         bids = encode(Place("ETH-22APR26", "buy", "0.001", 3000)) * 10
         cancels: list[list[bytes]] = []
-        while len(cancels) < seconds * CANCELS_PER_SECOND:
+        while len(cancels) < seconds * RATE:
             orders = json.loads(await house.send(house.keys["bob"], bids))["orders"]
             cancels += [encode(Cancel(order=int(order["id"]))) for order in orders]
         return cls(house, cancels)
@@ -39,5 +42,5 @@ class TimedCancels:
             await self._house.send_through(listener, self._house.keys["bob"], self._cancels[number])
             latencies.append((time.monotonic() - began) * 1000)
 
-        await paced(CANCELS_PER_SECOND, cancel, lambda number: number < len(self._cancels))
+        await paced(RATE, cancel, lambda number: number < len(self._cancels))
         return latencies

@@ -30,7 +30,7 @@ enum AccountPageAssets {
     #orders tr>:last-child,#stops tr>:last-child{grid-column:span 6}}
     """
 
-  /// Fetches the page again a second after each answer, while it is visible, and changes only what differs. That keeps the
+  /// Fetches the page again after the pause that it names, while it is visible, and changes only what differs. That keeps the
   /// reader's place in a long list. It opens no stream, because a client has few of those and its programs need them.
   static let script: String = """
     const live=document.getElementById('live');let updated=new Date();
@@ -39,7 +39,7 @@ enum AccountPageAssets {
     const olds=[...old.childNodes],news=[...fresh.childNodes];
     news.forEach((node,place)=>olds[place]?patch(olds[place],node):old.append(node));
     olds.slice(news.length).forEach(node=>node.remove())}
-    async function refresh(){let pause=1,trouble='connection lost, reconnecting';
+    async function refresh(){let pause=Number(document.getElementById('pause')?.textContent)||1,trouble='connection lost, reconnecting';
     if(!document.hidden){try{
     const reply=await fetch(location.href,{cache:'no-store',signal:AbortSignal.timeout(10000)}),text=await reply.text();
     if(reply.status==429){trouble='the node asks for fewer requests';pause=Number(reply.headers.get('Retry-After'))||1}

@@ -15,17 +15,17 @@ struct AccountPageFrame {
   /// The name of the series whose chain was asked for.
   let chain: String?
 
-  func response(_ risk: AccountRiskDocument, address: String) -> Response {
-    let sections = AccountSections(risk)
+  func response(_ account: PageAccount) -> Response {
     let footer = """
-      Account <code>\(escaped(address))</code> at height <span id=height>\(risk.height)</span>, as one node reports it. \
-      Verify it with <code>novation query account --proof</code> and <code>novation verify</code>.
+      Account <code>\(escaped(account.address))</code> at height <span id=height>\(account.height)</span>, as one node \
+      reports it every <span id=pause>\(account.pauseSeconds)</span> s. Verify it with \
+      <code>novation query account --proof</code> and <code>novation verify</code>.
       """
-    let firstHeld = market.series.first { series in risk.positions.contains { $0.instrument.hasPrefix(series.name) } }
+    let firstHeld = market.series.first { account.heldSeries.contains($0.name) }
     return HTML.response(hasForm: true) { nonce in
       render(
-        title: HumanText.short(address), warnings: sections.warnings,
-        body: sections.html + chains(linkingTo: address, or: firstHeld), footer: footer, nonce: nonce)
+        title: HumanText.short(account.address), warnings: account.warnings,
+        body: account.html + chains(linkingTo: account.address, or: firstHeld), footer: footer, nonce: nonce)
     }
   }
 

@@ -13,6 +13,7 @@ final class AccountPageRoute: Sendable {
   private let api: APIServer
   private let risk: AccountRiskRoute
   private let markets: SecondCache<PageMarket> = SecondCache()
+  private let accounts: SecondCache<PageAccount> = SecondCache()
 
   init(_ api: APIServer, risk: AccountRiskRoute) {
     self.api = api
@@ -31,7 +32,10 @@ final class AccountPageRoute: Sendable {
     guard !typed.isEmpty else { return page.response(problem: nil) }
     do {
       let id = try AccountID(typed, parameter: "address")
-      return try await risk.present(id, ReadOptions(consistency: .local)) { page.response($0, address: id.address) }
+      let account = try await accounts.value(named: id.hex) {
+        try await risk.present(id, ReadOptions(consistency: .local)) { PageAccount($0, address: id.address) }
+      }
+      return page.response(account)
     } catch let error as APIError where error.status == .badRequest || error.status == .notFound {
       return page.response(problem: error)
     }

@@ -31,7 +31,7 @@ final class AccountCache<Value: Sendable>: Sendable {
   }
 
   /// Time passes and volatilities drift, so a figure is renewed at this age even if it seems to hold.
-  private static var renewalAge: Int64 { 10 * Duration64.second }
+  private static var renewalAge: Int64 { 30 * Duration64.second }
   /// An older one is not shown at all.
   private static var ageMax: Int64 { Duration64.minute }
   private static var entriesMax: Int { 1_024 }

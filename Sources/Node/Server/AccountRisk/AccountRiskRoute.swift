@@ -51,8 +51,8 @@ final class AccountRiskRoute: Sendable {
 
   /// Makes the account's document and calls `body` with it, away from the listener's thread, which also carries orders. A
   /// remote client is charged for that time, and waits first if it is in debt.
-  func present(_ id: AccountID, _ options: ReadOptions, _ body: (AccountRiskDocument) -> Response) async throws
-    -> Response
+  func present<Shown>(_ id: AccountID, _ options: ReadOptions, _ body: (AccountRiskDocument) -> Shown) async throws
+    -> Shown
   {
     let allowance = ReadBudget.current
     try await allowance?.rest(afterScanning: 0)

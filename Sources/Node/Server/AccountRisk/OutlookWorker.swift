@@ -27,7 +27,8 @@ final class OutlookWorker: Sendable {
       guard let portfolio = copy() else { return deliver(nil) }
       queue.async { [restFactor] in
         let began = Clock.threadTime
-        deliver(RiskOutlook.all(of: portfolio))
+        // Where cores are scarce, a thread with an order to handle would otherwise wait for the end of this one's time slice.
+        deliver(RiskOutlook.all(of: portfolio) { sched_yield() })
         let spent = Clock.threadTime - began
         allowance?.charge(scanning: spent)
         usleep(UInt32(clamping: spent * restFactor / Duration64.microsecond))

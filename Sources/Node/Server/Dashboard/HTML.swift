@@ -5,6 +5,8 @@ import Primitives
 
 /// Text as content or as the value of a quoted attribute, without characters that control or reorder text.
 func escaped(_ text: String) -> String {
+  // A page has thousands of cells, and nearly all are plain numbers and names.
+  if text.utf8.allSatisfy(isPlain) { return text }
   var out = ""
   for scalar in printable(text).unicodeScalars {
     switch scalar {
@@ -17,6 +19,13 @@ func escaped(_ text: String) -> String {
     }
   }
   return out
+}
+
+private func isPlain(_ byte: UInt8) -> Bool {
+  switch byte {
+  case UInt8(ascii: "&"), UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "\""), UInt8(ascii: "'"): false
+  default: (0x20..<0x7f).contains(byte)
+  }
 }
 
 enum HTML {
@@ -62,11 +71,16 @@ enum HTML {
       text += "<th scope=col\(attribute(column.style))>\(escaped(column.title))</th>"
     }
     text += "</tr></thead><tbody>"
+    let openings = columns.map { "<td\(attribute($0.style))>" }
     for row in rows {
       text += "<tr>"
-      for (column, cell) in zip(columns, row) {
+      for (place, cell) in zip(columns.indices, row) {
+        let style = columns[place].style
         text +=
-          "<td\(attribute([column.style, cell.style].filter { !$0.isEmpty }.joined(separator: " ")))>\(cell.html)</td>"
+          cell.style.isEmpty
+          ? openings[place] : "<td\(attribute(style.isEmpty ? cell.style : "\(style) \(cell.style)"))>"
+        text += cell.html
+        text += "</td>"
       }
       text += "</tr>"
     }

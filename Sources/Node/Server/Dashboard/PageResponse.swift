@@ -1,24 +1,10 @@
-// What the dashboard and the account page share as whole pages: their head, their headers and their cache.
+// What the dashboard and the account page share as whole pages: their head and their headers.
 
 import HTTPTypes
 import Hummingbird
 import Platform
 import Primitives
 import Sodium
-import Synchronization
-
-/// A value that is made at most once a second, for all who look.
-final class SecondCache<Value: Sendable>: Sendable {
-  private let kept: Mutex<(at: Instant, value: Value)?> = Mutex(nil)
-
-  func value(_ make: () async throws -> Value) async throws -> Value {
-    let now = Clock.monotonic
-    if let kept = kept.withLock({ $0 }), now - kept.at < Duration64.second { return kept.value }
-    let value = try await make()
-    kept.withLock { $0 = (now, value) }
-    return value
-  }
-}
 
 extension HTML {
   /// All that comes before a page's content, up to the opening of its body.
