@@ -35,11 +35,14 @@ struct ExpiryPayoff {
   }
 
   /// The values at these ascending prices, and at those among them that settle the first expiry at one of its strikes.
-  func points(atAndBetween prices: [Price]) -> [RiskOutlook.Point] {
+  func points(atAndBetween prices: [Price], pause: () -> Void) -> [RiskOutlook.Point] {
     guard let lowest = prices.first, let highest = prices.last else { return [] }
     let strikes = positions.map(\.greeks.instrument).filter { $0.expiry == expiry && $0.kind != .future }.map(\.strike)
     let bends = strikes.compactMap(price(settlingAt:)).filter { $0 > lowest && $0 < highest }
-    return Set(prices + bends).sorted().map { RiskOutlook.Point(price: $0, value: value(at: $0)) }
+    return Set(prices + bends).sorted().map { price in
+      defer { pause() }
+      return RiskOutlook.Point(price: price, value: value(at: price))
+    }
   }
 
   private func settlement(at price: Price) -> Price {

@@ -52,7 +52,7 @@ public struct RiskOutlook: Sendable {
   /// One for each underlying in which the account has positions or orders, and which has an index price. Each takes about
   /// 100 to 300 revaluations of the positions in it.
   ///
-  /// - Parameter pause: Is called after each revaluation, so that the caller can give way to more urgent work.
+  /// - Parameter pause: Is called after each price that is tried, so that the caller can give way to more urgent work.
   public static func all(of portfolio: Portfolio, pause: () -> Void = {}) -> [RiskOutlook] {
     let positions = portfolio.greeks.positions
     return portfolio.underlyings.filter { $0.index > 0 }.map { exposure in
@@ -64,41 +64,72 @@ public struct RiskOutlook: Sendable {
   private init(
     _ portfolio: Portfolio, _ exposure: Portfolio.Exposure, _ positions: [AccountGreeks.Position], pause: () -> Void
   ) {
-    var moved = portfolio
+    var moved = MovedPortfolio(portfolio, exposure)
     underlying = exposure.underlying
     index = exposure.index
-    scenario = moved.scenario(of: exposure)
+    scenario = moved.scenario()
 
-    var known: [Int64: Portfolio.Levels] = [:]
-    func levels(afterSpot spot: Int64) -> Portfolio.Levels {
-      if let levels = known[spot] { return levels }
-      let levels = moved.levels(of: exposure, spot: spot)
-      known[spot] = levels
-      pause()
-      return levels
-    }
     let searches = MoveSearches(portfolio, exposure)
+    let levelsNow = moved.levels(afterSpot: 0)
     limits = Level.allCases.compactMap { level in
-      guard let buffer = levels(afterSpot: 0).buffer(above: level) else { return nil }
+      guard let buffer = levelsNow.buffer(above: level) else { return nil }
       guard buffer >= 0 else { return Limit(level: level, fall: nil, rise: nil, isBreached: true) }
-      let moves = searches.nearest { levels(afterSpot: MoveSearches.spot(of: $0)).buffer(above: level) ?? 0 }
+      let moves = searches.nearest { move in
+        defer { pause() }
+        return moved.bufferMin(above: level, afterSpot: MoveSearches.spot(of: move))
+      }
       func price(after move: Double) -> Price { Self.price(exposure.index, afterSpot: MoveSearches.spot(of: move)) }
       return Limit(level: level, fall: moves.down.map(price), rise: moves.up.map(price))
     }
 
     let reach = min(-WhatIf.spotRange.lowerBound, max(Self.reachMin, exposure.priceRange))
     today = (-Self.stepsEachWay...Self.stepsEachWay).map { step in
+      defer { pause() }
       let spot = reach * step / Self.stepsEachWay
-      return Point(price: Self.price(exposure.index, afterSpot: spot), value: levels(afterSpot: spot).value)
+      return Point(price: Self.price(exposure.index, afterSpot: spot), value: moved.bounds(afterSpot: spot).value)
     }
 
-    let payoff = ExpiryPayoff(positions, index: exposure.index, valueNow: levels(afterSpot: 0).value)
+    let payoff = ExpiryPayoff(positions, index: exposure.index, valueNow: moved.bounds(afterSpot: 0).value)
     expiry = payoff?.expiry
-    atExpiry = payoff?.points(atAndBetween: today.map(\.price)) ?? []
+    atExpiry = payoff?.points(atAndBetween: today.map(\.price), pause: pause) ?? []
   }
 
   private static func price(_ index: Price, afterSpot spot: Int64) -> Price {
     Price(clamping: Int128(index) * Int128(1_000_000 + spot) / 1_000_000)
+  }
+}
+
+/// A portfolio after moves of one underlying. It remembers the engine's answers, which serve all three levels.
+private struct MovedPortfolio {
+  private var portfolio: Portfolio
+  private let exposure: Portfolio.Exposure
+  private var knownBounds: [Int64: (value: Amount, excessMin: Amount)] = [:]
+  private var knownLevels: [Int64: Portfolio.Levels] = [:]
+
+  init(_ portfolio: Portfolio, _ exposure: Portfolio.Exposure) {
+    self.portfolio = portfolio
+    self.exposure = exposure
+  }
+
+  mutating func scenario() -> MarginScenario? { portfolio.scenario(of: exposure) }
+
+  mutating func bounds(afterSpot spot: Int64) -> (value: Amount, excessMin: Amount) {
+    let bounds = knownBounds[spot] ?? portfolio.bounds(of: exposure, spot: spot)
+    knownBounds[spot] = bounds
+    return bounds
+  }
+
+  mutating func levels(afterSpot spot: Int64) -> Portfolio.Levels {
+    let levels = knownLevels[spot] ?? portfolio.levels(of: exposure, spot: spot)
+    knownLevels[spot] = levels
+    return levels
+  }
+
+  /// At most the equity above a level, and with the same sign. An account that clearly covers its initial margin covers the
+  /// lower levels too, so at most prices the exact margins are not needed.
+  mutating func bufferMin(above level: RiskOutlook.Level, afterSpot spot: Int64) -> Double {
+    let excessMin = bounds(afterSpot: spot).excessMin
+    return excessMin >= 0 ? Double(excessMin) : levels(afterSpot: spot).buffer(above: level) ?? 0
   }
 }
 

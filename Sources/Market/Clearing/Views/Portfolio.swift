@@ -32,8 +32,6 @@ public struct Portfolio: Sendable {
 
   /// The whole account's equity and its three levels of margin, as a query would show them.
   public struct Levels: Hashable, Sendable {
-    /// Cash and all positions at their marks. The `equity` of a fully collateralised account counts only its cash.
-    public let value: Amount
     public let equity: Amount
     public let initial: Amount
     public let maintenance: Amount
@@ -112,8 +110,16 @@ public struct Portfolio: Sendable {
     move(exposure, by: spot)
     let statement = house.market.portfolios.statement(account)
     return Levels(
-      value: house.market.portfolios.equity(account), equity: statement.equity, initial: statement.initial,
+      equity: statement.equity, initial: statement.initial,
       maintenance: statement.maintenance, stop: statement.stop)
+  }
+
+  /// What is quick to find after such a move, because it needs no price between the scenarios (MARGIN-2). `value` is the cash and
+  /// all positions at their marks, and `excessMin` is at most the equity beyond the initial margin.
+  public mutating func bounds(of exposure: Exposure, spot: Int64) -> (value: Amount, excessMin: Amount) {
+    move(exposure, by: spot)
+    let excessMin = house.market.portfolios.requirement(account, .bounded).excess
+    return (house.market.portfolios.equity(account), excessMin)
   }
 
   /// Moves the index and all forwards away from their present prices, at most to the ends of `WhatIf.spotRange`. The smile
