@@ -1,5 +1,6 @@
-// A network that has lost half of its validators goes on: the commands of "Halt and resume" in docs/recovery.md, exactly
-// as they stand there, with money, positions and orders that were there before.
+// A network that has lost half of its validators goes on: the commands of "Halt and resume" in
+// docs/spec/operations/rare-faults.md, exactly as they stand there, with money, positions and orders that were there
+// before.
 
 import Clearing
 import Foundation
@@ -61,7 +62,7 @@ extension NetworkTests {
 
     @Test func aNetworkGoesOnWithOtherValidators() throws {
       defer { tearDown() }
-      let blocks = Package.commands(in: "docs/recovery.md", section: "## Halt and resume")
+      let blocks = Package.commands(in: "docs/spec/operations/rare-faults.md", section: "## Halt and resume")
       try #require(blocks.count == 8, "the page has other commands than this test looks at")
       var former: (status: JSON, accounts: [String: JSON], order: String) = (.null, [:], "")
       var future = ""

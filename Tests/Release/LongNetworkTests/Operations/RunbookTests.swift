@@ -110,7 +110,7 @@ extension NetworkTests {
     }
 
     @Test func clock3_aChainAheadOfTheClocksIsNamedAndResumed() throws {
-      let book = try Runbook("## A chain ahead of the clocks", in: "docs/recovery.md", blocks: 4)
+      let book = try Runbook("## A chain ahead of the clocks", in: "docs/spec/operations/rare-faults.md", blocks: 4)
       defer { book.tearDown() }
       _ = try book.run(0)
       func restartAll(_ options: String) throws {
