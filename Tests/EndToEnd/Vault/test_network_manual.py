@@ -1,4 +1,4 @@
-"""Runs every runbook block of docs/vault.md as it is written, on one validator."""
+"""Runs every runbook block of docs/vault.md and its specification as it is written, on one validator."""
 
 import re
 import shlex
@@ -21,7 +21,8 @@ class Runbook:
     """A shell in which both programs mean the local Ethereum, which is not chain 1."""
 
     def __init__(self, net: VaultNetwork) -> None:
-        self.unused: dict[str, str] = dict(BLOCK.findall((ROOT / "docs/vault.md").read_text()))
+        pages = (ROOT / "docs/vault.md").read_text() + (ROOT / "docs/spec/networks/vault.md").read_text()
+        self.unused: dict[str, str] = dict(BLOCK.findall(pages))
         self._folder: Path = net.folder
         wrappers = net.folder / "bin"
         wrappers.mkdir()

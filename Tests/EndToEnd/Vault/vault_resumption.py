@@ -1,4 +1,4 @@
-"""The steps of "After a resumption" in docs/vault.md, numbered as they are there."""
+"""The steps of "After a resumption" in docs/spec/networks/vault.md, numbered as they are there."""
 
 from decimal import Decimal
 from typing import Any
