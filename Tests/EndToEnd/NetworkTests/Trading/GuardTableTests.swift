@@ -30,7 +30,7 @@ extension NetworkTests {
     }
 
     @Test func theManualListsEveryGuard() throws {
-      let page = TemporaryFolder.contents(of: PackageRoot.path("docs/trading.md"))
+      let page = TemporaryFolder.contents(of: PackageRoot.path("docs/spec/market/order-entry.md"))
       let section = try #require(page.components(separatedBy: "\n## ").first { $0.hasPrefix("Typing errors") })
       let listed = section.matches(of: /\n\| \*\*(.+?)\*\*/).map { String($0.1) }
       #expect(Set(listed) == Set(table["rows"].list.map { $0["guard"].text }))

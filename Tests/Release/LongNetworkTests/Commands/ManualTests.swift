@@ -13,7 +13,7 @@ extension NetworkTests {
 
     @Test func theTradingPageTradesASpread() throws {
       let page = try ManualPage(following: "docs/trading.md")
-      try page.expect("Orders", /BTC-22APR26 +100500 +1 +\S+ +buy/)
+      try page.expect("A first trade", /BTC-22APR26 +100500 +1 +\S+ +buy/)
       try page.expect("Spreads and combos", /BTC-COMBO-1 +1 +0 +filled +buy/)
       try page.expect("Spreads and combos", /BTC-22APR26-100000-C +1 +7000\s/)
       try page.expect("Spreads and combos", /BTC-22APR26-110000-C +-1 +3000\s/)
