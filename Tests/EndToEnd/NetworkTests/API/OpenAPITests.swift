@@ -41,7 +41,8 @@ import Testing
   /// `x-listeners` is the only place that says so, and follows from the route's exposure.
   @Test func namesTheListenersOfEachRoute() throws {
     let served: [Substring: [String]] = [
-      "socket": ["socket"], "testNetworkSocket": ["socket"], "frontPage": ["readOnly", "trading"], "accountPage": ["readOnly", "trading"],
+      "socket": ["socket"], "testNetworkSocket": ["socket"], "frontPage": ["readOnly", "trading"],
+      "accountPage": ["readOnly", "trading"],
       "operators": ["socket", "readOnly"], "everyone": ["socket", "readOnly", "trading"],
     ]
     let routes = Package.text("Sources/Node/Server/API/Routes.swift")

@@ -19,7 +19,7 @@ import Testing
 
   private func buffer(_ margin: MarginView, above level: RiskOutlook.Level) -> Amount {
     margin.equity
-      - (level == .initial ? margin.initial : level == .maintenance ? margin.maintenance : margin.stopLevel!)
+      - (level == .initial ? margin.initial : level == .maintenance ? margin.maintenance : margin.stopLevel ?? .max)
   }
 
   @Test func `One future meets each level where its margin, which falls with the price, says`() throws {
@@ -138,7 +138,7 @@ import Testing
   @Test func `A fully collateralised account has its curves, and neither a scenario nor a limit`() throws {
     let outlook = try outlooks(Venue([.put(90_000, -1)], isCollateralised: true))[0]
     #expect(outlook.scenario == nil && outlook.limits.allSatisfy { $0.fall == nil && $0.rise == nil })
-    #expect(outlook.today.first!.value < outlook.today.last!.value)
+    #expect(outlook.today[0].value < outlook.today[outlook.today.count - 1].value)
   }
 
   @Test func `Before version 4 there is no stop level`() throws {
