@@ -79,8 +79,11 @@ paths:
               schema:
                 type: string
         "404":
-          description: "The page, which says that there is no such account."
+          description: "The page, which says that there is no such account. Where the page is not served, the usual error."
           content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
             "text/html; charset=utf-8":
               schema:
                 type: string

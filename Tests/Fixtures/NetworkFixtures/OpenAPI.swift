@@ -16,6 +16,9 @@ struct OpenAPI {
     guard response != .null else {
       return ["\(method) \(path): status \(answer.status) is not described: \(answer.body)"]
     }
+    guard response["content"] != .null else {
+      return answer.body.isEmpty ? [] : ["\(method) \(path): status \(answer.status) is described without a body"]
+    }
     let type = answer.headers["content-type"]?.split(separator: ";").first.map(String.init) ?? ""
     guard let media = response["content"].keys.first(where: { $0.split(separator: ";").first.map(String.init) == type })
     else { return ["\(method) \(path): content type \(type) is not described"] }
