@@ -53,7 +53,7 @@ paths:
       x-listeners: [readOnly, trading]
       tags: [reads]
       summary: "A page with an account's positions, P&L and margin, and an option chain"
-      description: "It exists only if api.account_page is on. It shows the node's own final state, and its script fetches it again every second."
+      description: "It exists only if api.account_page is on. It shows the node's own final state, and its script fetches it again every one to five seconds."
       parameters:
         - name: address
           in: query

@@ -25,25 +25,26 @@ WINDOW_SECONDS: int = 12
 MARGIN_SECONDS: float = 2
 # The seconds for which the page's script waits after an answer.
 PAUSE: re.Pattern[bytes] = re.compile(rb"<span id=pause>(\d+)")
+INTERVAL_MAX_SECONDS: float = 3.5
 ORDERS_AT_ONCE: int = 50
 
 
-def keep_pages_open(url: str, accounts: list[str], seconds: float) -> tuple[int, int]:
-    """Runs in another process, and asks as the page's script does. Counts the pages, and those with a chart."""
+def keep_pages_open(url: str, accounts: list[str], seconds: float) -> int:
+    """Runs in another process, and asks as the page's script does. Counts the updates that came with their chart."""
 
-    async def watch(number: int, account: str, deadline: float) -> list[bool]:
-        listener, has_chart = TradingListener(url, client=f"127.1.0.{number + 1}"), []
-        await asyncio.sleep(number / len(accounts))
+    async def watch(number: int, account: str, deadline: float) -> int:
+        listener, updates = TradingListener(url, client=f"127.1.0.{number + 1}"), 0
+        # Browsers open their pages at different moments.
+        await asyncio.sleep(MARGIN_SECONDS * number / len(accounts))
         while time.monotonic() < deadline:
             page = await listener.fetch(f"/account?address={account}")
-            has_chart.append(b"<polyline" in page)
-            await asyncio.sleep(int(PAUSE.findall(page)[0]))
-        return has_chart
+            updates += b"<polyline" in page
+            await asyncio.sleep(min(int(PAUSE.findall(page)[0]), deadline - time.monotonic()))
+        return updates
 
-    async def watch_all() -> tuple[int, int]:
+    async def watch_all() -> int:
         deadline = time.monotonic() + seconds
-        pages = await asyncio.gather(*(watch(number, account, deadline) for number, account in enumerate(accounts)))
-        return sum(map(len, pages)), sum(map(sum, pages))
+        return sum(await asyncio.gather(*(watch(number, account, deadline) for number, account in enumerate(accounts))))
 
     return asyncio.run(watch_all())
 
@@ -54,8 +55,7 @@ class OpenPages:
         self._url: str = house.observer_urls[0]
         self._listener: TradingListener = TradingListener(self._url, client="127.2.0.1")
         self._accounts: list[str] = [key_of(number).public for number in range(1, PAGES + 1)]
-        self._pages: int = 0
-        self._charts: int = 0
+        self._updates: int = 0
 
     async def measure(self) -> Figures:
         await self._enlarge_accounts()
@@ -66,12 +66,12 @@ class OpenPages:
             for number, is_watched in enumerate(WINDOWS, 1):
                 say(f"    window {number} of {len(WINDOWS)}, {PAGES * is_watched} pages")
                 samples[is_watched] += await self._window(pool if is_watched else None)
-        # A node could spare its cancels by answering pages slowly, or without their outlook.
-        due = PAGES * sum(WINDOWS) * (WINDOW_SECONDS + 2 * MARGIN_SECONDS)
-        if self._charts < 0.8 * due:
-            raise BenchError(f"only {self._charts} of {due:.0f} pages came, with their chart")
+        # A node could spare its cancels by answering pages seldom, or without their outlook.
+        interval = PAGES * sum(WINDOWS) * (WINDOW_SECONDS + 2 * MARGIN_SECONDS) / max(1, self._updates)
+        if interval > INTERVAL_MAX_SECONDS:
+            raise BenchError(f"a page was updated, with its chart, only every {interval:.1f} s")
         figures = percentiles("unwatched", samples[False]) | percentiles("watched", samples[True])
-        return figures | {"pages": self._pages, "charts": self._charts}
+        return figures | {"updateSeconds": interval}
 
     async def _enlarge_accounts(self) -> None:
         """The maker sells each large account a little of many options."""
@@ -105,7 +105,5 @@ class OpenPages:
         await asyncio.sleep(MARGIN_SECONDS)
         latencies = await cancels.send(self._listener)
         if watching:
-            pages, charts = await asyncio.wrap_future(watching)
-            self._pages += pages
-            self._charts += charts
+            self._updates += await asyncio.wrap_future(watching)
         return latencies

@@ -15,10 +15,10 @@ struct AccountPageFrame {
   /// The name of the series whose chain was asked for.
   let chain: String?
 
-  func response(_ account: PageAccount) -> Response {
+  func response(_ account: PageAccount, pauseSeconds: Int) -> Response {
     let footer = """
       Account <code>\(escaped(account.address))</code> at height <span id=height>\(account.height)</span>, as one node \
-      reports it every <span id=pause>\(account.pauseSeconds)</span> s. Verify it with \
+      reports it every <span id=pause>\(pauseSeconds)</span> s. Verify it with \
       <code>novation query account --proof</code> and <code>novation verify</code>.
       """
     let firstHeld = market.series.first { account.heldSeries.contains($0.name) }

@@ -14,6 +14,7 @@ final class AccountPageRoute: Sendable {
   private let risk: AccountRiskRoute
   private let markets: SecondCache<PageMarket> = SecondCache()
   private let accounts: SecondCache<PageAccount> = SecondCache()
+  private let pace: PagePace = PagePace()
 
   init(_ api: APIServer, risk: AccountRiskRoute) {
     self.api = api
@@ -35,7 +36,7 @@ final class AccountPageRoute: Sendable {
       let account = try await accounts.value(named: id.hex) {
         try await risk.present(id, ReadOptions(consistency: .local)) { PageAccount($0, address: id.address) }
       }
-      return page.response(account)
+      return page.response(account, pauseSeconds: pace.pauseSeconds(for: id, rows: account.rows))
     } catch let error as APIError where error.status == .badRequest || error.status == .notFound {
       return page.response(problem: error)
     }

@@ -3,17 +3,14 @@
 import APIModel
 
 struct PageAccount: Sendable {
-  /// Each so many rows add a second between two updates. A long page costs the node a millisecond of the thread that executes
-  /// blocks, and costs a phone a hundred kilobytes.
-  private static let rowsPerSecond: Int = 200
-
   let address: String
   let height: UInt64
   let warnings: [String]
   let html: String
   /// The expiries in which it has positions, such as BTC-27MAR26.
   let heldSeries: Set<String>
-  let pauseSeconds: Int
+  /// The positions, orders and stops that it lists.
+  let rows: Int
 
   init(_ risk: AccountRiskDocument, address: String) {
     let sections = AccountSections(risk)
@@ -22,7 +19,7 @@ struct PageAccount: Sendable {
     warnings = sections.warnings
     html = sections.html
     heldSeries = Set(risk.positions.map { Self.series(of: $0.instrument) })
-    pauseSeconds = 1 + (risk.positions.count + risk.orders.count + risk.triggers.count) / Self.rowsPerSecond
+    rows = risk.positions.count + risk.orders.count + risk.triggers.count
   }
 
   private static func series(of instrument: String) -> String {
