@@ -89,7 +89,7 @@ class TableTests(unittest.TestCase):
                 self.assertEqual(table.judge(check, samples).is_met, is_met)
 
     def test_the_last_two_releases_have_every_row_and_need_no_other_system(self) -> None:
-        rows = set(table.ROWS) - {"etcd", "interval", "python", "scrub"}
+        rows = set(table.ROWS) - {"etcd", "interval", "pages", "python", "scrub"}
         for release, name in (("0.4.0", "fourth"), ("0.5.0", "previous")):
             targets = table.select(table.ROWS, [release])
             self.assertEqual({target.row for target in targets}, rows)
