@@ -10,6 +10,7 @@ import Threshold
 extension Simulation {
   func finalized(_ block: FinalizedBlock, _ host: SimulatedHost) {
     host.clockGuard?.noteFinalBlock(at: block.header.timestamp)
+    if options.load.wantsProofs { schedule(Input.proofWanted, for: host, after: 0) }
     guard host.isHonest, !isTrial else { return }
     trace.mix(block.hash.words.0 ^ block.executed.stateRoot.words.0)
     let isNew = block.header.height > checker.height

@@ -148,7 +148,7 @@ public struct LoadOptions: Sendable {
   public var burst: UInt64 = 10
   /// Linearizable reads a second, in thousandths.
   public var reads: UInt64 = 1_000
-  /// TSS-13: every client waits for the proof of its transaction, so leaders plan a signature for every block.
+  /// TSS-13: a client waits for a proof at every node all the time, so leaders plan a signature for every block.
   public var wantsProofs: Bool = false
   public var traders = 6
   /// Of the richest trader, in 1e-6 USD; each next one has half. Payments are in proportion to it.

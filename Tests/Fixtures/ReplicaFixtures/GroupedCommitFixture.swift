@@ -33,11 +33,11 @@ extension GroupedCommitFixture {
   func stored(_ node: Int) -> Height { (try? cluster.nodes[node].store.head())?.height ?? 0 }
 
   /// Trades until no ledger has the last `count` receipts.
-  func tradeAheadOfTheLedgers(by count: Int) throws -> [Receipt] {
-    var receipts: [Receipt] = try trade(count: count)
+  func tradeAheadOfTheLedgers(by count: Int, after: (Receipt) -> Void = { _ in }) throws -> [Receipt] {
+    var receipts: [Receipt] = try trade(count: count, after: after)
     while (0..<4).contains(where: { stored($0) >= receipts[receipts.count - count].height }) {
       try #require(receipts.count < 200)
-      receipts += try trade(count: 1)
+      receipts += try trade(count: 1, after: after)
     }
     return receipts
   }

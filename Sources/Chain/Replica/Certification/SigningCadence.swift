@@ -28,8 +28,9 @@ struct SigningCadence {
   private static let busyTime: Instant = 150 * Duration64.millisecond
   /// TSS-12: a round counts as failed if it has given no certificate this many blocks later.
   private static let roundBlocks: Height = 4
-  /// TSS-13: how long a request holds. A node repeats its own after half of that at the earliest.
-  private static let requestTime: Instant = Duration64.second
+  /// TSS-13: how long a request holds at least. A node repeats its own after half of that at the earliest, which leaves an
+  /// observer within its limit on messages (OBS-1).
+  private static let requestTime: Instant = 50 * Duration64.millisecond
   /// PACE-9: a closing block waits this long for work that would make it unnecessary.
   private static let closingPause: Instant = 15 * Duration64.millisecond
   /// PACE-9: how long a closing block is given to bring its certificate, before the next leader tries again.
@@ -47,6 +48,8 @@ struct SigningCadence {
   /// The lowest block with a plan that no certificate is known to cover.
   private var openRound: Height?
   private var wantedUntil: Instant = .min
+  /// No block with a plan has been notarised since the last request.
+  private var isRequestOpen: Bool = false
   private var nextRequest: Instant = .min
 
   /// `certified` is the highest height with a certificate.
@@ -57,6 +60,7 @@ struct SigningCadence {
     times.append(now)
     unsignedSince = block.hasPlan ? nil : unsignedSince ?? now
     unsignedBlocks = block.hasPlan ? 0 : unsignedBlocks + 1
+    if block.hasPlan { isRequestOpen = false }
     if !block.hasPlan, !block.isEmpty { lastUnsigned = block.height }
     if openRound ?? 0 <= certified { openRound = block.hasPlan ? block.height : nil }
   }
@@ -65,7 +69,7 @@ struct SigningCadence {
   /// (PACE-7): a network is no less busy for waiting that long before each block.
   func isRoundDue(at height: Height, certified: Height, interval: Instant, now: Instant) -> Bool {
     let busyTime = Self.busyTime + Instant(Self.busyBlocks) * interval
-    guard now >= wantedUntil, times.count == Self.busyBlocks, let oldest = times.first, now - oldest < busyTime
+    guard !isWanted(at: now), times.count == Self.busyBlocks, let oldest = times.first, now - oldest < busyTime
     else { return true }
     // A plan is only its leader's word. If plans alone counted, one faulty leader could put off every real round.
     if let openRound, openRound > certified, height >= openRound + Self.roundBlocks, !Mutant.has(.failedRoundTrusted) {
@@ -90,11 +94,16 @@ struct SigningCadence {
     }
     // A voter's timer must allow for a leader that saw the blocks later, and has heard no request.
     guard isLeader else { return viewEntry + Self.unsignedTimeMax }
-    return now < wantedUntil ? viewEntry : max(unsignedSince + Self.unsignedTimeMax, viewEntry + Self.closingPause)
+    return isWanted(at: now) ? viewEntry : max(unsignedSince + Self.unsignedTimeMax, viewEntry + Self.closingPause)
   }
 
   /// TSS-13: somebody waits for a proof, here or at another node.
-  mutating func noteWanted(at now: Instant) { wantedUntil = now + Self.requestTime }
+  mutating func noteWanted(at now: Instant) {
+    wantedUntil = now + Self.requestTime
+    isRequestOpen = true
+  }
+
+  private func isWanted(at now: Instant) -> Bool { isRequestOpen || now < wantedUntil }
 
   /// TSS-13: whether this node may send a request now. If so, it counts as sent.
   mutating func takeRequestTurn(at now: Instant) -> Bool {

@@ -56,7 +56,7 @@ public enum PeerMessage: Sendable {
   indirect case repair(RepairMessage)
   /// OBS-11: what a validator grants a gateway.
   case allowance(GatewayAllowance)
-  /// TSS-13: somebody waits for a proof, so the next blocks should all be signed.
+  /// TSS-13: somebody waits for a proof, so the next few blocks should be signed.
   case wantCertificates
   /// SHARE-9: as `repair`, between two members of the set that is about to take over.
   indirect case successorRepair(RepairMessage)

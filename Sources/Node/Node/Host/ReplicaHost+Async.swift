@@ -72,26 +72,36 @@ extension ReplicaHost {
     (try? await loop.submit { [self] in certificates[height] }.get()) ?? nil
   }
 
-  /// TSS-13: asks the leaders to sign every block for a while, because a client needs the certificate of a particular one.
-  public func wantCertificates() {
-    loop.execute { [self] in noteProofWanted() }
+  /// TSS-13: has the leaders sign every block while `body` runs, because a client needs the certificate of a particular one.
+  public func withCertificates<R>(_ body: () async throws -> R) async rethrows -> R {
+    loop.execute { [self] in
+      certificates.readers += 1
+      noteProofWanted()
+    }
+    defer { loop.execute { [self] in certificates.readers -= 1 } }
+    return try await body()
   }
 
   /// Waits until `height` or a later one has a certificate, and asks for one meanwhile; false after `timeout` nanoseconds.
   public func waitProven(_ height: Height, timeout: Int64) async -> Bool {
-    let promise = loop.makePromise(of: Void.self)
-    loop.execute { [self] in
-      guard height > certificates.height else { return promise.succeed(()) }
-      let number = certificates.wait(for: height, promise)
-      loop.scheduleTask(in: .nanoseconds(timeout)) { [self] in certificates.giveUp(number) }
+    await succeeds { [self] in
+      guard height > certificates.height else { return loop.makeSucceededVoidFuture() }
+      certificates.readers += 1
       noteProofWanted()
+      return certificates.waiters.wait(for: height, timeout: timeout).always { [self] _ in certificates.readers -= 1 }
     }
-    do {
-      try await loop.waitUnlessCancelled { promise.futureResult }
-      return true
-    } catch {
-      return false
+  }
+
+  /// Waits until `height` is final; false after `timeout` nanoseconds.
+  public func waitFinal(_ height: Height, timeout: Int64) async -> Bool {
+    await succeeds { [self] in
+      guard height > withReplica({ $0.finalHeight }) else { return loop.makeSucceededVoidFuture() }
+      return finalityWaiters.wait(for: height, timeout: timeout)
     }
+  }
+
+  private func succeeds(_ wait: @escaping @Sendable () -> EventLoopFuture<Void>) async -> Bool {
+    (try? await loop.waitUnlessCancelled(wait)) != nil
   }
 
   /// Calls `deliver` on the loop with everything that becomes final, until it returns false: after the blocks from `from`

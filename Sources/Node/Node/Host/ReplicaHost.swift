@@ -81,6 +81,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
   private let reads: WaitingClients<(ReadFailure?) -> Void>
   private let parked: ParkedReads
   let certificates: RecentCertificates
+  let finalityWaiters: HeightWaiters
   let hub: StreamHub = StreamHub()
   public let clock: NodeClock
   public let underlyings: KnownUnderlyings
@@ -159,7 +160,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     parked = ParkedReads(loop: loop)
     self.log = log
     clock = NodeClock(blockTime: (try? store.head())?.timestamp ?? 0, log: log)
-    certificates = RecentCertificates(height: ((try? store.latestCertificate()) ?? nil)?.height ?? 0)
+    certificates = RecentCertificates(height: ((try? store.latestCertificate()) ?? nil)?.height ?? 0, loop: loop)
+    finalityWaiters = HeightWaiters(loop: loop)
     connectParts()
   }
 
@@ -541,6 +543,8 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     wake.cancel()
     submissions.giveUpAll()
     reads.expireAll()
+    finalityWaiters.giveUpAll()
+    certificates.waiters.giveUpAll()
     committer.stop()
     probes.stop()
     forecaster.stop()
@@ -621,6 +625,9 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     withReplica { follow($0.clearing, at: block.header.height) }
     onFinalized?(block)
     hub.finalized(StreamBlock(block.hash, block.header, block.executed))
+    finalityWaiters.release(through: block.header.height)
+    // A request for certificates soon runs out (TSS-13).
+    if certificates.readers > 0 { noteProofWanted() }
   }
 
   /// One call for all who look at the house after a block, because each access through `replica` copies it.
@@ -766,7 +773,7 @@ public final class ReplicaHost: PeerNetworkDelegate, @unchecked Sendable {
     feed(.tick)
   }
 
-  /// `wantCertificates` on the loop.
+  /// TSS-13: asks the leaders to sign the next blocks; on the loop.
   func noteProofWanted() {
     if isStarted, !isHalted { feed(.proofWanted) }
   }

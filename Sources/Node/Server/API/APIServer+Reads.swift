@@ -42,13 +42,9 @@ extension APIServer {
 
   /// Waits until this node's final state is as new as what the client has seen elsewhere.
   private func reach(_ height: Height, within timeout: Int64) async throws {
-    let deadline = Clock.monotonic + timeout
-    while true {
-      let reached = try await host.readSpeculative { $0.finalHeight }
-      if reached >= height { return }
-      guard Clock.monotonic < deadline else { throw Self.tooOld(reached, height) }
-      try await Task.sleep(for: .milliseconds(5))
-    }
+    guard height > 0, !(await host.waitFinal(height, timeout: timeout)) else { return }
+    let reached = try await host.readSpeculative { $0.finalHeight }
+    guard reached >= height else { throw Self.tooOld(reached, height) }
   }
 
   static func tooOld(_ height: Height, _ wanted: Height) -> APIError {

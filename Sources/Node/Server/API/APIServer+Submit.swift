@@ -86,9 +86,9 @@ extension APIServer {
       }
       return JSONReply(ReceiptDocument(accepted: input.hash), status: .accepted)
     }
+    guard wait == .proven else { return try await execute(bytes, input, wait: wait, timeout: timeout) }
     // The request overtakes the transaction, so that its own block is signed.
-    if wait == .proven { host.wantCertificates() }
-    return try await execute(bytes, input, wait: wait, timeout: timeout)
+    return try await host.withCertificates { try await execute(bytes, input, wait: wait, timeout: timeout) }
   }
 
   private func execute(_ bytes: [UInt8], _ input: TransactionInput, wait: Wait, timeout: Int64) async throws

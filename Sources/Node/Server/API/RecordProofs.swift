@@ -15,6 +15,8 @@ import Platform
 import Primitives
 import Replica
 import SealQueue
+import Storage
+import Threshold
 import Wire
 
 /// Proven bytes of some records at one height, before the certificate of that height is at hand.
@@ -164,20 +166,27 @@ extension APIServer {
     proofs: @escaping @Sendable (inout Replica) throws -> RecordProofs
   ) async throws -> Response {
     guard options.wantsProof else { return APIResponse.json(try await read(options, find)) }
-    let deadline = Clock.monotonic + Self.readTimeout
-    let prove: @Sendable (inout Replica, ReadPoint) throws -> (document: Document, proofs: RecordProofs) = {
-      (try find(&$0, $1), try proofs(&$0))
+    return try await host.withCertificates {
+      try await answerWithProof(options) { (try find(&$0, $1), try proofs(&$0)) }
     }
+  }
+
+  private func answerWithProof<Document: ProvableDocument>(
+    _ options: ReadOptions,
+    _ prove: @escaping @Sendable (inout Replica, ReadPoint) throws -> (document: Document, proofs: RecordProofs)
+  ) async throws -> Response {
+    let deadline = Clock.monotonic + Self.readTimeout
     while true {
-      host.wantCertificates()
       let newest = try await read(options, prove)
       let isHalted = try await isBeyondCertificates(options)
-      if newest.proofs.isPremature {
-        try await Task.sleep(for: .milliseconds(5))
-      } else if !isHalted, let response = try await finish(newest.document, newest.proofs) {
+      if !newest.proofs.isPremature, !isHalted, let response = try await finish(newest.document, newest.proofs) {
         return response
       }
-      guard isHalted || Clock.monotonic >= deadline else { continue }
+      guard isHalted || Clock.monotonic >= deadline else {
+        // A node can hold a later certificate before it has executed that block, so nothing above may have waited.
+        try await Task.sleep(for: .milliseconds(newest.proofs.isPremature ? 5 : 2))
+        continue
+      }
       if let earlier = try await readLastCertified(options, prove), !earlier.proofs.isPremature,
         let response = try await finish(earlier.document, earlier.proofs)
       {
@@ -199,9 +208,20 @@ extension APIServer {
       hint: "Retry in a moment.")
   }
 
+  /// The certificate of exactly this height. Nil as soon as a later height has one instead, or after `timeout` nanoseconds.
+  func ownCertificate(at height: Height, timeout: Int64) async throws -> GroupCertificate? {
+    guard await host.waitProven(height, timeout: timeout) else { return nil }
+    if let recent = await host.recentCertificate(at: height) { return recent }
+    // It was made before this node started.
+    return try host.store.certificate(at: height).map { try WireReader.decode(from: $0.bytes) }
+  }
+
   /// Adds the certificate of exactly the height at which the records were read; nil if there is none.
   private func finish(_ document: some ProvableDocument, _ proofs: RecordProofs) async throws -> Response? {
-    guard let certificate = try await proof(of: proofs.height), certificate.height == proofs.height else { return nil }
+    // The document waits for the ledger, which a height without a certificate is not worth.
+    guard try await ownCertificate(at: proofs.height, timeout: Self.readTimeout) != nil,
+      let certificate = try await proof(of: proofs.height), certificate.height == proofs.height
+    else { return nil }
     var proven = document
     proven.proof = ProofDocument(
       records: proofs.items.map(\.document), solvency: proofs.solvency, stateRoot: proofs.stateRoot.hex,

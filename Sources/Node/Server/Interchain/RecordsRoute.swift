@@ -11,8 +11,6 @@ import Node
 import Platform
 import Primitives
 import Replica
-import Storage
-import Threshold
 import Wire
 
 struct RecordsRoute: Sendable {
@@ -24,18 +22,21 @@ struct RecordsRoute: Sendable {
     let options: ReadOptions = try ReadOptions(request, hasProof: true)
     let after: Height? = try request.uri.queryParameters.height("after")
     let names: [RecordName] = try await names(in: request)
-    if let after { _ = await api.host.waitProven(after + 1, timeout: options.timeout) }
+    if let after { _ = await api.host.waitFinal(after + 1, timeout: options.timeout) }
     guard options.wantsProof else {
       return APIResponse.bytes(
         try await api.read(options) { try Self.read(names, in: $0, at: $1, paths: false) }.values)
     }
+    return try await api.host.withCertificates { try await prove(names, options) }
+  }
+
+  private func prove(_ names: [RecordName], _ options: ReadOptions) async throws -> Response {
     let deadline: Instant = Clock.monotonic + options.timeout
     let prove: @Sendable (inout Replica, ReadPoint) throws -> Reading = {
       try Self.read(names, in: $0, at: $1, paths: true)
     }
     // Not every height gets a certificate of its own.
     while true {
-      api.host.wantCertificates()
       let newest = try await api.read(options, prove)
       let isHalted = try await api.isBeyondCertificates(options)
       if !isHalted, let response = try await certified(newest, of: names, by: deadline) { return response }
@@ -52,18 +53,14 @@ struct RecordsRoute: Sendable {
 
   /// Nil if the height that was read gets no certificate in time.
   private func certified(_ reading: Reading, of names: [RecordName], by deadline: Instant) async throws -> Response? {
-    guard let certificate = try await certificate(at: reading.values.height, by: deadline) else { return nil }
+    let timeout = max(0, deadline - Clock.monotonic)
+    guard let certificate = try await api.ownCertificate(at: reading.values.height, timeout: timeout) else {
+      return nil
+    }
     let entries = names.indices.map {
       CertifiedRecords.Entry(name: names[$0], value: reading.values.values[$0], proof: reading.paths[$0])
     }
     return APIResponse.bytes(CertifiedRecords(certificate: certificate, entries: entries))
-  }
-
-  private func certificate(at height: Height, by deadline: Instant) async throws -> GroupCertificate? {
-    guard await api.host.waitProven(height, timeout: max(0, deadline - Clock.monotonic)) else { return nil }
-    if let recent: GroupCertificate = await api.host.recentCertificate(at: height) { return recent }
-    // It was made before this node started.
-    return try api.host.store.certificate(at: height).map { try WireReader.decode(from: $0.bytes) }
   }
 
   private func names(in request: Request) async throws -> [RecordName] {

@@ -21,7 +21,8 @@ final class RemoteClients: Sendable {
     var totalRefusals: [String: Int] = [:]
   }
 
-  /// A validator takes 256 messages a second from an observer that is no gateway (OBS-1), whose reads may need 100 of them.
+  /// A validator takes 256 messages a second from an observer that is no gateway (OBS-1). Its reads may need 100 of them,
+  /// and its requests for certificates 40.
   private static let forwardedPerSecond: Int64 = 100
 
   let proxies: TrustedProxies

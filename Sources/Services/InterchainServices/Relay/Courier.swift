@@ -34,7 +34,7 @@ protocol Courier: Sendable {
   var source: RelayNode { get }
   var target: RelayNode { get }
 
-  /// Reads both networks, and submits at most one transaction for each link or shard. If it `waits`, it begins when the
-  /// source has a newer block than in the last pass, or after five seconds.
+  /// Reads both networks, and submits at most one transaction for each link or shard. If it `waits`, it begins when
+  /// the source has news since the last pass (`SourceWatch`).
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass
 }

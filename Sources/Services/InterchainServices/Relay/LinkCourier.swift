@@ -19,6 +19,7 @@ struct LinkCourier: Courier {
     var link: LinkID
     var tally: RelayTally = RelayTally()
     var hasBacklog: Bool = false
+    var isOvertaken: Bool = false
     var obstacle: RejectionCode?
   }
 
@@ -28,7 +29,7 @@ struct LinkCourier: Courier {
   /// The target's links to the source. Links are never deleted, so the directory is read only once.
   private var links: [LinkID] = []
   private var directoryRead: Int = 0
-  private var sourceHeight: Height?
+  private var watch: SourceWatch = SourceWatch()
   private var blocked: [LinkID: (reason: RejectionCode, until: Instant)] = [:]
 
   init(from source: RelayNode, to target: RelayNode) {
@@ -38,8 +39,9 @@ struct LinkCourier: Courier {
   }
 
   mutating func pass(waits: Bool) async throws(CommandFailure) -> RelayPass {
-    let (survey, records): (CertifiedRecords, [Link?]) = try await read(after: waits ? sourceHeight : nil)
-    sourceHeight = survey.height
+    if waits { try await watch.waitForNews(at: source) }
+    let (survey, records): (CertifiedRecords, [Link?]) = try await read()
+    watch.note(survey)
     let now: Instant = Clock.monotonic
     // A link that only the target has opened waits for the source's sponsor.
     let due: [(id: LinkID, record: Link)] = links.indices.compactMap { place in
@@ -50,6 +52,7 @@ struct LinkCourier: Courier {
     for step in try await serve(due, survey: survey) {
       pass.tally.add(step.tally)
       pass.hasBacklog = pass.hasBacklog || step.hasBacklog
+      if step.isOvertaken { watch.hasten() }
       blocked[step.link] = step.obstacle.map { ($0, Clock.monotonic + Self.blockedPause) }
     }
     for (link, entry) in zip(links, survey.entries) {
@@ -64,19 +67,17 @@ struct LinkCourier: Courier {
   private static func name(of link: LinkID) -> String { "link \(link.hex.prefix(16))" }
 
   /// Every link's record on the source, and then on the target, which must know of all packets that the source has answered.
-  private mutating func read(after height: Height?) async throws(CommandFailure) -> (CertifiedRecords, [Link?]) {
-    var height: Height? = height
+  private mutating func read() async throws(CommandFailure) -> (CertifiedRecords, [Link?]) {
     while true {
       let names: [RecordName] = links.map(RecordName.link)
       let survey: CertifiedRecords = try await source.api.certifiedRecords(
-        names + [.totals], after: height, timeout: RelayNode.timeout)
+        names + [.totals], timeout: RelayNode.timeout)
       let values: [[UInt8]?] = try await target.api.records(
         names + [.linkEntry(directoryRead)], timeout: RelayNode.timeout
       ).values
       guard values[names.count] != nil, try await discover() else {
         return (survey, values.dropLast().map { $0.flatMap { try? WireReader.decode(Link.self, from: $0) } })
       }
-      height = nil
     }
   }
 
@@ -136,7 +137,7 @@ struct LinkCourier: Courier {
     case .blocked(let reason): step.obstacle = reason
     case .submit(let action):
       switch try await target.submit(action.request) {
-      case .overtaken: break
+      case .overtaken: step.isOvertaken = true
       // A target of version 2 does not know LINK-12.
       case .rejected(.malformed) where Self.tally(of: action).successions > 0: step.obstacle = .badSuccession
       case .rejected(let reason): step.obstacle = reason

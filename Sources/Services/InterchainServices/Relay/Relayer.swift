@@ -7,8 +7,6 @@ import Primitives
 public import ServiceRuntime
 
 public struct Relayer: Sendable {
-  /// Keeps a relayer cheap while a busy network makes blocks that hold nothing for it.
-  private static let idleInterval: Int64 = 40 * Duration64.millisecond
   /// A succession, the packets and their answers.
   private static let roundsOfATransfer: Int = 3
 
@@ -97,7 +95,7 @@ public struct Relayer: Sendable {
         guard let pass = try await courier?.pass(waits: waits) else { return .finished }
         journal.note(pass)
         waits = !pass.hasBacklog
-        return .after(pass.tally.transactions == 0 ? began + Relayer.idleInterval - Clock.monotonic : 0)
+        return .after(pass.tally.transactions == 0 ? began + SourceWatch.pollInterval - Clock.monotonic : 0)
       } catch {
         // The node may come back with another genesis.
         courier = nil

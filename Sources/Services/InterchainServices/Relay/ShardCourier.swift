@@ -16,7 +16,7 @@ struct ShardCourier: Courier {
 
   private let anchor: RelayNode
   private let shard: RelayNode
-  private var anchorHeight: Height?
+  private var watch: SourceWatch = SourceWatch()
   private var isBlocked: Bool = false
 
   init(from anchor: RelayNode, to shard: RelayNode) {
@@ -37,16 +37,15 @@ struct ShardCourier: Courier {
       values[1].flatMap { try? WireReader.decode(PeerPin.self, from: $0) }
       ?? shard.anchorKey.map { PeerPin(chain: anchor.chain, groupKey: $0) }
     var round = DeliveryRound(shard: shard.chain, home: home, pin: pin)
-    var after: Height? = waits ? anchorHeight : nil
+    if waits { try await watch.waitForNews(at: anchor) }
     var messagesSent: UInt64 = 0
     while let names: [RecordName] = round.wanted {
-      let records: CertifiedRecords = try await anchor.api.certifiedRecords(
-        names, after: after, timeout: RelayNode.timeout)
+      let records: CertifiedRecords = try await anchor.api.certifiedRecords(names, timeout: RelayNode.timeout)
       // Only the survey has the shard's record. A later block may hold messages that this round does not ask for.
       if let entry: CertifiedRecords.Entry = records[.shard(shard.chain)] {
-        (anchorHeight, messagesSent) = (records.height, entry.decode(ShardRecord.self)?.messagesSent ?? 0)
+        watch.note(records)
+        messagesSent = entry.decode(ShardRecord.self)?.messagesSent ?? 0
       }
-      after = nil
       round.receive(records)
     }
     if let generation = round.wantedProof,
@@ -61,7 +60,7 @@ struct ShardCourier: Courier {
     case .blocked(let reason): obstacle = reason
     case .submit(let delivery):
       switch try await submit(delivery) {
-      case .overtaken: break
+      case .overtaken: watch.hasten()
       // A shard of version 2 does not know LINK-12.
       case .rejected(.malformed) where tally(of: delivery).successions > 0: obstacle = .badSuccession
       case .rejected(let reason): obstacle = reason

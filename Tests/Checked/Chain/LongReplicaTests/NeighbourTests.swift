@@ -289,8 +289,10 @@ import Wire
     let cluster = chain(2, seed: 78, epochBlocks: 200)
     let (first, last) = (cluster.validators, cluster.nodes.count - 1)
     trade(cluster, 60)
-    cluster.wantProof(at: 0)
-    trade(cluster, 10)
+    for _ in 0..<10 {
+      cluster.wantProof(at: 0)
+      trade(cluster, 1)
+    }
     cluster.run(for: 2 * Self.second)
     let senders = (0..<cluster.validators).map { (first, ValidatorIndex($0)) }
     for (node, sender) in senders + [(last, cluster.number(of: first, at: last))] {

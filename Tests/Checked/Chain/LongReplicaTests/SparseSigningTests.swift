@@ -144,10 +144,34 @@ import Wire
     let height: Height = try #require(try tradeToAnUnsignedBlock().last).height
     cluster.wantProof(at: node)
     #expect(cluster.run(for: 15 * Self.millisecond) { cluster.nodes[0].certified > height })
-    #expect(try signed(trade(count: 20)) == 20)
+    #expect(try signed(trade(count: 20) { _ in cluster.wantProof(at: node) }) == 20)
     // The request has run out by now.
     #expect(try signed(trade(count: 20)) < 10)
     #expect(cluster.nodes.allSatisfy { $0.reports.isEmpty && $0.dismissals.isEmpty })
+  }
+
+  @Test func tss13_aFewProofsASecondLeaveMostBlocksUnsigned() throws {
+    var asked: [Height] = []
+    let receipts: [Receipt] = try trade(count: 200) { receipt in
+      guard receipt.height.isMultiple(of: 50) else { return }
+      asked.append(receipt.height)
+      cluster.wantProof(at: 2)
+    }
+    #expect(try signed(receipts) < 70)
+    #expect(asked.count >= 3)
+    for height in asked {
+      #expect(try #require(try cluster.nodes[2].store.certificate(covering: height)).height <= height + 2)
+    }
+  }
+
+  @Test func tss13_anObserverThatAsksWithoutPauseKeepsItsSessions() throws {
+    let observer: Int = cluster.addObserver()
+    cluster.run(for: Duration64.second)
+    for _ in 0..<3_000 {
+      cluster.wantProof(at: observer)
+      cluster.run(for: Self.millisecond)
+    }
+    #expect(cluster.nodes.allSatisfy { $0.dismissals.isEmpty && $0.replica?.counters.observerMessagesRefused == 0 })
   }
 
   @Test func store7_store8_aLateNodeCatchesUpFromLeanBlocks() throws {

@@ -61,7 +61,7 @@ import Testing
     let cluster: Cluster = signing.cluster
     try #require(cluster.run(for: 30 * Duration64.second) { cluster.nodes.allSatisfy { $0.certified > 0 } })
     cluster.wantProof(at: 0)
-    let receipts: [Receipt] = try signing.tradeAheadOfTheLedgers(by: 12)
+    let receipts: [Receipt] = try signing.tradeAheadOfTheLedgers(by: 12) { _ in cluster.wantProof(at: 0) }
     let heights: [Height] = receipts.suffix(12).map(\.height).filter { $0 <= cluster.nodes[0].certified }
     try #require(heights.count >= 8)
     signing.restartAll()
