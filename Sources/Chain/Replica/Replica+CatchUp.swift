@@ -37,8 +37,12 @@ extension Replica {
     catchUp.answered(by: Int(peer))
     // A block that became final through a descendant carries that one's certificate: what comes after the last block with
     // a certificate of its own is for the next answer.
-    let proven = sent.lastIndex { ownProof(of: $0) != nil } ?? sent.endIndex - 1
-    let fresh = sent.prefix(max(0, proven + 1)).drop { $0.proposal.header.height <= takenHeight }
+    let isFollower = role.isObserver
+    // A closure that used `self` would copy the whole replica.
+    let proven = sent.lastIndex { [chain] in $0.ownProof(chain: chain, forObserver: isFollower) != nil }
+    let fresh = sent.prefix(proven.map { $0 + 1 } ?? sent.count).drop { [takenHeight] in
+      $0.proposal.header.height <= takenHeight
+    }
     guard let last = fresh.last else { return }
     // What a former feed still had on its way may begin above what has come since: no fault, and of no use. Of the present
     // one an answer was lost, which it believes to be on its way.
@@ -53,7 +57,8 @@ extension Replica {
     }
     let lastHash = last.proposal.header.hash(chain: chain)
     // OBS-2: Q validators say that this block is final, and with it all that its hash stands for.
-    let claimed = ownProof(of: last) ?? last.descendantProof?.certificate(above: lastHash, chain: chain)  // BOUND-3
+    let ownProof = last.ownProof(chain: chain, forObserver: isFollower)
+    let claimed = ownProof ?? last.descendantProof?.certificate(above: lastHash, chain: chain)  // BOUND-3
     guard let finality = claimed, finality.provesFinality,
       finality.verify(committee: committee, scheme: scheme) || Mutant.has(.blocksUnproven)
     else {
@@ -101,16 +106,6 @@ extension Replica {
     } else {
       peers.chargeFalseRelay(to: peer, at: now)
     }
-  }
-
-  /// The certificate of a block that names it. That of its state proves that it is final as well (CONS-8): the last
-  /// block of a ledger always has one, while its own finality may have come with a descendant, and where the network
-  /// stands still that one does not come. It is all that an observer needs.
-  private func ownProof(of block: FinalBlock) -> Certificate? {
-    let hash = block.proposal.header.hash(chain: chain)
-    let state = block.stateCertificate.flatMap { $0.kind == .state && $0.block == hash ? $0 : nil }
-    if role.isObserver, let state { return state }
-    return block.certificate.block == hash ? block.certificate : state
   }
 
   mutating func refuse(
@@ -166,5 +161,17 @@ extension Replica {
       return !(catchUp.isTold || observerService.overlay.hasSource) || networkHeight > finalHeight + 8
     }
     return catchUp.highest > finalHeight + 8 && catchUp.honest(f: committee.f) > finalHeight + 8
+  }
+}
+
+extension FinalBlock {
+  /// The certificate of a block that names it. That of its state proves that it is final as well (CONS-8): the last
+  /// block of a ledger always has one, while its own finality may have come with a descendant, and where the network
+  /// stands still that one does not come. It is all that an observer needs.
+  fileprivate func ownProof(chain: Digest, forObserver: Bool) -> Certificate? {
+    let hash = proposal.header.hash(chain: chain)
+    let state = stateCertificate.flatMap { $0.kind == .state && $0.block == hash ? $0 : nil }
+    if forObserver, let state { return state }
+    return certificate.block == hash ? certificate : state
   }
 }

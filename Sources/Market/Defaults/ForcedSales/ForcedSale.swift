@@ -65,9 +65,11 @@ struct ForcedSale {
     var left = lotsMax
     while let best = bestFill(of: number, budget: budget, trading: trading, in: market) {
       let available = min(left, abs(best.lots))
-      let lots = usefulLots(of: number, upTo: available, at: best.price, trading: trading, in: &market)
-      guard lots > 0 else { return }
+      let lotSize = trading.lotSize(of: number, in: market)
+      guard available >= lotSize else { return }
       let before = cover(in: &market)
+      let lots = usefulLots(of: number, upTo: available, lotSize: lotSize, at: best.price, from: before, in: &market)
+      guard lots > 0 else { return }
       guard let planned = outcome(closing: lots, of: number, at: best.price, from: before, in: &market) else { return }
 
       let sold = take(lots, of: best, budget: &budget, trading: &trading, in: &market)
@@ -136,7 +138,13 @@ struct ForcedSale {
   ) -> Quantity {
     let before = cover(in: &market)
     let lotSize = trading.lotSize(of: number, in: market)
+    return usefulLots(of: number, upTo: lotsMax, lotSize: lotSize, at: price, from: before, in: &market)
+  }
 
+  private func usefulLots(
+    of number: InstrumentIndex, upTo lotsMax: Quantity, lotSize: Quantity, at price: Price?, from before: Cover,
+    in market: inout MarketState
+  ) -> Quantity {
     // A unit is the instrument's lot size.
     func shortfall(closing units: Int64) -> Amount? {
       guard units != 0 else { return goal.shortfall(before) }

@@ -12,7 +12,10 @@ struct TornHolder {
   let key: RepairKey
   private(set) var record: RepairRecord
 
-  init(_ account: AccountIndex, in underlying: UnderlyingID, records: borrowing RepairRecords, _ market: MarketState) {
+  init(
+    _ account: AccountIndex, in underlying: UnderlyingID, records: borrowing RepairRecords,
+    _ market: borrowing MarketState
+  ) {
     self.account = account
     key = RepairKey(holder: market.portfolios[account].id, underlying: underlying)
     record = records[key] ?? RepairRecord()

@@ -12,7 +12,10 @@ struct WaitingRepairs {
   /// The positions before the turn, in each underlying that has an open repair.
   private var before: [(underlying: UnderlyingID, held: [Portfolios.Lots])] = []
 
-  init(of account: AccountIndex, records: borrowing RepairRecords, trading: Trading, in market: MarketState) {
+  init(
+    of account: AccountIndex, records: borrowing RepairRecords, trading: borrowing Trading,
+    in market: borrowing MarketState
+  ) {
     self.account = account
     guard records.count > 0 else { return }
     for underlying in market.marks.rates.indices.map(UnderlyingID.init) {

@@ -19,14 +19,18 @@ public struct Valuation {
 
   /// Values a contract, and writes its weighted gain in each scenario to `changes`. `prices` are those of its strike,
   /// or nil for a future.
-  init(_ id: InstrumentID, _ prices: StrikePrices?, market: ExpiryMarket, changes: UnsafeMutableBufferPointer<Int64>) {
+  init(
+    _ id: InstrumentID, _ prices: StrikePrices?, market: borrowing ExpiryMarket,
+    changes: UnsafeMutableBufferPointer<Int64>
+  ) {
     invariant(changes.count == Marks.scenarios, "a contract's changes do not have one place for each scenario")
     let isPut = id.kind == .put
     let strike = id.strike
     // A future is worth its forward, and a put follows from the call by parity.
-    let values = prices?.calls ?? market.shocked
+    let forwards = market.shocked
+    let values = prices?.calls ?? forwards
     func value(_ slot: Int) -> Amount {
-      Self.perLot(isPut ? values[slot] - (market.shocked[slot] - strike) : values[slot])
+      Self.perLot(isPut ? values[slot] - (forwards[slot] - strike) : values[slot])
     }
     let mark = value(ScenarioSlot.now)
     for slot in 0..<Marks.scenarios { changes[slot] = value(slot) - mark }

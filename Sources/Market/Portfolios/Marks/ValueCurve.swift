@@ -38,7 +38,7 @@ public struct ValueCurve: Hashable, Sendable {
   init() {}
 
   /// `prices` are those of the contract's strike, or nil for a future.
-  init(_ id: InstrumentID, _ prices: StrikePrices?, market: ExpiryMarket) {
+  init(_ id: InstrumentID, _ prices: StrikePrices?, market: borrowing ExpiryMarket) {
     low = market.shocked[ScenarioSlot.lowestAndVolatile]
     high = market.shocked[ScenarioSlot.highestAndVolatile]
     basisWeight = market.basisWeight

@@ -61,17 +61,27 @@ extension Trading {
   ) -> Bool {
     guard market.era.checksSolvency else { return true }
     let fill = Hypothesis(instrument: taker.instrument, lots: taker.side.sign * lots, price: price, fills: true)
-    let party = (account: taker.account, role: taker.role)
-    let failure = market.failure(of: fill, for: party, from: maker.account) {
-      fees(of: fill, taker: party.account, maker: maker.account, waivesTakerFee: party.role == .forced, in: $0)
+    guard let failure = failure(of: fill, for: (taker.account, taker.role), from: maker.account, in: &market) else {
+      return true
     }
-    guard let failure else { return true }
     if failure.account == maker.account {
       cancelOrders([maker.id], .margin, in: &market)
     } else {
       taker.stop(failure.rejection, in: &market)
     }
     return false
+  }
+
+  /// Inlined into a mutating method, its closure would copy all of `self`.
+  @inline(never)
+  private func failure(
+    of fill: Hypothesis, for taker: MarketState.Party, from maker: AccountIndex, in market: inout MarketState
+  )
+    -> MarketState.Refusal?
+  {
+    market.failure(of: fill, for: taker, from: maker) {
+      fees(of: fill, taker: taker.account, maker: maker, waivesTakerFee: taker.role == .forced, in: $0)
+    }
   }
 }
 
