@@ -43,6 +43,8 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
   private var lastResponse: EventLoopFuture<Void>?
   /// What is written here passes the response encoder by.
   private var encoder: ChannelHandlerContext?
+  /// Nil over TCP, where the probe may have sent a response's first byte.
+  private var eager: EagerWriter?
   private let idle: IdleTimer
   /// Between a request's head and its end.
   private var isReceiving: Bool = false
@@ -59,6 +61,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
   }
 
   public func handlerAdded(context: ChannelHandlerContext) {
+    if probe == nil { eager = EagerWriter(context.channel) }
     idle.start(context) { [self] in
       if case .draining = phase { false } else { exchanges.count > (isReceiving ? 1 : 0) }
     }
@@ -66,7 +69,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
 
   public func handlerRemoved(context: ChannelHandlerContext) {
     idle.stop()
-    (encoder, loan) = (nil, nil)
+    (encoder, loan, eager) = (nil, nil, nil)
   }
 
   // MARK: Requests
@@ -107,7 +110,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     var hosts = 0
     var wantsUpgrade = head.method == .CONNECT
     for (name, _) in head.headers {
-      if name.utf8.count == 4, name.lowercased() == "host" { hosts += 1 }
+      if name.utf8.count == 4, name == "Host" || name.lowercased() == "host" { hosts += 1 }
       if name.utf8.count == 7, name.lowercased() == "upgrade" { wantsUpgrade = true }
     }
     guard hosts != 1 else { return !wantsUpgrade }
@@ -190,6 +193,7 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
     case .end:
       let written: EventLoopPromise<Void> = promise ?? context.eventLoop.makePromise()
       (lastResponse, loan) = (written.futureResult, nil)
+      eager?.wait(for: written.futureResult)
       idle.noteActivity()
       phase = exchanges.removeFirst().isPersistent ? .waiting : .draining
       context.write(data, promise: written)
@@ -202,10 +206,15 @@ public final class HTTPProtocolHandler: ChannelDuplexHandler {
   /// Sends the encoded response to the oldest request, which must be a persistent one of HTTP/1.1.
   public func writeWhole(_ response: ByteBuffer) {
     guard let encoder, exchanges.popFirst() != nil else { return }
+    idle.noteActivity()
+    let sent = eager?.write(response) ?? 0
+    guard sent < response.readableBytes else { return }
+    var rest = response
+    rest.moveReaderIndex(forwardBy: sent)
     let written: EventLoopPromise<Void> = encoder.eventLoop.makePromise()
     lastResponse = written.futureResult
-    idle.noteActivity()
-    encoder.writeAndFlush(NIOAny(response), promise: written)
+    eager?.wait(for: written.futureResult)
+    encoder.writeAndFlush(NIOAny(rest), promise: written)
   }
 
   /// NIO closes the whole connection, and drops what is unsent, if the output is closed after the client has stopped sending.

@@ -51,6 +51,10 @@ final class ReplicaDesk: Sendable {
     _ resource: DirectRoute.Resource, _ consistency: ReadConsistency, timeout: Int64, for exchange: DirectExchange,
     then respond: @escaping @Sendable (Finding) -> Void
   ) {
+    // Each step of waiting allocates a closure, which together take longer than finding an account.
+    if toReplica.isDirect, consistency == .speculative || consistency == .local && host.isStateFinal {
+      return find(resource, consistency, then: respond)
+    }
     exchange.hold()
     toReplica.post { [self] in
       exchange.release()
@@ -81,19 +85,20 @@ final class ReplicaDesk: Sendable {
       guard let view = host.withReplica({ $0.account(id, withLimits: true) }) else {
         return answer(.failure(host.withReplica { .noAccount(id, in: $0.clearing) }))
       }
-      findFills(of: view.orders, consistency) { answer(.account(view, $0, totals: $1)) }
+      let (point, fills) = findFills(of: view.orders, consistency)
+      if let totals = fills.known { return answer(.account(view, point, totals: totals)) }
+      fills.whenKnown { answer(.account(view, point, totals: $0)) }
     case .order(let id):
       guard let view = host.withReplica({ $0.clearing.order(id) }) else { return answer(.failure(.noOrder(id))) }
-      findFills(of: [view], consistency) { answer(.order(view, $0, totals: $1)) }
+      let (point, fills) = findFills(of: [view], consistency)
+      fills.whenKnown { answer(.order(view, point, totals: $0)) }
     }
   }
 
-  private func findFills(
-    of orders: [OrderView], _ consistency: ReadConsistency,
-    then found: @escaping (StatePoint, [OrderID: Quantity]) -> Void
-  ) {
-    let point = host.withReplica { $0.point(consistency) }
-    let fills = host.withReplica { TotalFills(of: orders, at: point.height, in: &$0, history: history) }
-    fills.whenKnown { found(point, $0) }
+  private func findFills(of orders: [OrderView], _ consistency: ReadConsistency) -> (StatePoint, TotalFills) {
+    host.withReplica { replica in
+      let point = replica.point(consistency)
+      return (point, TotalFills(of: orders, at: point.height, in: &replica, history: history))
+    }
   }
 }

@@ -7,16 +7,20 @@ import NIOHTTP1
 
 struct ResponseFramer {
   private static let okHead: String = head(.ok)
+  private static let keptBytesMax: Int = 16 << 10
 
   /// From the end of the `Content-Length` value to the body, for the second in `dated`.
   private var tail: String = ""
   private var dated: time_t = -1
+  /// Most responses are written at once, so the next one can have their memory.
+  private var buffer: ByteBuffer = ByteBuffer()
 
   /// Adds the line feed that ends every document.
   mutating func frame(_ status: HTTPResponse.Status, json: UnsafeRawBufferPointer) -> ByteBuffer {
     let now: time_t = time(nil)
     if now != dated { (dated, tail) = (now, "\r\nDate: \(Self.date(now))\r\nServer: \(APIServer.name)\r\n\r\n") }
-    var buffer: ByteBuffer = ByteBufferAllocator().buffer(capacity: json.count + 192)
+    buffer.clear(minimumCapacity: json.count + 192)
+    defer { if buffer.capacity > Self.keptBytesMax { buffer = ByteBuffer() } }
     buffer.writeString(status.code == 200 ? Self.okHead : Self.head(status))
     buffer.writeString(String(json.count + 1))
     buffer.writeString(tail)

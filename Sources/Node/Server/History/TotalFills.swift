@@ -30,6 +30,9 @@ struct TotalFills: Sendable {
     fromHistory = history.totalFills(of: moved, at: height, starts: !areQuotes)
   }
 
+  /// Nil if the history is needed.
+  var known: [OrderID: Quantity]? { fromHistory == nil ? fromRecords : nil }
+
   /// On the replica's loop; at once unless the history is needed.
   func whenKnown(_ body: @escaping ([OrderID: Quantity]) -> Void) {
     guard let fromHistory else { return body(fromRecords) }

@@ -142,6 +142,9 @@ struct JSONBuffer: ~Copyable {
 
   // MARK: Memory
 
+  /// All that a `UInt64` can hold.
+  private static let powersOfTen: [UInt64] = Array(sequence(first: 1) { $0 <= .max / 10 ? $0 * 10 : nil })
+
   /// Starts a value of at most `size` bytes. Every `put` is covered by this or by `reserve`.
   @inline(__always) private mutating func begin(reserving size: Int) {
     reserve(size + 1)
@@ -173,23 +176,19 @@ struct JSONBuffer: ~Copyable {
 
   /// At least one digit before the point, which is left out if there are no decimals.
   private mutating func put(digitsOf value: UInt64, decimals: Int) {
-    var digits: Int = 1
-    var rest: UInt64 = value
-    while rest >= 10 {
-      rest /= 10
-      digits += 1
-    }
-    digits = max(digits, decimals + 1)
-    count += decimals > 0 ? digits + 1 : digits
-    var cursor: UnsafeMutablePointer<UInt8> = storage + count
-    rest = value
-    for position in 0..<digits {
-      if position == decimals, decimals > 0 {
-        cursor -= 1
-        cursor.pointee = UInt8(ascii: ".")
-      }
-      cursor -= 1
-      cursor.pointee = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
+    var digits = decimals + 1
+    while digits < Self.powersOfTen.count, value >= Self.powersOfTen[digits] { digits += 1 }
+    let length = decimals > 0 ? digits + 1 : digits
+    let start = storage + count
+    count += length
+    start.update(repeating: UInt8(ascii: "0"), count: length)
+    let point = decimals > 0 ? length - 1 - decimals : -1
+    if decimals > 0 { start[point] = UInt8(ascii: ".") }
+    var place = length
+    var rest = value
+    while rest > 0 {
+      place &-= place &- 1 == point ? 2 : 1
+      start[place] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
       rest /= 10
     }
   }

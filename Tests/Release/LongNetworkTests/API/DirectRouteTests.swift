@@ -84,6 +84,25 @@ extension NetworkTests.HTTPTests {
     }
   }
 
+  /// The socket fills up, so responses that were written at once are followed by some that wait in the channel's queue.
+  @Test func aClientThatReadsLateGetsEveryResponseWholeAndInOrder() throws {
+    let accounts: [String] = try ["alice", "bob", "maker1"].map { try node.account($0) }
+    let asked: [String] = (0..<240).map { accounts[$0 % accounts.count] }
+    let socket: Socket = try node.open(node.socket, "")
+    // Each piece is small enough to be served without the router.
+    for first in stride(from: 0, to: asked.count, by: 24) {
+      let piece = asked[first..<first + 24].flatMap { read("/v1/accounts/\($0)?consistency=speculative") }
+      socket.send(piece, stopsAtAnswer: false)
+      usleep(20_000)
+    }
+    socket.finishSending()
+    let text = String(decoding: socket.receive(seconds: Socket.beforeIdleTimeout).0, as: UTF8.self)
+    let bodies: [String] = text.components(separatedBy: "HTTP/1.1 200 OK\r\n").dropFirst()
+      .map { $0.components(separatedBy: "\r\n\r\n").last ?? "" }
+    let documents = try bodies.map { try JSONSerialization.jsonObject(with: Data($0.utf8)) as? [String: Any] }
+    #expect(documents.map { $0?["account"] as? String } == asked)
+  }
+
   @Test func pipelinedRequestsKeepTheirOrderAcrossBothPaths() throws {
     let account: String = "/v1/accounts/" + (try node.account("alice"))
     let local: [UInt8] = read(account + "?consistency=local")
