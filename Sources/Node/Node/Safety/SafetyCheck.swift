@@ -126,7 +126,8 @@ public struct SafetyCheck: Sendable {
     case .disconnected: return [SafetyConcern(.blocks, "\(node.name) is not connected to this node")]
     case .catchingUp: return [SafetyConcern(.blocks, "\(node.name) is still catching up")]
     case .notOffering:
-      return [SafetyConcern(.blocks, "\(node.name) does not offer to take a seat; its node.role must be \"validator\"")]
+      let remedy = "its node.role must be \"validator\", and it must have finished starting"
+      return [SafetyConcern(.blocks, "\(node.name) does not offer to take a seat; \(remedy)")]
     case .working, .notVoting, .earlierRelease, .unknown:
       let missing = needs.filter(node.lacks)
       guard !missing.isEmpty else { return [] }
