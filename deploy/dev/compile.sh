@@ -3,22 +3,23 @@
 # Runs `swift build` for one of the builds in docs/contributing.md: the release in .build, and the others in .build/builds.
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-# Up to a third of the compiler's time without optimisation goes into two passes that only remove loads and stack slots, and
-# into checking and hashing its own output.
-brief=(-Xswiftc -Xllvm -Xswiftc '-sil-disable-pass=mandatory-redundant-load-elimination,predictable-deadalloc-elim')
+# The compiler need not check and hash its own output.
+brief=()
 for option in -disable-llvm-verify -disable-incremental-llvm-codegen; do brief+=(-Xswiftc -Xfrontend -Xswiftc "$option"); done
 # Otherwise shared functions are generated once for each file.
 brief+=(-Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission)
 # Otherwise a second process reads each unoptimised module again.
 brief+=(-Xswiftc -no-emit-module-separately-wmo)
+# Much of the time without optimisation goes into two passes that only remove loads and stack slots. The release keeps them.
+briefer=("${brief[@]}" -Xswiftc -Xllvm -Xswiftc '-sil-disable-pass=mandatory-redundant-load-elimination,predictable-deadalloc-elim')
 
 export NOVATION_BUILD=${1:-}
 folder=$PWD/.build/builds/$NOVATION_BUILD
 case $NOVATION_BUILD in
-release) options=(-c release) folder=.build ;;
+release) options=(-c release "${brief[@]}") folder=.build ;;
 # The release configuration compiles a module in one process, which takes less time than file by file.
-quick) options=(-c release -Xswiftc -Onone -Xcxx -O0 "${brief[@]}") ;;
-checked) options=(-c release "${brief[@]}") ;;
+quick) options=(-c release -Xswiftc -Onone -Xcxx -O0 "${briefer[@]}") ;;
+checked) options=(-c release "${briefer[@]}") ;;
 fuzz) options=(-c debug) ;;
 debug)
   # One area has fewer dependencies, so it must not rewrite our Package.resolved.
