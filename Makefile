@@ -1,6 +1,6 @@
 # Every target is a line or two; the work is in deploy/ and in the program.
 
-.PHONY: help build executable demo demo-interchain demo-private demo-vault check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-once package dist docs contract format lint install clean
+.PHONY: help build executable demo demo-interchain demo-private demo-vault check test test-checked test-release test-full test-mutants test-upgrade test-systemd soak campaign search-profit search-margin bench bench-page bench-once package dist docs contract format lint install clean
 
 selected = $${FILTER:+--filter "$$FILTER"}
 
@@ -83,6 +83,9 @@ search-margin: ## solve for the portfolio that loses most for its margin; ARGS=-
 
 bench: ## compare speed with the releases and etcd; ARGS=--help lists options
 	@deploy/dev/bench/compare.py $(ARGS)
+
+bench-page: ## measure every figure of docs/benchmarks.md, and write its tables
+	@deploy/dev/bench/compare.py --page $(ARGS)
 
 bench-once: build ## one run of `novation bench` on four validators, with ARGS
 	@deploy/dev/bench.sh $(ARGS)

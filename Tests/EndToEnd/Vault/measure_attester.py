@@ -2,11 +2,13 @@
 
     NOVATION_EXECUTABLE=.build/novation Tests/EndToEnd/Vault/run.sh measure_attester.py
 
-The attester has its default settings. Each figure is the median of five spells of half a minute.
+The attester has its default settings. The figures of five spells of half a minute are printed as JSON, which
+`make bench-page` reads.
 """
 
+import json
 import os
-import statistics
+import sys
 import time
 import unittest
 from pathlib import Path
@@ -51,5 +53,5 @@ class AttesterMeasurement(unittest.TestCase):
             time.sleep(max(0, began + SPELL_SECONDS - time.monotonic()))
             shares.append(100 * (processor_seconds(attester.pid) - used) / (time.monotonic() - began))
             sizes.append(resident_megabytes(attester.pid))
-            print(f"{shares[-1]:.2f} % of a core, {sizes[-1]:.1f} MB", flush=True)
-        print(f"median: {statistics.median(shares):.2f} % of a core, {statistics.median(sizes):.1f} MB")
+            print(f"{shares[-1]:.2f} % of a core, {sizes[-1]:.1f} MB", file=sys.stderr)
+        print(json.dumps({"percentsOfCore": shares, "megabytes": sizes}))

@@ -1,8 +1,9 @@
 """Whole payments as signed transactions, on py-evm's Prague rules and again on the specification's Osaka rules.
 
-With NOVATION_MEASURE set, it prints the gas of each step.
+With NOVATION_MEASURE set, it prints the gas of each step as JSON, which `make bench-page` reads.
 """
 
+import json
 import os
 import unittest
 
@@ -71,7 +72,7 @@ class GasTests(unittest.TestCase):
         for rules, blocks in (("Prague", prague), ("Osaka", self.replay_on_osaka())):
             gas = {step: blocks[number] for step, number in self.steps.items()}
             if "NOVATION_MEASURE" in os.environ:
-                print(rules, gas)
+                print(json.dumps({"rules": rules, "gas": gas}))
             for name in PATH_LENGTHS:
                 with self.subTest(rules=rules, payout=name):
                     self.assertLessEqual(gas[f"{name} request"] + gas[f"{name} pay"], PAYOUT_GAS_MAX)

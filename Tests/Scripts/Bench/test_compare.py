@@ -16,12 +16,18 @@ sys.path.insert(0, str(FOLDER))
 
 import house_store  # noqa: E402
 import idle_growth  # noqa: E402
+import loads  # noqa: E402
 import measure  # noqa: E402
 import pacing  # noqa: E402
+import page  # noqa: E402
+import page_tables  # noqa: E402
+import predictions  # noqa: E402
 import price_age  # noqa: E402
+import replacement  # noqa: E402
 import scrub  # noqa: E402
 import systems  # noqa: E402
 import table  # noqa: E402
+import vault_costs  # noqa: E402
 
 
 def target(figure: str) -> table.Target:
@@ -32,7 +38,7 @@ def judge(figure: str, new: list[float], old: list[float]) -> table.Result:
     return table.judge(target(figure), {(figure, "new"): new, (figure, "old"): old})
 
 
-def load(**changes: float | str) -> measure.Report:
+def load(**changes: float | str) -> loads.Report:
     counts = {"busy": 0, "failed": 0, "unknown": 0, "unsent": 0, "rejected": 0, "refusedOrders": 0}
     return {
         "name": "saturated",
@@ -89,15 +95,18 @@ class TableTests(unittest.TestCase):
                 self.assertEqual(table.judge(check, samples).is_met, is_met)
 
     def test_the_last_two_releases_have_every_row_and_need_no_other_system(self) -> None:
-        rows = set(table.ROWS) - {"etcd", "interval", "pages", "python", "scrub"}
+        rows = set(table.ROWS) - {"etcd", "interval", "pages", "python", "relayer", "scrub"}
         for release, name in (("0.4.0", "fourth"), ("0.5.0", "previous")):
             targets = table.select(table.ROWS, [release])
             self.assertEqual({target.row for target in targets}, rows)
             self.assertEqual({system for _, system in table.needed(targets)}, {"new", name})
 
-    def test_no_figure_has_to_improve_on_the_previous_release(self) -> None:
-        limits = {(target.bound, float(target.limit)) for target in table.select(table.ROWS, ["0.5.0"])}
-        self.assertEqual(limits, {(">=", 0.9), ("<=", 1.1)})
+    def test_only_cancels_in_a_crash_have_to_improve_on_the_previous_release(self) -> None:
+        targets = table.select(table.ROWS, ["0.5.0"])
+        unusual = [
+            target for target in targets if (target.bound, float(target.limit)) not in {(">=", 0.9), ("<=", 1.1)}
+        ]
+        self.assertEqual([(target.value[0], float(target.limit)) for target in unusual], [("house.fallP99", 0.7)])
 
     def test_an_improvement_stays_measured_against_the_release_that_it_improved_on(self) -> None:
         limits = {target.value[0]: str(target.limit) for target in table.select(table.ROWS, ["0.2.0"])}
@@ -134,7 +143,7 @@ class TableTests(unittest.TestCase):
         self.assertRegex((FOLDER.parent / "common.sh").read_text(), rf"\nreleases=\(.*{table.RELEASES['previous']}\)")
 
     def test_every_wanted_figure_is_measured_and_by_the_right_executable(self) -> None:
-        wanted = table.needed(table.TARGETS)
+        wanted = table.needed(table.TARGETS) | page.needed(page_tables.TABLES)
         session = measure.Session({system: Path(system) for _, system in wanted}, Path(), 1, wanted, Path())
         with (
             mock.patch("measure.say"),
@@ -147,40 +156,49 @@ class TableTests(unittest.TestCase):
             mock.patch("time.sleep"),
             mock.patch("idle_growth.measure", return_value=[1.0, 1.0, 1.0]),
             mock.patch("measure.number", str),
-            mock.patch("measure.max", create=True, return_value=1.0),
+            mock.patch("loads.max", create=True, return_value=1.0),
+            mock.patch("relaying.linked"),
+            mock.patch("replacement.measure", lambda _, __, case: dict.fromkeys(case.figures, 1.0)),
+            mock.patch("predictions.measure", return_value=dict.fromkeys(predictions.FIGURES, [1.0])),
+            mock.patch("vault_costs.measure", return_value=dict.fromkeys(vault_costs.FIGURES, [1.0])),
         ):
             names = [f"{count} of one expiry" for count in (50, 500)]
             names += ["none", "50 subscribers", "4 pollers", "4 pollers without pause"]
-            report: measure.Report = defaultdict(mock.MagicMock)
+            report: loads.Report = defaultdict(mock.MagicMock)
             report["loads"] = [defaultdict(mock.MagicMock, name=name) for name in names]
             bench.return_value = report
-            session.measure_round(0)
-            session.measure_once()
+            # The second time finds nothing left to do.
+            for _ in range(2):
+                session.measure_round(0)
+                session.measure_long_round(0)
+                session.measure_once()
         self.assertLessEqual(wanted, set(session.samples))
-        self.assertEqual(
+        self.assertCountEqual(
             [call.args[0] for call in bench.call_args_list if call.args[1] != "new"],
             [
                 f"{system}, {run}"
-                for run in ("4 validators, signatures", "private books, proofs")
-                for system in ("previous", "fourth")
+                for run in ("4 validators, signatures", "no network, private books, proofs")
+                for system in ("fourth", "previous")
             ],
         )
 
     def test_some_phase_measures_every_figure(self) -> None:
-        networks = [value for value in vars(measure).values() if isinstance(value, measure.Network)]
-        measured = {figure for network in networks for phase in network.phases for figure in phase.figures}
-        measured |= {*measure.PROOFS.figures, *measure.BATCHES.figures}
-        measured |= {f"{house.name}.{figure}" for house in measure.HOUSES for figure in house.figures}
-        measured |= {figure for growth in measure.GROWTHS for figure in growth.figures}
-        measured |= {"puts", "requoteCores", "requotes", "idleGrowth"}
+        networks = [value for value in vars(loads).values() if isinstance(value, loads.Network)]
+        phases = [loads.PROOFS, loads.STRESS, loads.LINK, *(phase for network in networks for phase in network.phases)]
+        measured = {figure for phase in phases for figure in phase.figures}
+        measured |= {f"{house.name}.{figure}" for house in loads.HOUSES for figure in house.figures}
+        measured |= {figure for run in (*loads.GROWTHS, *loads.RELAYED_GROWTHS) for figure in run.figures}
+        measured |= {figure for case in replacement.CASES for figure in case.figures}
+        measured |= {"puts", "requoteCores", "requotes", "idleGrowth", *predictions.FIGURES, *vault_costs.FIGURES}
         # These come with a run that other figures need.
-        unjudged = {"busy.processor", "busy.p50", "light.p50", "million.expiryP99"}
-        self.assertEqual(measured - unjudged, {figure for figure, _ in table.needed(table.TARGETS)})
+        unused = {"busy.processor", "busy.p50", "light.p50", "relayed.p50", "unrelayed.p50", "unattackedP99"}
+        used = table.needed(table.TARGETS) | page.needed(page_tables.TABLES)
+        self.assertEqual(measured - unused, {figure for figure, _ in used})
 
     def test_a_cost_is_that_of_all_nodes_for_one_transaction(self) -> None:
         threads = {systems.LOOP_THREAD + "#1": 0.5, "NIO-ELT-12-#0": 0.25, "novation": 0.75}
         report = {"loads": [{"transactionsPerSecond": 2000, "allNodeCores": 1.5, "threadCores": threads}]}
-        self.assertEqual((measure.processor_microseconds(report), measure.loop_microseconds(report)), (750, 250))
+        self.assertEqual((loads.processor_microseconds(report), loads.loop_microseconds(report)), (750, 250))
 
     def test_the_table_fits_80_columns(self) -> None:
         samples = {key: [1_234_567.0] for key in table.needed(table.TARGETS)}
@@ -195,9 +213,9 @@ class HouseTests(unittest.TestCase):
         wanted = table.needed(table.select(["million"], ["0.5.0", "limits"]))
         executables = {"new": Path("new"), "previous": Path("previous")}
         session = measure.Session(executables, Path(), 1, wanted, Path("kept"), upgrades_houses=True)
-        report = dict.fromkeys(measure.LARGE_FIGURES, 1.0) | {"fallPriceAge": fall_price_age}
+        report = dict.fromkeys(loads.LARGE_FIGURES, 1.0) | {"fallPriceAge": fall_price_age}
         with mock.patch("measure.say"), mock.patch("systems.script_figures", return_value=report) as script:
-            session.measure_once()
+            session.measure_long_round(0)
         return session, sorted((call.args[3:] for call in script.call_args_list), key=len)
 
     def test_only_the_checkout_goes_through_the_largest_expiry_and_upgrades_its_house(self) -> None:
@@ -214,7 +232,7 @@ class HouseTests(unittest.TestCase):
         self.assertEqual(self.measure_million(fall_price_age=3)[0].failures, [])
         session, _ = self.measure_million(fall_price_age=3.1)
         self.assertEqual(session.failures, ["million: prices went stale in the phase fall: one was 3.1 s old"])
-        self.assertEqual(set(session.samples), session.wanted)
+        self.assertLessEqual(session.wanted, set(session.samples))
 
     def test_a_stall_ages_the_price_although_no_read_shows_it_old(self) -> None:
         age = price_age.PriceAge()
@@ -286,21 +304,19 @@ class PacingTests(unittest.TestCase):
 
 class GuardTests(unittest.TestCase):
     def test_a_load_with_unanswered_or_many_rejected_requests_is_unusable(self) -> None:
-        self.assertEqual(measure.load_faults(load(rejected=10, refusedOrders=64)), [])
-        self.assertEqual(measure.load_faults(load(unknown=1)), ["1 requests were unknown"])
-        self.assertEqual(measure.load_faults(load(refusedOrders=6400)), ["25% of the actions were rejected"])
+        self.assertEqual(loads.load_faults(load(rejected=10, refusedOrders=64)), [])
+        self.assertEqual(loads.load_faults(load(unknown=1)), ["1 requests were unknown"])
+        self.assertEqual(loads.load_faults(load(refusedOrders=6400)), ["25% of the actions were rejected"])
 
     def test_a_held_rate_may_not_shed_load(self) -> None:
-        self.assertEqual(measure.load_faults(load(busy=3)), [])
-        self.assertEqual(
-            measure.load_faults(load(busy=3, name="held at 100 tx/s")), ["3 requests were refused as busy"]
-        )
+        self.assertEqual(loads.load_faults(load(busy=3)), [])
+        self.assertEqual(loads.load_faults(load(busy=3, name="held at 100 tx/s")), ["3 requests were refused as busy"])
 
     def test_a_warning_or_an_unknown_state_root_makes_a_report_unusable(self) -> None:
-        report: measure.Report = {"warnings": [], "loads": [load()], "check": {"rootsEqual": True}}
-        self.assertEqual(measure.report_faults(report), [])
-        self.assertEqual(measure.report_faults(report | {"warnings": ["ran out"]}), ["ran out"])
-        self.assertEqual(len(measure.report_faults(report | {"check": {}})), 1)
+        report: loads.Report = {"warnings": [], "loads": [load()], "check": {"rootsEqual": True}}
+        self.assertEqual(loads.report_faults(report), [])
+        self.assertEqual(loads.report_faults(report | {"warnings": ["ran out"]}), ["ran out"])
+        self.assertEqual(len(loads.report_faults(report | {"check": {}})), 1)
 
     def test_the_scrub_must_read_throughout_its_phase_and_in_no_other(self) -> None:
         idle, early, late = (scrub.Progress(entries, passes=0) for entries in (0, 10, 20))
@@ -312,11 +328,11 @@ class GuardTests(unittest.TestCase):
 
     def test_a_venue_may_be_slow_but_not_wrong(self) -> None:
         streams = {"subscribers": 50, "behind": 20, "wrong": 0}
-        report: measure.Report = {"loads": [{"name": "none"}, {"name": "50", "streams": streams}], "rootsEqual": True}
-        self.assertEqual(measure.venue_faults(report), [])
+        report: loads.Report = {"loads": [{"name": "none"}, {"name": "50", "streams": streams}], "rootsEqual": True}
+        self.assertEqual(loads.venue_faults(report), [])
         streams["wrong"] = 1
-        self.assertEqual(measure.venue_faults(report), ["50: the streams differ from the ledger"])
-        self.assertEqual(measure.complete_streams(report["loads"][1]), 29)
+        self.assertEqual(loads.venue_faults(report), ["50: the streams differ from the ledger"])
+        self.assertEqual(loads.complete_streams(report["loads"][1]), 29)
 
     def test_a_directory_in_memory_and_an_unknown_row_or_baseline_are_refused(self) -> None:
         for option, code, text in (
@@ -327,6 +343,7 @@ class GuardTests(unittest.TestCase):
             ("--house-rounds=0", 2, "must be at least 1"),
             ("--disk-seconds=121", 2, "must be from 1 to 120"),
             ("--baselines=etcd", 2, "none of these rows"),
+            ("--page=venue,x", 2, "unknown table 'x'"),
         ):
             command = [sys.executable, "-B", str(FOLDER / "compare.py"), "--new=/bin/false", "--rows=memory", option]
             result = subprocess.run(command, capture_output=True, text=True, timeout=60)

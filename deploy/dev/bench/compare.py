@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Measures this checkout, the releases and etcd in turns, and holds
-the medians against the speed targets (docs/benchmarks.md). Fails if a run
-fails or the checkout lets prices go stale, but not because a target is missed."""
+"""Measures this checkout, the releases and etcd in turns, and holds the medians against the speed targets
+(docs/spec/development/benchmarks.md). With --page it measures the figures of docs/benchmarks.md, and writes its tables.
+Fails if a run fails or the checkout lets prices go stale, but not because a target is missed."""
 
 import argparse
-import json
 import os
 import signal
 import subprocess
@@ -13,6 +12,9 @@ import textwrap
 import time
 from pathlib import Path
 
+import page
+import page_tables
+import results_file
 import systems
 import table
 from measure import SCRUB_PAIRS, Session
@@ -36,7 +38,24 @@ def parse_options() -> argparse.Namespace:
     )
     systems.add_accounts_option(parser)
     systems.add_houses_option(parser)
-    parser.add_argument("--house-rounds", type=int, default=1, metavar="N", help="runs of each house (default: 1)")
+    parser.add_argument(
+        "--long-rounds",
+        "--house-rounds",
+        type=int,
+        metavar="N",
+        help="runs of each house and other long measurement (default: 1, or 3 with --page)",
+    )
+    parser.add_argument(
+        "--page",
+        nargs="?",
+        const=",".join(page_tables.TABLES),
+        metavar="TABLES",
+        help="measure the benchmark page's figures, or only those of these tables, and no row unless --rows names it; "
+        "the page is written once the results have all its figures",
+    )
+    parser.add_argument(
+        "--resume", action="store_true", help="keep the samples in the --json file, and measure only what it lacks"
+    )
     parser.add_argument(
         "--upgrade-houses",
         action="store_true",
@@ -61,7 +80,14 @@ def parse_options() -> argparse.Namespace:
         help="where the table, its samples and all reports go (default: .build/bench.json)",
     )
     options = parser.parse_args()
-    options.rows = table.DEFAULT_ROWS if options.rows is None else options.rows.split(",")
+    options.page = options.page.split(",") if options.page is not None else []
+    for name in options.page:
+        if name not in page_tables.TABLES:
+            parser.error(f"unknown table {name!r}; the tables are {', '.join(page_tables.TABLES)}")
+    if options.long_rounds is None:
+        options.long_rounds = 3 if options.page else 1
+    usual_rows = () if options.page else table.DEFAULT_ROWS
+    options.rows = usual_rows if options.rows is None else options.rows.split(",")
     for row in options.rows:
         if row not in table.ROWS:
             parser.error(f"unknown row {row!r}; the rows are {', '.join(table.ROWS)}")
@@ -69,10 +95,12 @@ def parse_options() -> argparse.Namespace:
     for name in options.baselines:
         if name not in table.BASELINES:
             parser.error(f"unknown baseline {name!r}; the baselines are {', '.join(table.BASELINES)}")
-    if not table.select(options.rows, options.baselines):
+    if options.rows and not table.select(options.rows, options.baselines):
         parser.error("none of these rows has one of these baselines")
-    if options.rounds < 1 or options.house_rounds < 1:
-        parser.error("--rounds and --house-rounds must be at least 1")
+    if options.rounds < 1 or options.long_rounds < 1:
+        parser.error("--rounds and --long-rounds must be at least 1")
+    if options.page and options.accounts != systems.HOUSE_ACCOUNTS:
+        parser.error(f"the page's large house has {systems.HOUSE_ACCOUNTS:,} accounts, so --page takes no --accounts")
     if options.disk_seconds is not None and not 1 <= options.disk_seconds <= 120:
         parser.error("--disk-seconds must be from 1 to 120")
     if not 1 <= options.seconds <= 120:
@@ -103,21 +131,7 @@ def find_executables(options: argparse.Namespace, used: set[str]) -> dict[str, P
     return executables
 
 
-def save(options: argparse.Namespace, session: Session, results: list[table.Result]) -> None:
-    document = {
-        "rounds": options.rounds,
-        "seconds": options.seconds,
-        "cores": len(os.sched_getaffinity(0)),
-        "accounts": options.accounts,
-        "executables": {system: str(path) for system, path in session.executables.items()},
-        "table": [result.document() for result in results],
-        "samples": {f"{figure}/{system}": values for (figure, system), values in session.samples.items()},
-        "runs": session.reports,
-    }
-    options.json.write_text(json.dumps(document, indent=2) + "\n")
-
-
-def measure(options: argparse.Namespace, wanted: set[table.Key]) -> Session:
+def measure(options: argparse.Namespace, wanted: set[table.Key]) -> tuple[Session, results_file.ResultsFile]:
     used = {system for _, system in wanted} | ({"previous"} if options.upgrade_houses else set())
     executables = find_executables(options, used)
     with systems.house_directory(options.houses, options.dir.resolve()) as houses:
@@ -128,21 +142,39 @@ def measure(options: argparse.Namespace, wanted: set[table.Key]) -> Session:
             wanted,
             houses,
             accounts=options.accounts,
-            house_rounds=options.house_rounds,
             upgrades_houses=options.upgrade_houses,
             disk_seconds=options.disk_seconds,
         )
+        file = results_file.ResultsFile(options.json, session, options.rounds)
+        if options.resume:
+            file.load()
         began = time.monotonic()
         try:
             for index in range(options.rounds):
                 say(f"round {index + 1} of {options.rounds}, after {time.monotonic() - began:.0f} s")
                 session.measure_round(index)
+            for index in range(options.long_rounds):
+                say(f"long round {index + 1} of {options.long_rounds}, after {time.monotonic() - began:.0f} s")
+                session.measure_long_round(index)
             session.measure_once()
         finally:
             # A late failure must not cost the samples of a long run.
-            save(options, session, [])
+            file.save([])
     say(f"measured in {time.monotonic() - began:.0f} s")
-    return session
+    return session, file
+
+
+def show(options: argparse.Namespace, results: list[table.Result]) -> None:
+    cores = len(os.sched_getaffinity(0))
+    summary = (
+        f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
+        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk, batches of private books "
+        f"and houses are from {options.long_rounds}, and the scrub from {SCRUB_PAIRS} pairs. "
+        f"A large house has {options.accounts:,} accounts, and that of the row million "
+        f"{min(10 * options.accounts, systems.HOUSE_ACCOUNTS_MAX):,}. "
+        "The baseline is release 0.1.0 unless the row or column names another."
+    )
+    print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}")
 
 
 def compare(options: argparse.Namespace) -> None:
@@ -151,23 +183,21 @@ def compare(options: argparse.Namespace) -> None:
     if options.json.is_dir() or not os.access(options.json.parent, os.W_OK):
         raise BenchError(f"cannot write {options.json}; choose another file with --json")
     targets = table.select(options.rows, options.baselines)
-    wanted = table.needed(targets)
-    session = measure(options, wanted)
+    session, file = measure(options, table.needed(targets) | page.needed(options.page))
 
-    results = [table.judge(target, session.samples) for target in targets]
-    cores = len(os.sched_getaffinity(0))
-    summary = (
-        f"{sum(result.is_met for result in results)} of {len(results)} targets met. "
-        f"Medians of {options.rounds} x {options.seconds:g} s on {cores} cores; memory, disk and private books "
-        f"are from one run, the scrub from {SCRUB_PAIRS} pairs, and houses from {options.house_rounds}. "
-        f"A large house has {options.accounts:,} accounts, and that of the row million "
-        f"{min(10 * options.accounts, systems.HOUSE_ACCOUNTS_MAX):,}. "
-        "The baseline is release 0.1.0 unless the row or column names another."
-    )
-    print(f"\n{table.render(results)}\n\n{textwrap.fill(summary, 80)}\nSamples and reports: {options.json}")
-    save(options, session, results)
+    if results := [table.judge(target, session.samples) for target in targets]:
+        show(options, results)
+        file.save(results)
+    print(f"Samples and reports: {options.json}")
     if session.failures:
         raise BenchError("; ".join(session.failures))
+    if not options.page:
+        return
+    if lacking := page.lacking(session.samples):
+        print(f"The page is not written yet. Continue with --resume --page {','.join(lacking)}")
+    else:
+        page.write(ROOT, session.samples, file.setting)
+        print(f"Wrote the tables of {' and '.join(page.FILES)}")
 
 
 def main() -> int:

@@ -1,19 +1,14 @@
 """Four validators on three continents, each with a trader and a local reader."""
 
 import asyncio
-import contextlib
 import json
 import time
-import tomllib
-from collections.abc import AsyncIterator
-from functools import partial
 
+from distant_links import DELAYS_MS, DistantLinks
 from pacing import paced, percentiles
 from population import FUTURE, SIDES, Population, key_of
 from systems import BenchError, say
 
-# One way, between Frankfurt, Virginia, Tokyo and Singapore.
-DELAYS_MS: tuple[tuple[int, ...], ...] = ((0, 45, 115, 80), (45, 0, 75, 110), (115, 75, 0, 35), (80, 110, 35, 0))
 # A quorum is a validator and the two nearest others.
 ROUND_TRIPS_MS: tuple[int, ...] = tuple(2 * sorted(delays)[2] for delays in DELAYS_MS)
 # At each validator.
@@ -26,30 +21,13 @@ SECONDS: int = 20
 class Continents:
     """The links have no delay until `measure`, so that the accounts open quickly."""
 
-    def __init__(self, house: Population) -> None:
+    def __init__(self, house: Population, links: DistantLinks) -> None:
         self._house: Population = house
-        self._is_distant: bool = False
-
-    @contextlib.asynccontextmanager
-    async def linked(self) -> AsyncIterator[None]:
-        """Restarts the devnet with a loopback proxy on each link."""
-        await self._house.devnet("down")
-        files = [node.home / "novation.toml" for node in self._house.nodes]
-        ports = [int(tomllib.loads(file.read_text())["network"]["listen"].rpartition(":")[2]) for file in files]
-        with contextlib.ExitStack() as proxies:
-            for file, delays in zip(files, DELAYS_MS, strict=True):
-                peers = []
-                for peer in (peer for peer, delay in enumerate(delays) if delay):
-                    proxy = await asyncio.start_server(partial(self._link, ports[peer], delays[peer]), "127.0.0.1", 0)
-                    proxies.callback(proxy.close)
-                    peers.append(f"{peer}@127.0.0.1:{proxy.sockets[0].getsockname()[1]}")
-                file.write_text(file.read_text().replace("\npeers = []", f"\npeers = {json.dumps(peers)}"))
-            await self._house.devnet("up", "--detach")
-            yield
+        self._links: DistantLinks = links
 
     async def measure(self) -> dict[str, float]:
         nodes = self._house.nodes
-        self._is_distant = True
+        self._links.delay()
         say(f"    warming up for {WARM_UP_SECONDS} s")
         await asyncio.gather(*(self._load(node, WARM_UP_SECONDS) for node in range(len(nodes))))
         say(f"    measuring continents: pid {','.join(str(node.pid) for node in nodes)}")
@@ -98,15 +76,3 @@ class Continents:
         height = min([(await node.read("/v1/status"))["storedHeight"] for node in self._house.nodes])
         if len({(await node.read(f"/v1/blocks/{height}"))["stateRoot"] for node in self._house.nodes}) != 1:
             raise BenchError(f"the state roots differ at height {height}")
-
-    async def _link(self, port: int, delay_ms: int, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        # A node dials again if its peer is not up yet. Python 3.11 would log the cancellation at the end of a run.
-        with contextlib.closing(writer), contextlib.suppress(OSError, asyncio.CancelledError):
-            far_reader, far_writer = await asyncio.open_connection("127.0.0.1", port)
-            await asyncio.gather(self._carry(reader, far_writer, delay_ms), self._carry(far_reader, writer, delay_ms))
-
-    async def _carry(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter, delay_ms: int) -> None:
-        """The delay never falls, so bytes stay in order."""
-        with contextlib.closing(writer):
-            while data := await reader.read(1 << 18):
-                asyncio.get_running_loop().call_later(delay_ms / 1000 if self._is_distant else 0, writer.write, data)

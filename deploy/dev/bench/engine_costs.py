@@ -1,4 +1,4 @@
-"""Compares what an order, a price round and a mass liquidation cost two executables (docs/benchmarks.md).
+"""Compares what an order, a price round and a mass liquidation cost two executables.
 
 Each round opens the same house on a new devnet of each. Both validators then do the same work at the same time on one
 core, so the machine's other load slows them alike. A cost is the processor time of the thread that executes blocks.

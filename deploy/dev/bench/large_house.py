@@ -1,5 +1,5 @@
-"""Measures a large house of one executable once (docs/benchmarks.md). Prints the figures as JSON, with latencies in
-milliseconds. Progress goes to standard error, with the pid to profile in each phase."""
+"""Measures a large house of one executable once (docs/spec/development/benchmarks.md). Prints the figures as JSON,
+with latencies in milliseconds. Progress goes to standard error, with the pid to profile in each phase."""
 
 import argparse
 import asyncio
@@ -15,6 +15,7 @@ import systems
 import table
 from chain_greeks import ChainGreeks
 from continents import Continents
+from distant_links import DistantLinks
 from house_opening import Opening
 from house_phases import Figures, HousePhases
 from open_pages import OpenPages
@@ -89,11 +90,11 @@ def measure_stored(options: argparse.Namespace) -> Figures:
 
 
 async def measure_continents(house: Population) -> Figures:
-    continents = Continents(house)
-    async with continents.linked(), house.priced():
+    links = DistantLinks(house.executable, house.directory)
+    async with links.linked(), house.priced():
         say(f"    opening {house.accounts:,} accounts")
         await house.build()
-        return {"accounts": house.accounts, **shown(await continents.measure())}
+        return {"accounts": house.accounts, **shown(await Continents(house, links).measure())}
 
 
 async def measure_greeks(house: Population) -> Figures:

@@ -1,27 +1,29 @@
-"""Turns runs of `novation bench` and house.sh into samples. The checkout generates the loads of every system."""
+"""Turns runs of `novation bench` and of the scripts into samples. The checkout generates the loads of every system."""
 
 import contextlib
 import json
 import time
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import idle_growth
+import loads
+import predictions
 import price_age
+import relaying
+import replacement
 import scrub
 import systems
+import vault_costs
+from loads import Growth, House, Network, Phase, Report
 from systems import BenchError, say
 from table import Key, number
 
-Report = dict[str, Any]
+Step = Callable[[], None]
 
-# Rejections are cheaper than orders, so many of them would flatter a figure. A few are normal: a trade can fill a quote
-# before its cancellation arrives.
-REJECTED_SHARE_MAX: float = 0.05
 SCRUB_PAIRS: int = 10
 # Within which a node has committed what is final.
 COMMIT_SECONDS: float = 2
@@ -29,331 +31,12 @@ COMMIT_SECONDS: float = 2
 CURRENT: tuple[str, ...] = ("new", "previous", "fourth")
 
 
-@dataclass(frozen=True)
-class Phase:
-    """One run of `novation bench`, and the figures in its report."""
-
-    title: str
-    arguments: str
-    figures: dict[str, Callable[[Report], float]]
-    # Whether it measures the process of `novation bench` itself, and not a network.
-    is_in_process: bool = False
-
-    def faults(self, report: Report) -> list[str]:
-        return venue_faults(report) if "--venue" in self.arguments else report_faults(report)
-
-    def runner(self, system: str) -> str:
-        """The system whose executable runs this phase."""
-        return system if self.is_in_process else "new"
-
-
-def load(key: str) -> Callable[[Report], float]:
-    return lambda report: float(report["loads"][0][key])
-
-
-def latency(percentile: str) -> Callable[[Report], float]:
-    return lambda report: float(report["loads"][0]["latency"][f"{percentile}Milliseconds"])
-
-
-def processor_microseconds(report: Report) -> float:
-    """Of all validators together, for one transaction."""
-    return 1e6 * load("allNodeCores")(report) / load("transactionsPerSecond")(report)
-
-
-def loop_microseconds(report: Report) -> float:
-    """The same for the threads that run the replicas."""
-    threads: dict[str, float] = report["loads"][0]["threadCores"]
-    cores = sum(cores for name, cores in threads.items() if name.startswith(systems.LOOP_THREAD))
-    return 1e6 * cores / load("transactionsPerSecond")(report)
-
-
-def signatures(kind: str) -> Callable[[Report], float]:
-    return lambda report: float(report["signatures"][f"{kind}PerSecond"])
-
-
-def reads_per_core(report: Report) -> float:
-    return 1e6 / float(report["reads"]["processorMicroseconds"])
-
-
-def largest_megabytes(report: Report) -> float:
-    return max(float(node["anonymousBytes"]) for node in report["memory"]) / 1e6
-
-
-def under(readers: str, read: Callable[[Report], float]) -> Callable[[Report], float]:
-    """A figure of the venue's load with these readers."""
-    return lambda report: float(read({load["name"]: load for load in report["loads"]}[readers]))
-
-
-def cancel(percentile: str, readers: str) -> Callable[[Report], float]:
-    return under(readers, lambda load: load["cancel"][f"{percentile}Milliseconds"])
-
-
-def complete_streams(load: Report) -> float:
-    return float(load["streams"]["subscribers"] - load["streams"]["behind"] - load["streams"]["wrong"])
-
-
-@dataclass(frozen=True)
-class Network:
-    """Phases that share one devnet."""
-
-    title: str
-    options: str
-    phases: tuple[Phase, ...]
-    # Of the nodes' environment.
-    variables: dict[str, str] = field(default_factory=dict)
-
-
-FOUR: Network = Network(
-    "4 validators",
-    "",
-    (
-        Phase(
-            "signatures",
-            "--only signatures",
-            {
-                "libsodium": signatures("libsodium"),
-                "known": signatures("knownKeys"),
-                "unknown": signatures("unknownKeys"),
-            },
-            is_in_process=True,
-        ),
-        Phase("local reads", "--only reads", {"reads": reads_per_core}),
-        Phase(
-            "single actions",
-            "--only single",
-            {"single": load("transactionsPerSecond"), "processorSaturated": processor_microseconds},
-        ),
-        Phase("1,000 tx/s", "--only held --rate 1000", {"p50At1000": latency("p50"), "p99At1000": latency("p99")}),
-        Phase(
-            "100 tx/s",
-            "--only held --rate 100",
-            {"p50At100": latency("p50"), "coresAt100": load("allNodeCores"), "processorAt100": processor_microseconds},
-        ),
-        Phase("batches", "--only batch", {"batch": load("actionsPerSecond")}),
-    ),
-)
-# The nodes arrange their threads as on a machine with many cores. Release 0.4.0 has only one arrangement.
-SPREAD: Network = Network(
-    "threads as for eight cores",
-    "",
-    (Phase("single actions", "--only single", {"loopSaturated": loop_microseconds}),),
-    {"NOVATION_PROCESSORS": "8"},
-)
-# Three of five transactions bring a new key, so it takes 17,000 transactions until all have signed.
-SIGNERS: Network = Network(
-    "10,000 signers",
-    "",
-    (
-        Phase(
-            "single actions",
-            "--only single --signers 10000 --seconds=10",
-            {"signersSingle": load("transactionsPerSecond"), "signersProcessor": processor_microseconds},
-        ),
-    ),
-)
-CROWDED: Network = Network(
-    "200,000 accounts",
-    "--accounts 200000",
-    (Phase("single actions", "--only single", {"crowded": load("transactionsPerSecond")}),),
-)
-THIRTEEN: Network = Network(
-    "13 validators", "--validators 13", (Phase("100 tx/s", "--only held --rate 100", {"p50Of13": latency("p50")}),)
-)
-SEALED: Network = Network(
-    "sealed orders",
-    "",
-    (
-        Phase("idle", "--sealed --only idle", {"sealedIdle": latency("p50")}),
-        Phase("single actions", "--sealed --only single", {"sealedSingle": load("transactionsPerSecond")}),
-        Phase("batches", "--sealed --only batch", {"sealedBatch": load("actionsPerSecond")}),
-    ),
-)
-
-
-def plain_orders(title: str, suffix: str, options: str, *percentiles: str) -> Network:
-    """Plain orders on a fresh devnet, to compare with another one that has a feature switched off."""
-    return Network(
-        f"plain orders, {title}",
-        options,
-        (
-            Phase("single actions", "--only single", {f"single{suffix}": load("transactionsPerSecond")}),
-            Phase("1,000 tx/s", "--only held --rate 1000", {f"{name}{suffix}": latency(name) for name in percentiles}),
-        ),
-    )
-
-
-ALL_ON: Network = plain_orders("sealing and fallback on", "On", "", "p50", "p99")
-SEALING_OFF: Network = plain_orders("sealing off", "Off", "--no-sealing", "p50")
-FALLBACK_OFF: Network = plain_orders("fallback off", "NoFallback", "--no-fallback", "p50", "p99")
-
-SCRUB: Network = Network(
-    "scrub",
-    "",
-    tuple(
-        Phase(title, "--only held --rate 1000", {name + suffix: latency(name) for name in ("p50", "p99")})
-        for title, suffix in (("on", "Scrub"), ("off", "NoScrub"))
-    ),
-)
-
-
-def venue(title: str, phases: str, figures: dict[str, Callable[[Report], float]]) -> Network:
-    return Network(title, "--observers 1 --trading", (Phase(phases, f"--venue --only {phases}", figures),))
-
-
-VENUE: Network = venue(
-    "venue",
-    "unread,subscribers,pollers,instruments,quotes",
-    {
-        "cancelP50": cancel("p50", "50 subscribers"),
-        "cancelP99": cancel("p99", "50 subscribers"),
-        "cancelP99Unread": cancel("p99", "none"),
-        "cancelP99Polled": cancel("p99", "4 pollers"),
-        # Of all the observer's processor time, its execution of blocks included.
-        "instruments": under("4 pollers without pause", lambda load: load["repliesPerSecond"] / load["observerCores"]),
-        "quotes": lambda report: float(report["quoteUpdatesPerProcessorSecond"]),
-    },
-)
-OBSERVER: Network = venue(
-    "cancels through an observer", "subscribers", {"observerP50": cancel("p50", "50 subscribers")}
-)
-EXPIRIES: Network = venue(
-    "subscribers of one expiry",
-    "expiries",
-    {
-        "complete500": under("500 of one expiry", complete_streams),
-        "cores50": under("50 of one expiry", lambda load: load["observerCores"]),
-        "cores500": under("500 of one expiry", lambda load: load["observerCores"]),
-        "memory50": under("50 of one expiry", lambda load: load["observerBytes"] / 1e6),
-        "memory500": under("500 of one expiry", lambda load: load["observerBytes"] / 1e6),
-    },
-)
-GATEWAY: Network = venue(
-    "gateway",
-    "gateway",
-    {
-        "direct": lambda report: float(report["directPerSecond"]),
-        "gateway": lambda report: float(report["gatewayPerSecond"]),
-    },
-)
-# The load after which release 0.1.0 had 258 MB.
-FILLED: Network = Network(
-    "memory",
-    "",
-    (Phase("1.2 M actions", "--only memory --actions 1200000 --connections 384", {"memory": largest_megabytes}),),
-)
-# Needs no devnet, and runs while there is none.
-PROOFS: Phase = Phase(
-    "proofs",
-    "--private --clients 32",
-    {
-        "verifyUnits": lambda report: float(report["rangeProof"]["verifyUnits"]),
-        "proveUnits": lambda report: float(report["rangeProof"]["proveUnits"]),
-        "bookVerify": lambda report: float(report["books"][0]["verifySeconds"]),
-        "bookProve": lambda report: float(report["books"][0]["proveSeconds"]),
-        "bookMemory": lambda report: float(report["books"][0]["peakBytes"]) / 1e6,
-    },
-    is_in_process=True,
-)
-BATCHES: Phase = Phase(
-    "finality",
-    "--private --batches 32",
-    {
-        "p99Books": lambda report: float(report["finality"]["withBatches"]["p99Milliseconds"]),
-        "p99Quiet": lambda report: float(report["finality"]["withoutBatches"]["p99Milliseconds"]),
-    },
-)
-
-
-@dataclass(frozen=True)
-class Growth:
-    """One long load at a fixed rate. The table calls its figures NAME.stored, NAME.processor and NAME.p50."""
-
-    name: str
-    options: str
-    rate: int
-    # Long enough for the transaction index to reach the disk.
-    seconds: int
-
-    @property
-    def figures(self) -> tuple[str, ...]:
-        return tuple(f"{self.name}.{figure}" for figure in ("stored", "processor", "p50"))
-
-
-GROWTHS: tuple[Growth, ...] = (
-    Growth("busy", "", 1000, 60),
-    Growth("light", "", 100, 45),
-    Growth("interval", "--minimum-block-interval=25ms", 100, 45),
-)
-
-
-@dataclass(frozen=True)
-class House:
-    """One run of house.sh. The table calls its figures NAME.FIGURE."""
-
-    name: str
-    phases: str
-    figures: tuple[str, ...]
-    options: str = ""
-    # None for `scale` times as many as --accounts says.
-    accounts: int | None = None
-    scale: int = 1
-
-
-LARGE_PHASES: str = "steady,fall,restart,expiry"
-LARGE_FIGURES: tuple[str, ...] = (
-    "steadyP99",
-    "expiryP99",
-    "fallP99",
-    "fallSeconds",
-    "fallProcessorSeconds",
-    "fallPriceAge",
-    "expiryPriceAge",
-    "steadyMegabytes",
-    "restartSeconds",
-)
-HOUSES: tuple[House, ...] = (
-    House("houseSmall", "steady", ("steadyP99",), accounts=2000),
-    House("house", LARGE_PHASES, LARGE_FIGURES),
-    House("outage", "outage", ("outageP99", "outagePriceAge")),
-    House("protectedSmall", "steady", ("steadyP99",), "--protected --scrape", accounts=2000),
-    House("protected", LARGE_PHASES, LARGE_FIGURES, "--protected --scrape"),
-    House("greeks", "greeks", ("readP50", "unreadP50"), accounts=1000),
-    House("pages", "pages", ("watchedP99", "unwatchedP99"), accounts=1000),
-    House("distant", "continents", ("roundTripsP99", "finalityP99", "readP99"), accounts=20_000),
-    House("million", LARGE_PHASES, LARGE_FIGURES, scale=10),
-)
-
-
-def load_faults(load: Report) -> list[str]:
-    faults = [f"{load[kind]} requests were {kind}" for kind in ("failed", "unknown", "unsent") if load[kind]]
-    # At saturation a refusal only costs throughput. At a held rate it would shed the slowest requests.
-    if load["busy"] and load["name"].startswith("held"):
-        faults.append(f"{load['busy']} requests were refused as busy")
-    size = max(1.0, load["actionsPerSecond"] / max(1.0, load["transactionsPerSecond"]))
-    share = (load["rejected"] + load["refusedOrders"] / size) / max(1, load["sent"])
-    if share > REJECTED_SHARE_MAX:
-        faults.append(f"{share:.0%} of the actions were rejected")
-    return faults
-
-
-def report_faults(report: Report) -> list[str]:
-    """Why the figures of a run that ended without an error still cannot be used."""
-    faults: list[str] = report["warnings"] + [fault for load in report["loads"] for fault in load_faults(load)]
-    if not report["check"].get("rootsEqual"):
-        faults.append("the state roots could not be compared")
-    return faults
-
-
-def venue_faults(report: Report) -> list[str]:
-    """A system that falls behind the venue's load is slow, which is a result. Wrong events or states are none."""
-    wrong = [load["name"] for load in report["loads"] if load.get("streams", {}).get("wrong")]
-    faults = [f"{name}: the streams differ from the ledger" for name in wrong]
-    return faults if report.get("rootsEqual") else [*faults, "the state roots could not be compared"]
-
-
 @dataclass
 class Session:
-    """Measures the wanted figures, and keeps their samples and the reports behind them."""
+    """Measures the wanted figures, and keeps their samples and the reports behind them.
+
+    A round measures only the figures that have no sample for it yet, so a session can continue an earlier one.
+    """
 
     executables: dict[str, Path]
     directory: Path
@@ -362,7 +45,6 @@ class Session:
     # Where opened houses are stored.
     houses: Path
     accounts: int = systems.HOUSE_ACCOUNTS
-    house_rounds: int = 1
     # Whether the checkout takes over the previous release's houses, instead of opening its own.
     upgrades_houses: bool = False
     # In place of the usual lengths of the loads that measure a ledger's growth.
@@ -371,55 +53,89 @@ class Session:
     failures: list[str] = field(default_factory=list)
     samples: dict[Key, list[float]] = field(default_factory=lambda: defaultdict(list))
     reports: list[Report] = field(default_factory=list)
+    # Counted from 0, for short and long measurements alike.
+    round: int = 0
 
     def measure_round(self, index: int) -> None:
-        """Systems that are compared run close together. Every other round is reversed, so that drift favours none."""
+        """The measurements that take under a minute. Systems that are compared run close together."""
+        on = self.steps_on
+        self.take_turns(
+            index,
+            [
+                *on(loads.FOUR, "old", "fourth", "previous", "new"),
+                self.measure_etcd,
+                *on(loads.SPREAD, *CURRENT),
+                *on(loads.SIGNERS, *CURRENT),
+                *on(loads.CROWDED, *CURRENT),
+                *on(loads.THIRTEEN, "old", *CURRENT),
+                *on(loads.KILLED, "new"),
+                *on(loads.BESIEGED, "new"),
+                *on(loads.SEALED, *CURRENT),
+                *on(loads.FALLBACK_OFF, "fourth", "previous", "new"),
+                *on(loads.ALL_ON, "new"),
+                *on(loads.SEALING_OFF, *CURRENT),
+                *on(loads.VENUE, "second", *CURRENT),
+                *on(loads.OBSERVER, "previous", "new", "fourth"),
+                *on(loads.EXPIRIES, *CURRENT),
+                *on(loads.GATEWAY, *CURRENT),
+                *(partial(self.measure_growth, growth, "new") for growth in loads.RELAYED_GROWTHS),
+                self.measure_link,
+                *(partial(self.measure_replacement, case) for case in replacement.CASES),
+                *(partial(self.measure_alone, loads.PROOFS, system) for system in CURRENT),
+                partial(self.measure_alone, loads.STRESS, "new"),
+            ],
+        )
 
-        def on(network: Network, *names: str) -> list[Callable[[], None]]:
-            return [partial(self.measure_network, network, system) for system in names]
+    def measure_long_round(self, index: int) -> None:
+        """The measurements that take minutes."""
+        self.take_turns(
+            index,
+            [
+                self.measure_requotes,
+                *(
+                    partial(self.measure_growth, growth, system)
+                    for growth in loads.GROWTHS
+                    for system in ("second", *CURRENT)
+                ),
+                self.measure_idle_growth,
+                *self.steps_on(loads.FILLED, *CURRENT),
+                *self.steps_on(loads.BATCHES, *CURRENT),
+                *self.steps_on(loads.ANCHOR, "new"),
+                *(
+                    partial(self.measure_house, house, system)
+                    for house in loads.HOUSES
+                    for system in ("third", *CURRENT)
+                ),
+            ],
+        )
 
-        steps: list[Callable[[], None]] = [
-            *on(FOUR, "old", *CURRENT),
-            self.measure_etcd,
-            *on(SPREAD, *CURRENT),
-            *on(SIGNERS, *CURRENT),
-            *on(CROWDED, *CURRENT),
-            *on(THIRTEEN, "old", *CURRENT),
-            *on(SEALED, *CURRENT),
-            *on(FALLBACK_OFF, "fourth", "previous", "new"),
-            *on(ALL_ON, "new"),
-            *on(SEALING_OFF, *CURRENT),
-            *on(VENUE, "second", *CURRENT),
-            *on(OBSERVER, *CURRENT),
-            *on(EXPIRIES, *CURRENT),
-            *on(GATEWAY, *CURRENT),
-        ]
+    def measure_once(self) -> None:
+        """The measurements that give several samples in one run."""
+        self.take_turns(0, [self.measure_scrub, self.measure_predictions, self.measure_vault])
+
+    def take_turns(self, index: int, steps: list[Step]) -> None:
+        """Every other round is reversed, so that drift favours no system."""
+        self.round = index
         for step in reversed(steps) if index % 2 else steps:
             step()
 
-    def measure_once(self) -> None:
-        """The figures that are not repeated in each round."""
-        self.measure_scrub()
-        self.measure_requotes()
-        for growth in GROWTHS:
-            for system in ("second", *CURRENT):
-                self.measure_growth(growth, system)
-        self.measure_idle_growth()
-        for system in CURRENT:
-            self.measure_network(FILLED, system)
-            self.measure_private_books(system)
-        for house in HOUSES:
-            for index in range(self.house_rounds):
-                for system in ("third", *CURRENT)[:: -1 if index % 2 else 1]:
-                    self.measure_house(house, system)
+    def steps_on(self, network: Network, *names: str) -> list[Step]:
+        return [partial(self.measure_network, network, system) for system in names]
+
+    def due(self, figures: Iterable[str], system: str = "new") -> list[str]:
+        """Those of the figures that this round has to measure."""
+        return [figure for figure in figures if (figure, system) in self.wanted and self.lacks(figure, system)]
+
+    def lacks(self, figure: str, system: str) -> bool:
+        return len(self.samples.get((figure, system), ())) <= self.round
 
     def measure_house(self, house: House, system: str) -> None:
-        figures = [figure for figure in house.figures if (f"{house.name}.{figure}", system) in self.wanted]
+        figures = self.due((f"{house.name}.{figure}" for figure in house.figures), system)
         if not figures:
             return
         phases = house.phases
         # It costs another start, and as the last phase it has no effect on the others.
-        if not any(figure.startswith("expiry") for figure in figures):
+        if not any(".expiry" in figure for figure in figures):
             phases = phases.removesuffix(",expiry")
         accounts = house.accounts or min(house.scale * self.accounts, systems.HOUSE_ACCOUNTS_MAX)
         words = [f"--accounts={accounts}", f"--phases={phases}", *house.options.split(), f"--houses={self.houses}"]
@@ -429,13 +145,14 @@ class Session:
         say(f"  {name}")
         report = systems.script_figures("house.sh", self.executables[system], self.directory, *words)
         self.reports.append({"run": name, "report": report})
-        for figure in figures:
-            self.samples[f"{house.name}.{figure}", system].append(report[figure])
+        # The run has further figures, which another row or the page may want later.
+        found = [figure for figure in house.figures if figure in report or f"{house.name}.{figure}" in figures]
+        self.record(house.name, system, {f"{house.name}.{figure}": report[figure] for figure in found})
         if system == "new":
             self.failures += [f"{house.name}: {sentence}" for sentence in price_age.stale_phases(report)]
 
     def measure_requotes(self) -> None:
-        if ("requoteCores", "new") not in self.wanted:
+        if not self.due(["requoteCores"]):
             return
         say("  new, requote.sh")
         report = systems.script_figures("requote.sh", self.executables["new"], self.directory)
@@ -443,61 +160,93 @@ class Session:
         self.record("Python", "new", {"requoteCores": report["cores"], "requotes": report["optionsPerSecond"]})
 
     def measure_network(self, network: Network, system: str) -> None:
-        phases = [phase for phase in network.phases if any((name, system) in self.wanted for name in phase.figures)]
+        phases = [phase for phase in network.phases if self.due(phase.figures, system)]
         if not phases:
             return
         say(f"  {system}, {network.title}")
         executable, options = self.executables[system], network.options.split()
         with systems.devnet(executable, self.directory, *options, variables=network.variables) as directory:
             for phase in phases:
-                self.measure_phase(phase, network, system, directory)
+                self.record(phase.title, system, self.run_phase(phase, network.title, system, f"--dir={directory}"))
 
-    def measure_phase(self, phase: Phase, network: Network, system: str, directory: Path) -> None:
-        name = f"{system}, {network.title}, {phase.title}"
-        words = ["--dir", str(directory), *phase.arguments.split()]
-        report = self.bench(name, phase.runner(system), phase.faults, *words)
-        self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
+    def measure_alone(self, phase: Phase, system: str) -> None:
+        if self.due(phase.figures, system):
+            say(f"  {system}, without a network")
+            self.record(phase.title, system, self.run_phase(phase, "no network", system))
+
+    def measure_link(self) -> None:
+        if not self.due(loads.LINK.figures):
+            return
+        say("  new, two linked networks")
+        with self.devnet() as source, self.devnet() as target:
+            figures = self.run_phase(loads.LINK, "two networks", "new", f"--dir={source}", f"--link={target}")
+        self.record(loads.LINK.title, "new", figures)
+
+    def measure_replacement(self, case: replacement.Case) -> None:
+        if not self.due(case.figures):
+            return
+        say(f"  new, replacing a validator that is {case.name}")
+        with self.devnet() as directory:
+            self.record("replacement", "new", replacement.measure(self.executables["new"], directory, case))
 
     def measure_scrub(self) -> None:
         """Both on one ledger, in an order that cancels its growth and the machine's drift."""
-        if ("p99Scrub", "new") not in self.wanted:
+        if not self.due(["p99Scrub"]):
             return
         say("  new, scrub")
-        on, off = SCRUB.phases
-        with systems.devnet(self.executables["new"], self.directory) as directory:
+        on, off = loads.SCRUB.phases
+        found: dict[str, list[float]] = defaultdict(list)
+        with self.devnet() as directory:
             # Enough for a pass to outlast a phase.
             words = ["--dir", str(directory), "--only=single", f"--seconds={min(120, 5 * (self.seconds + 1))}"]
             self.bench("new, scrub, filling the ledger", "new", lambda _: [], *words)
             for phase in (on, off, off, on) * (SCRUB_PAIRS // 2):
                 with scrub.switched(self.executables["new"], directory, is_on=phase is on):
-                    self.measure_phase(phase, SCRUB, "new", directory)
+                    for figure, value in self.run_phase(phase, "scrub", "new", f"--dir={directory}").items():
+                        found[figure].append(value)
+                        say(f"    {figure} {number(value)}")
+        self.record_all(found)
+
+    def measure_predictions(self) -> None:
+        if self.due(predictions.FIGURES):
+            say("  new, predictions of latency")
+            with self.devnet() as near, self.devnet() as distant:
+                self.record_all(predictions.measure(self.executables["new"], near, distant))
+
+    def measure_vault(self) -> None:
+        if self.due(vault_costs.FIGURES):
+            say("  new, the vault")
+            self.record_all(vault_costs.measure(self.executables["new"]))
 
     def measure_etcd(self) -> None:
-        if ("puts", "etcd") not in self.wanted:
+        if not self.due(["puts"], "etcd"):
             return
         say("  etcd, 3 members")
         with systems.etcd(self.executables["etcd"], self.directory) as ports:
-            report = self.bench("etcd", "new", load_faults, *(f"--etcd={port}" for port in ports))
+            report = self.bench("etcd", "new", loads.load_faults, *(f"--etcd={port}" for port in ports))
         self.record("puts", "etcd", {"puts": report["transactionsPerSecond"]})
 
     def measure_growth(self, growth: Growth, system: str) -> None:
         """The growth of a ledger's live pages for each order, and the cost and latency of the same orders."""
-        if not any((figure, system) in self.wanted for figure in growth.figures):
+        if not self.due(growth.figures, system):
             return
         name, executable = f"{system}, stored bytes, {growth.name}", self.executables[system]
         say(f"  {name}")
-        with systems.devnet(executable, self.directory, *growth.options.split()) as directory:
+        with contextlib.ExitStack() as running:
+            directory = running.enter_context(systems.devnet(executable, self.directory, *growth.options.split()))
+            if growth.is_linked:
+                running.enter_context(relaying.linked(executable, directory, self.directory, growth.is_relayed))
             before = systems.ledger_bytes(executable, directory)
             words = ["--only=held", f"--rate={growth.rate}", f"--seconds={self.disk_seconds or growth.seconds}"]
-            report = self.bench(name, "new", lambda report: report["warnings"], "--dir", str(directory), *words)
+            report = self.bench(name, "new", loads.warnings, "--dir", str(directory), *words)
             time.sleep(COMMIT_SECONDS)
             grown = systems.ledger_bytes(executable, directory) - before
-        values = (grown / report["actions"], processor_microseconds(report), latency("p50")(report))
+        values = (grown / report["actions"], loads.processor_microseconds(report), loads.latency("p50")(report))
         self.record(f"{growth.rate:,} tx/s", system, dict(zip(growth.figures, values, strict=True)))
 
     def measure_idle_growth(self) -> None:
         """The devnets run side by side, which shortens the wait and gives all the same machine."""
-        names = [system for system in CURRENT if ("idleGrowth", system) in self.wanted]
+        names = [system for system in CURRENT if self.due(["idleGrowth"], system)]
         if not names:
             return
         say(f"  {' and '.join(names)}, idle networks")
@@ -507,20 +256,14 @@ class Session:
         for system, rate in zip(names, rates, strict=True):
             self.record(f"{system}, MB a day", system, {"idleGrowth": rate})
 
-    def measure_private_books(self, system: str) -> None:
-        """Once, since both phases repeat their measurements themselves."""
-        if any((name, system) in self.wanted for name in PROOFS.figures):
-            say(f"  {system}, private books without a network")
-            self.measure_private(PROOFS, system)
-        if any((name, system) in self.wanted for name in BATCHES.figures):
-            say(f"  {system}, orders beside a private book")
-            with systems.devnet(self.executables[system], self.directory) as directory:
-                self.measure_private(BATCHES, system, "--dir", str(directory))
+    def devnet(self) -> contextlib.AbstractContextManager[Path]:
+        """Four validators of the checkout."""
+        return systems.devnet(self.executables["new"], self.directory)
 
-    def measure_private(self, phase: Phase, system: str, *arguments: str) -> None:
-        name, words = f"{system}, private books, {phase.title}", [*arguments, *phase.arguments.split()]
-        report = self.bench(name, phase.runner(system), lambda report: report.get("warnings", []), *words)
-        self.record(phase.title, system, {figure: read(report) for figure, read in phase.figures.items()})
+    def run_phase(self, phase: Phase, where: str, system: str, *arguments: str) -> dict[str, float]:
+        words = [*arguments, *phase.arguments.split()]
+        report = self.bench(f"{system}, {where}, {phase.title}", phase.runner(system), phase.faults, *words)
+        return {figure: read(report) for figure, read in phase.figures.items()}
 
     def bench(self, name: str, runner: str, faults: Callable[[Report], list[str]], *arguments: str) -> Report:
         length = [] if any(word.startswith("--seconds") for word in arguments) else [f"--seconds={self.seconds}"]
@@ -533,8 +276,13 @@ class Session:
             raise BenchError(f"{name}: " + "; ".join(found))
         return report
 
-    def record(self, title: str, system: str, values: dict[str, float]) -> None:
+    def record(self, title: str, system: str, values: Mapping[str, float]) -> None:
         for figure, value in values.items():
-            self.samples[figure, system].append(value)
+            if self.lacks(figure, system):
+                self.samples[figure, system].append(value)
         shown = (f"{figure} {number(value)}" if len(values) > 1 else number(value) for figure, value in values.items())
         say(f"    {title}: {', '.join(shown)}")
+
+    def record_all(self, samples: Mapping[str, list[float]]) -> None:
+        for figure, values in samples.items():
+            self.samples[figure, "new"] = values

@@ -73,8 +73,8 @@ class Population:
         # For any one step, on a slow machine.
         self.patience_seconds: float = 120 + accounts / 100
         self._has_history: bool = has_history
-        self._executable: Path = executable
-        self._directory: Path = directory
+        self.executable: Path = executable
+        self.directory: Path = directory
         self._chain: bytes = bytes.fromhex(document["chainId"])
         self._nonces: Iterator[int] = itertools.count()
         self._ahead_seconds: int = 0
@@ -85,7 +85,7 @@ class Population:
         self._quotes: dict[tuple[str, Side], int] = {}
 
     async def devnet(self, *arguments: str) -> None:
-        await self._command("devnet", *arguments, "--dir", self._directory)
+        await self._command("devnet", *arguments, "--dir", self.directory)
 
     def now(self) -> float:
         """The nodes' clock, in seconds since 1970."""
@@ -106,8 +106,8 @@ class Population:
 
     def report(self, cut_off: str) -> float:
         """Writes the first node's daily report, and gives its peak resident memory in megabytes."""
-        options = [f"--config={self.nodes[0].home}/novation.toml", f"--into={self._directory}", f"--cut-off={cut_off}"]
-        with subprocess.Popen([self._executable, "report", "daily", "--json", *options], stdout=subprocess.PIPE) as run:
+        options = [f"--config={self.nodes[0].home}/novation.toml", f"--into={self.directory}", f"--cut-off={cut_off}"]
+        with subprocess.Popen([self.executable, "report", "daily", "--json", *options], stdout=subprocess.PIPE) as run:
             _, status, usage = os.wait4(run.pid, 0)
             output = run.communicate()[0]
         if status != 0 or json.loads(output)["summary"]["accountCount"] < self.accounts:
@@ -150,7 +150,7 @@ class Population:
             await wait_for(missing, self.patience_seconds)
 
     async def list_options(self, names: Sequence[str]) -> None:
-        signer = f"--key={self._directory}/keys/authority.key", f"--socket={self.nodes[0].socket}"
+        signer = f"--key={self.directory}/keys/authority.key", f"--socket={self.nodes[0].socket}"
         await self._command("instrument", "add", *names, "--tick=5", "--lot=0.01", *signer)
 
     async def send(self, key: Key, actions: Sequence[bytes], node: int = 0) -> bytes:
@@ -221,7 +221,7 @@ class Population:
             await wait_for(missing, self.patience_seconds)
 
     async def _command(self, *arguments: str | Path) -> None:
-        await asyncio.to_thread(systems.run, [self._executable, *arguments], self.patience_seconds)
+        await asyncio.to_thread(systems.run, [self.executable, *arguments], self.patience_seconds)
 
     async def _propose(self, change: bytes) -> None:
         """`validator propose` would sign by the machine's clock, from which the node's may be hours away."""

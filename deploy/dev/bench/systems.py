@@ -147,6 +147,21 @@ def devnet(executable: Path, parent: Path, *options: str, variables: Mapping[str
         yield directory
 
 
+def devnet_key(directory: Path, name: str) -> dict[str, str]:
+    keys: list[dict[str, str]] = json.loads((directory / "devnet.json").read_text())["keys"]
+    return next(key for key in keys if key["name"] == name)
+
+
+@contextlib.contextmanager
+def process(command: Sequence[str | Path], log: Path) -> Iterator[subprocess.Popen[bytes]]:
+    """A program that runs until the end of the block."""
+    with log.open("wb") as file, subprocess.Popen(command, stdout=file, stderr=file) as running:
+        try:
+            yield running
+        finally:
+            running.kill()
+
+
 def ledger_bytes(executable: Path, directory: Path) -> int:
     """The live pages of a devnet's first ledger."""
     status = run([executable, "status", "--json", "--socket", directory / "node0/novation.sock"], 30)

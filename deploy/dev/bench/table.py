@@ -18,6 +18,7 @@ RELEASES: dict[str, str] = {"old": "0.1.0", "second": "0.2.0", "third": "0.3.0",
 BASELINE_OF_SYSTEM: dict[str, str] = {**RELEASES, "etcd": "etcd", "new": "limits"}
 BASELINES: tuple[str, ...] = tuple(BASELINE_OF_SYSTEM.values())
 NOISE: Fraction = Fraction(1, 10)
+IMPROVED_ON_PREVIOUS: dict[str, Fraction] = {"house.fallP99": Fraction(7, 10)}
 
 
 @dataclass(frozen=True)
@@ -50,13 +51,14 @@ def improved(row: str, title: str, figure: str, limit: str) -> Target:
 
 
 def with_previous_release(*targets: Target) -> tuple[Target, ...]:
-    """Every figure that is compared with 0.4.0 must also be within `NOISE` of the previous release."""
-    limits = {">=": 1 - NOISE, "<=": 1 + NOISE}
-    return targets + tuple(
-        replace(target, baseline=(target.value[0], "previous"), limit=limits[target.bound])
-        for target in targets
-        if target.against == RELEASES["fourth"]
-    )
+    """Every figure that is compared with 0.4.0 is also compared with the previous release."""
+
+    def against_previous(target: Target) -> Target:
+        figure = target.value[0]
+        within_noise = 1 - NOISE if target.bound == ">=" else 1 + NOISE
+        return replace(target, baseline=(figure, "previous"), limit=IMPROVED_ON_PREVIOUS.get(figure, within_noise))
+
+    return targets + tuple(against_previous(target) for target in targets if target.against == RELEASES["fourth"])
 
 
 def against_release(row: str, title: str, figure: str, bound: Literal[">=", "<="], limit: Fraction) -> Target:
@@ -123,6 +125,7 @@ def large_house(row: str, crash_limit: str, restart_limit: str) -> list[Target]:
 
 
 THIRD: Fraction = Fraction(1, 3)
+SIX_FIFTHS: Fraction = Fraction(6, 5)
 TARGETS: tuple[Target, ...] = with_previous_release(
     against_release("single", "single-action transactions/s", "single", ">=", Fraction(3)),
     Target("etcd", "  against etcd's puts/s", ("single", "new"), ("puts", "etcd"), ">=", Fraction(3, 2)),
@@ -189,6 +192,9 @@ TARGETS: tuple[Target, ...] = with_previous_release(
     improved("processor", "  saturated", "processorSaturated", "0.9"),
     improved("loop", "  the event loop's own, saturated", "loopSaturated", "0.55"),
     improved("observer", "cancel p50 through an observer, ms", "observerP50", "0.8"),
+    improved("observer", "  p99, ms", "observerP99", "1"),
+    against_own("relayer", "relayer and proofs or none: bytes", "relayed.stored", "unrelayed.stored", "<=", SIX_FIFTHS),
+    against_own("relayer", "  processor us/transaction", "relayed.processor", "unrelayed.processor", "<=", SIX_FIFTHS),
     improved("light", "stored bytes/order at 100 tx/s", "light.stored", "0.6"),
     improved("idle", "idle growth, MB/day", "idleGrowth", "0.8"),
     no_slower("signers", "tx/s of 10,000 signers", "signersSingle", "higher"),
@@ -202,7 +208,7 @@ TARGETS: tuple[Target, ...] = with_previous_release(
     no_slower("validators13", "13 validators, p50 at 100 tx/s, ms", "p50Of13"),
     no_slower("signatures", "signatures/s", "known", "higher"),
     no_slower("signatures", "  with keys never seen before", "unknown", "higher"),
-    no_slower("reads", "local reads/s a core", "reads", "higher"),
+    Target("reads", "local reads/s a core", ("reads", "new"), ("reads", "fourth"), ">=", Fraction(1)),
     no_slower("memory", "memory after 1.2 M actions, MB", "memory"),
     no_slower("accounts", "tx/s with 200,000 accounts", "crowded", "higher"),
     no_slower("sealed", "single-order envelopes/s", "sealedSingle", "higher"),

@@ -25,10 +25,14 @@ extension NetworkTests {
 
     @Test func theBenchmarksPageMeasures() throws {
       let page = try ManualPage(following: "docs/benchmarks.md", before: Self.setting)
+      try page.expect("# Benchmarks", /lost, of [1-9]\d* checked +0\n/)
+    }
+
+    @Test func theBenchmarksMethodMeasures() throws {
+      let page = try ManualPage(following: "docs/spec/development/benchmarks.md", before: Self.setting)
+      try page.expect("Compare with the releases", /against libsodium +[1-9]/)
       try page.expect("A venue's traffic", /options quoted +1,452/)
       try page.expect("A large house", /"accounts": 1000, .*"restartSeconds": \d/)
-      try page.expect("Network", /against libsodium +[1-9]/)
-      try page.expect("Network", /lost, of [1-9]\d* checked +0\n/)
       try page.expect("Private books", /verify 64 bits +\d/)
       try page.expect("Private books", /with a batch +[1-9]/)
     }
